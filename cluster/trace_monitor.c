@@ -52,13 +52,23 @@ uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kin
 static void write_event(struct trace_monitor *monitor, const struct trace_event *event)
 {
     char line[TRACE_LINE_MAX];
-    bool is_logged =
-        monitor->config.log != NULL && (monitor->config.topics >> trace_topic(event->kind)) & 1;
-    if (!is_logged && monitor->config.trace == NULL) return;
-    size_t length = trace_line_format(&monitor->columns, event, line);
-    if (is_logged) event_log_write(monitor->config.log, line, length);
-    if (monitor->config.trace != NULL && !trace_is_message(event->kind))
-        fwrite(line, 1, length, monitor->config.trace);
+    const struct trace_monitor_config *config = &monitor->config;
+    if (config->log != NULL && (config->topics >> trace_topic(event->kind)) & 1)
+        event_log_write(config->log, line, trace_line_format(&monitor->columns, event, line));
+    if (config->trace != NULL && !trace_is_message(event->kind))
+        fwrite(event, sizeof(*event), 1, config->trace);
+}
+
+void trace_monitor_print(FILE *trace, uint32_t peers, FILE *file)
+{
+    struct trace_columns columns = { .peers = peers };
+    struct trace_event event;
+    char line[TRACE_LINE_MAX];
+    rewind(trace);
+    while (fread(&event, sizeof(event), 1, trace) == 1) {
+        trace_columns_update(&columns, &event);
+        fwrite(line, 1, trace_line_format(&columns, &event, line), file);
+    }
 }
 
 /* Tell the safety checker if events of this peer were overwritten before they were read. */

@@ -18,7 +18,9 @@ struct trace_monitor_config {
     /* log for the selected topics, with one line for each event; may be NULL */
     struct event_log *log;
     uint32_t topics; /* topics to log, one bit per enum topic */
-    FILE *trace;     /* the file for events of all topics, or NULL */
+    /* The file for events of all topics, or NULL. It is binary, because formatting each event would
+     * make the monitor slower than a busy cluster. */
+    FILE *trace;
     /* Called for each event, in time order. May be NULL. */
     void (*on_event)(void *context, const struct trace_event *event);
     void (*on_violation)(void *context, const struct violation *violation);
@@ -31,5 +33,7 @@ void trace_monitor_poll(struct trace_monitor *monitor);
 void trace_monitor_close(struct trace_monitor *monitor);
 /* Return how many events of this kind have been seen. */
 uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kind kind);
+/* Print the events that a monitor of `peers` peers has written to `trace`, one per line. */
+void trace_monitor_print(FILE *trace, uint32_t peers, FILE *file);
 
 #endif

@@ -85,13 +85,12 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
     return err;
 }
 
-/* Copy the unnamed trace to a file that is kept. */
-static void save_trace(FILE *trace, char path[ARTIFACT_PATH])
+/* Print the unnamed trace to a file that is kept. */
+static void save_trace(FILE *trace, uint32_t peers, char path[ARTIFACT_PATH])
 {
     FILE *file = artifact_open("trace", ".log", path);
     if (file == NULL) return;
-    fflush(trace);
-    file_copy(fileno(trace), 0, file);
+    trace_monitor_print(trace, peers, file);
     artifact_close(file, path);
 }
 
@@ -247,7 +246,7 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
         *code = compare_end(&summary.result, config->expected_code);
         if (points != NULL) tap_plan(points);
         if (*code != EXIT_OK) {
-            save_trace(supervisor_config.trace, summary.artifacts.trace);
+            save_trace(supervisor_config.trace, plan->peers, summary.artifacts.trace);
             recorder_save(&recorder, config->shared.record_path, summary.artifacts.recording);
         }
     }
