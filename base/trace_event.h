@@ -66,8 +66,8 @@ enum topic topic_find(const char *name);
     X(VOTE_REJECTED_VOTED, VOTE,                                                                   \
       "rejects vote request from {other}: already voted for {a} (term {term})")                    \
     X(VOTE_REJECTED_LOG, VOTE,                                                                     \
-      "rejects vote request from {other}: its log is behind (it ends at index {b}, term {a}; "     \
-      "this log at index {d}, term {c})")                                                          \
+      "rejects vote request from {other}: {other}'s log is behind (it ends at index {b}, "         \
+      "term {a}; this log at index {d}, term {c})")                                                \
     X(VOTE_COUNTED, VOTE, "receives {vote} (has {a.votes}, needs {b})")                            \
     X(VOTE_LATE, VOTE, "receives vote from {other} after winning the election")                    \
     X(VOTE_REJECTION_RECEIVED, VOTE, "gets no vote from {other} in term {term}")                   \

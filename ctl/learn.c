@@ -9,6 +9,7 @@
 struct learn {
     struct dashboard_options dashboard;
     uint64_t number; /* 0: all lessons */
+    bool is_headless;
     struct export_options exports;
 };
 
@@ -38,7 +39,7 @@ static bool is_chosen(const struct learn *learn, uint32_t index)
     return is_lesson && part_at(index)->plan != NULL;
 }
 
-/* ---- without a screen ---- */
+/* ---- as tests ---- */
 
 static bool run_part(const struct lesson_part *part, struct tap *tap, int *code)
 {
@@ -53,7 +54,7 @@ static bool run_part(const struct lesson_part *part, struct tap *tap, int *code)
     return can_continue;
 }
 
-static int run_headless(const struct learn *learn)
+static int run_tests(const struct learn *learn)
 {
     struct tap tap = { .file = stdout };
     uint32_t part_count = lesson_count * LESSON_PARTS, points = 0;
@@ -69,7 +70,7 @@ static int run_headless(const struct learn *learn)
     return worst;
 }
 
-/* ---- with a dashboard ---- */
+/* ---- for a reader ---- */
 
 static void add_recording(struct shown_parts *shown, struct recording *recording)
 {
@@ -115,13 +116,49 @@ static int show_lessons(const struct learn *learn, struct shown_parts *shown)
     return EXIT_OK;
 }
 
+/* Record the chosen lessons without a dashboard. */
+static int record_lessons(const struct learn *learn, struct shown_parts *shown)
+{
+    struct lesson_config config = { .dashboard = learn->dashboard,
+                                    .is_headless = true,
+                                    .enter_label = "continues" };
+    for (uint32_t index = 0; index < lesson_count * LESSON_PARTS; index++) {
+        struct recording *recording = NULL;
+        int code;
+        if (!is_chosen(learn, index)) continue;
+        config.number = index / LESSON_PARTS + 1;
+        config.part = part_at(index);
+        if (index % LESSON_PARTS == 0)
+            fprintf(stderr, "Recording lesson %u: %s\n", config.number,
+                    lessons[config.number - 1].title);
+        enum lesson_end end = lesson_run(&config, &code, &recording);
+        add_recording(shown, recording);
+        if (end == LESSON_END_QUIT) err_set(ERR_INPUT, "interrupted");
+        if (end == LESSON_END_REPEAT)
+            err_set(ERR_SYSTEM, "lesson %u did not go as planned; the machine may be too busy",
+                    config.number);
+        if (end != LESSON_END_NEXT) return subcommand_fail("learn");
+    }
+    return EXIT_OK;
+}
+
+static err_t save_lessons(const struct export_options *exports, const struct shown_parts *shown)
+{
+    err_t err = export_write(exports, shown->recordings, shown->count);
+    if (err == ERR_OK && exports->html != NULL)
+        fprintf(stderr, "Saved the web page: %s\n", exports->html);
+    if (err == ERR_OK && exports->cast != NULL)
+        fprintf(stderr, "Saved the asciicast: %s\n", exports->cast);
+    return err;
+}
+
 static int run_guided(const struct learn *learn)
 {
     struct shown_parts shown = { 0 };
-    if (terminal_check() != ERR_OK) return subcommand_fail("learn");
-    int code = show_lessons(learn, &shown);
-    if (shown.count > 0 && export_write(&learn->exports, shown.recordings, shown.count) != ERR_OK)
-        code = subcommand_fail("learn");
+    if (!learn->is_headless && terminal_check() != ERR_OK) return subcommand_fail("learn");
+    int code = learn->is_headless ? record_lessons(learn, &shown) : show_lessons(learn, &shown);
+    bool saves = shown.count > 0 && (code == EXIT_OK || !learn->is_headless);
+    if (saves && save_lessons(&learn->exports, &shown) != ERR_OK) code = subcommand_fail("learn");
     for (size_t i = 0; i < shown.count; i++) recording_free(shown.recordings[i]);
     free(shown.recordings);
     return code;
@@ -135,18 +172,20 @@ int learn_main(int argc, char **argv)
         "RPCs, and more. Start with lesson N (default: 1). The cluster's clock is stopped while "
         "you read. Enter continues, and speeds up a running lesson. Backspace returns to the "
         "previous page and shows the cluster as it was then. All other dashboard keys work "
-        "as usual.",
+        "as usual; b shows big type for projectors.",
         0, 1
     };
     struct learn learn = { .dashboard = dashboard_defaults("learn") };
-    bool is_headless = false, lists = false;
+    bool lists = false;
     learn.dashboard.name = "learn";
     const struct option_rows display = dashboard_option_rows(&learn.dashboard),
                              live = dashboard_live_option_rows(&learn.dashboard);
     const struct option_row rows[] = {
         { "list", 0, NULL, "list the lessons", .flag = &lists },
-        { "headless", 0, NULL, "run the lessons as tests, without a dashboard (TAP 14)",
-          .flag = &is_headless },
+        { "headless", 0, NULL,
+          "open no dashboard: record lesson N or all lessons for --html or --cast, or else run "
+          "them as tests (TAP 14)",
+          .flag = &learn.is_headless },
         name_option_row("name of the cluster (default: learn)", &learn.dashboard.name),
         html_option_row(&learn.exports),
         cast_option_row(&learn.exports),
@@ -160,10 +199,6 @@ int learn_main(int argc, char **argv)
         number_parse("lesson", argv[first], 1, lesson_count, &learn.number) != ERR_OK)
         return subcommand_fail("learn");
     if (lists) return list_lessons();
-    if (is_headless && export_option_name(&learn.exports) != NULL) {
-        err_set(ERR_INPUT, "%s requires the dashboard; without it, record a plan with ringside run",
-                export_option_name(&learn.exports));
-        return subcommand_fail("learn");
-    }
-    return is_headless ? run_headless(&learn) : run_guided(&learn);
+    bool tests = learn.is_headless && export_option_name(&learn.exports) == NULL;
+    return tests ? run_tests(&learn) : run_guided(&learn);
 }

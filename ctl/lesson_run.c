@@ -15,6 +15,8 @@
 
 /* The clock's rate after the reader has pressed Enter while the lesson runs. */
 enum { FAST_PPM = 4 * PPM };
+/* Real time in which the peers can finish their turns before a page is recorded. */
+static const uint64_t SETTLE_NS = NS_PER_S / 5;
 
 struct running_lesson {
     /* must be the first member, because functions of the backend convert a pointer to it into a
@@ -67,6 +69,7 @@ static void show_page(struct running_lesson *lesson, enum lesson_state state, co
     lesson->continued = lesson->reader.continued;
     page->state = state;
     page->says++;
+    page->time_ns = lesson->live.cluster_ns;
     page->pane = pane;
     snprintf(page->text, sizeof(page->text), "%s", text);
     snprintf(page->enter, sizeof(page->enter), "%s", enter);
@@ -140,7 +143,22 @@ static bool dashboard_has_exited(struct running_lesson *lesson)
 
 static bool reader_has_left(struct running_lesson *lesson)
 {
-    return lesson->supervisor.stop || lesson->reader.has_left_part || dashboard_has_exited(lesson);
+    return lesson->supervisor.stop || lesson->reader.has_left_part ||
+           (!lesson->config->is_headless && dashboard_has_exited(lesson));
+}
+
+/* Supervise the cluster until something happens, or until real time `until_ns`. Without a
+ * dashboard, also take the reader's place: record the current page, and continue. */
+static void supervise(struct running_lesson *lesson, uint64_t until_ns)
+{
+    if (!lesson->config->is_headless || lesson->page.state == LESSON_RUNS) {
+        supervisor_poll(&lesson->supervisor, until_ns);
+        return;
+    }
+    uint64_t end_ns = real_now_ns() + SETTLE_NS;
+    while (real_now_ns() < end_ns) supervisor_poll(&lesson->supervisor, end_ns);
+    recorder_read(&lesson->recorder, real_now_ns());
+    lesson->reader.continued++;
 }
 
 /* Show the closing text. The clock runs, and the reader can try things out. Return false if the
@@ -168,7 +186,6 @@ static bool say_closing(struct running_lesson *lesson, const struct interpreter_
 
 static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const struct plan *plan)
 {
-    struct supervisor *supervisor = &lesson->supervisor;
     lesson->closing = &plan->steps[plan->count - 1];
     CHECK(lesson->closing->kind == STEP_SAY);
     struct interpreter *interpreter = interpreter_open(&lesson->live.backend, plan, NULL);
@@ -176,12 +193,11 @@ static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const
     while (!(has_left = reader_has_left(lesson)) && interpreter_poll(interpreter) == PLAN_GOING) {
         limit_clock(lesson, interpreter_current_step(interpreter));
         if (lesson->page.state == LESSON_RUNS) speed_up(lesson);
-        supervisor_poll(supervisor,
-                        live_backend_real_ns(&lesson->live, interpreter_wake_ns(interpreter)));
+        supervise(lesson, live_backend_real_ns(&lesson->live, interpreter_wake_ns(interpreter)));
     }
     if (!has_left) is_as_planned = say_closing(lesson, interpreter_result(interpreter));
     while (!has_left && !has_continued(lesson)) {
-        supervisor_poll(supervisor, real_now_ns() + NS_PER_S);
+        supervise(lesson, real_now_ns() + NS_PER_S);
         has_left = reader_has_left(lesson);
     }
     interpreter_close(interpreter);
@@ -204,7 +220,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
                      .bug = config->part->bug != NULL ? bug_find(config->part->bug) : NULL,
                      .preset = preset_find(plan->preset),
                      .log_limit = plan->log_limit },
-        .listen = true,
+        .listen = !config->is_headless,
         .topics = TOPICS_DEFAULT,
     };
     err_t err = supervisor_open(&supervisor_config, &lesson->supervisor);
@@ -221,6 +237,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     lesson->live.backend.trace_step = NULL; /* the reader of a lesson does not see its plan */
     lesson->record_failure = lesson->live.backend.record_failure;
     lesson->live.backend.record_failure = record_failure;
+    if (config->is_headless) return ERR_OK;
     lesson->dashboard = dashboard_fork(&config->dashboard);
     if (lesson->dashboard > 0) return ERR_OK;
     supervisor_close(&lesson->supervisor);

@@ -55,7 +55,7 @@ void recorder_add_event(struct recorder *recorder, const struct trace_event *eve
 
 /* ---- live ---- */
 
-static void read_events(struct recorder *recorder, uint64_t now_ns)
+void recorder_read(struct recorder *recorder, uint64_t now_ns)
 {
     struct trace_event event;
     reader_read(recorder->reader, now_ns);
@@ -70,7 +70,7 @@ static void read_events(struct recorder *recorder, uint64_t now_ns)
 static void poll_live(void *state, uint64_t now_ns)
 {
     struct recorder *recorder = state;
-    if (now_ns - recorder->polled_ns >= POLL_NS) read_events(recorder, now_ns);
+    if (now_ns - recorder->polled_ns >= POLL_NS) recorder_read(recorder, now_ns);
 }
 
 static void end_live(void *state)
@@ -88,7 +88,7 @@ err_t recorder_open_live(struct recorder *recorder, struct supervisor *superviso
     recorder->reader = reader_new(region);
     recorder->reader->model->recording = recorder->recording;
     recorder->reader->model->texts = recording_texts(recorder->recording);
-    recorder->reader->every_message = true;
+    recorder->reader->only_records = true;
     supervisor->recorder.state = recorder;
     supervisor->recorder.poll = poll_live;
     supervisor->recorder.end = end_live;
@@ -102,7 +102,7 @@ void recorder_end(struct recorder *recorder, const char *invariant, const char *
     char sentence[VIOLATION_TEXT];
     add_batch(recorder);
     if (recorder->reader != NULL) {
-        read_events(recorder, real_now_ns());
+        recorder_read(recorder, real_now_ns());
         recording_set_violation(recorder->recording,
                                 recorder->reader->model->cluster.page.first_violation);
     }

@@ -28,6 +28,8 @@ err_t recorder_open(struct recorder *recorder, const struct record_head *head,
 /* Open a recorder for a live cluster. The supervisor polls it from now on. */
 err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
                          const struct export_options *exports);
+/* Record the new events of a live cluster at once. `now_ns` is the real time. */
+void recorder_read(struct recorder *recorder, uint64_t now_ns);
 /* Add an event or a message of a simulated cluster. Events with the same time may be added in any
  * order. */
 void recorder_add_event(struct recorder *recorder, const struct trace_event *event);

@@ -154,7 +154,7 @@ static const struct figure {
 static void read_log(const char *frame, uint32_t id, char log[COLUMNS])
 {
     char label[8];
-    const char *line = strstr(frame, "terms in log"); /* the next line contains the indexes */
+    const char *line = strstr(frame, " log: "); /* the next line contains the indexes */
     size_t used = 0;
     snprintf(label, sizeof(label), "%2u ", id);
     log[0] = '\0';

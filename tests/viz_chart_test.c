@@ -89,7 +89,7 @@ static void text_chart_contains_every_event(void **state)
     assert_int_equal(count_matches(text, " of 5 votes suffice"),
                      events_of(TRACE_BECAME_LEADER, TRACE_BECAME_LEADER));
     assert_true(count_matches(text, ", again") > 0);
-    assert_true(count_matches(text, "host kills") == 1);
+    assert_true(count_matches(text, "action: kill") == 1);
     free(text);
 }
 
@@ -346,7 +346,7 @@ static void terminal_recording_contains_all_frames_and_marks(void **state)
     static struct screen screen;
     struct selection selection = SELECTION_ALL;
     struct export_options exports = { .cast = sandbox_path("a.cast") };
-    assert_int_equal(film_paint(kept.recording, &selection, keep_frame, NULL), ERR_OK);
+    assert_int_equal(film_paint(kept.recording, &selection, true, keep_frame, NULL), ERR_OK);
     assert_int_equal(export_write(&exports, &kept.recording, 1), ERR_OK);
     FILE *file = fopen(exports.cast, "re");
     json_t *head = json_loadf(file, JSON_DISABLE_EOF_CHECK, NULL), *event;

@@ -148,10 +148,10 @@ static void click_selects_an_entry(void **state)
     type_keys(view, model, "\xf9");
     WINDOW *window = newpad(24, 80);
     paint_frame(window, model, view, &hits);
-    const struct hit *column = hits_find(&hits, 3, 53), *row = hits_find(&hits, 15, 40);
+    const struct hit *column = hits_find(&hits, 3, 64), *row = hits_find(&hits, 15, 40);
     assert_int_equal(column->kind, HIT_ENTRY);
     mouse_click(view, model, column, false);
-    assert_int_equal(cursor_index(view, model), 7);
+    assert_int_equal(cursor_index(view, model), 11);
     assert_int_equal(row->kind, HIT_ENTRY);
     mouse_click(view, model, row, false);
     assert_int_equal(cursor_index(view, model), 10);
@@ -399,7 +399,7 @@ static void log_pane_matches_the_cluster(void **state)
     static const char *const now[] = { "put color red", "\"hello\"", "put size \"\\x0a b000",
                                        "000...", NULL };
     static const char *const then[] = { "put color red", "!hello", NULL };
-    static const char *const first[] = { "put color red", "123        123      123        123",
+    static const char *const first[] = { "put color red", "1 2 3      1 2 3     1 2 3       1 2 3",
                                          "color=red", NULL };
     UNUSED(state);
     const char *const words[] = { "--preset", "lab", "--data", sandbox_path("data"), NULL };

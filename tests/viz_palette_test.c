@@ -5,8 +5,22 @@
 #include "tests/harness/group.h"
 #include "viz/export/cells.h"
 
+static double hue_of(int color)
+{
+    unsigned rgb = color_rgb(color, 0);
+    double red = rgb >> 16, green = rgb >> 8 & 0xff, blue = rgb & 0xff;
+    return atan2(sqrt(3) * (green - blue), 2 * red - green - blue) * 180 / M_PI;
+}
+
+/* Return the angle between the hues of two colors, in degrees. */
+static double hue_distance(int color, int other)
+{
+    double angle = fabs(hue_of(color) - hue_of(other));
+    return MIN_OF(angle, 360 - angle);
+}
+
 /* The colors of terms are not used for anything else. Eight consecutive terms have different
- * colors, and a term has the same color as text and as the background of committed entries. */
+ * colors, and a term has the same hue as text and as the background of committed entries. */
 static void colors_of_terms_are_not_those_of_states(void **state)
 {
     static const enum ink states[] = { INK_LEADER, INK_STALE_LEADER, INK_CANDIDATE,
@@ -17,7 +31,7 @@ static void colors_of_terms_are_not_those_of_states(void **state)
         int color, other, background;
         ink_colors(ink_of_committed(term), &other, &background);
         ink_colors(ink_of_term(term), &color, &other);
-        assert_int_equal(color, background);
+        assert_true(hue_distance(color, background) < 20);
         for (uint64_t later = term + 1; later < term + 8; later++) {
             ink_colors(ink_of_term(later), &other, &background);
             assert_true(color != other);
@@ -29,24 +43,16 @@ static void colors_of_terms_are_not_those_of_states(void **state)
     }
 }
 
-/* Return the hue of a term's color as an angle in degrees. */
-static double term_hue(uint64_t term)
-{
-    int color, background;
-    ink_colors(ink_of_term(term), &color, &background);
-    unsigned rgb = color_rgb(color, 0);
-    double red = rgb >> 16, green = rgb >> 8 & 0xff, blue = rgb & 0xff;
-    return atan2(sqrt(3) * (green - blue), 2 * red - green - blue) * 180 / M_PI;
-}
-
 /* Logs often contain entries of such terms next to each other. */
 static void nearby_terms_have_different_hues(void **state)
 {
     UNUSED(state);
     for (uint64_t term = 0; term < 8; term++)
         for (uint64_t later = term + 1; later <= term + 3; later++) {
-            double angle = fabs(term_hue(term) - term_hue(later));
-            assert_true(MIN_OF(angle, 360 - angle) > 40);
+            int color, other, background;
+            ink_colors(ink_of_term(term), &color, &background);
+            ink_colors(ink_of_term(later), &other, &background);
+            assert_true(hue_distance(color, other) > 40);
         }
 }
 

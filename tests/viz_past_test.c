@@ -216,7 +216,7 @@ static void candidates_do_not_push_out_a_fault(void **state)
     struct view *view = new_view(model, true);
     view_show_pane(view, PANE_EVENTS);
     char *frame = frame_text(model, view, 100, 30);
-    assert_non_null(strstr(frame, "pauses 1"));
+    assert_non_null(strstr(frame, "pause 1"));
     assert_non_null(strstr(frame, "candidate in term 99"));
     assert_non_null(strstr(frame, "candidate in term 100"));
     free(frame);
@@ -262,7 +262,7 @@ static void split_vote_stays_in_the_event_list(void **state)
     type_keys(view, model, "\xf2/split");
     char *frame = frame_text(model, view, 100, 30);
     assert_non_null(
-        strstr(frame, "12   split the vote in term 1: none of them can get 3 of 4 votes"));
+        strstr(frame, "1,2 split the vote in term 1: none of them can get 3 of 4 votes"));
     free(frame);
     free(view);
     model_free(model);
@@ -348,33 +348,18 @@ static void past_does_not_report_writes_as_lost(void **state)
     recording_free(recording);
 }
 
-static void old_election_can_be_replayed_if_its_key_has_room(void **state)
+static void key_that_replays_an_election_is_shown(void **state)
 {
-    static const struct {
-        uint64_t age_ns;
-        int columns;
-        bool shown;
-    } rows[] = { { NS_PER_S, 80, true },
-                 { 60 * NS_PER_S, 80, false },
-                 { 60 * NS_PER_S, 120, true } };
     UNUSED(state);
-    struct recording *recording = sample_recording(0, 0);
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
-    struct trace_event event = {
-        .time_ns = model->cluster.time_ns, .kind = TRACE_BECAME_LEADER, .self = 2, .term = 4
-    };
-    feed_add(&model->feed, &event);
-    model->recording = recording;
-    for (size_t i = 0; i < COUNT(rows); i++) {
-        model->cluster.time_ns = event.time_ns + rows[i].age_ns;
-        char *frame = frame_text(model, view, rows[i].columns, 24);
-        assert_int_equal(strstr(frame, "v replay") != NULL, rows[i].shown);
-        free(frame);
-    }
+    char *small = frame_text(model, view, 80, 24), *large = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(small, "v replay"));
+    assert_non_null(strstr(large, "v replay election"));
+    free(small);
+    free(large);
     free(view);
     free(model);
-    recording_free(recording);
 }
 
 int main(void)
@@ -391,7 +376,7 @@ int main(void)
         cmocka_unit_test(dashboard_moves_to_a_typed_time),
         cmocka_unit_test(timeline_marks_writes_but_not_reads),
         cmocka_unit_test(past_does_not_report_writes_as_lost),
-        cmocka_unit_test(old_election_can_be_replayed_if_its_key_has_room),
+        cmocka_unit_test(key_that_replays_an_election_is_shown),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

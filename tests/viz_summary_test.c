@@ -22,6 +22,11 @@ static void set_cut(struct cluster_state *state, uint32_t a, uint32_t b)
     state->link[a][b].rule.cut = state->link[b][a].rule.cut = 1;
 }
 
+static void cannot_receive(struct cluster_state *state)
+{
+    for (uint32_t from = 1; from < 5; from++) state->link[from][5].rule.cut = 1;
+}
+
 static void one_dead(struct cluster_state *state)
 {
     set_dead(state, 5);
@@ -180,6 +185,8 @@ static const struct summary_row {
     { "a vote that is not split, because a peer has won it and died", winner_dead,
       "No leader for 0.3 s. Peers 1 and 3 ask for votes in term 12. Peer 2 is dead.", 3,
       "candidate" },
+    { "links that are cut in one direction", cannot_receive,
+      "Peer 2 leads term 4. Peer 5 can send, but not receive.", 5, "follower" },
     { "a leader that is cut off", leader_cut_off, "Peer 2 leads term 4, but is cut off.", 2,
       "leader (cut)" },
     { "a leader that is cut off, and a newer term", leader_cut_off_in_old_term,

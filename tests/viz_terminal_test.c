@@ -268,8 +268,8 @@ static void keys_and_resizes_are_handled(void **state)
     ioctl(terminal->master, TIOCSWINSZ, &small);
     at = expect(terminal, at, "too small");
     ioctl(terminal->master, TIOCSWINSZ, &large);
-    /* the dashboard shows this column only on wide screens */
-    at = expect(terminal, at, "last entry");
+    /* the dashboard shows the keys of the panes only on wide screens */
+    at = expect(terminal, at, "F10");
     type(terminal, "q");
     assert_int_equal(terminal_wait(terminal), 0);
     assert_given_back(terminal);

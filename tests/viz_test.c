@@ -176,8 +176,8 @@ static void filter_is_visible(void **state)
     struct view *view = new_view(model, true);
     type_keys(view, model, "/becomes candidate\nf");
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, " /becomes candidate   routine hidden"));
-    assert_non_null(strstr(text, " lanes numbers log faults "));
+    assert_non_null(strstr(text, " /becomes candidate  routine hidden"));
+    assert_non_null(strstr(text, " lanes  numbers  log  faults"));
     free(text);
     free(view);
     free(model);
@@ -217,7 +217,7 @@ static void writes_do_not_cover_the_marks(void **state)
 {
     static const struct {
         int columns, rows, marks; /* `marks` is the row with the marks, counted from the bottom */
-    } sizes[] = { { 80, 24, 3 }, { 120, 40, 4 } };
+    } sizes[] = { { 80, 24, 2 }, { 120, 40, 4 } };
     UNUSED(state);
     struct model *model = scene_timeline();
     for (size_t i = 0; i < COUNT(sizes); i++) {
@@ -226,12 +226,12 @@ static void writes_do_not_cover_the_marks(void **state)
         char *before = frame_text(model, view, columns, rows);
         const char *marks = row_from_bottom(before, rows, sizes[i].marks);
         size_t length = strcspn(marks, "\n");
-        assert_true(length > 0);
+        assert_non_null(memmem(marks, length, " term ", 6));
         for (size_t write = 0; write < WRITES; write++) {
             view->writes.write[write] = (struct write){ .line = "put a b", .visible = true };
             char *after = frame_text(model, view, columns, rows);
-            assert_memory_equal(row_from_bottom(after, rows, sizes[i].marks), marks, length);
-            assert_non_null(strstr(after, "write put a b"));
+            assert_non_null(memmem(after, strlen(after), marks, length));
+            assert_non_null(strstr(after, "sent: put a b"));
             free(after);
         }
         free(before);
@@ -258,8 +258,8 @@ static void long_texts_lose_details_at_the_end(void **state)
     }
 }
 
-/* Long timeouts, such as the hours in the `hand` preset, are shown in seconds. */
-static void long_timers_are_in_seconds(void **state)
+/* Long timeouts, such as the hours in the `hand` preset, are shown in minutes. */
+static void long_timers_are_in_minutes(void **state)
 {
     UNUSED(state);
     struct model *model = scene_fresh();
@@ -268,7 +268,7 @@ static void long_timers_are_in_seconds(void **state)
     model->cluster.peer[3].page.timer_deadline_ns = model->cluster.time_ns + 6699 * NS_PER_S;
     char *text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, " in 10.0 s\n"));
-    assert_non_null(strstr(text, " in 6699 s\n"));
+    assert_non_null(strstr(text, " in 112min\n"));
     free(text);
     free(view);
     free(model);
@@ -384,7 +384,7 @@ static void too_many_messages_are_omitted(void **state)
             round * MANY, TRACE_BECAME_LEADER, 1, 0, 0, round + 1, 0, 0, 0, 0
         };
         trace_write(region_trace(region, 1), &led);
-        reader->every_message = round == 2;
+        reader->only_records = round == 2;
         reader_read(reader, now_ns);
         assert_int_equal(model->numbers.elections, round + 1);
         assert_int_equal(model->numbers.left_out, round == 0 ? 0 : MANY);
@@ -481,7 +481,7 @@ int main(void)
                                          cmocka_unit_test(writes_and_faults_move_no_pane),
                                          cmocka_unit_test(writes_do_not_cover_the_marks),
                                          cmocka_unit_test(long_texts_lose_details_at_the_end),
-                                         cmocka_unit_test(long_timers_are_in_seconds),
+                                         cmocka_unit_test(long_timers_are_in_minutes),
                                          cmocka_unit_test(frame_shows_the_content_of_a_region),
                                          cmocka_unit_test(many_events_do_not_hide_rare_ones),
                                          cmocka_unit_test(too_many_messages_are_omitted),

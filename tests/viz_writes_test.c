@@ -219,12 +219,38 @@ static void reply_is_shown_in_the_row_of_its_write(void **state)
     free(model);
 }
 
+static void follower_names_its_leader(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    writes_add(&writes, model, "put a b on 1", 1);
+    assert_true(writes_reply(&writes, model, "put a b on 1: the peer is not the leader", false));
+    assert_non_null(strstr(writes.write[0].status, "try \"on 2\""));
+    free(model);
+}
+
+static void fast_write_is_shown_next_to_a_waiting_one(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    writes_add(&writes, model, "put a b on 1", 1);
+    model->now_ns += NS_PER_S;
+    writes_update(&writes, model);
+    writes_add(&writes, model, "put a c on 2", 2);
+    assert_true(writes_reply(&writes, model, "put a c on 2: committed", true));
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest others[] = {
         cmocka_unit_test(write_stays_visible_when_its_client_gives_up),
         cmocka_unit_test(write_is_not_lost_if_another_leader_has_it),
         cmocka_unit_test(write_can_be_committed_after_its_client_gives_up),
+        cmocka_unit_test(follower_names_its_leader),
+        cmocka_unit_test(fast_write_is_shown_next_to_a_waiting_one),
         cmocka_unit_test(paused_leader_is_named),
         cmocka_unit_test(reply_is_shown_in_the_row_of_its_write),
     };

@@ -115,7 +115,7 @@ static void keys_are_those_of_the_dashboard(void **state)
     assert_int_equal(number("current"), election + 1);
     browser_press(browser, "ArrowLeft");
     browser_press(browser, "}");
-    assert_value("frames[current].caption.startsWith('host kills')", "true");
+    assert_value("frames[current].caption.startsWith('action: kill')", "true");
     browser_press(browser, "<");
     browser_press(browser, "<");
     assert_int_equal(number("current"), election);
@@ -220,6 +220,8 @@ static void page_contains_the_text_of_a_lesson(void **state)
     browser_visit(
         browser, url,
         "document.title.startsWith('tested') && typeof current == 'number' && current >= 0");
+    assert_value("byId('number').textContent", "page 1 of 1");
+    browser_press(browser, "Home");
     assert_value("byId('lesson').hidden", "true");
     browser_press(browser, "Enter");
     assert_value("byId('lesson').hidden", "false");
@@ -227,6 +229,30 @@ static void page_contains_the_text_of_a_lesson(void **state)
     assert_value("byId('text').querySelector('kbd').textContent", "q");
     assert_value("document.querySelector('#chapters [aria-current=true] span').textContent",
                  "It is over.");
+}
+
+/* Lesson 8 has two parts with five pages each. */
+static void recorded_lesson_can_be_read_on_a_phone(void **state)
+{
+    char url[512];
+    UNUSED(state);
+    if (browser == NULL) skip();
+    struct output output = RUN("learn", "8", "--headless", "--html", sandbox_path("figure8.html"));
+    if (output.code != 0) fail_msg("%s", output.err);
+    assert_contains(output.err, "figure8.html");
+    snprintf(url, sizeof(url), "file://%s", sandbox_path("figure8.html"));
+    browser_set_screen(browser, &looks[0]);
+    browser_visit(
+        browser, url,
+        "document.title.startsWith('learn') && typeof current == 'number' && current >= 0");
+    assert_value("byId('number').textContent", "page 1 of 10");
+    browser_click(browser, "[data-do=page]");
+    assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
+    assert_value("screenBox.textContent.includes('Figure 8 (a)')", "false");
+    assert_value("screenBox.children[3].textContent.slice(0, PHONE_COLUMNS).includes('[2]')",
+                 "true");
+    browser_click(browser, "[data-do=page-back]");
+    assert_value("byId('number').textContent", "page 1 of 10");
 }
 
 static void page_causes_no_errors(void **state)
@@ -245,6 +271,7 @@ int main(void)
         cmocka_unit_test(controls_stay_in_place),
         cmocka_unit_test(mouse_and_touch_work),
         cmocka_unit_test(page_contains_the_text_of_a_lesson),
+        cmocka_unit_test(recorded_lesson_can_be_read_on_a_phone),
         cmocka_unit_test(page_causes_no_errors),
     };
     return cmocka_run_group_tests(tests, open_page, close_page);

@@ -139,10 +139,15 @@ bool strip_owns_command(const struct view *view)
 
 /* ---- strip ---- */
 
+static const char *shown_text(const struct view *view)
+{
+    return strip_is_active(view) ? shown(&view->strip)->text : "The cluster is being prepared.";
+}
+
 int strip_rows(const struct view *view, int columns)
 {
-    if (!strip_is_active(view)) return 0;
-    const char *text = shown(&view->strip)->text;
+    if (view->strip.lesson.state == LESSON_NONE || view->strip.is_hidden) return 0;
+    const char *text = shown_text(view);
     /* if possible, use the same height for all pages, so that the rest of the screen does not
      * move */
     int rows = 1, length;
@@ -176,6 +181,7 @@ static void paint_title(const struct area *area, const struct view *view)
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u of %u", (unsigned)page->number,
                      (unsigned)page->count);
     put_text(area, 0, x, INK_BAR, ": %.*s", MAX_OF(area->columns - keys - x - 3, 0), page->title);
+    if (!strip_is_active(view)) return;
     x = area->columns - keys;
     if (back[0] != '\0') x = put_text(area, 0, x, INK_BAR_WARN, "%s", back) + 2;
     x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
@@ -199,5 +205,5 @@ void paint_strip(const struct area *area, const struct view *view)
 {
     if (area->rows == 0) return;
     paint_title(area, view);
-    paint_text(area, shown(&view->strip)->text);
+    paint_text(area, shown_text(view));
 }

@@ -28,6 +28,7 @@ struct lesson_strip {
     uint64_t changed_ns;
     /* Backspace was pressed on the first page; pressing it again restarts the previous part */
     bool confirm_restart;
+    bool is_hidden; /* a web page shows the text itself */
     struct strip_page pages[STRIP_PAGES];
 };
 struct view;

@@ -5,7 +5,6 @@
 #include "base/trace_text.h"
 #include "fault/command.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdarg.h>
@@ -78,6 +77,19 @@ void put_legend(const struct area *area, int y, const char *legend)
         x = put_whole(area, y, x, INK_QUIET, "%.*s", length, legend) + 1;
         for (legend += length; *legend == ' ';) legend++;
     }
+}
+
+int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph glyph,
+               const char *meaning)
+{
+    if (x + 2 + (int)strlen(meaning) > area->columns) return x;
+    return put_text(area, y, put_glyph(area, y, x, ink, glyph), INK_TITLE, " %s  ", meaning);
+}
+
+int put_title(const struct area *area, const char *title)
+{
+    put_fill(area, 0, 0, area->columns, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
+    return put_text(area, 0, 1, INK_STRONG, " %s ", title);
 }
 
 void row_begin(struct rows *rows, const char *label)
@@ -218,9 +230,8 @@ void text_shorten(char *text, size_t width)
     for (size_t i = strlen(text); i-- > 1 && strlen(text) > width;) {
         bool opens = strncmp(text + i, " (", 2) == 0;
         bool separates = text[i + 1] == ' ' && strchr(":;,", text[i]) != NULL;
-        bool counts = strncmp(text + i, " x", 2) == 0 && isdigit((unsigned char)text[i + 2]);
         inside = text[i] == ')' || (inside && !opens);
-        if (!inside && (opens || separates || counts)) text[i] = '\0';
+        if (!inside && (opens || separates)) text[i] = '\0';
     }
 }
 

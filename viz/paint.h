@@ -50,7 +50,9 @@ struct area {
 enum { SIDE_PANES = 4 };
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
-    struct area header, timeline, legend, peers, log, latest, pane, writes, strip, bottom;
+    struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
+    /* Only tall screens have these two: a title above the log, and a second row of keys. */
+    struct area log_title, actions;
     struct beside { /* panes shown next to the selected one, if there is room */
         enum pane pane;
         struct area area;
@@ -80,6 +82,11 @@ int put_whole(const struct area *area, int y, int x, enum ink ink, const char *f
     __attribute__((format(printf, 5, 6)));
 /* Draw the parts of a legend that fit. Two spaces separate the parts. */
 void put_legend(const struct area *area, int y, const char *legend);
+/* Draw a symbol and its meaning, if both fit. Return the column for the next symbol. */
+int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph glyph,
+               const char *meaning);
+/* Draw a line with a title across the first row. Return the column after the title. */
+int put_title(const struct area *area, const char *title);
 void put_fill(const struct area *area, int y, int x, int columns, enum ink ink, wchar_t character);
 /* Change the colors of text that is already drawn. */
 void put_colors(const struct area *area, int y, int x, int columns, enum ink ink);
@@ -125,6 +132,8 @@ const char *text_rule(const struct link_rule *rule, char *text, size_t size);
 
 /* Return the color of a peer: by its state if it is dead or paused, otherwise by its role. */
 enum ink peer_ink(const struct model *model, uint32_t peer);
+/* Return the same color as a background. */
+enum ink badge_ink(const struct model *model, uint32_t peer);
 
 /* Draw a peer's number in columns 1 and 2, and symbols in front of it if it is selected or marked.
  * A click on the row selects the peer. */
@@ -174,7 +183,10 @@ void paint_first_help(const struct layout *layout, const struct model *model,
                       const struct view *view);
 /* Draw the list of keys, commands and symbols. */
 void paint_help(const struct area *area, const struct view *view);
-void paint_bottom(const struct layout *layout, const struct model *model, const struct view *view);
+/* Draw the keys that are useful at the moment. */
+void paint_keys(const struct layout *layout, const struct model *model, const struct view *view);
+/* Draw the prompt or a message, if there is one. They cover the keys. */
+void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view);
 
 /* Erase `window` and draw a whole frame. `hits` receives the mouse targets, or is NULL. */
 void paint_frame(WINDOW *window, const struct model *model, const struct view *view,

@@ -9,10 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { BADGE_COLUMNS = 18, CIRCLE_MAX = 11, LABEL_MAX = 24 };
-enum {
-    SLOW_CLOCK = 10
-}; /* if the clock is this many times slower than usual, users have time to read labels */
+enum { BADGE_COLUMNS = 18, FRAMED_ROWS = 3, CIRCLE_MAX = 11, LABEL_MAX = 24 };
+/* if the clock is this many times slower than usual, users have time to read labels */
+enum { SLOW_CLOCK = 10 };
 
 struct point {
     int y, x;
@@ -30,7 +29,7 @@ struct circle {
     const struct model *model;
     const struct view *view;
     int badge_rows;
-    bool is_small;                   /* there are so few rows that lines must be short and thin */
+    bool is_small;                   /* there are so few rows that badges have no frames */
     struct point at[CIRCLE_MAX + 1]; /* the upper left cell of each peer's badge */
     bool *taken;           /* for each cell, whether a badge or a label is already drawn there */
     struct canvas *canvas; /* contains the links, and the tails of messages */
@@ -74,7 +73,7 @@ int cluster_columns(uint32_t peers)
 static bool circle_fits(const struct area *area, uint32_t peers)
 {
     return peers <= CIRCLE_MAX && area->columns >= cluster_columns(peers) &&
-           area->rows >= MAX_OF(6, 2 * side_badges(peers) + 1);
+           area->rows >= MAX_OF(6, 2 * side_badges(peers));
 }
 
 /* Return a link's color: cut, faulty or normal. */
@@ -91,15 +90,13 @@ static enum ink link_ink(const struct circle *circle, uint32_t from, uint32_t to
 static struct path path_of(const struct circle *circle, uint32_t from, uint32_t to)
 {
     /* Lines start and end in the middle of a row, like the messages on them. */
-    const double above = 1.5, below = circle->badge_rows - above;
+    const double half = circle->badge_rows / 2.0;
     const struct point *a = &circle->at[from], *b = &circle->at[to];
     double dy = b->y - a->y, dx = b->x - a->x, length = hypot(2 * dy, dx);
     double aside = link_ink(circle, from, to) == link_ink(circle, to, from) ? 0 : 1 / length;
     double side = dx != 0 ? BADGE_COLUMNS / 2.0 / fabs(dx) : 1;
-    double begin = MIN_OF(dy != 0 ? (dy > 0 ? below : above) / fabs(dy) : 1, side);
-    double end = 1 - MIN_OF(dy != 0 ? (dy > 0 ? above : below) / fabs(dy) : 1, side);
-    end = MAX_OF(begin, end);
-    return (struct path){ a->y + above + dy * begin + aside * dx / 2,
+    double begin = MIN_OF(dy != 0 ? half / fabs(dy) : 1, side), end = MAX_OF(begin, 1 - begin);
+    return (struct path){ a->y + half + dy * begin + aside * dx / 2,
                           a->x + BADGE_COLUMNS / 2.0 + dx * begin - aside * 2 * dy,
                           dy * (end - begin), dx * (end - begin) };
 }
@@ -141,17 +138,14 @@ static bool is_drawn(const struct circle *circle, uint32_t a, uint32_t b)
     return there != INK_FAINT && (there != INK_FAULT || !is_all_faulty(cluster));
 }
 
-/* Draw a link. Even without colors, cuts look different. In a small circle, draw only the cells
- * around the mark of a cut link. */
+/* Draw a link. The line is dotted if the link is cut or ends at a dead peer. */
 static void draw_link(const struct circle *circle, uint32_t from, uint32_t to)
 {
-    enum { CUT_CELLS = 3 }; /* on each side of the mark */
+    const struct model_peer *peer = circle->model->cluster.peer;
     struct path path = path_of(circle, from, to);
     enum ink ink = link_ink(circle, from, to);
-    bool is_cut = ink == INK_DEAD, is_short = is_cut && circle->is_small;
-    double length = MAX_OF(hypot(2 * path.dy, path.dx), 2 * CUT_CELLS);
-    double half = is_short ? CUT_CELLS / length : 0.5;
-    canvas_line(circle->canvas, ink, is_cut && !is_short ? 4 : 2, &path, 0.5 - half, 0.5 + half);
+    bool works = ink != INK_DEAD && peer[from].process.alive && peer[to].process.alive;
+    canvas_line(circle->canvas, ink, works ? 1 : 3, &path, 0, 1);
 }
 
 /* ---- messages ---- */
@@ -202,6 +196,19 @@ static enum ink message_ink(const struct drawn_message *message)
     return message->is_lost ? INK_BAD : ink_of_message(&message->transit->sent);
 }
 
+/* Return true if a message would only make the picture restless at normal speed: an acknowledgment,
+ * or a heartbeat that cannot arrive. */
+static bool is_noise(const struct circle *circle, const struct transit *transit)
+{
+    const struct cluster_state *cluster = &circle->model->cluster;
+    const struct message_event *sent = &transit->sent;
+    if (circle->is_still || circle->model->past || transit->deliver_at_ns == TIME_NEVER)
+        return false;
+    const struct link_rule *rule = &cluster->link[sent->from][sent->to].rule;
+    if (is_acknowledgment(sent)) return link_rule_is_faultless(rule);
+    return is_heartbeat(sent) && (rule->cut || !cluster->peer[sent->to].process.alive);
+}
+
 /* Add a message if it is visible. */
 static void add_message(struct circle *circle, const struct transit *transit)
 {
@@ -212,7 +219,8 @@ static void add_message(struct circle *circle, const struct transit *transit)
     if (transit->end != 0 && !circle->model->past &&
         transit->ended_ns < circle->view->strip.continued_ns)
         return; /* the message was lost before the current page of the lesson appeared */
-    if (!message_position(circle->model, transit, &message->part)) return;
+    if (is_noise(circle, transit) || !message_position(circle->model, transit, &message->part))
+        return;
     bool has_arrived = transit->end == 0 ? message->part >= 1 : transit->end == TRACE_LOST_DEAD;
     bool is_event = circle->model->past && circle->model->play_ppm == 0;
     if (has_arrived && !is_event && !circle->model->cluster.peer[sent->to].process.alive)
@@ -437,11 +445,9 @@ static void paint_legend(const struct circle *circle, int y)
         { held, INK_PLAIN, GLYPH_HELD, "held message" },
         { copy, INK_PLAIN, GLYPH_COPY, "duplicate" },
     };
-    for (size_t i = 0, x = 1; i < COUNT(marks); i++) {
-        if (!marks[i].is_drawn) continue;
-        put_glyph(circle->area, y, (int)x, marks[i].ink, marks[i].glyph);
-        x = (size_t)put_text(circle->area, y, (int)x + 2, INK_TITLE, "%s", marks[i].meaning) + 2;
-    }
+    for (int i = 0, x = 1; i < (int)COUNT(marks); i++)
+        if (marks[i].is_drawn)
+            x = put_symbol(circle->area, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
 }
 
 /* ---- peers ---- */
@@ -462,22 +468,7 @@ static void paint_votes_or_timer(const struct area *area, int y, int x, int widt
         put_votes(area, y, x, width, model, id, 1);
 }
 
-/* Return the colors of a peer's badge. */
-static enum ink badge_ink(const struct model *model, uint32_t id)
-{
-    switch (peer_ink(model, id)) {
-    case INK_DEAD: return INK_DEAD;
-    case INK_QUIET: return INK_QUIET;
-    case INK_PAUSED: return INK_BADGE_PAUSED;
-    case INK_LEADER: return INK_BADGE_LEADER;
-    case INK_STALE_LEADER: return INK_BADGE_STALE_LEADER;
-    case INK_CANDIDATE: return INK_BADGE_CANDIDATE;
-    default: return INK_BADGE;
-    }
-}
-
-/* Draw the edge of a badge that is not filled. */
-static void paint_outline(const struct area *badge)
+static void paint_outline(const struct area *badge, enum ink ink)
 {
     static const enum glyph corners[2][2] = { { GLYPH_TOP_LEFT, GLYPH_TOP_RIGHT },
                                               { GLYPH_BOTTOM_LEFT, GLYPH_BOTTOM_RIGHT } };
@@ -485,9 +476,9 @@ static void paint_outline(const struct area *badge)
     for (int y = 0; y <= bottom; y++)
         for (int x = 0; x <= right; x++) {
             bool at_row = y == 0 || y == bottom, at_column = x == 0 || x == right;
-            if (at_row && at_column) put_glyph(badge, y, x, INK_PLAIN, corners[y > 0][x > 0]);
-            else if (at_row) put_glyph(badge, y, x, INK_PLAIN, GLYPH_RULE);
-            else if (at_column) put_glyph(badge, y, x, INK_PLAIN, GLYPH_LANE);
+            if (at_row && at_column) put_glyph(badge, y, x, ink, corners[y > 0][x > 0]);
+            else if (at_row) put_glyph(badge, y, x, ink, GLYPH_RULE);
+            else if (at_column) put_glyph(badge, y, x, ink, GLYPH_DIVIDER);
         }
 }
 
@@ -497,23 +488,27 @@ static struct area badge_area(const struct area *area, int y, int x, int rows)
     return area_part(area, y, x, rows, MIN_OF(BADGE_COLUMNS, area->columns - x));
 }
 
-/* Draw a peer's number, role and term, with its timer or votes. A one-row badge has no term. */
+/* Draw a peer's number and role. With FRAMED_ROWS, also draw a frame that contains its term and its
+ * timer or votes. */
 static void paint_badge(const struct area *badge, const struct model *model,
                         const struct view *view, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    int rows = badge->rows;
-    enum ink ink = badge_ink(model, id);
-    for (int row = 0; row < rows; row++) put_fill(badge, row, 0, badge->columns, INK_PLAIN, L' ');
-    if ((ink == INK_DEAD || ink == INK_QUIET) && rows > 1) paint_outline(badge);
-    put_peer(badge, 0, model, view, id);
-    int end = put_text(badge, 0, 3, INK_PLAIN, " %s ", summary_peer(&model->cluster, id));
-    if (peer->published && rows > 1)
-        end = put_text(badge, 1, 3, INK_PLAIN, " term %" PRIu64 " ", peer->page.term);
-    int begin = rows > 2 ? 4 : MAX_OF(end, 11);
-    paint_votes_or_timer(badge, rows - 1, begin, BADGE_COLUMNS - 1 - begin, model, id);
-    for (int row = 0; row < rows; row++) put_colors(badge, row, 0, badge->columns, ink);
-    put_hit(badge, 1, 0, rows - 1, badge->columns, (struct hit){ HIT_PEER, id, 0 });
+    int framed = badge->rows == FRAMED_ROWS;
+    struct area name = area_part(badge, 0, framed, 1, badge->columns - framed);
+    enum ink ink = peer_ink(model, id);
+    for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
+    if (framed) paint_outline(badge, ink == INK_PLAIN ? INK_QUIET : ink);
+    put_fill(&name, 0, 0, name.columns - framed, INK_PLAIN, L' ');
+    put_peer(&name, 0, model, view, id);
+    int end = put_text(&name, 0, 4, INK_PLAIN, "%s", summary_peer(&model->cluster, id));
+    put_colors(&name, 0, 0, MAX_OF(name.columns - framed, end), badge_ink(model, id));
+    put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
+    if (!framed || !peer->published) return;
+    struct area inside = area_part(badge, 1, 2, 1, badge->columns - 4);
+    int x =
+        put_text(&inside, 0, 0, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term) + 1;
+    if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
 }
 
 /* Draw badges in rows, for clusters that are too large for a circle. */
@@ -529,7 +524,7 @@ static void paint_grid(const struct area *area, const struct model *model, const
         int id = first * across + i + 1;
         if (id > (int)model->cluster.peers) return;
         struct area badge = badge_area(area, i / across * height, i % across * (BADGE_COLUMNS + 1),
-                                       MAX_OF(height - 1, 1));
+                                       height >= FRAMED_ROWS ? FRAMED_ROWS : 1);
         paint_badge(&badge, model, view, (uint32_t)id);
     }
 }
@@ -544,9 +539,10 @@ void paint_cluster(const struct area *area, const struct model *model, const str
         return;
     }
     bool is_roomy = area->rows >= MAX_OF(15, 5 * side_badges(peers));
-    inside.y += is_roomy;
-    inside.rows -= 1 + is_roomy;
-    circle.badge_rows = 2 + is_roomy;
+    int margin = area->rows > 3 * side_badges(peers) + 1;
+    inside.y += margin;
+    inside.rows -= 1 + margin;
+    circle.badge_rows = is_roomy ? FRAMED_ROWS : 1;
     circle.is_small = !is_roomy;
     circle.taken = calloc((size_t)inside.rows, (size_t)inside.columns);
     CHECK(circle.taken != NULL);

@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { INDEX = 2, INDEX_WIDTH = 7, TERM = 10, COMMAND = 16, COMMAND_MAX = 48, GAP = 2 };
+enum { INDEX = 1, INDEX_WIDTH = 7, TERM = 10, COMMAND = 16, COMMAND_MAX = 48, GAP = 2 };
 /* in clusters with more peers, show the size of a set instead of its members */
 enum { DIGITS_MAX = 9 };
 enum { ITEMS_MIN = 24 }; /* columns needed for the list of keys and values */
@@ -20,18 +20,25 @@ static const struct {
     size_t offset; /* offset of the column's set in struct entry_copies */
     bool in_narrow;
 } columns[] = {
-    { "in log of", offsetof(struct entry_copies, logs), true },
+    { "on peers", offsetof(struct entry_copies, logs), true },
     { "on disk", offsetof(struct entry_copies, durable), false },
     { "committed", offsetof(struct entry_copies, committed), true },
     { "applied", offsetof(struct entry_copies, applied), false },
 };
 
+/* Return the number of columns per peer in a set. Without spaces, "124" looks like one number. */
+static int peer_columns(const struct area *area, const struct model *model)
+{
+    return model->cluster.peers <= 5 || area->columns >= 2 * NARROW ? 2 : 1;
+}
+
 /* Return the width of a column with the gap before it, or 0 if there is no room for the column. */
 static int width_of(size_t column, const struct area *area, const struct model *model)
 {
     if (area->columns < NARROW && !columns[column].in_narrow) return 0;
-    return GAP + MAX_OF((int)strlen(columns[column].title),
-                        model->cluster.peers > DIGITS_MAX ? 5 : (int)model->cluster.peers);
+    int peers = (int)model->cluster.peers;
+    int width = peers > DIGITS_MAX ? 5 : (peers - 1) * peer_columns(area, model) + 1;
+    return GAP + MAX_OF((int)strlen(columns[column].title), width) + 1;
 }
 
 /* Return the column at which the sets of peers start. The command gets the remaining width, up to
@@ -51,8 +58,10 @@ static void put_set(const struct area *area, int y, int x, const struct model *m
         put_text(area, y, x, INK_PLAIN, "%u/%u", peer_count(set), model->cluster.peers);
         return;
     }
-    for (uint32_t id = 1; id <= model->cluster.peers; id++)
-        if (peer_in(set, id)) put_char(area, y, x + (int)id - 1, INK_PLAIN, L'0' + (wchar_t)id);
+    for (uint32_t id = 1; id <= model->cluster.peers; id++, x += peer_columns(area, model)) {
+        if (peer_in(set, id)) put_text(area, y, x, INK_PLAIN, "%u", id);
+        else put_glyph(area, y, x, INK_FAINT, GLYPH_DOT);
+    }
 }
 
 static void paint_titles(const struct area *area, const struct model *model)

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <wctype.h>
 
-enum { TIME_WIDTH = 10, SENTENCE_MAX = 320, BUSY = 100 };
+enum { TIME_WIDTH = 10, ACTORS_WIDTH = 7, SENTENCE_MAX = 320, BUSY = 100 };
 enum { ROOMY_ROWS = 16 }; /* with fewer rows, each event gets one row */
 
 struct sentence {
@@ -24,30 +24,17 @@ struct sentence {
     int rows;
 };
 
-/* Return the width of the actors in a line: "1345" in small clusters, "12 +3" in large ones, "host"
- * for the supervisor, "plan" for a step of the plan. */
-static int peers_width(const struct model *model)
-{
-    return model->cluster.peers > 9 ? 6 : MAX_OF((int)model->cluster.peers, 4);
-}
-
+/* Return the actors of an event in at most ACTORS_WIDTH columns: "1,3-5", "12 +3" if the list is
+ * too long, or the label of an event of the supervisor. */
 static const char *text_actors(uint32_t kind, peer_set selves, uint32_t peers, char text[32])
 {
-    size_t used = 0;
-    if (trace_topic(kind) == TOPIC_PLAN) return "plan";
-    if (selves == peer_bit(0)) return "host";
+    struct out out = { text, 32, 0 };
+    if (selves == peer_bit(0)) return feed_label(kind);
     selves &= peers_up_to(peers);
     text[0] = '\0';
-    for (uint32_t i = 1; i <= PEER_MAX; i++) {
-        if (!peer_in(selves, i)) continue;
-        if (peers <= 9) text[used++] = (char)('0' + i);
-        else {
-            uint32_t others = peer_count(selves) - 1;
-            snprintf(text, 32, others > 0 ? "%u +%u" : "%u", i, others);
-            return text;
-        }
-    }
-    text[used] = '\0';
+    feed_list_peers(&out, selves);
+    if (out.length > ACTORS_WIDTH)
+        snprintf(text, 32, "%d +%u", __builtin_ctzll(selves), peer_count(selves) - 1);
     return text;
 }
 
@@ -200,11 +187,7 @@ static void make_sentence(struct sentence *sentence, const struct feed_line *lin
     const struct trace_event *event = &line->event;
     const char *how = failure_of(event, model->cluster.page.first_violation),
                *death = death_of(event, model);
-    out.length = trace_event_text(event, sentence->text, sizeof(sentence->text));
-    if (peer_count(line->peers) > 1) {
-        trace_text_make_plural(sentence->text, sizeof(sentence->text));
-        out.length = strlen(sentence->text);
-    }
+    feed_describe(&out, event, line->peers);
     if (line->is_fault_step || event->kind == TRACE_LINKS_CHANGED)
         add_affected(&out, line->others & ~peer_bit(0));
     if (line->is_split_vote) put_split_vote(&out, event->term, model->cluster.peers);
@@ -213,9 +196,9 @@ static void make_sentence(struct sentence *sentence, const struct feed_line *lin
     explain_election(&out, &model->feed, event);
     if (how != NULL) put_failure(&out, how);
     if (death != NULL) out_add(&out, "; %s", death);
-    /* the range of entries already shows how many entries were proposed */
-    if (line->count > reports && event->kind != TRACE_PROPOSED)
-        out_add(&out, " x%" PRIu64, line->count);
+    /* in routine events, the indexes already show how much has happened */
+    if (line->count > reports && !feed_is_routine(event->kind))
+        out_add(&out, ", %" PRIu64 " times", line->count);
     add_commands(&out, event, model);
     sentence->time_ns = event->time_ns;
     sentence->kind = event->kind;
@@ -248,10 +231,12 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     if (events < BUSY) return 0;
     bool is_listed =
         proposed != NULL && entries_list_proposed(texts, proposed, commands, sizeof(commands));
-    snprintf(sentence->text, sizeof(sentence->text), "%s up to %" PRIu64 " x%" PRIu64 "%s%s",
-             committed > 0 ? "replicates and commits" : "appends",
-             committed > 0 ? committed : appended, events, is_listed ? ": " : "",
+    snprintf(sentence->text, sizeof(sentence->text), "%s up to %" PRIu64 "%s%s",
+             committed > 0 ? "commits entries" : "appends entries",
+             committed > 0 ? committed : appended, is_listed ? ": " : "",
              is_listed ? commands : "");
+    if (peer_count(sentence->peers) > 1)
+        trace_text_make_plural(sentence->text, sizeof(sentence->text));
     sentence->ink = INK_QUIET;
     return combined;
 }
@@ -303,9 +288,9 @@ static void paint_sentence(const struct area *area, int y, const struct sentence
     char text[32];
     int x = TIME_WIDTH + 1;
     if (!same_time) put_text(area, y, 1, INK_QUIET, "%s", text_time(sentence->time_ns, text));
-    put_text(area, y, x, INK_PLAIN, "%s",
+    put_text(area, y, x, sentence->ink, "%*s", ACTORS_WIDTH,
              text_actors(sentence->kind, sentence->peers, model->cluster.peers, text));
-    x += peers_width(model) + 1;
+    x += ACTORS_WIDTH + 1;
     int length;
     for (const char *rest = sentence->text; *rest != '\0'; y++) {
         const char *row = text_row(&rest, width, &length);
@@ -383,7 +368,7 @@ static int room_for_minor(const struct model *model, const struct view *view, in
 void paint_events(const struct area *area, const struct model *model, const struct view *view)
 {
     struct sentence sentences[256];
-    int indent = TIME_WIDTH + 1 + peers_width(model) + 1, rows = 0, count = 0;
+    int indent = TIME_WIDTH + 1 + ACTORS_WIDTH + 1, rows = 0, count = 0;
     int frequent_rows = room_for_frequent(model, view, area->rows);
     int minor_rows = room_for_minor(model, view, area->rows);
     if (area->rows <= 0 || area->columns < indent + 8) return;
@@ -447,7 +432,7 @@ static const struct feed_line *latest(const struct feed *feed)
     return found != NULL || feed->count == 0 ? found : &feed->lines[feed->count - 1];
 }
 
-/* Write "peer 2", "peers 3,4,5", "host" or "plan". */
+/* Write "peer 2", "peers 3-5" or "plan". */
 static int put_actors(const struct area *area, int x, const struct sentence *sentence,
                       const struct model *model)
 {
@@ -455,12 +440,7 @@ static int put_actors(const struct area *area, int x, const struct sentence *sen
     uint32_t count = peer_count(sentence->peers);
     const char *all = text_actors(sentence->kind, sentence->peers, model->cluster.peers, text);
     if (sentence->peers == peer_bit(0)) return put_text(area, 0, x, INK_PLAIN, "%s", all);
-    x = put_text(area, 0, x, INK_PLAIN, count > 1 ? "peers " : "peer ");
-    for (; *all != '\0'; all++)
-        x = put_text(area, 0, x, INK_PLAIN,
-                     isdigit(all[0]) && isdigit(all[1]) && model->cluster.peers <= 9 ? "%c," : "%c",
-                     *all);
-    return x;
+    return put_text(area, 0, x, INK_PLAIN, "peer%s %s", count > 1 ? "s" : "", all);
 }
 
 /* Omit details until a plan's failure fits in one row, but keep the first part of the reason. */
@@ -472,10 +452,9 @@ static void shorten_failure(char *text, size_t width)
 }
 
 /* Return true if an event's description needs a subject. Commands and failures do not. */
-static bool has_subject(uint32_t kind)
+static bool has_subject(const struct trace_event *event)
 {
-    return kind != TRACE_HELD && kind != TRACE_LINKS_CHANGED && kind != TRACE_INJECTED &&
-           kind != TRACE_UNSAFE && kind != TRACE_PLAN_FAILED;
+    return event->self != 0 ? event->kind != TRACE_HELD : event->kind == TRACE_PLAN_STEP;
 }
 
 void paint_latest(const struct area *area, const struct model *model, const struct view *view)
@@ -499,11 +478,13 @@ void paint_latest(const struct area *area, const struct model *model, const stru
                      recording_end(model->recording) - 1) +
             1;
     x = put_text(area, 0, x, INK_QUIET, "%s", text_time(sentence.time_ns, text)) + 1;
-    if (has_subject(line->event.kind)) x = put_actors(area, x, &sentence, model) + 1;
+    if (has_subject(&line->event)) x = put_actors(area, x, &sentence, model) + 1;
     if (sentence.ink != INK_BAD)
         shorten(sentence.text, line->event.kind, (size_t)(area->columns - x));
     else if (area->rows > 1) { /* for a failure, show the whole reason */
         const char *rest = sentence.text;
+        char *rule = strstr(sentence.text, ". The rule: ");
+        if (rule != NULL && rows_of(rest, (size_t)(area->columns - x)) > area->rows) *rule = '\0';
         for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
             const char *row = text_row(&rest, (size_t)(area->columns - x), &length);
             put_text(area, y, x, sentence.ink, "%.*s", length, row);

@@ -4,15 +4,12 @@
 #include <string.h>
 
 enum {
-    PANE_MIN = 6,    /* minimum height of the selected pane, with its title */
-    ROOMY_ROWS = 34, /* screens with at least this many rows have empty rows between their parts */
-    GRID_MIN = 24,   /* minimum width of the log next to the table of peers */
-    /* screens with at least this many columns have spaces between the names of panes */
-    ROOMY_TABS = 96,
-    /* screens with at least this many columns show the selected peer's number next to the names */
-    NUMBERED_TABS = 70,
-    LIST_ROWS = 9,  /* minimum rows of the events and of the log, with their titles */
-    RING_ROWS = 15, /* minimum size of the cluster picture with its title */
+    PANE_MIN = 6,     /* minimum height of the selected pane, with its title */
+    ROOMY_ROWS = 34,  /* screens with at least this many rows have empty rows between their parts */
+    GRID_MIN = 24,    /* minimum width of the log next to the table of peers */
+    ROOMY_TABS = 112, /* screens with at least this many columns show the key of each pane */
+    LIST_ROWS = 9,    /* minimum rows of the events and of the log, with their titles */
+    RING_ROWS = 13,   /* minimum size of the cluster picture with its title */
     RING_COLUMNS = 56,
 };
 
@@ -22,12 +19,13 @@ static int place_peers(struct layout *layout, const struct area *all, const stru
                        const struct view *view)
 {
     int roomy = all->rows >= ROOMY_ROWS, y = 2;
-    int most = all->rows - y - 3 - MAX_OF(PANE_MIN, all->rows / 4);
+    int most = all->rows - y - 2 - MAX_OF(PANE_MIN, all->rows / 4);
     layout->visible = (uint32_t)MIN_OF((int)model->cluster.peers, most);
     layout->top = first_visible(view->selected, layout->visible, model->cluster.peers);
     int rows = 1 + (int)layout->visible;
-    int table = peers_columns(all->columns - MAX_OF(GRID_MIN, 2 * all->columns / 5));
-    layout->legend = area_part(all, 1, 0, 1, all->columns);
+    int table = peers_columns(all->columns - MAX_OF(GRID_MIN, all->columns / 3));
+    layout->log_title = area_part(all, 1, table, roomy, all->columns - table);
+    layout->legend = area_part(all, roomy ? y + rows : 1, 0, 1, all->columns);
     layout->peers = area_part(all, y, 0, rows, table);
     layout->log = area_part(all, y, table, rows, all->columns - table);
     y += rows + roomy;
@@ -39,7 +37,7 @@ static int place_peers(struct layout *layout, const struct area *all, const stru
 static int rows_needed(const struct model *model, const struct view *view)
 {
     int peers = (int)model->cluster.peers;
-    if (view->pane == PANE_LINKS) return peers + (view->link_to != 0 ? 12 : 5);
+    if (view->pane == PANE_LINKS) return peers + (view->link_to != 0 ? 11 : 4);
     return pane_rows[view->pane].rows;
 }
 
@@ -92,7 +90,7 @@ static void place_more_panes(struct layout *layout, const struct model *model,
     int own = pane_rows[view->pane].columns;
     if (view->pane == PANE_CLUSTER) own = MAX_OF(own, cluster_columns(model->cluster.peers));
     int spare = pane->columns - own;
-    int columns = MAX_OF(RING_COLUMNS, MIN_OF(spare, pane->columns / 2));
+    int columns = MAX_OF(RING_COLUMNS, MIN_OF(spare - 1, pane->columns / 2 + 2));
     if (spare < columns) {
         if (view->pane != PANE_CLUSTER)
             place_below(layout, PANE_CLUSTER, rows_needed(model, view), RING_ROWS);
@@ -107,30 +105,36 @@ static void place_more_panes(struct layout *layout, const struct model *model,
         place_below(layout, PANE_LOG, rows_needed(model, view), LIST_ROWS);
 }
 
+/* Place the keys, the user's writes, the timeline and the lesson, from the last row upwards. Return
+ * the first row that they use. */
+static int place_bottom(struct layout *layout, const struct area *all, const struct view *view)
+{
+    int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
+    int roomy = all->rows >= ROOMY_ROWS && !view->large;
+    layout->bottom = area_part(all, y, 0, 1, columns);
+    y -= roomy;
+    layout->actions = area_part(all, y, 0, roomy, columns);
+    /* Writes share their rows with the timeline, so that no pane moves when they appear. */
+    int shared = roomy + (view->large || view->help || strip > 0 ? 1 : 2);
+    int writes = MIN_OF(writes_rows(view), MAX_OF(shared - 1, 1));
+    layout->writes = area_part(all, y - writes, 0, writes, columns);
+    y -= shared;
+    layout->timeline = area_part(all, y, 0, shared - writes, columns);
+    layout->strip = area_part(all, y - strip, 0, strip, columns);
+    return y - strip;
+}
+
 struct layout layout_of(const struct area *all, const struct model *model, const struct view *view)
 {
-    int strip_height = strip_rows(view, all->columns), columns = all->columns, y;
-    struct layout layout = { .top = 1, .visible = model->cluster.peers };
-    layout.header = area_part(all, 0, 0, 1, columns);
-    layout.bottom = area_part(all, all->rows - 1, 0, 1, columns);
-    /* During lessons, small screens need more rows for the messages between peers. */
-    bool is_short = view->large || view->help || strip_height > 0;
-    int below = all->rows >= ROOMY_ROWS && !view->large ? 3 : is_short ? 1 : 2;
-    /* Writes cover the timeline's last rows, so that no pane moves and the marks stay visible. */
-    int writes = MIN_OF(writes_rows(view), MAX_OF(below - 1, 1)), timeline = below - writes;
-    int first = all->rows - 1 - below;
-    layout.timeline = area_part(all, first, 0, timeline, columns);
-    layout.writes = area_part(all, first + timeline, 0, writes, columns);
-    layout.strip = area_part(all, first - strip_height, 0, strip_height, columns);
-    struct area rest = *all;
-    rest.rows -= below + strip_height;
-    all = &rest;
-    if (view->zoom || view->large) {
-        layout.visible = 0; /* show only the pane, and no peers */
-        y = 1;
-    } else y = place_peers(&layout, all, model, view);
-    layout.pane = area_part(all, y, 0, all->rows - 1 - y, columns);
-    if (!view->zoom && !view->large) place_more_panes(&layout, model, view);
+    struct layout layout = { .top = 1, .header = area_part(all, 0, 0, 1, all->columns) };
+    int end = place_bottom(&layout, all, view);
+    struct area above = area_part(all, 0, 0, end, all->columns);
+    bool has_peers = !view->zoom && !view->large;
+    int y = has_peers ? place_peers(&layout, &above, model, view) : 1;
+    layout.tabs = area_part(all, y, 0, !view->large && !view->help, all->columns);
+    y += layout.tabs.rows;
+    layout.pane = area_part(all, y, 0, end - y, all->columns);
+    if (has_peers && !view->help) place_more_panes(&layout, model, view);
     return layout;
 }
 
@@ -144,84 +148,71 @@ static uint32_t count_waiting(const struct model *model)
     return count;
 }
 
-/* Draw the names of all panes. Return the column after them. */
-static int put_tabs(const struct area *area, const struct model *model, const struct view *view)
+/* Draw the names of all panes. */
+static void paint_tabs(const struct area *area, const struct model *model, const struct view *view)
 {
-    bool roomy = area->columns >= ROOMY_TABS;
     uint32_t waiting = count_waiting(model);
-    /* in a narrow pane, a number with two digits needs the space before the first name */
-    int x = waiting > 9 && area->columns < NUMBERED_TABS ? -1 : 0;
+    bool has_keys = area->columns >= ROOMY_TABS;
+    put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
+    int x = has_keys ? 0 : put_text(area, 0, 1, INK_BAR_STRONG, "tab ");
     for (unsigned i = 0; i < PANE_COUNT; i++) {
-        enum ink ink = i == view->pane ? INK_BAR_STRONG : INK_QUIET;
         int begin = x;
-        x = put_text(area, 0, x, ink, " %s", pane_titles[i]);
-        if (i == PANE_PENDING && waiting > 0) x = put_text(area, 0, x, ink, " %u", waiting);
-        if (i == PANE_PEER && area->columns >= NUMBERED_TABS)
-            x = put_text(area, 0, x, ink, " %u", view->selected);
-        x = put_char(area, 0, x, ink, L' ');
+        if (has_keys) x = put_text(area, 0, x, INK_BAR_STRONG, " F%u", pane_rows[i].function_key);
+        x = put_text(area, 0, x, INK_BAR_QUIET, " %s ", pane_titles[i]);
+        if (i == PANE_PENDING && waiting > 0)
+            x = put_text(area, 0, x, INK_BAR_WARN, "%u ", waiting);
+        if (i == PANE_PEER) x = put_text(area, 0, x, INK_BAR_QUIET, "%u ", view->selected);
+        if (i == view->pane) put_colors(area, 0, begin, x - begin, INK_TAB);
         put_hit(area, 0, begin, 1, x - begin, (struct hit){ HIT_PANE, i, 0 });
-        /* two names share the space between them, unless one is selected */
-        x -= !roomy && i != view->pane && i + 1 != view->pane;
+        x += has_keys;
     }
-    return x + 1;
 }
 
-/* Starting at column x, describe the events that the events pane does not show. Return the column
- * after it. */
-static int put_hidden_events(const struct area *area, int x, const struct model *model,
-                             const struct view *view)
+/* Starting at column x, describe the events that the events pane does not show. Return false if it
+ * shows all of them. */
+static bool put_hidden_events(const struct area *area, int x, const struct model *model,
+                              const struct view *view)
 {
     char count[32];
+    int begin = x;
     if (view->filter[0] != L'\0') {
         x = put_wide(area, 0, put_text(area, 0, x, INK_SELECTED, " /"), INK_SELECTED, view->filter);
-        x = put_text(area, 0, x, INK_SELECTED, " ") + 1;
+        x = put_text(area, 0, x, INK_SELECTED, " ");
     }
-    if (view->hide_routine) x = put_text(area, 0, x, INK_QUIET, " routine hidden ") + 1;
-    if (view->pane_back > 0) x = put_text(area, 0, x, INK_WARN, " %u newer ", view->pane_back) + 1;
-    if (model->skipped == 0) return x;
-    return put_text(area, 0, x, INK_QUIET, " %s events skipped ",
-                    text_count(model->skipped, count)) +
-           1;
+    if (view->hide_routine) x = put_text(area, 0, x, INK_QUIET, " routine hidden (f) ");
+    if (view->pane == PANE_EVENTS && view->pane_back > 0)
+        x = put_text(area, 0, x, INK_WARN, " %u newer ", view->pane_back);
+    if (model->skipped > 0)
+        x = put_text(area, 0, x, INK_QUIET, " %s events skipped ",
+                     text_count(model->skipped, count));
+    return x > begin;
 }
 
-/* Draw the names of the panes, and after them the selected link and the number of marked peers. The
- * hidden events get their own row if they don't fit. Return the number of rows. */
-static int paint_tabs(const struct area *area, const struct model *model, const struct view *view)
+/* Draw a pane other than the selected one, with its title and a line on its left. */
+static void paint_side_pane(const struct beside *beside, const struct model *model,
+                            const struct view *view)
 {
-    const struct area nowhere = area_part(area, 0, 0, 0, 0);
-    struct area row = *area;
-    put_fill(area, 0, 0, area->columns, INK_QUIET, glyph_char(area->theme, GLYPH_RULE));
-    int x = put_tabs(area, model, view);
-    if (view->link_to != 0)
-        x = put_whole(area, 0, x, INK_SELECTED, " link %u > %u ", view->selected, view->link_to);
-    if (view->marked != 0)
-        x = put_whole(area, 0, x, INK_FAULT, " %u marked ", peer_count(view->marked));
-    int width = view->pane == PANE_EVENTS ? put_hidden_events(&nowhere, 0, model, view) - 1 : 0;
-    if (width <= 0) return 1;
-    bool fits = x + width <= area->columns;
-    row.y += !fits;
-    put_hidden_events(&row, fits ? x : 0, model, view);
-    return fits ? 1 : 2;
+    const struct area *area = &beside->area;
+    struct area body = area_part(area, 1, 0, area->rows - 1, area->columns);
+    struct area divider = area_part(area, 0, -1, area->x > 0 ? area->rows : 0, 1);
+    for (int y = 0; y < divider.rows; y++)
+        put_glyph(&divider, y, 0, INK_FAINT, y == 0 ? GLYPH_DIVIDER_RULE : GLYPH_DIVIDER);
+    int x = put_title(area, pane_titles[beside->pane]);
+    if (beside->pane == PANE_EVENTS) put_hidden_events(area, x, model, view);
+    put_hit(area, 0, 1, 1, area->columns, (struct hit){ HIT_PANE, beside->pane, 0 });
+    pane_rows[beside->pane].paint(&body, model, view);
 }
 
-static void paint_pane(const struct layout *layout, const struct model *model,
-                       const struct view *view)
+static void paint_panes(const struct layout *layout, const struct model *model,
+                        const struct view *view)
 {
-    struct area body = layout->pane;
-    int rows = paint_tabs(&body, model, view);
-    body.y += rows;
-    body.rows -= rows;
+    const struct area *pane = &layout->pane;
+    int y = view->pane == PANE_EVENTS && put_hidden_events(pane, 0, model, view);
+    struct area body = area_part(pane, y, 0, pane->rows - y, pane->columns);
+    paint_tabs(&layout->tabs, model, view);
     pane_rows[view->pane].paint(&body, model, view);
-    for (uint32_t i = 0; i < layout->beside_count; i++) {
-        const struct beside *beside = &layout->beside[i];
-        struct area side = beside->area;
-        put_fill(&side, 0, -1, side.columns + 1, INK_QUIET, glyph_char(side.theme, GLYPH_RULE));
-        put_text(&side, 0, 1, INK_QUIET, " %s ", pane_titles[beside->pane]);
-        put_hit(&side, 0, 1, 1, side.columns, (struct hit){ HIT_PANE, beside->pane, 0 });
-        side.y++;
-        side.rows--;
-        pane_rows[beside->pane].paint(&side, model, view);
-    }
+    for (uint32_t i = 0; i < layout->beside_count; i++)
+        paint_side_pane(&layout->beside[i], model, view);
 }
 
 static void paint_too_small(const struct area *all)
@@ -247,7 +238,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
     paint_header(&layout.header, model, view);
     if (view->help && view->help_top > 0) {
         all.y++;
-        all.rows -= 2;
+        all.rows -= 2 + layout.actions.rows;
         paint_help(&all, view);
     } else {
         paint_timeline(&layout.timeline, model, view);
@@ -257,10 +248,11 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
             paint_log_grid(&layout, model, view);
             paint_latest(&layout.latest, model, view);
         }
-        if (!view->help && !view->large) paint_pane(&layout, model, view);
+        if (!view->help && !view->large) paint_panes(&layout, model, view);
         paint_strip(&layout.strip, view);
         paint_writes(&layout.writes, view);
     }
-    paint_bottom(&layout, model, view);
+    paint_keys(&layout, model, view);
+    paint_prompt(&layout, model, view);
     if (view->help && view->help_top == 0) paint_first_help(&layout, model, view);
 }

@@ -23,7 +23,7 @@ static void explain(const struct area *area, int *y, int x, const char *key, con
     put_text(area, (*y)++, x, INK_PLAIN, "%s", text);
 }
 
-enum { TRIES = 5 };
+enum { TRIES = 5, ROOMY_ROWS = 18 };
 
 void paint_first_help(const struct layout *layout, const struct model *model,
                       const struct view *view)
@@ -58,30 +58,33 @@ void paint_first_help(const struct layout *layout, const struct model *model,
         "The cluster's state. It is safe as long as no Raft rule is broken.",
         "One row per peer. If a follower's timer runs out, it asks for votes.",
         "Each peer's log. Each cell is an entry, and shows the entry's term.",
-        view->replay
-            ? "The current event. F2 lists earlier ones. \"host\" means Ringside itself."
-            : "The last important event. F2 lists all events. \"host\" means Ringside itself.",
+        view->replay ? "The current event. F2 lists earlier ones."
+                     : "The last important event. F2 lists all events.",
         view->replay ? "The whole recording. Click anywhere to jump to that moment."
                      : "The last few minutes. Click anywhere to return to that moment.",
         view->replay ? "Keys. They play the recording and move in it."
                      : "Keys. They act on the selected peer. Capital letters cause faults.",
     };
     struct area area = layout->pane;
-    int y = 0;
-    /* the help uses the full width, because no panes are beside it */
-    area.columns = layout->header.columns;
+    int roomy = area.rows >= ROOMY_ROWS, y = 0;
+    if (roomy) {
+        put_title(&area, "help");
+        y = 2;
+    }
     for (int i = 0; i < (int)COUNT(parts); i++) {
         char number[2] = { (char)('1' + i), '\0' };
         put_callout(parts[i], i + 1);
         explain(&area, &y, KEY + 2, number, texts[i]);
     }
+    y += roomy;
     put_text(&area, y++, KEY, INK_STRONG, "Five things to try");
     put_text(&area, y - 1, KEY + 20, INK_QUIET,
              "Lessons explain more: type \"ringside learn\" in a shell.");
     for (size_t i = 0; i < TRIES; i++)
         explain(&area, &y, KEY + 6, tries[view->replay][i].key, tries[view->replay][i].text);
+    y += roomy;
     explain(&area, &y, KEY + 6, "down",
-            "All keys and symbols. Esc closes the help. Other keys also take effect.");
+            "All keys and symbols. b shows big type for projectors. Esc closes this.");
 }
 
 /* ---- the other pages are generated from the tables ---- */

@@ -9,6 +9,7 @@
 #include <string.h>
 
 enum { HEIGHT = 5, WIDEST = 16 * 5 /* "2 stale leader 3" */, LEFT = 4 };
+enum { LOG_MIN = 24 }; /* minimum width of a log in large letters */
 enum { HEADLINE = 5 }; /* height of the headline, with empty rows around it */
 /* size of small letters: their height, and the widths of a digit and of a vote */
 enum { LARGE = 3, DIGIT_WIDTH = 5, VOTE_WIDTH = 6 };
@@ -102,18 +103,31 @@ static int put_large(const struct area *area, int y, int x, enum ink ink, int sc
     return x;
 }
 
-static int log_column(const struct area *area)
-{
-    return area->columns * 2 / 5;
-}
-
-/* The layout of one peer. Its role and term are drawn in large letters. Below them are its timer or
- * votes, and its log. */
+/* The layout of one peer. Its role and term are drawn in large letters. Below them is its timer or
+ * votes. Its log is in one of these two lines. */
 struct block {
     int scale; /* size of the large letters */
-    int lower; /* number of rows for the timer or votes and the log */
+    int lower; /* number of rows in the second line */
     int gap;   /* number of empty rows before the next peer */
 };
+
+/* Return the column of the terms. It leaves room for most roles. */
+static int term_column(const struct block *block)
+{
+    return LEFT + width_of("2 disk error ", block->scale);
+}
+
+/* Return true if the log is in the first line, because it has more room there. */
+static bool is_log_beside(const struct area *area, const struct block *block)
+{
+    return block->lower == 0 || (block->lower < LARGE && area->columns >= WIDEST + LOG_MIN);
+}
+
+static int log_column(const struct area *area, const struct block *block)
+{
+    return is_log_beside(area, block) ? term_column(block) + 2 * DIGIT_WIDTH
+                                      : area->columns * 2 / 5;
+}
 
 static int rows_of(const struct block *block)
 {
@@ -125,12 +139,12 @@ static int rows_of(const struct block *block)
 static struct block choose_block(int rows, int columns, int peers)
 {
     static const struct block blocks[] = {
-        { 3, LARGE, 1 }, { 2, LARGE, 1 }, { 1, LARGE, 1 }, { 1, 1, 1 }
+        { 3, LARGE, 1 }, { 2, LARGE, 1 }, { 1, LARGE, 1 }, { 1, 1, 1 }, { 1, 1, 0 }
     };
     for (size_t i = 0; i < COUNT(blocks); i++)
         if (blocks[i].scale * WIDEST <= columns && peers * rows_of(&blocks[i]) <= rows)
             return blocks[i];
-    return (struct block){ 1, 1, 0 };
+    return (struct block){ 1, 0, 0 };
 }
 
 /* Draw one symbol for each vote of a candidate or leader. */
@@ -199,25 +213,21 @@ static void paint_newest(const struct area *area, const struct model *model, uin
             put_char(area, y, x, ink, committed ? L' ' : L'[');
             put_char(area, y, x + width - 1 - large, ink, committed ? L' ' : L']');
         }
-        if (large) put_large(area, 0, x + 1, ink, 1, text);
+        if (large) put_large(area, 0, x + (width - width_of(text, 1)) / 2, ink, 1, text);
         else put_text(area, 0, x + 1, ink, "%s", text);
     }
 }
 
-/* Draw a term after a role. If there is not enough room for most roles, the word "term" is drawn in
- * small letters. */
-static void put_term(const struct area *area, int y, int x, int scale, uint64_t term)
+/* Draw a term. If there is not enough room, omit the word "term", or use small letters. */
+static void put_term(const struct area *area, int scale, uint64_t term)
 {
     char text[32];
     const char *number = text + strlen("term ");
+    enum ink ink = ink_of_term(term);
     snprintf(text, sizeof(text), "term %" PRIu64, term);
-    int wide = LEFT + width_of("1 follower  term 11", scale), end = area->columns + scale;
-    if (MAX_OF(wide, x + 3 * scale + width_of(text, scale)) <= end) {
-        number = text;
-        x += 3 * scale;
-    } else if (x + 5 + width_of(number, scale) <= end)
-        x = put_text(area, y + (HEIGHT * scale - 1) / 2, x, INK_TITLE, "term") + 1;
-    if (x + width_of(number, scale) <= end) put_large(area, y, x, ink_of_term(term), scale, number);
+    if (width_of(text, scale) <= area->columns) put_large(area, 0, 0, ink, scale, text);
+    else if (width_of(number, scale) <= area->columns) put_large(area, 0, 0, ink, scale, number);
+    else put_text(area, 1, 0, ink, "%s", text);
 }
 
 static void paint_one(const struct area *area, int y, const struct model *model,
@@ -225,16 +235,24 @@ static void paint_one(const struct area *area, int y, const struct model *model,
 {
     const struct model_peer *peer = &model->cluster.peer[id];
     char text[64];
-    int below = y + rows_of(block) - block->gap - block->lower, log = log_column(area);
+    int upper = rows_of(block) - block->gap - block->lower;
+    int term = term_column(block), log = log_column(area, block);
+    bool beside = is_log_beside(area, block);
     put_peer(area, y, model, view, id);
     put_text(area, y, 1, INK_PLAIN, "  "); /* the peer's number follows in large letters */
     snprintf(text, sizeof(text), "%u %s", id, summary_peer(&model->cluster, id));
-    int end = put_large(area, y, LEFT, peer_ink(model, id), block->scale, text);
+    /* if the role is too long, keep its first word: "stale" or "paused" */
+    if (peer->published && LEFT + width_of(text, block->scale) > term)
+        text[3 + strcspn(text + 3, " ")] = '\0';
+    put_large(area, y, LEFT, peer_ink(model, id), block->scale, text);
     put_hit(area, y, 0, rows_of(block), area->columns, (struct hit){ HIT_PEER, id, 0 });
     if (!peer->published) return;
-    put_term(area, y, end, block->scale, peer->page.term);
-    struct area left = area_part(area, below, LEFT, block->lower, log - LEFT - 2);
-    struct area right = area_part(area, below, log, block->lower, area->columns - log);
+    struct area middle = area_part(area, y, term, upper, (beside ? log : area->columns) - term);
+    struct area left = area_part(area, y + upper, LEFT, block->lower, MIN_OF(log, term) - LEFT - 2);
+    struct area right = area_part(area, y + upper, log, block->lower, area->columns - log);
+    int small = right.columns < LOG_MIN;
+    if (beside) right = area_part(area, y + small, log, small ? 1 : LARGE, right.columns);
+    put_term(&middle, block->scale, peer->page.term);
     paint_votes_or_timer(&left, model, id);
     paint_newest(&right, model, id);
 }
@@ -259,7 +277,7 @@ void paint_large(const struct area *area, const struct model *model, const struc
     struct area latest = area_part(area, area->rows - 1, 0, 1, area->columns);
     struct block block = choose_block(area->rows - 1, area->columns, peers);
     int rows = rows_of(&block);
-    if (block.lower == LARGE && peers * rows + HEADLINE < area->rows) {
+    if (peers * rows + HEADLINE + 1 < area->rows) {
         paint_headline(area, model);
         table = area_part(area, HEADLINE, 0, area->rows - HEADLINE, area->columns);
     }
@@ -267,10 +285,16 @@ void paint_large(const struct area *area, const struct model *model, const struc
     uint32_t top = first_visible(view->selected, (uint32_t)visible, (uint32_t)peers);
     bool title = visible * rows + 2 <= table.rows;
     if (title) {
-        put_text(&table, 0, LEFT, INK_TITLE, "role, term, timer or votes");
-        put_text(&table, 0, log_column(area), INK_TITLE, "terms of the newest log entries");
+        bool beside = is_log_beside(area, &block);
+        put_text(&table, 0, LEFT, INK_TITLE, block.lower > 0 ? "role, and timer or votes" : "role");
+        put_text(&table, 0, term_column(&block), INK_TITLE, beside ? "term" : "term, and log");
+        if (beside) put_text(&table, 0, log_column(area, &block), INK_TITLE, "log");
     }
     for (int i = 0; i < visible; i++)
         paint_one(&table, title + i * rows, model, view, top + (uint32_t)i, &block);
-    paint_latest(&latest, model, view);
+    if (visible == peers) paint_latest(&latest, model, view);
+    else
+        put_text(&latest, 0, 1, INK_WARN,
+                 "%d of %d peers fit on this screen; type a peer's number to see it", visible,
+                 peers);
 }

@@ -71,7 +71,7 @@ static void paint_titles(const struct area *area, const struct model *model, int
     for (uint32_t to = 1; to <= model->cluster.peers; to++) {
         int x = LABEL + (int)(to - 1) * width;
         if (width <= 3) put_text(area, 0, x, INK_TITLE, "%u", width < 3 ? to % 10 : to);
-        else put_text(area, 0, x, peer_ink(model, to), "> %u", to);
+        else put_text(area, 0, x, peer_ink(model, to), "to %u", to);
     }
 }
 

@@ -8,8 +8,9 @@
 
 enum { LABEL = 4, AFTER = 4, SLOTS_MAX = 128, DIGITS_MAX = 4 };
 enum { ROOMY_COLUMNS = 40 }; /* wide grids have wide cells */
-/* minimum and maximum number of entries that have their own column */
-enum { NEWEST_MIN = 2, NEWEST_MAX = 20 };
+/* minimum and maximum number of entries that have their own column, and the maximum next to the
+ * table of peers */
+enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_BESIDE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
@@ -23,6 +24,7 @@ enum content { COMMITTED, OPEN, VOLATILE, COMPACTED, OLDER, UNKNOWN, MATCH, NEXT
 struct grid {
     uint32_t count;
     struct slot slot[SLOTS_MAX]; /* columns of the grid, from the newest entries to the oldest */
+    int gap;                     /* empty columns at the end of each cell */
     int entry_width;             /* width of a column that shows a single entry */
     bool is_mixed;               /* the column of the oldest entries contains several terms */
     uint32_t seen;               /* one bit for each value of enum content that has been drawn */
@@ -95,14 +97,17 @@ static uint64_t make_columns(struct grid *grid, const struct model *model, const
 
 /* Give as many of the newest entries as possible their own columns. The selected entry, and the
  * first one at which logs differ, stay visible. */
-static void choose_columns(struct grid *grid, const struct area *area, const struct model *model,
-                           const struct view *view, bool marks, int x)
+static void choose_columns(struct grid *grid, const struct layout *layout,
+                           const struct model *model, const struct view *view, int x)
 {
-    uint64_t edge = edge_of(model, view, marks), newest = NEWEST_MAX, oldest;
+    const struct area *area = &layout->log;
+    uint64_t edge = edge_of(model, view, layout->shows_match), oldest;
+    uint64_t newest = layout->peers.columns > 0 ? NEWEST_BESIDE : NEWEST_MAX;
     uint64_t differ = state_divergence(&model->cluster, 0);
     uint64_t needed = MIN_OF(differ - 1, view->entry - 1); /* 0 - 1 is the maximum */
     int term = digits_of(model->cluster.term) + 2, index = MIN_OF(digits_of(edge), DIGITS_MAX) + 1;
-    grid->entry_width = MAX_OF(term, index) + (area->columns >= ROOMY_COLUMNS);
+    grid->gap = area->columns >= ROOMY_COLUMNS;
+    grid->entry_width = MAX_OF(term, index) + grid->gap;
     do oldest = make_columns(grid, model, view, edge, area->columns - x, newest);
     while (oldest > needed && newest-- > NEWEST_MIN);
     grid->is_mixed = oldest > 0 && run_begin(model, view, oldest) > 1;
@@ -126,16 +131,16 @@ static const struct {
 };
 
 /* Draw a cell. Committed entries are solid. Brackets or tildes enclose the others: " 4 ", "[4]",
- * "~4~". Return the column after the cell. */
-static int put_cell(const struct area *area, int y, int x, int width, enum content content,
-                    uint64_t term)
+ * "~4~". */
+static void put_cell(const struct area *area, int y, int x, int width, enum content content,
+                     uint64_t term)
 {
     bool has_term = contents[content].glyph == GLYPH_COUNT;
     int length = has_term ? digits_of(term) : 1, at = x + (width - length + 1) / 2;
     enum ink ink = content == COMMITTED ? ink_of_committed(term)
                    : has_term           ? ink_of_term(term)
                    : content < MATCH    ? INK_BADGE
-                                        : INK_QUIET;
+                                        : INK_STRONG;
     if (content != OPEN && content != VOLATILE && content < MATCH)
         put_fill(area, y, x, width, ink, L' ');
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
@@ -144,20 +149,17 @@ static int put_cell(const struct area *area, int y, int x, int width, enum conte
         put_char(area, y, at - 1, ink, content == OPEN ? L'[' : L'~');
         put_char(area, y, at + length, ink, content == OPEN ? L']' : L'~');
     }
-    return x + width;
 }
 
-/* Words represent the terms in the legend, because users would mistake a term for the number of
- * committed entries. */
-static const char legend_title[] = "terms in log:";
-static const char *const legend_cells[] = { " filled ", "[ ]", "~ ~" };
+/* The cells in the legend are empty, because users would mistake a term for a number of entries. */
+static const char *const legend_cells[CONTENT_COUNT] = { [OPEN] = "[ ]", [VOLATILE] = "~ ~" };
 
-static int legend_width(uint32_t seen)
+static int legend_width(const char *title, uint32_t seen)
 {
-    int width = (int)strlen(legend_title);
+    int width = (int)strlen(title);
     for (int i = 0; i < CONTENT_COUNT; i++)
         if ((seen & 1u << i) != 0)
-            width += (i <= VOLATILE ? (int)strlen(legend_cells[i]) : 1) + 1 +
+            width += (legend_cells[i] != NULL ? (int)strlen(legend_cells[i]) : 1) + 1 +
                      (int)strlen(contents[i].meaning) + 2;
     return width - 1;
 }
@@ -166,25 +168,28 @@ static int legend_width(uint32_t seen)
  * explained, because a constantly changing legend is hard to read. The legend begins at column `x`,
  * or further to the left if it is too long. If it still does not fit, omit the cells that are the
  * easiest to guess. */
-static void paint_legend(const struct area *area, int x, const struct model *model, uint32_t seen,
-                         bool changes)
+static void paint_legend(const struct layout *layout, int x, uint32_t seen)
 {
+    const struct area *area = &layout->legend;
+    const char *title = layout->log_title.rows > 0 ? "" : "terms in the log:  ";
     static const enum content easy[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
     static const char changed[] = "changed";
     seen |= 1u << COMMITTED | 1u << OPEN;
-    for (size_t i = 0; i < COUNT(easy) && legend_width(seen) >= area->columns; i++)
+    if (legend_width(title, seen) >= area->columns) title = "log:  ";
+    for (size_t i = 0; i < COUNT(easy) && legend_width(title, seen) >= area->columns; i++)
         seen &= ~(1u << easy[i]);
-    x = MAX_OF(MIN_OF(x, area->columns - legend_width(seen)), 1);
-    if (changes && x > (int)sizeof(changed) + 2) {
+    x = MAX_OF(MIN_OF(x, area->columns - legend_width(title, seen)), 1);
+    if (layout->marks_changes && x > (int)sizeof(changed) + 2) {
         put_glyph(area, 0, 1, INK_WARN, GLYPH_CHANGED);
         put_text(area, 0, 3, INK_TITLE, changed);
     }
-    x = put_text(area, 0, x, INK_TITLE, "%s", legend_title) + 1;
+    x = put_text(area, 0, x, INK_TITLE, "%s", title);
     for (int i = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
-        if (i > VOLATILE) x = put_cell(area, 0, x, 1, (enum content)i, model->cluster.term);
+        if (legend_cells[i] != NULL) x = put_text(area, 0, x, INK_QUIET, "%s", legend_cells[i]);
         else
-            x = put_text(area, 0, x, i == COMMITTED ? INK_BADGE : INK_PLAIN, "%s", legend_cells[i]);
+            x = put_glyph(area, 0, x, INK_QUIET,
+                          i == COMMITTED ? GLYPH_COMMITTED : contents[i].glyph);
         x = put_text(area, 0, x + 1, INK_TITLE, "%s", contents[i].meaning) + 2;
     }
 }
@@ -198,7 +203,7 @@ static void paint_indexes(const struct area *area, const struct grid *grid,
         const struct slot *slot = &grid->slot[i];
         enum ink ink = slot->last == chosen ? INK_SELECTED : INK_TITLE;
         if (slot->first == slot->last)
-            put_number(area, 0, slot->x, ink, slot->width - 1, slot->last);
+            put_number(area, 0, slot->x, ink, slot->width - grid->gap - 1, slot->last);
         else put_text(area, 0, slot->x, ink, "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
     }
 }
@@ -220,7 +225,7 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
                       : slot->last <= page->durable_index ? OPEN
                                                           : VOLATILE;
         else if (!is_mixed) continue; /* this log ends before the column's entries */
-        put_cell(area, y, slot->x, slot->width, content, term);
+        put_cell(area, y, slot->x, slot->width - grid->gap, content, term);
         grid->seen |= 1u << content;
     }
 }
@@ -236,8 +241,8 @@ static void paint_marks(const struct area *area, int y, struct grid *grid,
         const struct slot *slot = &grid->slot[i];
         bool match = follower->match_index >= slot->first && follower->match_index <= slot->last;
         bool next = follower->next_index >= slot->first && follower->next_index <= slot->last;
-        if (match) put_cell(area, y, slot->x, slot->width - next, MATCH, 0);
-        if (next) put_cell(area, y, slot->x + match, slot->width, NEXT, 0);
+        if (match) put_cell(area, y, slot->x, slot->width - grid->gap - 2 * next, MATCH, 0);
+        if (next) put_cell(area, y, slot->x + match, slot->width - grid->gap, NEXT, 0);
         grid->seen |= (uint32_t)match << MATCH | (uint32_t)next << NEXT;
     }
 }
@@ -249,18 +254,21 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
     /* the table of peers is next to the grid, so the grid needs no names */
     bool beside = layout->peers.columns > 0;
     int x = beside ? 1 : LABEL, y = 1;
-    choose_columns(&grid, area, model, view, layout->shows_match, x);
+    choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);
     if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "all logs are empty");
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
         if (!beside) put_peer(area, y, model, view, id);
         paint_cells(area, y++, &grid, model, id);
+        /* the row below the leader is empty, so omit it if the last follower needs it */
+        if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
         if (layout->shows_match) paint_marks(area, y++, &grid, model, id);
     }
     if (model->cluster.log_end > 0 || layout->marks_changes)
-        paint_legend(&layout->legend, area->x - layout->legend.x + x, model, grid.seen,
-                     layout->marks_changes);
+        paint_legend(layout, area->x - layout->legend.x + x, grid.seen);
+    if (model->cluster.log_end > 0 && beside)
+        put_text(&layout->log_title, 0, x, INK_TITLE, "log: term at each index");
     for (uint32_t i = 0; i < grid.count && view->pane == PANE_LOG; i++)
         put_hit(area, 0, grid.slot[i].x, y, grid.slot[i].width,
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });

@@ -82,7 +82,7 @@ static void paint_runs(struct rows *rows, const struct status_page *page)
 }
 
 /* Draw the newest keys in the state machine, as many as fit in a row. */
-static void paint_keys(struct rows *rows, const struct model *model, uint32_t id)
+static void paint_state_machine(struct rows *rows, const struct model *model, uint32_t id)
 {
     if (!entries_have_state(model, id) || model->output[id].path[0] != '\0') return;
     const struct preview_item *items = model->texts->state[id].items;
@@ -180,7 +180,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     paint_figure_2(&rows, &model->cluster.peer[id].page);
     paint_followers(&rows, model, id);
     paint_runs(&rows, &model->cluster.peer[id].page);
-    paint_keys(&rows, model, id);
+    paint_state_machine(&rows, model, id);
     paint_reasons(&rows, model, id);
     if (model->output[id].path[0] == '\0') paint_disk(&rows, &model->cluster.peer[id].page);
     paint_clients(&rows, model, &model->cluster.peer[id].page);

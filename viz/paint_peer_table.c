@@ -15,11 +15,11 @@
 #define COLUMN_LIST(X)                                                                             \
     X(ROLE, "role", 13, false, 1, paint_role, OF(role), NOTHING)                                   \
     X(TERM, "term", 4, true, 2, paint_term, OF(term), NOTHING)                                     \
-    X(VOTED, "voted", 5, true, 4, paint_other, OF(voted_for), NOTHING)                             \
+    X(VOTED, "voted for", 9, true, 4, paint_other, OF(voted_for), NOTHING)                         \
     X(TIMER, "timeout or votes", 17, false, 3, paint_timer, OF(timer_deadline_ns), NOTHING)        \
     X(LAST, "last entry", 10, true, 6, paint_index, OF(last_index), NOTHING)                       \
     X(DURABLE, "on disk", 7, true, 7, paint_index, OF(durable_index), OF(last_index))              \
-    X(COMMIT, "committed", 10, true, 5, paint_index, OF(commit_index), OF(last_index))             \
+    X(COMMIT, "committed", 9, true, 5, paint_index, OF(commit_index), OF(last_index))              \
     X(APPLIED, "applied", 7, true, 8, paint_index, OF(last_applied), OF(commit_index))             \
     X(LEADER, "leader", 6, true, 9, paint_other, OF(leader), NOTHING)                              \
     X(HELD, "in flight", 9, true, 10, paint_held, NOTHING, NOTHING)                                \
@@ -33,7 +33,8 @@
 enum column { COLUMN_LIST(COLUMN_ENUM) COLUMN_COUNT };
 #undef COLUMN_ENUM
 
-enum { LABEL = 4, LOW_PERCENT = 20, TIMER_WIDEST = 28, TIME_WIDTH = 10 /* " in 142 ms" */ };
+enum { LABEL = 4, GAP = 2, LOW_PERCENT = 20, TIME_WIDTH = 10 /* " in 142 ms" */ };
+enum { ROOMY_COLUMNS = 66, ROOMY_TIMER = 28 }; /* wide tables have long timers */
 
 struct cell {
     const struct area *area;
@@ -74,6 +75,18 @@ enum ink peer_ink(const struct model *model, uint32_t peer)
     return summary_is_stale_leader(&model->cluster, peer) ? INK_STALE_LEADER : INK_LEADER;
 }
 
+enum ink badge_ink(const struct model *model, uint32_t peer)
+{
+    switch (peer_ink(model, peer)) {
+    case INK_DEAD: return INK_BADGE_DEAD;
+    case INK_PAUSED: return INK_BADGE_PAUSED;
+    case INK_LEADER: return INK_BADGE_LEADER;
+    case INK_STALE_LEADER: return INK_BADGE_STALE_LEADER;
+    case INK_CANDIDATE: return INK_BADGE_CANDIDATE;
+    default: return INK_BADGE;
+    }
+}
+
 void put_votes(const struct area *area, int y, int x, int width, const struct model *model,
                uint32_t id, int marks)
 {
@@ -105,7 +118,7 @@ void put_timer(const struct area *area, int y, int x, int width, uint32_t left_p
     for (int i = 0; i < width; i++) {
         if (halves >= 2 * i + 2) put_glyph(area, y, x + i, ink, GLYPH_TIMER);
         else if (halves == 2 * i + 1) put_glyph(area, y, x + i, ink, GLYPH_TIMER_HALF);
-        else put_glyph(area, y, x + i, INK_QUIET, GLYPH_TIMER_GONE);
+        else put_glyph(area, y, x + i, INK_FAINT, GLYPH_TIMER_GONE);
     }
 }
 
@@ -147,7 +160,7 @@ static void paint_time_left(const struct cell *cell, int x)
     const struct cluster_state *cluster = &cell->model->cluster;
     uint64_t left_ns = state_timer_left_ns(cluster, cell->id);
     if (left_ns >= 100 * NS_PER_S)
-        put_text(cell->area, cell->y, x, INK_QUIET, "in %.0f s", (double)left_ns / NS_PER_S);
+        put_text(cell->area, cell->y, x, INK_QUIET, "in %.0fmin", (double)left_ns / NS_PER_S / 60);
     else if (MAX_OF(cluster->election_max_ns, left_ns) >= NS_PER_S)
         put_text(cell->area, cell->y, x, INK_QUIET, "in %.1f s", (double)left_ns / NS_PER_S);
     else put_text(cell->area, cell->y, x, INK_QUIET, "in %.0f ms", (double)left_ns / NS_PER_MS);
@@ -270,11 +283,11 @@ static int fit(int room, int widths[COLUMN_COUNT])
     memset(widths, 0, COLUMN_COUNT * sizeof(widths[0]));
     for (int rank = 1; rank <= COLUMN_COUNT; rank++)
         for (int i = 0; i < COLUMN_COUNT; i++) {
-            int width = columns[i].width + 1;
+            int width = i == COLUMN_TIMER && room >= ROOMY_COLUMNS ? ROOMY_TIMER : columns[i].width;
             if (columns[i].rank != rank) continue;
-            if (used + width > room + 1) return used; /* the last column needs no space after it */
-            widths[i] = columns[i].width;
-            used += width;
+            if (used + width >= room) return used; /* leave a column for the mark of a change */
+            widths[i] = width;
+            used += width + GAP;
         }
     return used;
 }
@@ -315,7 +328,7 @@ static bool paint_row(const struct layout *layout, const struct model *model,
         columns[i].paint(&cell);
         if (changed) put_glyph(cell.area, y, cell.x + cell.width, INK_WARN, GLYPH_CHANGED);
         marks_changes = marks_changes || changed;
-        cell.x += cell.width + 1;
+        cell.x += cell.width + GAP;
     }
     return marks_changes;
 }
@@ -323,13 +336,13 @@ static bool paint_row(const struct layout *layout, const struct model *model,
 bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view)
 {
     const struct area *area = &layout->peers;
-    int widths[COLUMN_COUNT], used = fit(area->columns, widths);
+    int widths[COLUMN_COUNT];
     bool marks_changes = false;
-    widths[COLUMN_TIMER] += MIN_OF(area->columns - used, TIMER_WIDEST - widths[COLUMN_TIMER]);
-    for (int i = 0, x = LABEL; i<COLUMN_COUNT; x += widths[i]> 0 ? widths[i] + 1 : 0, i++)
-        if (widths[i] > 0)
-            put_text(area, 0, x, INK_TITLE, "%*s",
-                     columns[i].is_right_aligned ? widths[i] : -widths[i], columns[i].title);
+    fit(area->columns, widths);
+    for (int i = 0, x = LABEL; i < COLUMN_COUNT; i++) {
+        int width = columns[i].is_right_aligned ? widths[i] : -widths[i];
+        if (width != 0) x = put_text(area, 0, x, INK_TITLE, "%*s", width, columns[i].title) + GAP;
+    }
     for (uint32_t i = 0; i < layout->visible; i++)
         marks_changes |= paint_row(layout, model, view, layout->top + i, 1 + (int)i, widths);
     return marks_changes;

@@ -26,7 +26,8 @@ static struct visible_lanes visible_lanes(const struct area *area, const struct 
                                        width, LANE_CELLS_MAX / MAX_OF(model->cluster.peers, 1u)) };
 }
 
-/* Draw the numbers of the peers. If the lanes are narrow, draw only the last digit. */
+/* Draw the numbers of the peers, and a legend. If the lanes are narrow, draw only the last
+ * digit. */
 static void paint_head(const struct area *area, const struct model *model,
                        const struct visible_lanes *in)
 {
@@ -37,6 +38,11 @@ static void paint_head(const struct area *area, const struct model *model,
         else put_text(area, 0, x - (id > 9), peer_ink(model, id), "%u", id);
         put_hit(area, 0, x - 1, 1, in->width, (struct hit){ HIT_PEER, id, 0 });
     }
+    int x = TIME_WIDTH + (int)in->count * in->width + 1;
+    x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_FROM, "sent");
+    x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_RIGHT, "arrived");
+    x = put_symbol(area, 0, x, INK_DEAD, GLYPH_LINK_CUT, "lost");
+    put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_MARK, "event");
     if (in->count < model->cluster.peers)
         put_text(area, 0, 1, INK_QUIET, "%u..%u", in->first, in->first + in->count - 1);
 }

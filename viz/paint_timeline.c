@@ -1,7 +1,5 @@
-/* viz/paint_timeline.c - draws the timeline. One row marks faults and elections. The next row
- * shows the terms as colored bands, between the times at which the recording starts and ends. On
- * tall screens, a third row explains the marks. If there is room for only one row, it shows the
- * terms, or the marks while the status of a write is drawn over the terms. */
+/* viz/paint_timeline.c - draws the timeline: a line in the colors of the terms, with marks for
+ * elections, faults and writes. If there is room, a row above it explains the marks. */
 #include "viz/paint.h"
 
 #include <inttypes.h>
@@ -17,8 +15,8 @@ static const struct {
     [TIMELINE_NOTHING] = { INK_PLAIN, GLYPH_TIMELINE_LED, "" },
     [TIMELINE_WRITE] = { INK_QUIET, GLYPH_TIMELINE_WRITE, "write" },
     [TIMELINE_ELECTION] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "election" },
-    [TIMELINE_LINKS] = { INK_FAULT, GLYPH_TIMELINE_LINKS, "links" },
-    [TIMELINE_RESTART] = { INK_PLAIN, GLYPH_TIMELINE_RESTART, "return" },
+    [TIMELINE_LINKS] = { INK_FAULT, GLYPH_TIMELINE_LINKS, "link change" },
+    [TIMELINE_RESTART] = { INK_PLAIN, GLYPH_TIMELINE_RESTART, "restart or resume" },
     [TIMELINE_PAUSE] = { INK_PAUSED, GLYPH_TIMELINE_PAUSE, "pause" },
     [TIMELINE_KILL] = { INK_DEAD, GLYPH_TIMELINE_KILL, "death" },
     [TIMELINE_PLAN_FAILED] = { INK_BAD, GLYPH_TIMELINE_PLAN_FAILED, "failed plan" },
@@ -28,7 +26,6 @@ static const struct {
 /* The cells of a timeline, combined so that each one fills a column. */
 struct columns {
     struct area area;
-    int terms;       /* the row in which the terms are drawn */
     int count, here; /* `here` is the column of the current position, or -1 */
     struct timeline_cell cell[TIMELINE_CELLS];
 };
@@ -61,56 +58,56 @@ static void fit(struct columns *columns, const struct timeline *timeline)
 
 /* ---- rows ---- */
 
-static void paint_marks(const struct columns *columns)
-{
-    for (int x = 0; x < columns->count; x++) {
-        enum timeline_mark mark = columns->cell[x].mark;
-        if (mark != TIMELINE_NOTHING)
-            put_glyph(&columns->area, 0, x, marks[mark].ink, marks[mark].glyph);
-    }
-}
-
 /* Explain the marks in the order in which they first appear, so that new ones are added at the
  * end. */
 static void paint_legend(const struct area *area, const struct columns *columns)
 {
     bool explained[COUNT(marks)] = { [TIMELINE_NOTHING] = true };
-    for (int i = 0, x = 1; i < columns->count; i++) {
+    int x = put_char(area, 0, put_title(area, "timeline"), INK_PLAIN, L' ');
+    for (int i = 0; i < columns->count; i++) {
         enum timeline_mark mark = columns->cell[i].mark;
-        if (explained[mark]) continue;
+        if (!explained[mark])
+            x = put_symbol(area, 0, x, marks[mark].ink, marks[mark].glyph, marks[mark].meaning);
         explained[mark] = true;
-        put_glyph(area, 0, x, marks[mark].ink, marks[mark].glyph);
-        x = put_text(area, 0, x + 2, INK_TITLE, "%s", marks[mark].meaning) + 2;
     }
+    put_symbol(area, 0, x, INK_QUIET, GLYPH_TIMELINE_LEADERLESS, "no leader");
 }
 
-/* Write the number of a term at x, if it fits and does not hide the current position. Return the
- * column after it. */
+/* Return true if the number of `term` may cover column x. It may cover only the marks of writes. */
+static bool is_free(const struct columns *columns, int x, uint64_t term)
+{
+    return x < columns->count && x != columns->here && columns->cell[x].term == term &&
+           columns->cell[x].mark <= TIMELINE_WRITE;
+}
+
+/* Write the number of a term at x, if it fits. Return the column after it. */
 static int put_term(const struct columns *columns, int x)
 {
     uint64_t term = columns->cell[x].term;
     char text[32];
     int end = x;
-    while (end < columns->count && columns->cell[end].term == term && end != columns->here) end++;
-    int length = snprintf(text, sizeof(text), "term %" PRIu64, term);
-    const char *shown = x + length < end ? text : text + strlen("term ");
-    if (x + (int)strlen(shown) >= end) return x; /* leave a space before the next number */
-    return put_text(&columns->area, columns->terms, x, ink_of_term(term), "%s", shown);
+    while (is_free(columns, end, term)) end++;
+    int length = snprintf(text, sizeof(text), " term %" PRIu64 " ", term);
+    if (x + length >= end) length = snprintf(text, sizeof(text), "%" PRIu64, term);
+    if (x + length >= end) return x; /* leave a column before the next number */
+    return put_text(&columns->area, 0, x, ink_of_term(term), "%s", text);
 }
 
-static void paint_terms(const struct columns *columns)
+static void paint_line(const struct columns *columns)
 {
-    uint64_t shown = UINT64_MAX; /* the last term whose number was written */
+    const struct area *area = &columns->area;
+    uint64_t shown = 0; /* the last term whose number was written */
     for (int x = 0, next; x < columns->count; x = next) {
         const struct timeline_cell *cell = &columns->cell[x];
+        enum ink ink =
+            cell->mark > TIMELINE_WRITE ? marks[cell->mark].ink : ink_of_term(cell->term);
         next = cell->term == shown ? x : put_term(columns, x);
         if (next > x) shown = cell->term;
-        else
-            put_glyph(&columns->area, columns->terms, next++, ink_of_term(cell->term),
-                      cell->has_leader ? GLYPH_TIMELINE_LED : GLYPH_TIMELINE_LEADERLESS);
+        else if (cell->has_leader || cell->mark != TIMELINE_NOTHING)
+            next = put_glyph(area, 0, x, ink, marks[cell->mark].glyph);
+        else next = put_glyph(area, 0, x, INK_QUIET, GLYPH_TIMELINE_LEADERLESS);
     }
-    if (columns->here >= 0)
-        put_glyph(&columns->area, columns->terms, columns->here, INK_CURSOR, GLYPH_TIMELINE_HERE);
+    if (columns->here >= 0) put_glyph(area, 0, columns->here, INK_CURSOR, GLYPH_TIMELINE_HERE);
 }
 
 static void put_time(const struct area *area, int y, int x, uint64_t time_ns)
@@ -122,25 +119,20 @@ static void put_time(const struct area *area, int y, int x, uint64_t time_ns)
 
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view)
 {
-    const int left = TIME + 2;
-    bool has_marks = area->rows > 1 || writes_rows(view) > 0;
-    struct columns columns = { .terms = has_marks, .here = -1 };
+    const int left = TIME + 2, y = area->rows > 1;
+    struct columns columns = { .here = -1 };
     int room = MIN_OF(area->columns - 2 * left, TIMELINE_CELLS);
     if (model->timeline.count == 0 || area->rows == 0) return;
-    columns.area = area_part(area, 0, left, area->rows, room);
+    columns.area = area_part(area, y, left, 1, room);
     fit(&columns, &model->timeline);
     for (int x = 0; x < columns.count; x++) {
         const struct timeline_cell *cell = &columns.cell[x];
-        put_hit(&columns.area, 0, x, area->rows, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });
+        put_hit(&columns.area, 0, x, 1, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });
         if (view->past && cell->begin_ns <= model->cluster.time_ns) columns.here = x;
     }
-    if (has_marks) paint_marks(&columns);
-    paint_terms(&columns);
-    if (area->rows > 2) {
-        const struct area legend = area_part(area, 2, 0, 1, area->columns);
-        paint_legend(&legend, &columns);
-    }
-    put_time(area, columns.terms, 1, columns.cell[0].begin_ns);
-    put_time(area, columns.terms, left + columns.count + 1,
+    if (y > 0) paint_legend(area, &columns);
+    paint_line(&columns);
+    put_time(area, y, 1, columns.cell[0].begin_ns);
+    put_time(area, y, left + columns.count + 1,
              columns.cell[columns.count - 1].begin_ns + NS_PER_S / 2);
 }

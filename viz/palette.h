@@ -19,24 +19,26 @@
     X(PLAIN, -1, -1, 0, -1, -1, 0, 0)                                                              \
     X(STRONG, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                              \
     X(QUIET, 245, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
-    X(FAINT, 243, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
+    X(FAINT, 241, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
     X(BAR, 252, 237, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                                     \
     X(BAR_STRONG, 231, 237, A_BOLD, COLOR_WHITE, COLOR_BLUE, A_BOLD, A_REVERSE | A_BOLD)           \
-    X(BAR_QUIET, 245, 237, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                               \
+    X(BAR_QUIET, 248, 237, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                               \
     X(BAR_GOOD, 114, 237, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE)                          \
     X(BAR_WARN, 221, 237, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0, A_REVERSE | A_BOLD)                \
     X(BAR_BAD, 231, 160, A_BOLD, COLOR_WHITE, COLOR_RED, A_BOLD, A_REVERSE | A_BOLD | A_BLINK)     \
+    X(TAB, 16, 252, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_BOLD | A_UNDERLINE)                     \
     X(TITLE, 245, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
     X(SELECTED, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                            \
     X(LEADER, 71, -1, A_BOLD, COLOR_GREEN, -1, A_BOLD, A_BOLD)                                     \
     X(STALE_LEADER, 65, -1, 0, COLOR_GREEN, -1, A_UNDERLINE, A_DIM | A_UNDERLINE)                  \
     X(CANDIDATE, 172, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_UNDERLINE)                           \
-    X(BADGE, 231, 241, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                                   \
+    X(BADGE, 231, 240, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                                   \
     X(BADGE_LEADER, 231, 28, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE | A_BOLD)              \
     X(BADGE_STALE_LEADER, 231, 65, 0, COLOR_BLACK, COLOR_WHITE, 0,                                 \
       A_REVERSE | A_DIM | A_UNDERLINE)                                                             \
     X(BADGE_CANDIDATE, 16, 172, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0, A_REVERSE | A_UNDERLINE)     \
     X(BADGE_PAUSED, 231, 97, 0, COLOR_WHITE, COLOR_MAGENTA, 0, A_REVERSE | A_DIM)                  \
+    X(BADGE_DEAD, 231, 124, 0, COLOR_WHITE, COLOR_RED, 0, A_DIM)                                   \
     X(DEAD, 167, -1, 0, COLOR_RED, -1, 0, A_DIM)                                                   \
     X(PAUSED, 134, -1, 0, COLOR_MAGENTA, -1, 0, A_UNDERLINE)                                       \
     X(TIMER, -1, -1, 0, -1, -1, 0, 0)                                                              \
@@ -47,22 +49,22 @@
     X(FAULT, 134, -1, 0, COLOR_MAGENTA, -1, 0, 0)                                                  \
     X(CURSOR, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                                     \
     X(KEY, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                                 \
-    X(TERM_0, 143, -1, 0, COLOR_CYAN, -1, 0, 0)                                                    \
+    X(TERM_0, 101, -1, 0, COLOR_CYAN, -1, 0, 0)                                                    \
     X(TERM_1, 69, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
-    X(TERM_2, 175, -1, 0, -1, -1, 0, 0)                                                            \
-    X(TERM_3, 43, -1, 0, COLOR_CYAN, -1, 0, 0)                                                     \
+    X(TERM_2, 169, -1, 0, -1, -1, 0, 0)                                                            \
+    X(TERM_3, 37, -1, 0, COLOR_CYAN, -1, 0, 0)                                                     \
     X(TERM_4, 100, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
     X(TERM_5, 105, -1, 0, -1, -1, 0, 0)                                                            \
     X(TERM_6, 205, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
-    X(TERM_7, 37, -1, 0, -1, -1, 0, 0)                                                             \
-    X(COMMITTED_0, 16, 143, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                              \
-    X(COMMITTED_1, 16, 69, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                               \
-    X(COMMITTED_2, 16, 175, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                             \
-    X(COMMITTED_3, 16, 43, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                               \
-    X(COMMITTED_4, 16, 100, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
-    X(COMMITTED_5, 16, 105, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                             \
-    X(COMMITTED_6, 16, 205, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
-    X(COMMITTED_7, 16, 37, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
+    X(TERM_7, 30, -1, 0, -1, -1, 0, 0)                                                             \
+    X(COMMITTED_0, 231, 101, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                             \
+    X(COMMITTED_1, 231, 25, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
+    X(COMMITTED_2, 231, 132, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                            \
+    X(COMMITTED_3, 231, 30, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                              \
+    X(COMMITTED_4, 231, 58, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
+    X(COMMITTED_5, 231, 61, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                             \
+    X(COMMITTED_6, 231, 89, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
+    X(COMMITTED_7, 231, 23, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink { INK_LIST(INK_ENUM) INK_COUNT };
 #undef INK_ENUM
@@ -89,6 +91,7 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(MESSAGE_UP, L'▲', L'^', NULL)                                                                \
     X(COPY, L'²', L'"', "cluster: the second copy of a duplicated message")                        \
     X(HELD, L'‖', L'|', "cluster: a message that waits for manual delivery")                       \
+    X(COMMITTED, L'■', L'#', "log: a filled cell is a committed entry")                            \
     X(OLDER, L'…', L':', "log: older entries")                                                     \
     X(UNKNOWN, L'·', L'.', "log: an entry that is too old to be known")                            \
     X(COMPACTED, L'≡', L'=', "log: a snapshot contains these entries")                             \
@@ -98,10 +101,10 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(LINK_CUT, L'✕', L'X', "links: cut")                                                          \
     X(LINK_FAULTY, L'%', L'%', "links: drops, delays, duplicates, reorders or corrupts messages")  \
     X(LINK_BUSY, L'≥', L'q', "links: messages are waiting")                                        \
-    X(TIMELINE_LED, L'─', L'-', "timeline: time with a leader, in the color of its term")          \
+    X(TIMELINE_LED, L'━', L'-', "timeline: time with a leader, in the color of its term")          \
     X(TIMELINE_LEADERLESS, L'╌', L'.', "timeline: time without a leader")                          \
     X(TIMELINE_HERE, L'▲', L'^', "timeline: the current position")                                 \
-    X(TIMELINE_WRITE, L'▂', L'w', "timeline: a client sent a command")                             \
+    X(TIMELINE_WRITE, L'•', L'w', "timeline: a client sent a command")                             \
     X(TIMELINE_ELECTION, L'◇', L'e', "timeline: an election started")                              \
     X(TIMELINE_KILL, L'✕', L'x', "timeline: a peer was killed or died")                            \
     X(TIMELINE_PAUSE, L'‖', L'p', "timeline: a peer was paused")                                   \
@@ -121,6 +124,8 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(LANE_MARK, L'●', L'*', "lanes: an event on a peer")                                          \
     X(DOT, L'·', L'-', NULL)                                                                       \
     X(RULE, L'─', L'-', NULL)                                                                      \
+    X(DIVIDER, L'│', L'|', NULL)                                                                   \
+    X(DIVIDER_RULE, L'├', L'+', NULL)                                                              \
     X(TOP_LEFT, L'╭', L'+', NULL)                                                                  \
     X(TOP_RIGHT, L'╮', L'+', NULL)                                                                 \
     X(BOTTOM_LEFT, L'╰', L'+', NULL)                                                               \
@@ -152,7 +157,7 @@ void ink_colors(enum ink ink, int *foreground, int *background);
 /* Return the color of a term: one of eight, or of three if the terminal has 8 colors. These colors
  * have no other meaning. */
 enum ink ink_of_term(uint64_t term);
-/* Return the colors of a committed entry: black on the color of its term. */
+/* Return the colors of a committed entry: white on a dark shade of its term's color. */
 enum ink ink_of_committed(uint64_t term);
 /* Return the color of an event. */
 enum ink ink_of_event(uint32_t trace_kind);

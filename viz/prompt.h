@@ -1,6 +1,6 @@
 /* viz/prompt.h - the line editor for `:` and `/`, with history and completion.
  * Owns   the text, the cursor and the history.
- * Leaves drawing to viz/paint_bars.c, and parsing the line to fault/command.h. */
+ * Leaves drawing to viz/paint_prompt.c, and parsing the line to fault/command.h. */
 #ifndef VIZ_PROMPT_H
 #define VIZ_PROMPT_H
 

@@ -94,7 +94,7 @@ err_t cast_write(const char *path, struct recording *const *recordings, size_t c
         for (size_t i = 0; err == ERR_OK && i < count; i++) {
             struct selection shown = wanted;
             cast->begin_ms = cast->end_ms;
-            err = film_paint(recordings[i], &shown, add_frame, cast);
+            err = film_paint(recordings[i], &shown, true, add_frame, cast);
             if (i == 0 || shown.detail < selection->detail) *selection = shown;
         }
         put_event(cast, cast->end_ms, "o", "\033[0m\033[?25h\r\n"); /* restore the terminal */

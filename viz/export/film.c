@@ -56,7 +56,7 @@ static const struct space_time_row *newest_row(const struct film *film, uint64_t
     return &film->rows.row[(film->rows.rows - 1 - back) % SPACE_TIME_ROWS];
 }
 
-/* Describe a row as "peer 2 votes for 1", "host kills 1" or "1 > 2 vote?". */
+/* Describe a row as "peer 2 votes for 1", "action: kill 1" or "1 > 2 vote?". */
 static void write_caption(const struct space_time_row *row, char *caption, size_t size)
 {
     bool of_peer = !trace_is_message(row->event.kind) && row->event.self != 0;
@@ -123,7 +123,7 @@ static void paint_pages(struct film *film, uint64_t before)
         strip_update(film->view, film->model);
         film->frame.page = page;
         recording_event(film->recording, position, &event);
-        paint_moment(film, position, event.time_ns, FILM_PAGE);
+        paint_moment(film, position, MAX_OF(event.time_ns, page->time_ns), FILM_PAGE);
         film->hold_ms = READING_MS * strnlen(page->text, sizeof(page->text));
     }
 }
@@ -173,7 +173,7 @@ static void open_film(struct film *film, const struct selection *selection)
         MAX_OF(TICK_NS / PPM * film->view->playing.rate_ppm, (to_ns - from_ns) / TIME_FRAMES);
 }
 
-err_t film_paint(struct recording *recording, struct selection *selection,
+err_t film_paint(struct recording *recording, struct selection *selection, bool with_lesson_text,
                  void (*each)(void *context, const struct film_frame *frame), void *context)
 {
     struct film film = { .recording = recording, .each = each, .context = context };
@@ -185,6 +185,7 @@ err_t film_paint(struct recording *recording, struct selection *selection,
     film.frame.window = offscreen.window;
     selection_fit(selection, recording, EVENT_FRAMES);
     open_film(&film, selection);
+    film.view->strip.is_hidden = !with_lesson_text;
     paint_all(&film, selection);
     model_free(film.model);
     free(film.view);

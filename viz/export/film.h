@@ -32,7 +32,7 @@ struct film_frame {
 /* Paint the frames of a recording, one after the other. Curses must not be in use, and the
  * selection must contain an event. Return the same errors as offscreen_open. `selection` is set to
  * the events that were shown. */
-err_t film_paint(struct recording *recording, struct selection *selection,
+err_t film_paint(struct recording *recording, struct selection *selection, bool with_lesson_text,
                  void (*each)(void *context, const struct film_frame *frame), void *context);
 
 #endif

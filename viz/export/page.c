@@ -75,6 +75,10 @@ static void put_lesson(FILE *file, const struct lesson_page *page)
         for (size_t at = 0; at < sizes[i] && texts[i][at] != '\0'; at++)
             fputc(texts[i][at] >= ' ' && texts[i][at] <= '~' ? texts[i][at] : ' ', file);
     }
+    if (page->state == LESSON_OVER)
+        fprintf(file,
+                " (To control the cluster yourself, run `ringside learn %llu` in a terminal.)",
+                U(page->number));
 }
 
 static void add_frame(void *context, const struct film_frame *frame)
@@ -191,7 +195,7 @@ static err_t add_recordings(struct page *page, struct recording *const *recordin
         struct selection shown = wanted;
         if (i > 0) fputc('\v', page->text);
         page->is_first = true;
-        err = film_paint(recordings[i], &shown, add_frame, page);
+        err = film_paint(recordings[i], &shown, false, add_frame, page);
         if (err == ERR_OK) err = add_diagram(page, recordings[i], &shown);
         if (i == 0 || shown.detail < selection->detail) *selection = shown;
     }

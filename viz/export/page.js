@@ -1,10 +1,11 @@
 "use strict";
 const byId = id => document.getElementById(id);
 const screenBox = byId("screen"), slider = byId("slider"), speed = byId("speed"), caption = byId("caption");
-const COLUMNS = 120, PHONE_COLUMNS = 62, FIRST_STYLE = 0xe000;
+const COLUMNS = 120, PHONE_COLUMNS = 56, FIRST_STYLE = 0xe000;
 const TOP = 48, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
-let frames = [], diagrams = [], current = -1, playing = 0;
+let frames = [], diagrams = [], drawn = [], current = -1, playing = 0;
+const isPhone = () => innerWidth < 600;
 
 /* ---- frames ---- */
 
@@ -60,13 +61,30 @@ function drawRow(row) {
   });
 }
 
+/* Return the rows of a frame for a phone. The table of peers loses the columns between the terms and the logs,
+ * so that the logs are visible without scrolling. */
+function narrowRows(rows) {
+  const texts = rows.map(row => row.replace(/[\ue000-\ue0ff]/g, "")), middle = texts[2].match(/voted for.*committed  /);
+  if (!middle) return rows;
+  const end = texts.findIndex(text => /^ (latest )?event /.test(text));
+  const isKept = x => x < middle.index - 1 || x >= middle.index + middle[0].length;
+  const narrow = (row, x = 0) => row.replace(/[^\ue000-\ue0ff]/g, character => isKept(x++) ? character : "");
+  return rows.map((row, y) => y > 0 && y < end ? narrow(row) : row);
+}
+
+function drawScreen() {
+  const { rows } = frames[current];
+  (isPhone() ? narrowRows(rows) : rows).forEach((row, y) => {
+    if (drawn[y] !== row) screenBox.children[y].replaceChildren(...drawRow(row));
+    drawn[y] = row;
+  });
+}
+
 function show(number) {
   const next = Math.max(0, Math.min(number, frames.length - 1)), frame = frames[next], before = frames[current];
   if (next === current) return;
-  frame.rows.forEach((row, y) => {
-    if (!before || before.rows[y] !== row) screenBox.children[y].replaceChildren(...drawRow(row));
-  });
   current = next;
+  drawScreen();
   slider.value = next;
   slider.setAttribute("aria-valuetext", `${clock(frame.time)}, ${frame.caption}`);
   caption.children[0].textContent = clock(frame.time);
@@ -78,7 +96,7 @@ function show(number) {
 }
 
 function followChapters() {
-  const chapter = marks().findLast(i => i <= current), list = byId("chapters");
+  const chapter = chapters().findLast(i => i <= current), list = byId("chapters");
   for (const item of list.querySelectorAll("button")) {
     const isCurrent = +item.value === chapter;
     if (isCurrent) list.scrollTop = item.offsetTop - list.offsetTop - list.clientHeight / 2;
@@ -95,6 +113,7 @@ function showLesson(lesson) {
     part.textContent = text;
     return part;
   });
+  byId("number").textContent = `page ${marks("p").filter(i => i <= current).length} of ${marks("p").length}`;
   byId("title").textContent = lesson.title;
   byId("text").replaceChildren(...parts);
 }
@@ -130,6 +149,8 @@ function clock(time) {
 }
 
 const marks = (kinds = "efxp") => frames.flatMap((frame, i) => frame.mark && kinds.includes(frame.mark) ? [i] : []);
+/* The table of contents lists the pages of a lesson, or else the elections and faults. */
+const chapters = () => marks("p").length > 0 ? marks("p") : marks();
 
 /* ---- controls ---- */
 
@@ -198,7 +219,7 @@ function listen() {
     action();
   });
   diagram.addEventListener("click", clickDiagram);
-  addEventListener("resize", fit);
+  addEventListener("resize", () => { fit(); drawScreen(); });
 }
 
 /* ---- page ---- */
@@ -212,7 +233,7 @@ function fit() {
   screenBox.append(probe);
   const ratio = probe.getBoundingClientRect().width / 10000;
   probe.remove();
-  const phone = innerWidth < 600, columns = phone ? PHONE_COLUMNS : COLUMNS;
+  const phone = isPhone(), columns = phone ? PHONE_COLUMNS : COLUMNS;
   const side = innerWidth > 1100 ? 284 : 0; /* the list of elections and faults */
   const width = byId("lanes").clientWidth - side - 2 * parseFloat(style.paddingLeft) - 2;
   const height = phone ? Infinity : innerHeight - 250;
@@ -220,14 +241,21 @@ function fit() {
   screenBox.style.fontSize = Math.floor(size * 10) / 10 + "px";
 }
 
-const firstSentence = text => text.replaceAll("`", "").match(/^.*?[.:?!](?= |$)|^.*/)[0];
+const firstSentence = text => text.replaceAll("`", "").match(/^.*?[.?!](?= |$)|^.*/)[0];
 
 function addMarks() {
   for (const i of marks()) {
-    const mark = document.createElement("i"), item = document.createElement("li"), { time, caption, mark: kind, lesson } = frames[i];
-    mark.className = kind;
+    const mark = document.createElement("i");
+    mark.className = frames[i].mark;
     mark.style.left = `${100 * i / (frames.length - 1)}%`;
     byId("marks").append(mark);
+  }
+}
+
+function addChapters() {
+  if (marks("p").length > 0) byId("contents").textContent = "Pages";
+  for (const i of chapters()) {
+    const item = document.createElement("li"), { time, caption, mark: kind, lesson } = frames[i];
     item.innerHTML = `<button class="${kind}" value="${i}"><time></time><span></span></button>`;
     item.querySelector("time").textContent = clock(time);
     item.querySelector("span").textContent = kind === "p" ? firstSentence(lesson.text) : caption;
@@ -241,7 +269,8 @@ unpack(byId("frames").textContent).then(text => {
   slider.max = frames.length - 1;
   fit();
   addMarks();
+  addChapters();
   listen();
   const wanted = location.hash.slice(1);
-  show(wanted ? +wanted : marks("x")[0] ?? 0);
+  show(wanted ? +wanted : marks("p")[0] ?? marks("x")[0] ?? 0);
 });

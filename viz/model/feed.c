@@ -231,3 +231,61 @@ void feed_add(struct feed *feed, const struct trace_event *event)
                                            .others = peer_bit(event->other),
                                            .count = 1 });
 }
+
+/* ---- descriptions ---- */
+
+static void describe(struct out *out, const struct trace_event *event)
+{
+    switch (event->kind) {
+    case TRACE_KILLED:
+    case TRACE_PAUSED:
+    case TRACE_RESUMED:
+    case TRACE_RESTARTED: out_add(out, "%s%u", verb_of(event->kind), event->other); break;
+    case TRACE_CLOCK_RATE:
+        if (event->a == 0) out_add(out, "stop the clock");
+        else out_add(out, "run the clock at %gx", (double)event->a / PPM);
+        break;
+    case TRACE_DIED:
+        out_add(out, "peer %u has died: ", event->other);
+        if (event->signal_number != 0) out_add(out, "signal %llu", U(event->signal_number));
+        else out_add(out, "exit code %llu", U(event->b));
+        break;
+    case TRACE_STARTED:
+        out_add(out, "starts in term %llu", U(event->term));
+        if (event->last_index > 0) out_add(out, " with entries up to %llu", U(event->last_index));
+        break;
+    case TRACE_APPLIED: out_add(out, "applies entries up to %llu", U(event->applied_index)); break;
+    default: trace_event_text(event, out->text, out->size); break;
+    }
+}
+
+void feed_describe(struct out *out, const struct trace_event *event, peer_set peers)
+{
+    char text[320];
+    describe(&(struct out){ text, sizeof(text), 0 }, event);
+    if (peer_count(peers) > 1) trace_text_make_plural(text, sizeof(text));
+    out_add(out, "%s", text);
+}
+
+void feed_list_peers(struct out *out, peer_set peers)
+{
+    const char *comma = "";
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        uint32_t last = id;
+        if (!peer_in(peers, id)) continue;
+        while (last < PEER_MAX && peer_in(peers, last + 1)) last++;
+        out_add(out, "%s%u", comma, id);
+        comma = ",";
+        if (last - id < 2) continue;
+        out_add(out, "-%u", last);
+        id = last;
+    }
+}
+
+const char *feed_label(uint32_t kind)
+{
+    if (kind == TRACE_PLAN_STEP) return "plan";
+    return verb_of(kind) != NULL || kind == TRACE_LINKS_CHANGED || kind == TRACE_INJECTED
+               ? "action:"
+               : "";
+}

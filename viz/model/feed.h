@@ -1,6 +1,6 @@
 /* viz/model/feed.h - the newest events, with repeated ones combined into one line.
  * Owns   the lines in time order, and the rules for combining events.
- * Leaves reading traces to viz/model/reader.h, and the description of an event to
+ * Leaves reading traces to viz/model/reader.h, and the full description of an event to
  *        base/trace_text.h.
  * Always (FD1) lines are sorted by the cluster time of their newest event. If another peer reports
  *              the same event, the line keeps its time. A much later report gets a new line, and
@@ -12,6 +12,7 @@
 #ifndef VIZ_MODEL_FEED_H
 #define VIZ_MODEL_FEED_H
 
+#include "base/text.h"
 #include "base/trace_event.h"
 
 #define FEED_LINES 512
@@ -49,5 +50,13 @@ bool feed_is_milestone(uint32_t kind);
 /* Return true if this kind of event is a rejection, a lost message, a deletion of conflicting
  * entries, or a disk error. */
 bool feed_is_setback(uint32_t kind);
+
+/* Describe an event that `peers` have reported, without the details that matter only in a trace.
+ * Commands appear as a user would type them. */
+void feed_describe(struct out *out, const struct trace_event *event, peer_set peers);
+/* Write peers as a list with ranges, such as "1,3-5". */
+void feed_list_peers(struct out *out, peer_set peers);
+/* Return the word that introduces an event of the supervisor: "plan", "action:" or "". */
+const char *feed_label(uint32_t kind);
 
 #endif

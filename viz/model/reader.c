@@ -143,7 +143,7 @@ static bool is_flood(const struct reader *reader, uint64_t waiting)
 {
     uint64_t now_ns = reader->model->now_ns, passed_ns = now_ns - MIN_OF(reader->read_ns, now_ns);
     double limit = reader->is_busy ? EVENTS_PER_S_MAX / 2.0 : EVENTS_PER_S_MAX;
-    return !reader->every_message && reader->read_ns != 0 &&
+    return !reader->only_records && reader->read_ns != 0 &&
            (double)waiting * (double)NS_PER_S > limit * (double)MAX_OF(passed_ns, BURST_NS);
 }
 
@@ -183,7 +183,7 @@ static void read_events(struct reader *reader)
                       model->recording != NULL ? recording_end_state(model->recording)
                                                : &model->cluster);
         model->skipped += skip;
-        if (!skip) show_event(model, &event);
+        if (!skip && !reader->only_records) show_event(model, &event);
     }
     missed = trace_merge_missed(merge) - missed;
     model->skipped += missed;

@@ -86,37 +86,22 @@ bool space_time_is_routine(const struct space_time_row *row)
 
 /* ---- text ---- */
 
-/* Append peers in the form " 1 3..5" or " host". */
-static void add_peers(struct out *out, peer_set peers)
-{
-    if (peer_in(peers, 0)) out_add(out, " host");
-    for (uint32_t id = 1, end; id <= PEER_MAX; id = end + 1) {
-        for (end = id; end < PEER_MAX && peer_in(peers, id) && peer_in(peers, end + 1);) end++;
-        if (!peer_in(peers, id)) continue;
-        if (end < id + 2) end = id;
-        if (end > id) out_add(out, " %u..%u", id, end);
-        else out_add(out, " %u", id);
-    }
-}
-
 void space_time_text(const struct space_time_row *row, char *text, size_t size)
 {
     struct out out = { .text = text, .size = size };
     struct message_event message;
     char words[256];
     if (!message_event_decode(&row->event, &message)) {
-        char selves[256];
-        struct out peers = { .text = selves, .size = sizeof(selves) };
-        add_peers(&peers, row->peers);
-        trace_event_text(&row->event, words, sizeof(words));
-        if (peer_count(row->peers) > 1) trace_text_make_plural(words, sizeof(words));
-        out_add(&out, "%s %s", selves + 1, words);
+        if (peer_in(row->peers, 0)) out_add(&out, "%s", feed_label(row->event.kind));
+        feed_list_peers(&out, row->peers);
+        if (out.length > 0) out_add(&out, " ");
+        feed_describe(&out, &row->event, row->peers);
         return;
     }
     message_event_text(&message, words, sizeof(words));
-    out_add(&out, "%u >", message.from);
-    if (message.event == TRACE_SENT) add_peers(&out, row->peers);
-    else out_add(&out, " %u", message.to);
+    out_add(&out, "%u > ", message.from);
+    if (message.event == TRACE_SENT) feed_list_peers(&out, row->peers);
+    else out_add(&out, "%u", message.to);
     out_add(&out, " %s", words);
     if (message.event == TRACE_SENT) return;
     if (row->is_copy) out_add(&out, ", again");

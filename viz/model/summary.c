@@ -163,6 +163,22 @@ static bool describe_partition(struct summary *summary, const struct cluster_sta
     return true;
 }
 
+/* Describe peers that cannot reach a majority. Say if their links are cut in only one direction. */
+static void describe_cut_off(struct summary *summary, const struct cluster_state *state,
+                             peer_set peers)
+{
+    bool sends = true, receives = true;
+    for (uint32_t from = 1; from <= state->peers; from++)
+        for (uint32_t to = 1; to <= state->peers; to++) {
+            if (from == to || !state->link[from][to].rule.cut) continue;
+            sends = sends && !peer_in(peers, from);
+            receives = receives && !peer_in(peers, to);
+        }
+    const char *one_way = sends ? "can send, but not receive" : "can receive, but not send";
+    if (sends || receives) describe(summary, peers, one_way, one_way);
+    else describe(summary, peers, "is cut off", "are cut off");
+}
+
 /* Return true if a candidate can still get votes from a majority. */
 static bool can_win(const struct cluster_state *state, uint32_t id)
 {
@@ -241,7 +257,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     describe_leader(summary, state, working, waiting);
     describe_candidates(summary, state);
     describe(summary, dead, "is dead", "are dead");
-    if (!describe_partition(summary, state)) describe(summary, cut, "is cut off", "are cut off");
+    if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
     uint32_t first = stale != 0 ? (uint32_t)__builtin_ctzll(stale) : 0;
     snprintf(still_leads, sizeof(still_leads), "%s leads term %" PRIu64,
              summary_is_stale_leader(state, first) ? "still" : "also",

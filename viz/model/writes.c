@@ -11,6 +11,15 @@
 static const uint64_t SHOW_AFTER_NS = 3 * NS_PER_S / 10;
 static const uint64_t KEEP_NS = 15 * NS_PER_S; /* time for which the outcome of a write is shown */
 
+/* Return true if a visible write is neither committed nor lost yet. Later writes are then shown
+ * next to it, so that the user can compare the two sides of a partition. */
+static bool has_open_write(const struct writes *writes)
+{
+    for (uint32_t i = 0; i < WRITES; i++)
+        if (writes->write[i].visible && writes->write[i].state <= WRITE_DOOMED) return true;
+    return false;
+}
+
 void writes_add(struct writes *writes, const struct model *model, const char *line, uint32_t peer)
 {
     struct write *write = &writes->write[writes->next];
@@ -22,6 +31,7 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
         if (writes->write[i].state == WRITE_UNANSWERED && strcmp(writes->write[i].line, line) == 0)
             writes->write[i] = (struct write){ 0 };
     *write = (struct write){ .peers = peer != 0 ? peer_bit(peer) : peers_up_to(PEER_MAX),
+                             .visible = has_open_write(writes),
                              .changed_ns = model->now_ns };
     snprintf(write->line, sizeof(write->line), "%s", line);
     for (uint32_t id = 1; id <= model->cluster.peers; id++)
@@ -194,6 +204,20 @@ void writes_update(struct writes *writes, const struct model *model)
     }
 }
 
+/* If a follower has rejected the write, name its leader, as the follower does [R §8]. */
+static void suggest_leader(struct write *write, const struct cluster_state *cluster)
+{
+    uint32_t peer = (uint32_t)__builtin_ctzll(write->peers);
+    uint64_t leader = cluster->peer[peer].page.leader;
+    if (peer_count(write->peers) != 1 || leader == 0 ||
+        strstr(write->status, "is not the leader") == NULL)
+        return;
+    snprintf(write->status, sizeof(write->status),
+             "rejected: only leaders accept it; try \"on %llu\"", U(leader));
+    write->state = WRITE_FAILED;
+    write->visible = true;
+}
+
 bool writes_reply(struct writes *writes, const struct model *model, const char *reply, bool done)
 {
     for (uint32_t i = 0; i < WRITES; i++) {
@@ -207,6 +231,7 @@ bool writes_reply(struct writes *writes, const struct model *model, const char *
         if (!done && (write->index != 0 || write->state == WRITE_FAILED)) return write->visible;
         settle(write, done ? WRITE_DONE : WRITE_UNANSWERED, model->now_ns);
         snprintf(write->status, sizeof(write->status), "%s", reply + length + 2);
+        if (!done) suggest_leader(write, &model->cluster);
         return write->visible;
     }
     return false;
