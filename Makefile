@@ -124,7 +124,7 @@ $(OUT):
 
 $(OUT)/%.o: %.c Makefile | deps $(OUT)
 	@mkdir -p $(@D)
-	@$(CC) $(CFLAGS) -MMD -MP -c $< -o $@
+	@$(CC) $(CFLAGS) -I$(OUT) -MMD -MP -c $< -o $@
 
 # The text of these files is built into the program.
 $(OUT)/ctl/lessons.o: $(wildcard plans/lessons/*.plan)
@@ -132,7 +132,9 @@ $(OUT)/viz/export/page.o: $(wildcard viz/export/page.*)
 $(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)
 $(OUT)/bugs/bug_story.o: bugs/stories.txt node/core/rules.c node/core/snapshot.c \
                         node/turn_rules.c node/peer.c node/storage/journal.c \
-                        bugs/wrong_rules.c bugs/wrong_event_loop.c
+                        bugs/wrong_rules.c bugs/wrong_event_loop.c $(OUT)/bug_plans.txt
+$(OUT)/bug_plans.txt: $(sort $(wildcard plans/bugs/*.plan)) | $(OUT)
+	@tail -v -n +1 $^ >$@
 
 $(OUT)/tests/%_test: $(OUT)/tests/%_test.o $(ENVIRONMENT) $(OUT)/harness.a $(OUT)/ringside.a
 	@$(CC) $(CFLAGS) $^ -o $@ -lcmocka $(LDLIBS)
@@ -147,7 +149,8 @@ fuzz-cc:
 	    { echo "make fuzz needs clang; type: sudo apt-get install clang" >&2; exit 1; }
 $(FUZZ_OUT)/%.o: %.c Makefile | deps fuzz-cc
 	@mkdir -p $(@D)
-	@$(FUZZ_CC) $(FUZZ_FLAGS) -MMD -MP -c $< -o $@
+	@$(FUZZ_CC) $(FUZZ_FLAGS) -I$(OUT) -MMD -MP -c $< -o $@
+$(FUZZ_OUT)/bugs/bug_story.o: $(OUT)/bug_plans.txt
 $(FUZZ_OUT)/ringside.a: $(SOURCES:%.c=$(FUZZ_OUT)/%.o)
 $(FUZZ_OUT)/ringside-fuzz: $(FUZZ_OUT)/tests/fuzz/libfuzzer.o $(FUZZ_TARGETS:%.c=$(FUZZ_OUT)/%.o) \
                            $(FUZZ_OUT)/ringside.a

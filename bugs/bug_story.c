@@ -1,4 +1,4 @@
-/* bugs/bug_story.c - embeds stories and source files in the program, and finds functions in
+/* bugs/bug_story.c - embeds stories, plans and source files in the program, and finds functions in
  * them. */
 #include "bugs/bug_story.h"
 
@@ -8,6 +8,7 @@
 #include <string.h>
 
 EMBED(stories, "bugs/stories.txt")
+EMBED(plans, "bug_plans.txt") /* the Makefile joins the files in plans/bugs */
 EMBED(rules, "node/core/rules.c")
 EMBED(turn_rules, "node/turn_rules.c")
 EMBED(snapshot, "node/core/snapshot.c")
@@ -48,6 +49,20 @@ bool bug_story(const struct bug *bug, struct span *story, struct span *source)
     *story = (struct span){ begin, (size_t)(paragraph - begin) };
     *source = (struct span){ paragraph + 2, (size_t)(end - paragraph - 2) };
     return true;
+}
+
+/* ---- plans ---- */
+
+/* A plan begins after the line "==> path <==". */
+struct span bug_plan(const struct bug *bug)
+{
+    char heading[96];
+    int length = snprintf(heading, sizeof(heading), "==> plans/bugs/%s <==\n", bug->plan);
+    const char *begin = strstr(embedded_plans, heading);
+    CHECK(begin != NULL);
+    begin += length;
+    const char *next = strstr(begin, "\n==> ");
+    return (struct span){ begin, next != NULL ? (size_t)(next - begin) : strlen(begin) };
 }
 
 /* ---- code ---- */

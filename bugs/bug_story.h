@@ -1,6 +1,7 @@
 /* bugs/bug_story.h - the story, the sources and the code of each bug, for display.
- * Owns   the files that are built into the program: bugs/stories.txt, and the source files with the
- *        correct and wrong functions, so that the code on the screen is the code that runs.
+ * Owns   the files that are built into the program: bugs/stories.txt, plans/bugs, and the source
+ *        files with the correct and wrong functions, so that the code on the screen is the code
+ *        that runs.
  * Leaves the table to bugs/bug.h, and the layout to ctl/bugs.c. */
 #ifndef BUGS_BUG_STORY_H
 #define BUGS_BUG_STORY_H
@@ -14,6 +15,8 @@ struct span { /* a part of an embedded file, not null-terminated */
 /* Get the story and its last paragraph, which names the sources. Return false if there is no
  * story. */
 bool bug_story(const struct bug *bug, struct span *story, struct span *source);
+/* Return the text of the plan that reproduces the bug. bug->plan must not be NULL. */
+struct span bug_plan(const struct bug *bug);
 /* Get the function `name` of `file`, with the comment before it. Return false if there is none. */
 bool source_function(const char *file, const char *name, struct span *code);
 

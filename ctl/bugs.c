@@ -8,7 +8,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define SEARCH_COMMAND "ringside sim --bug %s --seeds 1..10000"
+
 /* ---- the table ---- */
+
+/* Explain the names, such as ES, of all rules that these bugs break. */
+static void print_legend(const struct bug *first, size_t count)
+{
+#define LEGEND_ROW(name, text) { #name, text },
+    static const char *const rows[][2] = { INVARIANT_LIST(LEGEND_ROW) FAILURE_LIST(LEGEND_ROW) };
+#undef LEGEND_ROW
+    for (size_t row = 0; row < COUNT(rows); row++) {
+        size_t i = 0;
+        while (i < count && strstr(first[i].breaks, rows[row][0]) == NULL) i++;
+        if (i < count) printf("  %-5s %s\n", rows[row][0], rows[row][1]);
+    }
+}
 
 static void list(void)
 {
@@ -22,6 +37,9 @@ static void list(void)
                    bug->breaks);
         }
     }
+    printf(
+        "\nThe last column names the rules that a bug breaks, or the failures that it causes:\n");
+    print_legend(bugs, bug_count);
     printf("\nTo read about a bug: ringside bugs NAME\nTo run all peers with it: ringside up --bug "
            "NAME\n");
 }
@@ -60,13 +78,27 @@ static void print_bug(const struct bug *bug)
     printf("%s: %s\n", bug->name, bug->title);
     if (bug->number != 0)
         printf("number %s in the catalog of published bugs, ", bug_number(bug, number));
-    printf("%s; breaks %s\n\n", bug_group_name(bug->group), bug->breaks);
-    printf("%.*s\n\n%.*s\n", (int)story.bytes, story.text, (int)source.bytes, source.text);
-    if (bug->plan != NULL)
-        printf("\nTo see the bug: ringside run --bug %s plans/bugs/%s\n", bug->name, bug->plan);
-    printf("To watch a cluster with the bug: ringside up --bug %s\n", bug->name);
+    printf("%s; breaks %s\n", bug_group_name(bug->group), bug->breaks);
+    print_legend(bug, 1);
+    printf("\n%.*s\n\n%.*s\n", (int)story.bytes, story.text, (int)source.bytes, source.text);
     print_code("right", bug->right);
     print_code("wrong", bug->wrong);
+    if (bug->plan != NULL)
+        printf("\nTo see the bug: ringside bugs %s --plan | ringside sim --bug %s -\n", bug->name,
+               bug->name);
+    else printf("\nTo see the bug: " SEARCH_COMMAND "\n", bug->name);
+    printf("To watch a cluster with the bug: ringside up --bug %s\n", bug->name);
+}
+
+static err_t print_plan(const struct bug *bug, bool is_json)
+{
+    if (bug == NULL || is_json)
+        return err_set(ERR_INPUT, "--plan requires the name of a bug, without --json");
+    if (bug->plan == NULL)
+        return err_set(ERR_INPUT, "this bug has no plan; try: " SEARCH_COMMAND, bug->name);
+    struct span plan = bug_plan(bug);
+    fwrite(plan.text, 1, plan.bytes, stdout);
+    return ERR_OK;
 }
 
 /* ---- for programs ---- */
@@ -119,15 +151,17 @@ int bugs_main(int argc, char **argv)
         "--bug option of up, run, sim or explore.",
         0, 1
     };
-    bool is_json = false;
+    bool is_json = false, prints_plan = false;
     const struct option_row rows[] = {
         { "json", 0, NULL, "print one JSON object per line", .flag = &is_json },
+        { "plan", 0, NULL, "print the plan that reproduces the bug", .flag = &prints_plan },
         { 0 },
     };
     int first = options_parse(&syntax, rows, argc, argv);
     if (first < 0) return EXIT_INPUT;
     const struct bug *bug = first < argc ? bug_find(argv[first]) : NULL;
     if (first < argc && bug == NULL) return subcommand_fail("bugs");
+    if (prints_plan) return print_plan(bug, is_json) == ERR_OK ? EXIT_OK : subcommand_fail("bugs");
     for (size_t i = 0; is_json && i < bug_count; i++)
         if (bug == NULL || bug == &bugs[i]) print_json(&bugs[i]);
     if (is_json) return EXIT_OK;

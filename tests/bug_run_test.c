@@ -41,7 +41,27 @@ static void each_bug_is_described(void **state)
         assert_contains(output.out, "Source: ");
         assert_contains(output.out, "right (");
         assert_contains(output.out, "wrong (bugs/wrong_");
-        if (bugs[i].plan != NULL) assert_contains(output.out, bugs[i].plan);
+        assert_contains(output.out, bugs[i].plan != NULL ? " --plan | " : " --seeds ");
+    }
+}
+
+static void rules_are_explained(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("bugs").out, "\n  V1    a peer votes at most once");
+    assert_contains(RUN("bugs", "28").out, "\n  CQ    a leader commits");
+    assert_null(strstr(RUN("bugs", "28").out, "\n  V1 "));
+}
+
+static void printed_plans_reproduce_their_bugs(void **state)
+{
+    UNUSED(state);
+    for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++) {
+        struct output plan = RUN("bugs", bug->name, "--plan");
+        assert_int_equal(plan.code, bug->plan == NULL);
+        if (bug->plan == NULL) continue;
+        if (RUN("sim", "--bug", bug->name, sandbox_file("a.plan", plan.out)).code < 2)
+            fail_msg("the plan does not reproduce %s", bug->name);
     }
 }
 
@@ -176,6 +196,8 @@ int main(void)
 {
     GROUP_TEST(all_bugs_are_listed);
     GROUP_TEST(each_bug_is_described);
+    GROUP_TEST(rules_are_explained);
+    GROUP_TEST(printed_plans_reproduce_their_bugs);
     GROUP_TEST(json_contains_every_bug);
     GROUP_TEST(bad_input_causes_a_one_line_error);
     GROUP_TEST(status_names_the_bug);
