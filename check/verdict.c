@@ -17,7 +17,8 @@ struct report {
 };
 
 /* Write a value as a single word. Long values are shortened. Unprintable characters are escaped,
- * because the output can be a terminal. */
+ * because the output can be a terminal. Values such as "c3-1;" are quoted, because their
+ * punctuation would look like a part of the sentence. */
 static void write_text(FILE *file, const char *text)
 {
     char begin[VALUE_SHOWN + 1], word[4 * VALUE_SHOWN + 3];
@@ -25,7 +26,8 @@ static void write_text(FILE *file, const char *text)
     bool whole = length <= VALUE_SHOWN;
     snprintf(begin, sizeof(begin), "%.*s", whole ? VALUE_SHOWN : VALUE_SHOWN - 16, text);
     word_print(begin, word, sizeof(word));
-    if (whole) fprintf(file, " %s", word);
+    if (whole && word[0] != '"' && strpbrk(word, ";,.:") != NULL) fprintf(file, " \"%s\"", word);
+    else if (whole) fprintf(file, " %s", word);
     else fprintf(file, " %s...(%zu bytes)", word, length);
 }
 
@@ -119,6 +121,11 @@ static int decimals_of(const struct report *report, const struct linearizable_re
 
 /* ---- the simple reason ---- */
 
+static void write_peer(const struct report *report, const struct operation *operation)
+{
+    if (operation->peer != 0) fprintf(report->file, " on peer %u", operation->peer);
+}
+
 /* Write what the operation saw, for example " line 3 read a". */
 static void write_claim(const struct report *report, const struct operation *subject)
 {
@@ -162,6 +169,7 @@ static void write_reason(const struct report *report, const struct reason *reaso
     const struct operation *subject = reason->subject, *other = reason->other;
     bool was_absent = (subject->op == OPERATION_GET ? subject->output : subject->expect) == NULL;
     write_claim(report, subject);
+    write_peer(report, subject);
     if (report->history->has_origin) { /* the user can find this time in the recording */
         uint64_t time_ms = (subject->return_ns - report->origin_ns) / NS_PER_MS;
         fprintf(file, " at %.3fs", (double)time_ms / 1e3);
@@ -180,7 +188,10 @@ static void write_reason(const struct report *report, const struct reason *reaso
         write_number(report, other);
         break;
     case REASON_OVERWRITTEN:
-    case REASON_APPEND_LOST: write_change(report, other, was_absent); break;
+    case REASON_APPEND_LOST:
+        write_change(report, other, was_absent);
+        write_peer(report, other);
+        break;
     case REASON_STILL_THERE:
         if (was_absent)
             fprintf(file, other != NULL ? " the key had been absent since" : " the key was absent");

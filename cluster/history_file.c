@@ -37,6 +37,7 @@ void history_file_add_return(struct history_file *file, size_t number,
     operation->status = result->status;
     operation->return_ns = result->return_ns;
     operation->output = history_intern(&file->others, result->output);
+    operation->peer = result->peer;
     operation->done = result->done;
     operation->done_known = result->done_known;
 }

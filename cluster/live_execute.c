@@ -270,6 +270,7 @@ void live_record_result(struct supervisor *supervisor, const struct command *com
     struct operation operation = {
         .return_ns = result->status == RESULT_UNKNOWN ? TIME_NEVER : real_now_ns(),
         .status = (enum history_status)result->status,
+        .peer = ok ? result->packet->frame.from : 0,
         .done = ok && result->packet->frame.flag != 0,
         .done_known = ok && command->verb == VERB_DEL,
     };

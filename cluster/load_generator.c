@@ -211,6 +211,7 @@ static err_t add_operation(struct history *history, const struct section *sectio
         .value = writes ? call->texts : NULL,
         .expect = record->op == OPERATION_CAS ? call->texts + record->value_bytes + 1 : NULL,
         .output = ok && record->op == OPERATION_GET && end->found ? output : NULL,
+        .peer = ok ? end->peer : 0,
         .done = ok && end->found,
         .done_known = ok && record->op == OPERATION_DEL,
     };

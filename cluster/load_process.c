@@ -122,6 +122,7 @@ static bool finish_operation(struct load_process *process, struct load_client *c
                                   .status = (uint8_t)result->status };
     const char *text = "";
     if (result->status == RESULT_OK) {
+        record.peer = result->packet->frame.from;
         record.found = result->packet->frame.flag != 0;
         if (client->op == OPERATION_GET && record.found) {
             text = (const char *)result->packet->body;

@@ -25,7 +25,8 @@ struct load_record {
     uint8_t op, status;      /* values of enum operation_kind and enum history_status */
     /* in a return: whether the key existed (get, del) or the value was replaced (cas) */
     uint8_t found;
-    uint8_t unused[4];
+    uint8_t peer; /* in a successful return: the peer that answered */
+    uint8_t unused[3];
 };
 _Static_assert(sizeof(struct load_record) == 32,
                "records have no padding, because they are written to a file");

@@ -189,6 +189,7 @@ static void end_successful(struct workload *workload, struct sim_client *client,
 {
     struct operation *operation = &client->operation;
     operation->done = result->packet->frame.flag != 0;
+    operation->peer = result->packet->frame.from;
     operation->done_known = operation->op == OPERATION_DEL;
     const char *value = (const char *)result->packet->body;
     size_t bytes = result->packet->frame.body_bytes;

@@ -252,6 +252,8 @@ static const struct report_row {
     { "report: stale read", "put 1 @1-2; put 2 @3-4; put 1 @1-4!; get 1 @5-6",
       "not linearizable: key k: operation 4 read 1, but operation 2 had already replaced it with "
       "2\n" },
+    { "report: values with punctuation are quoted", "put 1 @1-2; get 7, @3-4",
+      "not linearizable: key k: operation 2 read \"7,\", but no operation writes that value\n" },
     { "report: deleted value", "put 1 @1-2; del @3-4; get 1 @5-6",
       "not linearizable: key k: operation 3 read 1, but operation 2 had already deleted it\n" },
     { "report: lost write", "put 1 @1-2; get - @3-4",
