@@ -159,6 +159,7 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   LINKS_CHANGED  other: the peer that `leader` or another word stands for, or 0
  *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a
  *                  command killed it with this signal
+ *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ; 0: unknown
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 #define UNREPORTED UINT64_MAX
 struct trace_event {
@@ -209,6 +210,7 @@ struct trace_event {
         uint64_t votes_needed;         /* VOTE_COUNTED */
         uint64_t reset_ns;             /* TIMER_RESET */
         uint64_t delay_min_ns;         /* RULE */
+        uint64_t answer_ns;            /* UNSAFE */
         uint64_t by_command;           /* DIED */
     };
     union {

@@ -240,8 +240,25 @@ static void write_empty(FILE *file, const struct history *history)
                 history->count - failed, failed);
 }
 
+/* Return the cluster time of the wrong answer, or 0. If there is no simple reason, the last answer
+ * in the counterexample counts as wrong. */
+static uint64_t wrong_answer_ns(const struct history *history,
+                                const struct linearizable_result *result)
+{
+    uint64_t last_ns = history->origin_ns;
+    if (result->verdict != LINEARIZABLE_NO || !history->has_origin) return 0;
+    if (result->reason.kind != REASON_NONE)
+        return result->reason.subject->return_ns - history->origin_ns;
+    for (size_t i = 0; i < result->counterexample_count; i++) {
+        const struct operation *operation = &history->operations[result->counterexample[i]];
+        if (operation->status == HISTORY_OK) last_ns = MAX_OF(last_ns, operation->return_ns);
+    }
+    return last_ns - history->origin_ns;
+}
+
 enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
-                                        const struct linearizable_limits *limits)
+                                        const struct linearizable_limits *limits,
+                                        uint64_t *answer_ns)
 {
     struct linearizable_result result;
     linearizable_check(history, limits, &result);
@@ -252,6 +269,7 @@ enum linearizable_verdict verdict_write(FILE *file, const struct history *histor
     if (result.verdict == LINEARIZABLE_EMPTY) write_empty(file, history);
     if (result.verdict == LINEARIZABLE_UNDECIDED) write_undecided(file, &result);
     if (result.verdict == LINEARIZABLE_NO) write_contradiction(file, history, &result);
+    if (answer_ns != NULL) *answer_ns = wrong_answer_ns(history, &result);
     free(result.counterexample);
     return result.verdict;
 }

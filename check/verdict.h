@@ -7,8 +7,10 @@
 #include "check/linearizable.h"
 
 /* Check the history and write the verdict, for example "120 operations on 4 keys are linearizable".
- * Return the verdict. */
+ * Return the verdict. Unless `answer_ns` is NULL, set it to the cluster time at which the wrong
+ * answer arrived, or to 0 if there is none or the history has no origin. */
 enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
-                                        const struct linearizable_limits *limits);
+                                        const struct linearizable_limits *limits,
+                                        uint64_t *answer_ns);
 
 #endif

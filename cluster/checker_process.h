@@ -12,6 +12,7 @@
 struct checker_process {
     pid_t pid; /* 0: no check is running */
     int report_fd;
+    uint64_t answer_ns; /* time of the wrong answer that the last check found (verdict_write) */
 };
 
 /* Start checking `history`. The caller may change it afterwards. */

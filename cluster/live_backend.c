@@ -252,7 +252,9 @@ static uint64_t record_failure(void *state, const char *invariant, uint32_t line
     snprintf(cluster->page.first_violation, sizeof(cluster->page.first_violation), "%s: %.240s",
              invariant, how);
     cluster_publish_page(cluster);
-    if (unsafe) return cluster_add_event(cluster, TRACE_UNSAFE, 0, invariant_encode(invariant), 0);
+    if (unsafe)
+        return cluster_add_event(cluster, TRACE_UNSAFE, 0, invariant_encode(invariant),
+                                 live->checker.answer_ns);
     struct trace_event event = plan_failed_event(line, how);
     trace_step(state, &event);
     return event.time_ns;

@@ -46,7 +46,7 @@ int check_main(int argc, char **argv)
         printf("undecided: %s; to raise the limit, use --memory\n", err_context());
         code = EXIT_UNMET;
     } else if (err != ERR_OK) subcommand_fail("check");
-    else code = codes[verdict_write(stdout, &history, &limits)];
+    else code = codes[verdict_write(stdout, &history, &limits, NULL)];
     history_free(&history);
     return code;
 }

@@ -106,6 +106,7 @@ void recorder_end(struct recorder *recorder, const char *invariant, const char *
         recording_set_violation(recorder->recording,
                                 recorder->reader->model->cluster.page.first_violation);
     }
+    recording_backdate_violation(recorder->recording);
     if (invariant == NULL) return;
     snprintf(sentence, sizeof(sentence), "%s: %s", invariant, how);
     recording_set_violation(recorder->recording, sentence);

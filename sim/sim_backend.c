@@ -259,7 +259,7 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
         add_pending(history, &workload->clients[i]);
     FILE *file = open_memstream(&verdict->report, &bytes);
     CHECK(file != NULL);
-    verdict->linearizable = verdict_write(file, history, &limits);
+    verdict->linearizable = verdict_write(file, history, &limits, &backend->answer_ns);
     CHECK(fclose(file) == 0);
     history->count = closed;
 }
@@ -288,8 +288,11 @@ static uint64_t record_failure(void *state, const char *invariant, uint32_t line
 {
     struct sim_backend *backend = state;
     struct trace_event event = plan_failed_event(line, how);
-    if (strcmp(invariant, FAILURE_LV) == 0) trace(backend, &event);
-    else trace_kind(backend, TRACE_UNSAFE, 0, invariant_encode(invariant));
+    if (strcmp(invariant, FAILURE_LV) != 0)
+        event = (struct trace_event){ .kind = TRACE_UNSAFE,
+                                      .a = invariant_encode(invariant),
+                                      .answer_ns = backend->answer_ns };
+    trace(backend, &event);
     return backend->world->now_ns;
 }
 

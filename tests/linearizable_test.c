@@ -303,7 +303,7 @@ static char *report_of(const char *text, bool has_origin)
     history.has_origin = has_origin;
     FILE *file = open_memstream(&report, &size);
     assert_non_null(file);
-    assert_int_equal(verdict_write(file, &history, &plenty), LINEARIZABLE_NO);
+    assert_int_equal(verdict_write(file, &history, &plenty, NULL), LINEARIZABLE_NO);
     fclose(file);
     history_free(&history);
     return report;

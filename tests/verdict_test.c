@@ -175,6 +175,26 @@ static void operations_are_shown_on_the_clusters_clock(void **state)
     assert_true(atof(strstr(out, client) + sizeof(client) + 3) >= atof(line));
 }
 
+static void recording_opens_at_the_wrong_answer(void **state)
+{
+    UNUSED(state);
+    static const char *const commands[] = { "sim", "run" };
+    char time[64];
+    for (size_t i = 0; i < COUNT(commands); i++) {
+        struct output failed =
+            RUN(commands[i], "--bug", "read-without-quorum", "plans/bugs/read-without-quorum.plan");
+        if (i > 0 && failed.code != 3) skip(); /* on real processes, the bug depends on timing */
+        const char *peer = value_after(failed.out, " on peer ");
+        snprintf(time, sizeof(time), " 00:%06.3f SAFETY BROKEN, LZ",
+                 atof(value_after(peer, " at ")));
+        const char *frame =
+            RUN("play", value_after(failed.out, "ringside play "), "--dump", "--size", "250x40")
+                .out;
+        assert_contains(frame, time);
+        assert_contains(frame, ";\" on peer ");
+    }
+}
+
 /* ---- the text of a violation ---- */
 
 static const struct message_row {
@@ -268,6 +288,7 @@ int main(void)
         IN_SANDBOX_FAILED(play_says_that_no_check_has_failed),
         IN_SANDBOX_FAILED(play_says_how_to_return_to_an_event),
         IN_SANDBOX_FAILED(operations_are_shown_on_the_clusters_clock),
+        IN_SANDBOX_FAILED(recording_opens_at_the_wrong_answer),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),
         IN_SANDBOX_FAILED(missing_majority_is_reported),
         IN_SANDBOX_FAILED(full_disks_are_reported),

@@ -142,7 +142,8 @@ static struct model *shown(struct scene *scene, const struct view *view)
 /* Return a message that tells the user how to find the cause of a failure. */
 static const char *failure_hint(const struct trace_event *event)
 {
-    if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("LZ"))
+    if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("LZ") &&
+        event->answer_ns != event->time_ns)
         return "the history was checked here; to see an operation, type its time, as in :1.5s";
     return "this is the failure; Left goes back by one event, { by one fault";
 }

@@ -31,7 +31,7 @@ static void check_report(const struct history *history, enum linearizable_verdic
     size_t size = 0;
     FILE *file = open_memstream(&text, &size);
     CHECK(file != NULL);
-    CHECK(verdict_write(file, history, &limits) == verdict);
+    CHECK(verdict_write(file, history, &limits, NULL) == verdict);
     CHECK(fclose(file) == 0);
     CHECK(size == strlen(text));
     CHECK(size > 0);

@@ -287,6 +287,37 @@ void recording_resume(struct recording *recording, const struct cluster_state *n
     recording->blocks[recording->count - 1]->keyframe->gap = 1;
 }
 
+void recording_backdate_violation(struct recording *recording)
+{
+    struct trace_event violation;
+    struct block **blocks = recording->blocks;
+    uint32_t count = recording->count;
+    uint64_t from = recording_find(recording, recording->first, false, STOP_UNSAFE);
+    if (!recording_event(recording, from, &violation)) return;
+    if (violation.answer_ns <= blocks[0]->events[0].time_ns) return;
+    violation.time_ns = violation.answer_ns;
+    uint64_t to = MIN_OF(recording_find_time(recording, violation.time_ns) + 1, from);
+    /* add all events again, because the keyframes depend on them */
+    recording->blocks = NULL;
+    recording->bytes = recording->count = recording->capacity = 0;
+    recording->end = recording->first;
+    for (uint32_t at = 0; at < count; at++) {
+        struct block *block = blocks[at];
+        if (at == 0 || block->keyframe->gap) {
+            if (block->first > to) block->keyframe->violations = 1;
+            keyframe_restore(block->keyframe, &recording->end_state);
+            append_block(recording, block->keyframe, block->real_ns);
+        } else free(block->keyframe);
+        for (uint32_t i = 0; i < block->count; i++) {
+            if (block->first + i == to) recording_add(recording, &violation, block->real_ns);
+            if (block->first + i != from)
+                recording_add(recording, &block->events[i], block->real_ns);
+        }
+        free(block);
+    }
+    free(blocks);
+}
+
 /* ---- reading ---- */
 
 uint64_t recording_first(const struct recording *recording)

@@ -49,6 +49,9 @@ struct entry_texts *recording_texts(const struct recording *recording);
 void recording_set_violation(struct recording *recording, const char *sentence);
 /* Append an event. `real_ns` must not decrease. */
 void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns);
+/* A history is checked long after the wrong answer. Move its violation to the time of this answer,
+ * if the recording contains that time. The events in between get new numbers. */
+void recording_backdate_violation(struct recording *recording);
 /* Return the state of the cluster after the last event. */
 const struct cluster_state *recording_end_state(const struct recording *recording);
 /* Continue from the state `now`, because events are missing at this point in the recording. */
