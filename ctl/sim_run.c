@@ -27,15 +27,17 @@ struct output {
     err_t err;
 };
 
-static struct record_head recording_head_of(const struct plan *plan)
+static struct record_head recording_head_of(const struct plan *plan, const struct bug *bug)
 {
     const struct preset *preset = preset_find(plan->preset);
-    return (struct record_head){ .peers = plan->peers,
-                                 .seed = plan->seed,
-                                 .name = "simulated",
-                                 .election_min_ns = preset->election_min_ns,
-                                 .election_max_ns = preset->election_max_ns,
-                                 .heartbeat_ns = preset->heartbeat_ns };
+    struct record_head head = { .peers = plan->peers,
+                                .seed = plan->seed,
+                                .name = "simulated",
+                                .election_min_ns = preset->election_min_ns,
+                                .election_max_ns = preset->election_max_ns,
+                                .heartbeat_ns = preset->heartbeat_ns };
+    if (bug != NULL) snprintf(head.bug, sizeof(head.bug), "%s", bug->name);
+    return head;
 }
 
 static void record_event(void *context, const struct trace_event *event)
@@ -93,7 +95,7 @@ static void save_artifacts(const struct sim_options *options, const struct plan 
     struct output output = { .lines = { .peers = plan->peers },
                              .topics = TOPICS_DEFAULT,
                              .is_recording = true };
-    struct record_head head = recording_head_of(plan);
+    struct record_head head = recording_head_of(plan, options->range.bug);
     recorder_open(&output.recorder, &head, NULL);
     output.trace = artifact_open("trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
@@ -192,7 +194,7 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
         .observer.context = &output,
         .each_history = options->shared.history_path != NULL ? write_operations : NULL
     };
-    struct record_head head = recording_head_of(plan);
+    struct record_head head = recording_head_of(plan, options->range.bug);
     struct sim_outcome outcome;
     struct artifacts artifacts = { 0 };
     uint64_t until_ns = end_of_time_limit(options);

@@ -195,6 +195,21 @@ static void recording_opens_at_the_wrong_answer(void **state)
     }
 }
 
+static void recording_shows_the_bug_and_the_entry(void **state)
+{
+    UNUSED(state);
+    char entry[64];
+    struct output failed =
+        RUN("sim", "--bug", "longer-log-wins", "plans/bugs/longer-log-wins.plan");
+    snprintf(entry, sizeof(entry), "▸ %7d ",
+             atoi(value_after(value_after(failed.out, "failure: "), " index ")));
+    const char *frame =
+        RUN("play", value_after(failed.out, "ringside play "), "--dump", "log", "--size", "160x40")
+            .out;
+    assert_contains(frame, "bug longer-log-wins");
+    assert_contains(frame, entry);
+}
+
 /* ---- the text of a violation ---- */
 
 static const struct message_row {
@@ -289,6 +304,7 @@ int main(void)
         IN_SANDBOX_FAILED(play_says_how_to_return_to_an_event),
         IN_SANDBOX_FAILED(operations_are_shown_on_the_clusters_clock),
         IN_SANDBOX_FAILED(recording_opens_at_the_wrong_answer),
+        IN_SANDBOX_FAILED(recording_shows_the_bug_and_the_entry),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),
         IN_SANDBOX_FAILED(missing_majority_is_reported),
         IN_SANDBOX_FAILED(full_disks_are_reported),

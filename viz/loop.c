@@ -161,6 +161,8 @@ static void open_past(struct view *view, const struct scene *scene,
     if (event.kind == TRACE_PLAN_STEP && view->at == past_opening(scene->recording))
         view_show_message(view, false, "no check has failed; Home goes to the start, Space plays");
     if (event.kind != TRACE_UNSAFE && event.kind != TRACE_PLAN_FAILED) return;
+    if (view->at == past_opening(scene->recording) && options->at_ns == 0)
+        past_show_failure(view, scene->recording);
     view_show_pane(view, PANE_EVENTS);
     /* a failed plan has often polled with many reads: skip them */
     view->hide_routine = event.kind == TRACE_PLAN_FAILED;

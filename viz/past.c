@@ -47,6 +47,8 @@ bool past_show_failure(struct view *view, const struct recording *recording)
     uint64_t found = find_failure(recording);
     if (found == recording_end(recording)) return false;
     past_show(view, recording, found);
+    const char *index = strstr(recording_head(recording)->broken, " index ");
+    if (index != NULL) view->entry = strtoull(index + strlen(" index "), NULL, 10);
     return true;
 }
 
