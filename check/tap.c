@@ -5,6 +5,7 @@
 
 #include <stdarg.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { TEXT_SIZE = 8192 };
 
@@ -90,6 +91,12 @@ void tap_yaml_lines(struct tap *tap, const char *key, const char *lines)
 void tap_yaml_number(struct tap *tap, const char *key, uint64_t value)
 {
     fprintf(tap->file, "%*s  %s: %llu\n", tap->indent, "", key, (unsigned long long)value);
+}
+
+void tap_yaml_count(struct tap *tap, const char *key, uint64_t count)
+{
+    if (count > 0 || tap->failed == 0 || !isatty(fileno(tap->file)))
+        tap_yaml_number(tap, key, count);
 }
 
 void tap_yaml_null(struct tap *tap, const char *key)

@@ -142,6 +142,7 @@ static void print_summary(const struct plan *plan, const struct bug *bug, bool s
                     "the machine stalled: ringside did not run for %llu ms, and the peers probably "
                     "did not run either",
                     U(summary->stall_ms));
+    if (!expected && failure[0] != '\0') tap_comment(tap, "failed: %s", failure);
     artifacts_print(&summary->artifacts, tap);
 }
 

@@ -69,7 +69,7 @@ void sim_result_print(const struct sim_result *result, struct tap *tap)
              per_s < 10, per_s, virtual_s / result->seconds);
     if (result->seconds > 0) tap_yaml_text(tap, "speed", text);
     for (uint32_t i = 0; i < COUNT_PRINTED; i++)
-        tap_yaml_number(tap, count_label(i), result->counts[i]);
+        tap_yaml_count(tap, count_label(i), result->counts[i]);
     tap_yaml_end(tap);
 }
 

@@ -126,6 +126,11 @@ static bool failed_at_start(const struct sim_outcome *outcome)
 
 /* ---- printing ---- */
 
+static void print_failure(const struct sim_outcome *outcome, struct tap *tap)
+{
+    tap_comment(tap, "failed: %s: %s", outcome->invariant, outcome->failure);
+}
+
 static void print_outcome(const struct sim_options *options, const struct plan *plan,
                           const struct sim_outcome *outcome, const struct artifacts *artifacts,
                           struct tap *tap)
@@ -150,9 +155,10 @@ static void print_outcome(const struct sim_options *options, const struct plan *
     snprintf(hash, sizeof(hash), "%016llx", U(outcome->hash));
     tap_yaml_text(tap, "hash", hash);
     for (uint32_t i = RUN_COUNT_COUNT; i < COUNT_PRINTED; i++)
-        tap_yaml_number(tap, count_label(i), outcome->counts[i]);
+        tap_yaml_count(tap, count_label(i), outcome->counts[i]);
     tap_yaml_end(tap);
     run_summary_comment(&outcome->summary, tap);
+    if (outcome->end != PLAN_DONE) print_failure(outcome, tap);
     artifacts_print(artifacts, tap);
 }
 

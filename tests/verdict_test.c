@@ -210,6 +210,23 @@ static void recording_shows_the_bug_and_the_entry(void **state)
     assert_contains(frame, entry);
 }
 
+static void counters_do_not_hide_the_reason(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal;
+    const char *words[] = { "sim", sandbox_file("a.plan", UNMET), NULL };
+    terminal_open(&terminal, 80, 24, words);
+    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "# recording: ") != NULL));
+    assert_int_equal(terminal_close(&terminal), 2);
+    assert_contains(terminal.output, "put_ok: 1");
+    assert_null(strstr(terminal.output, "kills: 0"));
+    assert_contains(terminal.output, "\n# failed: LV: line 5: ");
+    words[0] = "run";
+    run(words);
+    assert_contains(out, "\n  kills: 0\n"); /* programs get all counters */
+    assert_contains(out, "\n# failed: line 5: ");
+}
+
 /* ---- the text of a violation ---- */
 
 static const struct message_row {
@@ -305,6 +322,7 @@ int main(void)
         IN_SANDBOX_FAILED(operations_are_shown_on_the_clusters_clock),
         IN_SANDBOX_FAILED(recording_opens_at_the_wrong_answer),
         IN_SANDBOX_FAILED(recording_shows_the_bug_and_the_entry),
+        IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),
         IN_SANDBOX_FAILED(missing_majority_is_reported),
         IN_SANDBOX_FAILED(full_disks_are_reported),

@@ -85,7 +85,7 @@ void run_summary_yaml(const struct run_fields *fields, struct tap *tap)
     tap_yaml_text(tap, "safe", fields->safe);
     tap_yaml_text(tap, "linearizable", fields->linearizable);
     for (uint32_t i = 0; i < RUN_COUNT_COUNT; i++)
-        tap_yaml_number(tap, labels[i], fields->counts[i]);
+        tap_yaml_count(tap, labels[i], fields->counts[i]);
     write_latency(summary, "latency_p50_us", summary->p50_ns, tap);
     write_latency(summary, "latency_p99_us", summary->p99_ns, tap);
     write_latency(summary, "latency_max_us", summary->max_ns, tap);
