@@ -1,9 +1,11 @@
 /* check/tap.c - formats each line, and escapes characters that have a meaning in TAP or YAML. */
 #include "check/tap.h"
 
+#include "base/base.h"
 #include "base/control_character.h"
 
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -31,17 +33,19 @@ void tap_point(struct tap *tap, bool ok, const char *format, ...)
 
 void tap_comment(struct tap *tap, const char *format, ...)
 {
-    char text[TEXT_SIZE];
+    char *text;
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(text, sizeof(text), format, arguments);
+    int length = vasprintf(&text, format, arguments);
     va_end(arguments);
+    CHECK(length >= 0);
     char *save = NULL;
     for (char *line = strtok_r(text, "\n", &save); line != NULL;
          line = strtok_r(NULL, "\n", &save)) {
         text_replace_controls(line);
         fprintf(tap->file, "%*s# %s\n", tap->indent, "", line);
     }
+    free(text);
     fflush(tap->file);
 }
 

@@ -169,6 +169,27 @@ static uint64_t end_of_time_limit(const struct sim_options *options)
     return now_ns + MIN_OF(options->range.time_limit_ns, TIME_NEVER - now_ns);
 }
 
+/* Shrink the plan `text`. Then run the smallest plan to write its trace and its recording. */
+static void shrink_and_record(const struct sim_options *options, const char *text,
+                              const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap)
+{
+    /* omit --record, because its file contains the original run */
+    const struct sim_options again = { .range = options->range };
+    struct runner_config config = { .bug = again.range.bug, .user_nodes = again.range.user_nodes };
+    struct artifacts artifacts = { 0 };
+    struct sim_outcome outcome;
+    struct parse_error error;
+    struct plan plan;
+    char *smallest = sim_shrink(&config, text, failed, until_ns, tap);
+    CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
+    save_artifacts(&again, &plan, &artifacts, &outcome);
+    if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
+    else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
+    artifacts_print(&artifacts, tap);
+    plan_free(&plan);
+    free(smallest);
+}
+
 /* ---- one plan ---- */
 
 /* Finish the recording and the diagram, if they were requested. */
@@ -222,7 +243,7 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     if (outcome.end != PLAN_DONE && options->shrink && !failed_at_start(&outcome)) {
         char *text = plan_print(plan);
         CHECK(text != NULL);
-        sim_shrink(&config, text, &outcome, until_ns, tap);
+        shrink_and_record(options, text, &outcome, until_ns, tap);
         free(text);
     }
     *code = interpreter_exit_code(outcome.end);
@@ -246,8 +267,6 @@ static void print_first_failure(const struct sim_options *options, const struct 
                 failure->failure);
     /* W3 means that the seed was already run twice */
     if (strcmp(failure->invariant, FAILURE_W3) == 0) return;
-    struct runner_config config = { .bug = options->range.bug,
-                                    .user_nodes = options->range.user_nodes };
     struct parse_error error;
     struct sim_outcome outcome;
     struct plan own = { 0 };
@@ -267,7 +286,8 @@ static void print_first_failure(const struct sim_options *options, const struct 
                              "it gets a new init message, or it is not deterministic; to find "
                              "out more, add --twice");
         if (options->no_shrink || outcome.end == PLAN_DONE) tap_comment(tap, "%s", text);
-        else if (!failed_at_start(&outcome)) sim_shrink(&config, text, &outcome, until_ns, tap);
+        else if (!failed_at_start(&outcome))
+            shrink_and_record(options, text, &outcome, until_ns, tap);
     } else {
         tap_comment(tap, "%s", text);
     }

@@ -8,7 +8,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
-enum { RUNS_MAX = 10000 };
+enum { RUNS_MAX = 10000, PRINTED_LINES_MAX = 40 };
 
 static volatile sig_atomic_t interrupted;
 static uint64_t limit_ns; /* real time at which the search ends */
@@ -57,8 +57,16 @@ static char *search(const struct runner_config *peers, const char *text,
     return smallest;
 }
 
-void sim_shrink(const struct runner_config *config, const char *text,
-                const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap)
+static void print_plan(const char *text, struct tap *tap)
+{
+    size_t lines = 0;
+    for (const char *c = text; *c != '\0'; c++) lines += *c == '\n';
+    if (lines <= PRINTED_LINES_MAX) tap_comment(tap, "%s", text);
+    else tap_comment(tap, "(%zu lines; see the file)", lines);
+}
+
+char *sim_shrink(const struct runner_config *config, const char *text,
+                 const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap)
 {
     char path[ARTIFACT_PATH];
     const struct bug *bug = config->bug;
@@ -66,7 +74,9 @@ void sim_shrink(const struct runner_config *config, const char *text,
     char *smallest = search(config, text, failed, tap);
     FILE *file = artifact_open("smallest", ".plan", path);
     if (file != NULL) {
-        fprintf(file, "# %s: %s\n%s", failed->invariant, failed->failure, smallest);
+        /* the comment comes last, so that the file has the same line numbers as the recording */
+        fprintf(file, "%s# before shrinking: %s: %s\n", smallest, failed->invariant,
+                failed->failure);
         artifact_close(file, path);
     }
     if (is_over())
@@ -78,6 +88,6 @@ void sim_shrink(const struct runner_config *config, const char *text,
                 failed->invariant, bug != NULL ? " --bug " : "", bug != NULL ? bug->name : "",
                 node != NULL ? " --node '" : "", node != NULL ? node : "", node != NULL ? "'" : "",
                 path);
-    tap_comment(tap, "%s", smallest);
-    free(smallest);
+    print_plan(smallest, tap);
+    return smallest;
 }

@@ -1,6 +1,6 @@
 /* ctl/sim_shrink.h - finds, prints and saves a smaller plan that fails for the same reason.
  * Owns   the time limit, and the handling of SIGINT and SIGTERM. The smallest plan found so far is
- *        always printed.
+ *        always saved.
  * Leaves the search itself to sim/shrink.h. */
 #ifndef CTL_SIM_SHRINK_H
 #define CTL_SIM_SHRINK_H
@@ -8,9 +8,10 @@
 #include "sim/runner.h"
 
 /* Shrink the plan `text`, which failed with the outcome `failed` when the peers of `config` ran it.
- * `until_ns` is the real time at which the search ends, or TIME_NEVER. */
-void sim_shrink(const struct runner_config *config, const char *text,
-                const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap);
+ * `until_ns` is the real time at which the search ends, or TIME_NEVER. Return the smallest plan,
+ * which the caller frees. */
+char *sim_shrink(const struct runner_config *config, const char *text,
+                 const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap);
 /* Return true if a signal has stopped a search. The program should then exit soon. */
 bool sim_shrink_was_interrupted(void);
 

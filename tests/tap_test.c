@@ -62,8 +62,19 @@ static void control_characters_are_not_printed(void **unused)
     assert_string_equal(err_context(), " [2J  2J  \xc3\xa9:  [2J  2J  \xc3\xa9");
 }
 
+static void long_comment_is_complete(void **unused)
+{
+    UNUSED(unused);
+    static char text[32768];
+    FILE *file = fmemopen(text, sizeof(text), "w");
+    tap_comment(&(struct tap){ .file = file }, "%20000s\nend", "");
+    fclose(file);
+    assert_non_null(strstr(text, "\n# end\n"));
+}
+
 int main(void)
 {
+    GROUP_TEST(long_comment_is_complete);
     group_add("control characters are not printed", control_characters_are_not_printed, NULL);
     for (size_t i = 0; i < COUNT(tap_rows); i++)
         group_add(tap_rows[i].name, tap_row_holds, (void *)(uintptr_t)&tap_rows[i]);

@@ -1,5 +1,6 @@
 /* tests/verdict_test.c - verdicts of `ringside run` on real processes: what counts as a
  * violation, and how it is reported. For the rest of the command, see tests/run_test.c. */
+#include "base/text.h"
 #include "cluster/status_json.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
@@ -227,6 +228,31 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_contains(out, "\n# failed: line 5: ");
 }
 
+static void last_line_offers_the_smallest_plans_recording(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nskew 1% on 2\nwait leader\n");
+    const char *rest =
+        strstr(RUN("sim", "--shrink", "--bug", "vote-not-stored", plan).out, "still breaks PR");
+    assert_non_null(rest);
+    assert_contains(rest, "\n# failed: PR: ");
+    const char *recording = value_after(rest, "\n# recording: ringside play ");
+    assert_string_equal(strstr(rest, recording) + strlen(recording), "\n");
+    const char *frame = RUN("play", recording, "--dump").out;
+    assert_contains(frame, "SAFETY BROKEN, PR");
+    assert_null(strstr(frame, "skew"));
+}
+
+static void long_smallest_plan_is_only_saved(void **state)
+{
+    UNUSED(state);
+    char text[1024] = UNMET;
+    struct out plan = { text, sizeof(text), strlen(text) };
+    for (int i = 0; i < 95; i++) out_add(&plan, "heal\n");
+    assert_contains(RUN("sim", "--shrink", "--for", "1us", sandbox_file("a.plan", text)).out,
+                    "\n# (100 lines; see the file)\n# failed: ");
+}
+
 /* ---- the text of a violation ---- */
 
 static const struct message_row {
@@ -323,6 +349,8 @@ int main(void)
         IN_SANDBOX_FAILED(recording_opens_at_the_wrong_answer),
         IN_SANDBOX_FAILED(recording_shows_the_bug_and_the_entry),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
+        IN_SANDBOX_FAILED(last_line_offers_the_smallest_plans_recording),
+        IN_SANDBOX_FAILED(long_smallest_plan_is_only_saved),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),
         IN_SANDBOX_FAILED(missing_majority_is_reported),
         IN_SANDBOX_FAILED(full_disks_are_reported),
