@@ -137,7 +137,12 @@ static void write_vote(struct oracle *oracle, uint32_t id, const struct disk_sav
     if (save->term < disk->term)
         oracle_report(oracle, "TM", "peer %u stores term %llu, but had stored term %llu", id,
                       U(save->term), U(disk->term));
-    if (save->term == disk->term && disk->voted_for != 0 && save->voted_for != disk->voted_for)
+    bool has_voted = save->term == disk->term && disk->voted_for != 0;
+    if (has_voted && save->voted_for == 0)
+        oracle_report(oracle, "V1",
+                      "peer %u had stored a vote for %u in term %llu, but now erases it", id,
+                      disk->voted_for, U(save->term));
+    else if (has_voted && save->voted_for != disk->voted_for)
         oracle_report(oracle, "V1",
                       "peer %u had stored a vote for %u in term %llu, but now stores a vote for %u",
                       id, disk->voted_for, U(save->term), save->voted_for);
