@@ -340,6 +340,9 @@ struct output program_finish(struct program *program)
     free(texts[i].err);
     output.out = texts[i].out = program_output(program->out);
     output.err = texts[i].err = program_output(program->err);
+    /* whether `sim` reports its progress depends on the speed of the machine */
+    while (strncmp(output.err, "sim: ", 5) == 0 && strchr(output.err, '\n') != NULL)
+        output.err = strchr(output.err, '\n') + 1;
     program_close(program);
     return output;
 }
