@@ -202,7 +202,7 @@ static void recording_shows_the_bug_and_the_entry(void **state)
     char entry[64];
     struct output failed =
         RUN("sim", "--bug", "longer-log-wins", "plans/bugs/longer-log-wins.plan");
-    snprintf(entry, sizeof(entry), "▸ %7d ",
+    snprintf(entry, sizeof(entry), "▸%7d ",
              atoi(value_after(value_after(failed.out, "failure: "), " index ")));
     const char *frame =
         RUN("play", value_after(failed.out, "ringside play "), "--dump", "log", "--size", "160x40")

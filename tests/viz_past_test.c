@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/trace_text.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/sample_recording.h"
@@ -362,6 +363,23 @@ static void key_that_replays_an_election_is_shown(void **state)
     free(model);
 }
 
+static void long_step_of_a_plan_keeps_its_command(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct trace_event event = { .time_ns = model->cluster.time_ns,
+                                 .kind = TRACE_PLAN_STEP,
+                                 .extra = 769 };
+    trace_event_set_command(&event, "delay 1116ms..3041ms on leader > rest");
+    feed_add(&model->feed, &event);
+    char *frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, "plan line 769: delay"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -376,6 +394,7 @@ int main(void)
         cmocka_unit_test(dashboard_moves_to_a_typed_time),
         cmocka_unit_test(timeline_marks_writes_but_not_reads),
         cmocka_unit_test(past_does_not_report_writes_as_lost),
+        cmocka_unit_test(long_step_of_a_plan_keeps_its_command),
         cmocka_unit_test(key_that_replays_an_election_is_shown),
     };
     frames_open();

@@ -253,6 +253,14 @@ static void shorten_timeout(char *text)
     if (length < (int)strlen(text)) memcpy(text, brief, (size_t)length + 1);
 }
 
+/* Omit details of a plan's step or failure, but keep the first phrase after the line number. */
+static void shorten_plan_line(char *text, size_t width)
+{
+    char *rest = strstr(text, ": ");
+    if (rest == NULL || rest + 2 - text >= (ptrdiff_t)width) return;
+    text_shorten(rest + 2, width - (size_t)(rest + 2 - text));
+}
+
 /* Omit details until the text fits in one row, if possible. Most details are at the end. */
 static void shorten(char *text, uint32_t kind, size_t width)
 {
@@ -264,7 +272,8 @@ static void shorten(char *text, uint32_t kind, size_t width)
         if (strlen(text) > width && colon != NULL && strstr(colon, ", ") != NULL) *colon = '\0';
         return;
     }
-    text_shorten(text, width);
+    if (kind == TRACE_PLAN_STEP) shorten_plan_line(text, width);
+    else text_shorten(text, width);
     if (kind == TRACE_BECAME_CANDIDATE && strlen(text) > width) shorten_timeout(text);
 }
 
@@ -353,13 +362,14 @@ static bool explains_failure(uint32_t kind)
 }
 
 /* Return how many rows minor events may use. If a plan has just failed, leave room for the faults
- * that led to the failure. */
+ * that led to the failure. After a safety violation, do so only in small panes, because votes often
+ * explain it. */
 static int room_for_minor(const struct model *model, const struct view *view, int rows)
 {
     const struct feed *feed = &model->feed;
     int major = 0;
-    if (feed->count == 0 || feed->lines[feed->count - 1].event.kind != TRACE_PLAN_FAILED)
-        return rows;
+    uint32_t last = feed->count > 0 ? feed->lines[feed->count - 1].event.kind : TRACE_KIND_COUNT;
+    if (last != TRACE_PLAN_FAILED && (last != TRACE_UNSAFE || rows >= ROOMY_ROWS)) return rows;
     if (view->filter[0] != L'\0') return rows;
     for (uint32_t i = 0; i < feed->count; i++) major += explains_failure(feed->lines[i].event.kind);
     return MAX_OF(rows - 2 * major, rows / 5); /* most major events need two rows */
@@ -443,14 +453,6 @@ static int put_actors(const struct area *area, int x, const struct sentence *sen
     return put_text(area, 0, x, INK_PLAIN, "peer%s %s", count > 1 ? "s" : "", all);
 }
 
-/* Omit details until a plan's failure fits in one row, but keep the first part of the reason. */
-static void shorten_failure(char *text, size_t width)
-{
-    char *reason = strstr(text, ": ");
-    if (reason == NULL || reason + 2 - text >= (ptrdiff_t)width) return;
-    text_shorten(reason + 2, width - (size_t)(reason + 2 - text));
-}
-
 /* Return true if an event's description needs a subject. Commands and failures do not. */
 static bool has_subject(const struct trace_event *event)
 {
@@ -492,7 +494,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         return;
     }
     if (line->event.kind == TRACE_PLAN_FAILED)
-        shorten_failure(sentence.text, (size_t)(area->columns - x));
+        shorten_plan_line(sentence.text, (size_t)(area->columns - x));
     if (put_text(area, 0, x, sentence.ink, "%s", sentence.text) > area->columns)
         put_glyph(area, 0, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
