@@ -69,6 +69,7 @@ static void show_page(struct running_lesson *lesson, enum lesson_state state, co
     lesson->continued = lesson->reader.continued;
     page->state = state;
     page->says++;
+    page->page++;
     page->time_ns = lesson->live.cluster_ns;
     page->pane = pane;
     snprintf(page->text, sizeof(page->text), "%s", text);
@@ -206,6 +207,17 @@ static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const
     return LESSON_END_QUIT;
 }
 
+/* Count the pages of a lesson, and those before the current part. */
+static void count_pages(struct lesson_page *page, const struct lesson_config *config)
+{
+    const struct lesson_part *parts = lessons[config->number - 1].parts;
+    for (size_t i = 0; i < LESSON_PARTS && parts[i].plan != NULL; i++) {
+        if (&parts[i] == config->part) page->page = page->pages;
+        for (const char *at = parts[i].plan; (at = strstr(at, "\nsay ")) != NULL; at++)
+            page->pages++;
+    }
+}
+
 static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
 {
     const struct lesson_config *config = lesson->config;
@@ -225,11 +237,10 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     };
     err_t err = supervisor_open(&supervisor_config, &lesson->supervisor);
     if (err != ERR_OK) return err;
-    lesson->page = (struct lesson_page){ .number = config->number,
-                                         .count = lesson_count,
-                                         .first = config->is_first };
+    lesson->page = (struct lesson_page){ .number = config->number, .first = config->is_first };
     snprintf(lesson->page.title, sizeof(lesson->page.title), "%s",
              lessons[config->number - 1].title);
+    count_pages(&lesson->page, config);
     lesson->supervisor.lesson_reader = &lesson->reader;
     run_page(lesson);
     live_backend_open(&lesson->live, &lesson->supervisor);

@@ -197,11 +197,11 @@ static const struct summary_row {
     { "a leader that was replaced", old_leader_cut_off,
       "Peer 4 leads term 5. Peer 2 still leads term 4.", 2, "stale leader" },
     { "a leader that was replaced by a peer that has died", new_leader_dead,
-      "There is no leader. Peer 4 is dead. Peer 2 still leads term 4.", 2, "stale leader" },
+      "There is no leader. Peer 4 is dead. Peer 2 is a stale leader.", 2, "stale leader" },
     { "a leader that was replaced, but all peers in the newer term are dead",
       all_peers_in_new_term_dead,
-      "No leader: only 2 of 5 peers are working. Peers 3, 4 and 5 are dead. Peer 2 still leads "
-      "term 4.",
+      "No leader: only 2 of 5 peers are working. Peers 3, 4 and 5 are dead. Peer 2 is a stale "
+      "leader.",
       2, "stale leader" },
     { "a leader of a majority, and a peer in a newer term", follower_in_new_term,
       "Peer 2 leads term 4.", 2, "leader" },

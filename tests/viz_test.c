@@ -13,6 +13,7 @@
 /* ---- screens ---- */
 
 static const struct screen screens[] = {
+    { "large-log-120x40", scene_figure_7, 120, 40, false, "\371b" },
     { "fresh-80x24", scene_fresh, 80, 24, false, "" },
     { "candidate-80x24", scene_candidate, 80, 24, false, "2" },
     { "candidate-80x24-ascii", scene_candidate, 80, 24, true, "2" },
@@ -98,7 +99,7 @@ static const struct screen screens[] = {
 
 /* ---- every view in every size and color scheme ---- */
 
-enum { SIZES = 4, VIEWS_MAX = 16 * SIZES };
+enum { SIZES = 5, VIEWS_MAX = 16 * SIZES };
 static struct screen views[VIEWS_MAX];
 static size_t view_count;
 
@@ -110,6 +111,7 @@ static void make_views(void)
         const char *keys;
     } sizes[SIZES] = { { 80, 24, false, "" },
                        { 80, 24, true, "2" },
+                       { 120, 40, false, "" },
                        { 160, 50, false, "2o" },
                        { 200, 60, false, "z" } };
     static char names[VIEWS_MAX][48], keys[VIEWS_MAX][8];

@@ -55,6 +55,17 @@ void canvas_line(struct canvas *canvas, enum ink ink, int gap, const struct path
         dot(canvas, ink, path->y + path->dy * i / length, path->x + path->dx * i / length);
 }
 
+void canvas_bar(struct canvas *canvas, enum ink ink, int width, const struct path *path,
+                double from, double to)
+{
+    for (int i = -((width - 1) / 2); i <= width / 2; i++) {
+        struct path shifted = *path;
+        if (fabs(path->dx) > 2 * fabs(path->dy)) shifted.y += (double)i / DOT_ROWS;
+        else shifted.x += (double)i / DOT_COLUMNS;
+        canvas_line(canvas, ink, 1, &shifted, from, to);
+    }
+}
+
 bool canvas_is_used(const struct canvas *canvas, int y, int x, int columns)
 {
     for (int i = x; i < x + columns; i++)

@@ -22,6 +22,9 @@ void canvas_free(struct canvas *canvas);
  * 1, the dots of a part are also dots of the whole line. */
 void canvas_line(struct canvas *canvas, enum ink ink, int gap, const struct path *path, double from,
                  double to);
+/* Draw a solid line that is `width` dots wide. */
+void canvas_bar(struct canvas *canvas, enum ink ink, int width, const struct path *path,
+                double from, double to);
 /* Return true if a line passes through one of `columns` cells. */
 bool canvas_is_used(const struct canvas *canvas, int y, int x, int columns);
 /* Draw the canvas on an area. In ASCII, a cell shows only two dots. */

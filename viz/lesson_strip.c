@@ -7,10 +7,10 @@
 
 #include <string.h>
 
-enum { WIDE = 120 };
+enum { WIDE = 120, TITLE_MAX = 26 };
 /* Ignore Enter for this time after the lesson has continued or shown a new page. The user may have
  * pressed it twice, or meant the previous page. */
-static const uint64_t DOUBLE_PRESS_NS = NS_PER_S / 2;
+static const uint64_t DOUBLE_PRESS_NS = NS_PER_S / 4;
 
 bool strip_is_active(const struct view *view)
 {
@@ -33,6 +33,7 @@ static void add(struct lesson_strip *strip, uint64_t position)
     }
     struct strip_page *page = &strip->pages[strip->count++];
     page->position = position;
+    page->time_ns = strip->lesson.time_ns;
     page->pane = strip->lesson.pane < PANE_COUNT ? (enum pane)strip->lesson.pane : PANE_CLUSTER;
     memcpy(page->text, strip->lesson.text, sizeof(page->text));
 }
@@ -79,6 +80,8 @@ static void go(struct view *view, const struct model *model, uint32_t back)
     if (model->recording == NULL) return;
     past_show(view, model->recording,
               back == 0 ? UINT64_MAX : strip->pages[strip->count - 1 - back].position);
+    if (back > 0)
+        view->playing.time_ns = MAX_OF(shown(strip)->time_ns, 1); /* 0 would select the event */
     open_pane(view);
 }
 
@@ -174,16 +177,14 @@ static void paint_title(const struct area *area, const struct view *view)
     bool forward = strip->back > 0 || view->past, before = strip->back + 1 < strip->count;
     const char *enter = pane_uses_enter(view) ? "n" : "Enter";
     const char *word = forward ? "forward" : page->enter;
-    char back[16] = "";
-    if (strip->back > 0) snprintf(back, sizeof(back), "%u back", strip->back);
-    int keys = (int)(strlen(back) + strlen(enter) + strlen(word) + sizeof(back_key) + 10);
+    int keys = (int)(strlen(enter) + strlen(word) + sizeof(back_key) + 10);
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
-    int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u of %u", (unsigned)page->number,
-                     (unsigned)page->count);
-    put_text(area, 0, x, INK_BAR, ": %.*s", MAX_OF(area->columns - keys - x - 3, 0), page->title);
+    int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
+                     TITLE_MAX, page->title);
     if (!strip_is_active(view)) return;
+    put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
+             (unsigned)page->page - strip->back, (unsigned)page->pages);
     x = area->columns - keys;
-    if (back[0] != '\0') x = put_text(area, 0, x, INK_BAR_WARN, "%s", back) + 2;
     x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
     if (before || !page->first)
         put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_BACKSPACE, 0 });

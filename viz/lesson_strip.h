@@ -14,6 +14,7 @@ enum { STRIP_PAGES = 24, STRIP_ROWS = 7 };
 
 struct strip_page {
     uint64_t position; /* the last event of the recording when the page appeared */
+    uint64_t time_ns;  /* the cluster time at that moment */
     enum pane pane;    /* the pane that the page is about */
     char text[sizeof(((struct lesson_page *)0)->text)];
 };

@@ -167,6 +167,13 @@ void paint_latest(const struct area *area, const struct model *model, const stru
  * row. */
 int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
+enum { BADGE_COLUMNS = 18, FRAMED_ROWS = 3 };
+/* Draw a peer's number and role. If the area has FRAMED_ROWS, also draw a frame that contains its
+ * term and its timer or votes. */
+void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
+                 uint32_t id);
+/* Draw badges in rows, for clusters that are too large for a circle. */
+void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return the width that the cluster pane needs to show messages. */
 int cluster_columns(uint32_t peers);
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);

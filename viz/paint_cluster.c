@@ -4,12 +4,11 @@
 #include "viz/message_position.h"
 #include "viz/model/summary.h"
 
-#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { BADGE_COLUMNS = 18, FRAMED_ROWS = 3, CIRCLE_MAX = 11, LABEL_MAX = 24 };
+enum { CIRCLE_MAX = 11, LABEL_MAX = 24 };
 /* if the clock is this many times slower than usual, users have time to read labels */
 enum { SLOW_CLOCK = 10 };
 
@@ -31,6 +30,8 @@ struct circle {
     int badge_rows;
     bool is_small;                   /* there are so few rows that badges have no frames */
     struct point at[CIRCLE_MAX + 1]; /* the upper left cell of each peer's badge */
+    bool has_walls;             /* the cluster is partitioned, so walls replace the cut links */
+    uint32_t order[CIRCLE_MAX]; /* the peers, clockwise from the top */
     bool *taken;           /* for each cell, whether a badge or a label is already drawn there */
     struct canvas *canvas; /* contains the links, and the tails of messages */
     bool is_still;         /* no message moves, so users have time to read */
@@ -40,6 +41,28 @@ struct circle {
 
 /* ---- positions ---- */
 
+static bool is_cut(const struct circle *circle, uint32_t from, uint32_t to)
+{
+    return from != to && circle->model->cluster.link[from][to].rule.cut;
+}
+
+/* Choose the order of the peers in the circle. They are ordered by number, unless that would
+ * separate peers on the same side of a partition. */
+static void order_peers(struct circle *circle)
+{
+    peer_set groups[PEER_MAX];
+    uint32_t peers = circle->model->cluster.peers, borders = 0, placed = 0;
+    uint32_t count = summary_partition(&circle->model->cluster, groups);
+    circle->has_walls = count > 1 && peers > 2 && !circle->area->theme->ascii;
+    for (uint32_t id = 1; id <= peers; id++) {
+        circle->order[id - 1] = id;
+        borders += is_cut(circle, id, id % peers + 1);
+    }
+    for (uint32_t i = 0; i < count && borders > count; i++)
+        for (uint32_t id = 1; id <= peers; id++)
+            if (peer_in(groups[i], id)) circle->order[placed++] = id;
+}
+
 /* Place the peers clockwise, starting at the top, so that they use the whole area. */
 static void place_peers(struct circle *circle)
 {
@@ -47,13 +70,14 @@ static void place_peers(struct circle *circle)
     double rows = circle->area->rows - circle->badge_rows,
            columns = circle->area->columns - BADGE_COLUMNS;
     double wide = MIN_OF(columns, rows * 5 + 30), lowest = -1;
+    order_peers(circle);
     for (uint32_t i = 0; i < peers; i++) lowest = MAX_OF(lowest, -cos(2 * M_PI * i / peers));
     for (uint32_t i = 0; i < peers; i++) {
         double angle = 2 * M_PI * i / peers;
         double down = lowest > -1 ? (1 - cos(angle)) / (1 + lowest) : 0.5;
         /* subtract a little, so that both sides of the circle are rounded in the same way */
-        circle->at[i + 1].y = (int)lround(rows * down - 1e-6);
-        circle->at[i + 1].x = (int)lround(columns / 2 + wide / 2 * sin(angle));
+        circle->at[circle->order[i]].y = (int)lround(rows * down - 1e-6);
+        circle->at[circle->order[i]].x = (int)lround(columns / 2 + wide / 2 * sin(angle));
     }
 }
 
@@ -134,6 +158,7 @@ static bool is_drawn(const struct circle *circle, uint32_t a, uint32_t b)
 {
     const struct cluster_state *cluster = &circle->model->cluster;
     enum ink there = link_ink(circle, a, b), back = link_ink(circle, b, a);
+    if (circle->has_walls && there == INK_DEAD && back == INK_DEAD) return false;
     if (is_active(circle, a) || is_active(circle, b) || there != back) return true;
     return there != INK_FAINT && (there != INK_FAULT || !is_all_faulty(cluster));
 }
@@ -146,6 +171,36 @@ static void draw_link(const struct circle *circle, uint32_t from, uint32_t to)
     enum ink ink = link_ink(circle, from, to);
     bool works = ink != INK_DEAD && peer[from].process.alive && peer[to].process.alive;
     canvas_line(circle->canvas, ink, works ? 1 : 3, &path, 0, 1);
+}
+
+/* Draw a wall around `size` neighbors, starting at place `first` of the circle. It is a straight
+ * line
+ * through the gaps on both sides of them, so it crosses only cut links. */
+static void draw_wall(const struct circle *circle, uint32_t first, uint32_t size)
+{
+    uint32_t peers = circle->model->cluster.peers;
+    double y[2], x[2];
+    for (uint32_t i = 0; i < 2; i++) {
+        const struct point *before =
+            &circle->at[circle->order[(first + i * size + peers - 1) % peers]];
+        const struct point *after = &circle->at[circle->order[(first + i * size) % peers]];
+        y[i] = (before->y + after->y + circle->badge_rows) / 2.0;
+        x[i] = (before->x + after->x + BADGE_COLUMNS) / 2.0;
+    }
+    struct path path = { y[0], x[0], y[1] - y[0], x[1] - x[0] };
+    canvas_bar(circle->canvas, INK_BAD, 3, &path, -0.3, 1.3);
+}
+
+/* Draw a wall around each side of a partition. A majority needs none. */
+static void draw_walls(const struct circle *circle)
+{
+    uint32_t peers = circle->model->cluster.peers;
+    for (uint32_t first = 0; first < peers; first++) {
+        uint32_t id = circle->order[first], size = 1;
+        if (!is_cut(circle, id, circle->order[(first + peers - 1) % peers])) continue;
+        while (!is_cut(circle, id, circle->order[(first + size) % peers])) size++;
+        if (2 * size <= peers) draw_wall(circle, first, size);
+    }
 }
 
 /* ---- messages ---- */
@@ -340,7 +395,8 @@ static bool needs_text(const struct circle *circle, const struct drawn_message *
     return !message->is_lost && !is_heartbeat(sent) && !is_acknowledgment(sent);
 }
 
-/* Draw one label for each link: that of the most important message. */
+/* Draw one label for each link: that of the most important message. While messages move,
+ * draw no more labels than one broadcast needs. */
 static void paint_texts(const struct circle *circle)
 {
     struct {
@@ -356,10 +412,12 @@ static void paint_texts(const struct circle *circle)
         link->message = message;
         link->count = now > before ? 1 : link->count + 1;
     }
-    for (size_t i = 0; i < COUNT(links) * COUNT(links[0]); i++) {
+    uint32_t left = circle->is_still ? UINT32_MAX : circle->model->cluster.peers - 1;
+    for (size_t i = 0; i < COUNT(links) * COUNT(links[0]) && left > 0; i++) {
         link = &links[i / COUNT(links)][i % COUNT(links)];
-        if (link->count > 0 && needs_text(circle, link->message))
-            paint_text(circle, link->message, link->count > 1);
+        if (link->count == 0 || !needs_text(circle, link->message)) continue;
+        paint_text(circle, link->message, link->count > 1);
+        left--;
     }
 }
 
@@ -382,17 +440,13 @@ static void paint_mark(const struct circle *circle, uint32_t from, uint32_t to)
  * so that they stand out. Moving acknowledgments have no tail. */
 static void draw_tail(const struct circle *circle, const struct drawn_message *message)
 {
-    struct path path = message->path;
     double from = MAX_OF(message->part - TAIL_PART, 0);
     enum ink ink = message_ink(message);
     if (is_acknowledgment(&message->transit->sent) && !circle->is_still) return;
-    canvas_line(circle->canvas, ink, 1, &path, from, message->part);
     bool is_thin = is_heartbeat(&message->transit->sent) ||
                    is_acknowledgment(&message->transit->sent) || circle->is_small;
-    if (is_thin) return;
-    if (fabs(path.dx) > 2 * fabs(path.dy)) path.y += 0.25;
-    else path.x += 0.5;
-    canvas_line(circle->canvas, ink, 1, &path, from, message->part);
+    if (is_thin) canvas_line(circle->canvas, ink, 1, &message->path, from, message->part);
+    else canvas_bar(circle->canvas, ink, 2, &message->path, from, message->part);
 }
 
 static void paint_lines(const struct circle *circle)
@@ -405,6 +459,7 @@ static void paint_lines(const struct circle *circle)
             if (link_ink(circle, a, b) != link_ink(circle, b, a)) draw_link(circle, b, a);
         }
     for (uint32_t i = 0; i < circle->messages; i++) draw_tail(circle, &circle->message[i]);
+    if (circle->has_walls) draw_walls(circle);
     canvas_put(circle->canvas, circle->area);
 }
 
@@ -440,7 +495,8 @@ static void paint_legend(const struct circle *circle, int y)
     } marks[] = {
         { (!circle->is_still || (circle->is_small && cut)) && cluster->leader != 0, INK_LEADER,
           GLYPH_MESSAGE, "heartbeat" },
-        { cut, INK_BAD, GLYPH_LINK_CUT, "cut link" },
+        { circle->has_walls, INK_BAD, GLYPH_WALL, "partition" },
+        { cut && !circle->has_walls, INK_BAD, GLYPH_LINK_CUT, "cut link" },
         { faulty, INK_FAULT, GLYPH_LINK_FAULTY, "faulty link" },
         { held, INK_PLAIN, GLYPH_HELD, "held message" },
         { copy, INK_PLAIN, GLYPH_COPY, "duplicate" },
@@ -450,84 +506,7 @@ static void paint_legend(const struct circle *circle, int y)
             x = put_symbol(circle->area, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
 }
 
-/* ---- peers ---- */
-
-/* Draw the votes of a candidate or leader, or the remaining time of a follower's timer. */
-static void paint_votes_or_timer(const struct area *area, int y, int x, int width,
-                                 const struct model *model, uint32_t id)
-{
-    const struct model_peer *peer = &model->cluster.peer[id];
-    uint32_t left;
-    if (!peer->published || !peer->process.alive || peer->process.paused) return;
-    if (peer->page.role == FOLLOWER && state_timer(&model->cluster, id, &left))
-        put_timer(area, y, x, width, left);
-    /* If there are too many votes, only their number is drawn. A leader needs no number. */
-    bool fits = (int)model->cluster.peers <= width;
-    bool is_known = peer->page.votes != 0; /* users' nodes do not report their votes */
-    if (is_known && (fits || peer->page.role == CANDIDATE))
-        put_votes(area, y, x, width, model, id, 1);
-}
-
-static void paint_outline(const struct area *badge, enum ink ink)
-{
-    static const enum glyph corners[2][2] = { { GLYPH_TOP_LEFT, GLYPH_TOP_RIGHT },
-                                              { GLYPH_BOTTOM_LEFT, GLYPH_BOTTOM_RIGHT } };
-    int bottom = badge->rows - 1, right = badge->columns - 1;
-    for (int y = 0; y <= bottom; y++)
-        for (int x = 0; x <= right; x++) {
-            bool at_row = y == 0 || y == bottom, at_column = x == 0 || x == right;
-            if (at_row && at_column) put_glyph(badge, y, x, ink, corners[y > 0][x > 0]);
-            else if (at_row) put_glyph(badge, y, x, ink, GLYPH_RULE);
-            else if (at_column) put_glyph(badge, y, x, ink, GLYPH_DIVIDER);
-        }
-}
-
-/* Return the area of a badge. At the right edge, it can be narrower than BADGE_COLUMNS. */
-static struct area badge_area(const struct area *area, int y, int x, int rows)
-{
-    return area_part(area, y, x, rows, MIN_OF(BADGE_COLUMNS, area->columns - x));
-}
-
-/* Draw a peer's number and role. With FRAMED_ROWS, also draw a frame that contains its term and its
- * timer or votes. */
-static void paint_badge(const struct area *badge, const struct model *model,
-                        const struct view *view, uint32_t id)
-{
-    const struct model_peer *peer = &model->cluster.peer[id];
-    int framed = badge->rows == FRAMED_ROWS;
-    struct area name = area_part(badge, 0, framed, 1, badge->columns - framed);
-    enum ink ink = peer_ink(model, id);
-    for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
-    if (framed) paint_outline(badge, ink == INK_PLAIN ? INK_QUIET : ink);
-    put_fill(&name, 0, 0, name.columns - framed, INK_PLAIN, L' ');
-    put_peer(&name, 0, model, view, id);
-    int end = put_text(&name, 0, 4, INK_PLAIN, "%s", summary_peer(&model->cluster, id));
-    put_colors(&name, 0, 0, MAX_OF(name.columns - framed, end), badge_ink(model, id));
-    put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
-    if (!framed || !peer->published) return;
-    struct area inside = area_part(badge, 1, 2, 1, badge->columns - 4);
-    int x =
-        put_text(&inside, 0, 0, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term) + 1;
-    if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
-}
-
-/* Draw badges in rows, for clusters that are too large for a circle. */
-static void paint_grid(const struct area *area, const struct model *model, const struct view *view)
-{
-    int across = MAX_OF(area->columns / (BADGE_COLUMNS + 1), 1);
-    int all = ((int)model->cluster.peers + across - 1) / across;
-    /* leave an empty row between the badges, if there is room */
-    int height = MAX_OF(MIN_OF(area->rows / all, 4), 1);
-    int visible = MAX_OF(area->rows / height, 1), chosen = (int)(view->selected - 1) / across;
-    int first = (int)first_visible((uint32_t)chosen + 1, (uint32_t)visible, (uint32_t)all) - 1;
-    for (int i = 0; i < visible * across; i++) {
-        int id = first * across + i + 1;
-        if (id > (int)model->cluster.peers) return;
-        struct area badge = badge_area(area, i / across * height, i % across * (BADGE_COLUMNS + 1),
-                                       height >= FRAMED_ROWS ? FRAMED_ROWS : 1);
-        paint_badge(&badge, model, view, (uint32_t)id);
-    }
-}
+/* ---- the picture ---- */
 
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view)
 {
@@ -535,7 +514,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     struct area inside = *area;
     struct circle circle = { .area = &inside, .model = model, .view = view };
     if (!circle_fits(area, peers)) {
-        paint_grid(area, model, view);
+        paint_badge_rows(area, model, view);
         return;
     }
     bool is_roomy = area->rows >= MAX_OF(15, 5 * side_badges(peers));
@@ -561,7 +540,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     paint_heads(&circle, false);
     for (uint32_t id = 1; id <= peers; id++) {
         struct area badge =
-            badge_area(&inside, circle.at[id].y, circle.at[id].x, circle.badge_rows);
+            area_part(&inside, circle.at[id].y, circle.at[id].x, circle.badge_rows, BADGE_COLUMNS);
         paint_badge(&badge, model, view, id);
     }
     circle.area = area;

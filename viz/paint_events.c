@@ -442,6 +442,22 @@ static const struct feed_line *latest(const struct feed *feed)
     return found != NULL || feed->count == 0 ? found : &feed->lines[feed->count - 1];
 }
 
+/* Return the newest write, its commit or a snapshot, if that follows `line`. Otherwise, return
+ * `line`. In lessons, these events are rare enough to be important. */
+static const struct feed_line *latest_in_lesson(const struct feed *feed,
+                                                const struct feed_line *line)
+{
+    if (line == NULL || line->event.kind == TRACE_UNSAFE) return line;
+    for (const struct feed_line *later = line; later < feed->lines + feed->count; later++) {
+        uint32_t kind = later->event.kind;
+        if (kind == TRACE_PROPOSED || kind == TRACE_SNAPSHOT_TAKEN ||
+            kind == TRACE_SNAPSHOT_INSTALLED ||
+            (kind == TRACE_COMMITTED && line->event.kind == TRACE_PROPOSED))
+            line = later;
+    }
+    return line;
+}
+
 /* Write "peer 2", "peers 3-5" or "plan". */
 static int put_actors(const struct area *area, int x, const struct sentence *sentence,
                       const struct model *model)
@@ -465,6 +481,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     const struct feed_line *line = latest(&model->feed);
     struct sentence sentence;
     char text[32];
+    if (strip_is_active(view)) line = latest_in_lesson(&model->feed, line);
     /* During playback and between two events, keep showing the last important event. */
     if (view->past && !view->playing.on && view->playing.time_ns == 0 &&
         recording_event(model->recording, view->at, &recorded.event)) {

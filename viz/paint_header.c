@@ -114,8 +114,9 @@ void paint_header(const struct area *area, const struct model *model, const stru
     if (strcmp(model->cluster.name, "main") != 0)
         add(&header, 12, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
     if (model->cluster.bug[0] != '\0') add(&header, 2, INK_BAR_WARN, "bug %s", model->cluster.bug);
-    add(&header, 11, INK_BAR_QUIET, "%s commits/s",
-        text_count((uint64_t)(model->commits_per_s + 0.5), text));
+    if (model->commits_per_s >= 2)
+        add(&header, 11, INK_BAR_QUIET, "%s commits/s",
+            text_count((uint64_t)(model->commits_per_s + 0.5), text));
     add_speed(&header, model, view);
     add_safety(&header, &model->cluster.page);
     /* In a recording, the time must stay visible. */

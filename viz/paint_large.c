@@ -106,26 +106,29 @@ static int put_large(const struct area *area, int y, int x, enum ink ink, int sc
 /* The layout of one peer. Its role and term are drawn in large letters. Below them is its timer or
  * votes. Its log is in one of these two lines. */
 struct block {
-    int scale; /* size of the large letters */
-    int lower; /* number of rows in the second line */
-    int gap;   /* number of empty rows before the next peer */
+    int scale;     /* size of the large letters */
+    int lower;     /* number of rows in the second line */
+    int gap;       /* number of empty rows before the next peer */
+    bool only_log; /* the log pane is selected, so the log gets the whole width */
 };
 
 /* Return the column of the terms. It leaves room for most roles. */
 static int term_column(const struct block *block)
 {
-    return LEFT + width_of("2 disk error ", block->scale);
+    return LEFT + width_of("2 disk error", block->scale);
 }
 
 /* Return true if the log is in the first line, because it has more room there. */
 static bool is_log_beside(const struct area *area, const struct block *block)
 {
-    return block->lower == 0 || (block->lower < LARGE && area->columns >= WIDEST + LOG_MIN);
+    return block->only_log || block->lower == 0 ||
+           (block->lower < LARGE && area->columns >= WIDEST + LOG_MIN);
 }
 
 static int log_column(const struct area *area, const struct block *block)
 {
-    return is_log_beside(area, block) ? term_column(block) + 2 * DIGIT_WIDTH
+    if (block->only_log) return LEFT + 2 * DIGIT_WIDTH;
+    return is_log_beside(area, block) ? term_column(block) + 2 * DIGIT_WIDTH + 1
                                       : area->columns * 2 / 5;
 }
 
@@ -136,15 +139,18 @@ static int rows_of(const struct block *block)
 }
 
 /* Choose the largest letters with which all peers fit into `rows`. */
-static struct block choose_block(int rows, int columns, int peers)
+static struct block choose_block(int rows, int columns, int peers, bool only_log)
 {
-    static const struct block blocks[] = {
-        { 3, LARGE, 1 }, { 2, LARGE, 1 }, { 1, LARGE, 1 }, { 1, 1, 1 }, { 1, 1, 0 }
-    };
+    static const struct block blocks[] = { { 3, LARGE, 1, false },
+                                           { 2, LARGE, 1, false },
+                                           { 1, LARGE, 1, false },
+                                           { 1, 1, 1, false },
+                                           { 1, 1, 0, false } };
+    if (only_log) return (struct block){ 1, peers * (LARGE + 1) < rows, 0, true };
     for (size_t i = 0; i < COUNT(blocks); i++)
         if (blocks[i].scale * WIDEST <= columns && peers * rows_of(&blocks[i]) <= rows)
             return blocks[i];
-    return (struct block){ 1, 0, 0 };
+    return (struct block){ 1, 0, 0, false };
 }
 
 /* Draw one symbol for each vote of a candidate or leader. */
@@ -191,6 +197,39 @@ static void paint_votes_or_timer(const struct area *area, const struct model *mo
     else put_votes(area, 0, 0, area->columns, model, id, 1);
 }
 
+/* Return the area for the log of the peer whose block begins in row y. */
+static struct area log_area(const struct area *area, int y, const struct block *block)
+{
+    int x = log_column(area, block), columns = area->columns - x, small = columns < LOG_MIN;
+    if (is_log_beside(area, block))
+        return area_part(area, y + small, x, small ? 1 : LARGE, columns);
+    return area_part(area, y + rows_of(block) - block->gap - block->lower, x, block->lower,
+                     columns);
+}
+
+/* Return the first index that fits into the area of a log, and get the width of an entry. */
+static uint64_t first_entry(const struct area *log, const struct cluster_state *cluster, int *width)
+{
+    int digits = snprintf(NULL, 0, "%" PRIu64, cluster->term);
+    *width = log->rows == LARGE ? digits * DIGIT_WIDTH + 3 : digits + 2;
+    uint64_t room = (uint64_t)MAX_OF(log->columns / *width, 1);
+    return cluster->log_end > room ? cluster->log_end - room + 1 : 1;
+}
+
+/* Draw the leader's match_index and next_index below the log of a follower. */
+static void paint_marks(const struct area *log, const struct cluster_state *cluster, uint32_t id)
+{
+    const struct follower_progress *follower = &cluster->peer[cluster->leader].page.followers[id];
+    struct area row = area_part(log, log->rows, 0, 1, log->columns);
+    int width;
+    uint64_t index = first_entry(log, cluster, &width);
+    if (cluster->leader == 0 || cluster->leader == id) return;
+    for (int x = width / 2 - 1; x < row.columns; x += width, index++) {
+        if (index == follower->match_index) put_glyph(&row, 0, x, INK_STRONG, GLYPH_MATCH);
+        if (index == follower->next_index) put_glyph(&row, 0, x, INK_STRONG, GLYPH_NEXT);
+    }
+}
+
 /* Draw the terms of the newest entries that fit. Committed entries are solid, and others are in
  * brackets. */
 static void paint_newest(const struct area *area, const struct model *model, uint32_t id)
@@ -198,11 +237,12 @@ static void paint_newest(const struct area *area, const struct model *model, uin
     const struct cluster_state *cluster = &model->cluster;
     bool large = area->rows == LARGE;
     char text[24];
-    int digits = snprintf(text, sizeof(text), "%llu", (unsigned long long)cluster->term);
-    int width = large ? digits * DIGIT_WIDTH + 3 : digits + 2;
-    uint64_t room = (uint64_t)MAX_OF(area->columns / width, 1), last = cluster->log_end, term = 0;
-    uint64_t first = last > room ? last - room + 1 : 1;
-    for (uint64_t index = first; index <= last; index++) {
+    int width;
+    uint64_t first = first_entry(area, cluster, &width), term = 0;
+    struct area before = area_part(area, area->rows / 2, -1, area->rows > 0, 1);
+    if (first > 1 && cluster->peer[id].page.last_index > 0)
+        put_glyph(&before, 0, 0, INK_STRONG, GLYPH_OLDER);
+    for (uint64_t index = first; index <= cluster->log_end; index++) {
         int x = (int)(index - first) * width;
         if (state_entry(cluster, id, index, &term) != ENTRY_HERE) continue;
         bool committed = index <= cluster->peer[id].page.commit_index;
@@ -218,7 +258,7 @@ static void paint_newest(const struct area *area, const struct model *model, uin
     }
 }
 
-/* Draw a term. If there is not enough room, omit the word "term", or use small letters. */
+/* Draw a term. If there is not enough room, use small letters for the word or the number. */
 static void put_term(const struct area *area, int scale, uint64_t term)
 {
     char text[32];
@@ -226,6 +266,8 @@ static void put_term(const struct area *area, int scale, uint64_t term)
     enum ink ink = ink_of_term(term);
     snprintf(text, sizeof(text), "term %" PRIu64, term);
     if (width_of(text, scale) <= area->columns) put_large(area, 0, 0, ink, scale, text);
+    else if (width_of(number, scale) + 5 <= area->columns)
+        put_large(area, 0, put_text(area, 2, 0, INK_TITLE, "term "), ink, scale, number);
     else if (width_of(number, scale) <= area->columns) put_large(area, 0, 0, ink, scale, number);
     else put_text(area, 1, 0, ink, "%s", text);
 }
@@ -240,7 +282,8 @@ static void paint_one(const struct area *area, int y, const struct model *model,
     bool beside = is_log_beside(area, block);
     put_peer(area, y, model, view, id);
     put_text(area, y, 1, INK_PLAIN, "  "); /* the peer's number follows in large letters */
-    snprintf(text, sizeof(text), "%u %s", id, summary_peer(&model->cluster, id));
+    snprintf(text, sizeof(text), "%u %s", id,
+             block->only_log ? "" : summary_peer(&model->cluster, id));
     /* if the role is too long, keep its first word: "stale" or "paused" */
     if (peer->published && LEFT + width_of(text, block->scale) > term)
         text[3 + strcspn(text + 3, " ")] = '\0';
@@ -249,12 +292,12 @@ static void paint_one(const struct area *area, int y, const struct model *model,
     if (!peer->published) return;
     struct area middle = area_part(area, y, term, upper, (beside ? log : area->columns) - term);
     struct area left = area_part(area, y + upper, LEFT, block->lower, MIN_OF(log, term) - LEFT - 2);
-    struct area right = area_part(area, y + upper, log, block->lower, area->columns - log);
-    int small = right.columns < LOG_MIN;
-    if (beside) right = area_part(area, y + small, log, small ? 1 : LARGE, right.columns);
+    struct area right = log_area(area, y, block);
+    paint_newest(&right, model, id);
+    if (block->only_log && block->lower > 0) paint_marks(&right, &model->cluster, id);
+    if (block->only_log) return;
     put_term(&middle, block->scale, peer->page.term);
     paint_votes_or_timer(&left, model, id);
-    paint_newest(&right, model, id);
 }
 
 /* Draw the sentences that describe the cluster, as many as fit in large letters. */
@@ -270,12 +313,25 @@ static void paint_headline(const struct area *area, const struct model *model)
     if (x == LEFT) put_text(area, 2, x, ink, "%s", summary.sentence[0]);
 }
 
+/* Name the columns, and draw the indexes of the entries. */
+static void paint_titles(const struct area *area, const struct cluster_state *cluster,
+                         const struct block *block)
+{
+    struct area log = log_area(area, 0, block);
+    int width, x = log_column(area, block);
+    put_text(area, 0, LEFT, INK_TITLE, block->only_log ? "peer" : "role, timer or votes");
+    if (cluster->log_end > 0) put_text(area, 0, x - 4, INK_TITLE, "log:");
+    for (uint64_t index = first_entry(&log, cluster, &width); index <= cluster->log_end;
+         index++, x += width)
+        put_number(area, 0, x, INK_TITLE, (width + 1) / 2, index);
+}
+
 void paint_large(const struct area *area, const struct model *model, const struct view *view)
 {
     int peers = (int)model->cluster.peers;
     struct area table = *area;
     struct area latest = area_part(area, area->rows - 1, 0, 1, area->columns);
-    struct block block = choose_block(area->rows - 1, area->columns, peers);
+    struct block block = choose_block(area->rows - 1, area->columns, peers, view->pane == PANE_LOG);
     int rows = rows_of(&block);
     if (peers * rows + HEADLINE + 1 < area->rows) {
         paint_headline(area, model);
@@ -284,12 +340,7 @@ void paint_large(const struct area *area, const struct model *model, const struc
     int visible = MIN_OF(MAX_OF((table.rows - 1) / rows, 1), peers);
     uint32_t top = first_visible(view->selected, (uint32_t)visible, (uint32_t)peers);
     bool title = visible * rows + 2 <= table.rows;
-    if (title) {
-        bool beside = is_log_beside(area, &block);
-        put_text(&table, 0, LEFT, INK_TITLE, block.lower > 0 ? "role, and timer or votes" : "role");
-        put_text(&table, 0, term_column(&block), INK_TITLE, beside ? "term" : "term, and log");
-        if (beside) put_text(&table, 0, log_column(area, &block), INK_TITLE, "log");
-    }
+    if (title) paint_titles(&table, &model->cluster, &block);
     for (int i = 0; i < visible; i++)
         paint_one(&table, title + i * rows, model, view, top + (uint32_t)i, &block);
     if (visible == peers) paint_latest(&latest, model, view);

@@ -55,7 +55,7 @@
     X(TERM_3, 37, -1, 0, COLOR_CYAN, -1, 0, 0)                                                     \
     X(TERM_4, 100, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
     X(TERM_5, 105, -1, 0, -1, -1, 0, 0)                                                            \
-    X(TERM_6, 205, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
+    X(TERM_6, 162, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
     X(TERM_7, 30, -1, 0, -1, -1, 0, 0)                                                             \
     X(COMMITTED_0, 231, 101, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                             \
     X(COMMITTED_1, 231, 25, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
@@ -89,6 +89,7 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(MESSAGE_DOWN, L'▼', L'v', NULL)                                                              \
     X(MESSAGE_LEFT, L'◀', L'<', NULL)                                                              \
     X(MESSAGE_UP, L'▲', L'^', NULL)                                                                \
+    X(WALL, L'⣿', L':', "cluster: a partition; no message crosses this line")                      \
     X(COPY, L'²', L'"', "cluster: the second copy of a duplicated message")                        \
     X(HELD, L'‖', L'|', "cluster: a message that waits for manual delivery")                       \
     X(COMMITTED, L'■', L'#', "log: a filled cell is a committed entry")                            \

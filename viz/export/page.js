@@ -24,7 +24,7 @@ function readRecordings(text) {
       const [head, ...lines] = frame.split("\n");
       const [time, at, mark, row, event, caption, title, text] = head.split("\t");
       rows = lines.map((line, y) => line || rows[y]);
-      said = caption || said;
+      said = text ? "" : caption || said;
       if (text) lesson = { title, text };
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: said,
         lesson, rows, part: diagrams.length });
@@ -68,7 +68,8 @@ function narrowRows(rows) {
   if (!middle) return rows;
   const end = texts.findIndex(text => /^ (latest )?event /.test(text));
   const isKept = x => x < middle.index - 1 || x >= middle.index + middle[0].length;
-  const narrow = (row, x = 0) => row.replace(/[^\ue000-\ue0ff]/g, character => isKept(x++) ? character : "");
+  const narrow = (row, x = 0) => row.replace("possibly uncommitted", "not yet")
+    .replace(/[^\ue000-\ue0ff]/g, character => isKept(x++) ? character : "");
   return rows.map((row, y) => y > 0 && y < end ? narrow(row) : row);
 }
 
@@ -253,7 +254,11 @@ function addMarks() {
 }
 
 function addChapters() {
-  if (marks("p").length > 0) byId("contents").textContent = "Pages";
+  if (marks("p").length > 0) {
+    document.body.classList.add("lesson");
+    document.querySelector("h1").textContent = "A lesson about Raft";
+    byId("contents").textContent = "Pages";
+  }
   for (const i of chapters()) {
     const item = document.createElement("li"), { time, caption, mark: kind, lesson } = frames[i];
     item.innerHTML = `<button class="${kind}" value="${i}"><time></time><span></span></button>`;

@@ -26,6 +26,20 @@ static bool can_reach_majority(const struct cluster_state *state, uint32_t id)
     return 2 * peer_count(connected_peers(state, id)) > state->peers;
 }
 
+uint32_t summary_partition(const struct cluster_state *state, peer_set groups[PEER_MAX])
+{
+    uint32_t count = 0;
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        peer_set group = connected_peers(state, id);
+        for (uint32_t other = 1; other <= state->peers; other++)
+            if (peer_in(group, other) ? connected_peers(state, other) != group
+                                      : !state->link[id][other].rule.cut)
+                return 0;
+        if ((uint32_t)__builtin_ctzll(group) == id) groups[count++] = group;
+    }
+    return count;
+}
+
 static bool is_alive(const struct cluster_state *state, uint32_t id)
 {
     return state->peer[id].published && state->peer[id].process.alive;
@@ -145,17 +159,12 @@ static bool describe_partition(struct summary *summary, const struct cluster_sta
     enum { NAMED = 9 };
     char text[SUMMARY_BYTES];
     struct out out = { .text = text, .size = sizeof(text) };
-    peer_set seen = 0;
-    uint32_t large = 0;
-    for (uint32_t id = 1; id <= state->peers; id++) {
-        peer_set group = connected_peers(state, id);
-        for (uint32_t other = id; other <= state->peers; other++)
-            if (peer_in(group, other) && connected_peers(state, other) != group) return false;
-        if (peer_in(seen, id)) continue;
-        out_add(&out, seen == 0 ? "Partition: " : " | ");
-        out_peers(&out, group);
-        seen |= group;
-        large += peer_count(group) > 1;
+    peer_set groups[PEER_MAX];
+    uint32_t count = summary_partition(state, groups), large = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        out_add(&out, i == 0 ? "Partition: " : " | ");
+        out_peers(&out, groups[i]);
+        large += peer_count(groups[i]) > 1;
     }
     if (large < 2 || state->peers > NAMED) return false;
     out = begin(summary);
@@ -163,19 +172,27 @@ static bool describe_partition(struct summary *summary, const struct cluster_sta
     return true;
 }
 
-/* Describe peers that cannot reach a majority. Say if their links are cut in only one direction. */
+/* Describe peers that cannot reach a majority. Say if their links are cut in only one direction.
+ * If only a single link is cut, name it. */
 static void describe_cut_off(struct summary *summary, const struct cluster_state *state,
                              peer_set peers)
 {
     bool sends = true, receives = true;
+    uint32_t cuts = 0, sender = 0, receiver = 0;
     for (uint32_t from = 1; from <= state->peers; from++)
         for (uint32_t to = 1; to <= state->peers; to++) {
             if (from == to || !state->link[from][to].rule.cut) continue;
+            cuts++;
+            sender = from;
+            receiver = to;
             sends = sends && !peer_in(peers, from);
             receives = receives && !peer_in(peers, to);
         }
     const char *one_way = sends ? "can send, but not receive" : "can receive, but not send";
-    if (sends || receives) describe(summary, peers, one_way, one_way);
+    if (cuts == 1) {
+        struct out out = begin(summary);
+        out_add(&out, "Link %u > %u is cut.", sender, receiver);
+    } else if (sends || receives) describe(summary, peers, one_way, one_way);
     else describe(summary, peers, "is cut off", "are cut off");
 }
 
@@ -262,7 +279,8 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     snprintf(still_leads, sizeof(still_leads), "%s leads term %" PRIu64,
              summary_is_stale_leader(state, first) ? "still" : "also",
              state->peer[first].page.term);
-    describe(summary, stale, still_leads, "are stale leaders");
+    describe(summary, stale, state->leader != 0 ? still_leads : "is a stale leader",
+             "are stale leaders");
     describe(summary, failing, "cannot write to its disk", "cannot write to their disks");
     describe(summary, paused, "is paused", "are paused");
 }

@@ -28,5 +28,9 @@ uint32_t summary_nearby_leader(const struct cluster_state *state, uint32_t id);
 /* If the vote is split, return its candidates, none of which can win, and set *term. Return 0 if it
  * is not split, or if its term already has a leader. */
 peer_set summary_split_vote(const struct cluster_state *state, uint64_t *term);
+/* If the cut links divide the cluster into groups without any cut links inside, set `groups` to
+ * them, ordered by their first peers. Return their number: 1 if no link is cut, and 0 if the cut
+ * links do not form a partition. */
+uint32_t summary_partition(const struct cluster_state *state, peer_set groups[PEER_MAX]);
 
 #endif
