@@ -17,7 +17,7 @@
 #include "base/trace_event.h"
 #include "fault/selector.h"
 
-/* VERB(name, word, argument parser in fault/command.c, enum verb_flag, arguments for the help,
+/* VERB(name, word, syntax in fault/command_syntax.c, enum verb_flag, arguments for the help,
  *      dashboard key or 0, line that the key sends, help)
  * Keys that cause faults are capital letters. In the line, %m is the marked peers, %p the marked
  * peers or else the selected one, %u > %o the selected link, and %h the selected message in the
@@ -86,16 +86,16 @@
       "hold a delayed message until you deliver or drop it")                                       \
     X(PROPOSE, "propose", propose, ON_PEERS, "VALUE [on PEERS]", 0, NULL,                          \
       "ask leaders to append an entry, without waiting for the result")                            \
-    X(PUT, "put", key_value, 0, "KEY VALUE [on PEER]", 'w', NULL, "write a value")                 \
-    X(GET, "get", key, 0, "KEY [on PEER]", 0, NULL, "read a value through the log")                \
-    X(DEL, "del", key, 0, "KEY [on PEER]", 0, NULL, "delete a key")                                \
-    X(APPEND, "append", key_value, 0, "KEY VALUE [on PEER]", 0, NULL, "append to a value")         \
-    X(CAS, "cas", cas, 0, "KEY EXPECTED VALUE [on PEER]", 0, NULL,                                 \
+    X(PUT, "put", operation, 0, "KEY VALUE [on PEER]", 'w', NULL, "write a value")                 \
+    X(GET, "get", operation, 0, "KEY [on PEER]", 0, NULL, "read a value through the log")          \
+    X(DEL, "del", operation, 0, "KEY [on PEER]", 0, NULL, "delete a key")                          \
+    X(APPEND, "append", operation, 0, "KEY VALUE [on PEER]", 0, NULL, "append to a value")         \
+    X(CAS, "cas", operation, 0, "KEY EXPECTED VALUE [on PEER]", 0, NULL,                           \
       "replace a value if it equals EXPECTED")                                                     \
     X(LOAD, "load", load, 0, "OPS [RATE/s] [keys N] [clients N] [bytes N] | off", 0, NULL,         \
       "start clients that send random operations and record a history; OPS is one or more of "     \
       "put+get+del+append+cas (default: 16 clients, 16 keys, 16-byte values)")
-#define VERB_ENUM(name, word, parser, flags, arguments, key, line, help) VERB_##name,
+#define VERB_ENUM(name, word, syntax, flags, arguments, key, line, help) VERB_##name,
 enum verb { VERB_LIST(VERB_ENUM) VERB_COUNT };
 #undef VERB_ENUM
 

@@ -1,4 +1,5 @@
-/* fault/command_describe.c - describes the effect of a command in a few words. */
+/* fault/command_describe.c - describes the effect of a command in a few words, and decides
+ * whether the command is a fault and whether it had an effect. */
 #include "fault/command.h"
 #include "fault/line_parser.h"
 
@@ -104,6 +105,19 @@ static void describe_time(struct out *out, const struct command *command,
         out_add(out, "clock ");
         out_decimal(out, command->rate_ppm, PPM);
         out_add(out, "x");
+    }
+}
+
+bool command_is_fault(const struct command *command)
+{
+    if ((verb_rows[command->verb].flags & FAULT) == 0) return false;
+    if (command_targets_message(command)) return true;
+    if (verb_is_link_fault(command->verb)) return !link_rule_is_faultless(&command->rule);
+    switch (command->verb) {
+    case VERB_KILL: return command->kill_point != KILL_OFF;
+    case VERB_SLOW_DISK: return command->time_ns > 0;
+    case VERB_FAIL_DISK: return command->disk_errno != 0;
+    default: return true;
     }
 }
 

@@ -13,8 +13,8 @@ words() { # NAME FILE...
     shift
     grep -ho '"[a-z][a-z. <|_-]*"' "$@" | sort -u >"$folder/$name.dict"
 }
-words plan fault/command.h fault/plan/plan.h fault/command.c fault/selector.h base/text.c fault/line_parser.c
-words control fault/command.h cluster/control_request.c fault/command.c fault/selector.h base/text.c
+words plan fault/command.h fault/plan/plan.h fault/command_syntax.c fault/selector.h base/text.c fault/line_parser.c
+words control fault/command.h cluster/control_request.c fault/command_syntax.c fault/selector.h base/text.c
 words history check/history*.c
 printf '%s\n' "$@" | xargs -P "$jobs" -I{} sh -c '
     work=$folder/corpus/{} log=$folder/{}.log words=$folder/{}.dict

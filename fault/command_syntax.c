@@ -1,0 +1,520 @@
+/* fault/command_syntax.c - parses and prints commands. Each row of VERB_LIST names a syntax, which
+ * is a pair of functions. parse_NAME reads the arguments after the verb. print_NAME prints them,
+ * each with a leading space, so that parse_NAME accepts them (CO1). */
+#include "fault/command.h"
+
+#include <errno.h>
+#include <string.h>
+
+/* the names of the kill points from KILL_NOWHERE + 1 to KILL_OFF */
+static const char *const kill_points[] = {
+#define KILL_POINT_WORD(name, word) word,
+    KILL_POINT_LIST(KILL_POINT_WORD) "off"
+#undef KILL_POINT_WORD
+};
+
+const char *kill_point_name(uint32_t point)
+{
+    return point - 1 < COUNT(kill_points) ? kill_points[point - 1] : NULL;
+}
+
+static void parse_peers(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    struct selector *group = &command->group[command->groups];
+    selector_parse(line, peers, command->groups == 0, NULL, 0, group);
+    command->groups++;
+}
+
+static void out_groups(struct out *out, const struct command *command, const char *before,
+                       const char *between)
+{
+    for (uint32_t i = 0; i < command->groups && i < GROUPS_MAX; i++) {
+        out_add(out, "%s", i > 0 ? between : before);
+        selector_print(out, &command->group[i]);
+    }
+}
+
+static void print_peers(struct out *out, const struct command *command)
+{
+    out_groups(out, command, " ", " > ");
+}
+
+static void select_all_peers(struct command *command)
+{
+    command->group[0] = (struct selector){ .words = SELECT_BIT(ALL) };
+    command->groups = 1;
+}
+
+static void parse_on_peers(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    if (line_accept(line, "on")) parse_peers(line, peers, command);
+    else select_all_peers(command);
+}
+
+static void print_on_peers(struct out *out, const struct command *command)
+{
+    out_groups(out, command, " on ", " > ");
+}
+
+static void parse_heal(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    command->only_cuts = line_accept(line, "cuts");
+    if (line_at_end(line)) select_all_peers(command);
+    else parse_peers(line, peers, command);
+    if (line_accept(line, ">")) parse_peers(line, peers, command);
+}
+
+static void print_heal(struct out *out, const struct command *command)
+{
+    const struct selector *first = &command->group[0];
+    bool is_everywhere =
+        command->groups == 1 && first->words == SELECT_BIT(ALL) && first->peers == 0;
+    if (command->only_cuts) out_add(out, " cuts");
+    if (!is_everywhere) print_peers(out, command);
+}
+
+static void parse_kill(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    selector_parse(line, peers, true, kill_points, COUNT(kill_points), &command->group[0]);
+    command->groups = 1;
+    for (uint32_t i = 0; i < COUNT(kill_points); i++) {
+        if (!line_is(line, kill_points[i])) continue;
+        command->deprecated = line_deprecated(line);
+        line_next(line);
+        command->kill_point = i + 1;
+        break;
+    }
+}
+
+static void print_kill(struct out *out, const struct command *command)
+{
+    const char *point = kill_point_name(command->kill_point);
+    print_peers(out, command);
+    if (point != NULL) out_add(out, " %s", point);
+}
+
+static void parse_cut(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    parse_peers(line, peers, command);
+    if (!line_accept(line, ">")) line_expected(line, "'>' and the peers that receive the messages");
+    parse_peers(line, peers, command);
+}
+
+static void print_cut(struct out *out, const struct command *command)
+{
+    print_peers(out, command);
+}
+
+void partition_example(struct out *out, uint32_t peers)
+{
+    bool is_short = peers > 1 && peers < 10;
+    peer_set minority = peers_up_to(is_short ? MAX_OF((peers - 1) / 2, 1) : 2);
+    out_add(out, "%s ", verb_rows[VERB_PARTITION].word);
+    out_peers(out, minority);
+    out_add(out, is_short ? " | " : " | rest");
+    if (is_short) out_peers(out, peers_up_to(peers) & ~minority);
+}
+
+static void parse_partition(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    peer_set named = 0;
+    char example[64];
+    struct out out = { example, sizeof(example), 0 };
+    partition_example(&out, peers);
+    if (line_at_end(line)) line_error(line, "expected groups of peers, as in: %s", example);
+    parse_peers(line, peers, command);
+    if (!line_is(line, "|")) line_expected(line, "'|' and another group of peers");
+    for (;;) {
+        peer_set *group = &command->group[command->groups - 1].peers;
+        if (*group & named)
+            line_error(line, "peer %d is in two groups", __builtin_ctzll(*group & named));
+        named |= *group;
+        if (!line_is(line, "|")) break;
+        if (command->groups == GROUPS_MAX) {
+            line_expected(line, "at most %d groups", GROUPS_MAX);
+            break;
+        }
+        line_next(line);
+        parse_peers(line, peers, command);
+    }
+}
+
+static void print_partition(struct out *out, const struct command *command)
+{
+    out_groups(out, command, " ", " | ");
+}
+
+/* Parse a percentage as parts per million. Does not consume the word if it is not a percentage. */
+static bool accept_percent(struct line_parser *line, uint64_t max_ppm, uint64_t *ppm)
+{
+    if (line->kind != WORD_BARE || line->word[line->length - 1] != '%' ||
+        !decimal_parse(line->word, line->length - 1, PPM / 100, max_ppm, ppm))
+        return false;
+    line_next(line);
+    return true;
+}
+
+static void out_percent(struct out *out, uint64_t ppm)
+{
+    out_decimal(out, ppm, PPM / 100);
+    out_add(out, "%%");
+}
+
+static uint32_t parse_chance(struct line_parser *line)
+{
+    uint64_t ppm = 0;
+    if (!accept_percent(line, PPM, &ppm))
+        line_expected(line, "a percentage like 5%% or 0.1%% (0%% to 100%%)");
+    return (uint32_t)ppm;
+}
+
+static void parse_delay(struct line_parser *line, struct link_rule *rule)
+{
+    bool range = line_split(line, "..");
+    rule->delay_min_ns = line_time(line, "a delay", 0);
+    rule->delay_max_ns =
+        range ? line_time(line, "a maximum delay", rule->delay_min_ns) : rule->delay_min_ns;
+}
+
+static uint32_t parse_unreliable(struct line_parser *line)
+{
+    if (line_accept(line, "off")) return UNRELIABLE_OFF;
+    return line_accept(line, "long") ? UNRELIABLE_LONG : UNRELIABLE_ON;
+}
+
+static void parse_link_fault(struct line_parser *line, enum verb verb, struct link_rule *rule)
+{
+    switch (verb) {
+    case VERB_DROP: rule->loss_ppm = parse_chance(line); break;
+    case VERB_DELAY: parse_delay(line, rule); break;
+    case VERB_DUP: rule->dup_ppm = parse_chance(line); break;
+    case VERB_REORDER: rule->reorder_ppm = line_at_digit(line) ? parse_chance(line) : PPM; break;
+    case VERB_CORRUPT: rule->corrupt_ppm = parse_chance(line); break;
+    default: rule->unreliable = parse_unreliable(line); break;
+    }
+}
+
+/* Parse "5% delay 1ms..20ms dup 1% on LINKS". */
+static void parse_link_faults(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    enum verb verb = command->verb;
+    do {
+        command->rule_fields |= RULE_FIELD(verb);
+        command->verb = MIN_OF(command->verb, verb);
+        parse_link_fault(line, verb, &command->rule);
+        for (verb = VERB_DROP; verb <= VERB_UNRELIABLE; verb++)
+            if (line_is(line, verb_rows[verb].word)) break;
+        if (verb_is_link_fault(verb) && (command->rule_fields & RULE_FIELD(verb)))
+            line_error(line, "'%s' is repeated", verb_rows[verb].word);
+    } while (verb_is_link_fault(verb) && line_accept(line, verb_rows[verb].word));
+    if (!line_is(line, "on") && !line_at_end(line))
+        line_expected(line, "'on' and links, another link fault, or the end of the line");
+    parse_on_peers(line, peers, command);
+    if (line_accept(line, ">")) parse_peers(line, peers, command);
+}
+
+void link_faults_print(struct out *out, const struct link_rule *rule, uint32_t fields)
+{
+    static const char *const modes[UNRELIABLE_COUNT] = { " off", "", " long" };
+    const char *blank = "";
+    for (enum verb verb = VERB_DROP; verb <= VERB_UNRELIABLE; verb++) {
+        if (!(fields & RULE_FIELD(verb))) continue;
+        out_add(out, "%s%s", blank, verb_rows[verb].word);
+        blank = " ";
+        if (verb == VERB_UNRELIABLE) {
+            out_add(out, "%s", modes[rule->unreliable % UNRELIABLE_COUNT]);
+            continue;
+        }
+        out_add(out, " ");
+        if (verb == VERB_DROP) out_percent(out, rule->loss_ppm);
+        if (verb == VERB_DUP) out_percent(out, rule->dup_ppm);
+        if (verb == VERB_REORDER) out_percent(out, rule->reorder_ppm);
+        if (verb == VERB_CORRUPT) out_percent(out, rule->corrupt_ppm);
+        if (verb == VERB_DELAY) out_time(out, rule->delay_min_ns);
+        if (verb == VERB_DELAY && rule->delay_max_ns != rule->delay_min_ns) {
+            out_add(out, "..");
+            out_time(out, rule->delay_max_ns);
+        }
+    }
+}
+
+/* Also print the verb, because each fault on the line has its own. */
+static void print_link_faults(struct out *out, const struct command *command)
+{
+    link_faults_print(out, &command->rule, command->rule_fields);
+    print_on_peers(out, command);
+}
+
+static void parse_message(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    static const char *const after[] = { "message" };
+    parse_peers(line, peers, command);
+    if (!line_accept(line, ">")) line_expected(line, "'>' and the peer that receives the message");
+    selector_parse(line, peers, false, after, COUNT(after), &command->group[1]);
+    command->groups = 2;
+    if (!line_accept(line, "message")) line_expected(line, "'message' and its number on the link");
+    command->sequence = line_number(line, "the number of a message", 1, UINT64_MAX);
+}
+
+static void print_message(struct out *out, const struct command *command)
+{
+    print_peers(out, command);
+    out_add(out, " message %llu", U(command->sequence));
+}
+
+/* Parse what follows drop, dup and corrupt: "1 > 2 message 5" or "5% on 1 > 2". */
+static void parse_fault_or_message(struct line_parser *line, uint32_t peers,
+                                   struct command *command)
+{
+    if (line_is_before(line, '>')) parse_message(line, peers, command);
+    else parse_link_faults(line, peers, command);
+}
+
+static void print_fault_or_message(struct out *out, const struct command *command)
+{
+    if (command_targets_message(command)) print_message(out, command);
+    else print_link_faults(out, command);
+}
+
+static void parse_slow_disk(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    command->time_ns = line_time(line, "a time", 0);
+    parse_on_peers(line, peers, command);
+}
+
+static void print_slow_disk(struct out *out, const struct command *command)
+{
+    out_add(out, " ");
+    out_time(out, command->time_ns);
+    print_on_peers(out, command);
+}
+
+static void parse_fail_disk(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    static const char *const words[] = { "eio", "enospc", "off" };
+    static const uint32_t numbers[] = { EIO, ENOSPC, 0, 0 };
+    command->disk_errno = numbers[line_one_of(line, "an error", words, COUNT(words))];
+    parse_on_peers(line, peers, command);
+}
+
+static void print_fail_disk(struct out *out, const struct command *command)
+{
+    uint32_t error = command->disk_errno;
+    out_add(out, error == 0 ? " off" : error == EIO ? " eio" : " enospc");
+    print_on_peers(out, command);
+}
+
+static void parse_skew(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    bool signed_word = line->kind == WORD_BARE && (*line->word == '+' || *line->word == '-');
+    bool slow = signed_word && *line->word == '-';
+    struct line_parser number = *line;
+    uint64_t ppm = 0;
+    if (signed_word) {
+        number.word++;
+        number.length--;
+    }
+    if (number.length > 0 && accept_percent(&number, slow ? PPM - PPM / 100 : 9 * PPM, &ppm))
+        *line = number;
+    else line_expected(line, "a percentage like +5%% or -0.1%% (-99%% to +900%%)");
+    command->rate_ppm = slow ? PPM - ppm : PPM + ppm;
+    parse_on_peers(line, peers, command);
+}
+
+static void print_skew(struct out *out, const struct command *command)
+{
+    uint64_t ppm = command->rate_ppm;
+    out_add(out, ppm < PPM ? " -" : " +");
+    out_percent(out, ppm < PPM ? PPM - ppm : ppm - PPM);
+    print_on_peers(out, command);
+}
+
+static void parse_rate(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    UNUSED(peers);
+    if (line->kind == WORD_BARE &&
+        decimal_parse(line->word, line->length, PPM, 100ull * PPM, &command->rate_ppm))
+        line_next(line);
+    else line_expected(line, "a factor like 1, 0.02 or 0 (at most 100)");
+}
+
+static void print_rate(struct out *out, const struct command *command)
+{
+    out_add(out, " ");
+    out_decimal(out, command->rate_ppm, PPM);
+}
+
+static void parse_step(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    UNUSED(peers);
+    if (!line_at_end(line)) command->time_ns = line_time(line, "a time", 0);
+}
+
+static void print_step(struct out *out, const struct command *command)
+{
+    if (command->time_ns == 0) return;
+    out_add(out, " ");
+    out_time(out, command->time_ns);
+}
+
+static void parse_hold(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    static const char *const words[] = { "on", "off" };
+    UNUSED(peers);
+    command->is_on = line_one_of(line, "a word", words, COUNT(words)) == 0;
+}
+
+static void print_hold(struct out *out, const struct command *command)
+{
+    out_add(out, command->is_on ? " on" : " off");
+}
+
+static void parse_propose(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    command->value = line_text(line, "an entry", 1, TEXT_MAX);
+    parse_on_peers(line, peers, command);
+}
+
+static void print_propose(struct out *out, const struct command *command)
+{
+    out_add(out, " ");
+    out_word(out, command->value);
+    print_on_peers(out, command);
+}
+
+/* Parse what follows put, get, del, append and cas. */
+static void parse_operation(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    command->key = line_text(line, "a key", 1, TEXT_MAX);
+    if (command->verb == VERB_CAS)
+        command->expected = line_text(line, "the old value", 0, TEXT_MAX);
+    if (command->verb != VERB_GET && command->verb != VERB_DEL)
+        command->value = line_text(line, "a value", 0, TEXT_MAX);
+    if (!line_accept(line, "on")) return;
+    /* an extra word after `on PEER` does not mean that quotes are missing */
+    line->text_taken = false;
+    selector_parse_one(line, peers, &command->group[0]);
+    command->groups = 1;
+}
+
+static void print_operation(struct out *out, const struct command *command)
+{
+    const char *const texts[] = { command->key, command->expected, command->value };
+    for (size_t i = 0; i < COUNT(texts); i++) {
+        if (texts[i] == NULL) continue;
+        out_add(out, " ");
+        out_word(out, texts[i]);
+    }
+    print_on_peers(out, command);
+}
+
+static void parse_load_options(struct line_parser *line, struct command *command)
+{
+    enum { KEYS, CLIENTS, BYTES, OPTIONS };
+    static const char *const words[OPTIONS] = { "keys", "clients", "bytes" };
+    static const uint64_t limits[OPTIONS] = { 1000000, LOAD_CLIENTS_MAX, LOAD_BYTES_MAX };
+    uint32_t *const numbers[OPTIONS] = { &command->load.keys, &command->load.clients,
+                                         &command->load.bytes };
+    uint32_t seen = 0;
+    while (!line_at_end(line)) {
+        struct line_parser before = *line;
+        size_t i = line_one_of(line, "the end of the line, or an option", words, OPTIONS);
+        if (i == OPTIONS) return;
+        if ((seen >> i) & 1) {
+            *line = before;
+            line_error(line, "'%s' is repeated", words[i]);
+            return;
+        }
+        seen |= 1u << i;
+        *numbers[i] = (uint32_t)line_number(line, "a number", 1, limits[i]);
+    }
+}
+
+static void parse_load(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    UNUSED(peers);
+    if (line_accept(line, "off")) return;
+    for (bool more = true; more;) {
+        more = line_split(line, "+");
+        size_t i =
+            line_one_of(line, "'off' or operations joined by +", operation_names, OPERATION_COUNT);
+        if (i == OPERATION_COUNT) return;
+        command->load.ops |= 1u << i;
+    }
+    command->load.keys = LOAD_KEYS;
+    command->load.clients = LOAD_CLIENTS;
+    command->load.bytes = LOAD_BYTES;
+    if (line_at_digit(line)) {
+        bool slash = line_split(line, "/");
+        command->load.per_second = (uint32_t)line_number(line, "operations per second", 1, 1000000);
+        if (!slash || !line_accept(line, "s")) line_expected(line, "a rate like 200/s");
+    }
+    parse_load_options(line, command);
+}
+
+static void print_load(struct out *out, const struct command *command)
+{
+    const char *separator = " ";
+    if (command->load.ops == 0) out_add(out, " off");
+    for (size_t i = 0; i < OPERATION_COUNT; i++) {
+        if (!((command->load.ops >> i) & 1)) continue;
+        out_add(out, "%s%s", separator, operation_names[i]);
+        separator = "+";
+    }
+    if (command->load.ops == 0) return;
+    if (command->load.per_second > 0) out_add(out, " %u/s", command->load.per_second);
+    if (command->load.keys != LOAD_KEYS) out_add(out, " keys %u", command->load.keys);
+    if (command->load.clients != LOAD_CLIENTS) out_add(out, " clients %u", command->load.clients);
+    if (command->load.bytes != LOAD_BYTES) out_add(out, " bytes %u", command->load.bytes);
+}
+
+static const struct {
+    void (*parse)(struct line_parser *line, uint32_t peers, struct command *command);
+    void (*print)(struct out *out, const struct command *command);
+} syntaxes[VERB_COUNT] = {
+#define VERB_SYNTAX(name, word, syntax, flags, arguments, key, line, help)                         \
+    { parse_##syntax, print_##syntax },
+    VERB_LIST(VERB_SYNTAX)
+#undef VERB_SYNTAX
+};
+
+bool command_parse(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    *command = (struct command){ 0 };
+    for (enum verb verb = 0; verb < VERB_COUNT; verb++) {
+        if (!line_is(line, verb_rows[verb].word)) continue;
+        command->deprecated = line_deprecated(line);
+        command->verb = verb;
+        line_next(line);
+        syntaxes[verb].parse(line, peers, command);
+        return true;
+    }
+    return false;
+}
+
+err_t command_parse_line(char *line, uint32_t peers, struct command *command,
+                         struct parse_error *error)
+{
+    struct line_parser cursor;
+    struct command parsed;
+    CHECK(peers <= PEER_MAX);
+    line_open(&cursor, line, line + strlen(line), 1, error);
+    if (!command_parse(&cursor, peers, &parsed)) {
+        const char *words[VERB_COUNT];
+        for (size_t i = 0; i < VERB_COUNT; i++) words[i] = verb_rows[i].word;
+        line_one_of(&cursor, "a verb", words, VERB_COUNT);
+    }
+    err_t err = line_close(&cursor);
+    if (err == ERR_OK) *command = parsed;
+    return err;
+}
+
+size_t command_print(const struct command *command, char *text, size_t size)
+{
+    struct out out = { text, size, 0 };
+    CHECK((unsigned)command->verb < VERB_COUNT);
+    if (!verb_is_link_fault(command->verb) || command_targets_message(command))
+        out_add(&out, "%s", verb_rows[command->verb].word);
+    syntaxes[command->verb].print(&out, command);
+    return out.length;
+}
