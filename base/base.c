@@ -55,6 +55,22 @@ _Noreturn void check_failed(const char *file, int line, const char *condition)
     abort();
 }
 
+void *check_allocated(void *memory, const char *file, int line)
+{
+    if (memory == NULL) check_failed(file, line, "memory != NULL");
+    return memory;
+}
+
+void *array_reserve(void *array, uint64_t *capacity, uint64_t index, size_t size)
+{
+    if (index < *capacity) return array;
+    uint64_t larger = MAX_OF(2 * *capacity, index + 64);
+    array = xrealloc(array, larger * size);
+    memset((char *)array + *capacity * size, 0, (larger - *capacity) * size);
+    *capacity = larger;
+    return array;
+}
+
 static uint64_t clock_now_ns(clockid_t clock)
 {
     struct timespec now;

@@ -1,4 +1,4 @@
-/* base/base.h - CHECK, units of time, and sets of peers. Every module uses them.
+/* base/base.h - CHECK, allocation, units of time, and sets of peers. Every module uses them.
  * Owns   the handling of bugs in Ringside (CHECK), and the maximum number of peers.
  * Leaves all other errors to base/err.h, and the types of Raft to base/raft_types.h. */
 #ifndef BASE_BASE_H
@@ -37,6 +37,18 @@ void check_set_context(const char *name, const char *bug);
 /* Set a function to call before a failed CHECK aborts. It can prevent the abort with longjmp. The
  * bug museum uses this because it runs wrong code on purpose. NULL removes the handler. */
 void check_set_handler(void (*handler)(const char *file, int line, const char *condition));
+
+/* Like the functions without the x, but abort if out of memory. The message names the caller. */
+#define xmalloc(bytes) check_allocated(malloc(bytes), __FILE__, __LINE__)
+#define xcalloc(count, size) check_allocated(calloc(count, size), __FILE__, __LINE__)
+#define xrealloc(old, bytes) check_allocated(realloc(old, bytes), __FILE__, __LINE__)
+#define xreallocarray(old, n, size) check_allocated(reallocarray(old, n, size), __FILE__, __LINE__)
+#define xstrdup(text) check_allocated(strdup(text), __FILE__, __LINE__)
+#define xstrndup(text, length) check_allocated(strndup(text, length), __FILE__, __LINE__)
+void *check_allocated(void *memory, const char *file, int line) __attribute__((returns_nonnull));
+/* Make room for array[index], and set new elements to 0. Return the array, which may have moved. */
+void *array_reserve(void *array, uint64_t *capacity, uint64_t index, size_t size);
+
 /* Return CLOCK_MONOTONIC in nanoseconds. node/core does not use it, because each of its inputs
  * contains the time. */
 uint64_t real_now_ns(void);

@@ -218,8 +218,7 @@ struct bug_hooks *bug_install(const struct bug *bug, const struct peer *peer, st
                               struct net *net, struct peer_config *config)
 {
     if (bug == NULL) return NULL;
-    struct bug_hooks *hooks = calloc(1, sizeof(*hooks));
-    CHECK(hooks != NULL);
+    struct bug_hooks *hooks = xcalloc(1, sizeof(*hooks));
     bug_rules(bug, &hooks->rules);
     bug_turn_rules(bug, &hooks->turn_rules);
     config->raft.rules = &hooks->rules;

@@ -23,8 +23,7 @@ err_t apply_again(struct peer *peer, const struct entry *entry, struct kv_answer
     if (err != ERR_OK) return err;
     command.client = 0; /* without a session, the store does not detect duplicates */
     size_t bytes = kv_encoded_bytes(&command);
-    uint8_t *plain = malloc(bytes);
-    CHECK(plain != NULL);
+    uint8_t *plain = xmalloc(bytes);
     kv_encode(&command, plain, bytes);
     err = kv_apply(peer->kv, plain, bytes, answer);
     free(plain);
@@ -274,14 +273,12 @@ void call_in_turn(struct bug_hooks *hooks, struct packet *packet)
         return;
     }
     if (hooks->call_count == CALLS_MAX) return;
-    if (hooks->scratch == NULL) hooks->scratch = malloc(sizeof(*hooks->scratch));
-    CHECK(hooks->scratch != NULL);
+    if (hooks->scratch == NULL) hooks->scratch = xmalloc(sizeof(*hooks->scratch));
     struct rpc_call call = { .to = packet->frame.to,
                              .kind = packet->frame.kind,
                              .term = packet->frame.term,
                              .length = wire_bytes(packet) };
-    call.bytes = malloc(call.length);
-    CHECK(call.bytes != NULL);
+    call.bytes = xmalloc(call.length);
     wire_encode(packet, call.bytes);
     hooks->calls[hooks->call_count++] = call;
 }

@@ -34,13 +34,11 @@ static void random_value(char *text, const struct history_options *options, stru
 static struct planned_operation *plan_operations(const struct history_options *options,
                                                  struct rng *rng)
 {
-    struct planned_operation *all = calloc(options->operations, sizeof(*all));
-    uint64_t *free_ns = calloc(options->clients, sizeof(*free_ns));
+    struct planned_operation *all = xcalloc(options->operations, sizeof(*all));
+    uint64_t *free_ns = xcalloc(options->clients, sizeof(*free_ns));
     uint32_t weights[] = { options->puts, options->gets, options->dels, options->appends,
                            options->cas };
     uint32_t sum = options->puts + options->gets + options->dels + options->appends + options->cas;
-    CHECK(all != NULL);
-    CHECK(free_ns != NULL);
     for (uint64_t i = 0; i < options->operations; i++) {
         struct planned_operation *planned = &all[i];
         struct operation *o = &planned->operation;
@@ -132,8 +130,7 @@ void history_generate(const struct history_options *options, struct history *his
     struct rng rng;
     rng_seed(&rng, options->seed, 1, 1);
     struct planned_operation *all = plan_operations(options, &rng);
-    struct key_value *cells = calloc(options->keys, sizeof(*cells));
-    CHECK(cells != NULL);
+    struct key_value *cells = xcalloc(options->keys, sizeof(*cells));
     history_init(history);
     for (uint64_t i = 0; i < options->operations; i++) {
         struct planned_operation *planned = &all[i];

@@ -61,9 +61,7 @@ struct leadership *find_or_add_leadership(struct safety *safety, uint64_t term)
     if (older != NULL && older->term == term) return older;
     HASH_FIND(hh, safety->leaderships, &term, sizeof(term), leadership);
     if (leadership != NULL) return leadership;
-    leadership = calloc(1, sizeof(*leadership));
-    /* without memory for this record, the checker could miss a violation */
-    CHECK(leadership != NULL);
+    leadership = xcalloc(1, sizeof(*leadership));
     leadership->term = term;
     for (; older != NULL && older->term > term; older = older->older) newer = older;
     leadership->older = older;
@@ -134,8 +132,7 @@ static bool check_vote(struct safety *safety, const struct trace_event *event)
             vote_of(&vote->event), U(event->term));
     if (now == PEER_NONE) return false;
     if (vote == NULL) {
-        vote = calloc(1, sizeof(*vote));
-        CHECK(vote != NULL);
+        vote = xcalloc(1, sizeof(*vote));
         vote->key = key;
         vote->event = *event;
         vote->next = peer->new_votes;

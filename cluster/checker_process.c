@@ -46,8 +46,7 @@ static char *read_report(int fd, uint64_t *answer_ns)
 {
     off_t length = lseek(fd, -(off_t)sizeof(*answer_ns), SEEK_END);
     if (read(fd, answer_ns, sizeof(*answer_ns)) != sizeof(*answer_ns)) *answer_ns = 0;
-    char *report = calloc(1, (size_t)MAX_OF(length, 0) + 1);
-    CHECK(report != NULL);
+    char *report = xcalloc(1, (size_t)MAX_OF(length, 0) + 1);
     if (length > 0 && pread(fd, report, (size_t)length, 0) != length) report[0] = '\0';
     return report;
 }

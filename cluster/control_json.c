@@ -12,8 +12,7 @@ json_t *bytes_json(const uint8_t *bytes, size_t length)
 {
     json_t *text = json_stringn((const char *)bytes, length);
     if (text != NULL) return text;
-    char *escaped = malloc(length * 4 + 1), *at = escaped;
-    CHECK(escaped != NULL);
+    char *escaped = xmalloc(length * 4 + 1), *at = escaped;
     for (size_t i = 0; i < length; i++) {
         if (bytes[i] >= 0x20 && bytes[i] < 0x7f) *at++ = (char)bytes[i];
         else at += sprintf(at, "\\x%02x", bytes[i]);
@@ -30,8 +29,7 @@ void json_set_output(json_t *answer, const uint8_t *bytes, size_t length)
     json_object_set_new(answer, "output", text != NULL ? text : bytes_json(bytes, length));
     if (text != NULL) return;
     CHECK(bytes != NULL);
-    char *hex = malloc(2 * length);
-    CHECK(hex != NULL);
+    char *hex = xmalloc(2 * length);
     for (size_t i = 0; i < length; i++) {
         hex[2 * i] = digits[bytes[i] >> 4];
         hex[2 * i + 1] = digits[bytes[i] & 15];
@@ -51,8 +49,7 @@ char *json_output_bytes(json_t *answer, size_t *length)
     json_t *hex = json_object_get(answer, "output_hex");
     const char *digits = json_string_value(hex);
     *length = digits != NULL ? json_string_length(hex) / 2 : json_string_length(output);
-    char *bytes = malloc(*length + 1);
-    CHECK(bytes != NULL);
+    char *bytes = xmalloc(*length + 1);
     if (digits == NULL) memcpy(bytes, json_string_value(output), *length);
     for (size_t i = 0; i < *length && digits != NULL; i++)
         bytes[i] = (char)(digit_value(digits[2 * i]) << 4 | digit_value(digits[2 * i + 1]));
@@ -63,8 +60,7 @@ char *json_output_bytes(json_t *answer, size_t *length)
 static json_t *command_json(const struct entry *entry)
 {
     size_t size = 4 * (size_t)entry->bytes + 64; /* a byte can become four characters: \xHH */
-    char *text = malloc(size);
-    CHECK(text != NULL);
+    char *text = xmalloc(size);
     json_t *command = json_stringn(text, entry_text(entry, text, size));
     free(text);
     return command;

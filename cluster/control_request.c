@@ -28,8 +28,7 @@ static void reply(struct control_request *request, json_t *object)
 {
     request->reply = json_dumps(object, JSON_COMPACT);
     if (request->reply == NULL)
-        request->reply = strdup("{\"ok\":false,\"error\":\"the reply is not valid text\"}");
-    CHECK(request->reply != NULL);
+        request->reply = xstrdup("{\"ok\":false,\"error\":\"the reply is not valid text\"}");
     json_decref(object);
     request->reply_bytes = strlen(request->reply);
     free(request->line);
@@ -447,8 +446,7 @@ static bool is_old_compact(const struct supervisor *supervisor, const char *line
         return false;
     struct command command;
     struct parse_error error;
-    char *copy = strdup(line); /* a copy, because the parser modifies quoted text */
-    CHECK(copy != NULL);
+    char *copy = xstrdup(line); /* a copy, because the parser modifies quoted text */
     err_t err = command_parse_line(copy, supervisor->config.cluster.peers, &command, &error);
     free(copy);
     return err != ERR_OK;
@@ -477,8 +475,7 @@ static void execute_request(struct supervisor *supervisor, struct control_reques
 
 struct control_request *control_request_new_error(const char *error)
 {
-    struct control_request *request = calloc(1, sizeof(*request));
-    CHECK(request != NULL);
+    struct control_request *request = xcalloc(1, sizeof(*request));
     reply_error(request, NULL, "%s", error);
     return request;
 }
@@ -488,12 +485,10 @@ struct control_request *control_request_new(struct supervisor *supervisor, const
 {
     if (memchr(line, '\0', length) != NULL)
         return control_request_new_error("a line must not contain NUL bytes");
-    struct control_request *request = calloc(1, sizeof(*request));
-    CHECK(request != NULL);
+    struct control_request *request = xcalloc(1, sizeof(*request));
     request->peer_request = (struct peer_request){ .done = on_result, .context = supervisor };
     request->created_ns = real_now_ns();
-    request->line = strndup(line, length);
-    CHECK(request->line != NULL);
+    request->line = xstrndup(line, length);
     request->line_bytes = length;
     execute_request(supervisor, request);
     return request;

@@ -207,8 +207,7 @@ static void reserve_input(struct connection *connection)
     bool large = connection->input_size > KEEP_BYTES && left < READ_BYTES;
     if (!large && connection->input_size - left > READ_BYTES) return;
     connection->input_size = left + 2 * READ_BYTES + (large ? 0 : left);
-    connection->input = realloc(connection->input, connection->input_size);
-    CHECK(connection->input != NULL);
+    connection->input = xrealloc(connection->input, connection->input_size);
 }
 
 /* If the last line has no newline, add one. But if the client has closed the connection, ignore
@@ -305,8 +304,7 @@ static bool accept_connection(struct control_server *server)
 err_t control_server_open(struct supervisor *supervisor, const char *name,
                           struct control_server **opened)
 {
-    struct control_server *server = calloc(1, sizeof(*server));
-    CHECK(server != NULL);
+    struct control_server *server = xcalloc(1, sizeof(*server));
     server->supervisor = supervisor;
     snprintf(server->name, sizeof(server->name), "%s", name);
     for (size_t i = 0; i < CONTROL_CONNECTIONS_MAX; i++) server->connections[i].fd = -1;

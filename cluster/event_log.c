@@ -99,8 +99,7 @@ err_t event_log_open(const char *path, bool live, struct event_log **made)
     if (path == NULL) return ERR_OK;
     FILE *file = strcmp(path, "-") == 0 ? stdout : fopen(path, "we");
     if (file == NULL) return err_set(ERR_INPUT, "--log %s: %s", path, strerror(errno));
-    struct event_log *log = calloc(1, sizeof(*log));
-    CHECK(log != NULL);
+    struct event_log *log = xcalloc(1, sizeof(*log));
     log->path = path;
     log->file = file;
     log->live = live && fstat(fileno(file), &status) == 0 && !S_ISREG(status.st_mode);

@@ -70,8 +70,7 @@ static void on_result(struct peer_request *peer_request, const struct client_res
 static err_t submit(void *state, const struct command *command, struct pending_operation **started)
 {
     struct live_backend *live = state;
-    struct pending_operation *pending = calloc(1, sizeof(*pending));
-    CHECK(pending != NULL);
+    struct pending_operation *pending = xcalloc(1, sizeof(*pending));
     pending->peer_request = (struct peer_request){ .done = on_result, .context = pending };
     pending->command = *command;
     pending->supervisor = live->supervisor;

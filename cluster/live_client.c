@@ -75,8 +75,7 @@ uint64_t live_client_new_session(void)
 struct live_client *live_client_open(struct region *region, uint32_t self, uint64_t session,
                                      const struct client_timeouts *timeouts)
 {
-    struct live_client *live = calloc(1, sizeof(*live));
-    CHECK(live != NULL);
+    struct live_client *live = xcalloc(1, sizeof(*live));
     live->region = region;
     live->self = self;
     live->peers = region_config(region)->peers;

@@ -277,8 +277,7 @@ void live_record_result(struct supervisor *supervisor, const struct command *com
     char *output = NULL;
     if (number == 0) return;
     if (command->verb == VERB_GET && operation.done) {
-        output = strndup((const char *)result->packet->body, result->packet->frame.body_bytes);
-        CHECK(output != NULL);
+        output = xstrndup((const char *)result->packet->body, result->packet->frame.body_bytes);
     }
     operation.output = output;
     history_file_add_return(&supervisor->history, number, &operation);

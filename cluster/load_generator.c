@@ -46,8 +46,7 @@ struct load {
 
 static struct load *load_new(struct cluster *cluster)
 {
-    struct load *load = calloc(1, sizeof(*load));
-    CHECK(load != NULL);
+    struct load *load = xcalloc(1, sizeof(*load));
     load->cluster = cluster;
     load->kill_at_ns = TIME_NEVER;
     for (size_t i = 0; i < CLIENT_MAX; i++) load->record_fds[i] = -1;
@@ -80,9 +79,8 @@ static err_t start_process(struct load *load, uint32_t index, uint32_t process_c
         return err_set(ERR_SYSTEM, "cannot create a file for a load client: %s", strerror(errno));
     err_t err = record_file_size(load, index, &section.offset);
     if (err != ERR_OK) return err;
-    struct section *grown = reallocarray(load->sections, load->section_count + 1, sizeof(*grown));
-    CHECK(grown != NULL);
-    load->sections = grown;
+    load->sections =
+        xreallocarray(load->sections, load->section_count + 1, sizeof(*load->sections));
     load->sections[load->section_count++] = section;
     load->client_count += client_count;
     struct load_process_config config = {

@@ -25,8 +25,7 @@ struct trace_monitor {
 struct trace_monitor *trace_monitor_open(struct cluster *cluster,
                                          const struct trace_monitor_config *config)
 {
-    struct trace_monitor *monitor = calloc(1, sizeof(*monitor));
-    CHECK(monitor != NULL);
+    struct trace_monitor *monitor = xcalloc(1, sizeof(*monitor));
     monitor->cluster = cluster;
     monitor->config = *config;
     monitor->columns.peers = cluster->config.peers;

@@ -87,8 +87,7 @@ err_t control_client_receive(struct control_client *client, bool wait, json_t **
     while (client->used == 0 || (end = memchr(client->buffer, '\n', client->used)) == NULL) {
         if (client->size - client->used < READ_BYTES) {
             client->size += 2 * READ_BYTES;
-            client->buffer = realloc(client->buffer, client->size);
-            CHECK(client->buffer != NULL);
+            client->buffer = xrealloc(client->buffer, client->size);
         }
         ssize_t got = recv(client->fd, client->buffer + client->used, READ_BYTES, MSG_DONTWAIT);
         if (got < 0 && errno == EINTR) continue;

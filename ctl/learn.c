@@ -75,8 +75,7 @@ static int run_tests(const struct learn *learn)
 static void add_recording(struct shown_parts *shown, struct recording *recording)
 {
     if (recording == NULL) return;
-    shown->recordings = reallocarray(shown->recordings, shown->count + 1, sizeof(void *));
-    CHECK(shown->recordings != NULL);
+    shown->recordings = xreallocarray(shown->recordings, shown->count + 1, sizeof(void *));
     shown->recordings[shown->count++] = recording;
 }
 

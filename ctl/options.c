@@ -174,9 +174,8 @@ int options_parse(const struct syntax *syntax, const struct option_row *rows, in
     char *name = argv[0], full[64];
     int first = argc;
     snprintf(full, sizeof(full), "ringside %s", name);
-    masked = calloc((size_t)argc, sizeof(*masked));
+    masked = xcalloc((size_t)argc, sizeof(*masked));
     masked_count = 0;
-    CHECK(masked != NULL);
     for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++) {
         if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-?") == 0) {
             argp_help(&argp, stdout, ARGP_HELP_STD_HELP & ~(unsigned)ARGP_HELP_EXIT_OK, full);

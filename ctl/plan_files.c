@@ -5,8 +5,7 @@
 
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
 {
-    files->plans = calloc(files->count + 1, sizeof(*files->plans));
-    CHECK(files->plans != NULL);
+    files->plans = xcalloc(files->count + 1, sizeof(*files->plans));
     for (size_t i = 0; i < files->count; i++) {
         struct parse_error error;
         err_t err = plan_load(files->paths[i], &files->plans[i], &error);

@@ -11,8 +11,7 @@ static void make_string_printable(json_t *string)
 {
     const char *text = json_string_value(string);
     size_t length = json_string_length(string);
-    char *printable = malloc(4 * length + 1), *end = printable;
-    CHECK(printable != NULL);
+    char *printable = xmalloc(4 * length + 1), *end = printable;
     for (size_t i = 0; i < length;) {
         size_t control = control_character_length(text + i, length - i);
         if (control == 0) *end++ = text[i++];

@@ -44,8 +44,7 @@ void recorder_add_event(struct recorder *recorder, const struct trace_event *eve
     if (recorder->count > 0 && recorder->batch[0].time_ns != event->time_ns) add_batch(recorder);
     if (recorder->count == recorder->capacity) {
         recorder->capacity = recorder->capacity == 0 ? 64 : 2 * recorder->capacity;
-        recorder->batch = realloc(recorder->batch, recorder->capacity * sizeof(*event));
-        CHECK(recorder->batch != NULL);
+        recorder->batch = xrealloc(recorder->batch, recorder->capacity * sizeof(*event));
     }
     size_t at = recorder->count++;
     for (; at > 0 && trace_event_before(event, &recorder->batch[at - 1]); at--)

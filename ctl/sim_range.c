@@ -275,8 +275,7 @@ err_t sim_range_run(const struct sim_range *range, struct sim_result *result)
     run.shared =
         mmap(NULL, run.shared_bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (run.shared == MAP_FAILED) return err_set(ERR_SYSTEM, "mmap: %s", strerror(errno));
-    run.pids = calloc(range->jobs, sizeof(*run.pids));
-    CHECK(run.pids != NULL);
+    run.pids = xcalloc(range->jobs, sizeof(*run.pids));
     err_t err = pipe2(run.pipe, O_CLOEXEC) == 0 ? run_workers(&run)
                                                 : err_set(ERR_SYSTEM, "pipe: %s", strerror(errno));
     close(run.pipe[0]);

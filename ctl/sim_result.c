@@ -25,12 +25,10 @@ static int by_seed(const void *left, const void *right)
 
 void sim_result_add_failure(struct sim_result *result, const struct sim_failure *failure)
 {
-    struct sim_failure *grown =
-        reallocarray(result->failures, result->failure_count + 1, sizeof(*grown));
-    CHECK(grown != NULL);
-    result->failures = grown;
-    grown[result->failure_count++] = *failure;
-    qsort(grown, result->failure_count, sizeof(*grown), by_seed);
+    result->failures =
+        xreallocarray(result->failures, result->failure_count + 1, sizeof(*result->failures));
+    result->failures[result->failure_count++] = *failure;
+    qsort(result->failures, result->failure_count, sizeof(*result->failures), by_seed);
 }
 
 uint64_t sim_result_total(const struct sim_result *result)

@@ -21,8 +21,7 @@ static const uint32_t weights[OPERATION_COUNT] = { [OPERATION_PUT] = 30,
 void load_mix_open(struct load_mix *mix, uint32_t ops, uint32_t keys)
 {
     *mix = (struct load_mix){ .ops = ops, .keys = keys };
-    mix->last_values = calloc((size_t)keys + 1, sizeof(*mix->last_values));
-    CHECK(mix->last_values != NULL);
+    mix->last_values = xcalloc((size_t)keys + 1, sizeof(*mix->last_values));
 }
 
 void load_mix_close(struct load_mix *mix)
@@ -58,8 +57,7 @@ char *load_mix_value(const struct load_mix *mix, uint32_t client, uint64_t opera
     if (mix->has_numbers) /* the number must fit into 32 bits */
         length = (size_t)snprintf(text, sizeof(text), "%llu", U(operation * 1000 + client % 1000));
     size_t whole = mix->has_numbers ? length : MAX_OF(length, bytes);
-    char *value = malloc(whole + 1);
-    CHECK(value != NULL);
+    char *value = xmalloc(whole + 1);
     memset(value, FILLER, whole);
     memcpy(value, text, length);
     value[whole] = '\0';
@@ -96,8 +94,7 @@ static char *joined(const char *before, const char *value, size_t bytes)
 {
     size_t kept = strlen(before);
     if (kept + bytes > LAST_VALUE_MAX) return NULL;
-    char *text = malloc(kept + bytes + 1);
-    CHECK(text != NULL);
+    char *text = xmalloc(kept + bytes + 1);
     memcpy(text, before, kept);
     memcpy(text + kept, value, bytes);
     text[kept + bytes] = '\0';

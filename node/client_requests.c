@@ -102,8 +102,7 @@ static void add_pending_reply(struct peer *peer, const struct pending_reply *new
     while (pending_reply_at(replies, new->index)->index != 0) {
         struct pending_replies larger = { .capacity = 2 * replies->capacity,
                                           .count = replies->count };
-        larger.slots = calloc(larger.capacity, sizeof(*larger.slots));
-        CHECK(larger.slots != NULL);
+        larger.slots = xcalloc(larger.capacity, sizeof(*larger.slots));
         for (uint32_t i = 0; i < replies->capacity; i++)
             if (replies->slots[i].index != 0)
                 *pending_reply_at(&larger, replies->slots[i].index) = replies->slots[i];

@@ -119,8 +119,7 @@ static void open_records(struct kv *kv)
 
 struct kv *kv_new(const struct snapshots *snapshots)
 {
-    struct kv *kv = calloc(1, sizeof(*kv));
-    CHECK(kv != NULL);
+    struct kv *kv = xcalloc(1, sizeof(*kv));
     kv->table = kv_table_new(snapshots);
     open_records(kv);
     return kv;

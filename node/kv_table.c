@@ -81,8 +81,7 @@ static void discard(struct kv_table *table, struct generation *generation)
 
 struct kv_table *kv_table_new(const struct snapshots *snapshots)
 {
-    struct kv_table *table = calloc(1, sizeof(*table));
-    CHECK(table != NULL);
+    struct kv_table *table = xcalloc(1, sizeof(*table));
     table->snapshots = snapshots;
     return table;
 }
@@ -121,8 +120,7 @@ static bool find_in_snapshot(const struct kv_table *table, enum record_kind kind
     struct snapshot_record record;
     bool found = false;
     if (table->snapshots == NULL) return false;
-    if (key.length >= sizeof(small)) stored_key = malloc(key.length + 1u);
-    CHECK(stored_key != NULL);
+    if (key.length >= sizeof(small)) stored_key = xmalloc(key.length + 1u);
     write_stored_key(stored_key, kind, key);
     err_t err = table->snapshots->find(table->snapshots->state, stored_key, key.length + 1u,
                                        &record, &found);
@@ -153,8 +151,7 @@ bool kv_table_find(const struct kv_table *table, enum record_kind kind, struct b
 
 static void item_reserve(struct item *item, uint32_t capacity_bytes)
 {
-    item->value = realloc(item->value, capacity_bytes);
-    CHECK(item->value != NULL);
+    item->value = xrealloc(item->value, capacity_bytes);
     item->capacity_bytes = capacity_bytes;
 }
 
@@ -180,8 +177,7 @@ static struct item *item_active(struct kv_table *table, enum record_kind kind, s
         HASH_DELETE(hh, table->active.items[number], item);
         item_free(item);
     }
-    item = calloc(1, sizeof(*item) + key.length);
-    CHECK(item != NULL);
+    item = xcalloc(1, sizeof(*item) + key.length);
     if (key.length > 0) memcpy(item->key, key.data, key.length);
     item_reserve(item, VALUE_BYTES_MIN);
     HASH_ADD_KEYPTR_BYHASHVALUE(hh, table->active.items[number], item->key, key.length, hash, item);
@@ -308,8 +304,7 @@ static bool changes_next(void *context, struct snapshot_record *record)
     }
     const struct item *item = table->next;
     struct bytes key = { item->key, item->hh.keylen };
-    table->record_key = realloc(table->record_key, key.length + 1u);
-    CHECK(table->record_key != NULL);
+    table->record_key = xrealloc(table->record_key, key.length + 1u);
     write_stored_key(table->record_key, kinds[table->next_kind], key);
     *record = (struct snapshot_record){ .key = table->record_key,
                                         .value = item->value,

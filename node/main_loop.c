@@ -250,8 +250,7 @@ static uint64_t wake_at(const struct main_loop *loop, uint64_t due_ns)
 int main_loop_run(const struct main_loop_config *config)
 {
     malloc_trim(0); /* release memory that the supervisor had freed before the fork */
-    struct main_loop *loop = calloc(1, sizeof(*loop));
-    CHECK(loop != NULL);
+    struct main_loop *loop = xcalloc(1, sizeof(*loop));
     loop->config = config;
     if (main_loop_open(loop) != ERR_OK) {
         fprintf(stderr, "ringside: peer %u: %s\n", config->self, err_context());

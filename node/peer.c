@@ -24,8 +24,7 @@ static void reserve_term_runs(struct peer *peer)
     struct log *log = &peer->raft.log;
     if (log_free_runs(log) >= RUNS_SPARE) return;
     uint32_t capacity = log->capacity * 2;
-    struct term_run *old = log->runs, *memory = malloc(capacity * sizeof(*memory));
-    CHECK(memory != NULL);
+    struct term_run *old = log->runs, *memory = xmalloc(capacity * sizeof(*memory));
     log_set_memory(log, memory, capacity);
     free(old);
 }
@@ -290,8 +289,7 @@ static bool write_update(struct peer *peer)
         save.truncate_from = from <= peer->disk_last_index ? from : 0;
         save.first_index = from;
         save.count = (uint32_t)(last + 1 - from);
-        entries = malloc((save.count + 1u) * sizeof(*entries));
-        CHECK(entries != NULL);
+        entries = xmalloc((save.count + 1u) * sizeof(*entries));
         for (uint32_t i = 0; i < save.count; i++) {
             const struct entry *entry = log_cache_get(&peer->log_cache, from + i);
             CHECK(entry != NULL);
@@ -470,17 +468,12 @@ static void trace_loaded(struct peer *peer)
 static void allocate_buffers(struct peer *peer)
 {
     uint32_t capacity = 2 * RUNS_SPARE;
-    struct term_run *runs = malloc(capacity * sizeof(*runs));
-    peer->scratch = malloc(sizeof(*peer->scratch));
-    peer->entry_data = malloc(WIRE_BYTES_SOFT + ENTRY_BYTES_MAX);
+    struct term_run *runs = xmalloc(capacity * sizeof(*runs));
+    peer->scratch = xmalloc(sizeof(*peer->scratch));
+    peer->entry_data = xmalloc(WIRE_BYTES_SOFT + ENTRY_BYTES_MAX);
     peer->pending_replies.capacity = PENDING_FIRST;
-    peer->pending_replies.slots = calloc(PENDING_FIRST, sizeof(*peer->pending_replies.slots));
+    peer->pending_replies.slots = xcalloc(PENDING_FIRST, sizeof(*peer->pending_replies.slots));
     peer->kv = kv_new(peer->config.snapshots.state != NULL ? &peer->config.snapshots : NULL);
-    CHECK(runs != NULL);
-    CHECK(peer->scratch != NULL);
-    CHECK(peer->entry_data != NULL);
-    CHECK(peer->pending_replies.slots != NULL);
-    CHECK(peer->kv != NULL);
     log_init(&peer->raft.log, runs, capacity);
 }
 

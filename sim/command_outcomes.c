@@ -26,8 +26,7 @@ static enum command_result *find_or_add_outcome(struct command_outcomes *outcome
     struct command_outcome *outcome;
     HASH_FIND(hh, outcomes->table, &id, sizeof(id), outcome);
     if (outcome == NULL) {
-        outcome = calloc(1, sizeof(*outcome));
-        CHECK(outcome != NULL);
+        outcome = xcalloc(1, sizeof(*outcome));
         outcome->id = id;
         HASH_ADD(hh, outcomes->table, id, sizeof(id), outcome);
     }

@@ -23,17 +23,6 @@ struct unsynced_write { /* a write that is not synced yet, with the data that it
     struct stored_entry entries[];
 };
 
-void *array_reserve(void *array, uint64_t *capacity, uint64_t index, size_t size)
-{
-    if (index < *capacity) return array;
-    uint64_t larger = MAX_OF(2 * *capacity, index + 64);
-    array = realloc(array, larger * size);
-    CHECK(array != NULL);
-    memset((char *)array + *capacity * size, 0, (larger - *capacity) * size);
-    *capacity = larger;
-    return array;
-}
-
 void disk_contents_init(struct disk_contents *disk)
 {
     *disk = (struct disk_contents){ .unsynced_from = TIME_NEVER };
@@ -57,8 +46,7 @@ static const struct entry_data *find_or_add_data(struct entry_pool *pool, const 
     struct entry_data_key key = { XXH3_64bits(bytes, length), length };
     HASH_FIND(hh, pool->table, &key, sizeof(key), data);
     if (data != NULL) return data;
-    data = malloc(sizeof(*data) + length);
-    CHECK(data != NULL);
+    data = xmalloc(sizeof(*data) + length);
     data->key = key;
     if (length > 0) memcpy(data->data, bytes, length);
     HASH_ADD(hh, pool->table, key, sizeof(data->key), data);
@@ -88,8 +76,7 @@ void disk_contents_save_undo(struct disk_contents *disk, const struct disk_save 
     uint64_t from = save->count > 0 ? save->first_index : TIME_NEVER;
     if (save->truncate_from != 0) from = MIN_OF(from, save->truncate_from);
     uint64_t count = from <= disk->count ? disk->count + 1 - from : 0;
-    struct unsynced_write *write = malloc(sizeof(*write) + count * sizeof(write->entries[0]));
-    CHECK(write != NULL);
+    struct unsynced_write *write = xmalloc(sizeof(*write) + count * sizeof(write->entries[0]));
     *write = (struct unsynced_write){ .next = disk->unsynced,
                                       .term = disk->term,
                                       .voted_for = disk->voted_for,

@@ -41,7 +41,4 @@ void disk_contents_sync(struct disk_contents *disk);
 /* Undo at least one of the unsynced writes, beginning with the newest. The others survive. */
 void disk_contents_power_cut(struct disk_contents *disk, struct rng *rng);
 
-/* Make room for array[index], and set new elements to 0. Return the array, which may have moved. */
-void *array_reserve(void *array, uint64_t *capacity, uint64_t index, size_t size);
-
 #endif

@@ -240,8 +240,7 @@ static err_t disk_read(void *state, uint64_t first, uint64_t last,
     for (uint64_t i = first; i <= last; i++) {
         if (i > disk->count) return err_set(ERR_CORRUPT, "no entry");
         struct entry entry = disk->log[i - 1].entry;
-        uint8_t *copy = malloc(MAX_OF(entry.bytes, 1));
-        CHECK(copy != NULL);
+        uint8_t *copy = xmalloc(MAX_OF(entry.bytes, 1));
         if (entry.bytes > 0) memcpy(copy, entry.data, entry.bytes);
         entry.data = copy;
         bool taken = each(context, i, &entry);

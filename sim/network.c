@@ -31,8 +31,7 @@ struct encoded_packet *encode_packet(struct network *network, struct packet *pac
     packet->frame.sequence = ++network->order;
     packet->frame.sent_ns = now_ns;
     size_t length = wire_bytes(packet);
-    struct encoded_packet *encoded = malloc(sizeof(*encoded) + length);
-    CHECK(encoded != NULL);
+    struct encoded_packet *encoded = xmalloc(sizeof(*encoded) + length);
     *encoded = (struct encoded_packet){ .from = packet->frame.from,
                                         .to = packet->frame.to,
                                         .length = length };
@@ -42,8 +41,7 @@ struct encoded_packet *encode_packet(struct network *network, struct packet *pac
 
 static struct encoded_packet *copy_of(const struct encoded_packet *encoded)
 {
-    struct encoded_packet *copy = malloc(sizeof(*copy) + encoded->length);
-    CHECK(copy != NULL);
+    struct encoded_packet *copy = xmalloc(sizeof(*copy) + encoded->length);
     memcpy(copy, encoded, sizeof(*copy) + encoded->length);
     return copy;
 }
@@ -102,8 +100,7 @@ void network_open(struct network *network, uint32_t peers, uint32_t clients, uin
     size_t links = (size_t)endpoints * endpoints;
     *network = (struct network){ .endpoints = endpoints, .peers = peers };
     rng_seed(&network->rng, seed, 4, 0);
-    network->links = calloc(links, sizeof(*network->links));
-    CHECK(network->links != NULL);
+    network->links = xcalloc(links, sizeof(*network->links));
     for (uint32_t from = 0; from < endpoints; from++)
         for (uint32_t to = 0; to < endpoints; to++)
             link_state_init(&network_link(network, from, to)->state, seed, from, to);

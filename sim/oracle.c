@@ -23,11 +23,9 @@ void oracle_open(struct oracle *oracle, uint32_t peers)
     memset(oracle, 0, sizeof(*oracle));
     oracle->peers = peers;
     oracle->safety = safety_new();
-    oracle->disks = calloc(peers + 1u, sizeof(*oracle->disks));
-    oracle->votes = calloc(peers + 1u, sizeof(*oracle->votes));
+    oracle->disks = xcalloc(peers + 1u, sizeof(*oracle->disks));
+    oracle->votes = xcalloc(peers + 1u, sizeof(*oracle->votes));
     CHECK(oracle->safety != NULL);
-    CHECK(oracle->disks != NULL);
-    CHECK(oracle->votes != NULL);
     for (uint32_t id = 0; id <= peers; id++) disk_contents_init(&oracle->disks[id]);
     oracle->commits = array_reserve(NULL, &oracle->commit_capacity, 0, sizeof(*oracle->commits));
 }
@@ -120,8 +118,7 @@ static void check_log_matching(struct oracle *oracle, uint32_t id, struct entry_
     struct known_entry *known = NULL;
     HASH_FIND(hh, oracle->known_entries, &at, sizeof(at), known);
     if (known == NULL) {
-        known = malloc(sizeof(*known));
-        CHECK(known != NULL);
+        known = xmalloc(sizeof(*known));
         known->id = at;
         known->prefix_hash = prefix_hash;
         known->peer = id;

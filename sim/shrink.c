@@ -169,8 +169,7 @@ static size_t count_lines(const char *text)
 /* Return `text` with `count` lines removed, starting at line `from`. Lines are numbered from 0. */
 static char *text_without(const char *text, size_t from, size_t count)
 {
-    char *rest = malloc(strlen(text) + 1), *to = rest;
-    CHECK(rest != NULL);
+    char *rest = xmalloc(strlen(text) + 1), *to = rest;
     for (size_t line = 0; *text != '\0'; line++) {
         size_t length = strcspn(text, "\n");
         length += text[length] == '\n';
@@ -229,8 +228,7 @@ static void remove_commands(struct shrink *shrink)
 {
     size_t lines = count_lines(shrink->text);
     for (size_t number = 1; number < lines && !has_reached_limit(shrink); number++) {
-        char *text = strdup(shrink->text), *line = text;
-        CHECK(text != NULL);
+        char *text = xstrdup(shrink->text), *line = text;
         for (size_t i = 0; i < number; i++) line = strchr(line, '\n') + 1;
         line += strspn(line, " ");
         size_t length = strcspn(line, "\n");

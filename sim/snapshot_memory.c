@@ -39,8 +39,7 @@ struct snapshot_memory {
 
 static struct snapshot *snapshot_new(const struct snapshot_id *id)
 {
-    struct snapshot *snapshot = calloc(1, sizeof(*snapshot));
-    CHECK(snapshot != NULL);
+    struct snapshot *snapshot = xcalloc(1, sizeof(*snapshot));
     snapshot->id = *id;
     return snapshot;
 }
@@ -56,11 +55,9 @@ static void snapshot_free(struct snapshot *snapshot)
 
 static void snapshot_add(struct snapshot *snapshot, const struct snapshot_record *record)
 {
-    uint8_t *copy = malloc(record->key_bytes + record->value_bytes + 1u);
+    uint8_t *copy = xmalloc(record->key_bytes + record->value_bytes + 1u);
     snapshot->records =
-        realloc(snapshot->records, (snapshot->count + 1u) * sizeof(*snapshot->records));
-    CHECK(copy != NULL);
-    CHECK(snapshot->records != NULL);
+        xrealloc(snapshot->records, (snapshot->count + 1u) * sizeof(*snapshot->records));
     memcpy(copy, record->key, record->key_bytes);
     if (record->value_bytes > 0)
         memcpy(copy + record->key_bytes, record->value, record->value_bytes);
@@ -122,8 +119,7 @@ static void stream_clear(struct snapshot_stream *stream)
 
 static void stream_add(struct snapshot_stream *stream, const void *bytes, uint32_t length)
 {
-    stream->bytes = realloc(stream->bytes, stream->length + length + 1);
-    CHECK(stream->bytes != NULL);
+    stream->bytes = xrealloc(stream->bytes, stream->length + length + 1);
     if (length > 0) memcpy(stream->bytes + stream->length, bytes, length);
     stream->length += length;
 }
@@ -287,8 +283,7 @@ static void memory_close(void *state)
 
 struct snapshot_memory *snapshot_memory_new(void)
 {
-    struct snapshot_memory *memory = calloc(1, sizeof(*memory));
-    CHECK(memory != NULL);
+    struct snapshot_memory *memory = xcalloc(1, sizeof(*memory));
     memory->current = snapshot_new(&(struct snapshot_id){ 0 });
     return memory;
 }

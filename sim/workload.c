@@ -108,8 +108,7 @@ static uint32_t draw_length(struct workload *workload, enum operation_kind opera
 /* Return the history's copy of a value, without its padding unless `whole_values` is set. */
 static const char *short_text(struct workload *workload, const char *value, size_t bytes)
 {
-    char *text = strndup(value, bytes);
-    CHECK(text != NULL);
+    char *text = xstrndup(value, bytes);
     if (!workload->whole_values) load_mix_shorten(text);
     const char *kept = history_intern(&workload->history, text);
     free(text);
@@ -312,8 +311,7 @@ void workload_start(struct workload *workload, const struct load_shape *shape)
     load_mix_close(&workload->mix);
     load_mix_open(&workload->mix, shape->ops, shape->keys);
     workload->clients =
-        reallocarray(workload->clients, workload->client_count, sizeof(*workload->clients));
-    CHECK(workload->clients != NULL);
+        xreallocarray(workload->clients, workload->client_count, sizeof(*workload->clients));
     for (uint32_t i = 0; i < workload->client_count; i++) {
         uint64_t spread_ns = MAX_OF(shape->period_ns, shape->think_ns);
         uint64_t due_ns = world->now_ns + rng_range(&workload->rng, 0, spread_ns);
@@ -362,8 +360,7 @@ err_t workload_submit(struct workload *workload, const struct command *command, 
                     (command->expected != NULL ? strlen(command->expected) : 0) + 64;
     if (needed > ENTRY_BYTES_MAX)
         return err_set(ERR_TOO_LARGE, "the entry has %zu bytes; 1 MiB is the limit", needed);
-    struct sim_client *client = calloc(1, sizeof(*client));
-    CHECK(client != NULL);
+    struct sim_client *client = xcalloc(1, sizeof(*client));
     *client = (struct sim_client){
         .endpoint = &workload->endpoints[0],
         .due_ns = TIME_NEVER,
@@ -377,9 +374,8 @@ err_t workload_submit(struct workload *workload, const struct command *command, 
         free(client);
         return err_set(ERR_FULL, "too many operations are already waiting for an answer");
     }
-    workload->submitted = reallocarray(workload->submitted, workload->submitted_count + 1,
-                                       sizeof(struct sim_client *));
-    CHECK(workload->submitted != NULL);
+    workload->submitted = xreallocarray(workload->submitted, workload->submitted_count + 1,
+                                        sizeof(struct sim_client *));
     workload->submitted[workload->submitted_count++] = client;
     schedule_wake(workload);
     *submitted = client;
@@ -393,8 +389,7 @@ void workload_open(struct workload *workload, struct world *world, uint64_t seed
     memset(workload, 0, sizeof(*workload));
     workload->world = world;
     workload->endpoint_count = world->network.endpoints - world->peers;
-    workload->endpoints = calloc(workload->endpoint_count, sizeof(*workload->endpoints));
-    CHECK(workload->endpoints != NULL);
+    workload->endpoints = xcalloc(workload->endpoint_count, sizeof(*workload->endpoints));
     for (uint32_t i = 0; i < workload->endpoint_count; i++)
         workload->endpoints[i] =
             (struct client_endpoint){ .workload = workload, .id = i == 0 ? 0 : world->peers + i };

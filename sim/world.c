@@ -159,8 +159,7 @@ void world_open(struct world *world, const struct peer_config *config, uint32_t 
     oracle_open(&world->oracle, world->peers);
     network_open(&world->network, world->peers, clients, seed);
     world->network.counts = world->counts;
-    world->machines = calloc(world->peers + 1u, sizeof(*world->machines));
-    CHECK(world->machines != NULL);
+    world->machines = xcalloc(world->peers + 1u, sizeof(*world->machines));
     for (uint32_t id = 1; id <= world->peers; id++) {
         struct machine *machine = &world->machines[id];
         machine->world = world;
@@ -168,8 +167,7 @@ void world_open(struct world *world, const struct peer_config *config, uint32_t 
         machine->wake_ns = machine->write_done_ns = TIME_NEVER;
         machine->rate_ppm = (uint32_t)rng_range(&world->rng, PPM - skew_ppm, PPM + skew_ppm);
         machine->snapshots = snapshot_memory_new();
-        machine->scratch = malloc(sizeof(*machine->scratch));
-        CHECK(machine->scratch != NULL);
+        machine->scratch = xmalloc(sizeof(*machine->scratch));
     }
 }
 

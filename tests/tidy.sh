@@ -60,7 +60,7 @@ awk 'FNR == 1 { in_head = defines }
            if (!defines && !(tag in defined)) print FILENAME ":" FNR ": no header defines " tag } }
      /\*\// { in_head = 0 }' defines=1 $(echo "$files" | grep '\.h$') defines=0 $files >>"$found"
 # The core does not read clocks, allocate memory, draw random numbers or print.
-grep -nE '\b(malloc|calloc|realloc|free|printf|fprintf|clock_gettime|real_now_ns|rand|getrandom|time)\(' node/core/*.c |
+grep -nE '\b(x?(malloc|calloc|realloc|reallocarray|strn?dup)|array_reserve|free|printf|fprintf|clock_gettime|real_now_ns|rand|getrandom|time)\(' node/core/*.c |
     sed 's|^|the core is pure: |' >>"$found"
 # The simulator reports only invariants, and failures in FAILURE_LIST. docs/verdicts.md describes both.
 for name in $(grep -ohE 'oracle_report\([^"]*"[A-Z0-9]+"' sim/*.c | grep -oE '[A-Z0-9]+"$' | tr -d '"' | sort -u); do

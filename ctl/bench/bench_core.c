@@ -64,8 +64,7 @@ static void turn(struct core_world *world)
 
 err_t bench_core(const struct bench *bench, struct figures *figures)
 {
-    struct core_world *world = calloc(1, sizeof(*world));
-    CHECK(world != NULL);
+    struct core_world *world = xcalloc(1, sizeof(*world));
     world->peers = MIN_OF(bench->peers, PEERS_MAX);
     for (uint32_t id = 1; id <= world->peers; id++) {
         struct log log;

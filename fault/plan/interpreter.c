@@ -211,11 +211,9 @@ static void run_background(struct interpreter *run, struct background *backgroun
 /* Run the command now, and then once per period in the background. */
 static void begin_background(struct interpreter *run, const struct step *step)
 {
-    struct background *grown =
-        reallocarray(run->backgrounds, run->background_count + 1, sizeof(*grown));
-    CHECK(grown != NULL);
-    run->backgrounds = grown;
-    struct background *background = &grown[run->background_count++];
+    run->backgrounds =
+        xreallocarray(run->backgrounds, run->background_count + 1, sizeof(*run->backgrounds));
+    struct background *background = &run->backgrounds[run->background_count++];
     *background = (struct background){ .step = step,
                                        .next_ns = run->now_ns + step->time_ns,
                                        .until_ns = TIME_NEVER,
@@ -453,8 +451,7 @@ static bool run_step(struct interpreter *run, const struct step *step)
 struct interpreter *interpreter_open(const struct backend *backend, const struct plan *plan,
                                      struct tap *tap)
 {
-    struct interpreter *run = calloc(1, sizeof(*run));
-    CHECK(run != NULL);
+    struct interpreter *run = xcalloc(1, sizeof(*run));
     run->backend = backend;
     run->plan = plan;
     run->tap = tap;

@@ -106,8 +106,7 @@ void interpreter_record_effect(struct interpreter *run, const struct step *step,
     known->has_effect |= effect != NULL && command_had_effect(command, effect);
     if (effect != NULL && command_kills_later(command)) known->doomed |= effect->peers;
     if (known->has_effect || known->no_effect_text != NULL) return;
-    known->no_effect_text = strdup(done);
-    CHECK(known->no_effect_text != NULL);
+    known->no_effect_text = xstrdup(done);
 }
 
 /* Return why a step had no effect, or NULL if it had one or was not reached. */

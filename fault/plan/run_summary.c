@@ -12,8 +12,7 @@ static int by_size(const void *left, const void *right)
 
 void run_summary_latency(struct run_summary *summary, const struct history *history)
 {
-    uint64_t *times_ns = calloc(history->count + 1, sizeof(*times_ns)), count = 0;
-    CHECK(times_ns != NULL);
+    uint64_t *times_ns = xcalloc(history->count + 1, sizeof(*times_ns)), count = 0;
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         if (operation->status == HISTORY_OK)

@@ -51,8 +51,7 @@ struct client {
 
 struct client *client_open(const struct client_config *config)
 {
-    struct client *client = calloc(1, sizeof(*client));
-    CHECK(client != NULL);
+    struct client *client = xcalloc(1, sizeof(*client));
     CHECK(config->peers >= 1);
     CHECK(config->peers <= PEER_MAX);
     /* a client's endpoint number is either 0 or higher than those of the peers */
@@ -95,8 +94,7 @@ static struct slot *new_slot(struct client *client)
 {
     if (client->slot_count == client->slot_capacity) {
         client->slot_capacity = MAX_OF(2 * client->slot_capacity, 4);
-        client->slots = reallocarray(client->slots, client->slot_capacity, sizeof(*client->slots));
-        CHECK(client->slots != NULL);
+        client->slots = xreallocarray(client->slots, client->slot_capacity, sizeof(*client->slots));
     }
     struct slot *slot = &client->slots[client->slot_count++];
     *slot = (struct slot){ .generation = first_generation(client) };
@@ -117,8 +115,7 @@ static struct slot *allocate_slot(struct client *client, uint32_t length)
     if (capacity < length || (capacity > 65536 && length < 4096)) {
         free(bytes);
         capacity = MAX_OF(length, 256);
-        bytes = malloc(capacity);
-        CHECK(bytes != NULL);
+        bytes = xmalloc(capacity);
     }
     *slot = (struct slot){ .is_used = true,
                            .generation = generation + 1,

@@ -13,8 +13,7 @@ void delay_queue_add(struct delay_queue *queue, struct delayed *message)
 {
     if (queue->count == queue->capacity) {
         queue->capacity = MAX_OF(2 * queue->capacity, 256);
-        queue->heap = realloc(queue->heap, queue->capacity * sizeof(struct delayed *));
-        CHECK(queue->heap != NULL);
+        queue->heap = xrealloc(queue->heap, queue->capacity * sizeof(struct delayed *));
     }
     size_t at = queue->count++;
     for (; at > 0 && delayed_before(message, queue->heap[(at - 1) / 2]); at = (at - 1) / 2)

@@ -96,8 +96,7 @@ void held_messages_add(struct held_messages *held, uint32_t from, const void *by
         traffic_lost(held->traffic, from, &frame, TRACE_LOST_LOSS);
         return;
     }
-    struct queued_message *message = malloc(sizeof(*message) + length);
-    CHECK(message != NULL);
+    struct queued_message *message = xmalloc(sizeof(*message) + length);
     *message = (struct queued_message){ .delayed = { deliver_at_ns, ++held->order },
                                         .from = from,
                                         .length = (uint32_t)length,

@@ -54,8 +54,7 @@ static void set_rule(struct ring_net *net, struct link *link, const struct link_
 
 struct ring_net *ring_net_open(struct region *region, uint32_t self, int supervisor_eventfd)
 {
-    struct ring_net *net = calloc(1, sizeof(*net));
-    CHECK(net != NULL);
+    struct ring_net *net = xcalloc(1, sizeof(*net));
     net->region = region;
     net->self = self;
     net->peers = region_config(region)->peers;

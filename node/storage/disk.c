@@ -9,8 +9,7 @@ struct disk_save *disk_save_copy(const struct disk_save *save)
 {
     size_t bytes = sizeof(*save) + save->count * sizeof(*save->entries);
     for (uint32_t i = 0; i < save->count; i++) bytes += save->entries[i].bytes;
-    struct disk_save *copy = malloc(bytes);
-    CHECK(copy != NULL);
+    struct disk_save *copy = xmalloc(bytes);
     *copy = *save;
     struct entry *entries = (struct entry *)(copy + 1);
     uint8_t *data = (uint8_t *)(entries + save->count);

@@ -37,8 +37,7 @@ static uint8_t *reserve_buffer(struct journal *journal, size_t bytes)
 {
     if (bytes > journal->buffer_bytes) {
         journal->buffer_bytes = MAX_OF(bytes, 2 * journal->buffer_bytes);
-        journal->buffer = realloc(journal->buffer, journal->buffer_bytes);
-        CHECK(journal->buffer != NULL);
+        journal->buffer = xrealloc(journal->buffer, journal->buffer_bytes);
     }
     return journal->buffer;
 }
@@ -75,8 +74,7 @@ static void move_to_next_segment(struct journal *journal, struct journal_end *en
         end->segment--;
     } else if (end->segment == last) {
         journal->segment_order =
-            realloc(journal->segment_order, (last + 2) * sizeof(*journal->segment_order));
-        CHECK(journal->segment_order != NULL);
+            xrealloc(journal->segment_order, (last + 2) * sizeof(*journal->segment_order));
         journal->segment_order[last + 1] = journal->segments++;
     }
     end->segment++;
@@ -456,8 +454,7 @@ static err_t header_open(struct journal *journal, const struct store_config *con
 
 err_t journal_open(const struct store_config *config, struct disk *disk)
 {
-    struct journal *journal = calloc(1, sizeof(*journal));
-    CHECK(journal != NULL);
+    struct journal *journal = xcalloc(1, sizeof(*journal));
     journal->durable = config->durable;
     journal->read_only = config->read_only;
     journal->progress = config->progress;

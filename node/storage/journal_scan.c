@@ -64,8 +64,7 @@ void journal_records_add(struct record_list *records, struct record_location rec
     }
     if (records->end == records->capacity) {
         records->capacity = MAX_OF(64, 2 * records->capacity);
-        records->items = realloc(records->items, records->capacity * sizeof(*records->items));
-        CHECK(records->items != NULL);
+        records->items = xrealloc(records->items, records->capacity * sizeof(*records->items));
     }
     records->items[records->end++] = record;
 }
@@ -285,12 +284,9 @@ err_t journal_scan(struct journal *journal)
     uint32_t segment_bytes = journal->header.segment_bytes;
     journal->segments = (uint32_t)MAX_OF((bytes + segment_bytes - 1) / segment_bytes, 1);
     journal->preallocated_bytes = JOURNAL_HEADER_BYTES + bytes;
-    journal->segment_order = calloc(journal->segments, sizeof(*journal->segment_order));
-    struct segment_start *starts = calloc(journal->segments, sizeof(*starts));
-    struct scan scan = { .journal = journal, .bytes = malloc(segment_bytes) };
-    CHECK(journal->segment_order != NULL);
-    CHECK(starts != NULL);
-    CHECK(scan.bytes != NULL);
+    journal->segment_order = xcalloc(journal->segments, sizeof(*journal->segment_order));
+    struct segment_start *starts = xcalloc(journal->segments, sizeof(*starts));
+    struct scan scan = { .journal = journal, .bytes = xmalloc(segment_bytes) };
     journal->end = (struct journal_end){ 0, JOURNAL_HEADER_BYTES, 1, 0 };
     scan.transaction.end = journal->end;
     int error = segments_sort(journal, starts);

@@ -16,8 +16,7 @@ void log_cache_init(struct log_cache *cache, uint64_t last_index)
     *cache = (struct log_cache){ .capacity = CAPACITY_FIRST,
                                  .first_index = last_index + 1,
                                  .last_index = last_index };
-    cache->slots = calloc(cache->capacity, sizeof(*cache->slots));
-    CHECK(cache->slots != NULL);
+    cache->slots = xcalloc(cache->capacity, sizeof(*cache->slots));
 }
 
 static void remove_entry(struct log_cache *cache, uint64_t index)
@@ -40,8 +39,7 @@ static void double_capacity(struct log_cache *cache)
 {
     struct log_cache larger = *cache;
     larger.capacity *= 2;
-    larger.slots = calloc(larger.capacity, sizeof(*larger.slots));
-    CHECK(larger.slots != NULL);
+    larger.slots = xcalloc(larger.capacity, sizeof(*larger.slots));
     for (uint64_t i = cache->first_index; i <= cache->last_index; i++)
         *entry_slot(&larger, i) = *entry_slot(cache, i);
     free(cache->slots);
@@ -51,8 +49,7 @@ static void double_capacity(struct log_cache *cache)
 void log_cache_append(struct log_cache *cache, const struct entry *entry)
 {
     if (cache->last_index + 1 - cache->first_index == cache->capacity) double_capacity(cache);
-    uint8_t *copy = malloc(entry->bytes + 1u);
-    CHECK(copy != NULL);
+    uint8_t *copy = xmalloc(entry->bytes + 1u);
     if (entry->bytes > 0) memcpy(copy, entry->data, entry->bytes);
     cache->last_index++;
     *entry_slot(cache, cache->last_index) =

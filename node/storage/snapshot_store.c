@@ -424,8 +424,7 @@ static err_t open_file(const struct store_config *config, uint32_t number, struc
 err_t snapshot_store_open(const struct store_config *config, void (*wake)(void *context),
                           void *context, struct snapshots *snapshots)
 {
-    struct store *store = calloc(1, sizeof(*store));
-    CHECK(store != NULL);
+    struct store *store = xcalloc(1, sizeof(*store));
     store->config = *config;
     store->wake = wake;
     store->context = context;
