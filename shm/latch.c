@@ -12,14 +12,6 @@ size_t latch_bytes(size_t words)
     return sizeof(struct latch) + 2 * words * sizeof(uint64_t);
 }
 
-void latch_init(struct latch *latch, size_t words)
-{
-    atomic_store_explicit(&latch->version, 0, memory_order_relaxed);
-    latch->unused = 0;
-    for (size_t i = 0; i < 2 * words; i++)
-        atomic_store_explicit(&latch->copy[i], 0, memory_order_relaxed);
-}
-
 void latch_write(struct latch *latch, const void *from, size_t words)
 {
     uint64_t next = atomic_load_explicit(&latch->version, memory_order_relaxed) + 1; /* L1 */

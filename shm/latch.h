@@ -19,10 +19,8 @@ struct latch {
     _Atomic uint64_t copy[]; /* 2 * words */
 };
 
-/* Return the size of a latch for a page of `words` words. */
+/* Return the size of a latch for a page of `words` words. A new latch must be all zero. */
 size_t latch_bytes(size_t words);
-/* Set everything to 0. New shared memory is already 0, so a region does not need this. */
-void latch_init(struct latch *latch, size_t words);
 /* Publish a page. Only the writer may call this. Wait-free. */
 void latch_write(struct latch *latch, const void *from, size_t words);
 /* Return the number of completed writes. If it has not changed, neither has the page. */

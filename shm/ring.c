@@ -25,13 +25,6 @@ static _Atomic uint64_t *header_at(const struct ring *ring, uint64_t offset)
     return (_Atomic uint64_t *)(void *)(ring->data + (offset & (ring->capacity - 1)));
 }
 
-static void counter_add(_Atomic uint64_t *counter, uint64_t n)
-{
-    /* only one process writes this counter (R2) */
-    uint64_t old = atomic_load_explicit(counter, memory_order_relaxed);
-    atomic_store_explicit(counter, old + n, memory_order_relaxed);
-}
-
 static void ring_check(const struct ring *ring)
 {
     CHECK(ring->capacity >= 64);

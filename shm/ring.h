@@ -54,6 +54,11 @@ static inline uint64_t counter_read(const _Atomic uint64_t *counter)
 {
     return atomic_load_explicit(counter, memory_order_relaxed);
 }
+/* Add to a counter. Each counter has only one writer (R2), so the addition need not be atomic. */
+static inline void counter_add(_Atomic uint64_t *counter, uint64_t n)
+{
+    atomic_store_explicit(counter, counter_read(counter) + n, memory_order_relaxed);
+}
 
 /* The three parts of a ring in this process's mapping. The capacity is a power of two, at least 64
  * bytes. */

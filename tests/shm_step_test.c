@@ -196,7 +196,7 @@ static void latch_prepare(void *context)
 {
     uint64_t page[WORDS];
     UNUSED(context);
-    latch_init(latch, WORDS);
+    memset(latch, 0, latch_bytes(WORDS));
     page_fill(page, 1);
     latch_write(latch, page, WORDS);
 }
@@ -246,7 +246,7 @@ static bool latch_holds(void *context)
 static void clock_prepare(void *context)
 {
     UNUSED(context);
-    latch_init(latch, CLOCK_WORDS);
+    memset(latch, 0, latch_bytes(CLOCK_WORDS));
     clock_start(latch, 1000, PPM);
 }
 

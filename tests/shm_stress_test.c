@@ -160,7 +160,7 @@ static void pages_are_never_torn(void **state)
 {
     UNUSED(state);
     begin(64);
-    latch_init(latch, WORDS);
+    memset(latch, 0, latch_bytes(WORDS));
     with_a_thread(write_pages, read_pages);
 }
 

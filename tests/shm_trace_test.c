@@ -156,8 +156,6 @@ static void latch_returns_the_newest_page(void **state)
         assert_memory_equal(copy, page, sizeof(page));
     }
     assert_int_equal(latch_bytes(100), sizeof(memory));
-    latch_init(latch, 100);
-    assert_int_equal(latch_version(latch), 0);
 }
 
 int main(void)

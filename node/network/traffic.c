@@ -11,13 +11,6 @@ static struct link_counts *counts_from(const struct traffic *traffic, uint32_t f
     return region_link_counts(traffic->region, from, traffic->self);
 }
 
-static void counter_add(_Atomic uint64_t *counter, uint64_t n)
-{
-    /* There is only one writer, so the addition need not be atomic. */
-    uint64_t value = atomic_load_explicit(counter, memory_order_relaxed);
-    atomic_store_explicit(counter, value + n, memory_order_relaxed);
-}
-
 static void write_event(const struct traffic *traffic, enum trace_kind kind, uint32_t other,
                         uint64_t term)
 {

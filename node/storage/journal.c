@@ -425,7 +425,7 @@ err_t journal_identify(const struct store_config *config, struct journal_identit
     if (err == ERR_OK) err = header_read(&journal);
     if (err == ERR_OK && fstat(journal.file.fd, &status) != 0) err = ERR_STORAGE;
     const struct journal_header *header = &journal.header;
-    *identity = (struct journal_identity){ header->peer, header->peers, header->cluster,
+    *identity = (struct journal_identity){ header->peers, header->cluster,
                                            status.st_size > (off_t)JOURNAL_HEADER_BYTES };
     data_file_close(&journal.file);
     return err;

@@ -17,11 +17,11 @@ err_t journal_create(const struct store_config *config);
 err_t journal_open(const struct store_config *config, struct disk *disk);
 
 struct journal_identity {
-    uint32_t peer, peers;
+    uint32_t peers;
     uint64_t cluster;
     bool is_used; /* false if nothing was ever saved in this log */
 };
-/* Find out to which peer and cluster a log belongs. ERR_EMPTY: there is no log, or its creation was
+/* Find out to which cluster a log belongs. ERR_EMPTY: there is no log, or its creation was
  * interrupted. ERR_STORAGE: the context contains the path and the reason. */
 err_t journal_identify(const struct store_config *config, struct journal_identity *identity);
 

@@ -134,10 +134,8 @@ void journal_records_add(struct record_list *records, struct record_location rec
 void journal_apply(struct journal *journal, const struct transaction *transaction);
 /* Read all segments, and find the log and the position of the next transaction. */
 err_t journal_scan(struct journal *journal);
-/* Encode and decode the number of the last complete transaction, so that a flipped bit is
- * detected. */
+/* Encode the number of the last complete transaction, so that a flipped bit is detected. */
 uint64_t journal_complete_encode(uint64_t number);
-bool journal_complete_decode(uint64_t word, uint64_t *number);
 err_t journal_damaged(const struct journal *journal, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 

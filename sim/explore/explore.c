@@ -227,7 +227,6 @@ static void report_progress(struct state_search *search)
         .depth = search->depth,
         .states = search->visited.count,
         .frontier = search->frontier.items + search->next.items,
-        .events = search->result->events,
         .bytes = search->visited.bytes + search->pool.bytes,
         .elapsed_ns = now_ns - search->began_ns,
     };

@@ -24,7 +24,7 @@ enum { EXPLORE_DEPTH_MAX = 255 };
 
 struct explore_progress {
     uint32_t depth; /* depth of the states that are being computed */
-    uint64_t states, frontier, events;
+    uint64_t states, frontier;
     uint64_t bytes, elapsed_ns;
 };
 struct explore_options {
