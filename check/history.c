@@ -111,9 +111,9 @@ err_t history_add(struct history *history, const struct operation *operation)
         return err_set(ERR_SYSTEM, "not enough memory for more than %zu operations",
                        history->count);
     if (copy.status == HISTORY_UNKNOWN) copy.return_ns = TIME_NEVER; /* (H1) */
-    if (history->bytes_at_most != 0 && history->bytes > history->bytes_at_most)
+    if (history->bytes_max != 0 && history->bytes > history->bytes_max)
         return err_set(ERR_TOO_LARGE, "%zu operations take more than %llu bytes", history->count,
-                       (unsigned long long)history->bytes_at_most);
+                       (unsigned long long)history->bytes_max);
     history->operations[history->count++] = copy;
     return ERR_OK;
 }

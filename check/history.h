@@ -53,9 +53,9 @@ struct operation {
 struct history {
     struct operation *operations;
     size_t count, capacity;
-    void *texts;            /* interned strings, owned */
-    uint64_t bytes;         /* approximate memory use */
-    uint64_t bytes_at_most; /* maximum value of `bytes`; 0: no limit */
+    void *texts;        /* interned strings, owned */
+    uint64_t bytes;     /* approximate memory use */
+    uint64_t bytes_max; /* maximum value of `bytes`; 0: no limit */
     /* Shortens each value before it is stored. Equal values must stay equal, and different values
      * must stay different. NULL: values are stored whole. */
     void (*shorten)(char *value);
@@ -74,11 +74,11 @@ void history_free(struct history *history);
  * memory. */
 const char *history_intern(struct history *history, const char *string);
 /* Add a copy of an operation. Return ERR_SYSTEM if out of memory, and ERR_TOO_LARGE if the history
- * would need more than bytes_at_most. */
+ * would need more than bytes_max. */
 err_t history_add(struct history *history, const struct operation *operation);
 /* Add the operations from a file, or from standard input if `path` is -. Return ERR_INPUT if a
  * line is invalid, ERR_SYSTEM if the file cannot be read or there is not enough memory, and
- * ERR_TOO_LARGE if the history would need more than bytes_at_most. After an error, the history is
+ * ERR_TOO_LARGE if the history would need more than bytes_max. After an error, the history is
  * unchanged. */
 err_t history_load(struct history *history, const char *path);
 /* Add the operations from an open file, which stays open, as history_load() does. Error messages

@@ -208,14 +208,14 @@ static void remove_directory(const char *name, int directory_fd)
  * cluster does not reply either, but keeps the connection open. */
 static bool is_running(const char *name)
 {
-    static const struct timeval patience = { .tv_sec = LOCK_NS / NS_PER_S };
+    static const struct timeval timeout = { .tv_sec = LOCK_NS / NS_PER_S };
     static const char command[] = "state 1\n";
     char byte;
     int fd;
     err_t err = connect_name(name, &fd);
     /* ERR_TIMEOUT means that the supervisor is stopped */
     if (err != ERR_OK) return err == ERR_TIMEOUT;
-    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
+    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
     send(fd, command, sizeof(command) - 1, MSG_NOSIGNAL);
     ssize_t got = recv(fd, &byte, 1, 0);
     bool runs = got > 0 || (got < 0 && errno == EAGAIN);

@@ -22,7 +22,7 @@ static bool is_load_key(const struct history_file *file, const char *key)
 size_t history_file_add_call(struct history_file *file, const struct operation *operation)
 {
     if (!file->records_all_keys && !is_load_key(file, operation->key)) return 0;
-    file->others.bytes_at_most = file->records_all_keys ? 0 : OTHERS_BYTES_MAX;
+    file->others.bytes_max = file->records_all_keys ? 0 : OTHERS_BYTES_MAX;
     if (!file->is_incomplete) file->is_incomplete = history_add(&file->others, operation) != ERR_OK;
     if (file->is_incomplete) return 0;
     file->change_count++;

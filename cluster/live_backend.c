@@ -113,7 +113,7 @@ static void observe_peer(const struct cluster *cluster, uint32_t id, struct expe
         return;
     }
     uint64_t point = cluster->control_page[id].kill_point;
-    if (point != KILL_NOWHERE && point != KILL_OFF) view->doomed |= peer_bit(id);
+    if (point != KILL_NOWHERE && point != KILL_OFF) view->kill_pending |= peer_bit(id);
     if (cluster->children[id].paused) return;
     bool published = cluster_read_status(cluster, id, &page);
     published = published && page.published_ns >= cluster->children[id].started_ns;

@@ -40,7 +40,7 @@ int check_main(int argc, char **argv)
     struct history history;
     int code = EXIT_INPUT;
     history_init(&history);
-    history.bytes_at_most = limits.memory_bytes;
+    history.bytes_max = limits.memory_bytes;
     err_t err = history_load(&history, argv[first]);
     if (err == ERR_TOO_LARGE) {
         printf("undecided: %s; to raise the limit, use --memory\n", err_context());

@@ -68,7 +68,7 @@ static err_t send_command(struct control_client *client, const struct cli *cli, 
     *reply = NULL;
     err_t err = control_client_open(client, cli->name);
     /* wait without a time limit, because writing a long history takes a while */
-    client->is_patient = strcmp(line, "history") == 0;
+    client->waits_forever = strcmp(line, "history") == 0;
     if (err == ERR_OK) err = control_client_request(client, line, reply);
     if (err != ERR_OK || reply_is_ok(*reply, &error)) return err;
     make_printable(*reply);

@@ -43,7 +43,7 @@ err_t control_client_check(const struct control_client *client)
 
 err_t control_client_wait(const struct control_client *client, short events)
 {
-    for (int second = 0; second < ANSWER_S || client->is_patient; second++) {
+    for (int second = 0; second < ANSWER_S || client->waits_forever; second++) {
         struct pollfd ready = { .fd = client->fd, .events = events };
         if (poll(&ready, 1, 1000) > 0) return ERR_OK;
         err_t err = control_client_check(client);

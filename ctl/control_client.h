@@ -1,7 +1,7 @@
 /* ctl/control_client.h - a client for a cluster's control socket: it sends commands and receives
  * JSON.
  * Always (CI1) all functions return ERR_TIMEOUT if the cluster's supervisor is stopped, or, unless
- *              `is_patient` is set, if it has not replied for 15 s. */
+ *              `waits_forever` is set, if it has not replied for 15 s. */
 #ifndef CTL_CONTROL_CLIENT_H
 #define CTL_CONTROL_CLIENT_H
 
@@ -11,7 +11,7 @@
 
 struct control_client {
     int fd;
-    bool is_patient; /* wait for a reply without a time limit */
+    bool waits_forever; /* wait for a reply without a time limit */
     char *buffer;
     size_t used, size;
 };

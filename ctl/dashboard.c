@@ -41,7 +41,7 @@ struct connection {
     /* number of late replies to skip, because an error was shown in their place */
     uint32_t late_replies;
 };
-static const uint64_t PATIENCE_NS = NS_PER_S;
+static const uint64_t REPLY_TIMEOUT_NS = NS_PER_S;
 
 static err_t open_client(struct connection *connection, struct control_client *client)
 {
@@ -140,7 +140,7 @@ static bool receive_reply(void *context, bool *done, char *answer, size_t size)
         err = control_client_receive(&connection->client, false, &object);
     }
     if (err == ERR_OK && object == NULL) {
-        if (real_now_ns() - connection->sent_ns < PATIENCE_NS) return false;
+        if (real_now_ns() - connection->sent_ns < REPLY_TIMEOUT_NS) return false;
         err = control_client_check(&connection->client);
         if (err == ERR_OK) return false;
         connection->late_replies++;
@@ -265,12 +265,12 @@ int dashboard_exit_code(int status)
 
 void dashboard_stop(pid_t dashboard)
 {
-    enum { PATIENCE_MS = 3000 };
+    enum { EXIT_TIMEOUT_MS = 3000 };
     int status = 0, pidfd = pidfd_open(dashboard, 0);
     struct pollfd ended = { .fd = pidfd, .events = POLLIN };
     kill(dashboard, SIGTERM);
     /* if the dashboard does not exit, it is stopped or blocked: kill it */
-    if (poll(&ended, 1, PATIENCE_MS) <= 0) kill(dashboard, SIGKILL);
+    if (poll(&ended, 1, EXIT_TIMEOUT_MS) <= 0) kill(dashboard, SIGKILL);
     while (waitpid(dashboard, &status, 0) < 0 && errno == EINTR) continue;
     if (pidfd >= 0) close(pidfd);
     dashboard_exit_code(status);

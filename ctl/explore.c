@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 enum { MIB = 1 << 20 };
-static const uint64_t MEMORY_MOST = 4ull << 30, PROGRESS_NS = 5 * NS_PER_S,
+static const uint64_t MEMORY_MAX = 4ull << 30, PROGRESS_NS = 5 * NS_PER_S,
                       PROGRESS_TERMINAL_NS = 200000000;
 
 struct command_line {
@@ -54,7 +54,7 @@ static err_t parse_bug(const char *name, void *context)
 
 /* ---- printing ---- */
 
-static double millions_a_minute(uint64_t states, uint64_t elapsed_ns)
+static double millions_per_minute(uint64_t states, uint64_t elapsed_ns)
 {
     return elapsed_ns == 0 ? 0 : (double)states * 60e3 / (double)elapsed_ns;
 }
@@ -65,7 +65,7 @@ static void print_progress(const struct explore_progress *now, void *context)
     fprintf(stderr,
             "%sdepth %u: %.1f M states, frontier %.1f M, %.1f M states per minute, %llu MiB%s",
             terminal ? "\r\033[K" : "", now->depth, (double)now->states / 1e6,
-            (double)now->frontier / 1e6, millions_a_minute(now->states, now->elapsed_ns),
+            (double)now->frontier / 1e6, millions_per_minute(now->states, now->elapsed_ns),
             U(now->bytes) / MIB, terminal ? "" : "\n");
     fflush(stderr);
 }
@@ -120,9 +120,9 @@ static void print_statistics(const struct explore_result *result)
         U(result->elections), U(result->commits), U(result->lost));
     printf("%.2f s, %.1f M states per minute on one core; %.1f MiB, %.0f bytes per state; "
            "probability of equal fingerprints: %.1g\n",
-           (double)result->elapsed_ns / 1e9, millions_a_minute(result->states, result->elapsed_ns),
-           (double)result->bytes / MIB, (double)result->bytes / states,
-           states * states / ldexp(1, 65));
+           (double)result->elapsed_ns / 1e9,
+           millions_per_minute(result->states, result->elapsed_ns), (double)result->bytes / MIB,
+           (double)result->bytes / states, states * states / ldexp(1, 65));
 }
 
 /* Write the violation as a plan. */
@@ -138,8 +138,8 @@ static err_t write_plan(const struct command_line *line, const struct explore_re
 static uint64_t memory_default(void)
 {
     long pages = sysconf(_SC_PHYS_PAGES), size = sysconf(_SC_PAGESIZE);
-    if (pages <= 0 || size <= 0) return MEMORY_MOST;
-    return MIN_OF(MEMORY_MOST, (uint64_t)pages * (uint64_t)size / 2);
+    if (pages <= 0 || size <= 0) return MEMORY_MAX;
+    return MIN_OF(MEMORY_MAX, (uint64_t)pages * (uint64_t)size / 2);
 }
 
 static int run(struct command_line *line, bool is_terminal)

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { APPLY_A_TURN = 8192, APPLIED_INTERVAL = 64, UNCOMMITTED_MAX = 32768 };
-static const uint64_t UNCOMMITTED_BYTES_MAX = 64u << 20, APPLY_BYTES_A_TURN = 8u << 20;
+enum { APPLY_PER_TURN = 8192, APPLIED_INTERVAL = 64, UNCOMMITTED_MAX = 32768 };
+static const uint64_t UNCOMMITTED_BYTES_MAX = 64u << 20, APPLY_BYTES_PER_TURN = 8u << 20;
 
 struct packet client_requests_reply(const struct peer *peer, enum message_kind kind,
                                     uint32_t client, uint64_t request)
@@ -235,9 +235,9 @@ bool client_requests_apply(struct peer *peer)
 {
     struct raft *raft = &peer->raft;
     uint64_t index = raft->last_applied, traced = index, bytes = 0;
-    uint64_t limit = MIN_OF(peer->update.apply_to, index + APPLY_A_TURN);
+    uint64_t limit = MIN_OF(peer->update.apply_to, index + APPLY_PER_TURN);
     bool readable = true;
-    while (index < limit && bytes < APPLY_BYTES_A_TURN) {
+    while (index < limit && bytes < APPLY_BYTES_PER_TURN) {
         const struct entry *entries;
         const struct entry *newest = log_cache_get(&peer->log_cache, index + 1);
         uint32_t count = 1;

@@ -4,14 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { RUNS_SPARE = WIRE_ENTRIES_MAX + 1, STEPS_A_TURN = 4096, PENDING_FIRST = 64 };
+enum { RUNS_SPARE = WIRE_ENTRIES_MAX + 1, STEPS_PER_TURN = 4096, PENDING_FIRST = 64 };
 static const uint64_t CACHE_BYTES = 4u << 20;
 /* Maximum number of bytes to receive in a turn. Writing them to a slow disk must not take longer
  * than an election timeout, because a leader sends no heartbeats in the meantime. */
-static const uint64_t BYTES_A_TURN = 2u << 20;
+static const uint64_t BYTES_PER_TURN = 2u << 20;
 /* Maximum number of bytes to send to one follower in a turn: half of its ring. A slow follower must
  * not delay the leader's heartbeats. */
-static const uint64_t SEND_BYTES_A_TURN = 2u << 20;
+static const uint64_t SEND_BYTES_PER_TURN = 2u << 20;
 
 static void step_core(struct peer *peer, const struct input *input)
 {
@@ -97,7 +97,7 @@ static bool process_packets(struct peer *peer, struct input *input)
 {
     struct packet packet;
     uint64_t bytes = 0;
-    for (int steps = 0; steps < STEPS_A_TURN && bytes < BYTES_A_TURN; steps++) {
+    for (int steps = 0; steps < STEPS_PER_TURN && bytes < BYTES_PER_TURN; steps++) {
         if (!update_has_room(&peer->update)) return true;
         reserve_term_runs(peer);
         if (!peer->net.receive(peer->net.state, &packet)) return false;
@@ -159,7 +159,7 @@ static void send_entries(struct peer *peer, const struct message *message)
 {
     struct message part = *message;
     uint64_t end = message->prev.index + message->count, bytes = 0;
-    while (part.prev.index < end && bytes < SEND_BYTES_A_TURN) {
+    while (part.prev.index < end && bytes < SEND_BYTES_PER_TURN) {
         struct packet packet;
         packet_from_message(&part, &packet);
         packet.frame.count = peer_read_entries(peer, part.prev.index + 1, end, &packet.entries);

@@ -336,7 +336,7 @@ static void take_turn(struct machine *machine)
                                               world->now_ns + NEXT_TURN_NS));
 }
 
-bool machine_is_doomed(const struct machine *machine)
+bool machine_has_pending_kill(const struct machine *machine)
 {
     return machine->up && machine->crash_at != KILL_NOWHERE && machine->crash_at != KILL_OFF;
 }

@@ -16,7 +16,7 @@ enum { CRASH_AMONG_SENDS = KILL_OFF + 1, CRASH_POINTS };
 /* Start the peer from its disk, if it is down and the disk works. */
 void machine_start(struct machine *machine);
 /* Return true if the peer is running and will crash at a point that it has not reached yet. */
-bool machine_is_doomed(const struct machine *machine);
+bool machine_has_pending_kill(const struct machine *machine);
 /* Set the rate of the peer's clock. Return false if the clock already had this rate. */
 bool machine_set_clock_rate(struct machine *machine, uint32_t rate_ppm);
 /* Make all disk writes fail with this errno value, including those of snapshots. 0: writes

@@ -282,11 +282,11 @@ static void choose_settings(struct plan_generator *plan)
 {
     static const uint32_t sizes[] = { 1, 2, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7, 8, 9 };
     static const uint32_t gaps_ms[] = { 20, 60, 150, 400, 1200 };
-    static const uint32_t stables_ms[] = { 0, 300, 1000, 4000 };
+    static const uint32_t stable_times_ms[] = { 0, 300, 1000, 4000 };
     plan->peers = PICK(plan, sizes);
     plan->end_ms = draw(plan, 3000, 20000);
     plan->gap_ms = PICK(plan, gaps_ms);
-    plan->stable_ms = PICK(plan, stables_ms);
+    plan->stable_ms = PICK(plan, stable_times_ms);
     if (chance(plan, 25)) plan->at_ms = draw(plan, 1000, 5000); /* begin without faults */
     plan->end_ms += plan->at_ms;
     plan->uses_ranks = chance(plan, 33);

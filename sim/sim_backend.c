@@ -190,7 +190,7 @@ static err_t load(void *state, const struct command *command, bool *changed)
                                 .think_ns = NS_PER_MS,
                                 .retry_ns = LOAD_RETRY_NS,
                                 .give_up_ns = LOAD_GIVE_UP_NS,
-                                .believes_refusals = true };
+                                .trusts_rejections = true };
     if (backend->world->user_nodes != NULL) shape.ops &= NODE_LOAD_OPS;
     if (command->load.per_second > 0)
         shape.period_ns = NS_PER_S * shape.clients / command->load.per_second;
@@ -303,7 +303,7 @@ static void observe(void *state, struct expect_view *view)
     struct sim_backend *backend = state;
     const struct world *world = backend->world;
     view->peers = world->peers;
-    view->dead = view->live = view->starting = view->doomed = 0;
+    view->dead = view->live = view->starting = view->kill_pending = 0;
     view->is_unreported = world->user_nodes != NULL;
     view->counts = (struct expect_counts){ .rpcs = world->counts[COUNT_RPCS],
                                            .elections = world->counts[COUNT_ELECTIONS],
@@ -313,7 +313,7 @@ static void observe(void *state, struct expect_view *view)
                                                         world->counts[COUNT_SNAPSHOTS_INSTALLED] };
     for (uint32_t id = 1; id <= world->peers; id++) {
         const struct peer *peer = world_peer(world, id);
-        if (machine_is_doomed(&world->machines[id])) view->doomed |= peer_bit(id);
+        if (machine_has_pending_kill(&world->machines[id])) view->kill_pending |= peer_bit(id);
         if (peer == NULL) view->dead |= peer_bit(id);
         if (peer == NULL || world_paused(world, id)) continue;
         const struct raft *raft = &peer->raft;

@@ -142,8 +142,8 @@ static void begin_operation(struct workload *workload, struct sim_client *client
         expect = load_mix_expected(&workload->mix, client->key);
         client->operation.expect = short_text(workload, expect, strlen(expect));
     }
-    bool patient = workload->ending || rng_chance(&workload->rng, shape->patient_ppm);
-    uint64_t give_up_ns = patient ? TIME_NEVER : workload->world->now_ns + shape->give_up_ns;
+    bool waits_forever = workload->ending || rng_chance(&workload->rng, shape->no_timeout_ppm);
+    uint64_t give_up_ns = waits_forever ? TIME_NEVER : workload->world->now_ns + shape->give_up_ns;
     bool sent = submit(client, client->value, expect, 0, give_up_ns);
     CHECK(sent);
     client->due_ns = TIME_NEVER;
@@ -216,12 +216,12 @@ static void end_successful(struct workload *workload, struct sim_client *client,
 static void end_failed(struct workload *workload, struct sim_client *client,
                        const struct client_result *result)
 {
-    bool believed = workload->shape.believes_refusals || !is_load_client(client);
-    if (result->reply == REPLY_TOO_LARGE) believed = true;
-    else if (believed && workload->world->user_nodes == NULL)
+    bool is_trusted = workload->shape.trusts_rejections || !is_load_client(client);
+    if (result->reply == REPLY_TOO_LARGE) is_trusted = true;
+    else if (is_trusted && workload->world->user_nodes == NULL)
         oracle_check_failure(&workload->world->oracle, client_session(client->endpoint->client),
                              result->sequence);
-    end_operation(workload, client, believed ? HISTORY_FAIL : HISTORY_UNKNOWN);
+    end_operation(workload, client, is_trusted ? HISTORY_FAIL : HISTORY_UNKNOWN);
 }
 
 static void handle_result(struct workload *workload, const struct client_result *result)

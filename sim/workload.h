@@ -17,16 +17,16 @@ struct load_shape {   /* the operations of a load */
     /* number of sessions, which the clients share; each session has its own endpoint */
     uint32_t sessions;
     uint32_t keys, bytes;
-    uint32_t ops;         /* bit mask of enum load_op */
-    uint64_t period_ns;   /* time between two operations of a client; 0: no fixed period */
-    uint64_t think_ns;    /* if there is no fixed period: the longest pause after an operation */
-    uint64_t retry_ns;    /* how long a client waits for a reply before it asks another peer */
-    uint64_t give_up_ns;  /* time after which the outcome is unknown */
-    uint32_t patient_ppm; /* share of operations that never time out */
-    uint32_t large_ppm;   /* share of values that are nearly as large as possible */
+    uint32_t ops;            /* bit mask of enum load_op */
+    uint64_t period_ns;      /* time between two operations of a client; 0: no fixed period */
+    uint64_t think_ns;       /* if there is no fixed period: the longest pause after an operation */
+    uint64_t retry_ns;       /* how long a client waits for a reply before it asks another peer */
+    uint64_t give_up_ns;     /* time after which the outcome is unknown */
+    uint32_t no_timeout_ppm; /* share of operations that never time out */
+    uint32_t large_ppm;      /* share of values that are nearly as large as possible */
     /* Client links do not duplicate messages, so a rejection proves that the command had no
      * effect. */
-    bool believes_refusals;
+    bool trusts_rejections;
 };
 
 struct sim_client { /* a simulated client, which executes one operation at a time */

@@ -83,7 +83,7 @@ static struct load_shape draw_load(struct rng *rng)
         .ops = LOAD_PUT | LOAD_GET | LOAD_DEL | LOAD_APPEND | LOAD_CAS,
         .think_ns = rng_range(rng, 1, 200) * NS_PER_MS,
         .retry_ns = rng_range(rng, 30, 200) * NS_PER_MS,
-        .patient_ppm = PPM / 2,
+        .no_timeout_ppm = PPM / 2,
         .large_ppm = rng_chance(rng, PPM / 8) ? PPM / 15 : 0,
     };
     shape.clients = shape.sessions * (uint32_t)rng_range(rng, 1, 3);

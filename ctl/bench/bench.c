@@ -207,9 +207,9 @@ static err_t run(const struct bench *bench, size_t count, struct figures *result
         if (err != ERR_OK) return err_prefix(err, "%s", bench->name);
     }
     *result = median(runs, count);
-    for (const struct bench *floor = benches; bench->lower_bound != NULL && floor < bench; floor++)
-        if (strcmp(bench->lower_bound, floor->name) == 0)
-            result->ratio = result->p50_us / results[floor - benches].p50_us;
+    for (const struct bench *bound = benches; bench->lower_bound != NULL && bound < bench; bound++)
+        if (strcmp(bench->lower_bound, bound->name) == 0)
+            result->ratio = result->p50_us / results[bound - benches].p50_us;
     return ERR_OK;
 }
 

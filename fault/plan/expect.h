@@ -37,7 +37,7 @@ struct expect_view {
     peer_set live; /* peers that are alive and not paused; `peer` contains their state */
     /* peers that are alive and not paused, but have not published their state yet */
     peer_set starting;
-    peer_set doomed;    /* peers that are alive, and will kill themselves at a kill point */
+    peer_set kill_pending; /* peers that are alive, and will kill themselves at a kill point */
     bool is_unreported; /* true if the peers are a user's nodes, and none has reported its state */
     /* For each peer, the live peers that it can reach, including itself. A cut in either direction
      * of a link means that its ends cannot reach each other. */

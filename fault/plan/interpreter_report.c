@@ -104,16 +104,16 @@ void interpreter_record_effect(struct interpreter *run, const struct step *step,
     struct step_effect *known = &run->effects[step - run->plan->steps];
     const struct command *command = step->command;
     known->has_effect |= effect != NULL && command_had_effect(command, effect);
-    if (effect != NULL && command_kills_later(command)) known->doomed |= effect->peers;
+    if (effect != NULL && command_kills_later(command)) known->kill_pending |= effect->peers;
     if (known->has_effect || known->no_effect_text != NULL) return;
     known->no_effect_text = xstrdup(done);
 }
 
 /* Return why a step had no effect, or NULL if it had one or was not reached. */
-static const char *why_ineffective(const struct step_effect *effect, peer_set doomed)
+static const char *why_ineffective(const struct step_effect *effect, peer_set kill_pending)
 {
     if (!effect->has_effect) return effect->no_effect_text;
-    bool still_wait = effect->doomed != 0 && (effect->doomed & ~doomed) == 0;
+    bool still_wait = effect->kill_pending != 0 && (effect->kill_pending & ~kill_pending) == 0;
     return still_wait ? "no peer has reached that point" : NULL;
 }
 
@@ -130,7 +130,7 @@ void interpreter_list_ineffective(struct interpreter *run)
     run->backend->observe(run->backend->state, &view);
     for (size_t i = 0; i < run->plan->count; i++) {
         const struct step *step = &run->plan->steps[i];
-        const char *why = why_ineffective(&run->effects[i], view.doomed);
+        const char *why = why_ineffective(&run->effects[i], view.kill_pending);
         if (why == NULL) continue;
         if (out.length + LINE_MAX_BYTES > out.size) {
             more++;

@@ -166,7 +166,7 @@ static size_t find_message(const struct held_messages *held, uint64_t from, uint
     return found;
 }
 
-static void execute_command(struct held_messages *held, const struct manual_command *command)
+static void execute_manual_command(struct held_messages *held, const struct manual_command *command)
 {
     size_t position = find_message(held, command->from, command->sequence);
     /* The message has already been delivered or dropped. */
@@ -202,7 +202,7 @@ void held_messages_execute(struct held_messages *held, const struct control_page
 {
     if (is_first) held->commands_done = page->manual_count;
     for (; held->commands_done < page->manual_count; held->commands_done++)
-        execute_command(held, &page->manual[held->commands_done % MANUAL_COMMANDS]);
+        execute_manual_command(held, &page->manual[held->commands_done % MANUAL_COMMANDS]);
     if (held->is_manual && page->hold == 0) release_all(held);
     held->is_manual = page->hold != 0;
 }
