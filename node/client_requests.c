@@ -58,6 +58,8 @@ static struct entry_id append_client_entry(struct peer *peer, const struct packe
     raft_step(&peer->raft, &proposal, &peer->update);
     struct entry_id at = peer->update.proposed;
     CHECK(at.index == peer->log_cache.last_index + 1);
+    CHECK(at.term == log_last(&peer->raft.log).term);
+    CHECK(packet->frame.body_bytes <= ENTRY_BYTES_MAX); /* no follower accepts a larger entry */
     struct entry entry = { at.term, kind, packet->frame.body_bytes, packet->body };
     log_cache_append(&peer->log_cache, &entry);
     peer->proposals++;
@@ -88,6 +90,7 @@ static void send_pending_reply(struct peer *peer, uint64_t index, uint64_t term,
         client_requests_reply(peer, MESSAGE_CLIENT_REPLY, pending->client, pending->request);
     reply.frame.client.index = index;
     if (status == REPLY_OK) set_result(&reply, result);
+    CHECK(peer->pending_replies.count > 0);
     pending->index = 0;
     peer->pending_replies.count--;
     send_reply(peer, &reply, status);
@@ -98,6 +101,7 @@ static void send_pending_reply(struct peer *peer, uint64_t index, uint64_t term,
 static void add_pending_reply(struct peer *peer, const struct pending_reply *new)
 {
     struct pending_replies *replies = &peer->pending_replies;
+    CHECK(new->index != 0); /* 0 marks a free slot */
     send_pending_reply(peer, new->index, 0, REPLY_LEADERSHIP_LOST, NULL);
     while (pending_reply_at(replies, new->index)->index != 0) {
         struct pending_replies larger = { .capacity = 2 * replies->capacity,
@@ -251,6 +255,7 @@ bool client_requests_apply(struct peer *peer)
             if (index % APPLIED_INTERVAL == 0) trace_applied(peer, traced = index);
         }
     }
+    CHECK(index <= MAX_OF(limit, raft->last_applied)); /* the disk returned no extra entries */
     if (index == raft->last_applied) return readable;
     if (index > traced) trace_applied(peer, index);
     struct input input = { .kind = INPUT_APPLIED, .now_ns = raft->now_ns, .index = index };
@@ -265,5 +270,6 @@ void client_requests_abandon(struct peer *peer)
     for (uint32_t i = 0; i < replies->capacity; i++)
         if (replies->slots[i].index != 0)
             send_pending_reply(peer, replies->slots[i].index, 0, REPLY_LEADERSHIP_LOST, NULL);
+    CHECK(replies->count == 0);
     peer->net.flush(peer->net.state);
 }

@@ -125,6 +125,8 @@ static bool collect_entry(void *context, uint64_t index, const struct entry *ent
     UNUSED(index);
     enum packing packing = peer->config.turn_rules->pack(collector->count, collector->bytes, entry);
     if (packing != PACK_TAKE) return packing == PACK_SKIP;
+    CHECK(collector->count < WIRE_ENTRIES_MAX);
+    CHECK(collector->bytes + entry->bytes <= WIRE_BYTES_SOFT + ENTRY_BYTES_MAX);
     struct entry *taken = &peer->scratch->entries[collector->count++];
     *taken = *entry;
     if (collector->copies_data && entry->bytes > 0)
@@ -293,6 +295,7 @@ static bool write_update(struct peer *peer)
         for (uint32_t i = 0; i < save.count; i++) {
             const struct entry *entry = log_cache_get(&peer->log_cache, from + i);
             CHECK(entry != NULL);
+            CHECK(entry->term == log_term(&raft->log, from + i));
             entries[i] = *entry;
         }
         save.entries = entries;
@@ -362,6 +365,7 @@ static void begin_update(struct peer *peer)
 {
     bool save_term_and_vote = peer->update.save_term_and_vote;
     uint64_t from = peer->update.save_log_from;
+    CHECK(peer->update.after_write_count == 0); /* the previous turn has sent all its replies */
     update_reset(&peer->update);
     peer->update.save_term_and_vote = save_term_and_vote;
     peer->update.save_log_from = from;
@@ -426,6 +430,7 @@ static bool load_term(void *context, uint64_t index, const struct entry *entry)
     struct peer *peer = context;
     reserve_term_runs(peer);
     log_append(&peer->raft.log, entry->term);
+    CHECK(index == peer->raft.log.last_index);
     log_sum_add(&peer->disk_sum, index, entry);
     return true;
 }
@@ -507,6 +512,7 @@ err_t peer_open(struct peer *peer, const struct peer_config *config, const struc
     }
     struct log log = peer->raft.log;
     raft_init(&peer->raft, &config->raft, found.term, found.voted_for, &log, now_ns, random);
+    CHECK(log.last_index == found.last_index);
     log_cache_init(&peer->log_cache, log.last_index);
     peer->disk_term = found.term;
     peer->disk_vote = found.voted_for;

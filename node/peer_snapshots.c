@@ -18,6 +18,8 @@ struct position {
 static void write_snapshot(struct peer *peer, const struct snapshot_id *id)
 {
     const struct snapshots *snapshots = &peer->config.snapshots;
+    CHECK(peer->snapshot_writing); /* the changes are frozen */
+    CHECK(!peer->raft.incoming_snapshot.storing);
     snapshots->write(snapshots->state, id, &peer->changes);
 }
 
@@ -25,6 +27,7 @@ static void write_snapshot(struct peer *peer, const struct snapshot_id *id)
 static void begin_snapshot(struct peer *peer, const struct position *at)
 {
     CHECK(!peer->snapshot_writing);
+    CHECK(at->last.index <= peer->raft.last_applied);
     kv_freeze(peer->kv, &peer->changes);
     peer->snapshot_writing = true;
     peer->writing_sum = at->sum;

@@ -46,6 +46,7 @@ static uint8_t *reserve_buffer(struct journal *journal, size_t bytes)
 
 uint64_t journal_segment_position(const struct journal *journal, uint32_t place)
 {
+    CHECK(place < journal->segments);
     return JOURNAL_HEADER_BYTES +
            (uint64_t)journal->segment_order[place] * journal->header.segment_bytes;
 }
@@ -100,6 +101,9 @@ static int preallocate(struct journal *journal, uint64_t end)
 static int buffer_write(struct journal *journal, uint64_t position, size_t length, bool skip_sync)
 {
     bool sync = journal->durable && !skip_sync;
+    CHECK(position >= JOURNAL_HEADER_BYTES);
+    CHECK(position % JOURNAL_ALIGNMENT == 0); /* the scan looks for records only there */
+    CHECK(length <= journal->buffer_bytes);
     /* for a large write, preallocation would take more time than it saves */
     int error = preallocate(journal, length < FILL_BYTES ? position + length : position);
     if (error != 0) return error;
@@ -142,6 +146,7 @@ static void record_encode(const struct journal *journal, struct transaction *tra
         if (entry.bytes > 0) memcpy(next + sizeof(entry), entries[i].data, entry.bytes);
         next += sizeof(entry) + entry.bytes;
     }
+    CHECK(next == to + head->bytes);
     memset(next, 0, journal_aligned(head->bytes) - head->bytes);
     memcpy(to, head, sizeof(*head));
     head->checksum = journal_record_checksum(journal, transaction->end.position, to, head->bytes);
@@ -220,6 +225,7 @@ static err_t journal_write(void *state, const struct disk_save *save, int *error
         return err_set(ERR_STORAGE, "%s: cannot save: %s", journal->file.path, strerror(*error));
     transaction->end.number++;
     journal_apply(journal, transaction);
+    CHECK(journal->last_index + 1 == first + save->count);
     if (save->skip_sync) return ERR_OK; /* a power failure may undo this transaction */
     atomic_store_explicit(journal->last_complete,
                           journal_complete_encode(transaction->end.number - 1),
@@ -233,11 +239,13 @@ static err_t journal_write(void *state, const struct disk_save *save, int *error
 static const struct record_location *find_record(const struct record_list *records, uint64_t index)
 {
     size_t low = records->first, high = records->end;
+    CHECK(low < high);
     while (high - low > 1) {
         size_t middle = low + (high - low) / 2;
         if (records->items[middle].first_index <= index) low = middle;
         else high = middle;
     }
+    CHECK(index - records->items[low].first_index < records->items[low].count);
     return &records->items[low];
 }
 

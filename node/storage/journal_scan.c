@@ -56,6 +56,7 @@ bool journal_record_valid(const struct journal *journal, uint64_t position, cons
 
 void journal_records_add(struct record_list *records, struct record_location record)
 {
+    CHECK(record.count > 0);
     if (records->end == records->capacity && records->first > records->capacity / 2) {
         records->end -= records->first;
         memmove(records->items, records->items + records->first,

@@ -22,6 +22,8 @@ void log_cache_init(struct log_cache *cache, uint64_t last_index)
 static void remove_entry(struct log_cache *cache, uint64_t index)
 {
     struct entry *entry = entry_slot(cache, index);
+    CHECK(entry->data != NULL);
+    CHECK(cache->bytes >= entry->bytes + ENTRY_OVERHEAD);
     cache->bytes -= entry->bytes + ENTRY_OVERHEAD;
     /* The cache owns the data, which is const only for readers. */
     free((void *)(uintptr_t)entry->data);
@@ -31,6 +33,7 @@ static void remove_entry(struct log_cache *cache, uint64_t index)
 void log_cache_free(struct log_cache *cache)
 {
     log_cache_truncate(cache, cache->first_index);
+    CHECK(cache->bytes == 0);
     free(cache->slots);
     cache->slots = NULL;
 }

@@ -163,6 +163,7 @@ err_t snapshot_file_load(struct snapshot_file *file, uint64_t cluster, bool is_c
 {
     const struct snapshot_footer *footer = &file->footer;
     const char *path = file->file.path;
+    CHECK(file->bytes == NULL);
     err_t err = footer_load(file);
     if (err != ERR_OK) return err;
     if (footer->format != SNAPSHOT_FORMAT)
@@ -284,6 +285,7 @@ static int copy_base(const struct snapshot_write *write)
 {
     const struct snapshot_file *base = write->base;
     int fd = write->file->fd;
+    if (base != NULL) CHECK(base->file.fd != fd); /* the old snapshot must survive a crash (P1) */
     if (ftruncate(fd, 0) != 0) return errno;
     if (base == NULL) return 0;
     if (!is_sparse(base)) return write_in_parts(write, base->bytes, base->footer.bytes);
@@ -342,6 +344,8 @@ int snapshot_file_write(const struct snapshot_write *write, const struct snapsho
     int fd = write->file->fd, error = copy_base(write);
     memcpy(footer.magic, MAGIC, sizeof(MAGIC));
     if (error == 0) error = change_database(write, changes, &footer.bytes);
+    /* the receiver requires that the last chunk contains the whole footer */
+    CHECK(footer.bytes % SNAPSHOT_FOOTER_BYTES == 0);
     if (error == 0 && ftruncate(fd, (off_t)footer.bytes) != 0) error = errno;
     if (error == 0 && write->durable) error = write_in_parts(write, NULL, footer.bytes);
     if (error == 0) error = database_checksum(fd, footer.bytes, &footer.database_checksum);

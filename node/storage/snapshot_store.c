@@ -70,6 +70,7 @@ static void acquire_file(struct store *store, uint32_t file)
 {
     if (file == NO_FILE) return;
     pthread_mutex_lock(&store->mutex);
+    CHECK(store->user_count[file] > 0); /* a file without users may have been cleared (SS1) */
     store->user_count[file]++;
     pthread_mutex_unlock(&store->mutex);
 }
@@ -122,6 +123,8 @@ static int make_newest(struct store *store, uint32_t file)
 {
     if (snapshot_file_load(&store->files[file], store->config.cluster, true, NULL) != ERR_OK)
         return EIO;
+    /* after a restart, store_load() chooses the file with the highest number */
+    CHECK(store->files[file].footer.number == store->number + 1);
     acquire_file(store, file); /* the file has two users, `newest` and `current` */
     release_file(store, store->newest);
     store->newest = file;
@@ -227,6 +230,7 @@ static bool clear_unused_file(struct store *store)
     uint32_t file = 0;
     while (file != NO_FILE && !store->must_clear[file]) file++;
     if (file == NO_FILE) return false;
+    CHECK(store->user_count[file] == 0); /* (SS1) */
     store->must_clear[file] = false;
     pthread_mutex_unlock(&store->mutex);
     clear_file(&store->files[file]);
@@ -378,6 +382,7 @@ static err_t store_read_chunk(void *state, uint32_t follower, uint64_t offset,
     }
     if (!store->is_sending[follower]) return ERR_EMPTY;
     const struct snapshot_file *file = &store->files[store->sending[follower]];
+    CHECK(file->bytes != NULL); /* (P3) */
     uint64_t total = file->footer.bytes + SNAPSHOT_FOOTER_BYTES;
     if (offset >= total) return ERR_EMPTY;
     uint64_t length = MIN_OF(total - offset, SNAPSHOT_CHUNK_BYTES);
