@@ -1,5 +1,7 @@
 /* tests/peer_soak_test.c - random schedules for whole peers: safety holds and clients get correct
- * replies. After the faults end, all peers agree.
+ * replies. After the faults end, all peers agree. Unlike plans and their seeds, it also covers
+ * disks that fail only reads, crashes between two sends, faults on the clients' links, floods of
+ * proposals, and small replication windows.
  *   peer_soak_test            runs the whole test
  *   peer_soak_test SEED [N]   runs N seeds starting with SEED, until one fails
  */
