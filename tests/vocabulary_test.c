@@ -46,6 +46,11 @@ static const struct row {
     { "bool is_by_hand;", "manual" },
     { "struct recipe recipe;", "history_options" },
     { "case TRACE_TAKEN: break;", "trace_received" },
+    { "struct note *next;", "trace_event" },
+    { "hand_deliver();", "manual" },
+    { "bool in_hand;", "manual" },
+    { "struct tail *cache;", "log_cache" },
+    { "/* Add the entry to the ledger. */", "oracle" },
     { "bool judged;", "checker" },
 };
 
