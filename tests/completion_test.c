@@ -113,6 +113,9 @@ static void fish_completes_each_line(void **state)
         " for line in (string split \\n -- $LINES);"
         " begin; complete -C $line; or echo; end | cut -f 1 | LC_ALL=C sort | paste -sd \" \";"
         " end'");
+    const char *output = run_shell("fish --no-config -c 'ringside completion fish | source;"
+                                   " complete -C \"ringside sim --log=/dev/nul\"'");
+    assert_non_null(strstr(output, "--log=/dev/null"));
 }
 
 /* In an interactive zsh, Tab completes a command, which can then be run. */

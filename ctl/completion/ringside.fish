@@ -4,7 +4,11 @@ function __ringside_complete
     set -l words (commandline -opc) "$current"
     set -l output ($words[1] completion words $words[2..-1] 2>/dev/null)
     if test "$output" = FILE
-        __fish_complete_path "$current"
+        # the file name may follow --option=
+        set -l option (string match -r -- '^--[^=]*=' "$current")
+        for path in (__fish_complete_path (string replace -r -- '^--[^=]*=' '' "$current"))
+            printf '%s\n' "$option$path"
+        end
     else if set -q output[1]
         string join \n -- $output
     end

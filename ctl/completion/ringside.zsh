@@ -6,6 +6,7 @@ _ringside()
     local -a candidates
     output=$("${words[1]}" completion words "${(@)words[2,CURRENT]}" 2>/dev/null)
     if [[ $output == FILE ]]; then
+        compset -P 1 '--*=' # the file name follows --option=
         _files
     elif [[ -n $output ]]; then
         candidates=("${(@f)output}")
