@@ -10,3 +10,9 @@ root=$PWD
 (cd "$made" && "$root/examples/course/build.sh" "$root/tests/course")
 build/release/ringside grade --node "$made/raft-node" examples/1-election.plan plans/course/b3-no-majority.plan \
     plans/course/c1-restart.plan plans/course/d1-catch-up.plan
+
+# Since 2026, Persister.Copy is named Checkpoint.
+cp -r tests/course "$made/2026"
+sed -i 's/Copy()/Checkpoint()/' "$made/2026/raft/persister.go"
+(cd "$made" && "$root/examples/course/build.sh" 2026)
+build/release/ringside grade --node "$made/raft-node" examples/3-restart.plan

@@ -13,7 +13,12 @@ api=raft tester=raft raft=raft
 [ ! -d raftapi ] || api=raftapi tester=tester1 raft=raft1 # since 2025
 sed "s|api \"6.5840/raft\"|api \"$module/$api\"|; s|tester \"6.5840/raft\"|tester \"$module/$tester\"|
      s|\"6.5840/raft\"|\"$module/$raft\"|; s|\"6.5840/labrpc\"|\"$module/labrpc\"|" "$here/main.go" >"$made/main.go"
+annotator=
+if [ -f tester1/annotator.go ]; then # since 2026, tester.Annotate calls the tester's process, which does not exist here
+    sed 's/rpcc\.RPCMarshall/rpcc != nil \&\& &/' tester1/annotator.go >"$made/annotator.go"
+    annotator=", \"$PWD/tester1/annotator.go\": \"$made/annotator.go\""
+fi
 cat >"$made/overlay.json" <<END
-{"Replace": {"$PWD/raft-node/main.go": "$made/main.go", "$PWD/labrpc/labrpc.go": "$here/labrpc.go"}}
+{"Replace": {"$PWD/raft-node/main.go": "$made/main.go", "$PWD/labrpc/labrpc.go": "$here/labrpc.go"$annotator}}
 END
 go build -overlay "$made/overlay.json" -o "$to/raft-node" ./raft-node

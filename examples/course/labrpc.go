@@ -165,3 +165,13 @@ func MakeServer() *Server                                   { return nil }
 func (*Server) AddService(service *Service)                 {}
 func (*Server) GetCount() int                               { return 0 }
 func MakeService(receiver interface{}) *Service             { return nil }
+
+// Since 2026, the tester also needs these functions.
+
+func Marshall(value interface{}) []byte                                      { return nil }
+func Unmarshall(data []byte, value interface{})                              {}
+func (*Network) LookupEnd(end interface{}) *ClientEnd                        { return nil }
+func (*ClientEnd) SetCall(call interface{})                                  {}
+func (*ClientEnd) Forward(method string, args []byte) ([]byte, bool)         { return nil, false }
+func (*Server) SetDispatch(dispatch interface{})                             {}
+func (*Server) Dispatch(to, method, from string, args []byte) ([]byte, bool) { return nil, false }

@@ -107,9 +107,16 @@ func openDisk(directory string) *disk {
 	return d
 }
 
+func copyOf(persister interface{}) *tester.Persister {
+	if old, isOld := persister.(interface{ Copy() *tester.Persister }); isOld { // before 2026
+		return old.Copy()
+	}
+	return persister.(interface{ Checkpoint() *tester.Persister }).Checkpoint()
+}
+
 // save writes what Raft has persisted since the last call.
 func (d *disk) save() {
-	copied := d.persister.Copy() // the state and the snapshot belong together
+	copied := copyOf(d.persister) // the state and the snapshot belong together
 	now := [2][]byte{copied.ReadRaftState(), copied.ReadSnapshot()}
 	if d.path == "" || bytes.Equal(now[0], d.saved[0]) && bytes.Equal(now[1], d.saved[1]) {
 		return

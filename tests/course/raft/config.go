@@ -18,3 +18,13 @@ func makeNetwork(name, end string, rf *Raft) {
 	net.DeleteServer(name)
 	net.Cleanup()
 }
+
+// Since 2026, the tester also calls these functions.
+func forward(net *labrpc.Network, server *labrpc.Server, name string) {
+	end := net.LookupEnd(name)
+	server.SetDispatch(end.Forward)
+	end.SetCall(func(from, method string, args []byte) ([]byte, bool) {
+		return server.Dispatch(name, method, from, args)
+	})
+	labrpc.Unmarshall(labrpc.Marshall(name), &name)
+}
