@@ -177,6 +177,8 @@ static struct mistake {
     { "a node never stops writing",
       "'s/in node.messages:$/in iter(lambda: (\"n2\", {\"type\": \"x\"}), None):/'", NULL,
       "keeps writing instead of sending `idle`" },
+    { "a node writes idle twice", "'s/^        if is_virtual: .*/        for _ in range(2):/'",
+      NULL, "more than one `idle`" },
     { "a node omits the newline", "'s/\"body\": body}))$/\"body\": body}), end=\"\")/'", NULL,
       "its last line has no newline: {\"src\": \"n1\", \"dest\": \"c0\"" },
     { "a node replies to an unknown client",
