@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define TEMPLATE "examples/raft.py"
 enum { SMALLEST_LINES = 12 };
@@ -227,6 +228,15 @@ static void missing_program_is_reported(void **state)
     assert_null(strstr(output.out, "shrinking"));
 }
 
+static void flood_on_stderr_is_truncated(void **state)
+{
+    UNUSED(state);
+    struct stat status;
+    struct output output = RUN("sim", "--node", "yes | head -c 3000000 >&2", "--seeds", "1..1");
+    assert_int_equal(stat(value_after(output.out, "# stderr of the nodes: "), &status), 0);
+    assert_in_range(status.st_size, 1, 8 << 20);
+}
+
 static void program_must_be_executable(void **state)
 {
     UNUSED(state);
@@ -299,6 +309,7 @@ int main(void)
         IN_SANDBOX_FAILED(first_difference_is_named),
         IN_SANDBOX_FAILED(exception_is_reported),
         IN_SANDBOX_FAILED(missing_program_is_reported),
+        IN_SANDBOX_FAILED(flood_on_stderr_is_truncated),
         IN_SANDBOX_FAILED(program_must_be_executable),
         IN_SANDBOX_FAILED(node_without_virtual_time_is_refused),
     };
