@@ -2,6 +2,7 @@
  * clients, Ringside reports their mistakes, and nothing is left behind. */
 #include "base/exit_code.h"
 #include "base/node_problem.h"
+#include "node/external/child.h"
 #include "node/external/protocol.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
@@ -302,6 +303,28 @@ static void missing_program_is_reported(void **state)
     assert_ptr_equal(strchr(output.err, '\n') + 1, output.err + strlen(output.err));
 }
 
+static bool has_slept(struct node_child *child)
+{
+    child_read_errors(child);
+    uint64_t until_ns = real_now_ns() + 100 * NS_PER_MS;
+    child_wait(child, until_ns);
+    return real_now_ns() >= until_ns;
+}
+
+/* poll() always reports a closed pipe, so child_wait must not watch it. */
+static void wait_sleeps_if_stderr_is_closed(void **state)
+{
+    UNUSED(state);
+    struct node_child *child;
+    const char *line;
+    size_t length;
+    struct child_config config = { .command = "exec 2>&-; echo; sleep 1000" };
+    assert_int_equal(child_start(&config, &child), ERR_OK);
+    WAIT_UNTIL(child_read(child, &line, &length) == CHILD_LINE);
+    WAIT_UNTIL(has_slept(child));
+    child_stop(child);
+}
+
 static void missing_init_ok_is_explained(void **state)
 {
     UNUSED(state);
@@ -378,6 +401,7 @@ int main(void)
         NODE_TEST(grade_reports_each_plan),
         NODE_TEST(plan_that_cannot_run_keeps_the_worst_verdict),
         NODE_TEST(missing_program_is_reported),
+        NODE_TEST(wait_sleeps_if_stderr_is_closed),
         NODE_TEST(missing_init_ok_is_explained),
         NODE_TEST(false_report_is_a_violation),
         NODE_TEST(silence_is_not_reported_after_another_problem),
