@@ -86,6 +86,12 @@ def deaf():
     time.sleep(1000)
 
 
+def deaf_but_writes():
+    while True:
+        send({**HELLO, "dest": "ringside"}, type="state")
+        time.sleep(0.01)
+
+
 def mute():
     pass  # forever() reads all input and answers nothing
 
