@@ -338,6 +338,9 @@ static void missing_init_ok_is_explained(void **state)
 static struct bad dying_nodes[] = {
     { "crashes", "the node exited with code 1: ValueError: this node is broken" },
     { "crashes_in_ruby", "the node exited with code 1: raft.rb:7: no such key (KeyError)" },
+    { "crashes_in_go", "the node exited with code 2: panic: index out of range" },
+    { "crashes_in_rust", "the node exited with code 101: no such key" },
+    { "crashes_in_javascript", "the node exited with code 1: Error: no such key" },
     { "crashes_in_latin_1", "the node exited with code 1: ?[31mcaf? is closed" },
     { "closes_stdout", "the node closed its standard output" },
     { "closes_stdin", "the node closed its standard input" },

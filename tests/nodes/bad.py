@@ -132,6 +132,21 @@ def crashes_in_ruby():
     sys.exit(1)
 
 
+def crashes_in_go():
+    sys.stderr.write("panic: index out of range\n\ngoroutine 1 [running]:\nmain.main()\n\t/raft.go:7 +0x1d\n")
+    sys.exit(2)
+
+
+def crashes_in_rust():
+    sys.stderr.write("thread 'main' panicked at raft.rs:7:5:\nno such key\nnote: run with `RUST_BACKTRACE=1`\n")
+    sys.exit(101)
+
+
+def crashes_in_javascript():
+    sys.stderr.write("Error: no such key\n    at raft.js:7:5\n\nNode.js v20.0.0\n")
+    sys.exit(1)
+
+
 def crashes_in_latin_1():
     sys.stderr.buffer.write(b"\x1b[31mcaf\xe9 is closed\n")
     sys.exit(1)
@@ -163,7 +178,7 @@ if json.loads(init)["body"]["node_id"] == "n2":
     if misbehave in (early, forks, no_init_ok):
         misbehave()
     send(INIT_OK)
-    if misbehave in (crashes, crashes_in_ruby, crashes_in_latin_1, killed, closes_stdin, closes_stdout):
+    if sys.argv[1].startswith(("crashes", "killed", "closes")):
         sys.stdin.readline()  # the cluster has started
     if misbehave not in (early, forks):
         misbehave()
