@@ -223,6 +223,11 @@ static err_t await_start(struct cluster *cluster)
         cluster->children[id].pid = 0;
         exit_reason_describe(cluster->stderr_fd, 0, id, &info, reason, sizeof(reason));
         cluster->stderr_copied = lseek(cluster->stderr_fd, 0, SEEK_END);
+        if (node_files_has_long_log(&cluster->node_files, id)) { /* `reason` has only one line */
+            char logs[PATH_MAX];
+            node_files_keep(&cluster->node_files, logs, sizeof(logs));
+            return err_set(ERR_STORAGE, "peer %u: %s; stderr of the nodes: %s", id, reason, logs);
+        }
         if (cluster->config.data_dir == NULL || strncmp(reason, "signal ", 7) != 0)
             return err_set(ERR_STORAGE, "peer %u: %s", id, reason);
         return err_set(ERR_STORAGE, "peer %u: %s/peer-%u seems to be damaged: %s", id,

@@ -326,6 +326,18 @@ static void wait_sleeps_if_stderr_is_closed(void **state)
     child_stop(child);
 }
 
+/* The error contains only one line of stderr. The rest must not be lost. */
+static void crash_at_the_start_keeps_the_log(void **state)
+{
+    UNUSED(state);
+    char command[600];
+    struct output output = RUN("up", "--headless", "--node", "python3 -c 1/0");
+    assert_contains(output.err, "ZeroDivisionError");
+    snprintf(command, sizeof(command), "grep -q Traceback %s && rm -r $TMPDIR/ringside-nodes-*",
+             value_after(output.err, "; stderr of the nodes: "));
+    assert_int_equal(system(command), 0);
+}
+
 static void missing_init_ok_is_explained(void **state)
 {
     UNUSED(state);
@@ -406,6 +418,7 @@ int main(void)
         NODE_TEST(plan_that_cannot_run_keeps_the_worst_verdict),
         NODE_TEST(missing_program_is_reported),
         NODE_TEST(wait_sleeps_if_stderr_is_closed),
+        NODE_TEST(crash_at_the_start_keeps_the_log),
         NODE_TEST(missing_init_ok_is_explained),
         NODE_TEST(false_report_is_a_violation),
         NODE_TEST(silence_is_not_reported_after_another_problem),
