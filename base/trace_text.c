@@ -72,8 +72,10 @@ static bool out_text_placeholder(struct out *out, const struct trace_event *even
     } else if (strcmp(name, "line") == 0) {
         if (event->extra > 0) out_add(out, " at line %u", event->extra);
     } else if (strcmp(name, "death") == 0) {
-        out_add(out, event->a != 0 ? "signal %llu" : "exit code %llu",
-                U(event->a != 0 ? event->a : event->b));
+        if (event->a == 0 && event->b == BRIDGE_EXIT) out_add(out, "its program failed");
+        else
+            out_add(out, event->a != 0 ? "signal %llu" : "exit code %llu",
+                    U(event->a != 0 ? event->a : event->b));
     } else if (strcmp(name, "message") == 0) {
         if (message_event_decode(event, &message)) message_event_text(&message, text, sizeof(text));
         out_add(out, "%s", text);

@@ -373,6 +373,7 @@ static void death_of_a_node_is_explained(void **state)
     control_do(&cluster.control, "put x 3");
     control_do(&cluster.control, "restart 2");
     assert_int_equal(ringside_down(&cluster), 0);
+    assert_true(count_events("detects that 2 has died: its program failed") > 0);
 }
 
 static void truncated_character_is_deleted(void **state)
