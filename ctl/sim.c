@@ -110,6 +110,8 @@ static err_t check_command_line(struct command_line *line)
         return err_set(ERR_INPUT, "%s requires a single plan, without --seeds", single);
     if (options->json_path != NULL && (!options->has_seeds || plans > 1))
         return err_set(ERR_INPUT, "--json requires --seeds and takes at most one plan");
+    if (shared->node != NULL && shared->bug != NULL)
+        return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
     if (line->has_seed && options->has_seeds)
         return err_set(ERR_INPUT, "--seed and --seeds cannot be combined");
     if (line->shard != NULL && !options->has_seeds)

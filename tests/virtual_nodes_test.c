@@ -237,6 +237,14 @@ static void flood_on_stderr_is_truncated(void **state)
     assert_in_range(status.st_size, 1, 8 << 20);
 }
 
+static void bug_option_is_refused(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", TEMPLATE, "--bug", "1", "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_contains(output.err, "it does not affect --node");
+}
+
 static void program_must_be_executable(void **state)
 {
     UNUSED(state);
@@ -310,6 +318,7 @@ int main(void)
         IN_SANDBOX_FAILED(exception_is_reported),
         IN_SANDBOX_FAILED(missing_program_is_reported),
         IN_SANDBOX_FAILED(flood_on_stderr_is_truncated),
+        IN_SANDBOX_FAILED(bug_option_is_refused),
         IN_SANDBOX_FAILED(program_must_be_executable),
         IN_SANDBOX_FAILED(node_without_virtual_time_is_refused),
     };
