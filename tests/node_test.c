@@ -171,6 +171,16 @@ static void grade_reports_each_plan(void **state)
     json_decref(bad);
 }
 
+/* A correct leader loses a request if it is deposed right after the first election. Here, each
+ * node loses its first request. */
+static void course_plan_survives_a_lost_first_request(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("grade", "--node", "sed -u 2d | tests/nodes/register.py",
+                               "plans/course/a1-first-election.plan");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
 /* The second plan cannot be run, because node n2 does not start. The exit code must still report
  * that the first plan failed. */
 static void plan_that_cannot_run_keeps_the_worst_verdict(void **state)
@@ -420,6 +430,7 @@ int main(void)
         NODE_TEST(missing_program_is_reported),
         NODE_TEST(wait_sleeps_if_stderr_is_closed),
         NODE_TEST(crash_at_the_start_keeps_the_log),
+        NODE_TEST(course_plan_survives_a_lost_first_request),
         NODE_TEST(missing_init_ok_is_explained),
         NODE_TEST(false_report_is_a_violation),
         NODE_TEST(silence_is_not_reported_after_another_problem),
