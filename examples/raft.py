@@ -240,6 +240,7 @@ def report(node, reported):
 
 def main():
     """Run a node: read messages from standard input, and write messages to standard output."""
+    sys.stdout.reconfigure(write_through=False)  # buffer the output even with PYTHONUNBUFFERED
     wait_s = None
     while True:
         src, body = read_message(wait_s)
