@@ -41,6 +41,7 @@ enum topic topic_find(const char *name);
  *   {entries}, {clients}                   "entry 3", "a client" or "entries 3..5", "clients"
  *   {timeout}                              " after 170 ms without a leader" (c), or "" if the
  *                                          election was requested
+ *   {sender}                               " (message from peer 2)", or "" if that is unknown
  *   {vote}                                 "its own vote" or "vote from 2"
  *   {votes}                                ": 3 of 5 votes suffice", or "" if that is unknown
  *   {death}                                "signal 9", or "exit code 1" if there was no signal
@@ -57,7 +58,7 @@ enum topic topic_find(const char *name);
     X(BECAME_FOLLOWER, TERM, "becomes follower in term {term}")                                    \
     X(BECAME_CANDIDATE, VOTE, "becomes candidate in term {term}{timeout}, and votes for itself")   \
     X(BECAME_LEADER, LEAD, "becomes leader of term {term}{votes}")                                 \
-    X(TERM_SEEN, TERM, "updates term from {a} to {term} (message from peer {other})")              \
+    X(TERM_SEEN, TERM, "updates term from {a} to {term}{sender}")                                  \
     X(STEPPED_DOWN, LEAD, "steps down as leader of term {a}: peer {other} has term {term}")        \
     X(LEADER_KNOWN, LEAD, "follows {other}, leader of term {term}")                                \
     X(VOTE_GRANTED, VOTE, "votes for {other} in term {term}")                                      \

@@ -2,6 +2,7 @@
  * clients, Ringside reports their mistakes, and nothing is left behind. */
 #include "base/exit_code.h"
 #include "base/node_problem.h"
+#include "base/trace_text.h"
 #include "node/external/child.h"
 #include "node/external/protocol.h"
 #include "tests/harness/control.h"
@@ -348,6 +349,16 @@ static void crash_at_the_start_keeps_the_log(void **state)
     assert_int_equal(system(command), 0);
 }
 
+/* A node can report a new term although it has not read a message. */
+static void unknown_sender_is_not_named(void **state)
+{
+    UNUSED(state);
+    char text[100];
+    struct trace_event event = { .kind = TRACE_TERM_SEEN, .term = 1 };
+    trace_event_text(&event, text, sizeof(text));
+    assert_string_equal(text, "updates term from 0 to 1");
+}
+
 static void missing_init_ok_is_explained(void **state)
 {
     UNUSED(state);
@@ -431,6 +442,7 @@ int main(void)
         NODE_TEST(wait_sleeps_if_stderr_is_closed),
         NODE_TEST(crash_at_the_start_keeps_the_log),
         NODE_TEST(course_plan_survives_a_lost_first_request),
+        NODE_TEST(unknown_sender_is_not_named),
         NODE_TEST(missing_init_ok_is_explained),
         NODE_TEST(false_report_is_a_violation),
         NODE_TEST(silence_is_not_reported_after_another_problem),
