@@ -1,6 +1,6 @@
 #!/bin/sh
-# tests/campaign.sh RINGSIDE SECONDS - test for SECONDS. For half of this time, run new seeds with Ringside's own Raft
-# and with examples/raft.py. Then explore larger clusters, run the plans on real processes, and fuzz. Run by `make
+# tests/campaign.sh RINGSIDE SECONDS - test for about SECONDS. Run new seeds with Ringside's own Raft, and 10,000 seeds
+# per hour with examples/raft.py. Then explore larger clusters, run the plans on real processes, and fuzz. Run by `make
 # campaign`. Prints each failure with its seed and a shrunk plan, and exits with 1 if there was any.
 ringside=$1
 seconds=$2
@@ -10,11 +10,12 @@ verdict=0
 share() { echo $((seconds * $1 / 100)); }
 step() { echo "== $1 ($2 s)"; }
 
-step "seeds from $first on" "$(share 40)"
-"$ringside" sim --seeds "$first..$((first + 100000000))" --for "$(share 40)s" --all || verdict=1
+step "seeds from $first on" "$(share 25)"
+"$ringside" sim --seeds "$first..$((first + 100000000))" --for "$(share 25)s" --all || verdict=1
 
-step "the same with the nodes of examples/raft.py" "$(share 10)"
-"$ringside" sim --node examples/raft.py --seeds "$first..$((first + 100000000))" --for "$(share 10)s" --all || verdict=1
+seeds=$((seconds * 10000 / 3600))
+echo "== $seeds seeds with the nodes of examples/raft.py"
+"$ringside" sim --node examples/raft.py --seeds "$first..$((first + seeds - 1))" --all || verdict=1
 
 step "exploration" "$(share 20)"
 for bounds in "-n 2 --timeouts 4 --proposals 3 --crashes 2" "-n 3 --crash-before-save" "-n 3 --noop --proposals 2" "-n 4 --drops 0 --crashes 0"; do
