@@ -407,7 +407,7 @@ static void lesson_pages_can_be_turned_back(void **state)
     struct view *view = new_view(live, true);
     live->recording = rebuilt;
     live->lesson = (struct lesson_page){
-        .number = 2, .count = 10, .title = "a \x01 title", .pane = PANE_CLUSTER
+        .page = 3, .pages = 7, .time_ns = 5, .title = "a \x01 title", .pane = PANE_CLUSTER
     };
     for (uint64_t position = 0; position < 300; position++) {
         struct trace_event event;
@@ -428,7 +428,8 @@ static void lesson_pages_can_be_turned_back(void **state)
     assert_true(view->past && view->at == 199);
     char *frame = frame_text(live, view, 80, 24);
     assert_non_null(strstr(frame, "saying 2"));
-    assert_non_null(strstr(frame, "1 back"));
+    assert_non_null(strstr(frame, "2/7"));
+    assert_int_equal(view->playing.time_ns, 5);
     free(frame);
     /* on the first page, pressing Backspace twice restarts the previous part */
     type_keys(view, live, "\x7f\x7f");

@@ -167,7 +167,7 @@ void paint_entries(const struct area *area, const struct model *model, const str
     uint64_t last = view->entry == 0 ? entries_newest(model) : model->cluster.log_end;
     struct area list = area_part(area, 1, 0, area->rows - 1, area->columns);
     if (index == 0) {
-        put_text(area, 0, 1, INK_QUIET, "all logs are empty");
+        put_text(area, 0, 1, INK_QUIET, "no log entries to show");
         return;
     }
     paint_titles(area, model);

@@ -92,6 +92,8 @@ static void add_verb(struct key_bar *bar, enum verb verb)
     char shown[2] = { row->key, '\0' }, command[64];
     struct hit hit = { HIT_KEY, (unsigned char)row->key, 0 };
     if (!is_useful(verb, &bar->model->cluster, view_targets(bar->view))) return;
+    bool has_user_nodes = bar->model->output[1].path[0] != '\0';
+    if (verb == VERB_TIMEOUT_NOW && has_user_nodes) return; /* they have their own timers */
     bool has_target = (verb == VERB_CUT || verb == VERB_PARTITION) &&
                       verb_keys_command(bar->view, bar->model, verb, command, sizeof(command));
     add_hint(bar, shown, has_target ? command : verb == VERB_PUT ? "write" : row->word, hit);

@@ -256,7 +256,7 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
     int x = beside ? 1 : LABEL, y = 1;
     choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);
-    if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "all logs are empty");
+    if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
         if (!beside) put_peer(area, y, model, view, id);

@@ -105,9 +105,7 @@ static void paint_nothing(const struct area *area, const struct model *model,
                           const struct view *view)
 {
     if (model->past) paint_past(area, model, view);
-    else
-        put_text(area, 0, 1, INK_QUIET,
-                 "no messages are held and no timers are running; restart or resume a peer");
+    else put_text(area, 0, 1, INK_QUIET, "no message is held, and no peer reports a running timer");
 }
 
 void paint_pending(const struct area *area, const struct model *model, const struct view *view)

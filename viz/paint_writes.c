@@ -15,7 +15,7 @@ int writes_rows(const struct view *view)
 static void paint_write(const struct area *area, int y, const struct write *write)
 {
     static const enum ink inks[] = { [WRITE_WAITS] = INK_WARN,
-                                     [WRITE_DOOMED] = INK_BAD,
+                                     [WRITE_CONFLICTS] = INK_BAD,
                                      [WRITE_UNANSWERED] = INK_WARN,
                                      [WRITE_DONE] = INK_GOOD,
                                      [WRITE_FAILED] = INK_BAD };

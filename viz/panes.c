@@ -44,7 +44,7 @@ const struct pane_row pane_rows[PANE_COUNT] = {
                    .hints = "dz" },
     [PANE_FAULTS] = { .function_key = 10,
                       .columns = 64,
-                      .rows = 16,
+                      .rows = SLIDER_COUNT + 1,
                       .paint = paint_faults,
                       .move_selection = sliders_move,
                       .hints = "()om" },

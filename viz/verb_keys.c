@@ -17,8 +17,10 @@ static const struct {
     { 'i', VERB_ISOLATE }, { 'h', VERB_HEAL },        { 'l', VERB_DROP },
 };
 
-bool verb_keys_fill(const struct view *view, const struct model *model, const char *line,
-                    char *text, size_t size)
+/* Insert the selection into the line of a verb (fault/command.h). Return false if the line needs
+ * something that is not selected. */
+static bool fill_line(const struct view *view, const struct model *model, const char *line,
+                      char *text, size_t size)
 {
     struct out out = { .text = text, .size = size };
     struct pending held = { 0 };
@@ -45,7 +47,7 @@ bool verb_keys_command(const struct view *view, const struct model *model, enum 
     bool cut = verb == VERB_CUT && view->link_to != 0 &&
                model->cluster.link[view->selected][view->link_to].rule.cut != 0;
     const char *line = cut ? "heal cuts %u > %o" : verb_rows[verb].line;
-    return line != NULL && verb_keys_fill(view, model, line, text, size);
+    return line != NULL && fill_line(view, model, line, text, size);
 }
 
 /* If this is the old key of a verb, show the new one. */

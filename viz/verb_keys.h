@@ -6,10 +6,6 @@
 
 #include "viz/view.h"
 
-/* Insert the selection into the line of a verb (fault/command.h). Return false if the line needs
- * something that is not selected. */
-bool verb_keys_fill(const struct view *view, const struct model *model, const char *line,
-                    char *text, size_t size);
 /* Write the command that the key of `verb` would send now. Return false if the key opens the
  * prompt. */
 bool verb_keys_command(const struct view *view, const struct model *model, enum verb verb,

@@ -17,16 +17,16 @@ async function unpack(text) {
 
 /* The format is described in page.c. An empty row is the same as in the previous frame. */
 function readRecordings(text) {
-  let rows = [], said = "", lesson = null, begin = 0;
+  let rows = [], lastCaption = "", lesson = null, begin = 0;
   text.split("\v").forEach((part, i) => {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, ...lines] = frame.split("\n");
       const [time, at, mark, row, event, caption, title, text] = head.split("\t");
       rows = lines.map((line, y) => line || rows[y]);
-      said = text ? "" : caption || said;
+      lastCaption = text ? "" : caption || lastCaption;
       if (text) lesson = { title, text };
-      frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: said,
+      frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption,
         lesson, rows, part: diagrams.length });
     }
     begin = frames.at(-1).at + 1000;

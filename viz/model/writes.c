@@ -16,7 +16,7 @@ static const uint64_t KEEP_NS = 15 * NS_PER_S; /* time for which the outcome of 
 static bool has_open_write(const struct writes *writes)
 {
     for (uint32_t i = 0; i < WRITES; i++)
-        if (writes->write[i].visible && writes->write[i].state <= WRITE_DOOMED) return true;
+        if (writes->write[i].visible && writes->write[i].state <= WRITE_CONFLICTS) return true;
     return false;
 }
 
@@ -121,7 +121,7 @@ static void describe_waiting(struct write *write, const struct cluster_state *cl
     const char *reason = "";
     if (copies >= needed) reason = cluster->leader == 0 ? " for a leader" : " for replies";
     if (write->index == 0) describe_unstored(&out, write, cluster);
-    else if (write->state == WRITE_DOOMED)
+    else if (write->state == WRITE_CONFLICTS)
         out_add(&out, "will be lost: the new leader has other entries");
     else {
         out_add(&out, "waiting%s: entry %llu is on %u of %u peers", reason, U(write->index), copies,
@@ -182,7 +182,7 @@ static void update(struct write *write, const struct model *model)
         snprintf(write->status, sizeof(write->status),
                  "lost: a new leader replaced its uncommitted entry %llu", U(index));
     } else {
-        write->state = conflict && has_one_peer ? WRITE_DOOMED : WRITE_WAITS;
+        write->state = conflict && has_one_peer ? WRITE_CONFLICTS : WRITE_WAITS;
         describe_waiting(write, cluster);
     }
 }
@@ -193,7 +193,7 @@ void writes_update(struct writes *writes, const struct model *model)
         struct write *write = &writes->write[i];
         if (write->line[0] == '\0') continue;
         uint64_t age_ns = model->now_ns - MIN_OF(write->changed_ns, model->now_ns);
-        if (write->state == WRITE_WAITS || write->state == WRITE_DOOMED) {
+        if (write->state == WRITE_WAITS || write->state == WRITE_CONFLICTS) {
             write->visible = write->visible || age_ns >= SHOW_AFTER_NS;
             update(write, model);
         } else if (!write->visible || age_ns >= KEEP_NS) *write = (struct write){ 0 };

@@ -14,10 +14,10 @@
 #include "viz/model/model.h"
 
 enum { WRITES = 8 };
-enum write_state { WRITE_WAITS, WRITE_DOOMED, WRITE_UNANSWERED, WRITE_DONE, WRITE_FAILED };
+enum write_state { WRITE_WAITS, WRITE_CONFLICTS, WRITE_UNANSWERED, WRITE_DONE, WRITE_FAILED };
 struct write {
     char line[48]; /* the command, such as "put color red on 1"; "": this place is free */
-    /* WRITE_DOOMED: the write will be lost when the peers can communicate again
+    /* WRITE_CONFLICTS: the write will be lost when the peers can communicate again
      * WRITE_UNANSWERED: the client has given up, but a peer may still store the write */
     enum write_state state;
     /* what has happened to the write so far, such as "waiting: entry 4 is on 2 of 5 peers, but
