@@ -47,7 +47,7 @@ struct operation {
     /* true if a cas replaced the value, or if a del found the key (see done_known) */
     bool done;
     bool done_known; /* true if the history says whether a del found the key */
-    uint8_t peer;    /* the peer that answered; 0: unknown. Files do not contain it */
+    uint8_t peer;    /* the peer that answered; 0: unknown. Not saved in files */
     uint32_t line;   /* line number in the file; 0 if the operation was recorded in memory */
 };
 struct history {

@@ -36,7 +36,7 @@ struct linearizable_limits {
 struct linearizable_result {
     enum linearizable_verdict verdict;
     const char *key; /* the key that caused the verdict NO or UNDECIDED, or NULL */
-    /* if the verdict is NO: the simple reason, if there is one; it points into the history */
+    /* if the verdict is NO: the impossible answer, if one was found; points into the history */
     struct reason reason;
     /* if the verdict is NO: the counterexample, as indexes sorted by call; the caller frees it */
     size_t *counterexample;

@@ -66,8 +66,8 @@ struct safety {
     struct leadership *committing; /* the newest leadership that has committed an entry */
     /* the newest APPLIED event for each index, at index % SAFETY_APPLIED_MAX */
     struct trace_event *applied;
-    /* the known log ends: those of two terms for each index. The first one is at 2 * (index %
-     * SAFETY_STORED_MAX) */
+    /* Events that show where a log ended, for the Log Matching check. Each index has two slots, for
+     * different terms, starting at 2 * (index % SAFETY_STORED_MAX). */
     struct trace_event *stored;
     struct observed_peer peers[PEER_MAX + 1];
     peer_set writing; /* peers whose newest events are not durable yet (Y4) */

@@ -27,7 +27,8 @@ void tap_yaml_text(struct tap *tap, const char *key, const char *text);
 /* Write a list with one item for each line of `text`. */
 void tap_yaml_lines(struct tap *tap, const char *key, const char *lines);
 void tap_yaml_number(struct tap *tap, const char *key, uint64_t value);
-/* Write a counter. After a failure, omit a 0 on a terminal, so that the reason stays visible. */
+/* Write a counter. After a failure, omit zero counters on a terminal, so that the reason does not
+ * scroll off the screen. */
 void tap_yaml_count(struct tap *tap, const char *key, uint64_t count);
 void tap_yaml_null(struct tap *tap, const char *key); /* a member without a value */
 void tap_yaml_end(struct tap *tap);

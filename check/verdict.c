@@ -18,7 +18,7 @@ struct report {
 
 /* Write a value as a single word. Long values are shortened. Unprintable characters are escaped,
  * because the output can be a terminal. Values such as "c3-1;" are quoted, because their
- * punctuation would look like a part of the sentence. */
+ * punctuation would look like part of the sentence. */
 static void write_text(FILE *file, const char *text)
 {
     char begin[VALUE_SHOWN + 1], word[4 * VALUE_SHOWN + 3];

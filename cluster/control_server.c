@@ -18,8 +18,8 @@ enum { READ_BYTES = 65536, KEEP_BYTES = 1 << 20, ACCEPTS_MAX = 64 };
 /* Maximum number of requests from one connection that can wait for peers at the same time. All
  * connections share the supervisor's client, which has room for CLIENT_OUTSTANDING_MAX. */
 enum { SENT_MAX = 64 };
-/* Number of descriptors that a running cluster may open in addition to a pidfd for each peer and a
- * file for each load client: recordings, traces and a connection that is refused. */
+/* Descriptors reserved for recordings, traces and refusing a connection. Each peer's pidfd and each
+ * load client's file are counted separately. */
 enum { SPARE_DESCRIPTORS = 16 };
 static const uint64_t ACCEPT_AGAIN_NS = 100 * NS_PER_MS;
 

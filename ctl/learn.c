@@ -183,7 +183,7 @@ int learn_main(int argc, char **argv)
     const struct option_row rows[] = {
         { "list", 0, NULL, "list the lessons", .flag = &lists },
         { "headless", 0, NULL,
-          "open no dashboard: record lesson N or all lessons for --html or --cast, or else run "
+          "skip the dashboard: record lesson N or all lessons with --html or --cast, or else run "
           "them as tests (TAP 14)",
           .flag = &learn.is_headless },
         name_option_row("name of the cluster (default: learn)", &learn.dashboard.name),

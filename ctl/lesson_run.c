@@ -15,7 +15,7 @@
 
 /* The clock's rate after the reader has pressed Enter while the lesson runs. */
 enum { FAST_PPM = 4 * PPM };
-/* Real time in which the peers can finish their turns before a page is recorded. */
+/* Real time allowed for the peers to finish their turns before a page is recorded. */
 static const uint64_t SETTLE_NS = NS_PER_S / 5;
 
 struct running_lesson {
@@ -84,8 +84,8 @@ static void run_page(struct running_lesson *lesson)
     publish_page(lesson);
 }
 
-/* Return true if the reader has continued. If so, restart the clock if necessary, but keep it at
- * the current time until limit_clock has seen the next step. */
+/* Return true if the reader has turned the page. In that case, restart a stopped clock, but hold it
+ * at the current time until limit_clock has seen the next step. */
 static bool has_continued(struct running_lesson *lesson)
 {
     if (lesson->reader.continued == lesson->continued) return false;

@@ -13,7 +13,7 @@ struct lesson_config {
     struct dashboard_options dashboard;
     uint32_t number; /* number of the lesson, from 1 */
     const struct lesson_part *part;
-    bool is_headless; /* open no dashboard, and continue as soon as a page is recorded */
+    bool is_headless; /* skip the dashboard, and continue as soon as a page is recorded */
     bool is_first;    /* this is the very first part, so Backspace has no part to return to */
     const char *enter_label; /* what the Enter key does at the end, such as "next lesson" */
 };

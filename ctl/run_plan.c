@@ -17,7 +17,7 @@ struct summary {
     uint64_t duration_ms, missed;
     uint64_t counts[RUN_COUNT_COUNT];
     struct interpreter_result result;
-    uint64_t stall_ms; /* the longest time for which the supervisor did not run */
+    uint64_t stall_ms; /* the supervisor's longest stall */
     bool stalled;      /* the longest stall was long enough to cause an election */
     struct artifacts artifacts;
 };
@@ -85,7 +85,7 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
     return err;
 }
 
-/* Print the unnamed trace to a file that is kept. */
+/* Save the temporary trace as text in a permanent file. */
 static void save_trace(FILE *trace, uint32_t peers, char path[ARTIFACT_PATH])
 {
     FILE *file = artifact_open("trace", ".log", path);

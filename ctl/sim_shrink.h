@@ -7,7 +7,7 @@
 
 #include "sim/runner.h"
 
-/* Shrink the plan `text`, which failed with the outcome `failed` when the peers of `config` ran it.
+/* Shrink the plan `text`, whose outcome under `config` was `failed`.
  * `until_ns` is the real time at which the search ends, or TIME_NEVER. Return the smallest plan,
  * which the caller frees. */
 char *sim_shrink(const struct runner_config *config, const char *text,

@@ -51,7 +51,8 @@ void kv_table_each(const struct kv_table *table, enum record_kind kind,
                    bool (*each)(void *context, struct bytes key, struct bytes value),
                    void *context);
 
-/* End the current generation. `changes` contains it until kv_table_thaw. */
+/* Freeze the changes made so far, and start a new generation. The caller can read the frozen
+ * changes through `changes` until it calls kv_table_thaw. */
 void kv_table_freeze(struct kv_table *table, struct snapshot_changes *changes);
 /* Discard the frozen generation, which is now in the snapshot. */
 void kv_table_thaw(struct kv_table *table);

@@ -371,7 +371,7 @@ static void begin_update(struct peer *peer)
     peer->update.save_log_from = from;
 }
 
-/* Report that the kill point is reached if the commit index has changed since *known. No message
+/* Trigger the kill point if the commit index differs from *known. No message
  * has announced the new index yet. */
 static void reach_commit_kill_point(struct peer *peer, uint64_t *known)
 {

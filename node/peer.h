@@ -106,7 +106,7 @@ struct peer {
     /* time at which to write that snapshot again; 0: there was no error */
     uint64_t snapshot_retry_ns;
     bool compact_fully;         /* true if the next snapshot also deletes cached entries */
-    struct log_sum writing_sum; /* sum of the entries in the snapshot that is being written */
+    struct log_sum writing_sum; /* log_sum of the snapshot that is being written */
     struct sent_snapshot {      /* for each follower, the snapshot that is being sent to it */
         uint64_t last_index;    /* last entry that the snapshot includes; 0: none */
         uint64_t chunk_ns;      /* time at which the last chunk was sent */
@@ -114,7 +114,7 @@ struct peer {
     /* how much of the leader's snapshot had arrived at the last trace event, in tenths */
     uint64_t received_tenths;
     bool snapshot_wanted;    /* true if a user has requested a snapshot as soon as possible */
-    bool snapshot_requested; /* true if snapshot_client waits until the snapshot is written */
+    bool snapshot_requested; /* true if snapshot_client is waiting for the snapshot */
     struct pending_reply snapshot_client;
     /* buffer for entries that are read from disk or collected for a message */
     struct wire_scratch *scratch;

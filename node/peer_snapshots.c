@@ -9,7 +9,7 @@ enum { LOGS_PER_STATE = 2 };
 
 /* ---- take ---- */
 
-/* A position in the log, and the sum of all entries up to it. */
+/* A position in the log, and the log_sum of the entries up to it. */
 struct position {
     struct entry_id last;
     struct log_sum sum;

@@ -124,7 +124,7 @@ static void check_stable(struct machine *machine, const struct trace_event *even
     if (!leader->up || leader->peer.raft.role != LEADER || leader == machine) return;
     if (leader->paused_ns > world->now_ns) return;
     oracle_report(&world->oracle, "ST",
-                  "peer %u times out in term %llu after %llu ms without faults under leader %u",
+                  "peer %u times out in term %llu despite %llu fault-free ms under leader %u",
                   machine->id, U(event->term), U((world->now_ns - since_ns) / NS_PER_MS),
                   leader->id);
 }

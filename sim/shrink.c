@@ -24,7 +24,7 @@ struct shrink {
     /* number of seeds to try for each candidate plan, beginning with the plan's own seed */
     uint32_t seeds;
     char *text;    /* the smallest plan so far */
-    uint64_t hash; /* hash of the run with `text` */
+    uint64_t hash; /* hash of the run that `text` produces */
 };
 
 static bool parse_plan(const char *text, struct plan *plan)

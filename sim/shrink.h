@@ -13,9 +13,9 @@
 
 #include "sim/runner.h"
 
-/* Shrink `text`, a plan that ended with `failed` when `config` ran it. `correct` runs plans on
- * correct Raft; it is NULL if Ringside itself has the bug. Return the plan as text; the caller
- * frees it. */
+/* Shrink the plan `text`, whose outcome under `config` was `failed`. `correct` is a configuration
+ * with a correct Raft, or NULL if Ringside itself has the bug. Return the smallest plan as text;
+ * the caller frees it. */
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
                   const char *text, const struct sim_outcome *failed, uint32_t runs_max);
 

@@ -19,7 +19,7 @@ struct snapshot_stream { /* a snapshot that is being sent or received */
 };
 struct pending_work { /* a write in progress, which ends at due_ns */
     struct snapshot_result result;
-    struct snapshot *next; /* becomes the current snapshot; NULL: it does not change */
+    struct snapshot *next; /* the new snapshot, or NULL to keep the current one */
     uint64_t due_ns;
 };
 struct snapshot_memory {

@@ -34,7 +34,7 @@ static struct {
     long seen;      /* number of writes since this struct was initialized */
 } fault;
 
-/* Return how the current write must fail, if at all. */
+/* Return the failure to inject into the current write, if any. */
 static enum failure next_failure(void)
 {
     long nth = fault.seen++;

@@ -78,7 +78,7 @@ static bool shows(const char *frame, const char *word, size_t length)
     return false;
 }
 
-/* Return true on the last page if `mark` is a key or a command that the reader can try. */
+/* Return true if this is the last page and `mark` is a key or a command that the reader can try. */
 static bool can_be_tried(const struct walk *walk, const char *mark, size_t length)
 {
     char text[96];

@@ -202,8 +202,8 @@ static void events_are_never_torn(void **state)
     with_a_thread(write_events, read_events);
 }
 
-/* The sender and the sleeper start each round together. The sleeper then waits for a varying short
- * time, so that the sender's few instructions run at the same time as each of the sleeper's. */
+/* The sender and the sleeper start each round together. The sleeper then waits for a short, varying
+ * time, so that over many rounds the sender races with each of the sleeper's instructions. */
 static void dawdle(uint64_t round)
 {
     for (volatile uint64_t i = round * 0x9e3779b97f4a7c15ull >> 56; i > 0; i--) continue;

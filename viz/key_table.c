@@ -1,4 +1,4 @@
-/* viz/key_table.c - the keys, their help, and a search by key. */
+/* viz/key_table.c - the table of keys, with help texts and lookup by key. */
 #include "viz/key_table.h"
 
 #include <ncursesw/curses.h>

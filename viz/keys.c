@@ -1,4 +1,4 @@
-/* viz/keys.c - a key changes the view or prepares a command. */
+/* viz/keys.c - handles key presses, which change the view or prepare a command. */
 #include "viz/keys.h"
 
 #include "viz/cursor.h"

@@ -132,7 +132,7 @@ const char *text_rule(const struct link_rule *rule, char *text, size_t size);
 
 /* Return the color of a peer: by its state if it is dead or paused, otherwise by its role. */
 enum ink peer_ink(const struct model *model, uint32_t peer);
-/* Return the same color as a background. */
+/* Return the peer's color as a background color. */
 enum ink badge_ink(const struct model *model, uint32_t peer);
 
 /* Draw a peer's number in columns 1 and 2, and symbols in front of it if it is selected or marked.
@@ -192,7 +192,7 @@ void paint_first_help(const struct layout *layout, const struct model *model,
 void paint_help(const struct area *area, const struct view *view);
 /* Draw the keys that are useful at the moment. */
 void paint_keys(const struct layout *layout, const struct model *model, const struct view *view);
-/* Draw the prompt or a message, if there is one. They cover the keys. */
+/* Draw the prompt or a message, if there is one. It hides the key hints. */
 void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view);
 
 /* Erase `window` and draw a whole frame. `hits` receives the mouse targets, or is NULL. */

@@ -251,7 +251,7 @@ static enum ink message_ink(const struct drawn_message *message)
     return message->is_lost ? INK_BAD : ink_of_message(&message->transit->sent);
 }
 
-/* Return true if a message would only make the picture restless at normal speed: an acknowledgment,
+/* Return true if a message would only clutter the picture at normal speed: an acknowledgment,
  * or a heartbeat that cannot arrive. */
 static bool is_noise(const struct circle *circle, const struct transit *transit)
 {
@@ -395,7 +395,7 @@ static bool needs_text(const struct circle *circle, const struct drawn_message *
     return !message->is_lost && !is_heartbeat(sent) && !is_acknowledgment(sent);
 }
 
-/* Draw one label for each link: that of the most important message. While messages move,
+/* Label only the most important message on each link. While messages move,
  * draw no more labels than one broadcast needs. */
 static void paint_texts(const struct circle *circle)
 {

@@ -69,7 +69,7 @@ static void insert_deleted(struct out *out, const struct trace_event *event,
     out_add(out, ")%s", reason);
 }
 
-/* Append the commands that clients proposed, or if entries were deleted, their commands. */
+/* Append the commands of the entries that were proposed or deleted. */
 static void add_commands(struct out *out, const struct trace_event *event,
                          const struct model *model)
 {

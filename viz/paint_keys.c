@@ -183,7 +183,7 @@ static void fill_two_rows(struct key_bar *bar, const struct area *actions)
     add_keys(bar, "P:mDL");
 }
 
-/* Add the keys that move in a recording. */
+/* Add the keys that navigate a recording. */
 static void fill_playback_rows(struct key_bar *bar, const struct area *actions)
 {
     if (actions->rows > 0) {

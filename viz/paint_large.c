@@ -112,7 +112,7 @@ struct block {
     bool only_log; /* the log pane is selected, so the log gets the whole width */
 };
 
-/* Return the column of the terms. It leaves room for most roles. */
+/* Return the column at which a peer's term is drawn. Most role names fit to the left of it. */
 static int term_column(const struct block *block)
 {
     return LEFT + width_of("2 disk error", block->scale);
@@ -207,7 +207,7 @@ static struct area log_area(const struct area *area, int y, const struct block *
                      columns);
 }
 
-/* Return the first index that fits into the area of a log, and get the width of an entry. */
+/* Return the first index that fits in the log area. Also compute the width of an entry. */
 static uint64_t first_entry(const struct area *log, const struct cluster_state *cluster, int *width)
 {
     int digits = snprintf(NULL, 0, "%" PRIu64, cluster->term);
@@ -313,7 +313,7 @@ static void paint_headline(const struct area *area, const struct model *model)
     if (x == LEFT) put_text(area, 2, x, ink, "%s", summary.sentence[0]);
 }
 
-/* Name the columns, and draw the indexes of the entries. */
+/* Draw the column headings and the entry indexes. */
 static void paint_titles(const struct area *area, const struct cluster_state *cluster,
                          const struct block *block)
 {

@@ -275,8 +275,8 @@ static const struct {
 #undef COLUMN_ROW
 };
 
-/* Choose columns by rank until the room is used. Set the widths of the others to 0. Return the
- * total width. */
+/* Choose columns in order of rank until no room is left. Set the widths of the others to 0. Return
+ * the total width. */
 static int fit(int room, int widths[COLUMN_COUNT])
 {
     int used = LABEL;
@@ -285,7 +285,7 @@ static int fit(int room, int widths[COLUMN_COUNT])
         for (int i = 0; i < COLUMN_COUNT; i++) {
             int width = i == COLUMN_TIMER && room >= ROOMY_COLUMNS ? ROOMY_TIMER : columns[i].width;
             if (columns[i].rank != rank) continue;
-            if (used + width >= room) return used; /* leave a column for the mark of a change */
+            if (used + width >= room) return used; /* leave a column for the change marker */
             widths[i] = width;
             used += width + GAP;
         }

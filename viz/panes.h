@@ -1,4 +1,4 @@
-/* viz/panes.h - the table of panes: function key, drawing function, and what the keys up and down
+/* viz/panes.h - the table of panes: function key, drawing function, and what the up and down keys
  * do.
  * Owns   one row per pane.
  * Leaves names of panes to base/pane.h, keys to viz/keys.h, and the selection to viz/view.h. */

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-/* Real time that messages between a candidate and its voters take when an election is played. */
+/* How long vote messages take, in real time, when an election is replayed. */
 #define VOTE_NS (4 * NS_PER_S)
 
 static void send_rate(struct view *view, uint64_t rate_ppm)

@@ -70,7 +70,7 @@ double bench_median(double *values, size_t count);
 /* Samples from one run, in memory that forked processes share. */
 #define SAMPLES_MAX (1u << 20)
 struct samples {
-    uint64_t count; /* number of all samples, including those that did not fit */
+    uint64_t count; /* total number of samples, including those that did not fit */
     uint32_t ns[SAMPLES_MAX];
 };
 struct samples *samples_new(void);

@@ -54,8 +54,8 @@ void expect_view_connect(struct expect_view *view, const struct link_table *link
  * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */
 bool expect_holds(const struct expect_view *view, const struct step *step,
                   const struct expect_counts *since, char *seen, size_t size);
-/* Return true if the step expects that something does not happen. A run without any election can
- * then pass. */
+/* Return true if the step expects something not to happen. A plan with such a step can pass even if
+ * no election takes place. */
 bool expects_absence(const struct step *step);
 /* The message that a plan reports if expect_view.is_unreported is set. */
 #define EXPECT_UNREPORTED "the nodes do not report their state (docs/node-protocol.md, level 2)"

@@ -85,8 +85,8 @@ static uint64_t request_number(const struct client *client, const struct slot *s
 static uint32_t first_generation(const struct client *client)
 {
     uint32_t hash = (uint32_t)((client->config.session * 0x9e3779b97f4a7c15ull) >> 32);
-    /* The lower bits of a generation are part of the message IDs that a user's node reads, so start
-     * with small numbers. */
+    /* A user's node sees the generation's low bits in message IDs. Clear them to keep the IDs
+     * small. */
     return client->config.has_user_nodes ? hash & ~0u << 18 : hash;
 }
 
@@ -153,7 +153,7 @@ static void send_to(struct client *client, struct slot *slot, uint32_t peer, enu
         .frame = { .kind = (uint8_t)kind,
                    .from = (uint8_t)client->config.self,
                    .to = (uint8_t)peer,
-                   .term = 1, /* Raft messages need a term; the first one deposes no leader */
+                   .term = 1, /* Raft messages need a term, and term 1 cannot depose a leader */
                    .body_bytes = slot->length },
         .body = slot->bytes,
     };

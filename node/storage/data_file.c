@@ -1,4 +1,4 @@
-/* node/storage/data_file.c - creates directories that survive a power failure, and locked files. */
+/* node/storage/data_file.c - creates crash-safe directories, and opens and locks files. */
 #include "node/storage/data_file.h"
 
 #include <errno.h>

@@ -102,7 +102,7 @@ static int buffer_write(struct journal *journal, uint64_t position, size_t lengt
 {
     bool sync = journal->durable && !skip_sync;
     CHECK(position >= JOURNAL_HEADER_BYTES);
-    CHECK(position % JOURNAL_ALIGNMENT == 0); /* the scan looks for records only there */
+    CHECK(position % JOURNAL_ALIGNMENT == 0); /* the scan finds only aligned records */
     CHECK(length <= journal->buffer_bytes);
     /* for a large write, preallocation would take more time than it saves */
     int error = preallocate(journal, length < FILL_BYTES ? position + length : position);

@@ -21,7 +21,7 @@ struct journal_identity {
     uint64_t cluster;
     bool is_used; /* false if nothing was ever saved in this log */
 };
-/* Find out to which cluster a log belongs. ERR_EMPTY: there is no log, or its creation was
+/* Find out which cluster a log belongs to. ERR_EMPTY: there is no log, or its creation was
  * interrupted. ERR_STORAGE: the context contains the path and the reason. */
 err_t journal_identify(const struct store_config *config, struct journal_identity *identity);
 

@@ -344,7 +344,7 @@ int snapshot_file_write(const struct snapshot_write *write, const struct snapsho
     int fd = write->file->fd, error = copy_base(write);
     memcpy(footer.magic, MAGIC, sizeof(MAGIC));
     if (error == 0) error = change_database(write, changes, &footer.bytes);
-    /* the receiver requires that the last chunk contains the whole footer */
+    /* the receiver requires the last chunk to contain the whole footer */
     CHECK(footer.bytes % SNAPSHOT_FOOTER_BYTES == 0);
     if (error == 0 && ftruncate(fd, (off_t)footer.bytes) != 0) error = errno;
     if (error == 0 && write->durable) error = write_in_parts(write, NULL, footer.bytes);

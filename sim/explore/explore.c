@@ -108,7 +108,7 @@ static void count_event(struct state_search *search, struct action action,
 }
 
 /* Add the new children to the next frontier. `more` is true if the same state has further children.
- * Return false if the memory is full. */
+ * Return false if memory runs out. */
 static bool add_new_children(struct state_search *search, bool more)
 {
     divide_memory(search);

@@ -1,4 +1,4 @@
-/* sim/explore/invariants.c - checks each invariant with a few operations on words. */
+/* sim/explore/invariants.c - checks the invariants on states that are packed into 64-bit words. */
 #include "sim/explore/invariants.h"
 
 #include <stdarg.h>

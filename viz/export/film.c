@@ -87,7 +87,7 @@ static void paint_row(struct film *film, uint64_t back)
     film->has_new_row = false;
 }
 
-/* Paint a moment without describing an event. `position` is the newest event. */
+/* Draw the frame for `time_ns`, with no event description. `position` is the last event so far. */
 static void paint_moment(struct film *film, uint64_t position, uint64_t time_ns,
                          enum film_mark mark)
 {

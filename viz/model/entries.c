@@ -84,7 +84,8 @@ struct proposed {
     bool is_complete;
 };
 
-/* Return true for the reads of Ringside's own node and of examples/raft.py. */
+/* Return true if the command is a read, in the format of Ringside's own node or
+ * examples/raft.py. */
 static bool is_read(const char *command)
 {
     static const char *const beginnings[] = { "get ", "[\"read\"" };

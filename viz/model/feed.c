@@ -71,8 +71,8 @@ static bool is_variation(const struct feed_line *line, const struct trace_event 
     return feed_is_frequent(event->kind) || line->peers == peer_bit(event->self);
 }
 
-/* Return the line that the event can join, or NULL. An event can join a line before a fault or a
- * leader change only if it repeats the line exactly, or belongs to the same election. */
+/* Return the line that the event can join, or NULL. If a fault or a leader change follows a line,
+ * the event can join that line only if it is an exact repeat or belongs to the same election. */
 static struct feed_line *find_line(struct feed *feed, const struct trace_event *event)
 {
     uint32_t stop = feed->count > LOOK_BACK ? feed->count - LOOK_BACK : 0;

@@ -3,8 +3,8 @@
  * Leaves reading traces to viz/model/reader.h, and the full description of an event to
  *        base/trace_text.h.
  * Always (FD1) lines are sorted by the cluster time of their newest event. If another peer reports
- *              the same event, the line keeps its time. A much later report gets a new line, and
- *              also a much later write
+ *              the same event, the line keeps its time. A much later report or write gets a
+ *              new line
  *        (FD2) each leader change and each fault gets its own line, which is combined only with the
  *              same event on other peers. Except for lost messages, events of different terms are
  *              never combined

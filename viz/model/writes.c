@@ -9,7 +9,7 @@
 
 /* show only operations that take longer than this; most replies arrive earlier */
 static const uint64_t SHOW_AFTER_NS = 3 * NS_PER_S / 10;
-static const uint64_t KEEP_NS = 15 * NS_PER_S; /* time for which the outcome of a write is shown */
+static const uint64_t KEEP_NS = 15 * NS_PER_S; /* how long the outcome of a write is shown */
 
 /* Return true if a visible write is neither committed nor lost yet. Later writes are then shown
  * next to it, so that the user can compare the two sides of a partition. */
