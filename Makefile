@@ -130,7 +130,7 @@ $(OUT)/%.o: %.c Makefile | deps $(OUT)
 $(OUT)/ctl/lessons.o: $(wildcard plans/lessons/*.plan)
 $(OUT)/viz/export/page.o: $(wildcard viz/export/page.*)
 $(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)
-$(OUT)/bugs/bug_story.o: bugs/stories.txt node/core/rules.c node/core/snapshot.c \
+$(OUT)/bugs/bug_story.o: bugs/stories.txt node/core/rules.c node/core/election.c node/core/snapshot.c \
                         node/turn_rules.c node/peer.c node/storage/journal.c \
                         bugs/wrong_rules.c bugs/wrong_event_loop.c $(OUT)/bug_plans.txt
 $(OUT)/bug_plans.txt: $(sort $(wildcard plans/bugs/*.plan)) | $(OUT)

@@ -10,6 +10,7 @@
 EMBED(stories, "bugs/stories.txt")
 EMBED(plans, "bug_plans.txt") /* the Makefile joins the files in plans/bugs */
 EMBED(rules, "node/core/rules.c")
+EMBED(election, "node/core/election.c")
 EMBED(turn_rules, "node/turn_rules.c")
 EMBED(snapshot, "node/core/snapshot.c")
 EMBED(turn, "node/peer.c")
@@ -21,6 +22,7 @@ static const struct embedded {
     const char *file, *text;
 } files[] = {
     { "node/core/rules.c", embedded_rules },
+    { "node/core/election.c", embedded_election },
     { "node/turn_rules.c", embedded_turn_rules },
     { "node/core/snapshot.c", embedded_snapshot },
     { "node/peer.c", embedded_turn },

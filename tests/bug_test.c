@@ -485,7 +485,7 @@ static void every_wrong_rule_has_a_row(void **state)
 {
     UNUSED(state);
     for (size_t i = 0; i < bug_count; i++) {
-        bool differs = strstr(bugs[i].right, "node/core/rules.c") == NULL;
+        bool differs = strstr(bugs[i].wrong, "bugs/wrong_rules.c") == NULL;
         for (size_t r = 0; r < COUNT(rows); r++)
             differs |= strcmp(rows[r].name, bugs[i].name) == 0 && rows[r].right != rows[r].wrong;
         if (!differs) fail_msg("no row detects %s", bugs[i].name);

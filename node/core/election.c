@@ -1,6 +1,15 @@
-/* node/core/election.c - handles vote requests and counts votes [R §5.2, §5.4.1]. `decide_vote` in
- * node/core/rules.c decides whether a candidate gets a vote. */
+/* node/core/election.c - decides which candidate gets a vote, and counts votes [R §5.2, §5.4.1]. */
 #include "node/core/internal.h"
+
+/* [R Fig.2 RequestVote 1, 2] */
+enum vote_decision decide_vote(const struct raft *raft, const struct message *request)
+{
+    if (request->term < raft->current_term) return VOTE_REJECT_TERM;
+    if (raft->voted_for != PEER_NONE && raft->voted_for != request->from) return VOTE_REJECT_VOTED;
+    if (!raft->config.rules->is_log_up_to_date(request->last, log_last(&raft->log)))
+        return VOTE_REJECT_LOG;
+    return VOTE_GRANT;
+}
 
 static void trace_rejected_vote(struct raft *raft, const struct message *request,
                                 enum vote_decision decision, struct update *update)

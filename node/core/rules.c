@@ -1,4 +1,4 @@
-/* node/core/rules.c - Raft's decisions: which candidate gets a vote, which entries a follower
+/* node/core/rules.c - Raft's decisions: which log is more up to date, which entries a follower
  * accepts, and which entries are committed. Most functions implement one sentence from the
  * paper. */
 #include "node/core/rules.h"
@@ -26,16 +26,6 @@ static bool resets_election_timer(const struct raft *raft, const struct message 
 static uint32_t vote_in_new_term(const struct raft *raft, uint64_t new_term)
 {
     return new_term > raft->current_term ? PEER_NONE : raft->voted_for;
-}
-
-/* [R Fig.2 RequestVote 1, 2] */
-static enum vote_decision decide_vote(const struct raft *raft, const struct message *request)
-{
-    if (request->term < raft->current_term) return VOTE_REJECT_TERM;
-    if (raft->voted_for != PEER_NONE && raft->voted_for != request->from) return VOTE_REJECT_VOTED;
-    if (!raft->config.rules->is_log_up_to_date(request->last, log_last(&raft->log)))
-        return VOTE_REJECT_LOG;
-    return VOTE_GRANT;
 }
 
 /* [R §5.4.1] The log with the later last term is more up to date. If the last terms are equal, the

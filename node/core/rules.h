@@ -50,5 +50,7 @@ struct rules {
 };
 
 extern const struct rules rules_raft;
+/* The rule for votes is in election.c, next to the code that sends the reply. */
+enum vote_decision decide_vote(const struct raft *raft, const struct message *request);
 
 #endif
