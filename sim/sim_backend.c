@@ -82,7 +82,7 @@ static void view(void *state, struct cluster_view *view)
         view->alive |= peer_bit(id);
         if (peer->raft.role == CANDIDATE) view->candidates |= peer_bit(id);
         if (peer->raft.role == LEADER) view->leaders |= peer_bit(id);
-        if (world_paused(world, id)) view->paused |= peer_bit(id);
+        if (world_is_paused(world, id)) view->paused |= peer_bit(id);
     }
 }
 
@@ -98,12 +98,12 @@ static err_t change_process(void *state, enum process_change change, uint32_t id
         trace_kind(backend, TRACE_RESTARTED, id, 0);
         break;
     case PROCESS_PAUSE:
-        if (world_paused(world, id)) return err_set(ERR_DOWN, "peer %u is already paused", id);
+        if (world_is_paused(world, id)) return err_set(ERR_DOWN, "peer %u is already paused", id);
         world_pause(world, id, TIME_NEVER);
         trace_kind(backend, TRACE_PAUSED, id, 0);
         break;
     case PROCESS_RESUME:
-        if (!world_paused(world, id)) return err_set(ERR_DOWN, "peer %u is not paused", id);
+        if (!world_is_paused(world, id)) return err_set(ERR_DOWN, "peer %u is not paused", id);
         world_pause(world, id, 0);
         trace_kind(backend, TRACE_RESUMED, id, 0);
         break;
@@ -315,7 +315,7 @@ static void observe(void *state, struct expect_view *view)
         const struct peer *peer = world_peer(world, id);
         if (machine_has_pending_kill(&world->machines[id])) view->kill_pending |= peer_bit(id);
         if (peer == NULL) view->dead |= peer_bit(id);
-        if (peer == NULL || world_paused(world, id)) continue;
+        if (peer == NULL || world_is_paused(world, id)) continue;
         const struct raft *raft = &peer->raft;
         struct entry_id last = log_last(&raft->log);
         view->live |= peer_bit(id);

@@ -102,7 +102,7 @@ const struct peer *world_peer(const struct world *world, uint32_t id)
     return world->machines[id].up ? &world->machines[id].peer : NULL;
 }
 
-bool world_paused(const struct world *world, uint32_t id)
+bool world_is_paused(const struct world *world, uint32_t id)
 {
     return world->machines[id].up && world->machines[id].paused_ns > world->now_ns;
 }
@@ -134,7 +134,7 @@ bool world_is_healthy(struct world *world)
     uint32_t running = 0;
     for (uint32_t id = 1; id <= world->peers; id++) {
         const struct machine *machine = &world->machines[id];
-        if (!machine->up || world_paused(world, id)) continue;
+        if (!machine->up || world_is_paused(world, id)) continue;
         running++;
         if (machine->disk_errno != 0 || machine->read_errno != 0 || machine->write_delay_ns != 0)
             return false;

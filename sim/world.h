@@ -45,7 +45,7 @@ void world_pause(struct world *world, uint32_t id, uint64_t until_ns);
 uint64_t world_count_losses(const struct world *world, uint32_t endpoint, uint32_t id);
 /* Return a peer, or NULL if it is down. */
 const struct peer *world_peer(const struct world *world, uint32_t id);
-bool world_paused(const struct world *world, uint32_t id);
+bool world_is_paused(const struct world *world, uint32_t id);
 /* Return the running leader with the highest term, or 0. */
 uint32_t world_leader(const struct world *world);
 /* Return true if a majority of the peers is running and has healthy disks and links. A constant
