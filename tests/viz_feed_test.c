@@ -35,7 +35,7 @@ static const struct line_row {
       "1 VOTE_GRANTED x1\n3 VOTE_GRANTED x1\n" },
     { "routine events are combined into a range of indexes",
       { EVENT(1, APPENDED, 1, 2, 4, .a = 5, .b = 6), EVENT(2, APPENDED, 3, 2, 4, .a = 7, .b = 9) },
-      "13 APPENDED x2 5..9\n" },
+      "3 APPENDED x2 5..9\n" },
     { "events after an election start new lines",
       { EVENT(1, COMMITTED, 1, 0, 4, .a = 5),
         EVENT(2, BECAME_LEADER, 3, 0, 5, .a = 3, .b = 5, .c = 9),
@@ -97,6 +97,10 @@ static const struct line_row {
       { EVENT(1, PLAN_STEP, 0, 0, 0x206c6c696b /* "kill " */), EVENT(2, KILLED, 0, 3, 0),
         EVENT(3, PAUSED, 0, 2, 0) },
       "0 PLAN_STEP x1\n0 PAUSED x1\n" },
+    { "a line names only the peers that have applied its last entry",
+      { EVENT(1, APPLIED, 1, 0, 4, .a = 279), EVENT(2, APPLIED, 2, 0, 4, .a = 278),
+        EVENT(3, APPLIED, 3, 0, 4, .a = 279) },
+      "13 APPLIED x3 279..0\n" },
     { "an invalid peer is ignored", { EVENT(1, KILLED, 200, 1, 0) }, "" },
 };
 

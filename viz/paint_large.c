@@ -297,6 +297,7 @@ static void paint_one(const struct area *area, int y, const struct model *model,
     if (block->only_log && block->lower > 0) paint_marks(&right, &model->cluster, id);
     if (block->only_log) return;
     put_term(&middle, block->scale, peer->page.term);
+    if (block->lower == 0 && model->cluster.log_end == 0) left = right;
     paint_votes_or_timer(&left, model, id);
 }
 

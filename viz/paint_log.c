@@ -54,7 +54,8 @@ static uint64_t later_start(uint64_t begin, uint64_t start, uint64_t index)
 }
 
 /* Return the first index of the entries up to `index` that can be collapsed: no log begins, ends
- * or changes to a different term between them, and none is selected. */
+ * or changes to a different term between them, no commit index divides them, and none is
+ * selected. */
 static uint64_t run_begin(const struct model *model, const struct view *view, uint64_t index)
 {
     uint64_t begin = later_start(1, view->entry, index);
@@ -63,6 +64,7 @@ static uint64_t run_begin(const struct model *model, const struct view *view, ui
         const struct status_page *page = &model->cluster.peer[id].page;
         begin = later_start(begin, page->first_index, index);
         begin = later_start(begin, page->last_index + 1, index);
+        begin = later_start(begin, page->commit_index + 1, index);
         for (uint64_t i = 0; i < page->term_run_count; i++)
             begin = later_start(begin, page->term_runs[i].first_index, index);
     }

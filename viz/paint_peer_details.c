@@ -49,12 +49,15 @@ static void paint_output(struct rows *rows, const struct model *model, uint32_t 
 /* Draw the state that Figure 2 from the paper defines for all servers, with the paper's names. */
 static void paint_figure_2(struct rows *rows, const struct status_page *page)
 {
-    row_begin(rows, "on disk");
+    row_begin(rows, "in memory");
     row_add(rows, INK_PLAIN, "currentTerm %" PRIu64 "  votedFor ", page->term);
     if (page->voted_for == 0) row_add(rows, INK_PLAIN, "none");
     else row_add(rows, INK_PLAIN, "%" PRIu64, page->voted_for);
-    row_add(rows, INK_PLAIN, "  log[] %" PRIu64 "..%" PRIu64, page->first_index, page->last_index);
-    row_begin(rows, "volatile");
+    if (page->last_index < page->first_index) row_add(rows, INK_PLAIN, "  log[] empty");
+    else
+        row_add(rows, INK_PLAIN, "  log[] %" PRIu64 "..%" PRIu64, page->first_index,
+                page->last_index);
+    row_begin(rows, "");
     row_add(rows, INK_PLAIN,
             "commitIndex %" PRIu64 "  lastApplied %" PRIu64 "  (state %08" PRIx64 ")",
             page->commit_index, page->last_applied, page->state_hash & 0xffffffff);
@@ -97,11 +100,11 @@ static void paint_state_machine(struct rows *rows, const struct model *model, ui
 
 static void paint_disk(struct rows *rows, const struct status_page *page)
 {
-    char commits[32];
+    char writes[32];
     row_begin(rows, "disk");
     if (page->disk_errno != 0)
         row_add(rows, INK_BAD, "fails: errno %" PRIu64 ", ", page->disk_errno);
-    row_add(rows, INK_PLAIN, "%s commits", text_count(page->disk_writes, commits));
+    row_add(rows, INK_PLAIN, "%s writes", text_count(page->disk_writes, writes));
     if (page->disk_ns > 0) /* simulated disks take no time */
         row_add(rows, INK_PLAIN, " of %.2f ms",
                 (double)page->disk_ns / (double)page->disk_writes / (double)NS_PER_MS);

@@ -55,7 +55,7 @@
     X(TERM_3, 37, -1, 0, COLOR_CYAN, -1, 0, 0)                                                     \
     X(TERM_4, 100, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
     X(TERM_5, 105, -1, 0, -1, -1, 0, 0)                                                            \
-    X(TERM_6, 162, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
+    X(TERM_6, 199, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
     X(TERM_7, 30, -1, 0, -1, -1, 0, 0)                                                             \
     X(COMMITTED_0, 231, 101, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                             \
     X(COMMITTED_1, 231, 25, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \

@@ -48,6 +48,12 @@ bool past_show_failure(struct view *view, const struct recording *recording)
     if (found == recording_end(recording)) return false;
     past_show(view, recording, found);
     const char *index = strstr(recording_head(recording)->broken, " index ");
+    const char *peer = strstr(recording_head(recording)->broken, " peer ");
+    uint64_t id = peer != NULL ? strtoull(peer + strlen(" peer "), NULL, 10) : 0;
+    if (id >= 1 && id <= recording_head(recording)->peers) {
+        view->selected = (uint32_t)id;
+        view->link_to = 0;
+    }
     if (index != NULL) view->entry = strtoull(index + strlen(" index "), NULL, 10);
     return true;
 }

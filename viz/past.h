@@ -16,7 +16,7 @@ bool past_go(struct view *view, const struct recording *recording, bool back,
 /* Show an event. A position beyond the end returns to the live cluster. */
 void past_show(struct view *view, const struct recording *recording, uint64_t position);
 /* Show the first safety violation, or else the event at which a plan failed. Select the first log
- * entry that its description names. Return false if there is no such event. */
+ * entry and the first peer that its description names. Return false if there is no such event. */
 bool past_show_failure(struct view *view, const struct recording *recording);
 /* Return the event at which a recording opens: the failure, or else the last event. */
 uint64_t past_opening(const struct recording *recording);

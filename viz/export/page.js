@@ -238,7 +238,7 @@ function fit() {
   const side = innerWidth > 1100 ? 284 : 0; /* the list of elections and faults */
   const width = byId("lanes").clientWidth - side - 2 * parseFloat(style.paddingLeft) - 2;
   const height = phone ? Infinity : innerHeight - 250;
-  const size = Math.min(width / columns / ratio, Math.max(height / frames[0].rows.length / 1.25, 11));
+  const size = Math.min(width / columns / ratio, Math.max(height / frames[0].rows.length / 1.25, 13));
   screenBox.style.fontSize = Math.floor(size * 10) / 10 + "px";
 }
 

@@ -87,6 +87,12 @@ static struct feed_line *find_line(struct feed *feed, const struct trace_event *
     return NULL;
 }
 
+/* Return the last entry that a routine event concerns. */
+static uint64_t progress_of(const struct trace_event *event)
+{
+    return trace_topic(event->kind) == TOPIC_COMMIT ? event->index : event->last_index;
+}
+
 /* Add an event to a line. Return true if the line's time has changed. If a peer only repeats
  * another peer's event, the line keeps its time, so that causes stay above their effects (FD1). */
 static bool fold(struct feed_line *line, const struct trace_event *event)
@@ -94,6 +100,12 @@ static bool fold(struct feed_line *line, const struct trace_event *event)
     uint64_t first = MIN_OF(line->event.a, event->a), last = MAX_OF(line->event.b, event->b);
     bool repeats = is_repetition(line, event) && !peer_in(line->peers, event->self);
     uint64_t time_ns = repeats ? line->event.time_ns : event->time_ns;
+    line->count++;
+    /* A routine line names only the peers that have reached its last entry. */
+    if (feed_is_routine(event->kind) && progress_of(event) < progress_of(&line->event))
+        return false;
+    if (feed_is_routine(event->kind) && progress_of(event) > progress_of(&line->event))
+        line->peers = 0;
     line->event = *event;
     line->event.time_ns = time_ns;
     if (event->kind == TRACE_APPENDED || event->kind == TRACE_PROPOSED) {
@@ -103,7 +115,6 @@ static bool fold(struct feed_line *line, const struct trace_event *event)
     }
     line->peers |= peer_bit(event->self);
     line->others |= peer_bit(event->other);
-    line->count++;
     return !repeats;
 }
 
@@ -254,6 +265,7 @@ static void describe(struct out *out, const struct trace_event *event)
         out_add(out, "starts in term %llu", U(event->term));
         if (event->last_index > 0) out_add(out, " with entries up to %llu", U(event->last_index));
         break;
+    case TRACE_TIMEOUT_FORCED: out_add(out, "times out early because of a command"); break;
     case TRACE_APPLIED: out_add(out, "applies entries up to %llu", U(event->applied_index)); break;
     default: trace_event_text(event, out->text, out->size); break;
     }
