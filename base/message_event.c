@@ -49,7 +49,8 @@ void message_event_encode(const struct message_event *message_event, struct trac
 bool message_event_decode(const struct trace_event *event, struct message_event *message_event)
 {
     uint32_t kind = event->extra & ((1u << KIND_BITS) - 1);
-    if (!trace_is_message(event->kind) || kind > MESSAGE_NODE) return false; /* ME2 */
+    /* the event can contain any bytes, so validate it (ME2) */
+    if (!trace_is_message(event->kind) || kind > MESSAGE_NODE) return false;
     if (event->self < 1 || event->self > PEER_MAX || event->other < 1 || event->other > PEER_MAX)
         return false;
     bool sender = sender_writes(event->kind);

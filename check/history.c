@@ -110,7 +110,8 @@ err_t history_add(struct history *history, const struct operation *operation)
         !intern_value(history, &copy.expect) || !intern_value(history, &copy.output))
         return err_set(ERR_SYSTEM, "not enough memory for more than %zu operations",
                        history->count);
-    if (copy.status == HISTORY_UNKNOWN) copy.return_ns = TIME_NEVER; /* (H1) */
+    /* an operation with an unknown outcome can take effect at any later time (H1) */
+    if (copy.status == HISTORY_UNKNOWN) copy.return_ns = TIME_NEVER;
     if (history->bytes_max != 0 && history->bytes > history->bytes_max)
         return err_set(ERR_TOO_LARGE, "%zu operations take more than %llu bytes", history->count,
                        (unsigned long long)history->bytes_max);

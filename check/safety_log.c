@@ -137,7 +137,7 @@ bool check_counted_peers(struct safety *safety, const struct trace_event *event)
         commit = &counted->latest;
     if (event->term <= commit->term || event->last_index >= commit->index) return false;
     struct trace_event previous = *commit;
-    commit->index = event->last_index; /* (Y2) */
+    commit->index = event->last_index; /* report this violation only once (Y2) */
     return report_missing_entry(safety, event, &previous);
 }
 
@@ -218,7 +218,7 @@ bool check_log_matching(struct safety *safety, const struct trace_event *event)
         const struct trace_event other = slots[i];
         if (ends[i].index != end.index || ends[i].term != end.term) continue;
         if (ends[i].hash == end.hash) return false;
-        slots[i] = *event; /* (Y2) */
+        slots[i] = *event; /* compare later events with the newer one (Y2) */
         bool logs = !is_snapshot(event) && !is_snapshot(&other);
         return report_violation(safety, logs ? "LM" : "SN", &other,
                                 "the entries up to index %llu term %llu differ: peer %u had hash "

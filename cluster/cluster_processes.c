@@ -119,7 +119,7 @@ static int run_peer(struct cluster *cluster, uint32_t peer)
 err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer)
 {
     struct child *child = &cluster->children[peer];
-    CHECK(child->pid == 0); /* CU3 */
+    CHECK(child->pid == 0); /* the previous process has been reaped (CU3) */
     child->incarnation++;
     child->started_ns = real_now_ns();
     child->stderr_offset = lseek(cluster->stderr_fd, 0, SEEK_END);

@@ -65,7 +65,7 @@ static void queue_output(struct connection *connection, const char *text, size_t
     if (connection->hung_up) return;
     if (!output_buffer_append(&connection->output, text, length, max) ||
         !output_buffer_append(&connection->output, "\n", 1, max + 1))
-        connection->must_close = true; /* CS2 */
+        connection->must_close = true; /* disconnect rather than buffer without limit (CS2) */
 }
 
 /* Free the request as soon as supervisor->client no longer uses it. */

@@ -286,7 +286,7 @@ err_t control_socket_listen(const char *name, struct control_socket *control)
     err_t err = socket_path(name, address.sun_path, sizeof(address.sun_path));
     if (err == ERR_OK) err = lock_directory(name, &lock_fd);
     if (err != ERR_OK) return err;
-    unlink(address.sun_path); /* CC2 */
+    unlink(address.sun_path); /* a dead cluster may have left its socket behind (CC2) */
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0 || bind(fd, (struct sockaddr *)&address, sizeof(address)) != 0 ||
         listen(fd, BACKLOG) != 0) {

@@ -20,7 +20,7 @@ pid_t process_fork(void)
     if (pid > 0) setpgid(pid, pid);
     if (pid != 0) return pid;
     setpgid(0, 0);
-    prctl(PR_SET_PDEATHSIG, SIGKILL);  /* PO1 */
+    prctl(PR_SET_PDEATHSIG, SIGKILL);  /* die with the parent (PO1) */
     if (getppid() != parent) _exit(0); /* the parent died between fork and prctl */
     sigset_t none;
     sigemptyset(&none);

@@ -140,7 +140,8 @@ static int run_seeds(void *context)
 static err_t fork_worker(struct range_run *run, uint32_t job)
 {
     struct worker worker = { run, &run->shared->slots[job] };
-    return process_start("ringside-sim", run_seeds, &worker, &run->pids[job]); /* SR2 */
+    /* process_start ensures that the worker dies with its parent (SR2) */
+    return process_start("ringside-sim", run_seeds, &worker, &run->pids[job]);
 }
 
 /* ---- the parent ---- */

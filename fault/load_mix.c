@@ -46,7 +46,7 @@ enum operation_kind load_mix_draw(const struct load_mix *mix, struct rng *rng, u
         draw -= weights[operation];
     }
     if (operation == OPERATION_CAS && mix->last_values[*key] == NULL)
-        return OPERATION_PUT; /* LI1 */
+        return OPERATION_PUT; /* a cas needs a known value to expect (LI1) */
     return (enum operation_kind)operation;
 }
 

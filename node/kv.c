@@ -322,7 +322,7 @@ err_t kv_apply(struct kv *kv, const uint8_t *bytes, size_t length, struct kv_ans
     *answer = (struct kv_answer){ 0 };
     struct kv_command command;
     err_t err = kv_decode(bytes, length, &command);
-    if (err != ERR_OK) return err; /* (K3) */
+    if (err != ERR_OK) return err; /* an invalid command has no effect (K3) */
     if (command.op == OPERATION_GET) {
         struct bytes value = { NULL, 0 };
         answer->found =

@@ -78,7 +78,7 @@ uint64_t preview_publish(struct previewer *previewer, const struct peer *peer, s
     struct entry_id last = log_last(&raft->log);
     if (last.index == previewer->last.index && last.term == previewer->last.term &&
         raft->last_applied == previewer->applied)
-        return TIME_NEVER; /* PV2 */
+        return TIME_NEVER; /* nothing has changed, so do not write the page (PV2) */
     if (real_ns - previewer->written_ns < PREVIEW_NS) return previewer->written_ns + PREVIEW_NS;
     add_cached_entries(&previewer->page, &peer->log_cache);
     add_items(&previewer->page, peer->kv);

@@ -49,7 +49,8 @@ void doorbell_end_sleep(struct doorbell *doorbell)
 void doorbell_wait(struct doorbell *doorbell, uint64_t deadline_ns)
 {
     if (doorbell_begin_sleep(doorbell, DOORBELL_SLEEPING)) {
-        uint64_t until_ns = MIN_OF(deadline_ns, real_now_ns() + NS_PER_S); /* B3 */
+        /* never sleep without a deadline (B3) */
+        uint64_t until_ns = MIN_OF(deadline_ns, real_now_ns() + NS_PER_S);
         struct timespec until = { (time_t)(until_ns / NS_PER_S), (long)(until_ns % NS_PER_S) };
         uint32_t heard = atomic_load_explicit(&doorbell->heard, memory_order_relaxed);
         long woken = syscall(SYS_futex, &doorbell->calls, FUTEX_WAIT_BITSET, heard, &until, NULL,

@@ -14,14 +14,16 @@ size_t latch_bytes(size_t words)
 
 void latch_write(struct latch *latch, const void *from, size_t words)
 {
-    uint64_t next = atomic_load_explicit(&latch->version, memory_order_relaxed) + 1; /* L1 */
+    /* a relaxed load is enough, because there is only one writer (L1) */
+    uint64_t next = atomic_load_explicit(&latch->version, memory_order_relaxed) + 1;
     _Atomic uint64_t *copy = latch->copy + (next & 1) * words;
     for (size_t i = 0; i < words; i++) {
         uint64_t word;
         memcpy(&word, (const uint8_t *)from + i * sizeof(word), sizeof(word));
         atomic_store_explicit(&copy[i], word, memory_order_release);
     }
-    atomic_store_explicit(&latch->version, next, memory_order_release); /* L2 */
+    /* publish the version only after its copy is complete (L2) */
+    atomic_store_explicit(&latch->version, next, memory_order_release);
 }
 
 uint64_t latch_version(const struct latch *latch)

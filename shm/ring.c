@@ -112,7 +112,8 @@ void ring_commit(struct ring_writer *writer)
     counter_add(&producer->sent, 1);
     counter_add(&producer->bytes, writer->length);
     atomic_store_explicit(&producer->origin, writer->origin, memory_order_relaxed);
-    atomic_store_explicit(&producer->tail, writer->tail, memory_order_release); /* R3 */
+    /* this store makes the record visible to the consumer (R3) */
+    atomic_store_explicit(&producer->tail, writer->tail, memory_order_release);
 }
 
 /* Skip everything that has been published so far. `taken` may then include the record that the
@@ -132,7 +133,7 @@ void ring_reader_open(struct ring_reader *reader, const struct ring *ring)
     ring_check(ring);
     memset(reader, 0, sizeof(*reader));
     reader->ring = *ring;
-    discard_all(reader); /* R5 */
+    discard_all(reader); /* a restart loses the messages in flight (R5) */
     counter_add(&ring->consumer->incarnation, 1);
 }
 
@@ -148,7 +149,7 @@ bool ring_pending(struct ring_reader *reader)
 static err_t reject_ring(struct ring_reader *reader)
 {
     counter_add(&reader->ring.consumer->corrupt, 1);
-    discard_all(reader); /* R4 */
+    discard_all(reader); /* recover by emptying the ring (R4) */
     return ERR_CORRUPT;
 }
 

@@ -24,7 +24,7 @@ static uint64_t oldest(uint64_t last)
 
 void trace_write(struct trace *trace, const struct trace_event *event)
 {
-    uint64_t next = newest(trace) + 1; /* T1, T3 */
+    uint64_t next = newest(trace) + 1; /* one writer; numbering survives restarts (T1, T3) */
     struct trace_slot *slot = &trace->events[next % TRACE_EVENTS];
     uint64_t words[SLOT_WORDS];
     memcpy(words, event, sizeof(words));
@@ -32,7 +32,8 @@ void trace_write(struct trace *trace, const struct trace_event *event)
     for (size_t i = 0; i < SLOT_WORDS; i++)
         atomic_store_explicit(&slot->words[i], words[i], memory_order_release);
     atomic_store_explicit(&slot->sequence, next, memory_order_release);
-    atomic_store_explicit(&trace->last, next, memory_order_release); /* T2 */
+    /* publish the event only after it is complete (T2) */
+    atomic_store_explicit(&trace->last, next, memory_order_release);
 }
 
 void trace_reader_open(struct trace_reader *reader, const struct trace *trace, bool from_start)

@@ -142,7 +142,7 @@ static void net_send(void *state, struct packet *packet)
     struct encoded_packet *encoded =
         encode_packet(&machine->world->network, packet, machine->world->now_ns);
     if (machine->pending_save == NULL) machine_send(machine, encoded);
-    else packet_list_add(&machine->outbox, encoded); /* (MC1) */
+    else packet_list_add(&machine->outbox, encoded); /* send it after the write (MC1) */
 }
 
 static bool net_receive(void *state, struct packet *packet)

@@ -151,7 +151,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
             collect_results(config, &run.backend, interpreter_result(run.interpreter), outcome);
             if (tap != NULL) run_summary_latency(&outcome->summary, &run.backend.workload.history);
         }
-    } else { /* (RN1) */
+    } else { /* a CHECK failed, which becomes the run's verdict (RN1) */
         name_invariant(outcome);
         run.backend.backend.record_failure(&run.backend, outcome->invariant, 0, outcome->failure);
         copy_counts(&run.world, outcome);

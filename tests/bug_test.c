@@ -182,7 +182,8 @@ static void each_bug_replaces_one_function(void **state)
     for (size_t i = 0; i < bug_count; i++) {
         const struct bug *bug = &bugs[i];
         bool has_hooks = memcmp(&bug->hooks, &none, sizeof(none)) != 0;
-        assert_int_equal(count_wrong_rules(bug, &wrong) + has_hooks, 1); /* BU1 */
+        /* a bug either replaces exactly one rule or has hooks (BU1) */
+        assert_int_equal(count_wrong_rules(bug, &wrong) + has_hooks, 1);
         /* `ringside bugs` shows the correct function that the bug replaces */
         if (!has_hooks) assert_string_equal(wrong, strchr(bug->right, ' ') + 1);
     }

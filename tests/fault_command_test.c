@@ -315,7 +315,8 @@ static void good_row_holds(void **state)
     char cut[5];
     assert_int_equal(command_print(&command, cut, sizeof(cut)), length);
     assert_int_equal(strlen(cut), 4);
-    assert_int_equal(command_parse_line(printed, PEERS, &again, &error), ERR_OK); /* CO1 */
+    /* the printed text parses to the same command (CO1) */
+    assert_int_equal(command_parse_line(printed, PEERS, &again, &error), ERR_OK);
     assert_true(command_equal(&command, &again));
 }
 
@@ -486,7 +487,7 @@ static void bad_row_holds(void **state)
     assert_string_equal(error.text, row->text);
     assert_int_equal(error.column, row->column);
     assert_int_equal(error.line, 1);
-    assert_memory_equal(&command, &before, sizeof(before)); /* CO2 */
+    assert_memory_equal(&command, &before, sizeof(before)); /* the command is unchanged (CO2) */
 }
 
 static void any_peer_is_accepted_if_the_cluster_size_is_unknown(void **unused)

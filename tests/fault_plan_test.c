@@ -106,7 +106,7 @@ static struct plan parse(const char *text, size_t length)
     return plan;
 }
 
-/* PL1 */
+/* Check that printing a plan and parsing the output gives the same plan (PL1). */
 static void assert_prints_and_parses(const struct plan *plan, const char *wanted)
 {
     char *printed = plan_print(plan);
@@ -302,7 +302,7 @@ static void assert_refused(const char *text, size_t length, uint32_t line, uint3
     assert_string_equal(error.text, wanted);
     assert_int_equal(error.line, line);
     assert_int_equal(error.column, column);
-    assert_null(plan.steps); /* PL2 */
+    assert_null(plan.steps); /* an invalid plan has no steps to run (PL2) */
     assert_int_equal(plan.count, 0);
 }
 

@@ -276,7 +276,8 @@ static void line_holds(void **state)
     assert_int_equal(load_text(&history, again, length), ERR_OK);
     assert_int_equal(history.count, 2);
     assert_same(&history.operations[1], &row->read);
-    assert_ptr_equal(history.operations[0].key, history.operations[1].key); /* (H2) */
+    /* equal strings have the same address (H2) */
+    assert_ptr_equal(history.operations[0].key, history.operations[1].key);
     free(again);
     history_free(&history);
 }

@@ -350,7 +350,7 @@ static void safety_violation_ends_a_wait(void **state)
     assert_int_equal(fake.checked, 0);
 }
 
-/* (IN5) */
+/* The events caused by the last step are also checked (IN5). */
 static void last_step_can_violate_safety(void **state)
 {
     UNUSED(state);

@@ -441,7 +441,8 @@ static void random_bytes_cause_no_crash(void **state)
         err_t err, other;
         uint64_t digest = apply_tight(all, bytes, length, &err);
         if (err == ERR_CORRUPT) corrupt++; /* all stores must ignore these entries (K3) */
-        else assert_int_equal(apply_tight(sound, bytes, length, &other), digest); /* (K1) */
+        /* the same entries produce the same results (K1) */
+        else assert_int_equal(apply_tight(sound, bytes, length, &other), digest);
         if (i % 100 != 0) differences += apply_tight(lossy, bytes, length, &other) != digest;
     }
     assert_int_equal(kv_key_count(all), kv_key_count(sound));

@@ -9,7 +9,7 @@
 static const struct linearizable_limits plenty = { LINEARIZABLE_MEMORY_BYTES,
                                                    LINEARIZABLE_TIMEOUT_NS };
 
-/* (Z3) */
+/* Check that the counterexample is not linearizable on its own (Z3). */
 static void assert_contradiction(const struct history *history,
                                  const struct linearizable_result *result)
 {

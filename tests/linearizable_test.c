@@ -474,7 +474,7 @@ static void tiny_histories_agree_with_brute_force(void **state)
             print_history(&history);
         }
         assert_int_equal(result.verdict, expected);
-        history_init(&counterexample); /* (Z3) */
+        history_init(&counterexample); /* the counterexample must also fail on its own (Z3) */
         for (size_t i = 0; i < result.counterexample_count; i++)
             history_add(&counterexample, &history.operations[result.counterexample[i]]);
         if (expected == LINEARIZABLE_NO)

@@ -65,7 +65,7 @@ static void link_without_faults_delivers_immediately(void **unused)
 static void without_reorder_messages_keep_their_order(void **unused)
 {
     struct link_rule rule = { .delay_max_ns = 50 * NS_PER_MS, .dup_ppm = PPM / 2 };
-    assert_int_equal(run(&rule, SEED).overtakes, 0); /* F2 */
+    assert_int_equal(run(&rule, SEED).overtakes, 0); /* messages arrive in order (F2) */
     /* now some messages must arrive out of order */
     rule.reorder_ppm = PPM / 100;
     assert_in_range(run(&rule, SEED).overtakes, 1, MESSAGES / 20);
@@ -93,7 +93,7 @@ static void same_seed_causes_the_same_faults(void **unused)
                               .reorder_ppm = 300000,
                               .corrupt_ppm = 1000 };
     struct counters a = run(&rule, SEED), b = run(&rule, SEED), c = run(&rule, SEED + 1);
-    assert_memory_equal(&a, &b, sizeof(a)); /* F3 */
+    assert_memory_equal(&a, &b, sizeof(a)); /* the same seed gives the same outcomes (F3) */
     assert_memory_not_equal(&a, &c, sizeof(a));
     UNUSED(unused);
 }
@@ -165,7 +165,7 @@ static void cut_link_delivers_nothing(void **unused)
 {
     struct link_rule rule = { .cut = 1, .dup_ppm = PPM, .corrupt_ppm = PPM, .loss_ppm = PPM };
     struct counters counters = run(&rule, SEED);
-    assert_int_equal(counters.cut, MESSAGES); /* F5 */
+    assert_int_equal(counters.cut, MESSAGES); /* a cut link drops everything (F5) */
     assert_int_equal(counters.lost + counters.twice + counters.corrupt, 0);
     rule.cut = 0;
     counters = run(&rule, SEED);
@@ -215,7 +215,7 @@ static struct delays measure_delays(enum unreliable_mode network, bool is_reques
         if (outcome.copies == 0) continue;
         uint64_t late_ns = outcome.deliver_at_ns[0] - now_ns, late_ms = late_ns / NS_PER_MS;
         assert_int_equal(late_ns % NS_PER_MS, 0);
-        assert_true(late_ns <= link_rule_max_delay_ns(&rule)); /* F4 */
+        assert_true(late_ns <= link_rule_max_delay_ns(&rule)); /* the rule limits the delay (F4) */
         delays.most_ns = MAX_OF(delays.most_ns, late_ns);
         delays.prompt += late_ns == 0;
         delays.held += late_ms >= UNRELIABLE_HOLD_MS;

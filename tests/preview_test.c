@@ -284,7 +284,7 @@ static void a_replaced_entry_loses_its_text(void **state)
     teardown(shown);
 }
 
-/* PV2 */
+/* The page is written only after a change, and at most once per PREVIEW_NS (PV2). */
 static void page_is_written_after_changes_but_not_too_often(void **state)
 {
     UNUSED(state);

@@ -303,7 +303,7 @@ static void next_holds(void **state)
     struct message rejection = { .prev = { .index = row->prev }, .conflict = row->conflict };
     uint64_t next = rules_raft.new_next_index(&raft, &follower, &rejection);
     assert_int_equal(next, row->next);
-    assert_true(next > row->match); /* I5 */
+    assert_true(next > row->match); /* next_index stays above match_index (I5) */
 }
 
 /* ---- commitment ---- */

@@ -108,7 +108,7 @@ static void clock_never_goes_back_after_changes(void **state)
         if (rng_chance(&rng, PPM / 8)) clock_step_to(latch, real, rng_range(&rng, 0, 2 * before));
         else clock_set_rate(latch, real, rates[rng_range(&rng, 0, COUNT(rates) - 1)]);
         last = at(real);
-        assert_true(last >= before); /* C1 */
+        assert_true(last >= before); /* cluster time never decreases (C1) */
     }
 }
 
@@ -134,7 +134,7 @@ static void interrupted_readers_read_the_same_time(void **state)
             latest = now;
         }
         uint64_t before = views[0].now_ns, now = clock_now(&views[0], mine);
-        assert_true(now >= before); /* C3 */
+        assert_true(now >= before); /* a reader's time never decreases (C3) */
         assert_true(now >= seen_before);
         assert_true(now <= at(real)); /* the reader never gets a time in the future */
         latest = MAX_OF(latest, now);

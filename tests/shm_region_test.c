@@ -171,7 +171,7 @@ static void process_can_write_only_its_own_area(void **state)
             continue;
         for (uint32_t self = 0; self < region_endpoint_count(region); self++) {
             bool mine = parts[i].owner == self || parts[i].owner == ANY_ENDPOINT;
-            int expected = mine ? 0 : SIGSEGV; /* G1 */
+            int expected = mine ? 0 : SIGSEGV; /* other endpoints' areas are read-only (G1) */
             uint8_t *first = (uint8_t *)(uintptr_t)parts[i].start;
             assert_int_equal(signal_of_write(region, (int)self, first), expected);
             assert_int_equal(

@@ -161,7 +161,7 @@ static void behaves_like_a_queue(uint64_t capacity, uint64_t base, int steps)
         if (err == ERR_OK) queue[last % QUEUE] = (struct sent){ length, last };
         if (err == ERR_OK) last++;
         uint64_t used = atomic_load(&producer.tail) - atomic_load(&consumer.head);
-        assert_true(used <= capacity); /* R1 */
+        assert_true(used <= capacity); /* the ring never exceeds its capacity (R1) */
         assert_int_equal(used, ring_depth(&writer.ring));
     }
     assert_true(full > 0);
@@ -242,7 +242,7 @@ static void restarted_writer_continues(void **state)
     put(10, 3);
     ring_reader_open(&reader, &ring);
     assert_int_equal(atomic_load(&consumer.incarnation), 2);
-    expect_read(ERR_EMPTY); /* R5 */
+    expect_read(ERR_EMPTY); /* the restart lost the records in flight (R5) */
     put(10, 4);
     expect_record(10, 4);
     assert_int_equal(atomic_load(&consumer.corrupt), 0);

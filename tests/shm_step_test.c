@@ -116,7 +116,8 @@ static bool only_put_holds(void *context)
     if (second != 0 && second != 'b') return false;
     if (second == 0) absent++;
     if (second == 'b') whole++;
-    if (atomic_load(&world->doorbell.state) != DOORBELL_SLEEPING) return false; /* B1 */
+    /* a caller never changes the doorbell's state (B1) */
+    if (atomic_load(&world->doorbell.state) != DOORBELL_SLEEPING) return false;
     ring_writer_open(&again, &ring);
     put(&again, 'c');
     if (take(&reader) != 'c') return false;
@@ -174,14 +175,15 @@ static bool read_holds(void *context)
     if (head == start) absent++;
     if (head == atomic_load(&world->producer.tail)) whole++;
     for (int i = 0; i < CAPACITY / BYTES; i++) put(&writer, 'f');
-    if (atomic_load(&world->producer.refused) == 0) return false; /* R1 */
+    /* a full ring must refuse records (R1) */
+    if (atomic_load(&world->producer.refused) == 0) return false;
     for (int got = 'a'; got != 0;) {
         got = take(&survivor); /* a restarted reader gets all records that were not released */
         if (got == -1) return false;
     }
     put(&writer, 'g');
     ring_reader_open(&again, &ring);
-    if (take(&again) != 0) return false; /* R5 */
+    if (take(&again) != 0) return false; /* a reopened ring starts empty (R5) */
     put(&writer, 'c');
     if (take(&again) != 'c') return false;
     return atomic_load(&world->consumer.corrupt) == 0;
@@ -342,7 +344,7 @@ static bool trace_holds(void *context)
     if (last == TRACE_EVENTS + 2) whole++;
     struct trace_event next = trace_of(last + 1);
     trace_write(&world->trace, &next);
-    return trace_walk(&follower) == last + 1; /* T3 */
+    return trace_walk(&follower) == last + 1; /* numbering continues after a restart (T3) */
 }
 
 /* Sleep until the doorbell rings. Exit with 0 if a record has arrived, or with 1 if the sleep timed

@@ -151,7 +151,8 @@ static void read_pages(void)
         if (ended) assert_true(whole);
         if (!whole) continue;
         assert_true(version >= last);
-        for (size_t i = 0; i < WORDS; i++) assert_true(page[i] == version); /* L2 */
+        /* the copy must be complete (L2) */
+        for (size_t i = 0; i < WORDS; i++) assert_true(page[i] == version);
         last = version;
     }
 }

@@ -270,7 +270,7 @@ static void random_plans_contain_every_kind_of_fault(void **state)
     uint32_t sizes = 0, seen = 0;
     for (uint64_t seed = 1; seed <= 200; seed++) {
         char *text = random_plan(seed), *again = random_plan(seed);
-        assert_string_equal(text, again); /* (RP1) */
+        assert_string_equal(text, again); /* the same seed gives the same plan (RP1) */
         sizes |= 1u << (text[8] - '0');
         for (uint32_t i = 0; i < COUNT(words); i++)
             if (strstr(text, words[i]) != NULL) seen |= 1u << i;

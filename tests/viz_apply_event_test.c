@@ -305,7 +305,7 @@ static void applied_events_match_live_status_pages(void **state)
     supervisor_close(&supervisor);
 }
 
-/* O2 */
+/* Events with any content are accepted in any order (O2). */
 static void random_events_cause_no_crash(void **state)
 {
     UNUSED(state);

@@ -180,7 +180,7 @@ static bool can_apply(const struct depth_first *search, uint32_t call)
     const struct move *move = move_of(search, call);
     uint32_t previous_of_kind = search->links[call].previous_of_kind;
     if (previous_of_kind != 0 && !search->links[previous_of_kind].is_applied)
-        return false; /* (D3) */
+        return false; /* optional moves of one kind take effect in call order (D3) */
     return move_is_possible(move, search->state) &&
            !(move->optional && move_keeps_state(move, search->state));
 }

@@ -23,7 +23,7 @@
 
 struct depth_first {
     const struct schedule *schedule;
-    bool optional_last;      /* (D4) */
+    bool optional_last;      /* true if required moves are tried first (D4) */
     struct move_link *links; /* list of calls and returns; it begins and ends at links[0] */
     uint32_t next;           /* the link that the search tries next */
     /* with optional_last: true if all required moves have been tried */

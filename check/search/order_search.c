@@ -119,11 +119,13 @@ static bool apply_move(struct order_search *search, const struct move *move, boo
     uint64_t *to = search->successor, state = search->current[SITUATION_STATE];
     to[SITUATION_STATE] = move_result(&search->schedule.values, move, state);
     bool freed_any = move_overwrites(move) && free_blind_writes(search, to);
-    if (to[SITUATION_STATE] == state && !freed_any) return false; /* (Q2) */
+    /* skip a move that changes nothing (Q2) */
+    if (to[SITUATION_STATE] == state && !freed_any) return false;
     bool pointless = to[SITUATION_STATE] == STATE_OTHER && !search->schedule.values.has_negatives;
-    if (is_free && pointless) return false; /* (Q7) */
+    if (is_free && pointless) return false; /* no operation could detect this write (Q7) */
     if (!is_last && (is_free || move_is_blind(move)))
-        if (pointless || !is_observable(search, to)) return false; /* (Q4) */
+        /* skip a write that no open operation could see next (Q4) */
+        if (pointless || !is_observable(search, to)) return false;
     apply_unchanging_moves(search, to);
     return true;
 }

@@ -190,7 +190,8 @@ static void describe_logs(const struct expect_view *view, char *seen, size_t siz
 
 static bool has_equal_logs(const struct expect_view *view, char *seen, size_t size)
 {
-    if (view->peers > 1 && peer_count(view->live | view->starting) == 1) { /* (EX3) */
+    /* a comparison needs two live peers (EX3) */
+    if (view->peers > 1 && peer_count(view->live | view->starting) == 1) {
         describe(seen, size, "only peer %d is running: there is nothing to compare",
                  __builtin_ctzll(view->live | view->starting));
         return false;
@@ -277,7 +278,8 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
 {
     const struct expect_counts *now = &view->counts;
     uint64_t number = step->number;
-    if (expects_absence(step) && (view->live | view->starting) == 0) { /* (EX3) */
+    /* even a negative expectation needs a live peer (EX3) */
+    if (expects_absence(step) && (view->live | view->starting) == 0) {
         describe_roles(view, "no peer is running, so there is nothing to check", seen, size);
         return false;
     }

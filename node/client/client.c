@@ -170,9 +170,10 @@ static void send_command(struct client *client, struct slot *slot, uint32_t peer
                          uint64_t wait_ns)
 {
     CHECK(slot->is_command);
-    CHECK(!peer_in(slot->awaited, peer));                   /* CL3 */
-    CHECK(slot->only_peer == 0 || slot->only_peer == peer); /* CL5 */
-    CHECK(!slot->send_once || slot->uncertain_sends == 0);  /* CL6 */
+    CHECK(!peer_in(slot->awaited, peer)); /* no reply from this peer is pending (CL3) */
+    /* the operation may go to this peer (CL5) */
+    CHECK(slot->only_peer == 0 || slot->only_peer == peer);
+    CHECK(!slot->send_once || slot->uncertain_sends == 0); /* no unsafe retry of a write (CL6) */
     slot->tried |= peer_bit(peer);
     slot->awaited |= peer_bit(peer);
     slot->uncertain_sends++;
@@ -218,7 +219,8 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
     if (peer == 0) {
         slot->tried = 0;
         if (slot->awaited != 0) {
-            bool may_repeat = client->config.has_user_nodes; /* CL6 */
+            /* a user's node may never reply (CL6) */
+            bool may_repeat = client->config.has_user_nodes;
             if (may_repeat) slot->awaited = 0;
             slot->retry_at_ns = now_ns + (may_repeat ? NS_PER_S : client->config.retry_ns);
             return;

@@ -67,7 +67,7 @@ uint64_t log_last_of_term(const struct log *log, uint64_t term)
 void log_append(struct log *log, uint64_t term)
 {
     uint64_t last_term = log->count > 0 ? log->runs[log->count - 1].term : log->base_term;
-    CHECK(term >= last_term); /* LG1 */
+    CHECK(term >= last_term); /* terms never decrease along the log (LG1) */
     log->last_index++;
     if (log->count > 0 && last_term == term) return;
     CHECK(log_free_runs(log) >= 1);
@@ -93,7 +93,8 @@ void log_compact(struct log *log, uint64_t index)
     log->count -= removed;
     if (log->count == 0) return;
     memmove(log->runs, log->runs + removed, log->count * sizeof(*log->runs));
-    log->runs[0].first_index = MAX_OF(log->runs[0].first_index, log->first_index); /* LG1 */
+    /* the first run starts at the log's first index (LG1) */
+    log->runs[0].first_index = MAX_OF(log->runs[0].first_index, log->first_index);
 }
 
 void log_reset(struct log *log, struct entry_id base)

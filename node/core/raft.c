@@ -71,7 +71,8 @@ void truncate_log(struct raft *raft, struct update *update, uint64_t from, uint3
     event->last_index = log->last_index;
     event->entry_term = log_term(log, from);
     log_truncate(log, from);
-    raft->durable_index = MIN_OF(raft->durable_index, from - 1); /* I2 */
+    /* deleted entries no longer count as durable (I2) */
+    raft->durable_index = MIN_OF(raft->durable_index, from - 1);
     if (update->save_log_from == 0 || update->save_log_from > from) update->save_log_from = from;
 }
 
@@ -79,7 +80,7 @@ void truncate_log(struct raft *raft, struct update *update, uint64_t from, uint3
 
 void become_follower(struct raft *raft, struct update *update, uint64_t term, uint32_t because_of)
 {
-    CHECK(term >= raft->current_term); /* I7 */
+    CHECK(term >= raft->current_term); /* the term never decreases (I7) */
     uint64_t old_term = raft->current_term;
     bool was_leader = raft->role == LEADER;
     trace_proposed(raft, update); /* add an event for the entries of the old term */
@@ -320,7 +321,8 @@ void raft_check(const struct raft *raft)
     uint32_t leader = raft->role == LEADER ? raft->config.self : PEER_NONE;
     CHECK_RAFT(raft->leader == leader, "a candidate or leader follows another leader"); /* I6 */
     if (raft->role != LEADER) return;
-    for (uint32_t id = 1; id <= raft->config.peers; id++) { /* I5 */
+    /* each follower's indexes are in range (I5) */
+    for (uint32_t id = 1; id <= raft->config.peers; id++) {
         const struct follower *follower = &raft->followers[id];
         CHECK_RAFT(follower->match_index < follower->next_index,
                    "the leader would send an entry that the follower already has");

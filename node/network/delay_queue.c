@@ -6,7 +6,7 @@
 bool delayed_before(const struct delayed *a, const struct delayed *b)
 {
     if (a->deliver_at_ns != b->deliver_at_ns) return a->deliver_at_ns < b->deliver_at_ns;
-    return a->order < b->order; /* DQ1 */
+    return a->order < b->order; /* `order` breaks ties (DQ1) */
 }
 
 void delay_queue_add(struct delay_queue *queue, struct delayed *message)

@@ -92,7 +92,7 @@ void held_messages_add(struct held_messages *held, uint32_t from, const void *by
 {
     struct frame frame = frame_of(bytes, length);
     bool has_frame = length >= sizeof(frame);
-    if (held->queue.count == HELD_MAX) { /* M1 */
+    if (held->queue.count == HELD_MAX) { /* the queue is full, so drop the message (M1) */
         traffic_lost(held->traffic, from, &frame, TRACE_LOST_LOSS);
         return;
     }

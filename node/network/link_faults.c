@@ -46,7 +46,7 @@ void link_decide(struct link_state *state, const struct link_rule *rule, bool is
                  uint64_t now_ns, struct link_outcome *outcome)
 {
     *outcome = (struct link_outcome){ .cause = LINK_DELIVERED };
-    if (rule->cut != 0) { /* F5 */
+    if (rule->cut != 0) { /* a cut link drops everything (F5) */
         outcome->cause = LINK_CUT;
         return;
     }

@@ -32,7 +32,7 @@ struct link_outcome {
 /* State of one link. Its random numbers depend on (seed, from, to). */
 struct link_state {
     struct rng rng;
-    uint64_t last_deliver_ns; /* F2 */
+    uint64_t last_deliver_ns; /* used to deliver messages in the order they were sent (F2) */
 };
 
 void link_state_init(struct link_state *state, uint64_t seed, uint32_t from, uint32_t to);

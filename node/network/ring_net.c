@@ -179,7 +179,8 @@ static bool apply_rule(struct ring_net *net, uint32_t from, size_t length)
 static bool read_ring(struct ring_net *net, uint32_t from, struct packet *packet)
 {
     struct link *link = &net->links[from];
-    bool between_peers = is_peer(net, from) && is_peer(net, net->self); /* RE1 */
+    /* link rules apply only between peers (RE1) */
+    bool between_peers = is_peer(net, from) && is_peer(net, net->self);
     size_t length;
     err_t err = ring_read(&link->reader, net->record, sizeof(net->record), &length);
     if (err == ERR_CORRUPT && between_peers)

@@ -33,7 +33,8 @@ static void write_message(const struct traffic *traffic, const struct frame *fra
                           struct message_event message)
 {
     struct trace_event event;
-    if (!is_peer(traffic, message.from) || !is_peer(traffic, message.to)) return; /* TF1 */
+    /* publish only messages between peers (TF1) */
+    if (!is_peer(traffic, message.from) || !is_peer(traffic, message.to)) return;
     message.time_ns = traffic->now_ns;
     /* `now_ns` is when the receiver's turn began. The message may have been sent later. */
     if (message.event == TRACE_RECEIVED) message.time_ns = MAX_OF(traffic->now_ns, frame->sent_ns);

@@ -230,7 +230,7 @@ static bool clear_unused_file(struct store *store)
     uint32_t file = 0;
     while (file != NO_FILE && !store->must_clear[file]) file++;
     if (file == NO_FILE) return false;
-    CHECK(store->user_count[file] == 0); /* (SS1) */
+    CHECK(store->user_count[file] == 0); /* never clear a file that is in use (SS1) */
     store->must_clear[file] = false;
     pthread_mutex_unlock(&store->mutex);
     clear_file(&store->files[file]);
@@ -382,7 +382,7 @@ static err_t store_read_chunk(void *state, uint32_t follower, uint64_t offset,
     }
     if (!store->is_sending[follower]) return ERR_EMPTY;
     const struct snapshot_file *file = &store->files[store->sending[follower]];
-    CHECK(file->bytes != NULL); /* (P3) */
+    CHECK(file->bytes != NULL); /* the snapshot stays available while it is being sent (P3) */
     uint64_t total = file->footer.bytes + SNAPSHOT_FOOTER_BYTES;
     if (offset >= total) return ERR_EMPTY;
     uint64_t length = MIN_OF(total - offset, SNAPSHOT_CHUNK_BYTES);

@@ -56,7 +56,7 @@ void state_load(const struct state *state, uint32_t id, struct raft *raft)
     raft->leader = (uint32_t)FIELD_GET(word, LEADER);
     raft->commit_index = FIELD_GET(word, COMMIT);
     raft->last_applied = FIELD_GET(word, APPLIED);
-    raft->durable_index = raft->log.last_index; /* SA3 */
+    raft->durable_index = raft->log.last_index; /* the whole log is on disk (SA3) */
     raft->votes = FIELD_GET(lead, VOTES) << 1;
     raft->now_ns = raft->random = raft->timer_started_ns = 0;
     raft->election_deadline_ns = raft->role == LEADER ? TIME_NEVER : NS_PER_S;
@@ -79,7 +79,7 @@ void state_store(struct state *state, uint32_t id, const struct raft *raft)
 {
     uint64_t word = state->peer[id - 1], lead = raft->votes >> 1;
     CHECK(raft->current_term <= STATE_TERMS);
-    CHECK(raft->durable_index == raft->log.last_index); /* SA3 */
+    CHECK(raft->durable_index == raft->log.last_index); /* the whole log is on disk (SA3) */
     word &= FIELD_MASK(PROMISED) << PROMISED_AT | FIELD_MASK(KNOWN) << KNOWN_AT;
     word |= FIELD_PUT(VOTED, raft->voted_for) | FIELD_PUT(LEADER, raft->leader) |
             FIELD_PUT(ROLE, raft->role) | FIELD_PUT(UP, 1) | FIELD_PUT(TERM, raft->current_term) |

@@ -73,7 +73,7 @@ err_t visited_add(struct visited *visited, uint64_t fingerprint, bool *added)
     uint64_t *slot = find_slot(table, fingerprint);
     *added = *slot == 0;
     if (!*added) return ERR_OK;
-    if ((table->count + 1) * 4 > table->capacity * 3) { /* VS1 */
+    if ((table->count + 1) * 4 > table->capacity * 3) { /* keep the table at most 3/4 full (VS1) */
         err_t err = grow(visited, table);
         if (err != ERR_OK) return err;
         slot = find_slot(table, fingerprint);

@@ -113,7 +113,7 @@ static void net_send(void *state, struct packet *packet)
     wire_encode(packet, bytes);
     CHECK(packet->frame.from == SELF);
     CHECK(wire_decode(bytes, length, SELF, packet->frame.to, &fake.sent, &back) ==
-          ERR_OK); /* WI1 */
+          ERR_OK); /* every encoded packet can be decoded (WI1) */
     CHECK(back.frame.count == packet->frame.count);
     CHECK(back.frame.term == packet->frame.term);
     for (uint32_t i = 0; i < back.frame.count; i++) {
@@ -182,7 +182,7 @@ static void turn(void)
 {
     uint64_t before = fake.peer.raft.commit_index;
     peer_turn(&fake.peer, fake.now_ns, fake.now_ns * 0x9e3779b97f4a7c15u);
-    CHECK(fake.peer.raft.commit_index >= before); /* I7 */
+    CHECK(fake.peer.raft.commit_index >= before); /* the commit index never decreases (I7) */
     for (size_t i = 0; i < fake.count; i++) free(fake.queue[i].bytes);
     fake.count = fake.taken = 0;
 }

@@ -65,7 +65,7 @@ void sandbox_open(void)
     for (size_t i = 0; i < COUNT(ending_signals); i++) signal(ending_signals[i], SIG_DFL);
     setenv("XDG_RUNTIME_DIR", sandbox_path("run"), 1);
     setenv("TMPDIR", sandbox_path("tmp"), 1);
-    CHECK(prctl(PR_SET_CHILD_SUBREAPER, 1) == 0); /* SD1 */
+    CHECK(prctl(PR_SET_CHILD_SUBREAPER, 1) == 0); /* adopt orphans so they can be found (SD1) */
 }
 
 /* Return true if ThreadSanitizer has created this file. It deletes the file a moment later, unless
@@ -270,7 +270,7 @@ void program_start(struct program *program, const char *const *words)
     program->pid = fork();
     CHECK(program->pid >= 0);
     if (program->pid > 0) return;
-    prctl(PR_SET_PDEATHSIG, SIGKILL); /* SD3 */
+    prctl(PR_SET_PDEATHSIG, SIGKILL); /* die with the test process (SD3) */
     if (getppid() != parent) _exit(0);
     int nothing = open("/dev/null", O_RDONLY);
     if (nothing < 0 || dup2(nothing, 0) < 0 || dup2(program->out, 1) < 0 ||
