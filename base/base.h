@@ -32,7 +32,7 @@ _Noreturn void check_failed(const char *file, int line, const char *condition);
  * 0". */
 void check_format(const char *file, int line, const char *condition, char *text, size_t size);
 /* Set the prefix of the message for a failed CHECK, such as "peer 3: ", and the name of the bug
- * that the message mentions (NULL: none). Neither string is copied. */
+ * that the message mentions (or NULL if there is no bug). Neither string is copied. */
 void check_set_context(const char *name, const char *bug);
 /* Set a function to call before a failed CHECK aborts. It can prevent the abort with longjmp. The
  * bug museum uses this because it runs wrong code on purpose. NULL removes the handler. */

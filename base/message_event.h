@@ -32,7 +32,7 @@ struct message_event {
     /* for a message between users' nodes: its type, packed by message_type_pack() */
     uint64_t prev_index, prev_term;
     /* SENT append request: leaderCommit. SENT rejected append reply: first index of the conflicting
-     * term. HELD: cluster time of the delivery; TIME_NEVER: manual delivery. Events after the
+     * term. HELD: cluster time of the delivery, or TIME_NEVER for manual delivery. Events after the
      * message has arrived: cluster time at which it was sent */
     uint64_t detail;
 };

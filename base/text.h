@@ -14,8 +14,8 @@
  * number, has too many decimal places, or exceeds `max`. */
 bool decimal_parse(const char *text, size_t length, uint64_t scale, uint64_t max, uint64_t *value);
 /* Parse a time such as 300ms, 1.5s, 20us, 2m, 1h or 7ns. Only 0 can be written without a unit.
- * Times are limited to TIME_MAX_NS, so that sums of times do not overflow. ERR_INPUT: err_context()
- * says what was expected. */
+ * Times are limited to TIME_MAX_NS, so that sums of times do not overflow. On ERR_INPUT,
+ * err_context() says what was expected. */
 #define TIME_MAX_NS (1000ull * 3600 * NS_PER_S)
 err_t time_parse(const char *text, uint64_t *ns);
 /* Parse a time that is not null-terminated. Return NULL on success. Otherwise, return the part of

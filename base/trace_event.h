@@ -143,13 +143,13 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   WRITING        precedes events that are published before their disk write ends. If the peer is
  *                  killed before the next STORED, these events may be undone (node/peer.h, U4)
  *   STORED         a disk write has ended. term, other: the stored term and vote; first_index:
- *                  the first index that was written (0: none); log_hash: hash of the log up to
- *                  last_index (0: unknown); extra: duration in microseconds of real time (0:
+ *                  the first index that was written (0 if none); log_hash: hash of the log up to
+ *                  last_index (0 if unknown); extra: duration in microseconds of real time (0 if
  *                  simulated)
  *   PROMISED       precedes votes and acknowledgments. It shows what must be on the sender's disk:
  *                  the vote, and the log up to index a. It is omitted if nothing new was promised
- *   BECAME_CANDIDATE  waited_ns: how long it has waited for a leader (0: the election was
- *                  requested, or unknown)
+ *   BECAME_CANDIDATE  waited_ns: how long it has waited for a leader (0 if the election was
+ *                  requested or the time is unknown)
  *   BECAME_LEADER  extra: 1 if the leader appends an empty entry at once
  *   LOADED         follows STARTED: one event for each of the log's newest terms, oldest first
  *   APPENDED       entries of several terms cause several events
@@ -160,13 +160,13 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   LINKS_CHANGED  other: the peer that `leader` or another word stands for, or 0
  *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a
  *                  command killed it with this signal
- *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ; 0: unknown
+ *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ, or 0 if unknown
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 #define UNREPORTED UINT64_MAX
 struct trace_event {
     uint64_t time_ns; /* cluster time */
     uint16_t kind;    /* enum trace_kind */
-    uint8_t self;     /* the peer that wrote the event; 0: the supervisor */
+    uint8_t self;     /* the peer that wrote the event, or 0 for the supervisor */
     uint8_t other;    /* the other peer involved, or 0 */
     /* PLAN_STEP: the line in the plan. SENT .. LOST_DEAD: see base/message_event.h. RULE: see
      * base/link_rule.h */

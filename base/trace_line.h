@@ -28,7 +28,7 @@ void trace_columns_update(struct trace_columns *columns, const struct trace_even
 size_t trace_line_format(const struct trace_columns *columns, const struct trace_event *event,
                          char line[TRACE_LINE_MAX]);
 /* Parse a list of topics such as "vote,term". `all` means all topics, and `default` means
- * TOPICS_DEFAULT. ERR_INPUT: err_context() lists the topics. */
+ * TOPICS_DEFAULT. On ERR_INPUT, err_context() lists the topics. */
 err_t topics_parse(const char *text, uint32_t *topics);
 #define TOPICS_HELP                                                                                \
     "topics to log, separated by commas, for example vote,leader; `all` means all topics, and "    \

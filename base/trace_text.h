@@ -20,7 +20,7 @@ void trace_event_set_command(struct trace_event *event, const char *command);
 
 /* Return the reason for a plan's failure: "no leader" for "line 4: expect leader: no leader". */
 const char *plan_failure_reason(const char *how);
-/* Return the event for a plan that failed at `line` (0: unknown). */
+/* Return the event for a plan that failed at `line` (0 if the line is unknown). */
 struct trace_event plan_failed_event(uint32_t line, const char *how);
 
 #endif

@@ -25,13 +25,13 @@ const char *bug_group_name(enum bug_group group);
 
 struct bug {
     enum bug_group group;
-    uint32_t number;    /* number in the catalog of published bugs; 0: a common mistake in
-                         * courses */
+    /* number in the catalog of published bugs, or 0 for a common mistake in courses */
+    uint32_t number;
     char form;          /* a letter if the bug with this number has several forms; otherwise 0 */
     const char *name;   /* "stale-vote-reply" */
     const char *title;  /* one line */
     const char *breaks; /* violated invariants, the most likely one first: "ES V1" */
-    /* the file in plans/bugs that reproduces the bug; NULL: there is no short plan */
+    /* the file in plans/bugs that reproduces the bug, or NULL if there is no short plan */
     const char *plan;
     /* where the correct and the wrong code is: a file, a space, and one or two functions, separated
      * by a comma */

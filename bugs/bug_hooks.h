@@ -11,7 +11,7 @@
 #include "node/peer.h"
 
 struct bug_hooks;
-/* Functions that replace those of the disk and the network; NULL: not replaced. */
+/* Functions that replace those of the disk and the network. A NULL member keeps the original. */
 struct wrong_hooks {
     err_t (*write)(struct bug_hooks *hooks, const struct disk_save *save, int *error);
     void (*send)(struct bug_hooks *hooks, struct packet *packet);
@@ -39,7 +39,7 @@ struct bug_hooks {
     struct disk_save *deferred;
     /* network: for each peer, the time of its first unanswered request, or 0 */
     uint64_t request_ns[PEER_MAX + 1];
-    /* the peer at which this round of sending stopped; 0: it has not stopped */
+    /* the peer at which this round of sending stopped, or 0 if it has not stopped */
     uint32_t stopped_at;
     /* network: the synchronous calls that are pending, which are made one at a time */
     struct rpc_call calls[CALLS_MAX];

@@ -47,7 +47,7 @@ struct operation {
     /* true if a cas replaced the value, or if a del found the key (see done_known) */
     bool done;
     bool done_known; /* true if the history says whether a del found the key */
-    uint8_t peer;    /* the peer that answered; 0: unknown. Not saved in files */
+    uint8_t peer;    /* the peer that answered, or 0 if unknown. Not saved in files */
     uint32_t line;   /* line number in the file; 0 if the operation was recorded in memory */
 };
 struct history {
@@ -55,9 +55,9 @@ struct history {
     size_t count, capacity;
     void *texts;        /* interned strings, owned */
     uint64_t bytes;     /* approximate memory use */
-    uint64_t bytes_max; /* maximum value of `bytes`; 0: no limit */
+    uint64_t bytes_max; /* maximum value of `bytes`, or 0 for no limit */
     /* Shortens each value before it is stored. Equal values must stay equal, and different values
-     * must stay different. NULL: values are stored whole. */
+     * must stay different. If it is NULL, values are stored whole. */
     void (*shorten)(char *value);
     /* Reports show times relative to origin_ns, the start of the cluster's clock. If it is not
      * known, times are relative to the first call. */

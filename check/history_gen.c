@@ -70,7 +70,7 @@ static struct planned_operation *plan_operations(const struct history_options *o
 /* The value of one key. */
 struct key_value {
     char key[16];
-    char *value; /* NULL: absent */
+    char *value; /* NULL if the key is absent */
 };
 
 static void set_value(struct key_value *cell, const char *head, const char *tail)

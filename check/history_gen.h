@@ -13,7 +13,7 @@
 struct history_options {
     const char *name;
     uint64_t seed, operations, clients, keys;
-    uint64_t values;      /* number of different values; 0: each write has a unique value */
+    uint64_t values;      /* number of different values, or 0 if each write has a unique value */
     uint32_t unknown_ppm; /* share of unknown operations; half of them take effect */
     uint32_t gets, puts, appends, cas, dels; /* relative frequencies */
     bool stale; /* make one of the last gets return an old value; `values` must then be 0 */

@@ -72,7 +72,7 @@ static const struct operation *last_other_read(const struct operation *const *op
 }
 
 /* Return true if `writer` returned before `change` was called. `writer` is the last write after
- * which the key may have had the expected value; NULL: the key was absent from the start. */
+ * which the key may have had the expected value, or NULL if the key was absent from the start. */
 static bool is_before(const struct operation *writer, const struct operation *change)
 {
     return change != NULL && (writer == NULL || writer->return_ns < change->call_ns);

@@ -38,9 +38,10 @@ struct observed_peer {
     bool has_all_events;       /* true if no event was missed since the peer started */
     struct trace_event term;   /* the last event that contained the peer's current term */
     struct trace_event commit; /* the last commit index of this incarnation */
-    /* the highest commit index of all incarnations; index 0: the peer has committed nothing */
+    /* the highest commit index of all incarnations; its index is 0 if the peer has committed
+     * nothing */
     struct trace_event committed;
-    /* the last applied index of this incarnation; 0: it has applied nothing */
+    /* the last applied index of this incarnation, or 0 if it has applied nothing */
     struct trace_event applied;
     struct vote *new_votes; /* list of the votes that are not in `durable` yet */
 };

@@ -13,7 +13,7 @@ struct report {
     FILE *file;
     const struct history *history;
     uint64_t origin_ns;
-    int decimals; /* number of decimal places for seconds; 0: show nanoseconds */
+    int decimals; /* number of decimal places for seconds, or 0 to show nanoseconds */
 };
 
 /* Write a value as a single word. Long values are shortened. Unprintable characters are escaped,

@@ -10,7 +10,7 @@
 #include <sys/types.h>
 
 struct checker_process {
-    pid_t pid; /* 0: no check is running */
+    pid_t pid; /* 0 if no check is running */
     int report_fd;
     uint64_t answer_ns; /* time of the wrong answer that the last check found (verdict_write) */
 };
@@ -18,8 +18,8 @@ struct checker_process {
 /* Start checking `history`. The caller may change it afterwards. */
 err_t checker_process_start(struct checker_process *checker, const struct history *history,
                             const struct linearizable_limits *limits);
-/* Get the verdict and its description, which the caller must free. ERR_EMPTY: the check is still
- * running. ERR_SYSTEM: the process has crashed or was killed, so there is no verdict. */
+/* Get the verdict and its description, which the caller must free. Return ERR_EMPTY if the check is
+ * still running, or ERR_SYSTEM if the process has crashed or was killed, so there is no verdict. */
 err_t checker_process_poll(struct checker_process *checker, enum linearizable_verdict *verdict,
                            char **report);
 /* Stop the check if it is running, and free everything. */

@@ -25,25 +25,27 @@ struct cluster_config {
     const char *name;
     uint32_t peers, clients;
     uint64_t seed;
-    uint64_t ring_bytes; /* 0: use RING_BYTES */
-    /* directory for the peers' data; NULL: use unnamed files */
+    uint64_t ring_bytes; /* 0 selects RING_BYTES */
+    /* directory for the peers' data, or NULL to use unnamed files */
     const char *data_dir;
     bool durable; /* sync every write to disk; true if `data_dir` is set, and in some benchmarks */
-    const char *scratch_dir; /* directory for unnamed files; NULL: $TMPDIR or /tmp */
+    const char *scratch_dir; /* directory for unnamed files, or NULL for $TMPDIR or /tmp */
     const struct preset *preset;
-    uint64_t log_limit;     /* peers take a snapshot after this many bytes of entries; 0: default */
+    /* peers take a snapshot after this many bytes of entries; 0 selects the default */
+    uint64_t log_limit;
     bool has_stopped_clock; /* the clock is stopped until the caller starts it (clock_stop_at) */
     /* show the peers' stderr only at the end, because a dashboard uses the terminal */
     bool defers_stderr;
-    /* range of the election timeouts; 0: use the preset's values */
+    /* range of the election timeouts, or 0 to use the preset's values */
     uint64_t election_min_ns, election_max_ns;
-    const struct bug *bug;    /* a bug that all peers have (bugs/bug.h), or NULL */
-    const char *node_command; /* command that runs the user's own node; NULL: Ringside's node */
+    const struct bug *bug; /* a bug that all peers have (bugs/bug.h), or NULL */
+    /* command that runs the user's own node, or NULL for Ringside's node */
+    const char *node_command;
 };
 
 struct child {
-    pid_t pid; /* 0: no process */
-    int pidfd; /* -1: no process */
+    pid_t pid; /* 0 if there is no process */
+    int pidfd; /* -1 if there is no process */
     bool paused;
     bool killed; /* a command has sent SIGKILL; the process may still be waiting for its disk */
     uint64_t incarnation;
@@ -114,8 +116,8 @@ bool cluster_peer_waits_for_disk(const struct cluster *cluster, uint32_t peer);
 /* Return the leader, the candidates and the running peers, for selectors. The leader is the
  * running leader with the highest term. */
 void cluster_get_view(const struct cluster *cluster, struct cluster_view *view);
-/* Open the log of a dead or paused peer for reading. The caller must close it. ERR_INPUT: a user's
- * node stores its log in its own format. */
+/* Open the log of a dead or paused peer for reading. The caller must close it. Return ERR_INPUT if
+ * a user's node stores its log in its own format. */
 err_t cluster_open_disk(const struct cluster *cluster, uint32_t peer, struct disk *disk);
 uint64_t cluster_now_ns(const struct cluster *cluster);
 /* Return the speed of the cluster's clock in millionths of real time, or 0 if it is stopped. */

@@ -23,7 +23,7 @@ struct control_request {
     /* This member must be first, because its address identifies the request. */
     struct peer_request peer_request;
     struct control_request *next; /* next request on the connection */
-    char *reply;                  /* the reply without its newline; NULL: there is no reply yet */
+    char *reply; /* the reply without its newline, or NULL if there is no reply yet */
     size_t reply_bytes;
     bool sent;       /* supervisor->client uses the request, and will call peer_request.done */
     bool subscribes; /* after this reply, the connection also gets events */
@@ -40,7 +40,7 @@ struct control_request {
     bool wants_history;
     /* version of the history that the requested file must contain; see history_file_get */
     uint64_t history_version;
-    size_t history_number; /* number of the operation in the history; 0: none */
+    size_t history_number; /* number of the operation in the history, or 0 if there is none */
 };
 
 /* Execute a line, which has no newline but may contain any other byte. If the request has no

@@ -24,7 +24,7 @@ enum { SPARE_DESCRIPTORS = 16 };
 static const uint64_t ACCEPT_AGAIN_NS = 100 * NS_PER_MS;
 
 struct connection {
-    int fd;                /* -1: free */
+    int fd;                /* -1 if the slot is free */
     uint32_t pollfd_index; /* the connection's index in the array that control_server_fds filled */
     bool subscribed;
     bool input_ended; /* the client has shut down its sending side, but still gets replies (CS5) */

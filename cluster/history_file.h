@@ -11,8 +11,8 @@
 #include "cluster/load_generator.h"
 
 struct history_file {         /* initialize with zeros */
-    pid_t writer;             /* 0: no child process is writing the history */
-    int fd;                   /* 0: none */
+    pid_t writer;             /* 0 if no child process is writing the history */
+    int fd;                   /* 0 if there is no file */
     uint64_t covered_version; /* value of history_file_version() when the writer was started */
     uint64_t change_count;    /* number of calls and results of other clients that were recorded */
     /* Operations by other clients on the keys that a load uses. Without them, a correct history
@@ -38,8 +38,8 @@ err_t history_file_read_others(const struct history_file *file, struct history *
 uint64_t history_file_version(const struct history_file *file, const struct load *load);
 /* Set *fd to a file that contains at least this version of the history. It stays open until a newer
  * version is requested. Operations that began after this version may be missing from the file, or
- * have an unknown outcome. ERR_EMPTY: the file is not ready yet; call again later. ERR_DOWN: there
- * is no history, or the load is still running. */
+ * have an unknown outcome. Return ERR_EMPTY if the file is not ready yet; call again later. Return
+ * ERR_DOWN if there is no history, or the load is still running. */
 err_t history_file_get(struct history_file *file, struct load *load, uint64_t version, int *fd);
 void history_file_close(struct history_file *file);
 

@@ -52,7 +52,7 @@ struct pending_operation {
     struct supervisor *supervisor;
     size_t history_number; /* in supervisor->history */
     bool has_result, unanswered;
-    uint64_t index;  /* index of the log entry if the operation succeeded; 0: it has none */
+    uint64_t index;  /* index of the log entry if the operation succeeded, or 0 if it has none */
     const char *why; /* why the operation did not succeed */
     struct pending_operation *next;
 };

@@ -32,12 +32,13 @@ struct load {
     /* Counters for each client endpoint, summed over all loads. Load processes update them in
      * shared memory. */
     struct load_counts *counts;
-    int record_fds[CLIENT_MAX]; /* each client endpoint's file; -1: the endpoint was never used */
+    /* each client endpoint's file, or -1 if the endpoint was never used */
+    int record_fds[CLIENT_MAX];
     struct section *sections;
     size_t section_count;
     uint32_t client_count; /* number of clients in the history so far */
     uint32_t start_count;  /* number of loads so far */
-    /* Real time at which the clients are killed; TIME_NEVER: load_finish was not called. */
+    /* Real time at which the clients are killed, or TIME_NEVER if load_finish was not called. */
     uint64_t kill_at_ns;
     uint64_t published_count; /* number of operations that was last published in cluster->page */
 };

@@ -33,8 +33,9 @@ _Static_assert(sizeof(struct load_record) == 32,
 
 /* These counters are shared with the supervisor. Each has one writer. */
 struct load_counts {
-    _Atomic uint64_t ok;           /* successful operations */
-    _Atomic uint64_t record_errno; /* errno of a failed write to the record; 0: none */
+    _Atomic uint64_t ok; /* successful operations */
+    /* errno of a failed write to the record, or 0 if there is none */
+    _Atomic uint64_t record_errno;
     uint64_t unused[6];
 };
 

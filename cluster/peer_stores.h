@@ -8,9 +8,9 @@
 
 #include "node/storage/journal.h"
 
-/* Prepare the data of all peers and create it if the cluster is new. stores[id] belongs to peer
- * id. If `data_dir` is NULL, use unnamed files in `scratch_dir`. ERR_STORAGE: the context says
- * which data is missing, damaged or from a different cluster. In that case, nothing is created. */
+/* Prepare the data of all peers and create it if the cluster is new. stores[id] belongs to peer id.
+ * If `data_dir` is NULL, use unnamed files in `scratch_dir`. On ERR_STORAGE, the context says which
+ * data is missing, damaged or from a different cluster. In that case, nothing is created. */
 err_t peer_stores_open(struct store_config *stores, uint32_t peers, const char *data_dir,
                        const char *scratch_dir, bool durable);
 /* Free everything, even after an error. */

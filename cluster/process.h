@@ -14,8 +14,8 @@
 pid_t process_fork(void);
 /* Close all inherited descriptors except stdio and those in `keep`. */
 void process_close_other_fds(const int *keep, size_t count);
-/* Start a process that calls run(context) and exits with its result. `name` is shown by ps.
- * ERR_SYSTEM: no process could be created, and *pid is 0. */
+/* Start a process that calls run(context) and exits with its result. `name` is shown by ps. If no
+ * process can be created, set *pid to 0 and return ERR_SYSTEM. */
 err_t process_start(const char *name, int (*run)(void *context), void *context, pid_t *pid);
 /* Kill the process, wait until it has ended, and set *pid to 0. If *pid is already 0, do
  * nothing. */

@@ -33,19 +33,20 @@ struct supervisor {
     struct trace_monitor *monitor;
     struct live_client *client;     /* sends requests to peers from the supervisor's endpoint */
     struct control_server *control; /* the control socket, or NULL */
-    struct load *load;              /* the current or last load; NULL: no load was ever started */
+    struct load *load; /* the current or last load, or NULL if no load was ever started */
     struct history_file history;
     struct violation violation; /* the first violation */
     bool violated;
     uint64_t violated_ns; /* cluster time at which the violation was found */
     bool peers_paused;    /* all peers were paused because of the violation */
     bool stop;            /* the cluster must stop */
-    int stop_signal;      /* signal that stopped the cluster; 0: a command stopped it */
+    int stop_signal;      /* signal that stopped the cluster, or 0 if a command stopped it */
     /* Called for each trace event, for example by a plan. May be NULL. */
     void (*each_event)(void *context, const struct trace_event *event);
     void *context;
     struct lesson_reader *lesson_reader; /* the running lesson, or NULL; not owned */
-    /* Real time, CPU time and cluster->waited_ns when supervisor_poll last woke up; 0: never. */
+    /* Real time, CPU time and cluster->waited_ns when supervisor_poll last woke up, or 0 before the
+     * first wake-up. */
     uint64_t awake_real_ns, awake_cpu_ns, awake_waited_ns;
     uint64_t longest_stall_ns; /* longest time for which the machine did not run the supervisor */
     /* The recorder of this process, if there is one (ctl/recorder.h). The supervisor polls it, and

@@ -59,8 +59,8 @@ static bool parse_cluster_name(struct cli *cli, const char *about, int argc, cha
     return true;
 }
 
-/* Connect, send `line` and receive its reply, which the caller must decref. ERR_INPUT: the reply is
- * an error. The caller must also close the client. */
+/* Connect, send `line` and receive its reply, which the caller must decref. Return ERR_INPUT if the
+ * reply is an error. The caller must also close the client. */
 static err_t send_command(struct control_client *client, const struct cli *cli, const char *line,
                           json_t **reply)
 {

@@ -318,7 +318,7 @@ static err_t parse_size(const char *text, void *context)
                    "invalid --size '%.32s' (expected COLUMNSxROWS from 80x24 to 1000x1000)", text);
 }
 
-/* Parse the view of --dump or --svg. NULL: the whole screen. */
+/* Parse the view of --dump or --svg. NULL selects the whole screen. */
 static err_t parse_view(const char *view, void *context)
 {
     struct dashboard_options *options = context;

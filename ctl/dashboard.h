@@ -19,7 +19,8 @@ struct dashboard_options {
     struct recording *replay; /* show this recording instead of a cluster; may be NULL */
     const char *replay_path;  /* path of the file from which `replay` was loaded */
     uint64_t start_position;  /* number of the event at which `replay` opens */
-    uint64_t start_ns;        /* cluster time at which `replay` opens; 0: just after that event */
+    /* cluster time at which `replay` opens, or 0 to open just after that event */
+    uint64_t start_ns;
 };
 struct dashboard_options dashboard_defaults(const char *command);
 /* Groups of options: for all subcommands with a dashboard, for live clusters, and for printing one

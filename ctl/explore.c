@@ -19,7 +19,7 @@ static const uint64_t MEMORY_MAX = 4ull << 30, PROGRESS_NS = 5 * NS_PER_S,
 struct command_line {
     struct explore_options options;
     const struct bug *bug;
-    const char *plan; /* path of the plan to write; "-": standard output; NULL: no plan */
+    const char *plan; /* path of the plan to write, "-" for standard output, or NULL for no plan */
 };
 
 static const char about[] =

@@ -8,7 +8,7 @@
 
 struct learn {
     struct dashboard_options dashboard;
-    uint64_t number; /* 0: all lessons */
+    uint64_t number; /* 0 selects all lessons */
     bool is_headless;
     struct export_options exports;
 };

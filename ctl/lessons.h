@@ -12,7 +12,7 @@
 
 enum { LESSON_PARTS = 2 };
 struct lesson_part {
-    /* file name in plans/lessons, and the text of the plan; NULL: there is no such part */
+    /* file name in plans/lessons, and the text of the plan, or NULL if there is no such part */
     const char *file, *plan;
     const char *bug; /* a bug that all peers have, or NULL */
     /* expected exit code of the plan; a plan that switches on a Raft bug must fail */
@@ -24,7 +24,7 @@ struct lesson {
 };
 extern const struct lesson lessons[];
 extern const uint32_t lesson_count;
-/* Parse the part's plan. ERR_INPUT: the context names the line. */
+/* Parse the part's plan. On ERR_INPUT, the context names the line. */
 err_t lesson_parse(const struct lesson_part *part, struct plan *plan);
 
 #endif

@@ -13,7 +13,7 @@
 struct option_row {
     const char *name;  /* the long name, without "--" */
     int letter;        /* the one-letter name, or 0 */
-    const char *value; /* name of the option's value in the help; NULL: it has no value */
+    const char *value; /* name of the option's value in the help, or NULL if it has no value */
     const char *help;
     /* Pointers to the variables that the option sets, or NULL. */
     bool *flag;        /* becomes true */
@@ -38,7 +38,7 @@ struct option_rows {
     struct option_row row[8];
 };
 struct syntax {
-    /* the arguments as shown in the help, such as "[NAME]"; NULL: there are none */
+    /* the arguments as shown in the help, such as "[NAME]", or NULL if there are none */
     const char *arguments;
     const char *about; /* a description; the text after \v appears at the end of the help */
     int least, most;   /* number of arguments */

@@ -21,7 +21,7 @@ struct recorder {
     uint64_t chart_position, polled_ns;
 };
 
-/* Open a recorder for a simulated cluster. `exports` may be NULL. ERR_INPUT: a file cannot
+/* Open a recorder for a simulated cluster. `exports` may be NULL. Return ERR_INPUT if a file cannot
  * be written. */
 err_t recorder_open(struct recorder *recorder, const struct record_head *head,
                     const struct export_options *exports);

@@ -12,11 +12,11 @@
 
 struct run_outcome {
     double seconds;
-    char failure[1024]; /* "": none */
+    char failure[1024]; /* empty if nothing has failed */
     struct artifacts artifacts;
 };
 struct run_config {
-    const char *name; /* name of the cluster; NULL: do not open a control socket */
+    const char *name; /* name of the cluster, or NULL to run without a control socket */
     /* If no path for a recording is set, a recording is saved only if the plan fails. */
     struct shared_options shared;
     struct run_outcome *outcome; /* also receives the result of each run; may be NULL */

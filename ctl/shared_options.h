@@ -17,7 +17,7 @@ struct shared_options {
     const char *history_path; /* file for the clients' operations, or NULL; only for run and sim */
     const char *record_path;  /* file for a recording, or NULL */
     struct export_options exports;
-    const struct bug *bug; /* NULL: correct Raft */
+    const struct bug *bug; /* NULL for correct Raft */
     const char *node;      /* command of a user's program that replaces the peers' Raft, or NULL */
 };
 struct option_rows shared_option_rows(struct shared_options *options);

@@ -28,7 +28,7 @@ static const uint64_t LINE_NS = 5 * NS_PER_S;
 /* The results of one worker. Only the worker writes to its slot, but the parent resets `started_ns`
  * after the worker's death. */
 struct worker_slot {
-    /* The current seed, and the time at which it was started (worker_time_ns); 0: no seed is
+    /* The current seed, and the time at which it was started (worker_time_ns), or 0 if no seed is
      * running. */
     _Atomic uint64_t seed, started_ns;
     _Atomic uint64_t seeds, hash;

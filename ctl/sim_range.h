@@ -12,19 +12,19 @@
 struct sim_range {
     const struct bug *bug;
     struct virtual_nodes *user_nodes; /* a user's nodes, which replace Ringside's Raft, or NULL */
-    const struct plan *plan; /* plan to run with each seed; NULL: a random plan for each seed */
+    const struct plan *plan; /* plan to run with each seed, or NULL to generate one from the seed */
     uint64_t from, to;       /* first and last seed */
     uint32_t shard, shards;  /* run only seeds with (seed - from) % shards == shard - 1 */
     uint32_t jobs;           /* number of processes */
-    uint64_t time_limit_ns;  /* start no new seeds after this time; TIME_NEVER: no limit */
+    uint64_t time_limit_ns;  /* start no new seeds after this time; TIME_NEVER means no limit */
     bool runs_twice; /* run each seed twice; different hashes are a failure (W3 of sim/world.h) */
     bool continues_after_failure;
     bool hides_progress;
 };
 /* Return the random plan that a seed runs if `range->plan` is NULL. The caller frees it. */
 char *sim_range_plan(const struct sim_range *range, uint64_t seed);
-/* Run the range. It can end early: compare result->seeds with sim_result_total(). ERR_SYSTEM: a
- * process could not be created. */
+/* Run the range. It can end early: compare result->seeds with sim_result_total(). Return ERR_SYSTEM
+ * if a process could not be created. */
 err_t sim_range_run(const struct sim_range *range, struct sim_result *result);
 
 #endif

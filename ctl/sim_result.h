@@ -14,8 +14,8 @@ struct sim_failure {
 struct sim_result {
     uint64_t from, to;      /* first and last seed of the whole range */
     uint32_t shard, shards; /* this is shard number `shard` (from 1) of `shards` */
-    char bug[64];           /* name of the bug that all peers have; "": none */
-    char plan[24];          /* hash of the plan; "": random plans */
+    char bug[64];           /* name of the bug that all peers have, or "" if there is none */
+    char plan[24];          /* hash of the plan, or "" for random plans */
     uint64_t seeds;         /* number of seeds that were run */
     uint64_t hash;          /* sum of all runs' hashes; the same seeds give the same sum */
     uint64_t counts[COUNT_PRINTED];
@@ -33,13 +33,13 @@ int sim_result_exit_code(const struct sim_result *result);
 /* Print the counts and the failures as YAML after a test point. */
 void sim_result_print(const struct sim_result *result, struct tap *tap);
 
-/* Write the result as a JSON object. ERR_SYSTEM: the file cannot be written. */
+/* Write the result as a JSON object. Return ERR_SYSTEM if the file cannot be written. */
 err_t sim_result_write(const struct sim_result *result, const char *path);
-/* Read a result. ERR_INPUT: the file does not exist or has a different format; the context contains
- * the complete error message. */
+/* Read a result. Return ERR_INPUT if the file does not exist or has a different format; the context
+ * contains the complete error message. */
 err_t sim_result_read(struct sim_result *result, const char *path);
-/* Add another shard of the same range. ERR_INPUT: the shard belongs to a different range, or was
- * already added. */
+/* Add another shard of the same range. Return ERR_INPUT if the shard belongs to a different range,
+ * or was already added. */
 err_t sim_result_add_shard(struct sim_result *sum, const struct sim_result *shard, bool *seen);
 
 #endif

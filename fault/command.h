@@ -146,15 +146,16 @@ struct command {
     uint32_t rule_fields; /* RULE_FIELD bits of the fields of `rule` that the command sets */
     struct link_rule rule;
     uint64_t sequence; /* for commands on one message: its number on the link; otherwise 0 */
-    /* slow-disk: the delay; step: the time to advance the clock, or 0: to the next event */
+    /* slow-disk: the delay; step: the time to advance the clock, or 0 to advance to the next
+     * event */
     uint64_t time_ns;
     uint64_t rate_ppm;   /* rate, skew: the speed of a clock in ppm; PPM is real time */
-    uint32_t kill_point; /* kill: one of enum kill_point; KILL_NOWHERE: kill at once */
-    uint32_t disk_errno; /* fail-disk; 0: off */
+    uint32_t kill_point; /* kill: one of enum kill_point; KILL_NOWHERE kills at once */
+    uint32_t disk_errno; /* fail-disk: the errno value, or 0 to turn the fault off */
     bool is_on;          /* hold */
     bool only_cuts;      /* heal: remove only cuts, and leave other link faults */
     struct {
-        uint32_t ops;                              /* bit mask of enum load_op; 0: off */
+        uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */
         uint32_t per_second, keys, clients, bytes; /* per_second is 0 if there is no limit */
     } load;
     /* a deprecated name that the line contains, or NULL */
@@ -212,8 +213,8 @@ bool command_targets_message(const struct command *command);
 bool verb_is_operation(enum verb verb);
 /* Return the kind of operation that the verb starts. */
 enum operation_kind verb_operation(enum verb verb);
-/* Find the peer that `on PEER` names. `*peer` is 0 if the command has no `on`. ERR_DOWN: no peer
- * matches now, or the peer is dead. */
+/* Find the peer that `on PEER` names. `*peer` is 0 if the command has no `on`. Return ERR_DOWN if
+ * no peer matches now, or the peer is dead. */
 err_t command_target_peer(const struct command *command, const struct cluster_view *view,
                           struct rng *rng, uint32_t *peer);
 

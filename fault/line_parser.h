@@ -28,7 +28,7 @@ struct line_parser {
     char *at;          /* start of the current word in the source, for the column of an error */
     char *word;        /* the current word, without quotes; not null-terminated */
     size_t length;     /* length of the current word */
-    /* WORD_NONE: there is no word, because the line has ended */
+    /* WORD_NONE at the end of the line */
     enum { WORD_NONE, WORD_BARE, WORD_QUOTED } kind;
     /* true if a string was parsed; if a word is left over, quotes may be missing */
     bool text_taken;

@@ -15,7 +15,7 @@ struct load_mix {
     uint32_t ops; /* bit mask of enum load_op */
     uint32_t keys;
     bool has_numbers; /* true if values are numbers, because many nodes accept nothing else */
-    /* for each key, the last value read or written; NULL: not known, or absent */
+    /* for each key, the last value read or written, or NULL if it is unknown or absent */
     char **last_values;
 };
 

@@ -6,8 +6,8 @@
 
 /* The operations that nodes support. A load omits all others. */
 #define NODE_LOAD_OPS (LOAD_PUT | LOAD_GET | LOAD_CAS)
-/* ERR_INPUT: the command does not work with a user's nodes. The context says why, and what to do
- * instead. If `is_virtual` is true, the nodes run in virtual time. */
+/* Return ERR_INPUT if the command does not work with a user's nodes. The context says why, and what
+ * to do instead. If `is_virtual` is true, the nodes run in virtual time. */
 err_t node_restrictions_check(const struct command *command, bool is_virtual);
 
 #endif

@@ -39,7 +39,7 @@ struct selector {
 /* The state of a cluster that selectors and commands depend on. */
 struct cluster_view {
     uint32_t peers;
-    uint32_t leader; /* the live leader with the highest term; 0: none */
+    uint32_t leader; /* the live leader with the highest term, or 0 if there is none */
     peer_set candidates, alive;
     peer_set leaders; /* live peers that think they are the leader */
     peer_set paused;

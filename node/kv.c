@@ -87,7 +87,7 @@ enum outcome { OUTCOME_NONE, OUTCOME_NOT_FOUND, OUTCOME_FOUND, OUTCOME_TOO_LARGE
 #define OUTCOMES_PER_WORD 32
 
 struct session {     /* a client's session: the value of a RECORD_SESSION */
-    uint64_t newest; /* highest sequence number; 0: the record is new */
+    uint64_t newest; /* highest sequence number, or 0 if the record is new */
     uint64_t used;   /* 1 if the session was used since its slot was last examined */
     /* outcomes of the last KV_WINDOW commands, up to number `newest` */
     uint64_t outcomes[KV_WINDOW / OUTCOMES_PER_WORD];
@@ -99,10 +99,11 @@ struct kv_state { /* the state of the whole store: the value of RECORD_STATE */
 };
 struct kv {
     struct kv_table *table;
-    struct kv_state *state;  /* the store's RECORD_STATE in the current generation */
-    struct session *session; /* the last session used, because clients often send several
-                              * commands in a row; NULL: none */
-    uint64_t client;         /* the client ID of `session` */
+    struct kv_state *state; /* the store's RECORD_STATE in the current generation */
+    /* the last session used, because clients often send several commands in a row, or NULL if there
+     * is none */
+    struct session *session;
+    uint64_t client; /* the client ID of `session` */
 };
 
 static struct bytes bytes_of(const void *data, uint32_t length)

@@ -62,19 +62,19 @@ size_t kv_encoded_bytes(const struct kv_command *command);
 /* Encode a command. `size` must be at least kv_encoded_bytes. Return the number of bytes
  * written. */
 size_t kv_encode(const struct kv_command *command, uint8_t *to, size_t size);
-/* Decode a command, which then points into `from`. ERR_CORRUPT: the lengths, the operation or the
- * sequence number are invalid. */
+/* Decode a command, which then points into `from`. Return ERR_CORRUPT if the lengths, the operation
+ * or the sequence number are invalid. */
 err_t kv_decode(const uint8_t *from, size_t bytes, struct kv_command *command);
 
 /* Create a store on top of the current snapshot in `snapshots`, which must be loaded and stay
- * valid. NULL: all records are in memory. */
+ * valid. If `snapshots` is NULL, all records are in memory. */
 struct kv *kv_new(const struct snapshots *snapshots);
 void kv_free(struct kv *kv);
 /* Discard all changes in memory and continue with the current snapshot. */
 void kv_reload(struct kv *kv);
-/* Apply an encoded command (K1..K3). ERR_CORRUPT: it is invalid. ERR_TOO_LARGE: the value would
- * exceed KV_VALUE_MAX. In both cases nothing changes, and a retry has the same result. The error
- * has no context. */
+/* Apply an encoded command (K1..K3). Return ERR_CORRUPT if it is invalid, or ERR_TOO_LARGE if the
+ * value would exceed KV_VALUE_MAX. In both cases nothing changes, and a retry has the same result.
+ * The error has no context. */
 err_t kv_apply(struct kv *kv, const uint8_t *bytes, size_t length, struct kv_answer *answer);
 /* Store data for a test program, whose commands this store does not understand. */
 void kv_set_data(struct kv *kv, const uint8_t *data, uint32_t length);

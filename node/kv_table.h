@@ -28,7 +28,7 @@ struct bytes { /* not owned */
     uint32_t length;
 };
 
-/* `snapshots` must stay valid. NULL: nothing is stored. */
+/* `snapshots` must stay valid. If it is NULL, nothing is stored. */
 struct kv_table *kv_table_new(const struct snapshots *snapshots);
 void kv_table_free(struct kv_table *table);
 /* Discard all changes. */

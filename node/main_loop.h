@@ -17,8 +17,8 @@ struct main_loop_config {
     struct store_config store;
     int supervisor_eventfd;
     /* called before peer_open; it can change the disk, the network and the configuration, for
-     * example to add a bug from the museum. NULL: nothing is changed. `peer` is the peer that will
-     * be opened */
+     * example to add a bug from the museum. If it is NULL, nothing is changed. `peer` is the peer
+     * that will be opened */
     void (*wrap)(const void *context, const struct peer *peer, struct disk *disk, struct net *net,
                  struct peer_config *config);
     const void *wrap_context;

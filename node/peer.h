@@ -56,14 +56,14 @@ extern const struct turn_rules turn_rules_raft;
 
 struct peer_config {
     struct raft_config raft;
-    const struct turn_rules *turn_rules; /* NULL: turn_rules_raft */
+    const struct turn_rules *turn_rules; /* NULL selects turn_rules_raft */
     uint64_t retry_ns;                   /* delay before a failed disk write or read is repeated */
-    /* memory for durable and applied entries, which slow followers may need; 0: 4 MiB */
+    /* memory for durable and applied entries, which slow followers may need, or 0 for 4 MiB */
     uint64_t cache_bytes;
     /* The storage for snapshots. If `snapshots.state` is NULL, the log is never compacted. */
     struct snapshots snapshots;
-    /* take a snapshot after applying this many bytes of entries; 0: 64 MiB, or half the size of the
-     * last snapshot if that is more */
+    /* take a snapshot after applying this many bytes of entries; 0 means 64 MiB, or half the size
+     * of the last snapshot if that is more */
     uint64_t snapshot_bytes;
 };
 
@@ -103,12 +103,12 @@ struct peer {
     bool snapshot_writing;           /* true while the next snapshot is being written */
     struct snapshot_changes changes; /* the changes that the next snapshot contains */
     struct snapshot_id snapshot_failed; /* position of a snapshot that must be written again */
-    /* time at which to write that snapshot again; 0: there was no error */
+    /* time at which to write that snapshot again, or 0 if there was no error */
     uint64_t snapshot_retry_ns;
     bool compact_fully;         /* true if the next snapshot also deletes cached entries */
     struct log_sum writing_sum; /* log_sum of the snapshot that is being written */
     struct sent_snapshot {      /* for each follower, the snapshot that is being sent to it */
-        uint64_t last_index;    /* last entry that the snapshot includes; 0: none */
+        uint64_t last_index;    /* last entry that the snapshot includes, or 0 if there is none */
         uint64_t chunk_ns;      /* time at which the last chunk was sent */
     } sending[PEER_MAX + 1];
     /* how much of the leader's snapshot had arrived at the last trace event, in tenths */

@@ -16,7 +16,8 @@ struct clock_state {
     uint64_t real_ns; /* real time (CLOCK_MONOTONIC) at which cluster time was base_ns */
     /* cluster nanoseconds per million real nanoseconds: PPM is real time, 0 stops the clock */
     uint64_t rate_ppm;
-    uint64_t stop_ns; /* cluster time at which the clock stops by itself; 0: it does not stop */
+    /* cluster time at which the clock stops by itself, or 0 if it does not stop */
+    uint64_t stop_ns;
 };
 #define CLOCK_WORDS (sizeof(struct clock_state) / sizeof(uint64_t))
 #define CLOCK_RATE_MAX (100 * PPM)

@@ -22,7 +22,7 @@ struct manual_command {
 
 struct control_page {
     uint64_t slow_disk_ns; /* delay added to each disk write, in real time */
-    uint64_t fail_disk;    /* errno with which every disk write fails; 0: writes succeed */
+    uint64_t fail_disk;    /* errno with which every disk write fails, or 0 if writes succeed */
     uint64_t skew_ppm;     /* rate of the peer's clock relative to the cluster clock */
     /* the point at which the peer kills itself with SIGKILL (enum kill_point) */
     uint64_t kill_point;

@@ -28,8 +28,8 @@ struct doorbell {
 };
 
 /* Wake the doorbell's owner. Call this after publishing; one call is enough for all messages in a
- * turn. `eventfd` is used only if the owner is POLLING (-1: none). This never blocks, and makes no
- * system call while the owner is awake. */
+ * turn. `eventfd` is used only if the owner is POLLING (pass -1 if there is none). This never
+ * blocks, and makes no system call while the owner is awake. */
 void doorbell_ring(struct doorbell *doorbell, int eventfd);
 
 /* Call this before looking for work. Afterwards, the owner does not sleep if it may have missed

@@ -6,10 +6,10 @@
 #include "base/base.h"
 
 #define HELD_SLOTS 128u
-/* Bits of `flags`; HELD_CORRUPT: the user has corrupted the message. */
+/* Bits of `flags`. HELD_CORRUPT means that the user has corrupted the message. */
 enum held_flag { HELD_COPY = 1, HELD_CORRUPT = 2 };
 struct held_message {
-    /* cluster time of the delivery; TIME_NEVER: manual delivery; 0: the page is free */
+    /* cluster time of the delivery, TIME_NEVER for manual delivery, or 0 if the page is free */
     uint64_t deliver_at_ns;
     uint64_t sent_at_ns;
     uint64_t sequence; /* number of the message on its link */

@@ -9,11 +9,12 @@
 #define PREVIEW_ENTRIES 32u
 #define PREVIEW_ITEMS 32u
 struct preview_entry {
-    uint64_t index, term; /* position of the entry in the log; index 0: no entry */
-    char text[48];        /* printable ASCII, such as "put color red" */
+    /* position of the entry in the log; the index is 0 if there is no entry */
+    uint64_t index, term;
+    char text[48]; /* printable ASCII, such as "put color red" */
 };
 struct preview_item {
-    char text[64]; /* printable ASCII, such as "color=red"; "": no item */
+    char text[64]; /* printable ASCII, such as "color=red", or "" if there is no item */
 };
 struct preview_page {
     /* The entry at `index` is entries[index % PREVIEW_ENTRIES]. */

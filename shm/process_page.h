@@ -6,7 +6,7 @@
 
 #define DEATH_TEXT 256
 struct process_page {
-    uint64_t pid;    /* 0: not running */
+    uint64_t pid;    /* 0 if not running */
     uint64_t alive;  /* 0 or 1 */
     uint64_t paused; /* 0 or 1 */
     uint64_t starts; /* how many times the peer has been started */

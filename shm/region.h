@@ -41,9 +41,9 @@ struct region_config {
     uint64_t election_min_ns, election_max_ns, heartbeat_ns;
     /* latency of messages between peers, unless a rule delays them */
     uint64_t latency_min_ns, latency_max_ns;
-    char bug[32]; /* the bug switched on for all peers; "": none */
+    char bug[32]; /* the bug switched on for all peers, or "" if there is none */
     /* directory for the files of a user's nodes, such as peer-2/log, which contains peer 2's
-     * stderr. "": the peers are Ringside's own */
+     * stderr. Empty if the peers are Ringside's own */
     char node_files[256];
 };
 struct region; /* a process's own mapping of the shared memory */
@@ -51,8 +51,8 @@ struct region; /* a process's own mapping of the shared memory */
 /* Create a region, map it for reading and writing, and seal it: its size cannot change, and no
  * other process can map it for writing. */
 err_t region_create(const struct region_config *config, struct region **region);
-/* Map another process's region for reading, by path (/proc/PID/fd/N). ERR_VERSION: wrong magic
- * number, version, layout or size; err_context() says which. */
+/* Map another process's region for reading, by path (/proc/PID/fd/N). Return ERR_VERSION for a
+ * wrong magic number, version, layout or size; err_context() says which. */
 err_t region_attach(const char *path, struct region **region);
 /* Call this after fork: the process can then write only to the area of `endpoint` and to doorbells
  * (G1). */

@@ -22,8 +22,8 @@ struct status_page {
     uint64_t start_bytes; /* number of bytes read from disk during startup; 0 after it */
     uint64_t role;        /* enum role */
     uint64_t term;        /* current_term */
-    uint64_t voted_for;   /* the peer that received this peer's vote in the current term; 0: none */
-    uint64_t leader;      /* 0: unknown */
+    uint64_t voted_for;   /* the candidate that this peer voted for in the current term, or 0 */
+    uint64_t leader;      /* 0 if unknown */
     /* the peers whose votes a candidate or leader has received in this term */
     peer_set votes;
     uint64_t first_index, last_index, last_term;
@@ -37,7 +37,7 @@ struct status_page {
     uint64_t timer_deadline_ns;
     /* cluster time of a leader's next heartbeat; TIME_NEVER for other roles */
     uint64_t heartbeat_deadline_ns;
-    uint64_t disk_errno;           /* errno value of the last disk write; 0: it succeeded */
+    uint64_t disk_errno;           /* errno value of the last disk write, or 0 if it succeeded */
     uint64_t disk_writes, disk_ns; /* number of disk writes, and their total duration */
     /* number of client commands received and answered since the start */
     uint64_t proposals, answers;

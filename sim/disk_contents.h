@@ -17,7 +17,7 @@ struct disk_contents {
     struct stored_entry *log; /* index i is log[i - 1] */
     uint64_t count, capacity;
     struct unsynced_write *unsynced; /* writes that a power cut can undo, newest first */
-    /* the first index that unsynced writes have changed; TIME_NEVER: none */
+    /* the first index that unsynced writes have changed, or TIME_NEVER if there is none */
     uint64_t unsynced_from;
     bool unsynced_vote; /* true if an unsynced write has changed the term or the vote */
 };

@@ -19,8 +19,8 @@ void machine_start(struct machine *machine);
 bool machine_has_pending_kill(const struct machine *machine);
 /* Set the rate of the peer's clock. Return false if the clock already had this rate. */
 bool machine_set_clock_rate(struct machine *machine, uint32_t rate_ppm);
-/* Make all disk writes fail with this errno value, including those of snapshots. 0: writes
- * succeed. */
+/* Make all disk writes fail with this errno value, including those of snapshots. Pass 0 to let
+ * writes succeed again. */
 void machine_fail_disk(struct machine *machine, int error);
 /* Kill the peer immediately. */
 void machine_kill(struct machine *machine);

@@ -12,27 +12,28 @@ struct machine {
     uint32_t id;
     struct peer peer;
     struct snapshot_memory *snapshots; /* the peer's snapshots */
-    struct bug_hooks *hooks;           /* the wrong functions of the peer's bug; NULL: none */
+    struct bug_hooks *hooks; /* the wrong functions of the peer's bug, or NULL if there is none */
     bool up;
     bool has_crashed; /* true if the peer has crashed during the current turn */
     bool has_saved;   /* true if the current turn has saved its changes */
     /* true if the current turn has truncated the log, and reads the deleted entries to update the
      * log's hash */
     bool has_truncated;
-    bool has_received;    /* true if the current turn has received packets */
-    uint32_t crash_at;    /* the point at which the peer will crash; KILL_NOWHERE: none */
+    bool has_received; /* true if the current turn has received packets */
+    /* the point at which the peer will crash, or KILL_NOWHERE if there is none */
+    uint32_t crash_at;
     uint32_t crash_sends; /* for CRASH_AMONG_SENDS: the number of sends before the crash */
     /* number of trace events that the current turn wrote before the crash */
     uint32_t events_before_crash;
     /* number of published trace events of the current turn */
     uint32_t events_published;
-    int disk_errno;          /* errno with which all disk operations fail; 0: none */
-    int read_errno;          /* errno with which only reads fail; 0: none */
+    int disk_errno;          /* errno with which all disk operations fail, or 0 if they succeed */
+    int read_errno;          /* errno with which only reads fail, or 0 if they succeed */
     uint64_t write_delay_ns; /* duration of a write */
     /* time of the peer's next turn, unless it is paused or writing */
     uint64_t wake_ns;
-    uint64_t paused_ns;             /* time until which the peer is paused */
-    uint64_t write_done_ns;         /* end of the slow write in progress; TIME_NEVER: none */
+    uint64_t paused_ns;     /* time until which the peer is paused */
+    uint64_t write_done_ns; /* end of the slow write in progress, or TIME_NEVER if there is none */
     struct disk_save *pending_save; /* the data of the slow write */
     struct packet_list outbox;      /* packets to send when the slow write is done */
     /* the peer's clock showed clock_own_ns at time clock_from_ns */

@@ -35,7 +35,7 @@ struct votes { /* the votes of a peer, by term */
 struct commit {
     uint64_t term;       /* the term in which the entry was first committed */
     uint64_t state_hash; /* hash of the state after this entry */
-    /* hash of the records in a snapshot up to this entry; 0: there was none yet */
+    /* hash of the records in a snapshot up to this entry, or 0 if there has been none yet */
     uint64_t snapshot_hash;
 };
 struct oracle {
@@ -47,13 +47,13 @@ struct oracle {
     uint64_t commit_capacity;
     struct entry_pool entry_pool;
     struct known_entry *known_entries; /* the first entry stored for each index and term */
-    uint8_t *leaders;                  /* the leader of each term; 0: there was none yet */
+    uint8_t *leaders; /* the leader of each term, or 0 if there has been none yet */
     uint64_t leader_capacity;
     uint64_t newest_term; /* the newest term that has a leader */
     struct votes *votes;  /* by peer */
     struct command_outcomes outcomes;
     struct safety *safety;
-    const char *violated; /* the first violated invariant; NULL: none */
+    const char *violated; /* the first violated invariant, or NULL if there is none */
     char text[512];       /* a message that describes the violation */
 };
 

@@ -34,7 +34,7 @@ struct plan_generator {
     struct rng rng;
     FILE *file;
     uint32_t peers;
-    uint32_t weight[ACTION_COUNT]; /* frequency of each action; 0: the plan does not use it */
+    uint32_t weight[ACTION_COUNT]; /* frequency of each action, or 0 if the plan does not use it */
     uint64_t at_ms, end_ms, gap_ms, stable_ms;
     bool uses_ranks;
     /* the faults on all links, except those that an action has changed */

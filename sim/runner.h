@@ -36,7 +36,7 @@ struct sim_outcome {
     char invariant[16];
     char failure[1024]; /* the message, or "" */
     char subject[256];  /* what failed, without details: the plan's line or the CHECK */
-    uint32_t line;      /* line number of the statement that failed; 0: none */
+    uint32_t line;      /* line number of the statement that failed, or 0 if there is none */
     enum linearizable_verdict linearizable;
     bool checked; /* there was a history */
     uint64_t hash;

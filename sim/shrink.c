@@ -17,7 +17,8 @@ struct shrink {
     const struct runner_config *correct;
     const struct sim_outcome *failed;
     struct plan original;
-    const struct step *failed_step; /* the step of `original` that failed; NULL: none */
+    /* the step of `original` that failed, or NULL if there is none */
+    const struct step *failed_step;
     /* the steps before the failed one that are not faults, as text */
     char *non_faults;
     uint32_t runs_left;

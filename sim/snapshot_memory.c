@@ -14,7 +14,7 @@ struct snapshot {
 };
 struct snapshot_stream { /* a snapshot that is being sent or received */
     struct snapshot_id id;
-    uint8_t *bytes; /* NULL: none */
+    uint8_t *bytes; /* NULL if there is none */
     uint64_t length;
 };
 struct pending_work { /* a write in progress, which ends at due_ns */
@@ -28,7 +28,7 @@ struct snapshot_memory {
     const bool *has_crashed;
     uint64_t delay_ns;
     uint32_t chunks;
-    int error;                   /* errno value with which new work fails; 0: none */
+    int error;                   /* errno value with which new work fails, or 0 if it succeeds */
     struct pending_work work[2]; /* the work in progress: at most one snapshot and one chunk */
     uint32_t work_count;
     struct snapshot_stream received; /* a snapshot from the leader that is not complete yet */

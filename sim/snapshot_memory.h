@@ -20,8 +20,8 @@ struct snapshots snapshot_memory_open(struct snapshot_memory *memory, const uint
                                       const bool *has_crashed, uint64_t delay_ns, uint32_t chunks);
 /* Return when the peer must poll the next result, or TIME_NEVER. */
 uint64_t snapshot_memory_due_ns(const struct snapshot_memory *memory);
-/* Make the work in progress and all later work fail with this errno value. 0: later work
- * succeeds. */
+/* Make the work in progress and all later work fail with this errno value. Pass 0 to let later work
+ * succeed. */
 void snapshot_memory_set_error(struct snapshot_memory *memory, int error);
 /* Handle a crash of the peer (SE1). If `rng` is NULL, undo all work in progress. */
 void snapshot_memory_crash(struct snapshot_memory *memory, struct rng *rng);

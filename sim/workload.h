@@ -17,8 +17,9 @@ struct load_shape {   /* the operations of a load */
     /* number of sessions, which the clients share; each session has its own endpoint */
     uint32_t sessions;
     uint32_t keys, bytes;
-    uint32_t ops;            /* bit mask of enum load_op */
-    uint64_t period_ns;      /* time between two operations of a client; 0: no fixed period */
+    uint32_t ops; /* bit mask of enum load_op */
+    /* time between two operations of a client, or 0 if there is no fixed period */
+    uint64_t period_ns;
     uint64_t think_ns;       /* if there is no fixed period: the longest pause after an operation */
     uint64_t retry_ns;       /* how long a client waits for a reply before it asks another peer */
     uint64_t give_up_ns;     /* time after which the outcome is unknown */
@@ -36,7 +37,7 @@ struct sim_client { /* a simulated client, which executes one operation at a tim
     bool is_pending; /* true if the operation has no result yet */
     bool unanswered;
     const char *why; /* why the last operation did not succeed */
-    /* start of the client's next operation; TIME_NEVER: none is scheduled */
+    /* start of the client's next operation, or TIME_NEVER if none is scheduled */
     uint64_t due_ns;
     struct operation operation; /* the operation, whose strings belong to the history */
     char *value;                /* the value that the pending operation writes, with its padding; or
@@ -47,7 +48,7 @@ struct sim_client { /* a simulated client, which executes one operation at a tim
 };
 struct client_endpoint { /* an endpoint that several clients share */
     struct workload *workload;
-    struct client *client; /* NULL: none yet */
+    struct client *client; /* NULL if there is none yet */
     uint32_t id;
     const struct packet *arrived; /* a packet that the client has not read yet */
     /* for each peer, the last result of world_count_losses() */

@@ -26,7 +26,7 @@ void world_close(struct world *world);
 void world_start(struct world *world);
 /* Run the simulation until `until_ns`, or until the oracle finds a violation. */
 void world_run(struct world *world, uint64_t until_ns);
-/* Return the time of the next event; TIME_NEVER: there is none. */
+/* Return the time of the next event, or TIME_NEVER if there is none. */
 uint64_t world_next_ns(const struct world *world);
 /* Send a packet from a client or from the supervisor. */
 void world_send(struct world *world, struct packet *packet);

@@ -26,19 +26,21 @@ struct world_observer { /* Functions called during a run. Each of them can be NU
 };
 struct world {
     struct peer_config config; /* the configuration of all peers, except for `self` */
-    const struct bug *bug;     /* the bug that all peers get when they start; NULL: none */
-    /* a user's program that runs instead of Ringside's own node (`--node`); NULL: none */
+    /* the bug that all peers get when they start, or NULL if there is none */
+    const struct bug *bug;
+    /* a user's program that runs instead of Ringside's own node (`--node`), or NULL if there is
+     * none */
     struct virtual_nodes *user_nodes;
     uint32_t peers;
     uint64_t now_ns;
     uint64_t lag_ns; /* maximum time between the arrival of a packet and the turn that receives
                       * it */
     uint64_t hash;   /* hash of all events so far */
-    /* Time at which the last fault ended, according to the caller. TIME_NEVER: a fault is still
-     * active. */
+    /* Time at which the last fault ended, according to the caller, or TIME_NEVER if a fault is
+     * still active. */
     uint64_t healthy_since_ns;
     uint64_t led_since_ns; /* time of the last successful election */
-    uint32_t elected_peer; /* the winner of the last successful election; 0: none */
+    uint32_t elected_peer; /* the winner of the last successful election, or 0 if there is none */
     struct rng rng;
     struct oracle oracle;
     struct network network;

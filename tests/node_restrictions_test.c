@@ -6,7 +6,7 @@
 
 static const struct row {
     const char *line;
-    /* text in the error message if the nodes use real time; NULL: the command works */
+    /* text in the error message if the nodes use real time, or NULL if the command works */
     const char *real;
     /* the same for nodes in virtual time */
     const char *virtual;

@@ -17,7 +17,7 @@
 /* Trace events, and the expected lines with peers, kind, count and range of indexes. */
 static const struct line_row {
     const char *name;
-    struct trace_event events[6]; /* time 0: the end */
+    struct trace_event events[6]; /* terminated by an event with time 0 */
     const char *lines;
 } line_rows[] = {
     { "the same event on several peers takes one line",

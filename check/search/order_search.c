@@ -176,8 +176,8 @@ static bool apply_optional(struct order_search *search, const struct move_kind *
 
 /* Queue a situation that was reached while handling return `at`. While the returning operation can
  * still take effect, queue the situation for this return again. Once the operation no longer has to
- * take effect, also queue it for the next return, unless `is_due` is false: then the situation from
- * which it was reached is already queued there. */
+ * take effect, also queue it for the next return, unless `is_due` is false. In that case, the
+ * situation from which it was reached is already queued there. */
 static bool add_situation(struct order_search *search, uint64_t *situation, size_t at, bool is_due)
 {
     uint32_t last = schedule_return(&search->schedule, at)->slot;

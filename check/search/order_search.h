@@ -42,7 +42,7 @@
 
 #include "check/history.h"
 
-/* LINEARIZABLE_EMPTY: no operation has the status ok, so there is nothing to check. */
+/* LINEARIZABLE_EMPTY means that no operation has the status ok, so there is nothing to check. */
 enum linearizable_verdict {
     LINEARIZABLE_YES,
     LINEARIZABLE_NO,

@@ -9,7 +9,7 @@
 #include "base/base.h"
 #include "base/err.h"
 
-struct figures { /* 0: not measured */
+struct figures { /* a figure is 0 if it was not measured */
     double ops_per_s, p50_us, p99_us;
     double cpu_s;       /* CPU time of all processes in the cluster */
     double cpu_percent; /* CPU use of one peer, as a percentage of one CPU */

@@ -51,7 +51,7 @@ static uint64_t drain(int terminal)
 }
 
 struct phases {
-    uint64_t commits[2], ns[2], cpu_ns, bytes; /* index 0: without the dashboard, 1: with it */
+    uint64_t commits[2], ns[2], cpu_ns, bytes; /* [0] is without the dashboard, [1] is with it */
     double ratio[PAIRS];                       /* ratio of the speeds in two successive phases */
 };
 

@@ -46,7 +46,7 @@ struct backend {
      * already have been made. */
     err_t (*execute)(void *state, const struct command *command, struct command_effect *effect);
     /* Start a put, get, del, append or cas, and add it to the history. The command is copied, but
-     * the plan still owns its strings. ERR_FULL: try again later. */
+     * the plan still owns its strings. On ERR_FULL, try again later. */
     err_t (*submit)(void *state, const struct command *command,
                     struct pending_operation **operation);
     /* Return false if the operation has no result yet. Every operation gets one eventually, because

@@ -17,15 +17,16 @@
 
 struct expect_peer {
     enum role role;
-    uint32_t leader; /* the leader that the peer follows, which can be itself; 0: none */
+    /* the leader that the peer follows, which can be itself, or 0 if there is none */
+    uint32_t leader;
     uint64_t term, first_index, last_index, last_term, commit_index, last_applied;
-    uint64_t state_hash; /* 0: unknown */
+    uint64_t state_hash; /* 0 if unknown */
 };
 struct expect_counts {  /* totals since the cluster started */
     uint64_t rpcs;      /* received RPCs */
     uint64_t elections; /* number of elections won; too low if events were missed */
-    uint64_t term;      /* term of the newest leader, even if it is dead; 0: no leader was ever
-                         * elected */
+    /* term of the newest leader, even if it is dead, or 0 if no leader was ever elected */
+    uint64_t term;
     uint64_t commits;   /* number of committed entries, which is the highest commit index so far */
     uint64_t snapshots; /* number of snapshots taken or installed */
     uint64_t missed;    /* number of lost trace events */

@@ -36,7 +36,8 @@ static inline int interpreter_exit_code(enum interpreter_end end)
 struct interpreter_result {
     enum interpreter_end end;
     char failure[1024]; /* the first failure: "line 12: expect no leader: peer 1 ..."; or "" */
-    const struct step *failed; /* the step that was running when the plan failed; NULL: none */
+    /* the step that was running when the plan failed, or NULL if there is none */
+    const struct step *failed;
     struct run_summary summary;
     bool checked; /* true if there was a history; `linearizable` is then valid */
     enum linearizable_verdict linearizable;

@@ -22,7 +22,8 @@ struct background { /* a command that `every` repeats */
 };
 struct step_effect { /* summary of all executions of a command */
     bool has_effect;
-    char *no_effect_text;  /* result of the first execution without an effect; NULL: none */
+    /* result of the first execution without an effect, or NULL if there is none */
+    char *no_effect_text;
     peer_set kill_pending; /* peers that will kill themselves at a kill point */
 };
 enum phase { PHASE_STEPS, PHASE_HISTORY, PHASE_LAST_EVENTS, PHASE_END };

@@ -9,7 +9,7 @@
 
 struct leader_gaps {
     bool has_leader;
-    uint64_t term; /* term of the last leader; 0: there was no leader yet */
+    uint64_t term; /* term of the last leader, or 0 if there has been no leader yet */
     /* time of the last update, or the start of the measurement if there was no update yet */
     uint64_t last_ns;
     /* last time at which there was a leader, or the start of the measurement if there was none

@@ -100,7 +100,7 @@ struct step {
     uint32_t line; /* line number in the source, starting at 1 */
     /* AT: the time; EVERY: the period; WAIT: the duration, or 0 to wait for `expect`. */
     uint64_t time_ns;
-    uint64_t until_ns; /* EVERY: the end; TIME_NEVER: the end of the round or plan */
+    uint64_t until_ns; /* EVERY: when to stop, or TIME_NEVER to run until the round or plan ends */
     /* time limit for an expectation. EXPECT: 0 means now; WAIT: default WAIT_WITHIN_NS */
     uint64_t within_ns;
     /* how long the expectation, or `no_answer`, must be true; 0 if the line has no `for` */
@@ -119,23 +119,24 @@ struct step {
 /* For example, "at 2s kill leader" is parsed as two steps: AT and COMMAND. The times of AT never
  * decrease within a round. */
 struct plan {
-    uint32_t peers;     /* default 5 */
-    uint64_t seed;      /* default 1 */
-    char preset[16];    /* default "fast" */
-    uint32_t log_limit; /* peers take a snapshot after this many bytes of entries; 0: default */
+    uint32_t peers;  /* default 5 */
+    uint64_t seed;   /* default 1 */
+    char preset[16]; /* default "fast" */
+    /* peers take a snapshot after this many bytes of entries; 0 selects the default */
+    uint32_t log_limit;
     struct step *steps;
     size_t count;
     struct command *commands; /* the commands to which the steps point */
     char *text;               /* the source text, which contains the keys and values */
 };
-/* Parse `length` bytes of untrusted input. ERR_INPUT fills `error`; ERR_SYSTEM: out of memory. On
- * success, call plan_free later. On an error, the plan is empty. */
+/* Parse `length` bytes of untrusted input. ERR_INPUT fills `error`; Return ERR_SYSTEM if out of
+ * memory. On success, call plan_free later. On an error, the plan is empty. */
 err_t plan_parse(const char *text, size_t length, struct plan *plan, struct parse_error *error);
-/* Parse a file, or standard input if `path` is -. ERR_SYSTEM: it cannot be read. On an error,
- * err_context() is a message for the user: "PATH:LINE:COLUMN: message", or why the file cannot be
- * read. */
+/* Parse a file, or standard input if `path` is -. Return ERR_SYSTEM if it cannot be read. On an
+ * error, err_context() is a message for the user: "PATH:LINE:COLUMN: message", or why the file
+ * cannot be read. */
 err_t plan_load(const char *path, struct plan *plan, struct parse_error *error);
-/* Print the plan. The caller frees the result. NULL: out of memory. */
+/* Print the plan. The caller frees the result. Return NULL if out of memory. */
 char *plan_print(const struct plan *plan);
 void plan_free(struct plan *plan);
 /* Return true if the plan has no commands and no expectations. Such a plan tests nothing. */

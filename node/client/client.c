@@ -16,7 +16,7 @@ static const uint64_t STOPPED_CLOCK_NS = NS_PER_S;
 struct slot {
     bool is_used, is_command;
     bool send_once;      /* see CL6 */
-    uint32_t only_peer;  /* the only peer that may receive the operation; 0: any peer */
+    uint32_t only_peer;  /* the only peer that may receive the operation, or 0 for any peer */
     uint32_t generation; /* changes each time the slot is used, so that late replies do not match */
     uint32_t next_free;
     /* number of times the command was sent to a peer that may have appended it to its log (CL2) */
@@ -36,7 +36,7 @@ struct client {
     uint32_t leader; /* the peer to which new commands are sent */
     uint64_t sequence;
     uint64_t oldest; /* lowest sequence number that may be outstanding */
-    /* argument of the last call of client_clock_moved(); TIME_NEVER: it was never called */
+    /* argument of the last call to client_clock_moved(), or TIME_NEVER if it was never called */
     uint64_t clock_moved_ns;
     struct slot *slots;
     uint32_t slot_count, slot_capacity, first_free, outstanding;

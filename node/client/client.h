@@ -60,7 +60,7 @@ void client_close(struct client *client);
 struct client_request {
     /* the command; client_submit() sets its session and sequence number */
     const struct kv_command *command;
-    uint32_t peer;       /* the only peer to ask; 0: find the leader */
+    uint32_t peer;       /* the only peer to ask, or 0 to find the leader */
     uint64_t give_up_ns; /* time at which the operation times out */
     void *tag;
 };
@@ -79,7 +79,8 @@ struct client_query { /* a request that is not a command, such as `start` or `ap
     const uint8_t *body;
     uint32_t bytes;
     uint64_t index;
-    /* time at which the request times out; 0: no answer is expected, and there will be no result */
+    /* time at which the request times out, or 0 if no answer is expected, and there will be no
+     * result */
     uint64_t give_up_ns;
     void *tag;
 };

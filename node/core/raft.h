@@ -36,7 +36,7 @@ struct raft_config {
     uint32_t window; /* maximum number of entries in flight to one follower */
     /* true if a new leader appends an empty entry [R §8]; false in the lab preset */
     bool noop_on_election;
-    const struct rules *rules; /* NULL: rules_raft */
+    const struct rules *rules; /* NULL selects rules_raft */
 };
 
 struct follower {                     /* the leader's view of a follower */
@@ -51,10 +51,10 @@ struct follower {                     /* the leader's view of a follower */
 };
 
 struct incoming_snapshot { /* a snapshot that this peer receives from a leader */
-    uint64_t term;         /* term of the leader that sends the snapshot; 0: there is no snapshot */
-    struct entry_id last;  /* the last entry that the snapshot includes */
-    uint64_t offset;       /* offset of the next chunk to receive */
-    bool storing;          /* true while the host stores a chunk; other chunks are then ignored */
+    uint64_t term; /* term of the leader that sends the snapshot, or 0 if there is no snapshot */
+    struct entry_id last; /* the last entry that the snapshot includes */
+    uint64_t offset;      /* offset of the next chunk to receive */
+    bool storing;         /* true while the host stores a chunk; other chunks are then ignored */
 };
 
 /* Hosts can read this struct, but only node/core changes it. There is one exception: for a user's
@@ -63,11 +63,11 @@ struct raft {
     struct raft_config config;
     /* persistent state [R Fig.2] */
     uint64_t current_term;
-    uint32_t voted_for; /* the peer that received this peer's vote in current_term; 0: none */
+    uint32_t voted_for; /* the candidate that this peer voted for in the current term, or 0 */
     struct log log;
     /* volatile state [R Fig.2] */
     enum role role;
-    uint32_t leader; /* 0: unknown */
+    uint32_t leader; /* 0 if unknown */
     uint64_t commit_index, last_applied;
     uint64_t durable_index; /* last index that is on disk, according to the host */
     struct incoming_snapshot incoming_snapshot;
@@ -79,7 +79,8 @@ struct raft {
     uint64_t timer_started_ns, election_deadline_ns;
     /* Both deadlines are TIME_NEVER if this peer is not the leader. */
     uint64_t heartbeat_deadline_ns, notify_deadline_ns;
-    uint64_t proposed_from; /* index of the first client entry since the last flush; 0: none */
+    /* index of the first client entry since the last flush, or 0 if there is none */
+    uint64_t proposed_from;
 };
 
 enum input_kind {
@@ -118,7 +119,7 @@ struct update {
     struct message before_write[UPDATE_BEFORE_WRITE_MAX];
     uint32_t before_write_count;
     /* 2. Write to disk, in one transaction: the term and vote if save_term_and_vote is set, and the
-     *    log from save_log_from (0: nothing) to its end, replacing what the disk has there. Then
+     *    log from save_log_from (unless that is 0) to its end, replacing what the disk has there. Then
      *    pass INPUT_STORED to raft_step. */
     bool save_term_and_vote;
     uint64_t save_log_from;

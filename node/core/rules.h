@@ -27,7 +27,7 @@ struct rules {
     /* return the term to which an append request is compared, and which the reply contains */
     uint64_t (*append_reply_term)(const struct raft *raft, const struct message *append);
     bool (*prev_matches)(const struct log *log, struct entry_id prev);
-    /* return the first index to delete; 0: none */
+    /* return the first index to delete, or 0 if there is none */
     uint64_t (*first_conflict)(const struct log *log, const struct message *append);
     uint64_t (*acknowledged_index)(const struct raft *raft, const struct message *append);
     uint64_t (*new_match_index)(const struct follower *follower, uint64_t acknowledged);

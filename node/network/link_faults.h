@@ -25,7 +25,7 @@
 enum link_cause { LINK_DELIVERED, LINK_CUT, LINK_LOST };
 struct link_outcome {
     enum link_cause cause;
-    uint32_t copies;           /* 0: dropped; 1: delivered; 2: duplicated */
+    uint32_t copies;           /* 0 if the message is dropped, 1 if delivered, 2 if duplicated */
     uint64_t deliver_at_ns[2]; /* cluster time of each copy, the earlier one first */
     bool corrupt;              /* true if one bit must be flipped before the message is decoded */
 };

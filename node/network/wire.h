@@ -62,7 +62,7 @@ struct frame {
              * entry */
             uint64_t index;
             uint32_t status; /* enum reply_status */
-            uint32_t leader; /* 0: unknown */
+            uint32_t leader; /* 0 if unknown */
             uint64_t unused[3];
         } client;
     };
@@ -95,8 +95,8 @@ struct wire_scratch {
     uint64_t terms[WIRE_ENTRIES_MAX];
 };
 /* Decode bytes that no other process can change, aligned to 8 bytes. The packet points into them
- * and into `scratch`. `from` and `to` are the endpoints of the ring. ERR_CORRUPT: wrong checksum,
- * magic number, addresses, kind or lengths. */
+ * and into `scratch`. `from` and `to` are the endpoints of the ring. Return ERR_CORRUPT if the
+ * checksum, magic number, addresses, kind or lengths are wrong. */
 err_t wire_decode(const uint8_t *bytes, size_t length, uint32_t from, uint32_t to,
                   struct wire_scratch *scratch, struct packet *packet);
 /* Convert a packet that contains one of the paper's RPCs to a message for the core, and back. */

@@ -29,26 +29,28 @@ struct store_config {
     int file_fd; /* descriptor of the unnamed file for the log, or -1 */
     /* descriptors of the unnamed files for snapshots (node/storage/snapshot_store.h) */
     int snapshot_fds[SNAPSHOT_FILES];
-    /* true: sync each write; false: data survives if the process is killed, but not if the power
-     * fails */
+    /* if true, sync each write; otherwise, data survives a killed process but not a power
+     * failure */
     bool durable;
     /* Use this only for a dead or paused peer: its lock is ignored, and nothing is written. */
     bool read_only;
     uint32_t peer, peers;
-    uint32_t segment_bytes; /* size of a new log's segments, larger than any entry; 0: default */
-    uint64_t cluster;       /* random number that identifies the cluster. All its peers store it */
+    /* size of a new log's segments, larger than any entry, or 0 for the default */
+    uint32_t segment_bytes;
+    uint64_t cluster; /* random number that identifies the cluster. All its peers store it */
     const struct read_progress *progress; /* can be NULL */
-    /* errno value with which writing a snapshot fails; NULL or 0: it is written normally */
+    /* errno value with which writing a snapshot fails; if this is NULL or points to 0, the snapshot
+     * is written normally */
     const _Atomic int *snapshot_errno;
 };
 
 struct data_file {
     char path[4096]; /* the file's path, for error messages */
-    int fd;          /* -1: not open */
+    int fd;          /* -1 if not open */
 };
 /* Open and lock the existing file `name` in the peer's directory, or the unnamed file `unnamed_fd`
  * if there is no directory. Fail if another process holds the lock for longer than a second. If
- * config->read_only is set, the lock is ignored. ERR_EMPTY: there is no such file. */
+ * config->read_only is set, the lock is ignored. Return ERR_EMPTY if there is no such file. */
 err_t data_file_open(const struct store_config *config, const char *name, int unnamed_fd,
                      struct data_file *file);
 /* Like data_file_open, but create the file and its directories if they are missing. */

@@ -14,12 +14,13 @@
 
 struct disk_save {
     bool has_term_and_vote;
-    /* true: do not sync. A power failure may then undo this write, until the next write with a
+    /* if true, do not sync. A power failure may then undo this write, until the next write with a
      * sync */
     bool skip_sync;
     uint64_t term;
-    uint32_t voted_for; /* 0: no vote */
-    /* index from which old entries are deleted before new ones are written; 0: none */
+    uint32_t voted_for; /* 0 if the peer has not voted */
+    /* index from which old entries are deleted before new ones are written, or 0 if there is
+     * none */
     uint64_t truncate_from;
     /* index of entries[0], directly after the (truncated) log. After installing a snapshot, it
      * can also be the index after the snapshot; then all older entries are deleted */
@@ -42,15 +43,15 @@ struct disk {
     void *state;
     /* Read what is stored. Call this once, before the other functions. `base` is the position of
      * the current snapshot: the log then starts with the entry after it. If the log does not
-     * contain the entry `base`, the whole log is discarded [R Fig.13, 7]. NULL: return all
-     * entries. */
+     * contain the entry `base`, the whole log is discarded [R Fig.13, 7]. If `base` is NULL, return
+     * all entries. */
     err_t (*load)(void *state, const struct snapshot_id *base, struct restart_state *found);
-    /* Write `save` in one transaction; this blocks. ERR_STORAGE: *error is an errno value (ENOSPC,
-     * EIO, ...), and the context contains the path. */
+    /* Write `save` in one transaction; this blocks. On ERR_STORAGE, *error is an errno value
+     * (ENOSPC, EIO, ...), and the context contains the path. */
     err_t (*write)(void *state, const struct disk_save *save, int *error);
     /* Call `each` for the entries first..last in order, until it returns false. `entry->data` is
-     * valid only during the call. `each` must not use the disk. ERR_CORRUPT: an entry is missing or
-     * damaged. ERR_STORAGE: the disk cannot be read. */
+     * valid only during the call. `each` must not use the disk. Return ERR_CORRUPT if an entry is
+     * missing or damaged, or ERR_STORAGE if the disk cannot be read. */
     err_t (*read)(void *state, uint64_t first, uint64_t last,
                   bool (*each)(void *context, uint64_t index, const struct entry *entry),
                   void *context);

@@ -401,7 +401,7 @@ static void journal_close(void *state)
     free(journal);
 }
 
-/* Read and check the header page. ERR_EMPTY: the file is too short to contain one. */
+/* Read and check the header page. Return ERR_EMPTY if the file is too short to contain one. */
 static err_t header_read(struct journal *journal)
 {
     struct journal_header *header = &journal->header;

@@ -8,11 +8,12 @@
 #include "node/storage/data_file.h"
 #include "node/storage/disk.h"
 
-/* Create an empty log, and the directory if it is missing. ERR_STORAGE: a log that contains data
- * already exists, or there was an error. The context contains the path and the reason. */
+/* Create an empty log, and the directory if it is missing. Return ERR_STORAGE if a log that
+ * contains data already exists, or there was an error. The context contains the path and the
+ * reason. */
 err_t journal_create(const struct store_config *config);
 /* Open a log that journal_create has created for the same peer of the same cluster. It is locked
- * until it is closed or the process ends. ERR_STORAGE: the context contains the path and the
+ * until it is closed or the process ends. On ERR_STORAGE, the context contains the path and the
  * reason. Open the log after fork, then call disk->load() before any other function. */
 err_t journal_open(const struct store_config *config, struct disk *disk);
 
@@ -21,8 +22,8 @@ struct journal_identity {
     uint64_t cluster;
     bool is_used; /* false if nothing was ever saved in this log */
 };
-/* Find out which cluster a log belongs to. ERR_EMPTY: there is no log, or its creation was
- * interrupted. ERR_STORAGE: the context contains the path and the reason. */
+/* Find out which cluster a log belongs to. Return ERR_EMPTY if there is no log, or its creation was
+ * interrupted. On ERR_STORAGE, the context contains the path and the reason. */
 err_t journal_identify(const struct store_config *config, struct journal_identity *identity);
 
 #endif

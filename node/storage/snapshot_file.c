@@ -143,7 +143,7 @@ static int database_open(int fd, size_t map_bytes, unsigned flags, MDB_env **env
     return error;
 }
 
-/* Read the footer. ERR_EMPTY: the file was not completed. */
+/* Read the footer. Return ERR_EMPTY if the file was not completed. */
 static err_t footer_load(struct snapshot_file *file)
 {
     struct snapshot_footer *footer = &file->footer;

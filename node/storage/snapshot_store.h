@@ -13,7 +13,7 @@
 #include "node/storage/snapshots.h"
 
 /* Open the files, which are created if they are missing. `wake` is called by another thread when
- * `poll` has a new result. ERR_STORAGE: the context contains the path and the reason. */
+ * `poll` has a new result. On ERR_STORAGE, the context contains the path and the reason. */
 err_t snapshot_store_open(const struct store_config *config, void (*wake)(void *context),
                           void *context, struct snapshots *snapshots);
 

@@ -19,8 +19,9 @@
 #define SNAPSHOT_CHUNK_BYTES (64u << 10)
 
 struct snapshot_id {
-    struct entry_id last; /* [R Fig.13] last included index and term; index 0: the initial state */
-    uint64_t hash;        /* hash of the entries 1..last.index (base/raft_types.h) */
+    /* [R Fig.13] last included index and term; index 0 is the initial state */
+    struct entry_id last;
+    uint64_t hash; /* hash of the entries 1..last.index (base/raft_types.h) */
 };
 /* A key and its value, which can contain any bytes. Keys are unique and not empty. The record does
  * not own the bytes. */
@@ -56,7 +57,7 @@ struct snapshot_result {
     enum snapshot_job job;
     struct snapshot_id id;
     uint64_t offset; /* for SNAPSHOT_CHUNK_RECEIVED: the offset of the next chunk */
-    /* 0: success. Otherwise an errno value, and the current snapshot has not changed. The next
+    /* 0 on success. Otherwise an errno value, and the current snapshot has not changed. The next
      * chunk must then have offset 0. */
     int error;
 };
@@ -92,8 +93,9 @@ struct snapshots {
     bool (*poll)(void *state, struct snapshot_result *result);
     /* Read the chunk at `offset` of the snapshot that is being sent to `follower`. Offset 0 starts
      * a new transfer, of the current snapshot. Any other offset must either repeat the previous
-     * chunk or continue after it. ERR_EMPTY: the peer no longer has this snapshot, so start again
-     * at offset 0. The bytes are valid until the next call for this follower. */
+     * chunk or continue after it. Return ERR_EMPTY if the peer no longer has this snapshot; the
+     * caller then starts again at offset 0. The bytes are valid until the next call for this
+     * follower. */
     err_t (*read_chunk)(void *state, uint32_t follower, uint64_t offset,
                         struct snapshot_chunk *chunk);
     /* Stop sending a snapshot to `follower`, if one is being sent. */

@@ -33,7 +33,7 @@ struct explore_options {
     uint32_t depth; /* 1..EXPLORE_DEPTH_MAX */
     bool symmetry;  /* treat states that differ only in peer ids as equal */
     uint64_t memory_bytes;
-    uint64_t progress_ns; /* time between two calls of `progress`; 0: never */
+    uint64_t progress_ns; /* time between two calls to `progress`, or 0 to disable them */
     void (*progress)(const struct explore_progress *progress, void *context);
     void *context;
 };

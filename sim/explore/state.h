@@ -46,7 +46,8 @@ enum {
     FIELD(COMMIT, 16, 4),
     FIELD(APPLIED, 20, 4),
     FIELD(KNOWN, 24, 4), /* the highest commit index of all incarnations */
-    /* the terms of the entries: that of entry i is at LOG_AT + 4 * (i - 1); 0: no entry */
+    /* the entries' terms; entry i's term is at LOG_AT + 4 * (i - 1), and is 0 if there is no such
+     * entry */
     FIELD(LOG, 28, 36),
     /* words in `leadership`, for candidates and leaders: one bit for each vote, and then
      * next_index, match_index, probing and waiting of each follower */

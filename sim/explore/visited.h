@@ -15,7 +15,7 @@
 
 enum { VISITED_TABLES = 64 };
 struct table {
-    uint64_t *slots; /* 0: empty */
+    uint64_t *slots; /* 0 marks an empty slot */
     uint64_t capacity, count;
 };
 struct visited {

@@ -91,7 +91,7 @@ struct lab {
     char value[32];     /* the last result of lab_random */
     jmp_buf on_failure; /* lab_fail jumps to this point */
     char failure[600];
-    char remark[96]; /* "": none */
+    char remark[96]; /* empty if there is no remark */
 };
 
 struct lab_test { /* one of the lab's tests */

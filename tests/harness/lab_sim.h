@@ -23,7 +23,7 @@ struct lab_sim {
     struct started *results;
     bool news;
     bool busy;       /* true if a server has rejected a snapshot */
-    char wrong[600]; /* "": no error yet */
+    char wrong[600]; /* empty until an error occurs */
 };
 
 /* Run `test` with this seed. All peers have `bug`, unless it is NULL. The world can be inspected

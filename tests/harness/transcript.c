@@ -23,7 +23,7 @@ struct script {
 };
 struct filter { /* the messages that a command selects */
     peer_set from, to;
-    int kind; /* -1: any */
+    int kind; /* -1 matches any kind */
     size_t count;
     bool newest;
 };
