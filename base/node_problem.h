@@ -22,7 +22,7 @@ enum node_problem { NODE_PROBLEM_LIST(NODE_PROBLEM_ENUM) PROBLEM_COUNT };
 #undef NODE_PROBLEM_ENUM
 const char *node_problem_text(unsigned problem); /* "?": unknown number */
 
-/* Exit code of a peer's process after its node has ended. The reason is on stderr. */
+/* Exit code of a peer's process after its node has exited. The reason is on stderr. */
 #define BRIDGE_EXIT 20
 
 #endif

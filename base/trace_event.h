@@ -142,7 +142,7 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *                  snapshot has replaced
  *   WRITING        precedes events that are published before their disk write ends. If the peer is
  *                  killed before the next STORED, these events may be undone (node/peer.h, U4)
- *   STORED         a disk write has ended. term, other: the stored term and vote; first_index:
+ *   STORED         a disk write is done. term, other: the stored term and vote; first_index:
  *                  the first index that was written (0 if none); log_hash: hash of the log up to
  *                  last_index (0 if unknown); extra: duration in microseconds of real time (0 if
  *                  simulated)

@@ -3,7 +3,7 @@
  * Owns   the shared region, the peers' pids, pidfds and files, and the pages that the
  *        supervisor publishes.
  * Leaves verbs to fault/execute.c, and the event loop to cluster/supervisor.h.
- * Always (CU1) if the process that called cluster_start ends for any reason, all peers are killed
+ * Always (CU1) if the process that called cluster_start exits for any reason, all peers are killed
  *              (parent-death signal)
  *        (CU2) without a data directory, all files of a cluster are unnamed, so nothing is left
  *              behind

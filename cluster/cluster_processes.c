@@ -59,7 +59,7 @@ static bool await_child(struct cluster *cluster, pid_t pid, int options, uint64_
 /* ---- start a peer ---- */
 
 /* Add a bug to the peer. The memory for the bug is never freed, because the process exits when the
- * peer ends. */
+ * peer stops. */
 static void add_bug(const void *bug, const struct peer *peer, struct disk *disk, struct net *net,
                     struct peer_config *config)
 {
@@ -142,7 +142,7 @@ err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer)
     return ERR_OK;
 }
 
-/* ---- notice that a process has stopped or ended ---- */
+/* ---- notice that a process has stopped or exited ---- */
 
 void cluster_copy_stderr(struct cluster *cluster)
 {

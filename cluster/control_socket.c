@@ -251,7 +251,7 @@ static err_t lock_directory(const char *name, int *lock_fd)
         name, name);
 }
 
-/* Start a process that waits until the supervisor has ended for any reason, and then removes the
+/* Start a process that waits until the supervisor has exited for any reason, and then removes the
  * directory. It shares the supervisor's lock, so that no other cluster takes over the directory
  * before that. */
 static void start_janitor(const char *name, struct control_socket *control)
@@ -275,7 +275,8 @@ static void start_janitor(const char *name, struct control_socket *control)
         _exit(0);
     }
     close(ends[0]);
-    control->janitor_fd = ends[1]; /* also closed when this process ends, which wakes the janitor */
+    /* also closed when this process exits, which wakes the janitor */
+    control->janitor_fd = ends[1];
     control->janitor = MAX_OF(pid, 0);
 }
 

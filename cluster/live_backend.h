@@ -36,7 +36,7 @@ void live_backend_close(struct live_backend *live);
  * most one second from now. */
 uint64_t live_backend_real_ns(const struct live_backend *live, uint64_t plan_ns);
 /* Add all operations to `history`: those of loads, of the plan itself and of clients that use the
- * control socket. The load must have ended. */
+ * control socket. The load must have stopped. */
 err_t live_backend_history(const struct live_backend *live, struct history *history);
 
 #endif

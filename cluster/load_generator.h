@@ -17,8 +17,8 @@ struct load;
 /* Start clients as specified by the command. If a load is already running, stop it at once, but
  * keep its history. Return ERR_INPUT if the cluster has no endpoints for clients. */
 err_t load_start(struct cluster *cluster, const struct command *command, struct load **load);
-/* Stop sending new operations. Pending operations end within a second, possibly with an unknown
- * outcome. This function does not wait: see load_is_running. */
+/* Stop sending new operations. Pending operations complete within a second, possibly with an
+ * unknown outcome. This function does not wait: see load_is_running. */
 void load_finish(struct load *load);
 bool load_is_running(const struct load *load);
 /* Return true if load_finish was called for the current load. */
@@ -29,9 +29,9 @@ uint32_t load_start_count(const struct load *load);
 void load_poll(struct load *load);
 uint64_t load_success_count(const struct load *load);
 /* Add all operations since the first load_start to `history`; pending operations have an unknown
- * outcome. Call this only after the load has ended. Otherwise, one client's record could show the
+ * outcome. Call this only after the load has stopped. Otherwise, one client's record could show the
  * effect of an operation that another client has not recorded yet. Return ERR_STORAGE if a client
- * could not write its record and ended early, or ERR_SYSTEM if a client has crashed. */
+ * could not write its record and exited early, or ERR_SYSTEM if a client has crashed. */
 err_t load_read_history(struct load *load, struct history *history);
 /* Kill the clients and free everything. */
 void load_close(struct load *load);

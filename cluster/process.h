@@ -1,5 +1,5 @@
 /* cluster/process.h - starts child processes and reads the state of any process.
- * Always (PO1) a child is killed if its parent ends for any reason. */
+ * Always (PO1) a child is killed if its parent exits for any reason. */
 #ifndef CLUSTER_PROCESS_H
 #define CLUSTER_PROCESS_H
 
@@ -17,7 +17,7 @@ void process_close_other_fds(const int *keep, size_t count);
 /* Start a process that calls run(context) and exits with its result. `name` is shown by ps. If no
  * process can be created, set *pid to 0 and return ERR_SYSTEM. */
 err_t process_start(const char *name, int (*run)(void *context), void *context, pid_t *pid);
-/* Kill the process, wait until it has ended, and set *pid to 0. If *pid is already 0, do
+/* Kill the process, wait until it has exited, and set *pid to 0. If *pid is already 0, do
  * nothing. */
 void process_kill(pid_t *pid);
 /* Return the state that ps shows: T or t if the process is stopped, D if it is waiting for a disk,

@@ -18,7 +18,7 @@ static const struct client_timeouts timeouts = { .retry_ns = 300 * NS_PER_MS,
                                                  .give_up_ns = 8 * NS_PER_S,
                                                  .is_interactive = true };
 
-/* This descriptor receives the signals that end a cluster. All clusters in this process share
+/* This descriptor receives the signals that stop a cluster. All clusters in this process share
  * it. */
 static int signal_fd = -1;
 
@@ -50,7 +50,7 @@ static void on_trace_event(void *context, const struct trace_event *event)
     if (supervisor->each_event != NULL) supervisor->each_event(supervisor->context, event);
 }
 
-/* Use a descriptor to receive the signals that end the cluster. Signals that were ignored when the
+/* Use a descriptor to receive the signals that stop the cluster. Signals that were ignored when the
  * program started (nohup, a script's background job) stay ignored. Don't block them, because the
  * descriptor would then receive them although they are ignored. */
 static err_t open_signal_fd(void)

@@ -15,7 +15,7 @@
 err_t supervisor_open(const struct supervisor_config *config, struct supervisor *supervisor);
 /* Handle all events. If there is none, wait for one until `until_ns` (CLOCK_MONOTONIC) at most. */
 void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns);
-/* Stop the cluster, end its recording, and free everything else. */
+/* Stop the cluster, finish its recording, and free everything else. */
 void supervisor_close(struct supervisor *supervisor);
 
 #endif

@@ -50,7 +50,7 @@ struct supervisor {
     uint64_t awake_real_ns, awake_cpu_ns, awake_waited_ns;
     uint64_t longest_stall_ns; /* longest time for which the machine did not run the supervisor */
     /* The recorder of this process, if there is one (ctl/recorder.h). The supervisor polls it, and
-     * ends it before the region disappears. Both functions may be NULL. */
+     * stops it before the region disappears. Both functions may be NULL. */
     struct {
         void *state;
         void (*poll)(void *state, uint64_t now_ns);

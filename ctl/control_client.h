@@ -24,7 +24,7 @@ err_t control_client_send(struct control_client *client, const char *line);
  * *reply to NULL. */
 err_t control_client_receive(struct control_client *client, bool wait, json_t **reply);
 /* Send `line` and receive its reply, which the caller must decref. ERR_SYSTEM if the cluster has
- * ended. */
+ * stopped. */
 err_t control_client_request(struct control_client *client, const char *line, json_t **reply);
 /* Wait until the socket is ready for `events` of poll(). */
 err_t control_client_wait(const struct control_client *client, short events);

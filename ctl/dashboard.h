@@ -40,8 +40,8 @@ err_t dashboard_parse_view(struct dashboard_options *options, int count, char **
                            const char **rest);
 /* After the dashboard has closed, tell the user where the recording is and how to open it. */
 void dashboard_print_recording(const char *path);
-/* Return the exit code for a dashboard that has ended with `status` (from waitpid). If it
- * crashed, restore the terminal and print the reason. */
+/* Return the exit code for a dashboard that has exited with `status` (from waitpid). If it crashed,
+ * restore the terminal and print the reason. */
 int dashboard_exit_code(int status);
 /* Stop the dashboard and wait until it has exited. */
 void dashboard_stop(pid_t dashboard);

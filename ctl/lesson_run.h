@@ -17,7 +17,7 @@ struct lesson_config {
     bool is_first;    /* this is the very first part, so Backspace has no part to return to */
     const char *enter_label; /* what the Enter key does at the end, such as "next lesson" */
 };
-/* How a part of a lesson has ended. */
+/* How a part of a lesson ended. */
 enum lesson_end {
     LESSON_END_NEXT,   /* the reader wants the next part */
     LESSON_END_REPEAT, /* the reader wants the same part again */

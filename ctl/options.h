@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* An option. A row without a name ends a table of options. */
+/* An option. A row without a name terminates a table of options. */
 struct option_row {
     const char *name;  /* the long name, without "--" */
     int letter;        /* the one-letter name, or 0 */

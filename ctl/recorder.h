@@ -36,9 +36,9 @@ void recorder_add_event(struct recorder *recorder, const struct trace_event *eve
 /* Add a log entry that a simulated peer has stored. */
 void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index,
                         const struct entry *entry);
-/* End the recording. For a live cluster, supervisor_close does this. `invariant` and `how` say why
- * a simulated run failed. Both are NULL if it did not fail, and for a live cluster, which publishes
- * its own violation. */
+/* Finish the recording. For a live cluster, supervisor_close does this. `invariant` and `how` say
+ * why a simulated run failed. Both are NULL if it did not fail, and for a live cluster, which
+ * publishes its own violation. */
 void recorder_end(struct recorder *recorder, const char *invariant, const char *how);
 /* Save the recording of a failed run to a new file and write its name to `path`. If the user has
  * chosen a file, write only the name of this file, because recorder_close saves the recording

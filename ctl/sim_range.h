@@ -23,8 +23,8 @@ struct sim_range {
 };
 /* Return the random plan that a seed runs if `range->plan` is NULL. The caller frees it. */
 char *sim_range_plan(const struct sim_range *range, uint64_t seed);
-/* Run the range. It can end early: compare result->seeds with sim_result_total(). Return ERR_SYSTEM
- * if a process could not be created. */
+/* Run the range. It can stop early: compare result->seeds with sim_result_total(). Return
+ * ERR_SYSTEM if a process could not be created. */
 err_t sim_range_run(const struct sim_range *range, struct sim_result *result);
 
 #endif

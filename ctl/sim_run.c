@@ -294,7 +294,7 @@ static void print_first_failure(const struct sim_options *options, const struct 
     free(text);
 }
 
-/* A failure ends the range early, and so does --for: do not claim that all seeds have passed. */
+/* A failure stops the range early, and so does --for: do not claim that all seeds have passed. */
 static void print_range(const struct sim_result *result, const char *title, struct tap *tap)
 {
     bool passed = result->failure_count == 0;

@@ -11,7 +11,7 @@
 enum { RUNS_MAX = 10000, PRINTED_LINES_MAX = 40 };
 
 static volatile sig_atomic_t interrupted;
-static uint64_t limit_ns; /* real time at which the search ends */
+static uint64_t limit_ns; /* real time at which the search stops */
 
 bool sim_shrink_was_interrupted(void)
 {

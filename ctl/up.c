@@ -1,5 +1,5 @@
 /* ctl/up.c - `ringside up`: start a cluster, supervise it in this process, and open a dashboard in
- * another. The cluster stops when this process ends. */
+ * another. The cluster stops when this process exits. */
 #include "cluster/supervisor.h"
 #include "ctl/dashboard.h"
 #include "ctl/shared_options.h"

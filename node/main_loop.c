@@ -195,7 +195,7 @@ static bool kill_at_point(void *context, enum kill_point point)
     return true;
 }
 
-/* ---- start and end ---- */
+/* ---- startup and shutdown ---- */
 
 static err_t main_loop_open(struct main_loop *loop)
 {

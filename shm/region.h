@@ -7,7 +7,7 @@
  *             can ring them, so they are on separate pages
  *        (G2) the magic number, version and layout are checked before anything else is used
  *        (G3) the region has no name in a file system, so the memory is freed when the last process
- *             ends.
+ *             exits.
  * Endpoint 0 is the supervisor, 1..peers are the peers, and the clients follow. */
 #ifndef SHM_REGION_H
 #define SHM_REGION_H

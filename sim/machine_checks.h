@@ -5,8 +5,8 @@
 
 #include "sim/machine_state.h"
 
-/* Check the turn that has just ended. It began at the peer's time `own_ns`, and the next one is due
- * at `due_ns`. `was_failing`: the peer could not write to its disk when the turn began. */
+/* Check the turn that has just finished. It began at the peer's time `own_ns`, and the next one is
+ * due at `due_ns`. `was_failing`: the peer could not write to its disk when the turn began. */
 void machine_check_turn(struct machine *machine, uint64_t own_ns, uint64_t due_ns,
                         bool was_failing);
 /* Let the oracle check each match index that has changed. */

@@ -126,7 +126,7 @@ static void run_until(uint64_t plan_ns)
     sim_backend_run(&run.backend, plan_ns);
 }
 
-/* Run all steps of the plan. Return false if config->stopped() ended it. */
+/* Run all steps of the plan. Return false if config->stopped() stopped it. */
 static bool run_all_steps(const struct runner_config *config)
 {
     while (interpreter_poll(run.interpreter) == PLAN_GOING) {

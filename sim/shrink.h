@@ -6,7 +6,7 @@
  *        (SH2) correct Raft passes the result if it passes the original, because each step of the
  *              search also runs the plan on Ringside's own Raft. If that Raft has the bug itself,
  *              the search removes only faults, and lines that have no effect
- *        (SH3) the search ends after `runs_max` runs, or soon after config->stopped returns
+ *        (SH3) the search stops after `runs_max` runs, or soon after config->stopped returns
  *              true. */
 #ifndef SIM_SHRINK_H
 #define SIM_SHRINK_H

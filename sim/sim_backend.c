@@ -366,7 +366,7 @@ static err_t execute(void *state, const struct command *command, struct command_
 void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t seed)
 {
     memset(backend, 0, sizeof(*backend));
-    /* the function get_crash is missing, because a failed CHECK ends the whole run */
+    /* the function get_crash is missing, because a failed CHECK aborts the whole run */
     backend->backend = (struct backend){ .state = backend,
                                          .now = now,
                                          .execute = execute,

@@ -17,7 +17,7 @@ struct snapshot_stream { /* a snapshot that is being sent or received */
     uint8_t *bytes; /* NULL if there is none */
     uint64_t length;
 };
-struct pending_work { /* a write in progress, which ends at due_ns */
+struct pending_work { /* a write in progress, which completes at due_ns */
     struct snapshot_result result;
     struct snapshot *next; /* the new snapshot, or NULL to keep the current one */
     uint64_t due_ns;

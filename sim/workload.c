@@ -149,7 +149,7 @@ static void begin_operation(struct workload *workload, struct sim_client *client
     client->due_ns = TIME_NEVER;
 }
 
-/* ---- an operation ends ---- */
+/* ---- an operation completes ---- */
 
 static bool is_load_client(const struct sim_client *client)
 {

@@ -53,7 +53,7 @@ static void check_puts(struct ringside *ringside)
     }
 }
 
-/* ---- ways to end a cluster ---- */
+/* ---- ways to stop a cluster ---- */
 
 static pid_t peer_pid(struct ringside *ringside, uint32_t id)
 {
@@ -139,7 +139,7 @@ static struct ending {
       end_with_signaled_janitor },
 };
 
-/* End the cluster while clients send operations, one peer is paused, one is dead and a message is
+/* Stop the cluster while clients send operations, one peer is paused, one is dead and a message is
  * delayed. */
 static void nothing_is_left(void **state)
 {
@@ -256,7 +256,7 @@ static void cluster_of_any_size(void **state)
 
 /* ---- names ---- */
 
-/* When a cluster ends, `ringside watch` exits and must print why, because the dashboard is no
+/* When a cluster stops, `ringside watch` exits and must print why, because the dashboard is no
  * longer on the screen. */
 static void watch_reports_the_end_of_its_cluster(void **unused)
 {

@@ -225,7 +225,7 @@ static void end_by_signal(struct program *program, int number)
 }
 
 /* If the runtime directory is deleted, a second cluster can start with the same name. When the
- * first cluster ends, it must not remove the second one's socket. */
+ * first cluster stops, it must not remove the second one's socket. */
 static void cluster_does_not_remove_a_newer_socket(void **unused)
 {
     UNUSED(unused);

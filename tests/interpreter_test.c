@@ -401,7 +401,7 @@ static void rejected_operation_names_the_leader(void **unused)
                         "`wait leader` before this line)");
 }
 
-/* `restart` does not end until the peer accepts commands again. */
+/* `restart` does not complete until the peer accepts commands again. */
 static void restart_waits_until_the_peer_has_started(void **unused)
 {
     UNUSED(unused);

@@ -32,7 +32,7 @@ struct walk {
     char number[24], name[32], text[1100];
     struct terminal terminal;
     bool started, ended, over; /* `over` is true on the last page of a part */
-    uint32_t parts;            /* number of parts that have ended */
+    uint32_t parts;            /* number of parts that have finished */
     char error_text[8192];     /* the first error, or "" */
 };
 

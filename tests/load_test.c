@@ -119,7 +119,7 @@ static void values_and_clients_are_unique(void **state)
     UNUSED(state);
     execute_line(&supervisor, "load put 2000/s keys 3 clients 8");
     POLL_UNTIL(load_success_count(supervisor.load) >= 100);
-    /* a new load ends the previous one */
+    /* a new load stops the previous one */
     execute_line(&supervisor, "load put 2000/s keys 3 clients 16 bytes 100");
     uint64_t short_ones = load_success_count(supervisor.load);
     POLL_UNTIL(load_success_count(supervisor.load) >= short_ones + 100);
@@ -138,7 +138,7 @@ static void values_and_clients_are_unique(void **state)
     assert_true(long_ones >= 50);
 }
 
-/* No client starts an operation before its previous one has ended. */
+/* No client starts an operation before its previous one has completed. */
 static void operations_of_a_client_do_not_overlap(void **state)
 {
     UNUSED(state);
@@ -246,7 +246,7 @@ static void operations_stay_open_without_a_majority(void **state)
     uint64_t done = 0;
     POLL_UNTIL(done == load_success_count(supervisor.load) ||
                (done = load_success_count(supervisor.load), 0));
-    end_load(); /* the load ends in less than a second, although no peer replies */
+    end_load(); /* the load stops in less than a second, although no peer replies */
     assert_true(count_status(HISTORY_UNKNOWN) + count_status(HISTORY_FAIL) > 0);
     assert_int_equal(verdict(), LINEARIZABLE_YES);
 }

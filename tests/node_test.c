@@ -412,7 +412,7 @@ static void node_that_ignores_sigterm_is_stopped(void **state)
     assert_int_equal(ringside_down(&cluster), 0);
 }
 
-/* When a cluster ends, it also ends child processes that have left their node's process group.
+/* When a cluster stops, it also kills child processes that have left their node's process group.
  * close_sandbox detects any that remain. */
 static void child_processes_of_nodes_are_ended(void **state)
 {

@@ -8,7 +8,7 @@
 /* $R is ringside, and $D is a directory for temporary files. */
 static const char *const commands[] = {
     "tests/run.sh 1",
-    /* the first program ends before it has run a test */
+    /* the first program exits before it has run a test */
     "echo '#!/bin/sh' >$D/ends; echo 'echo \"[  PASSED  ] 1 test(s).\"' >$D/passes; "
     "chmod +x $D/ends $D/passes; tests/run.sh 1 $D/ends $D/passes",
     "tests/fuzz.sh $D 1 1",

@@ -110,7 +110,7 @@ static void reader_recovers_from_invalid_data(void **state)
         for (size_t n = 0; n < TRACE_EVENTS; n++)
             atomic_store(&trace.events[n].sequence, rng_next(&rng));
         atomic_store(&trace.last, lasts[i]);
-        /* reading must end, even if the number of the last event is invalid */
+        /* reading must terminate, even if the number of the last event is invalid */
         while (trace_read(&reader, &event)) continue;
     }
     write_events(3); /* a restarted writer starts at number 1 again */

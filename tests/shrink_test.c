@@ -164,14 +164,14 @@ static void stopped_search_returns_the_best_so_far(void **state)
     calls = 0;
     const struct runner_config config = { .bug = bug, .stopped = has_called_enough };
     char *smaller = shrink_plan(&config, &correct, text, &failed, RUNS_MAX);
-    assert_in_range(calls, 500, 700); /* the search ends soon after it has reached the limit */
+    assert_in_range(calls, 500, 700); /* the search stops soon after it has reached the limit */
     run_text(smaller, bug, &again);
     assert_string_equal(again.invariant, failed.invariant);
     free(smaller);
     free(text);
 }
 
-/* ---- `ringside sim --shrink`, ended early ---- */
+/* ---- `ringside sim --shrink`, stopped early ---- */
 
 /* Return a plan that takes minutes to shrink, because it fails on correct Raft and needs all its
  * lines. */
@@ -182,7 +182,7 @@ static const char *long_search(void)
     return sandbox_file("long.plan", strcat(text, "expect no leader\n"));
 }
 
-/* Check that `program` ends, and that it has saved a plan that fails for the same reason as the
+/* Check that `program` exits, and that it has saved a plan that fails for the same reason as the
  * original. */
 static void check_end(struct program *program, const char *reason)
 {

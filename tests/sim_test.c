@@ -443,7 +443,7 @@ static void gnu_parallel_runs_shards(void **state)
     free(folder);
 }
 
-/* `head` ends before the program prints its results, and SIGPIPE ends the program. The file must
+/* `head` exits before the program prints its results, and SIGPIPE kills the program. The file must
  * already be complete. */
 static void results_are_saved_before_they_are_printed(void **state)
 {

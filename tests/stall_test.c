@@ -53,7 +53,7 @@ static void stall_is_reported(void **state)
 }
 
 /* After SIGKILL, a process that is being traced by a debugger remains until the debugger calls
- * waitpid(). The supervisor waits up to SIGNAL_MS for the process to end. */
+ * waitpid(). The supervisor waits up to SIGNAL_MS for the process to exit. */
 static void waiting_for_a_peer_is_not_a_stall(void **state)
 {
     UNUSED(state);

@@ -239,7 +239,7 @@ static bool same_link(const struct model_link *real, const struct model_link *de
            memcmp(&real->rule, &derived->rule, sizeof(real->rule)) == 0;
 }
 
-/* Stop the clock, wait until all turns have ended, and compare the status pages with the derived
+/* Stop the clock, wait until all turns have finished, and compare the status pages with the derived
  * state. */
 static void assert_same(struct supervisor *supervisor, struct reader *reader, const char *after)
 {

@@ -178,7 +178,7 @@ static void assert_given_back(struct terminal *terminal)
     assert_int_equal(reports[strcspn(reports, "hl")], 'l');
 }
 
-/* ---- ways to end ---- */
+/* ---- ways to exit ---- */
 
 static const struct end_row {
     const char *name;

@@ -222,7 +222,7 @@ enum depth_first_result depth_first_run(struct depth_first *search, uint64_t ste
     return DEPTH_FIRST_FOUND;
 }
 
-/* ---- begin and end ---- */
+/* ---- setup and teardown ---- */
 
 bool depth_first_init(struct depth_first *search, const struct schedule *schedule,
                       bool optional_last)

@@ -14,7 +14,7 @@ struct bench_load { /* memory shared with the client process */
     /* real time at which the measurement started; 0 before that */
     _Atomic uint64_t measured_from_ns;
     _Atomic uint64_t success_count; /* number of successful operations during the measurement */
-    _Atomic uint64_t finished_ns;   /* real time at which the load ends */
+    _Atomic uint64_t finished_ns;   /* real time at which the load stops */
     _Atomic uint64_t failure_count;
     struct samples *samples;
 };

@@ -188,7 +188,7 @@ static void end_background(struct interpreter *run, size_t index)
     run->backgrounds[index] = run->backgrounds[--run->background_count];
 }
 
-/* End the background commands that were started at this nesting depth or deeper. */
+/* Stop the background commands that were started at this nesting depth or deeper. */
 static void end_round(struct interpreter *run, uint32_t depth)
 {
     for (size_t i = run->background_count; i-- > 0;)

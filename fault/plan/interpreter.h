@@ -15,7 +15,7 @@
  * A plan fails if a command cannot be executed, for example `kill 3` if peer 3 is dead. It does not
  * fail if a selector matches no peer, for example `kill leader` without a leader, but the summary
  * lists the lines that never had an effect. Commands that `every` repeats in the background are
- * counted, and their errors do not fail the plan. `expect linearizable` ends the load first. */
+ * counted, and their errors do not fail the plan. `expect linearizable` stops the load first. */
 #ifndef FAULT_PLAN_INTERPRETER_H
 #define FAULT_PLAN_INTERPRETER_H
 
@@ -28,7 +28,7 @@
 struct interpreter;
 
 enum interpreter_end { PLAN_GOING, PLAN_DONE, PLAN_UNMET, PLAN_UNSAFE };
-/* Return the exit code of a command whose plan has ended. */
+/* Return the exit code of a command whose plan has finished. */
 static inline int interpreter_exit_code(enum interpreter_end end)
 {
     return end == PLAN_UNSAFE ? EXIT_UNSAFE : end == PLAN_DONE ? EXIT_OK : EXIT_UNMET;

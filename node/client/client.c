@@ -47,7 +47,7 @@ struct client {
     struct packet packet;
 };
 
-/* ---- start and end ---- */
+/* ---- setup and teardown ---- */
 
 struct client *client_open(const struct client_config *config)
 {
@@ -358,7 +358,7 @@ static bool poll_replies(struct client *client, uint64_t now_ns, struct client_r
         uint32_t index = (uint32_t)frame->client.request;
         if (message_is_raft(frame->kind) || index >= client->slot_count) continue;
         struct slot *slot = &client->slots[index];
-        /* ignore replies to operations that have already ended */
+        /* ignore replies to operations that have already completed */
         if (!slot->is_used || slot->generation != frame->client.request >> 32) continue;
         if (slot->is_command && !is_answer(frame->client.status) &&
             !handle_rejection(client, slot, frame, now_ns)) {

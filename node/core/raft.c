@@ -257,7 +257,7 @@ void raft_step(struct raft *raft, const struct input *input, struct update *upda
     raft_check(raft);
 }
 
-/* ---- start and end ---- */
+/* ---- setup and teardown ---- */
 
 void raft_init(struct raft *raft, const struct raft_config *config, uint64_t term,
                uint32_t voted_for, const struct log *log, uint64_t now_ns, uint64_t random)

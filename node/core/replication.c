@@ -133,7 +133,7 @@ void on_append_reply(struct raft *raft, const struct message *reply, struct upda
 }
 
 /* Send an append request with `count` entries, starting at next_index. The host may send it before
- * its own disk write ends. */
+ * its own disk write completes. */
 static void send_append(struct raft *raft, uint32_t id, uint32_t count, struct update *update)
 {
     struct follower *follower = &raft->followers[id];

@@ -13,7 +13,7 @@
  * reason. */
 err_t journal_create(const struct store_config *config);
 /* Open a log that journal_create has created for the same peer of the same cluster. It is locked
- * until it is closed or the process ends. On ERR_STORAGE, the context contains the path and the
+ * until it is closed or the process exits. On ERR_STORAGE, the context contains the path and the
  * reason. Open the log after fork, then call disk->load() before any other function. */
 err_t journal_open(const struct store_config *config, struct disk *disk);
 

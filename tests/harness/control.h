@@ -49,10 +49,10 @@ struct ringside { /* one headless cluster */
 /* Start a cluster with the additional arguments `words` (or NULL), and wait until all peers are
  * running. */
 void ringside_up(struct ringside *ringside, uint32_t peers, const char *const *words);
-/* End the cluster with `down`, and return its exit code, as program_wait does. */
+/* Stop the cluster with `down`, and return its exit code, as program_wait does. */
 int ringside_down(struct ringside *ringside);
-/* Close the files and connections of a cluster that has ended or that sandbox_close will end. Print
- * its stderr if there is any. */
+/* Close the files and connections of a cluster that has stopped or that sandbox_close will stop.
+ * Print its stderr if there is any. */
 void ringside_close(struct ringside *ringside);
 /* Return the value of `key` in the status of one peer. */
 long long ringside_peer_number(struct ringside *ringside, uint32_t id, const char *key);
@@ -73,7 +73,7 @@ int ringside_setup(void **state);
 int ringside_teardown(void **state);
 /* Check that the cluster still accepts connections and requests. */
 void ringside_check(struct ringside *ringside);
-/* End a test: call ringside_check, and stop the cluster. */
+/* Finish a test: call ringside_check, and stop the cluster. */
 void ringside_check_and_stop(struct ringside *ringside);
 /* Return the CPU time that the supervisor has used. */
 long ringside_cpu_ms(struct ringside *ringside);

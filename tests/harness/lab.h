@@ -39,8 +39,8 @@ struct lab_log {
     uint64_t count, capacity;
 };
 
-/* The operations that a backend provides. If an operation fails, it ends the test, for example with
- * lab_fail. */
+/* The operations that a backend provides. If an operation fails, it aborts the test, for example
+ * with lab_fail. */
 struct lab_backend {
     /* The factor by which the lab's time limits are multiplied: 1 in virtual time, more for real
      * processes, which are slow on a busy machine. */
@@ -106,7 +106,7 @@ void lab_open(struct lab *lab, const struct lab_test *test, const struct lab_bac
 void lab_close(struct lab *lab);
 /* Run a test. Return NULL if it passed, or the reason for the failure, which is stored in `lab`. */
 const char *lab_run(struct lab *lab, const struct lab_test *test);
-/* End the test with a failure. Call this only within lab_run. */
+/* Fail the test and stop it. Call this only within lab_run. */
 _Noreturn __attribute__((format(printf, 2, 3))) void lab_fail(struct lab *lab, const char *format,
                                                               ...);
 

@@ -74,7 +74,7 @@ static void restart(struct lab *lab, uint32_t server)
 
 /* ---- requests ---- */
 
-/* Store the reply to a request. This function must not end the test with lab_fail, because the
+/* Store the reply to a request. This function must not abort the test with lab_fail, because the
  * simulator calls it. */
 static void receive_reply(void *context, const struct packet *packet)
 {
@@ -254,7 +254,7 @@ static const struct lab_backend backend = { .patience = 1,
 
 /* ---- one test ---- */
 
-static struct lab *running; /* the test that ends if a CHECK fails */
+static struct lab *running; /* the test to abort if a CHECK fails */
 
 static void on_failed_check(const char *file, int line, const char *condition)
 {

@@ -37,7 +37,8 @@ int sandbox_close_within(uint64_t patience_ns);
 const char *sandbox_path(const char *name);
 /* Create the file ROOT/NAME, which contains `text`, and return its path (see sandbox_path). */
 const char *sandbox_file(const char *name, const char *text);
-/* Return the number of child processes, including adopted ones. Ended children are reaped. */
+/* Return the number of child processes, including adopted ones. Children that have exited are
+ * reaped. */
 int sandbox_children(void);
 /* Return the first child of `parent` with this name in /proc/PID/comm, or 0. */
 pid_t find_child_process(pid_t parent, const char *name);
@@ -54,10 +55,10 @@ struct program {  /* one run of ringside */
 void program_start(struct program *program, const char *const *words);
 /* Return the program's path, for tests that run it themselves. It is valid until the next call. */
 const char *program_path(void);
-/* Wait until the program ends. Return its exit code, or the negative signal number. Fail the test
+/* Wait until the program exits. Return its exit code, or the negative signal number. Fail the test
  * after PATIENCE_NS. */
 int program_wait(struct program *program);
-/* Return true if the program has ended. */
+/* Return true if the program has exited. */
 bool program_ended(const struct program *program);
 /* Return everything that the program has written to `fd`, which is its `out` or `err`. The caller
  * frees the string. */
@@ -66,14 +67,14 @@ char *program_output(int fd);
 bool program_has_printed(int fd, const char *part);
 void program_close(struct program *program);
 
-/* The result of a program that has ended. Its strings stay valid until four more programs end. */
+/* The result of a program that has exited. Its strings stay valid until four more programs exit. */
 struct output {
     int code;
     char *out, *err;
 };
 /* Call program_wait and program_close, and return the program's output. */
 struct output program_finish(struct program *program);
-/* Run `ringside WORDS...`, wait until it ends, and return its output. */
+/* Run `ringside WORDS...`, wait until it exits, and return its output. */
 struct output program_run(const char *const *words);
 #define RUN(...) program_run((const char *const[]){ __VA_ARGS__, NULL })
 /* Count the non-overlapping occurrences of `part` in `text`. */

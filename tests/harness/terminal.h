@@ -18,7 +18,7 @@ void terminal_open(struct terminal *terminal, int columns, int rows, const char 
 void terminal_read(struct terminal *terminal);
 /* Send a command to the cluster and return the reply, or NULL if there is none. */
 json_t *terminal_ask(struct terminal *terminal, const char *line);
-/* Wait until the program ends. Return its exit code, or the negative signal number. */
+/* Wait until the program exits. Return its exit code, or the negative signal number. */
 int terminal_close(struct terminal *terminal);
 
 #endif

@@ -133,7 +133,7 @@ static pid_t start(const char *(*body)(void *context), void *context, int report
     pid_t parent = getpid(), pid = fork();
     CHECK(pid >= 0);
     if (pid > 0) return pid;
-    prctl(PR_SET_PDEATHSIG, SIGKILL); /* kill the child if the test program ends */
+    prctl(PR_SET_PDEATHSIG, SIGKILL); /* kill the child if the test program exits */
     if (getppid() != parent) _exit(2);
     const char *failure = body(context);
     if (failure != NULL) dprintf(report, "%s", failure);
