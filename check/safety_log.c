@@ -187,7 +187,7 @@ bool check_leader_completeness(struct safety *safety, const struct trace_event *
     return report_incomplete_leader(safety, leadership, &before->commit);
 }
 
-/* The last entry of a log or of a snapshot, and a hash of all entries up to it. */
+/* The last entry of a log or snapshot, and a hash of all entries up to it. */
 struct log_end {
     uint64_t index, term, hash;
 };

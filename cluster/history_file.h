@@ -14,7 +14,7 @@ struct history_file {         /* initialize with zeros */
     pid_t writer;             /* 0 if no child process is writing the history */
     int fd;                   /* 0 if there is no file */
     uint64_t covered_version; /* value of history_file_version() when the writer was started */
-    uint64_t change_count;    /* number of calls and results of other clients that were recorded */
+    uint64_t change_count;    /* number of calls and results recorded for other clients */
     /* Operations by other clients on the keys that a load uses. Without them, a correct history
      * could look wrong. */
     struct history others;

@@ -1,4 +1,4 @@
-/* cluster/live_client.h - a client (node/client/client.h) of a cluster of real processes.
+/* cluster/live_client.h - a client (node/client/client.h) for a cluster of real processes.
  * Owns   the client's rings, the clock that its deadlines use, and the detection of lost messages.
  * Leaves finding the leader and retrying to node/client/client.h. The load clients, the benchmarks
  *        and the supervisor use this module in their own processes. */

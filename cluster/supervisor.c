@@ -141,8 +141,7 @@ static void pause_all_peers(struct supervisor *supervisor)
 }
 
 /* Measure how long this process was ready to run but got no CPU between two wake-ups. `sleep_ns` is
- * the time for which it wanted to sleep. It may also have waited for signals to take effect
- * (SU1). */
+ * how long it intended to sleep. It may also have waited for signals to take effect (SU1). */
 static void measure_stall(struct supervisor *supervisor, uint64_t sleep_ns)
 {
     uint64_t real_ns = real_now_ns(), cpu_ns = cpu_now_ns();

@@ -25,7 +25,7 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
 /* Run `plan` with each seed of the range. If `plan` is NULL, run a random plan for each seed. */
 bool sim_run_seeds(const struct sim_options *options, const char *title, const struct plan *plan,
                    struct tap *tap, int *code);
-/* Combine the results of all shards of a range. Return false if an input is invalid, if the shards
+/* Combine the results of all shards in a range. Return false if an input is invalid, if the shards
  * do not belong together, or if one is missing. */
 bool sim_merge_results(char **paths, size_t count, const char *json_path, struct tap *tap,
                        int *code);

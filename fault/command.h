@@ -143,7 +143,7 @@ struct command {
      * group[0]. If PEERS or LINKS are omitted, there is one group with the word `all`. */
     uint32_t groups;
     struct selector group[GROUPS_MAX];
-    uint32_t rule_fields; /* RULE_FIELD bits of the fields of `rule` that the command sets */
+    uint32_t rule_fields; /* RULE_FIELD bits for the `rule` fields that the command sets */
     struct link_rule rule;
     uint64_t sequence; /* for commands on one message: its number on the link; otherwise 0 */
     /* slow-disk: the delay; step: the time to advance the clock, or 0 to advance to the next

@@ -83,7 +83,7 @@ void kv_set_data(struct kv *kv, const uint8_t *data, uint32_t length);
 bool kv_get_data(const struct kv *kv, const uint8_t **data, uint32_t *length);
 
 /* Collect everything that has changed since the last call, so that a background thread can write
- * it. This takes constant time, regardless of the size of the store. Call kv_thaw before the next
+ * it. This takes constant time, regardless of the store's size. Call kv_thaw before the next
  * kv_freeze. */
 void kv_freeze(struct kv *kv, struct snapshot_changes *changes);
 /* Discard the frozen changes, which are now in the current snapshot. */

@@ -30,7 +30,7 @@ struct main_loop {
     struct clock_state skew; /* converts cluster time to the peer's own time */
     uint64_t published_ns;
     uint64_t turn_ns;          /* cluster time at which the current turn began */
-    uint32_t events_published; /* number of published events of the current turn */
+    uint32_t events_published; /* number of events published in the current turn */
     struct status_page page;
     struct read_progress progress;
     uint64_t start_bytes; /* number of bytes that the peer has read from disk during its startup */

@@ -16,7 +16,7 @@ enum manual_action {
 };
 struct manual_command {
     uint64_t action;         /* enum manual_action */
-    uint64_t from, sequence; /* sender and number of the message, or of the first of its copies */
+    uint64_t from, sequence; /* sender and number of the message, or of its first copy */
 };
 #define MANUAL_COMMANDS 16u
 

@@ -25,7 +25,7 @@ struct machine {
     uint32_t crash_sends; /* for CRASH_AMONG_SENDS: the number of sends before the crash */
     /* number of trace events that the current turn wrote before the crash */
     uint32_t events_before_crash;
-    /* number of published trace events of the current turn */
+    /* number of trace events published in the current turn */
     uint32_t events_published;
     int disk_errno;          /* errno with which all disk operations fail, or 0 if they succeed */
     int read_errno;          /* errno with which only reads fail, or 0 if they succeed */

@@ -112,7 +112,7 @@ static void bad_input_causes_a_one_line_error(void **state)
 enum { AT_ONCE = 3 };
 
 static struct run {
-    const char *name; /* name of the bug and of its plan */
+    const char *name; /* name shared by the bug and its plan */
     bool with;        /* true if the peers have the bug */
     int code;         /* expected exit code */
     const char *says;

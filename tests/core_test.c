@@ -203,7 +203,7 @@ static void make(struct raft *raft, enum role role)
 static const struct corrupt_row {
     const char *name;
     enum role role;
-    size_t offset, size; /* position and size of the member of struct raft that the test corrupts */
+    size_t offset, size; /* position and size of the struct raft member that the test corrupts */
     uint64_t value;
 } corrupt_rows[] = {
     { "I1: last_applied is greater than commit_index", FOLLOWER, MEMBER(last_applied), 1 },

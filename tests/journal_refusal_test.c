@@ -260,8 +260,8 @@ static const char *refused_as_nobody(void *context)
     return strcmp(text, p->expected) == 0 ? NULL : text;
 }
 
-/* The permissions of the directory and of the file in it. If `create` is true, the store must
- * create a subdirectory. */
+/* The permissions of the directory and the file in it. If `create` is true, the store must create a
+ * subdirectory. */
 static struct permission_row {
     const char *name;
     mode_t directory, file;

@@ -61,7 +61,7 @@ static void election_times_are_measured(void **state)
     add_event(1500, 2, TRACE_BECAME_CANDIDATE, 0, 2, 0, 0);
     add_event(1510, 2, TRACE_BECAME_LEADER, 0, 2, 0, 0);
     follow(1510, 1, 2, 2);
-    /* the time for which a follower is paused does not count as time without a leader */
+    /* pausing a follower does not count as time without a leader */
     add_event(3000, 0, TRACE_PAUSED, 3, 0, 0, 0);
     add_event(3500, 0, TRACE_RESUMED, 3, 0, 0, 0);
     add_event(4000, 0, TRACE_KILLED, 2, 0, 0, 0);

@@ -97,8 +97,8 @@ static void update_model(struct dashboard *dashboard)
     reader_read(dashboard->reader, real_now_ns());
 }
 
-/* Wait until a message of this kind is pending, and return its row. If `to` is 0, return the row of
- * the election timer of `from`. */
+/* Wait until a message of this kind is pending, and return its row. If `to` is 0, return the row
+ * for peer `from`'s election timer. */
 static uint32_t row_of(struct dashboard *dashboard, uint32_t from, uint32_t to, uint32_t kind)
 {
     struct pending list[PENDING_MAX];

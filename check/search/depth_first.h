@@ -32,7 +32,7 @@ struct depth_first {
     size_t applied_count;
     size_t required_left; /* number of required moves that have not taken effect */
     uint64_t state;       /* the state after the applied moves */
-    uint64_t sum[2];      /* sum of the random bits of the applied moves (D1) */
+    uint64_t sum[2];      /* sum of the applied moves' random bits (D1) */
     uint64_t (*seen)[2];  /* hash table of situations; an empty entry is {0, 0} */
     size_t seen_count, seen_capacity;
     size_t furthest; /* the last return in the list that the search has reached */

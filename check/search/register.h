@@ -12,7 +12,7 @@
  * state. For all other states, see make_state() in check/search/register.c. */
 enum { STATE_ABSENT, STATE_OTHER, STATE_NONE };
 
-/* What an operation's answer requires of the state of its key. */
+/* The state that a key must have to explain an operation's answer. */
 enum move_need { NEED_NOTHING, NEED_EQUAL, NEED_DIFFERENT };
 enum move_effect { EFFECT_KEEP, EFFECT_SET, EFFECT_APPEND };
 struct move {

@@ -14,7 +14,7 @@
 
 /* A kind consists of all moves with the same need and effect. */
 struct move_kind {
-    const struct move *move; /* an example of a move of this kind */
+    const struct move *move; /* a representative move of this kind */
     uint32_t optional;       /* number of optional moves of this kind */
     uint32_t called;         /* number of optional moves of this kind that are open now */
     /* where a situation counts the used optional moves of this kind */

@@ -40,7 +40,7 @@ struct client {
     uint64_t clock_moved_ns;
     struct slot *slots;
     uint32_t slot_count, slot_capacity, first_free, outstanding;
-    /* the earliest deadline, and the start of the last check of all deadlines */
+    /* the earliest deadline, and when the last scan of all deadlines began */
     uint64_t next_deadline_ns, checked_ns;
     uint32_t next_to_check; /* the next slot whose deadline is checked */
     bool is_checking;       /* true while the check of all deadlines is not complete */

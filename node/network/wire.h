@@ -56,7 +56,7 @@ struct frame {
             uint64_t hash; /* hash of the log up to the entry `last` */
             uint64_t offset, total_bytes, match_index;
         } snapshot;
-        struct {              /* for requests of clients and of the supervisor */
+        struct {              /* for requests from clients and the supervisor */
             uint64_t request; /* number of the request; its reply contains the same number */
             /* reply to `start`: index of the new entry; reply to `applied`: index of the first
              * entry */

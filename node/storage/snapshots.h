@@ -46,7 +46,7 @@ struct snapshot_changes {
  * continue in the next chunk. */
 struct snapshot_chunk {
     struct snapshot_id id;
-    uint64_t offset, total; /* `total` is an estimate of the size of all chunks */
+    uint64_t offset, total; /* `total` is the estimated size of all chunks */
     const uint8_t *bytes;
     uint32_t length; /* at most SNAPSHOT_CHUNK_BYTES bytes */
     bool is_last;

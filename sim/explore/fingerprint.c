@@ -67,8 +67,8 @@ static uint64_t mix(uint64_t word)
     return (word ^ word >> 32) * 0xd6e8feb86659fd93ull;
 }
 
-/* Compute a hash of the properties of each peer. The hash does not depend on ids, so it stays the
- * same if the peers are renamed. */
+/* Hash each peer's properties. The hash does not depend on ids, so it stays the same if the peers
+ * are renamed. */
 static void hash_peers(const struct symmetry *symmetry, const struct state *state,
                        uint64_t *peer_hash)
 {

@@ -57,7 +57,8 @@ void ringside_close(struct ringside *ringside);
 /* Return the value of `key` in the status of one peer. */
 long long ringside_peer_number(struct ringside *ringside, uint32_t id, const char *key);
 bool ringside_peer_flag(struct ringside *ringside, uint32_t id, const char *key);
-/* Return the sum of the `key` counters of all links from `from` to `to`. 0 stands for all peers. */
+/* Return the sum of the `key` counters over all links from `from` to `to`. 0 stands for all
+ * peers. */
 long long ringside_link_number(struct ringside *ringside, uint32_t from, uint32_t to,
                                const char *key);
 /* Return the running leader with the highest term, or 0 if there is none. Peer `not_this` is

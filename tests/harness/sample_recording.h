@@ -1,4 +1,4 @@
-/* tests/harness/sample_recording.h - a recording of a simulated cluster of five peers. */
+/* tests/harness/sample_recording.h - a recording of a simulated five-peer cluster. */
 #ifndef TESTS_HARNESS_SAMPLE_RECORDING_H
 #define TESTS_HARNESS_SAMPLE_RECORDING_H
 
