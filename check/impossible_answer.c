@@ -128,7 +128,7 @@ static struct reason explain_equal(const struct operation *const *operations, si
     return reason;
 }
 
-/* The answer of `subject` says that it did not see `value`. Find out why this is impossible. */
+/* The answer of `subject` says that it did not see `value`. Find out why that is impossible. */
 static struct reason explain_different(const struct operation *const *operations, size_t count,
                                        const struct operation *subject, const char *value)
 {

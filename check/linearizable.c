@@ -244,7 +244,7 @@ static bool find_impossible(const struct key_group *group, uint64_t deadline_ns,
 }
 
 /* Search for an order, which is quick for most keys. If this takes longer than looking for simple
- * reasons, look for these first, and then search again. */
+ * reasons, look for those first, and then search again. */
 static enum linearizable_verdict check_group(const struct key_group *group, uint64_t memory_bytes,
                                              uint64_t deadline_ns, size_t *failed)
 {

@@ -110,8 +110,8 @@ static bool say(void *state, const char *text, enum pane pane)
     return false;
 }
 
-/* If a step waits for a fixed time, make the clock stop when this time is over, so that the next
- * page shows exactly this moment even if the machine is busy. */
+/* If a step waits for a fixed time, make the clock stop when that time is up, so that the next page
+ * shows exactly that moment even if the machine is busy. */
 static void limit_clock(struct running_lesson *lesson, const struct step *step)
 {
     if (step == lesson->step) return;

@@ -89,8 +89,8 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
     }
 }
 
-/* Trace a command for which the cluster adds no event of its own. If it failed after some peers
- * had been changed, name only these. */
+/* Trace a command for which the cluster adds no event of its own. If it failed after some peers had
+ * been changed, name only those peers. */
 static void trace_peer_fault(const struct execute_target *target, const struct command *command,
                              const struct command_effect *effect, err_t err)
 {

@@ -147,11 +147,11 @@ static void write_vote(struct oracle *oracle, uint32_t id, const struct disk_sav
     disk->voted_for = save->voted_for;
 }
 
-/* Delete entries from a disk, and check that this is allowed. `term` is the term of the peer before
- * this write. The peer may delete an entry that was committed in a later term, because that commit
- * did not depend on this peer, and the leader that it follows may not have the entry. But the same
- * write must store other entries in its place, because only a conflicting entry is a reason to
- * delete one (§5.3). */
+/* Delete entries from a disk, and check that the deletion is allowed. `term` is the term of the
+ * peer before this write. The peer may delete an entry that was committed in a later term, because
+ * that commit did not depend on this peer, and the leader that it follows may not have the entry.
+ * But the same write must store other entries in its place, because only a conflicting entry is a
+ * reason to delete one (§5.3). */
 static void truncate_log(struct oracle *oracle, uint32_t id, const struct disk_save *save,
                          uint64_t term)
 {

@@ -346,7 +346,7 @@ static void simplify_cluster(struct shrink *shrink)
 
 static void shrink_all(struct shrink *shrink)
 {
-    /* first remove faults but keep their times, because correct Raft may need this time */
+    /* first remove faults but keep their times, because correct Raft may need that time */
     if (shrink->correct == NULL) remove_commands(shrink);
     remove_lines(shrink);
     simplify_cluster(shrink);

@@ -89,7 +89,7 @@ void workload_read_all(struct workload *workload);
 /* Return true if no operation is pending, after workload_stop or workload_read_all. */
 bool workload_is_done(const struct workload *workload);
 
-/* Start one put, get, del, append or cas in addition to the load. If `peer` is not 0, only this
+/* Start one put, get, del, append or cas in addition to the load. If `peer` is not 0, only that
  * peer is asked. The result is valid when the client is no longer pending. Return ERR_TOO_LARGE if
  * the command does not fit into a log entry, and ERR_FULL if too many operations are pending. */
 err_t workload_submit(struct workload *workload, const struct command *command, uint32_t peer,

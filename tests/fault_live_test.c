@@ -210,7 +210,7 @@ static bool election_fills_ring(struct scene *scene, uint32_t id, uint32_t stopp
     return dropped_full(scene, id, stopped) > before;
 }
 
-/* A candidate must not wait for a dead leader's reply, because this would repeatedly split the
+/* A candidate must not wait for a dead leader's reply, because that would repeatedly split the
  * vote. */
 static void stopped_leader_with_full_rings(struct scene *scene)
 {

@@ -100,7 +100,7 @@ static void commit_times_are_measured(void **state)
     add_event(1170, 1, TRACE_COMMITTED, 0, 1, 5, 0);
     assert_int_equal(numbers.commit.count, 1);
     assert_int_equal(latencies_percentile(&numbers.commit, 50), 70000);
-    /* peer 1 is deposed before it commits entry 6, so this entry is not measured */
+    /* peer 1 is deposed before it commits entry 6, so that entry is not measured */
     add_event(1200, 2, TRACE_BECAME_LEADER, 0, 2, 0, 0);
     add_event(1250, 2, TRACE_PROPOSED, 0, 2, 7, 7);
     add_event(1300, 2, TRACE_COMMITTED, 0, 2, 7, 0);

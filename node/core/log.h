@@ -13,7 +13,7 @@
 #include "base/raft_types.h"
 
 /* identifies an entry. If two logs contain an entry with the same term and index, the logs are
- * equal up to this entry [R §5.3] */
+ * equal up to that entry [R §5.3] */
 struct entry_id {
     uint64_t term, index;
 };

@@ -61,8 +61,8 @@ void data_file_close(struct data_file *file);
 err_t storage_error(const char *path, const char *what);
 /* Write all bytes. `flags` are those of pwritev2. Return 0 or an errno value. */
 int data_file_write(int fd, const uint8_t *bytes, size_t length, uint64_t position, int flags);
-/* Write part of a file from the page cache to disk, and wait until this is done. The file's size
- * and the disk's own cache still need an fdatasync, which is then fast. Return 0 or an errno
+/* Write part of a file from the page cache to disk, and wait until the write completes. The file's
+ * size and the disk's own cache still need an fdatasync, which is then fast. Return 0 or an errno
  * value. */
 int data_file_flush(int fd, uint64_t position, uint64_t length);
 /* Sync a directory, so that the names of new files survive a power failure. */

@@ -3,7 +3,7 @@
  *        V1 a peer votes at most once per term
  *        TM a peer's term never decreases, not even after a crash
  *        LA a leader does not delete entries from its own log
- *        LM if two logs have an entry with the same index and term, they are equal up to this entry
+ *        LM if two logs have an entry with the same index and term, they are equal up to that entry
  *        LC a new leader has all entries that leaders of earlier terms have committed
  *        SM all peers commit and apply the same entry at the same index
  *        CM commit_index never decreases while a peer runs. A peer never deletes an entry that it
@@ -11,7 +11,7 @@
  *           entry that was committed in its current term or earlier
  *        CQ a leader commits only entries of its own term that are on a majority of disks
  *        MI while a peer leads, its match_index for a follower never decreases, and a follower in
- *           the same term has the leader's log up to this index.
+ *           the same term has the leader's log up to that index.
  * Leaves the events to sim/explore/successors.h. The necessary history is part of the state:
  *        `leaders`, `committed`, `commit_terms`, PROMISED and KNOWN. */
 #ifndef SIM_EXPLORE_INVARIANTS_H

@@ -90,7 +90,7 @@ struct state {
     /* The part of the history that later events can contradict. `leaders`: the leader of each term
      * in 3 bits; 0 if all peers have left the term. `committed`: the committed log with 4 bits for
      * each entry, and above it, the remaining budgets. `commit_terms`: the term in which a leader
-     * first committed each entry; 0 if all peers have left this term. */
+     * first committed each entry; 0 if all peers have left that term. */
     uint64_t leaders, committed, commit_terms;
     /* the messages in flight, sorted, with room for those of one more turn */
     uint64_t messages[STATE_MESSAGES + STATE_PEERS];

@@ -48,7 +48,7 @@ static uint32_t count_disks(const struct core_checker *checker, const struct tes
     return count;
 }
 
-/* Check invariant LM: two logs that have an entry with the same index and term are equal up to this
+/* Check invariant LM: two logs that have an entry with the same index and term are equal up to that
  * entry. */
 static void check_log(struct core_checker *checker, uint32_t id, const struct test_log *log,
                       uint64_t from)

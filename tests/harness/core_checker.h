@@ -42,13 +42,13 @@ struct core_checker {
     uint32_t peers;
     const struct core_disk *disks; /* disks[id] is the disk of peer `id` */
     struct core_checker_peer peer[PEER_MAX + 1];
-    uint32_t *leaders; /* leaders[term] is the leader of this term, or 0 if there was none */
+    uint32_t *leaders; /* leaders[term] is the leader of that term, or 0 if there was none */
     uint64_t leader_count;
     struct test_log committed;
-    /* committed_in[index - 1] is the term in which this entry was committed */
+    /* committed_in[index - 1] is the term in which that entry was committed */
     uint64_t *committed_in;
     uint64_t committed_in_count;
-    /* a hash table from an entry's index and term to the hash of the log up to this entry */
+    /* a hash table from an entry's index and term to the hash of the log up to that entry */
     struct known_entry *known;
     uint64_t elections; /* number of terms that had a leader */
     const char *broken; /* the first violated invariant, or NULL */

@@ -17,7 +17,7 @@
 enum { OPEN_FILES = 1024 };
 
 /* The environment variables that keep their values. A name that ends with '_' stands for all
- * variables with this prefix. */
+ * variables with that prefix. */
 static const char *const kept[] = {
     "PATH",         "HOME",          "RINGSIDE",     "REWRITE", "ROUNDS", "CMOCKA_",
     "ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS", "LD_",     "PHOTOS",

@@ -15,7 +15,7 @@
 
 #include <sys/types.h>
 
-/* Create the sandbox, or abort if this fails. Only one sandbox can be open at a time. */
+/* Create the sandbox, or abort on failure. Only one sandbox can be open at a time. */
 void sandbox_open(void);
 /* Close the sandbox. Print remaining processes and files, and return their number. Processes get
  * some time to exit. Files outside XDG_RUNTIME_DIR and TMPDIR (sandbox_path) do not count. */

@@ -26,7 +26,7 @@ void test_log_truncate(struct test_log *log, uint64_t from);
 /* Copy the entries of `of` to `to`, starting with index `from`. The earlier entries must already be
  * equal. */
 void test_log_copy(struct test_log *to, const struct test_log *of, uint64_t from);
-/* Return true if both logs have an entry at `index` and are equal up to this entry. */
+/* Return true if both logs have an entry at `index` and are equal up to that entry. */
 bool test_log_matches(const struct test_log *a, const struct test_log *b, uint64_t index);
 
 #endif

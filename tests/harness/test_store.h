@@ -21,9 +21,9 @@ struct test_store {
 };
 void test_store_open(struct test_store *store, const struct test_store_mode *mode);
 void test_store_close(struct test_store *store);
-/* Open and load the store. Abort with a message if this fails. */
+/* Open and load the store. Abort with a message on failure. */
 struct disk test_store_disk(const struct test_store *store, struct restart_state *found);
-/* Write `save` to the disk. Abort with a message if this fails. */
+/* Write `save` to the disk. Abort with a message on failure. */
 void test_store_save(const struct disk *disk, const struct disk_save *save);
 /* Save a vote for peer 2 and entries first..last of `term`, with `bytes` bytes each. */
 void test_store_fill(const struct disk *disk, uint64_t first, uint64_t last, uint64_t term,
