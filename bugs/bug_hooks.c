@@ -1,4 +1,5 @@
-/* bugs/bug_hooks.c - calls either the wrong function or the correct one. */
+/* bugs/bug_hooks.c - routes a peer's disk and network calls to a bug's hooks or to the correct
+ * functions. */
 #include "bugs/bug_hooks.h"
 
 err_t correct_write(struct bug_hooks *hooks, const struct disk_save *save, int *error)

@@ -1,4 +1,4 @@
-/* check/describe_entry.c - combines the position of an entry with its command. */
+/* check/describe_entry.c - describes log entries and votes for the checkers' messages. */
 #include "check/describe_entry.h"
 
 #include "base/text.h"

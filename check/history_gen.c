@@ -1,5 +1,5 @@
-/* check/history_gen.c - chooses the times of all operations, and then applies them to a store in
- * the order in which they take effect. */
+/* check/history_gen.c - generates test histories. It chooses the times of all operations, and then
+ * applies them to a store in the order in which they take effect. */
 #include "check/history_gen.h"
 
 #include "base/rng.h"

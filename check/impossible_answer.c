@@ -1,5 +1,5 @@
-/* check/impossible_answer.c - looks for the write of each value that an operation saw. The value of
- * an absent key is NULL. */
+/* check/impossible_answer.c - finds simple reasons why an answer is impossible. It looks for the
+ * write of each value that an operation saw. The value of an absent key is NULL. */
 #include "check/impossible_answer.h"
 
 #include <string.h>

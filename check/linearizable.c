@@ -1,5 +1,5 @@
-/* check/linearizable.c - checks each key, and finds the few operations that prove a
- * contradiction. */
+/* check/linearizable.c - checks whether a history is linearizable. It checks each key, and finds
+ * the few operations that prove a contradiction. */
 #include "check/linearizable.h"
 
 #include <stdlib.h>

@@ -1,4 +1,5 @@
-/* check/safety.c - has one function for each rule about terms, votes, commits and states. */
+/* check/safety.c - checks Raft's safety rules against trace events. It has one function for each
+ * rule about terms, votes, commits and states. */
 #include "check/safety_internal.h"
 
 #include <stdarg.h>

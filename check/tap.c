@@ -1,4 +1,4 @@
-/* check/tap.c - formats each line, and escapes characters that have a meaning in TAP or YAML. */
+/* check/tap.c - writes TAP output, escaping characters that are special in TAP or YAML. */
 #include "check/tap.h"
 
 #include "base/base.h"

@@ -1,4 +1,5 @@
-/* check/verdict.c - lists the contradicting operations, with times that begin at 0. */
+/* check/verdict.c - explains the verdict on a history. It lists the contradicting operations, with
+ * times that begin at 0. */
 #include "check/verdict.h"
 
 #include "base/text.h"

@@ -1,4 +1,5 @@
-/* cluster/checker_process.c - forks a child process and reads its exit code and its report. */
+/* cluster/checker_process.c - runs the linearizability check in a child process and collects its
+ * verdict. */
 #include "cluster/checker_process.h"
 
 #include "check/verdict.h"

@@ -1,5 +1,5 @@
-/* cluster/control_server.c - serves the connections in turn and sends replies in the order of the
- * commands (CS1..CS7). */
+/* cluster/control_server.c - the server behind the control socket. It serves the connections in
+ * turn and sends replies in the order of the commands (CS1..CS7). */
 #include "cluster/control_server.h"
 
 #include "cluster/control_json.h"

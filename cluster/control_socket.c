@@ -1,5 +1,5 @@
-/* cluster/control_socket.c - creates the directory and the listening socket and starts the janitor
- * (CC1..CC3). */
+/* cluster/control_socket.c - sets up a cluster's control socket. It creates the directory and the
+ * listening socket and starts the janitor (CC1..CC3). */
 #include "cluster/control_socket.h"
 
 #include "base/base.h"

@@ -1,5 +1,5 @@
-/* cluster/event_log.c - writes to a file on disk, or to a pipe or terminal without waiting for its
- * reader. */
+/* cluster/event_log.c - the event log (--log). It writes to a file on disk, or to a pipe or
+ * terminal without waiting for its reader. */
 #include "cluster/event_log.h"
 
 #include "base/base.h"

@@ -1,4 +1,5 @@
-/* cluster/exit_reason.c - finds the last line of stderr that begins with the peer's name. */
+/* cluster/exit_reason.c - explains why a peer exited. It finds the last line of stderr that begins
+ * with the peer's name. */
 #include "cluster/exit_reason.h"
 
 #include "base/base.h"

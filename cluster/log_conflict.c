@@ -1,5 +1,5 @@
-/* cluster/log_conflict.c - reads the newest entries of one log and compares them with the other.
- */
+/* cluster/log_conflict.c - finds an index at which two peers' logs conflict. It reads the newest
+ * entries of one log and compares them with the other. */
 #include "cluster/log_conflict.h"
 
 #include "check/describe_entry.h"

@@ -1,5 +1,4 @@
-/* cluster/output_buffer.c - appends bytes at the end of the buffer and sends them from its
- * beginning. */
+/* cluster/output_buffer.c - buffers output for a slow reader, so that the writer never waits. */
 #include "cluster/output_buffer.h"
 
 #include "base/base.h"

@@ -1,5 +1,5 @@
-/* cluster/supervisor.c - waits with one poll() for signals, pidfds, sockets and the eventfd of the
- * peers' doorbells. */
+/* cluster/supervisor.c - the event loop of a running cluster. A single poll() waits for signals,
+ * pidfds, sockets and the eventfd of the peers' doorbells. */
 #include "cluster/supervisor.h"
 
 #include "cluster/control_server.h"

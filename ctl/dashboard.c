@@ -1,5 +1,5 @@
-/* ctl/dashboard.c - maps the cluster's region read-only, sends verbs through the control socket,
- * and restores the terminal if the dashboard crashes. */
+/* ctl/dashboard.c - runs the dashboard in its own process. It maps the cluster's region read-only,
+ * sends verbs through the control socket, and restores the terminal if the dashboard crashes. */
 #include "ctl/dashboard.h"
 
 #include "base/text.h"

@@ -1,4 +1,5 @@
-/* ctl/options.c - converts the table of options for argp and reports each error in one line. */
+/* ctl/options.c - parses a subcommand's options. It converts the table of options for argp and
+ * reports each error in one line. */
 #include "ctl/options.h"
 
 #include "base/base.h"

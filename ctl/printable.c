@@ -1,4 +1,4 @@
-/* ctl/printable.c - finds control characters and replaces them with escape sequences. */
+/* ctl/printable.c - makes text safe for a terminal by escaping control characters. */
 #include "ctl/printable.h"
 
 #include "base/base.h"

@@ -1,5 +1,5 @@
-/* ctl/sim_range.c - forks workers that share a counter of seeds and report failures through a pipe.
- */
+/* ctl/sim_range.c - runs a range of seeds in parallel. It forks workers that share a counter of
+ * seeds and report failures through a pipe. */
 #include "ctl/sim_range.h"
 
 #include "cluster/process.h"

@@ -1,4 +1,5 @@
-/* ctl/sim_twice.c - compares the hashes of two runs, and the messages of a user's nodes. */
+/* ctl/sim_twice.c - checks that a simulation is deterministic. It compares the hashes of two runs,
+ * and the messages of a user's nodes. */
 #include "ctl/sim_twice.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
-/* fault/load_mix.c - chooses operations by weight, and remembers the last known value of each
- * key. */
+/* fault/load_mix.c - generates the operations for a load. It chooses operations by weight, and
+ * remembers the last known value of each key. */
 #include "fault/load_mix.h"
 
 #include <ctype.h>

@@ -1,4 +1,5 @@
-/* node/kv.c - encodes commands, and applies each command only once. */
+/* node/kv.c - the key-value state machine. It encodes commands, and applies each command only
+ * once. */
 #include "node/kv.h"
 
 #include "node/kv_table.h"

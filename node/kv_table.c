@@ -1,4 +1,5 @@
-/* node/kv_table.c - keeps each generation in hash tables, one for each kind of record. */
+/* node/kv_table.c - stores the key-value records. It keeps each generation in hash tables, one for
+ * each kind of record. */
 #include "node/kv_table.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* node/log_sum.c - hashes entries with XXH3. */
+/* node/log_sum.c - computes a log's hash and size. Entries are hashed with XXH3. */
 #include "node/log_sum.h"
 
 #include <xxhash.h>

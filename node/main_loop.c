@@ -1,5 +1,5 @@
-/* node/main_loop.c - each iteration reads the control page, takes a turn, publishes the state and
- * sleeps. */
+/* node/main_loop.c - the main loop of a live peer. Each iteration reads the control page, takes a
+ * turn, publishes the state and sleeps. */
 #include "node/main_loop.h"
 
 #include "base/rng.h"

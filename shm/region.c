@@ -1,7 +1,8 @@
-/* shm/region.c - computes the layout from the configuration, and maps the memory. The creator and
- * all readers use the same function for the layout. Only the header is written when a region is
- * created. New memory is 0, which is an empty ring, an unwritten latch or an idle doorbell. So the
- * large rings of 63 peers take up memory only once they are used. */
+/* shm/region.c - a cluster's shared memory. This file computes the layout from the configuration,
+ * and maps the memory. The creator and all readers use the same function for the layout. Only the
+ * header is written when a region is created. New memory is 0, which is an empty ring, an unwritten
+ * latch or an idle doorbell. So the large rings of 63 peers take up memory only once they are
+ * used. */
 #include "shm/region.h"
 
 #include <errno.h>

@@ -1,5 +1,6 @@
-/* shm/ring.c - a record is an 8-byte header and its payload, padded to 8 bytes. The header contains
- * the record's position, so that bytes of an earlier lap are never mistaken for a new record. */
+/* shm/ring.c - a lock-free byte ring between two processes. A record is an 8-byte header and its
+ * payload, padded to 8 bytes. The header contains the record's position, so that bytes of an
+ * earlier lap are never mistaken for a new record. */
 #include "shm/ring.h"
 
 #include <string.h>

@@ -1,6 +1,7 @@
-/* shm/trace.c - the writer marks a slot as empty, fills it, sets its number and then updates
- * `last`. Words are stored with release order and loaded with acquire order, as in shm/latch.c. If
- * a reader sees a word of a later event, it also sees that the slot's number has changed. */
+/* shm/trace.c - a stream of events from one process. The writer marks a slot as empty, fills it,
+ * sets its number and then updates `last`. Words are stored with release order and loaded with
+ * acquire order, as in shm/latch.c. If a reader sees a word of a later event, it also sees that the
+ * slot's number has changed. */
 #include "shm/trace.h"
 
 #include <string.h>

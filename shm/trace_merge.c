@@ -1,5 +1,5 @@
-/* shm/trace_merge.c - compares the next event of each trace. There are few traces, so a heap data
- * structure is not necessary. */
+/* shm/trace_merge.c - merges all traces in time order. It compares the next event of each trace.
+ * There are few traces, so a heap data structure is not necessary. */
 #include "shm/trace_merge.h"
 
 #include "base/message_event.h"

@@ -1,5 +1,5 @@
-/* sim/disk_contents.c - keeps the data that each unsynced write has replaced, and stores equal
- * entries once. */
+/* sim/disk_contents.c - the contents of a simulated disk. It keeps the data that each unsynced
+ * write has replaced, and stores equal entries once. */
 #include "sim/disk_contents.h"
 
 #include "base/hash_table.h"

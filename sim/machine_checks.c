@@ -1,4 +1,5 @@
-/* sim/machine_checks.c - reports violations to the oracle. */
+/* sim/machine_checks.c - checks each turn of a simulated peer and reports violations to the
+ * oracle. */
 #include "sim/machine_checks.h"
 
 #include "base/text.h"

@@ -1,4 +1,5 @@
-/* sim/oracle.c - checks each rule as soon as the necessary facts are known. */
+/* sim/oracle.c - the simulator's safety checker. It checks each rule as soon as the necessary facts
+ * are known. */
 #include "sim/oracle.h"
 
 #include "base/hash_table.h"

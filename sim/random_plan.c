@@ -1,4 +1,4 @@
-/* sim/random_plan.c - makes random choices, and writes each one as a line of the plan. */
+/* sim/random_plan.c - generates a random plan from a seed. */
 #include "sim/random_plan.h"
 
 #include "base/rng.h"

@@ -1,5 +1,5 @@
-/* sim/shrink.c - removes lines from a plan by delta debugging (Zeller and Hildebrandt 2002), and
- * then tries small changes one by one. */
+/* sim/shrink.c - shrinks a failing plan. It removes lines by delta debugging (Zeller and
+ * Hildebrandt 2002), and then tries small changes one by one. */
 #include "sim/shrink.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
-/* sim/snapshot_memory.c - a snapshot is a sorted array of records. To send it, all records
- * are encoded as one stream of bytes. */
+/* sim/snapshot_memory.c - keeps a simulated peer's snapshots in memory. A snapshot is a sorted
+ * array of records. To send it, all records are encoded as one stream of bytes. */
 #include "sim/snapshot_memory.h"
 
 #include <stdlib.h>

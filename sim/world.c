@@ -1,4 +1,5 @@
-/* sim/world.c - executes all events in time order, and injects faults into peers. */
+/* sim/world.c - simulates a whole cluster in one process. It executes all events in time order, and
+ * injects faults into peers. */
 #include "sim/world.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
-/* check/search/depth_first.c - walks through a linked list of calls and returns, and removes each
- * move that it has applied. */
+/* check/search/depth_first.c - searches depth first for a valid order of operations. It walks
+ * through a linked list of calls and returns, and removes each move that it has applied. */
 #include "check/search/depth_first.h"
 #include "base/rng.h"
 

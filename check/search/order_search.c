@@ -1,5 +1,5 @@
-/* check/search/order_search.c - alternates between depth-first searches and a breadth-first one
- * (Q8). */
+/* check/search/order_search.c - searches for an order that explains the operations on one key. It
+ * alternates between depth-first searches and a breadth-first one (Q8). */
 #include "check/search/order_search.h"
 #include "check/search/depth_first.h"
 

@@ -1,5 +1,5 @@
-/* check/search/schedule.c - sorts calls and returns, and gives each open move a slot, which later
- * moves reuse. */
+/* check/search/schedule.c - tracks which moves are open at each return. It sorts calls and returns,
+ * and gives each open move a slot, which later moves reuse. */
 #include "check/search/schedule.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
-/* check/search/situations.c - uses two hash tables: one finds equal situations, the other finds
- * situations with the same state. */
+/* check/search/situations.c - stores the situations that the search has reached. It uses two hash
+ * tables: one finds equal situations, the other finds situations with the same state. */
 #include "check/search/situations.h"
 #include "check/search/register.h"
 

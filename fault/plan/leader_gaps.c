@@ -1,4 +1,4 @@
-/* fault/plan/leader_gaps.c - adds up the time during which there is no leader. */
+/* fault/plan/leader_gaps.c - measures how long a cluster has no leader. */
 #include "fault/plan/leader_gaps.h"
 
 #include "fault/plan/expect.h"

@@ -1,5 +1,5 @@
-/* node/client/client.c - each outstanding operation has a slot. The request number in a reply
- * identifies the slot. */
+/* node/client/client.c - sends operations to the cluster and retries them. Each outstanding
+ * operation has a slot. The request number in a reply identifies the slot. */
 #include "node/client/client.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* node/network/delay_queue.c - a binary heap of pointers. */
+/* node/network/delay_queue.c - orders delayed messages by delivery time, using a binary heap. */
 #include "node/network/delay_queue.h"
 
 #include <stdlib.h>

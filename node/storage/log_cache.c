@@ -1,4 +1,5 @@
-/* node/storage/log_cache.c - a circular buffer of entries that doubles its size when it is full. */
+/* node/storage/log_cache.c - caches the newest log entries in a circular buffer that doubles in
+ * size when it is full. */
 #include "node/storage/log_cache.h"
 
 #include <stdlib.h>

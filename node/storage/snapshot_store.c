@@ -1,5 +1,5 @@
-/* node/storage/snapshot_store.c - a snapshot copies the current file and applies all changes to
- * the copy. The peer's thread reads, and a second thread writes. */
+/* node/storage/snapshot_store.c - manages a live peer's snapshots. A snapshot copies the current
+ * file and applies all changes to the copy. The peer's thread reads, and a second thread writes. */
 #include "node/storage/snapshot_store.h"
 
 #include "node/storage/snapshot_file.h"

@@ -1,5 +1,5 @@
-/* sim/explore/explore_describe.c - executes the events again, and describes them with the trace
- * events of the core. */
+/* sim/explore/explore_describe.c - describes the result of a search. It executes the events again,
+ * and describes them with the trace events of the core. */
 #include "sim/explore/explore_describe.h"
 #include "base/message_event.h"
 #include "base/trace_text.h"

@@ -1,5 +1,6 @@
-/* sim/explore/explore_plan.c - executes the events once to find out which event delivers each
- * message, and then writes the events with their times. */
+/* sim/explore/explore_plan.c - turns the result of a search into a plan. It executes the events
+ * once to find out which event delivers each message, and then writes the events with their
+ * times. */
 #include "sim/explore/explore_plan.h"
 
 #include "base/text.h"

@@ -1,5 +1,6 @@
-/* sim/explore/fingerprint.c - sorts the peers by their properties, and then tries all
- * permutations that keep this order. There is rarely more than one. */
+/* sim/explore/fingerprint.c - computes state fingerprints that do not depend on peer ids. It sorts
+ * the peers by their properties, and then tries all permutations that keep this order. There is
+ * rarely more than one. */
 #define XXH_INLINE_ALL
 #include "sim/explore/fingerprint.h"
 

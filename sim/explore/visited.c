@@ -1,5 +1,5 @@
-/* sim/explore/visited.c - hash tables with linear probing. The low bits of a fingerprint select the
- * table, and the high half selects the first slot. */
+/* sim/explore/visited.c - the set of visited states, stored in hash tables with linear probing. The
+ * low bits of a fingerprint select the table, and the high half selects the first slot. */
 #include "sim/explore/visited.h"
 
 #include "base/base.h"
