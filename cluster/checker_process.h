@@ -19,7 +19,8 @@ struct checker_process {
 err_t checker_process_start(struct checker_process *checker, const struct history *history,
                             const struct linearizable_limits *limits);
 /* Get the verdict and its description, which the caller must free. Return ERR_EMPTY if the check is
- * still running, or ERR_SYSTEM if the process has crashed or was killed, so there is no verdict. */
+ * still running, or ERR_SYSTEM if the process has crashed or was killed before reaching a
+ * verdict. */
 err_t checker_process_poll(struct checker_process *checker, enum linearizable_verdict *verdict,
                            char **report);
 /* Stop the check if it is running, and free everything. */

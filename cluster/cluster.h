@@ -116,8 +116,8 @@ bool cluster_peer_waits_for_disk(const struct cluster *cluster, uint32_t peer);
 /* Return the leader, the candidates and the running peers, for selectors. The leader is the
  * running leader with the highest term. */
 void cluster_get_view(const struct cluster *cluster, struct cluster_view *view);
-/* Open the log of a dead or paused peer for reading. The caller must close it. Return ERR_INPUT if
- * a user's node stores its log in its own format. */
+/* Open the log of a dead or paused peer for reading. The caller must close it. Return ERR_INPUT for
+ * a user's node, which stores its log in its own format. */
 err_t cluster_open_disk(const struct cluster *cluster, uint32_t peer, struct disk *disk);
 uint64_t cluster_now_ns(const struct cluster *cluster);
 /* Return the speed of the cluster's clock in millionths of real time, or 0 if it is stopped. */

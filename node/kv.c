@@ -101,8 +101,7 @@ struct kv_state { /* the state of the whole store: the value of RECORD_STATE */
 struct kv {
     struct kv_table *table;
     struct kv_state *state; /* the store's RECORD_STATE in the current generation */
-    /* the last session used, because clients often send several commands in a row, or NULL if there
-     * is none */
+    /* the last session used, or NULL; clients often send several commands in a row */
     struct session *session;
     uint64_t client; /* the client ID of `session` */
 };

@@ -87,8 +87,9 @@ void ring_writer_open(struct ring_writer *writer, const struct ring *ring);
 uint64_t ring_next_number(const struct ring_writer *writer);
 /* Reserve `length` bytes (1 .. RING_RECORD_MAX) for a record, and return where to write them,
  * aligned to 8 bytes. Only the producer may call this. Wait-free. A second claim before the commit
- * replaces the first one. Return ERR_FULL if the consumer is slow. Drop the message, because Raft
- * will send it again [R §5.1]. Return ERR_TOO_LARGE if the record can never fit. */
+ * replaces the first one. Return ERR_FULL if the consumer is slow; the caller can then drop the
+ * message, because Raft will send it again [R §5.1]. Return ERR_TOO_LARGE if the record can never
+ * fit. */
 err_t ring_claim(struct ring_writer *writer, size_t length, void **record);
 /* Publish the claimed record with one release store. Without a claim, do nothing. */
 void ring_commit(struct ring_writer *writer);
@@ -96,8 +97,8 @@ void ring_commit(struct ring_writer *writer);
 /* Start a consumer (R5). */
 void ring_reader_open(struct ring_reader *reader, const struct ring *ring);
 /* Copy the next record to `to` and set *length. Only the consumer may call this. Wait-free. Return
- * ERR_EMPTY if there is no record, or ERR_CORRUPT if a position or header is invalid, or the record
- * is larger than `size`; all records in the ring are lost (R4). */
+ * ERR_EMPTY if there is no record. Return ERR_CORRUPT if a position or header is invalid, or the
+ * record is larger than `size`; all records in the ring are then lost (R4). */
 err_t ring_read(struct ring_reader *reader, void *to, size_t size, size_t *length);
 /* Return true if ring_read would not return ERR_EMPTY. */
 bool ring_pending(struct ring_reader *reader);

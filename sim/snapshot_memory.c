@@ -14,7 +14,7 @@ struct snapshot {
 };
 struct snapshot_stream { /* a snapshot that is being sent or received */
     struct snapshot_id id;
-    uint8_t *bytes; /* NULL if there is none */
+    uint8_t *bytes; /* NULL if there is no data */
     uint64_t length;
 };
 struct pending_work { /* a write in progress, which completes at due_ns */

@@ -48,7 +48,7 @@ struct sim_client { /* a simulated client, which executes one operation at a tim
 };
 struct client_endpoint { /* an endpoint that several clients share */
     struct workload *workload;
-    struct client *client; /* NULL if there is none yet */
+    struct client *client; /* NULL until the client is created */
     uint32_t id;
     const struct packet *arrived; /* a packet that the client has not read yet */
     /* for each peer, the last result of world_count_losses() */

@@ -28,8 +28,7 @@ struct world {
     struct peer_config config; /* the configuration of all peers, except for `self` */
     /* the bug that all peers get when they start, or NULL if there is none */
     const struct bug *bug;
-    /* a user's program that runs instead of Ringside's own node (`--node`), or NULL if there is
-     * none */
+    /* a user's program that runs instead of Ringside's own node (`--node`), or NULL */
     struct virtual_nodes *user_nodes;
     uint32_t peers;
     uint64_t now_ns;

@@ -440,8 +440,8 @@ static void random_bytes_cause_no_crash(void **state)
         size_t length = random_entry(&rng, bytes);
         err_t err, other;
         uint64_t digest = apply_tight(all, bytes, length, &err);
-        if (err == ERR_CORRUPT) corrupt++; /* all stores must ignore these entries (K3) */
-        /* the same entries produce the same results (K1) */
+        /* all stores must ignore invalid entries (K3) and agree on the others (K1) */
+        if (err == ERR_CORRUPT) corrupt++;
         else assert_int_equal(apply_tight(sound, bytes, length, &other), digest);
         if (i % 100 != 0) differences += apply_tight(lossy, bytes, length, &other) != digest;
     }

@@ -129,8 +129,9 @@ struct plan {
     struct command *commands; /* the commands to which the steps point */
     char *text;               /* the source text, which contains the keys and values */
 };
-/* Parse `length` bytes of untrusted input. ERR_INPUT fills `error`; Return ERR_SYSTEM if out of
- * memory. On success, call plan_free later. On an error, the plan is empty. */
+/* Parse `length` bytes of untrusted input. If it is invalid, fill `error` and return ERR_INPUT.
+ * Return ERR_SYSTEM if out of memory. On success, call plan_free later. On an error, the plan is
+ * empty. */
 err_t plan_parse(const char *text, size_t length, struct plan *plan, struct parse_error *error);
 /* Parse a file, or standard input if `path` is -. Return ERR_SYSTEM if it cannot be read. On an
  * error, err_context() is a message for the user: "PATH:LINE:COLUMN: message", or why the file

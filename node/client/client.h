@@ -79,8 +79,8 @@ struct client_query { /* a request that is not a command, such as `start` or `ap
     const uint8_t *body;
     uint32_t bytes;
     uint64_t index;
-    /* time at which the request times out, or 0 if no answer is expected, and there will be no
-     * result */
+    /* time at which the request times out, or 0 if no answer is expected (there is then no
+     * result) */
     uint64_t give_up_ns;
     void *tag;
 };

@@ -1,5 +1,5 @@
-/* node/core/log.c - tracks the term of each log entry. It finds terms by binary search. It checks
- * the last run first, because most queries concern the end of the log. */
+/* node/core/log.c - tracks the term of each log entry. Lookups use binary search but check the last
+ * run first, because most queries concern the end of the log. */
 #include "node/core/log.h"
 
 #include <string.h>

@@ -119,7 +119,7 @@ struct update {
     struct message before_write[UPDATE_BEFORE_WRITE_MAX];
     uint32_t before_write_count;
     /* 2. Write to disk, in one transaction: the term and vote if save_term_and_vote is set, and the
-     *    log from save_log_from (unless that is 0) to its end, replacing what the disk has there. Then
+     *    log from save_log_from (if not 0) to its end, replacing what the disk has there. Then
      *    pass INPUT_STORED to raft_step. */
     bool save_term_and_vote;
     uint64_t save_log_from;

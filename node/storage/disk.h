@@ -19,8 +19,7 @@ struct disk_save {
     bool skip_sync;
     uint64_t term;
     uint32_t voted_for; /* 0 if the peer has not voted */
-    /* index from which old entries are deleted before new ones are written, or 0 if there is
-     * none */
+    /* index from which old entries are deleted before new ones are written, or 0 to keep all */
     uint64_t truncate_from;
     /* index of entries[0], directly after the (truncated) log. After installing a snapshot, it
      * can also be the index after the snapshot; then all older entries are deleted */

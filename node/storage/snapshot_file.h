@@ -37,10 +37,10 @@ struct snapshot_file {
     MDB_txn *txn;
     MDB_dbi dbi;
 };
-/* Load the file if it is complete. `is_checked`: this process has just compared the database with
- * its checksum (SF2). `progress` can be NULL. Return ERR_EMPTY if the file is not complete, or
- * ERR_STORAGE if it is damaged, or belongs to a different cluster. The context contains the
- * path. */
+/* Load the file if it is complete. `is_checked` is true if this process has just compared the
+ * database with its checksum (SF2). `progress` can be NULL. Return ERR_EMPTY if the file is not
+ * complete, or ERR_STORAGE if it is damaged, or belongs to a different cluster. The context
+ * contains the path. */
 err_t snapshot_file_load(struct snapshot_file *file, uint64_t cluster, bool is_checked,
                          const struct read_progress *progress);
 void snapshot_file_unload(struct snapshot_file *file);
