@@ -79,12 +79,13 @@ uint64_t preview_publish(struct previewer *previewer, const struct peer *peer, s
     if (last.index == previewer->last.index && last.term == previewer->last.term &&
         raft->last_applied == previewer->applied)
         return TIME_NEVER; /* nothing has changed, so do not write the page (PV2) */
-    if (real_ns - previewer->written_ns < PREVIEW_NS) return previewer->written_ns + PREVIEW_NS;
+    const uint64_t burst_ns = PREVIEW_BURST * PREVIEW_NS;
+    if (previewer->used_ns > real_ns + burst_ns) return previewer->used_ns - burst_ns;
     add_cached_entries(&previewer->page, &peer->log_cache);
     add_items(&previewer->page, peer->kv);
     latch_write(latch, &previewer->page, PREVIEW_PAGE_WORDS);
     previewer->last = last;
     previewer->applied = raft->last_applied;
-    previewer->written_ns = real_ns;
+    previewer->used_ns = MAX_OF(previewer->used_ns, real_ns) + PREVIEW_NS;
     return TIME_NEVER;
 }

@@ -4,8 +4,8 @@
  *        log still contains.
  * Always (PV1) each preview has the index and the term of its entry, so it is never shown for a
  *              different entry
- *        (PV2) the page is written only after a change, and at most once per PREVIEW_NS. The last
- *              change is always written
+ *        (PV2) the page is written only after a change, and once per PREVIEW_NS on average.
+ *              The last change is always written
  *        (PV3) the disk is read once, when the peer starts. */
 #ifndef NODE_PREVIEW_H
 #define NODE_PREVIEW_H
@@ -15,17 +15,20 @@
 #include "shm/preview_page.h"
 
 #define PREVIEW_NS (50 * NS_PER_MS) /* the dashboard reads the page at this interval */
+/* After a quiet period, this many more changes are published at once. Otherwise, the recording of a
+ * failed run would lack its last commands. */
+#define PREVIEW_BURST 15
 
 struct previewer {
     struct preview_page page;
     struct entry_id last; /* end of the log and last applied index when the page was last written */
     uint64_t applied;
-    uint64_t written_ns;
+    uint64_t used_ns; /* real time up to which earlier writes have used the allowed rate */
 };
 
 /* Read the newest entries from disk. `previewer` must be all zero, and `peer` must be open. */
 void preview_open(struct previewer *previewer, const struct peer *peer);
-/* Write the page if something has changed and PREVIEW_NS has passed. Return the real time at which
+/* Write the page if something has changed and the rate allows it. Return the real time at which
  * to call this again, or TIME_NEVER if that is necessary only after the next change. */
 uint64_t preview_publish(struct previewer *previewer, const struct peer *peer, struct latch *latch,
                          uint64_t real_ns);

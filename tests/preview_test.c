@@ -284,29 +284,31 @@ static void a_replaced_entry_loses_its_text(void **state)
     teardown(shown);
 }
 
-/* The page is written only after a change, and at most once per PREVIEW_NS (PV2). */
+/* The page is written only after a change, and after a burst once per PREVIEW_NS (PV2). */
 static void page_is_written_after_changes_but_not_too_often(void **state)
 {
     UNUSED(state);
     struct shown *shown = setup();
-    append(shown, 1, "first");
-    assert_int_equal(publish(shown), TIME_NEVER); /* the first change is published immediately */
-    assert_int_equal(latch_version(shown->latch), 1);
+    for (uint64_t i = 1; i <= PREVIEW_BURST + 1; i++) {
+        append(shown, 1, "first");
+        assert_int_equal(publish(shown), TIME_NEVER); /* the first changes are published at once */
+        assert_int_equal(latch_version(shown->latch), i);
+    }
     for (uint64_t i = 0; i < 10; i++) {
         append(shown, 1, "more");
         shown->now_ns += PREVIEW_NS / 20;
         /* the page was updated recently, so `publish` returns the time of the next update */
         assert_int_equal(publish(shown), NS_PER_S + PREVIEW_NS);
     }
-    assert_int_equal(latch_version(shown->latch), 1);
+    assert_int_equal(latch_version(shown->latch), PREVIEW_BURST + 1);
     publish_later(shown);
-    assert_string_equal(text_at(shown, 11), "put k11 more");
+    assert_string_equal(text_at(shown, 26), "put k26 more");
     publish_later(shown);
-    assert_int_equal(latch_version(shown->latch), 2);
+    assert_int_equal(latch_version(shown->latch), PREVIEW_BURST + 2);
     /* a change to the state is published even if the log does not change */
     shown->peer.raft.last_applied--;
     publish_later(shown);
-    assert_int_equal(latch_version(shown->latch), 3);
+    assert_int_equal(latch_version(shown->latch), PREVIEW_BURST + 3);
     teardown(shown);
 }
 
