@@ -252,8 +252,9 @@ static void unmet_expectation_ends_the_plan_after_its_time(void **state)
     play("cluster 1\nexpect leader within 333ms\nkill 1\n");
     assert_int_equal(played.end, PLAN_UNMET);
     assert_int_equal(fake.now_ns, 333 * NS_PER_MS);
-    assert_string_equal(played.failure,
-                        "line 2: expect leader within 333ms: no leader: 1 follower in term 0");
+    assert_string_equal(
+        played.failure,
+        "line 2: expect leader within 333ms: no leader: peer 1 is a follower in term 0");
     assert_string_equal(fake.calls, "");
 }
 

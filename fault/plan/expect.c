@@ -59,8 +59,21 @@ __attribute__((format(printf, 3, 4))) static void describe(char *seen, size_t si
     va_end(arguments);
 }
 
-/* Summarize the peers by role and term: "no leader: 1 candidate in term 5, 3 followers in term 5, 1
- * dead or paused". */
+/* Add "peer 1 is" or "peers 2 3 are" to a list. Long lists are replaced by their length. */
+static void add_subject(struct out *out, peer_set peers, bool is_first)
+{
+    uint32_t count = peer_count(peers);
+    out_add(out, is_first ? " " : ", ");
+    if (count > 5) out_add(out, "%u peers", count);
+    else {
+        out_add(out, count == 1 ? "peer " : "peers ");
+        out_peers(out, peers);
+    }
+    out_add(out, count == 1 ? " is " : " are ");
+}
+
+/* Summarize the peers by role and term: "no leader: peer 1 is a candidate in term 5, peers 2 3 are
+ * followers in term 5, peer 4 is dead or paused". */
 static void describe_roles(const struct expect_view *view, const char *what, char *seen,
                            size_t size)
 {
@@ -70,25 +83,27 @@ static void describe_roles(const struct expect_view *view, const char *what, cha
     out_add(&out, "%s:", what);
     for (uint32_t id = 1; id <= view->peers; id++) {
         const struct expect_peer *peer = &view->peer[id];
-        uint32_t alike = 0;
-        bool first = described == 0;
+        peer_set alike = 0;
         if (!peer_in(view->live, id) || peer_in(described, id)) continue;
         for (uint32_t other = id; other <= view->peers; other++) {
             const struct expect_peer *theirs = &view->peer[other];
             if (!peer_in(view->live, other)) continue;
             if (theirs->role != peer->role || theirs->term != peer->term) continue;
-            described |= peer_bit(other);
-            alike++;
+            alike |= peer_bit(other);
         }
-        out_add(&out, "%s %u %s%s in term %llu", first ? "" : ",", alike,
-                role_name((uint32_t)peer->role), alike == 1 ? "" : "s", U(peer->term));
+        add_subject(&out, alike, described == 0);
+        out_add(&out, peer_count(alike) == 1 ? "a %s in term %llu" : "%ss in term %llu",
+                role_name((uint32_t)peer->role), U(peer->term));
+        described |= alike;
     }
-    bool more = described != 0;
-    if (view->starting != 0)
-        out_add(&out, "%s %u starting", more ? "," : "", peer_count(view->starting));
-    more |= view->starting != 0;
-    uint32_t rest = view->peers - peer_count(view->live | view->starting);
-    if (rest > 0) out_add(&out, "%s %u dead or paused", more ? "," : "", rest);
+    if (view->starting != 0) {
+        add_subject(&out, view->starting, described == 0);
+        out_add(&out, "starting");
+        described |= view->starting;
+    }
+    if (described == peers_up_to(view->peers)) return;
+    add_subject(&out, peers_up_to(view->peers) & ~described, described == 0);
+    out_add(&out, "dead or paused");
 }
 
 /* Return true if a majority follows `wanted`, or any leader if `wanted` is 0. */
