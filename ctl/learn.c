@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 
 struct learn {
     struct dashboard_options dashboard;
@@ -151,15 +152,21 @@ static err_t save_lessons(const struct export_options *exports, const struct sho
     return err;
 }
 
-static int run_guided(const struct learn *learn)
+static int run_guided(struct learn *learn)
 {
     struct shown_parts shown = { 0 };
     if (!learn->is_headless && terminal_check() != ERR_OK) return subcommand_fail("learn");
+    /* Each part has its own dashboard process. They share this setting, so that big type stays
+     * on. */
+    learn->dashboard.is_large =
+        mmap(NULL, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    CHECK(learn->dashboard.is_large != MAP_FAILED);
     int code = learn->is_headless ? record_lessons(learn, &shown) : show_lessons(learn, &shown);
     bool saves = shown.count > 0 && (code == EXIT_OK || !learn->is_headless);
     if (saves && save_lessons(&learn->exports, &shown) != ERR_OK) code = subcommand_fail("learn");
     for (size_t i = 0; i < shown.count; i++) recording_free(shown.recordings[i]);
     free(shown.recordings);
+    munmap(learn->dashboard.is_large, sizeof(bool));
     return code;
 }
 

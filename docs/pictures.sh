@@ -11,7 +11,7 @@ plans=$(dirname "$0")
 # The first picture shows these moments one after the other, for three seconds each.
 moments="1008ms 1016ms 1209ms 2700ms 2905ms 5013ms 6s 7146ms"
 count=$(echo "$moments" | wc -w)
-show() { "$1" play "$work/run.rec" --at "$2" --svg cluster --size 120x36 >"$work/frame.svg"; }
+show() { "$1" play "$work/run.rec" --at "$2" --svg cluster --size 120x40 >"$work/frame.svg"; }
 {
     show "$1" 0
     head -n 3 "$work/frame.svg" # the element svg, its style and the background

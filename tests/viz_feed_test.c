@@ -101,6 +101,10 @@ static const struct line_row {
       { EVENT(1, APPLIED, 1, 0, 4, .a = 279), EVENT(2, APPLIED, 2, 0, 4, .a = 278),
         EVENT(3, APPLIED, 3, 0, 4, .a = 279) },
       "13 APPLIED x3 279..0\n" },
+    { "entries are applied after their commit is known",
+      { EVENT(1, APPLIED, 1, 0, 4, .a = 4), EVENT(2, COMMIT_LEARNED, 2, 0, 4, .a = 4),
+        EVENT(2, APPLIED, 2, 0, 4, .a = 4) },
+      "2 COMMIT_LEARNED x1 4..0\n12 APPLIED x2 4..0\n" },
     { "an invalid peer is ignored", { EVENT(1, KILLED, 200, 1, 0) }, "" },
 };
 

@@ -305,7 +305,9 @@ static void run_scene(const struct viz_options *options)
     struct theme look = theme_choose(options->scheme, options->ascii);
     view_init(view, scene.live != NULL ? scene.live : scene.past, look);
     if (scene.live == NULL) open_past(view, &scene, options);
+    if (options->is_large != NULL) view->large = *options->is_large;
     run_loop(options, &scene, view);
+    if (options->is_large != NULL) *options->is_large = view->large;
     if (options->end != NULL) {
         options->end->at = view->at;
         memcpy(options->end->saved, view->saved, sizeof(view->saved));

@@ -191,6 +191,19 @@ static void draw_wall(const struct circle *circle, uint32_t first, uint32_t size
     canvas_bar(circle->canvas, INK_BAD, 3, &path, -0.3, 1.3);
 }
 
+/* Draw a wall around a single peer. A straight line would pass behind its badge. */
+static void enclose_peer(const struct circle *circle, uint32_t id)
+{
+    double top = circle->at[id].y - 0.75, height = circle->badge_rows + 1;
+    double left = circle->at[id].x - 2, width = BADGE_COLUMNS + 3;
+    const struct path sides[] = { { top, left, 0, width },
+                                  { top + height, left, 0, width },
+                                  { top, left, height, 0 },
+                                  { top, left + width, height, 0 } };
+    for (size_t i = 0; i < COUNT(sides); i++)
+        canvas_bar(circle->canvas, INK_BAD, 2, &sides[i], 0, 1);
+}
+
 /* Draw a wall around each side of a partition. A majority needs none. */
 static void draw_walls(const struct circle *circle)
 {
@@ -199,7 +212,8 @@ static void draw_walls(const struct circle *circle)
         uint32_t id = circle->order[first], size = 1;
         if (!is_cut(circle, id, circle->order[(first + peers - 1) % peers])) continue;
         while (!is_cut(circle, id, circle->order[(first + size) % peers])) size++;
-        if (2 * size <= peers) draw_wall(circle, first, size);
+        if (size == 1) enclose_peer(circle, id);
+        else if (2 * size <= peers) draw_wall(circle, first, size);
     }
 }
 
@@ -274,6 +288,9 @@ static void add_message(struct circle *circle, const struct transit *transit)
     if (transit->end != 0 && !circle->model->past &&
         transit->ended_ns < circle->view->strip.continued_ns)
         return; /* the message was lost before the current page of the lesson appeared */
+    if (circle->has_walls && is_cut(circle, sent->from, sent->to) &&
+        transit->deliver_at_ns != TIME_NEVER)
+        return; /* the message would seem to cross the wall */
     if (is_noise(circle, transit) || !message_position(circle->model, transit, &message->part))
         return;
     bool has_arrived = transit->end == 0 ? message->part >= 1 : transit->end == TRACE_LOST_DEAD;

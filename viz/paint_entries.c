@@ -165,6 +165,12 @@ void paint_entries(const struct area *area, const struct model *model, const str
 {
     uint64_t index = cursor_index(view, model);
     uint64_t last = view->entry == 0 ? entries_newest(model) : model->cluster.log_end;
+    struct entry_copies found[ENTRIES_AT_MAX];
+    /* deleted entries can lie beyond the end of all logs */
+    for (int i = 0; i < area->rows / 2 && last >= model->cluster.log_end &&
+                    entries_at(model, last + 1, found) > 0;
+         i++)
+        last++;
     struct area list = area_part(area, 1, 0, area->rows - 1, area->columns);
     if (index == 0) {
         put_text(area, 0, 1, INK_QUIET, "no log entries to show");

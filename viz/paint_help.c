@@ -39,7 +39,7 @@ void paint_first_help(const struct layout *layout, const struct model *model,
     } tries[2][TRIES] = {
         {
             { "g K", "Kill the leader. The others elect a new one. r restarts the dead peer." },
-            { "w", "Write a value: type \"color red\". For peer 2 only: \"color red on 2\"." },
+            { "w", "Write: type \"color red\". If there are two leaders, select one first." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { ":", split },
             { "v", "Watch the last election in slow motion. End returns to the live cluster." },

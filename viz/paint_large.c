@@ -334,6 +334,10 @@ void paint_large(const struct area *area, const struct model *model, const struc
     struct area latest = area_part(area, area->rows - 1, 0, 1, area->columns);
     struct block block = choose_block(area->rows - 1, area->columns, peers, view->pane == PANE_LOG);
     int rows = rows_of(&block);
+    if (block.only_log && block.lower == 0 && strip_is_active(view)) {
+        paint_log_pane(area, model, view); /* the lesson needs all logs and their marks */
+        return;
+    }
     if (peers * rows + HEADLINE + 1 < area->rows) {
         paint_headline(area, model);
         table = area_part(area, HEADLINE, 0, area->rows - HEADLINE, area->columns);

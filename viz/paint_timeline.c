@@ -110,11 +110,13 @@ static void paint_line(const struct columns *columns)
     if (columns->here >= 0) put_glyph(area, 0, columns->here, INK_CURSOR, GLYPH_TIMELINE_HERE);
 }
 
-static void put_time(const struct area *area, int y, int x, uint64_t time_ns)
+/* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
+static void put_time(const struct area *area, int y, int x, uint64_t time_ns, bool is_short)
 {
     char text[32];
-    text_time(time_ns, text);
-    put_text(area, y, x, INK_TITLE, "%.*s", (int)strcspn(text, "."), text);
+    text_time(is_short ? time_ns : time_ns + NS_PER_S / 2, text);
+    if (is_short) put_text(area, y, x, INK_TITLE, "%.3f", (double)time_ns / NS_PER_S);
+    else put_text(area, y, x, INK_TITLE, "%.*s", (int)strcspn(text, "."), text);
 }
 
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view)
@@ -132,7 +134,7 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     }
     if (y > 0) paint_legend(area, &columns);
     paint_line(&columns);
-    put_time(area, y, 1, columns.cell[0].begin_ns);
-    put_time(area, y, left + columns.count + 1,
-             columns.cell[columns.count - 1].begin_ns + NS_PER_S / 2);
+    uint64_t end_ns = MAX_OF(columns.cell[columns.count - 1].begin_ns, model->cluster.time_ns);
+    put_time(area, y, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
+    put_time(area, y, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);
 }

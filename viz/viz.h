@@ -21,6 +21,7 @@ struct viz_options {
     uint64_t record_minutes, record_mib;
     enum viz_scheme scheme;
     bool ascii;
+    bool *is_large; /* whether big type is on: read at the start and set at the end; may be NULL */
     uint32_t frames_per_second; /* 1 to 60 */
     /* Send a command without waiting for its reply. Return false if it was refused, and put the
      * reason into *answer. This and the next two functions are NULL for a recording. */

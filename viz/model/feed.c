@@ -98,7 +98,8 @@ static uint64_t progress_of(const struct trace_event *event)
 static bool fold(struct feed_line *line, const struct trace_event *event)
 {
     uint64_t first = MIN_OF(line->event.a, event->a), last = MAX_OF(line->event.b, event->b);
-    bool repeats = is_repetition(line, event) && !peer_in(line->peers, event->self);
+    bool repeats = is_repetition(line, event) && !peer_in(line->peers, event->self) &&
+                   event->kind != TRACE_APPLIED; /* this causes nothing, and follows all commits */
     uint64_t time_ns = repeats ? line->event.time_ns : event->time_ns;
     line->count++;
     /* A routine line names only the peers that have reached its last entry. */
