@@ -168,8 +168,8 @@ struct trace_event {
     uint16_t kind;    /* enum trace_kind */
     uint8_t self;     /* the peer that wrote the event, or 0 for the supervisor */
     uint8_t other;    /* the other peer involved, or 0 */
-    /* PLAN_STEP: the line in the plan. SENT .. LOST_DEAD: see base/message_event.h. RULE: see
-     * base/link_rule.h */
+    /* The meaning depends on `kind`. For PLAN_STEP, this is the line number in the plan. See
+     * base/message_event.h for SENT .. LOST_DEAD, and base/link_rule.h for RULE. */
     uint32_t extra;
     uint64_t term; /* current term of `self` after the event */
     /* the fields a..d, also under the names that some kinds of events use for them */

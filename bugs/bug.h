@@ -33,8 +33,8 @@ struct bug {
     const char *breaks; /* violated invariants, the most likely one first: "ES V1" */
     /* the file in plans/bugs that reproduces the bug, or NULL if there is no short plan */
     const char *plan;
-    /* where the correct and the wrong code is: a file, a space, and one or two functions, separated
-     * by a comma */
+    /* locations of the correct and the buggy code: a file name, a space, then one or two
+     * comma-separated function names */
     const char *right, *wrong;
     /* The wrong functions, which are all in the same struct. A member is NULL if the bug does not
      * replace that function. */

@@ -24,7 +24,7 @@ bool source_function(const char *file, const char *name, struct span *code);
  * before the first call. After the last function, *at is NULL. Return false if there are no more
  * functions, or if a function is missing; in the second case, *at is not NULL. */
 bool code_next(const char *code, const char **at, struct span *function);
-/* Get the file name in `code`, truncated to `size`. */
+/* Copy the file name from `code` to `file`, truncated to `size` bytes. */
 void code_file(const char *code, char *file, size_t size);
 
 #endif

@@ -128,7 +128,7 @@ static struct reason explain_equal(const struct operation *const *operations, si
     return reason;
 }
 
-/* The answer of `subject` says that it did not see `value`. Find out why that is impossible. */
+/* `subject` reported that it did not see `value`. Look for a reason why it must have. */
 static struct reason explain_different(const struct operation *const *operations, size_t count,
                                        const struct operation *subject, const char *value)
 {

@@ -10,11 +10,12 @@
  *
  * Each key is checked separately, because a history is linearizable if the operations on each key
  * are (Herlihy and Wing 1990, locality). Keys with few operations come first, so that a difficult
- * key does not use up the time for them.
+ * key cannot use up the time limit before they are checked.
  *
- * If one operation has a simple reason (check/impossible_answer.h), the counterexample consists of
- * the operations that prove it. Otherwise, the checker starts with the shortest prefix, by time of
- * return, that cannot be explained. Then it makes operations optional, in smaller and smaller
+ * If an operation's answer is impossible for one of the simple reasons listed in
+ * check/impossible_answer.h, the counterexample consists of the operations that prove this.
+ * Otherwise, the checker orders the operations by return time and starts with the shortest
+ * prefix that cannot be explained. Then it makes operations optional, in smaller and smaller
  * groups, as long as the rest still cannot be explained. An optional read is ignored, and an
  * optional write can take effect at any later time or never. This never turns YES into NO, so the
  * operations that cannot be optional are the contradiction. The counterexample also contains the

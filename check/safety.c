@@ -191,7 +191,7 @@ static bool check_commit_index(struct safety *safety, const struct trace_event *
                             U(before.index), U(event->index));
 }
 
-/* While a peer runs, it applies each index once, in order, and only committed entries. */
+/* Between restarts, a peer must apply only committed entries, in order and once each. */
 static bool check_apply_order(struct safety *safety, const struct trace_event *before,
                               const struct trace_event *event)
 {

@@ -87,8 +87,8 @@ static uint64_t origin_of(const struct history *history)
     return first_ns;
 }
 
-/* Return how many operations are omitted at the beginning of the counterexample. Its end is always
- * shown: without the operation that returned last, the others could be explained. */
+/* Return how many operations to omit from the start of the counterexample. The end is always shown,
+ * because the contradiction depends on the operation that returned last. */
 static size_t omitted_of(const struct linearizable_result *result)
 {
     return result->counterexample_count > SHOWN_MAX ? result->counterexample_count - SHOWN_MAX : 0;

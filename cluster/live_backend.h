@@ -20,7 +20,7 @@ struct live_backend {
     struct pending_operation *operations; /* all operations of the plan */
     enum { CHECK_IDLE, CHECK_DRAINING, CHECK_WORKING } check_state;
     struct checker_process checker;
-    /* counts of trace events, and the number of RPCs, which the links count */
+    /* trace event counts, plus the RPC count from the link counters */
     struct expect_counts counts;
     uint64_t kills;  /* number of peers killed with SIGKILL */
     char crash[320]; /* why a peer died without being killed, or "" */

@@ -12,7 +12,7 @@
 /* Options of `up`, `run` and `sim`: the files to write, and a bug that all peers have. */
 struct shared_options {
     const char *log_path;
-    struct event_log *log; /* the open log; NULL until event_log_open was called */
+    struct event_log *log; /* the open log; NULL until event_log_open is called */
     uint32_t topics;
     const char *history_path; /* file for the clients' operations, or NULL; only for run and sim */
     const char *record_path;  /* file for a recording, or NULL */

@@ -133,7 +133,7 @@ uint64_t peer_turn(struct peer *peer, uint64_t now_ns, uint64_t random);
 /* Return true if this turn has decided something that is not on disk yet (U4). */
 bool peer_has_unsaved_state(const struct peer *peer);
 void peer_close(struct peer *peer);
-/* Return the size of the log that this peer stores besides its snapshot. */
+/* Return the size of this peer's stored log, excluding its snapshot. */
 uint64_t peer_log_bytes(const struct peer *peer);
 
 #endif

@@ -52,7 +52,7 @@ struct status_page {
     /* the state of each follower, by peer ID; only leaders set this */
     struct follower_progress followers[PEER_MAX + 1];
 };
-/* Publish the newest runs of a log. */
+/* Publish a log's newest term runs (consecutive entries with the same term). */
 static inline void status_page_set_runs(struct status_page *page, const struct term_run *runs,
                                         size_t count)
 {

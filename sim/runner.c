@@ -79,8 +79,8 @@ static struct { /* static, because longjmp() makes local variables undefined */
     struct interpreter *interpreter;
 } run;
 
-/* A CHECK in the core can fail just before the oracle would have found a violated invariant. If
- * there is one, report the invariant instead of the CHECK. */
+/* A CHECK in the core can fail before the oracle has had a chance to detect a violated invariant.
+ * In that case, report the violation instead of the failed CHECK. */
 static void name_invariant(struct sim_outcome *outcome)
 {
     char check[512];

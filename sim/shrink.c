@@ -102,7 +102,8 @@ static bool code_is_to_blame(struct shrink *shrink, const struct plan *plan,
     }
     /* the run has not changed, so the removed lines had no effect */
     if (outcome->hash == shrink->hash) return true;
-    /* correct Raft never violates safety, but a plan in which no leader is elected can also fail */
+    /* Correct Raft never violates safety, but it can still fail a plan that never elects a leader.
+     * If the original waits for a leader, this plan must elect one or also wait for one. */
     if (outcome->end == PLAN_UNSAFE)
         return outcome->counts[COUNT_ELECTIONS] > 0 || waits_for_leader(plan) ||
                !waits_for_leader(&shrink->original);
@@ -301,8 +302,8 @@ static bool weaken_step(struct plan *plan, size_t index, uint32_t change)
     return true;
 }
 
-/* Try change number `change` of step `index`. Set *better if the plan still fails. Return false if
- * there is no such change. */
+/* Try to weaken step `index`; `change` selects how. Set *better if the plan still fails. Return
+ * false if there is no such change. */
 static bool weaken(struct shrink *shrink, size_t index, uint32_t change, bool *better)
 {
     struct plan plan;

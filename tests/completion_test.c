@@ -76,8 +76,8 @@ static const struct {
     { "ringside put k", "" },
 };
 
-/* Run `command`. The LINES environment variable contains all rows. For each of them, the command
- * must print one line with the completions. */
+/* Run `command` with the test inputs in the LINES environment variable, one per line. The command
+ * must print one line of completions for each input. */
 static void check_lines(const char *command)
 {
     char text[4096] = "", expected[4096] = "";

@@ -11,8 +11,8 @@
 
 #include "viz/view.h"
 
-/* What a mouse click acts on. Drawing functions add a target for each part of the screen that
- * reacts. */
+/* The target of a mouse click. Drawing functions register a target for each clickable part of the
+ * screen. */
 enum hit_kind {
     HIT_KEY,
     HIT_FUNCTION_KEY,

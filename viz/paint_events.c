@@ -326,8 +326,9 @@ static bool contains(const struct sentence *sentence, const struct feed_line *li
     return false;
 }
 
-/* Return true if other events may push out this kind of event. Writes from clients stay, because
- * they explain which entries are in the logs; the feed combines many writes into one line. */
+/* Return true if this kind of event may be hidden to make room for others. Client writes stay
+ * visible because they explain the entries in the logs; the feed combines many writes into one
+ * line. */
 static bool can_be_left_out(uint32_t kind)
 {
     return feed_is_frequent(kind) && kind != TRACE_PROPOSED;

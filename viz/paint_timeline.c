@@ -23,7 +23,7 @@ static const struct {
     [TIMELINE_UNSAFE] = { INK_BAD, GLYPH_TIMELINE_UNSAFE, "unsafe" },
 };
 
-/* The cells of a timeline, combined so that each one fills a column. */
+/* The timeline's cells, merged into one cell per screen column. */
 struct columns {
     struct area area;
     int count, here; /* `here` is the column of the current position, or -1 */

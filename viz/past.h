@@ -1,8 +1,9 @@
-/* viz/past.h - moving through a recording.
+/* viz/past.h - navigates a recording.
  * Owns   view->past, view->at (the current event), and the timeline of a recording that was opened
  *        from a file.
- * Leaves the state at an event to viz/model/record.h, and keys to viz/keys.c. Looking back never
- *        affects the live cluster. */
+ * Leaves reconstructing past states to viz/model/record.h, and key handling to viz/keys.c.
+ *
+ * Looking back never affects the live cluster. */
 #ifndef VIZ_PAST_H
 #define VIZ_PAST_H
 

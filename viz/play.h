@@ -17,7 +17,7 @@ struct playing {
     uint64_t rate_ppm;      /* speed of playback: how much cluster time passes per real time */
     uint64_t slow_ppm;      /* rate_ppm is multiplied by this factor while messages are in flight */
     uint64_t slow_until_ns; /* cluster time at which slow motion ends */
-    /* cluster time of the current moment; 0: just after the current event */
+    /* playback position in cluster time, or 0 if it is just after the current event */
     uint64_t time_ns;
     uint64_t real_ns; /* real time at which time_ns was computed */
     uint64_t vote_ns; /* the end of the current election: playback pauses then; 0: never */

@@ -10,8 +10,7 @@
 
 #include "viz/view.h"
 
-/* Each row has the slider's name, the verb of its command, its title, true if it acts on links, and
- * its values. */
+/* Each row gives a slider's name, verb and title, whether it acts on links, and its values. */
 #define SLIDER_LIST(X)                                                                             \
     X(LOSS, "drop", "loss", true, PERCENTS)                                                        \
     X(DELAY, "delay", "delay", true, TIMES)                                                        \

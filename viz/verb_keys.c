@@ -1,4 +1,4 @@
-/* viz/verb_keys.c - inserts the selection into a verb's line, or asks for it. */
+/* viz/verb_keys.c - turns a key press into a command, using the selection or opening the prompt. */
 #include "viz/verb_keys.h"
 
 #include "base/text.h"

@@ -8,8 +8,8 @@
 #include <xxhash.h>
 
 #define NO_ITEM UINT32_MAX
-/* A new situation is compared with at most this many others. A higher limit makes the set smaller,
- * but slower. */
+/* A new situation is compared with at most this many others. A higher limit keeps the set smaller
+ * but slows down insertion. */
 #define COMPARED_MAX 64
 
 void situations_init(struct situations *set, const struct situation_layout *layout)
@@ -32,7 +32,7 @@ void situations_clear(struct situations *set)
     set->epoch++;
 }
 
-/* Each hash table has room for twice as many entries as there can be items. */
+/* The size of each hash table is twice the set's capacity. */
 static size_t table_mask(const struct situations *set)
 {
     return 2 * set->capacity - 1;

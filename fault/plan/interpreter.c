@@ -501,7 +501,7 @@ static void run_steps(struct interpreter *run)
         if (!run_step(run, &run->plan->steps[run->pc])) return;
     }
     if (run->result.end == PLAN_GOING && run->pc < run->plan->count) {
-        /* continue in the next poll, after it has checked the new events */
+        /* resume in the next poll, once the new events have been checked */
         wake_at(run, run->now_ns);
         return;
     }

@@ -83,7 +83,7 @@ void become_follower(struct raft *raft, struct update *update, uint64_t term, ui
     CHECK(term >= raft->current_term); /* the term never decreases (I7) */
     uint64_t old_term = raft->current_term;
     bool was_leader = raft->role == LEADER;
-    trace_proposed(raft, update); /* add an event for the entries of the old term */
+    trace_proposed(raft, update); /* trace proposals before the term changes */
     raft->voted_for = raft->config.rules->vote_in_new_term(raft, term);
     if (term > old_term) {
         raft->current_term = term;

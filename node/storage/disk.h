@@ -27,8 +27,8 @@ struct disk_save {
     const struct entry *entries;
     uint32_t count;
 };
-/* Copy a save, including the data of its entries, into one block of memory. The caller frees it.
- * Aborts if out of memory. */
+/* Copy `save` and its entries' data into a single allocation, which the caller frees. Aborts if out
+ * of memory. */
 struct disk_save *disk_save_copy(const struct disk_save *save);
 
 struct restart_state { /* what a peer reads from its disk when it starts */

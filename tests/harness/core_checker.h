@@ -27,7 +27,7 @@ struct core_disk { /* the content of a peer's disk */
 };
 
 struct core_checker_peer {
-    /* the peer's values after its last step, or after its start */
+    /* the peer's state after its last step, or at startup */
     uint64_t term, commit_index, applied;
     bool led;        /* true if the peer was the leader after its last step */
     uint64_t length; /* length of the peer's log after its last step */

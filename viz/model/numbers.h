@@ -34,8 +34,8 @@ struct numbers {
     uint64_t cell;     /* number of the newest cell, which is cells[cell % NUMBER_CELLS] */
     struct number_cell cells[NUMBER_CELLS];
     struct leader_gaps leader_gaps;
-    /* The current election: its start, its newest term and its number of terms, which is 0 if there
-     * is no election. */
+    /* When the current election started, its latest term, and how many terms it has taken so far (0
+     * if no election is in progress). */
     uint64_t standing_since_ns, standing_term, standing_rounds;
     /* proposals: entries that their leader has not committed yet */
     uint32_t proposals;
@@ -44,8 +44,8 @@ struct numbers {
         uint32_t self;
     } proposal[NUMBER_PROPOSALS];
     uint64_t committed; /* the highest committed index */
-    /* Histogram of message latencies for each link. The first bucket ends at 64 us, and each
-     * further bucket ends at twice the time of the previous one. */
+    /* Histogram of message latencies for each link. The upper bound is 64 us for the first bucket
+     * and doubles with each bucket after that. */
     uint32_t delivery_buckets[PEER_MAX + 1][PEER_MAX + 1][NUMBER_BUCKETS];
 };
 

@@ -435,8 +435,8 @@ static void add_earlier(const struct recording *recording, uint32_t before, stru
     while (count > 0) feed_add(feed, found[--count]);
 }
 
-/* Compute the statistics again from all events in earlier blocks than `before`, so that they don't
- * depend on what the user has viewed so far (RC2). This overwrites model->cluster. */
+/* Recompute the statistics from the blocks that precede block `before`, so that they don't depend
+ * on what the user has viewed so far (RC2). This overwrites model->cluster. */
 static void add_earlier_numbers(const struct recording *recording, uint32_t before,
                                 struct model *model)
 {

@@ -29,7 +29,7 @@ struct model_link {
     uint64_t queued_bytes; /* number of bytes that wait in the link's ring */
     uint64_t held;         /* number of messages that the link currently holds back */
     uint64_t sent, delivered, dropped, duplicated; /* numbers of messages since the start */
-    uint64_t lost, cut, corrupted, refused, down;  /* numbers of dropped messages by cause */
+    uint64_t lost, cut, corrupted, refused, down;  /* dropped messages, by cause */
 };
 struct cluster_state {
     char name[64], bug[32];

@@ -17,8 +17,9 @@ void summary_write(const struct cluster_state *state, struct summary *summary);
 /* Return a peer's current state: its role, or a more important state such as "dead", "disk error",
  * "leader (cut)" or "stale leader". The longest result has 13 characters. */
 const char *summary_peer(const struct cluster_state *state, uint32_t peer);
-/* Return true if a peer still leads, although it was replaced, is outdated (see state_is_outdated),
- * or is cut off while a newer term exists. */
+/* Return true if peer `id` is a stale leader: either a majority is in a newer term (see
+ * state_is_outdated), or a newer term exists and the peer has been replaced or cannot reach a
+ * majority. */
 bool summary_is_stale_leader(const struct cluster_state *state, uint32_t id);
 /* Return the running peers that think they are the leader. */
 peer_set summary_leaders(const struct cluster_state *state);

@@ -1,4 +1,4 @@
-/* viz/model/timeline.c - adds cells as time passes, and marks them. */
+/* viz/model/timeline.c - extends the timeline as time passes and marks events on it. */
 #include "viz/model/timeline.h"
 
 #include "base/trace_event.h"

@@ -30,7 +30,7 @@ struct write {
     peer_set peers;               /* peers to which the client may send the write */
     uint64_t after[PEER_MAX + 1]; /* the last index of each log when the write was sent */
     uint32_t peer;                /* a peer that has stored the write in its log */
-    /* index and term of the write's entry in that log; index 0: the entry was not found yet */
+    /* index and term of the write's entry in that log; `index` is 0 until the entry is found */
     uint64_t index, term;
 };
 struct writes {
