@@ -89,7 +89,7 @@ static uint64_t origin_of(const struct history *history)
 
 /* Return how many operations to omit from the start of the counterexample. The end is always shown,
  * because the contradiction depends on the operation that returned last. */
-static size_t omitted_of(const struct linearizable_result *result)
+static size_t omitted_count(const struct linearizable_result *result)
 {
     return result->counterexample_count > SHOWN_MAX ? result->counterexample_count - SHOWN_MAX : 0;
 }
@@ -107,7 +107,7 @@ static int decimals_of(const struct report *report, const struct linearizable_re
     uint64_t times[2 * SHOWN_MAX], step_ns = 100 * NS_PER_US;
     size_t count = 0;
     int decimals = 4;
-    for (size_t i = omitted_of(result); i < result->counterexample_count; i++) {
+    for (size_t i = omitted_count(result); i < result->counterexample_count; i++) {
         const struct operation *operation = &report->history->operations[result->counterexample[i]];
         times[count++] = operation->call_ns;
         if (operation->return_ns != TIME_NEVER) times[count++] = operation->return_ns;
@@ -216,8 +216,9 @@ static void write_contradiction(FILE *file, const struct history *history,
     fprintf(file, ":");
     if (result->reason.kind != REASON_NONE) write_reason(&report, &result->reason);
     else fprintf(file, " no order explains these %zu operations\n", result->counterexample_count);
-    if (omitted_of(result) > 0) fprintf(file, "  %zu earlier operations\n", omitted_of(result));
-    for (size_t i = omitted_of(result); i < result->counterexample_count; i++)
+    if (omitted_count(result) > 0)
+        fprintf(file, "  %zu earlier operations\n", omitted_count(result));
+    for (size_t i = omitted_count(result); i < result->counterexample_count; i++)
         write_operation(&report, &history->operations[result->counterexample[i]]);
 }
 

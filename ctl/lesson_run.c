@@ -191,7 +191,7 @@ static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const
     CHECK(lesson->closing->kind == STEP_SAY);
     struct interpreter *interpreter = interpreter_open(&lesson->live.backend, plan, NULL);
     bool has_left = false, is_as_planned = true;
-    while (!(has_left = reader_has_left(lesson)) && interpreter_poll(interpreter) == PLAN_GOING) {
+    while (!(has_left = reader_has_left(lesson)) && interpreter_poll(interpreter) == PLAN_RUNNING) {
         limit_clock(lesson, interpreter_current_step(interpreter));
         if (lesson->page.state == LESSON_RUNS) speed_up(lesson);
         supervise(lesson, live_backend_real_ns(&lesson->live, interpreter_wake_ns(interpreter)));

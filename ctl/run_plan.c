@@ -158,7 +158,7 @@ static void copy_outcome(const struct summary *summary, struct run_outcome *outc
 static void run_steps(struct live_backend *live, struct interpreter *interpreter)
 {
     struct supervisor *supervisor = live->supervisor;
-    while (!supervisor->stop && interpreter_poll(interpreter) == PLAN_GOING) {
+    while (!supervisor->stop && interpreter_poll(interpreter) == PLAN_RUNNING) {
         uint64_t wake_ns =
             MIN_OF(interpreter_wake_ns(interpreter), interpreter_watch_leader(interpreter));
         supervisor_poll(supervisor, live_backend_real_ns(live, wake_ns));

@@ -129,7 +129,7 @@ static void run_until(uint64_t plan_ns)
 /* Run all steps of the plan. Return false if config->stopped() stopped it. */
 static bool run_all_steps(const struct runner_config *config)
 {
-    while (interpreter_poll(run.interpreter) == PLAN_GOING) {
+    while (interpreter_poll(run.interpreter) == PLAN_RUNNING) {
         if (config->stopped != NULL && config->stopped()) return false;
         uint64_t slice_ns = run.backend.backend.now(&run.backend) + NS_PER_S;
         run_until(MIN_OF(interpreter_wake_ns(run.interpreter), slice_ns));

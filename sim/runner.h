@@ -22,7 +22,7 @@ struct runner_config {
     struct virtual_nodes *user_nodes; /* see struct world */
     bool is_fresh;                    /* start new processes for the user's nodes */
     struct world_observer observer;
-    /* Called often. If it returns true, the run stops and its outcome stays PLAN_GOING. May be
+    /* Called often. If it returns true, the run stops and its outcome stays PLAN_RUNNING. May be
      * NULL. */
     bool (*stopped)(void);
     /* Called with observer.context and all operations before the run ends. The history is valid

@@ -171,7 +171,7 @@ static uint64_t play(const char *text)
     struct interpreter *interpreter = interpreter_open(&fake_backend, &plan, NULL);
     for (;;) {
         assert_true(polls++ < 100000);
-        if (interpreter_poll(interpreter) != PLAN_GOING) break;
+        if (interpreter_poll(interpreter) != PLAN_RUNNING) break;
         assert_int_not_equal(interpreter_wake_ns(interpreter), TIME_NEVER);
         uint64_t wake_ns = MAX_OF(interpreter_wake_ns(interpreter), fake.now_ns);
         if (wake_ns == fake.now_ns) continue;
@@ -179,7 +179,7 @@ static uint64_t play(const char *text)
             char before[sizeof(fake.calls)];
             memcpy(before, fake.calls, sizeof(before));
             fake.now_ns = wake_ns - 1;
-            assert_int_equal(interpreter_poll(interpreter), PLAN_GOING);
+            assert_int_equal(interpreter_poll(interpreter), PLAN_RUNNING);
             assert_string_equal(fake.calls, before);
         }
         fake.now_ns = wake_ns;

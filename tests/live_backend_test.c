@@ -23,7 +23,7 @@ static uint32_t wait_for_leader(struct interpreter *interpreter)
     struct patience patience = patience_begin();
     while (view.leader == 0) {
         supervisor_poll(&supervisor, live_backend_real_ns(&live, interpreter_wake_ns(interpreter)));
-        assert_int_equal(interpreter_poll(interpreter), PLAN_GOING);
+        assert_int_equal(interpreter_poll(interpreter), PLAN_RUNNING);
         cluster_get_view(supervisor.cluster, &view);
         if (view.leader == 0) patience_wait(&patience, "a leader", __FILE__, __LINE__);
     }
@@ -65,7 +65,7 @@ static void safety_violation_stops_all_peers(void **state)
     uint32_t leader = wait_for_leader(interpreter);
     plant_second_leader(leader);
     struct patience patience = patience_begin();
-    while (interpreter_poll(interpreter) == PLAN_GOING) {
+    while (interpreter_poll(interpreter) == PLAN_RUNNING) {
         supervisor_poll(&supervisor, live_backend_real_ns(&live, interpreter_wake_ns(interpreter)));
         patience_wait(&patience, "the violation", __FILE__, __LINE__);
     }

@@ -41,7 +41,7 @@ static int digits_of(uint64_t number)
 
 /* Return the last index to show: a few entries past the selected one. If no entry is selected, it
  * is the end of the longest log, plus one if a mark for next_index is there. */
-static uint64_t edge_of(const struct model *model, const struct view *view, bool marks)
+static uint64_t last_visible_index(const struct model *model, const struct view *view, bool marks)
 {
     uint64_t end = model->cluster.log_end;
     return view->entry == 0 ? end + marks : MIN_OF(MIN_OF(view->entry, end) + AFTER, end + marks);
@@ -103,7 +103,7 @@ static void choose_columns(struct grid *grid, const struct layout *layout,
                            const struct model *model, const struct view *view, int x)
 {
     const struct area *area = &layout->log;
-    uint64_t edge = edge_of(model, view, layout->shows_match), oldest;
+    uint64_t edge = last_visible_index(model, view, layout->shows_match), oldest;
     uint64_t newest = layout->peers.columns > 0 ? NEWEST_BESIDE : NEWEST_MAX;
     uint64_t differ = state_divergence(&model->cluster, 0);
     uint64_t needed = MIN_OF(differ - 1, view->entry - 1); /* 0 - 1 is the maximum */

@@ -496,11 +496,11 @@ static void end_crashed(struct interpreter *run, const char *crash)
 static void run_steps(struct interpreter *run)
 {
     run_backgrounds(run);
-    for (int n = 0; n < STEPS_PER_POLL && run->result.end == PLAN_GOING; n++) {
+    for (int n = 0; n < STEPS_PER_POLL && run->result.end == PLAN_RUNNING; n++) {
         if (run->pc == run->plan->count) break;
         if (!run_step(run, &run->plan->steps[run->pc])) return;
     }
-    if (run->result.end == PLAN_GOING && run->pc < run->plan->count) {
+    if (run->result.end == PLAN_RUNNING && run->pc < run->plan->count) {
         /* resume in the next poll, once the new events have been checked */
         wake_at(run, run->now_ns);
         return;
@@ -524,7 +524,7 @@ static void run_last_check(struct interpreter *run)
 static void decide_result(struct interpreter *run)
 {
     struct expect_view view;
-    if (run->result.end != PLAN_GOING) return;
+    if (run->result.end != PLAN_RUNNING) return;
     run->result.end = PLAN_DONE;
     if (plan_is_empty(run->plan)) {
         interpreter_fail(run, PLAN_UNMET, FAILURE_LV, "nothing was tested",
@@ -550,7 +550,7 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     const char *crash = may_crash ? backend->get_crash(backend->state) : NULL;
     run->now_ns = backend->now(backend->state);
     bool due = run->may_be_early || run->now_ns >= run->wake_ns;
-    if (!due && violation == NULL && crash == NULL) return PLAN_GOING;
+    if (!due && violation == NULL && crash == NULL) return PLAN_RUNNING;
     run->wake_ns = TIME_NEVER;
     run->may_be_early = false;
     /* Look for a leader before the next step can change the cluster. */
@@ -560,7 +560,7 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     if (run->phase == PHASE_LAST_EVENTS) run->phase = PHASE_END;
     if (run->phase == PHASE_STEPS) run_steps(run);
     if (run->phase == PHASE_HISTORY) run_last_check(run);
-    if (run->phase != PHASE_END) return PLAN_GOING;
+    if (run->phase != PHASE_END) return PLAN_RUNNING;
     decide_result(run);
     interpreter_list_ineffective(run);
     return run->result.end;

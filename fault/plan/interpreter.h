@@ -27,7 +27,7 @@
 
 struct interpreter;
 
-enum interpreter_end { PLAN_GOING, PLAN_DONE, PLAN_UNMET, PLAN_UNSAFE };
+enum interpreter_end { PLAN_RUNNING, PLAN_DONE, PLAN_UNMET, PLAN_UNSAFE };
 /* Return the exit code of a command whose plan has finished. */
 static inline int interpreter_exit_code(enum interpreter_end end)
 {
@@ -48,7 +48,7 @@ struct interpreter_result {
 struct interpreter *interpreter_open(const struct backend *backend, const struct plan *plan,
                                      struct tap *tap);
 /* Continue as far as possible. Call this repeatedly, each time at interpreter_wake_ns or earlier,
- * until it no longer returns PLAN_GOING. A poll is cheap while a step only waits for a point in
+ * until it no longer returns PLAN_RUNNING. A poll is cheap while a step only waits for a point in
  * time. */
 enum interpreter_end interpreter_poll(struct interpreter *run);
 /* Return the time on the plan's clock at which interpreter_poll has something to do. */
