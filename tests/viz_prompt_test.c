@@ -64,7 +64,7 @@ static void prompt_shows(void **state)
 /* In a recording, the help contains only keys that work there. */
 static void help_in_a_recording_names_no_commands(void **state)
 {
-    static const char *const live[] = { "Kill the leader", "Write a value",
+    static const char *const live[] = { "Kill the leader", "Write: type",
                                         "cause faults",    "K  kill",
                                         "manual mode",     "mark or unmark",
                                         "X cuts",          "return to the live cluster" };
