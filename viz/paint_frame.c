@@ -63,9 +63,11 @@ static bool stack_panes(struct layout *layout, struct area room, const struct mo
         int rows;
         bool is_wanted;
     } others[] = {
-        { PANE_CLUSTER, RING_ROWS, true },     { PANE_LINKS, links, has_link },
-        { PANE_EVENTS, LIST_ROWS, !has_link }, { PANE_LOG, LIST_ROWS, true },
-        { PANE_LINKS, links, !has_link },
+        { PANE_CLUSTER, RING_ROWS, true },
+        { PANE_LINKS, links, has_link },
+        { PANE_EVENTS, LIST_ROWS, !has_link },
+        { PANE_LOG, LIST_ROWS, true },
+        { PANE_LINKS, links, !has_link && room.rows > 3 * LIST_ROWS },
     };
     int rows = room.rows;
     bool has_log = false;
