@@ -174,8 +174,7 @@ static void draw_link(const struct circle *circle, uint32_t from, uint32_t to)
 }
 
 /* Draw a wall around `size` neighbors, starting at place `first` of the circle. It is a straight
- * line
- * through the gaps on both sides of them, so it crosses only cut links. */
+ * line through the gaps on both sides of them, so it crosses only cut links. */
 static void draw_wall(const struct circle *circle, uint32_t first, uint32_t size)
 {
     uint32_t peers = circle->model->cluster.peers;
