@@ -38,7 +38,8 @@ endif
 MISSING := $(strip $(foreach n,$(NEEDS),$(if $(wildcard $(lastword $(subst :, ,$(n)))),,$(firstword $(subst :, ,$(n))))))
 
 LAYERS  := base shm node/core node/storage node/network node node/client node/external check/search check fault \
-           fault/plan bugs sim/explore sim cluster viz/model viz/export viz ctl/bench ctl
+           fault/plan bugs sim/explore sim cluster viz/model viz/view viz/paint viz/input viz/export viz \
+           ctl/bench ctl
 SOURCES := $(filter-out ctl/main.c,$(wildcard $(addsuffix /*.c,$(LAYERS))))
 OBJECTS := $(SOURCES:%.c=$(OUT)/%.o)
 ENVIRONMENT := $(OUT)/tests/harness/environment.o
@@ -128,7 +129,7 @@ $(OUT)/%.o: %.c Makefile | deps $(OUT)
 
 # The text of these files is built into the program.
 $(OUT)/ctl/lessons.o: $(wildcard plans/lessons/*.plan)
-$(OUT)/viz/export/page.o: $(wildcard viz/export/page.*)
+$(OUT)/viz/export/page.o: $(wildcard viz/export/web_page.*)
 $(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)
 $(OUT)/bugs/bug_story.o: bugs/stories.txt node/core/rules.c node/core/election.c node/core/snapshot.c \
                         node/turn_rules.c node/peer.c node/storage/journal.c \

@@ -1,5 +1,5 @@
 /* base/pane.h - the names of the dashboard's panes. In a plan, `say ... on log` opens the log pane.
- * Leaves drawing to viz/panes.c, which has a row for each pane. */
+ * Leaves drawing to viz/paint/panes.c, which has a row for each pane. */
 #ifndef BASE_PANE_H
 #define BASE_PANE_H
 

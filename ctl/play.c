@@ -2,7 +2,7 @@
 #include "ctl/dashboard.h"
 #include "ctl/shared_options.h"
 #include "ctl/subcommands.h"
-#include "viz/past.h"
+#include "viz/view/past.h"
 
 #include <stdio.h>
 

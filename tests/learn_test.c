@@ -13,7 +13,8 @@
 #include "tests/harness/group.h"
 #include "tests/harness/tap.h"
 #include "tests/harness/terminal.h"
-#include "viz/key_table.h"
+#include "viz/paint/paint.h"
+#include "viz/view/key_table.h"
 
 enum { AT_ONCE = 2, COLUMNS = 80, TEXT_ROWS = 4, TITLE_MOST = 26, LESSONS_MAX = 32 };
 

@@ -41,16 +41,18 @@ may_include sim/explore 'base/|node/core/|sim/explore/'
 may_include bugs 'base/|node/|bugs/'
 may_include sim 'base/|node/|check/|fault/|bugs/|sim/'
 may_include viz/model 'base/|shm/|fault/plan/(expect|leader_gaps)\.h|viz/model/'
-may_include viz/export 'base/|viz/(model|export)/|viz/(offscreen|paint|palette|past|space_time_cells)\.h'
-may_include viz 'base/|shm/region\.h|fault/command\.h|viz/(model/)?[a-z_]+\.h'
+may_include viz/view 'base/|fault/command\.h|viz/(model|view)/|viz/viz\.h'
+may_include viz/paint 'base/|fault/command\.h|viz/(model|view|paint)/'
+may_include viz/input 'base/|fault/command\.h|viz/(model|view|input)/|viz/(paint/paint|paint/panes|viz)\.h'
+may_include viz/export 'base/|viz/(model|view|paint|export)/'
+may_include viz 'base/|shm/region\.h|viz/'
 may_include cluster 'base/|shm/|node/|check/|fault/|bugs/|cluster/'
 may_include ctl/bench 'base/|shm/|node/|check/|viz/|cluster/|ctl/bench/|ctl/(subcommands|options|sim_range)\.h'
-# No two modules include each other (tests/ is not checked). A header named *_internal.h belongs to its module.
-grep -E '^#include "' $(echo "$files" | grep -vE '^tests/') /dev/null |
-    sed -E 's/(_internal)?\.[ch]:#include "/ /; s/(_internal)?\.h".*//' | sort -u |
-    awk '$1 < $2 { seen[$1, $2] = 1 } $1 > $2 { back[$2, $1] = 1 }
-         END { for (pair in seen) if (pair in back) { split(pair, m, SUBSEP)
-               print m[1] " and " m[2] " include each other" } }' >>"$found"
+# The includes between modules have no cycle. A header named *_internal.h belongs to its module. tests/
+# and the files of node/core, which call each other, are not checked.
+grep -E '^#include "' $(echo "$files" | grep -vE '^(tests|node/core)/') |
+    sed -E 's/(_internal)?\.[ch]:#include "/ /; s/(_internal)?\.h".*//' | tsort 2>&1 >/dev/null |
+    sed 's/^tsort: -: .*/these modules include each other:/; s/^tsort:/ /' >>"$found"
 # Each invariant has a unique tag, such as (K3) or (CL3), and is defined in the first comment of a header.
 awk 'FNR == 1 { in_head = defines }
      { gsub(/"[^"]*"/, "") # messages contain the names of safety rules, such as (V1)
@@ -68,7 +70,7 @@ for name in $(grep -ohE 'oracle_report\([^"]*"[A-Z0-9]+"' sim/*.c | grep -oE '[A
 done >>"$found"
 # Only one file uses futexes, and only one writes to the terminal.
 grep -ln 'SYS_futex' $files | grep -vE '^(shm/doorbell.c|ctl/bench/bench_lower_bounds.c|tests/)' | sed 's|$|: futexes belong to shm/doorbell.c|' >>"$found"
-grep -n 'doupdate()' viz/*.c | grep -v '\* ' | sed -n '2,$p' | sed 's|$|: a second doupdate|' >>"$found"
+grep -n 'doupdate()' viz/*.c viz/*/*.c | grep -v '\* ' | sed -n '2,$p' | sed 's|$|: a second doupdate|' >>"$found"
 # The code does not use deprecated terms.
 sh tests/vocabulary.sh >>"$found"
 

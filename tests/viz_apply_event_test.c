@@ -12,7 +12,7 @@
 #include "tests/harness/sandbox.h"
 #include "viz/model/apply_event.h"
 #include "viz/model/reader.h"
-#include "viz/model/record.h"
+#include "viz/model/recording.h"
 
 static uint64_t seen[TRACE_KIND_COUNT];
 

@@ -13,7 +13,7 @@
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
 #include "viz/export/film.h"
-#include "viz/paint.h"
+#include "viz/paint/paint.h"
 
 enum { PEERS = 5 };
 static struct recorder kept; /* a recording of a simulated cluster, which all tests use */

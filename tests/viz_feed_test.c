@@ -4,7 +4,7 @@
 
 #include "tests/harness/group.h"
 #include "viz/model/model.h"
-#include "viz/model/record.h"
+#include "viz/model/recording.h"
 
 /* A trace event. For example, EVENT(2, VOTE_GRANTED, 1, 3, 4) means that after 2 ns, peer 1 votes
  * for peer 3 in term 4. Further arguments set other members. */

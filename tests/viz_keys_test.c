@@ -7,7 +7,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
-#include "viz/panes.h"
+#include "viz/paint/panes.h"
 
 /* ---- keys ---- */
 

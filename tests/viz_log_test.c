@@ -7,8 +7,8 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
-#include "viz/cursor.h"
 #include "viz/model/entries.h"
+#include "viz/view/log_selection.h"
 
 /* ---- keys ---- */
 
@@ -53,7 +53,7 @@ static void a_key_moves(void **state)
     type_keys(view, model, row->typed);
     for (size_t i = 0; i < COUNT(row->keys) && row->keys[i] != 0; i++)
         keys_handle(view, model, true, (wint_t)row->keys[i]);
-    assert_int_equal(cursor_index(view, model), row->index);
+    assert_int_equal(log_selection(view, model), row->index);
     assert_int_equal(view->entry == 0, row->follows);
     assert_string_equal(view->outgoing, "");
     free(view);
@@ -101,7 +101,7 @@ static void page_keys_move_and_show_the_selected_entry(void **state)
         for (uint64_t page = 1; page < 510; page++) {
             keys_handle(view, model, true, KEY_PPAGE);
             uint64_t back = page * 10, index = back < 5000 ? 5000 - back : 1;
-            assert_int_equal(cursor_index(view, model), index);
+            assert_int_equal(log_selection(view, model), index);
             char *text = frame_text(model, view, rows[i].columns, rows[i].rows), number[32];
             /* the frame must contain this index above the list */
             snprintf(number, sizeof(number), "%u", (unsigned)index);
@@ -124,12 +124,12 @@ static void selection_waits_for_the_text_of_new_entries(void **state)
     state_derive(&model->cluster);
     struct view *view = new_view(model, true);
     type_keys(view, model, "\xf9");
-    assert_int_equal(cursor_index(view, model), 15);
+    assert_int_equal(log_selection(view, model), 15);
     char *text = frame_text(model, view, 80, 24);
     assert_null(strstr(text, "not known"));
     free(text);
     keys_handle(view, model, true, KEY_DOWN);
-    assert_int_equal(cursor_index(view, model), 16);
+    assert_int_equal(log_selection(view, model), 16);
     text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, "not known yet"));
     free(text);
@@ -151,10 +151,10 @@ static void click_selects_an_entry(void **state)
     const struct hit *column = hits_find(&hits, 3, 64), *row = hits_find(&hits, 15, 40);
     assert_int_equal(column->kind, HIT_ENTRY);
     mouse_click(view, model, column, false);
-    assert_int_equal(cursor_index(view, model), 11);
+    assert_int_equal(log_selection(view, model), 11);
     assert_int_equal(row->kind, HIT_ENTRY);
     mouse_click(view, model, row, false);
-    assert_int_equal(cursor_index(view, model), 10);
+    assert_int_equal(log_selection(view, model), 10);
     /* a click on a peer's number still selects the peer */
     assert_int_equal(hits_find(&hits, 3, 1)->kind, HIT_PEER);
     delwin(window);

@@ -10,9 +10,9 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/scenes.h"
-#include "viz/commands.h"
+#include "viz/input/commands.h"
 #include "viz/model/entries.h"
-#include "viz/past.h"
+#include "viz/view/past.h"
 
 static void keys_move_to_the_past(void **state)
 {

@@ -7,8 +7,8 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/sample_recording.h"
-#include "viz/past.h"
-#include "viz/play.h"
+#include "viz/view/past.h"
+#include "viz/view/playback.h"
 
 /* The timeline covers the whole recording, even if its second half contains only messages and no
  * other events. */
@@ -76,7 +76,7 @@ static void open_viewer(struct viewer *viewer, struct recording *recording, bool
     viewer->view = new_view(viewer->past, false);
     viewer->view->replay = replay;
     past_show(viewer->view, recording, 0);
-    play_show(viewer->view, viewer->past);
+    playback_show(viewer->view, viewer->past);
 }
 
 static void close_viewer(struct viewer *viewer)
@@ -90,14 +90,14 @@ static void close_viewer(struct viewer *viewer)
 static void frame_after(struct viewer *viewer, uint64_t passed_ns)
 {
     viewer->now_ns += passed_ns;
-    play_advance(viewer->view, viewer->past, viewer->now_ns);
-    play_show(viewer->view, viewer->past);
+    playback_advance(viewer->view, viewer->past, viewer->now_ns);
+    playback_show(viewer->view, viewer->past);
 }
 
 static void press_space(struct viewer *viewer)
 {
     type_keys(viewer->view, viewer->past, " ");
-    viewer->now_ns = viewer->view->playing.real_ns;
+    viewer->now_ns = viewer->view->playback.real_ns;
 }
 
 /* No matter how much time passes between two frames, each frame shows exactly the events that have
@@ -114,8 +114,8 @@ static void playback_reaches_every_event(void **state)
     struct model *jump = recording_model(viewer.recording);
     press_space(&viewer);
     /* with election timeouts of 150 ms and more, the recording plays at a tenth of its speed */
-    assert_int_equal(viewer.view->playing.rate_ppm, PPM / 10);
-    for (; viewer.view->playing.on; frames++) {
+    assert_int_equal(viewer.view->playback.rate_ppm, PPM / 10);
+    for (; viewer.view->playback.on; frames++) {
         frame_after(&viewer, rng_range(&rng, 1, 60) * NS_PER_MS);
         assert_true(viewer.view->at >= at && viewer.past->cluster.time_ns >= time_ns);
         at = viewer.view->at;
@@ -130,7 +130,7 @@ static void playback_reaches_every_event(void **state)
     assert_int_equal(at, recording_end(viewer.recording) - 1);
     assert_true(viewer.view->past);
     press_space(&viewer); /* at the end of a recording, space starts it again */
-    assert_true(viewer.view->playing.on);
+    assert_true(viewer.view->playback.on);
     assert_int_equal(viewer.view->at, 0);
     /* if the process was stopped for an hour, the recording does not jump ahead */
     frame_after(&viewer, 3600 * NS_PER_S);
@@ -162,7 +162,7 @@ static void messages_move_in_slow_motion(void **state)
     open_viewer(&viewer, recording, true);
     press_space(&viewer);
     uint64_t begin_ns = viewer.now_ns, flown_ns = 0;
-    while (viewer.view->playing.on) {
+    while (viewer.view->playback.on) {
         frame_after(&viewer, 10 * NS_PER_MS);
         flown_ns += viewer.past->cluster.in_flight.count > 0 ? 10 * NS_PER_MS : 0;
     }
@@ -181,7 +181,7 @@ static void playback_does_not_affect_the_cluster(void **state)
     uint64_t end = recording_end(viewer.recording);
     press_space(&viewer);
     type_keys(view, viewer.past, "+");
-    assert_int_equal(view->playing.rate_ppm, PPM / 5);
+    assert_int_equal(view->playback.rate_ppm, PPM / 5);
     assert_int_equal(view->message[0], 0);
     char *frame = frame_text(viewer.past, view, 80, 24);
     assert_non_null(strstr(frame, "..0.2x"));
@@ -190,14 +190,14 @@ static void playback_does_not_affect_the_cluster(void **state)
     frame_after(&viewer, 50 * NS_PER_MS);
     uint64_t then_ns = viewer.past->cluster.time_ns;
     type_keys(view, viewer.past, " --");
-    assert_false(view->playing.on);
-    assert_int_equal(view->playing.rate_ppm, PPM / 20);
+    assert_false(view->playback.on);
+    assert_int_equal(view->playback.rate_ppm, PPM / 20);
     assert_non_null(wcsstr(view->message, L"0.05x"));
     frame_after(&viewer, 50 * NS_PER_MS);
     /* playback was paused between two events */
     assert_int_equal(viewer.past->cluster.time_ns, then_ns);
     type_keys(view, viewer.past, " .");
-    assert_false(view->playing.on); /* stepping pauses playback */
+    assert_false(view->playback.on); /* stepping pauses playback */
     uint64_t at = view->at;
     keys_handle(view, viewer.past, true, KEY_SLEFT);
     assert_int_equal(view->at, at - 1);
@@ -224,7 +224,7 @@ static void last_election_can_be_watched(void **state)
     uint64_t last = recording_find(viewer.recording, end, true, STOP_ELECTION);
     past_show(view, viewer.recording, UINT64_MAX);
     type_keys(view, viewer.past, "v");
-    assert_true(view->past && view->playing.on && view->at <= last);
+    assert_true(view->past && view->playback.on && view->at <= last);
     recording_event(viewer.recording, view->at, &event);
     assert_int_equal(event.kind, TRACE_BECAME_CANDIDATE);
     for (uint64_t at = view->at; at < last; at++)
@@ -233,8 +233,8 @@ static void last_election_can_be_watched(void **state)
     char *frame = frame_text(viewer.past, view, 80, 24);
     assert_non_null(strstr(frame, "playing <0.001..0.1x"));
     free(frame);
-    viewer.now_ns = view->playing.real_ns;
-    while (view->playing.on) frame_after(&viewer, 50 * NS_PER_MS);
+    viewer.now_ns = view->playback.real_ns;
+    while (view->playback.on) frame_after(&viewer, 50 * NS_PER_MS);
     assert_non_null(wcsstr(view->message, L"End returns to the live cluster"));
     assert_true(view->past && view->at >= last);
     recording_event(viewer.recording, last, &event);
@@ -279,7 +279,7 @@ static void random_keys_cause_no_crash(void **state)
         if (!viewer.view->past)
             past_show(viewer.view, viewer.recording, rng_range(&rng, 0, end - 1));
         keys_handle(viewer.view, viewer.past, function, (wint_t)key);
-        viewer.now_ns = MAX_OF(viewer.now_ns, viewer.view->playing.real_ns);
+        viewer.now_ns = MAX_OF(viewer.now_ns, viewer.view->playback.real_ns);
         frame_after(&viewer, rng_range(&rng, 0, NS_PER_S / 10));
         assert_in_range(viewer.view->at, recording_first(viewer.recording),
                         recording_end(viewer.recording) - 1);
@@ -311,7 +311,7 @@ static void events_recorded_at_rate_zero_play_one_at_a_time(void **state)
     open_viewer(&viewer, recording, true);
     press_space(&viewer);
     uint64_t begin_ns = viewer.now_ns;
-    while (viewer.view->playing.on) {
+    while (viewer.view->playback.on) {
         uint64_t at = viewer.view->at;
         frame_after(&viewer, 50 * NS_PER_MS);
         seen += viewer.view->at != at;

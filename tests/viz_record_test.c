@@ -12,9 +12,10 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/sandbox.h"
 #include "viz/model/entries.h"
-#include "viz/model/record.h"
-#include "viz/panes.h"
-#include "viz/past.h"
+#include "viz/model/recording.h"
+#include "viz/paint/panes.h"
+#include "viz/view/lesson_strip.h"
+#include "viz/view/past.h"
 
 /* Check that two models are equal (RC2), except for the length of the event list. */
 static void assert_same(const struct model *x, const struct model *y)
@@ -429,7 +430,7 @@ static void lesson_pages_can_be_turned_back(void **state)
     char *frame = frame_text(live, view, 80, 24);
     assert_non_null(strstr(frame, "saying 2"));
     assert_non_null(strstr(frame, "2/7"));
-    assert_int_equal(view->playing.time_ns, 5);
+    assert_int_equal(view->playback.time_ns, 5);
     free(frame);
     /* on the first page, pressing Backspace twice restarts the previous part */
     type_keys(view, live, "\x7f\x7f");

@@ -7,7 +7,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
-#include "viz/sliders.h"
+#include "viz/view/sliders.h"
 
 /* Apply `line` to the model, as the supervisor does. */
 static void execute(struct model *model, char *line)

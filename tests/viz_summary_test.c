@@ -5,7 +5,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 #include "viz/model/summary.h"
-#include "viz/paint.h"
+#include "viz/paint/paint.h"
 
 static void nothing(struct cluster_state *state)
 {

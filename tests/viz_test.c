@@ -7,8 +7,8 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
 #include "viz/model/reader.h"
-#include "viz/model/record.h"
-#include "viz/panes.h"
+#include "viz/model/recording.h"
+#include "viz/paint/panes.h"
 
 /* ---- screens ---- */
 

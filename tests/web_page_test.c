@@ -9,7 +9,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/sandbox.h"
-#include "viz/export/page.h"
+#include "viz/export/web_page.h"
 
 static struct browser *browser;
 
@@ -214,7 +214,8 @@ static void page_contains_the_text_of_a_lesson(void **state)
     char url[512];
     snprintf(lesson.text, sizeof(lesson.text), "It is over. Press `q` & <leave>.");
     recording_add_page(recording, &lesson);
-    assert_int_equal(page_write(sandbox_path("lesson.html"), &recording, 1, &selection), ERR_OK);
+    assert_int_equal(web_page_write(sandbox_path("lesson.html"), &recording, 1, &selection),
+                     ERR_OK);
     recording_free(recording);
     snprintf(url, sizeof(url), "file://%s", sandbox_path("lesson.html"));
     browser_visit(

@@ -1,16 +1,18 @@
 /* viz/loop.c - the dashboard's main loop: terminal, frames, keys and signals. It draws a frame at
  * regular intervals and after each key, and sleeps in poll in between. */
-#include "viz/commands.h"
-#include "viz/key_table.h"
-#include "viz/keys.h"
+#include "viz/input/commands.h"
+#include "viz/input/keys.h"
+#include "viz/input/mouse.h"
 #include "viz/model/entries.h"
 #include "viz/model/reader.h"
-#include "viz/mouse.h"
-#include "viz/offscreen.h"
-#include "viz/panes.h"
-#include "viz/past.h"
+#include "viz/paint/offscreen.h"
+#include "viz/paint/panes.h"
 #include "viz/stderr_buffer.h"
 #include "viz/terminal_restore.h"
+#include "viz/view/key_table.h"
+#include "viz/view/lesson_strip.h"
+#include "viz/view/past.h"
+#include "viz/view/playback.h"
 
 #include <errno.h>
 #include <locale.h>
@@ -133,7 +135,7 @@ static void close_scene(struct scene *scene)
 static struct model *shown(struct scene *scene, const struct view *view)
 {
     if (!view->past) return scene->live;
-    play_show(view, scene->past);
+    playback_show(view, scene->past);
     scene->past->now_ns = real_now_ns();
     if (scene->live != NULL) scene->past->timeline = scene->live->timeline;
     return scene->past;
@@ -156,7 +158,7 @@ static void open_past(struct view *view, const struct scene *scene,
     struct trace_event event = { 0 };
     view->replay = true;
     past_show(view, scene->recording, options->at);
-    view->playing.time_ns = options->at_ns;
+    view->playback.time_ns = options->at_ns;
     recording_event(scene->recording, view->at, &event);
     if (event.kind == TRACE_PLAN_STEP && view->at == past_opening(scene->recording))
         view_show_message(view, false, "no check has failed; Home goes to the start, Space plays");
@@ -282,7 +284,7 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         uint64_t now_ns = real_now_ns();
         getmaxyx(stdscr, view->rows, view->columns);
         read_cluster(scene, view);
-        play_advance(view, scene->past, now_ns);
+        playback_advance(view, scene->past, now_ns);
         if (now_ns >= view->message_until_ns) view->message[0] = L'\0';
         show(scene, view);
         /* draw less often, because drawing takes CPU time from the peers, and nobody can read

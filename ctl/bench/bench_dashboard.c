@@ -5,7 +5,7 @@
 
 #include "cluster/process.h"
 #include "ctl/bench/bench_cluster.h"
-#include "viz/model/record.h"
+#include "viz/model/recording.h"
 #include "viz/viz.h"
 
 #include <errno.h>

@@ -3,10 +3,11 @@
 #include "cluster/status_json.h"
 #include "tests/fuzz/fake_cluster.h"
 #include "tests/fuzz/fuzz.h"
-#include "viz/keys.h"
+#include "viz/input/keys.h"
 #include "viz/model/entries.h"
 #include "viz/model/reader.h"
-#include "viz/paint.h"
+#include "viz/paint/paint.h"
+#include "viz/view/lesson_strip.h"
 
 #include <stdlib.h>
 

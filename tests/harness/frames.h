@@ -3,11 +3,11 @@
 #ifndef TESTS_HARNESS_FRAMES_H
 #define TESTS_HARNESS_FRAMES_H
 
-#include "viz/commands.h"
-#include "viz/key_table.h"
-#include "viz/keys.h"
-#include "viz/mouse.h"
-#include "viz/paint.h"
+#include "viz/input/commands.h"
+#include "viz/input/keys.h"
+#include "viz/input/mouse.h"
+#include "viz/paint/paint.h"
+#include "viz/view/key_table.h"
 
 /* Return a monochrome view. The caller frees it. */
 struct view *new_view(const struct model *model, bool ascii);

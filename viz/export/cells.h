@@ -1,10 +1,10 @@
 /* viz/export/cells.h - the cells of a painted frame, with colors.
  * Owns   reading a window's cells, the RGB values of the 256 colors, and the encoding of text.
- * Leaves the colors of each role to viz/palette.h. */
+ * Leaves the colors of each role to viz/paint/palette.h. */
 #ifndef VIZ_EXPORT_CELLS_H
 #define VIZ_EXPORT_CELLS_H
 
-#include "viz/palette.h"
+#include "viz/paint/palette.h"
 
 struct style {
     int foreground, background; /* one of 256 colors; -1: the default color */

@@ -3,7 +3,7 @@
  * reader's light or dark mode. */
 #include "viz/export/cells.h"
 #include "viz/export/chart_internal.h"
-#include "viz/paint.h"
+#include "viz/paint/paint.h"
 
 #include <errno.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #include "viz/export/export.h"
 
 #include "viz/export/cast.h"
-#include "viz/export/page.h"
+#include "viz/export/web_page.h"
 
 #include <stdio.h>
 
@@ -63,7 +63,7 @@ static err_t write_drawing(const struct export_options *options, const struct re
     return chart_close(chart);
 }
 
-/* Write recordings with page_write or cast_write. */
+/* Write recordings with web_page_write or cast_write. */
 static err_t write_frames(const struct export_options *options, const char *path,
                           struct recording *const *recordings, size_t count,
                           err_t (*write)(const char *path, struct recording *const *recordings,
@@ -91,7 +91,7 @@ err_t export_write(const struct export_options *options, struct recording *const
     if (options->lanes != NULL && chart_is_drawing(options->lanes, options->format))
         err = write_drawing(options, recordings[0]);
     if (err == ERR_OK && options->html != NULL)
-        err = write_frames(options, options->html, recordings, count, page_write);
+        err = write_frames(options, options->html, recordings, count, web_page_write);
     if (err == ERR_OK && options->cast != NULL)
         err = write_frames(options, options->cast, recordings, count, cast_write);
     return err;

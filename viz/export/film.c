@@ -2,9 +2,11 @@
  * intervals. */
 #include "viz/export/film.h"
 
-#include "viz/offscreen.h"
-#include "viz/paint.h"
-#include "viz/past.h"
+#include "viz/paint/offscreen.h"
+#include "viz/paint/paint.h"
+#include "viz/view/lesson_strip.h"
+#include "viz/view/past.h"
+#include "viz/view/playback.h"
 
 #include <locale.h>
 #include <stdlib.h>
@@ -42,11 +44,11 @@ static void paint(struct film *film, uint64_t time_ns)
 {
     struct film_frame *frame = &film->frame;
     uint64_t passed_ns = time_ns - MIN_OF(frame->time_ns, time_ns);
-    uint64_t passed_ms = passed_ns / NS_PER_US * PPM / film->view->playing.rate_ppm / 1000;
+    uint64_t passed_ms = passed_ns / NS_PER_US * PPM / film->view->playback.rate_ppm / 1000;
     if (film->hold_ms > 0) frame->at_ms += MAX_OF(MIN_OF(passed_ms, IDLE_MS), film->hold_ms);
     frame->time_ns = time_ns;
     frame->position = film->view->at;
-    play_show(film->view, film->model);
+    playback_show(film->view, film->model);
     paint_frame(frame->window, film->model, film->view, NULL);
     film->each(film->context, frame);
 }
@@ -92,7 +94,7 @@ static void paint_moment(struct film *film, uint64_t position, uint64_t time_ns,
                          enum film_mark mark)
 {
     past_show(film->view, film->recording, position);
-    film->view->playing.time_ns = time_ns;
+    film->view->playback.time_ns = time_ns;
     film->frame.mark = mark;
     film->frame.caption[0] = '\0';
     paint(film, time_ns);
@@ -170,7 +172,7 @@ static void open_film(struct film *film, const struct selection *selection)
     film->view->columns = FILM_COLUMNS;
     past_show(film->view, recording, 0);
     film->tick_ns =
-        MAX_OF(TICK_NS / PPM * film->view->playing.rate_ppm, (to_ns - from_ns) / TIME_FRAMES);
+        MAX_OF(TICK_NS / PPM * film->view->playback.rate_ppm, (to_ns - from_ns) / TIME_FRAMES);
 }
 
 err_t film_paint(struct recording *recording, struct selection *selection, bool with_lesson_text,

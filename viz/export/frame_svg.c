@@ -1,6 +1,6 @@
 /* viz/export/frame_svg.c - a dashboard frame as an SVG drawing, in 256 colors. */
 #include "viz/export/cells.h"
-#include "viz/paint.h"
+#include "viz/paint/paint.h"
 
 #include <string.h>
 

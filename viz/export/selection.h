@@ -3,7 +3,7 @@
 #ifndef VIZ_EXPORT_SELECTION_H
 #define VIZ_EXPORT_SELECTION_H
 
-#include "viz/model/record.h"
+#include "viz/model/recording.h"
 
 /* Each level includes the previous one. The levels add, in this order: elections, faults and
  * failures; votes and other changes; replication of entries; heartbeats. */

@@ -1,7 +1,7 @@
 /* viz/model/apply_event.h - reconstructs the state of a cluster from its trace events alone.
  * Owns   the effect of each kind of event on the status page of the peer that reported it (role,
  *        term, vote, log, indexes, timers, progress of followers) and on the counters of links.
- * Leaves storing events to viz/model/record.h. Peers don't trace everything: the bytes in rings,
+ * Leaves storing events to viz/model/recording.h. Peers don't trace everything: the bytes in rings,
  *        the replies to clients and the time of the next heartbeat are unknown.
  * Always (O1) after all of a peer's events up to a moment, its page equals the page that it
  *             published then, apart from what peers don't trace; tests/viz_apply_event_test.c

@@ -2,7 +2,7 @@
  * applied an entry.
  * Owns   the commands that peers publish on their preview pages (shm/preview_page.h). Recordings
  *        also contain them.
- * Leaves the choice of an entry to viz/cursor.h, and drawing to viz/paint_entries.c.
+ * Leaves the choice of an entry to viz/view/log_selection.h, and drawing to viz/paint/entry_list.c.
  * Always (J1) a command belongs to an index and a term, never to an index alone
  *        (J2) all peers have the same command at an index and term [R §5.3], so one peer's command
  *             is shown for all. If safety is violated and the commands differ, each peer keeps its

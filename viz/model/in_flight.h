@@ -2,7 +2,7 @@
  * a moment ago.
  * Owns   matching the end of a message with its start, and how long an ended message is still
  *        shown.
- * Leaves the content of messages to base/message_event.h, and drawing to viz/paint_cluster.c.
+ * Leaves the content of messages to base/message_event.h, and drawing to viz/paint/cluster_pane.c.
  * Always (IF1) memory is bounded: if there are too many messages, the oldest are forgotten.
  *              Messages whose end was not traced are forgotten after a few seconds, unless a link
  *              holds them

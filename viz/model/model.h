@@ -1,8 +1,8 @@
 /* viz/model/model.h - everything that one frame shows of a cluster, live or recorded.
  * Owns   struct model: the state of the cluster, recent events, the timeline, the space-time
  *        diagram and statistics.
- * Leaves filling it to viz/model/reader.h (live) and viz/model/record.h (recorded), the user's
- *        selection to viz/view.h, and drawing to viz/paint.h. */
+ * Leaves filling it to viz/model/reader.h (live) and viz/model/recording.h (recorded), the user's
+ *        selection to viz/view/view.h, and drawing to viz/paint/paint.h. */
 #ifndef VIZ_MODEL_MODEL_H
 #define VIZ_MODEL_MODEL_H
 
@@ -27,12 +27,12 @@ struct model {
     uint64_t view_ns;
     /* for each peer, the last lines of its node's stderr; empty if the model shows the past */
     struct node_output output[PEER_MAX + 1];
-    /* the current page of a lesson, which viz/lesson_strip.c still has to check */
+    /* the current page of a lesson, which viz/view/lesson_strip.c still has to check */
     struct lesson_page lesson;
     double commits_per_s;
     uint64_t skipped; /* events that were not read or not shown because there were too many */
 
-    /* These members describe the current moment in a recording (viz/model/record.h). */
+    /* These members describe the current moment in a recording (viz/model/recording.h). */
     bool past;            /* the model shows a recording, not a live cluster */
     uint64_t position;    /* number of the first event that the model does not contain */
     uint64_t position_ns; /* cluster time of the last event that the model contains */

@@ -1,7 +1,7 @@
 /* viz/model/numbers.h - statistics of a live or recorded cluster, computed from its trace events.
  * Owns   the newest samples of each latency, and a time series of commits, messages and time
  *        without a leader.
- * Leaves drawing to viz/paint_numbers.c.
+ * Leaves drawing to viz/paint/numbers_pane.c.
  * Always (NM1) memory is bounded
  *        (NM2) events with any content are accepted in any order. */
 #ifndef VIZ_MODEL_NUMBERS_H

@@ -1,6 +1,6 @@
 /* viz/model/pending.h - what can happen next: held messages arrive, and timers run out.
  * Owns   the order of the list.
- * Leaves the keys to viz/pending_keys.h, and drawing to viz/paint_pending.c. */
+ * Leaves the keys to viz/view/pending_selection.h, and drawing to viz/paint/pending_pane.c. */
 #ifndef VIZ_MODEL_PENDING_H
 #define VIZ_MODEL_PENDING_H
 

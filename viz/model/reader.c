@@ -2,7 +2,7 @@
 #include "viz/model/reader.h"
 
 #include "viz/model/entries.h"
-#include "viz/model/record.h"
+#include "viz/model/recording.h"
 
 #include <stdlib.h>
 #include <string.h>

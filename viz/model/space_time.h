@@ -2,7 +2,7 @@
  * event, time running downwards. A message has a row where it is sent and one where it arrives or
  * is lost.
  * Owns   the newest rows, and which events share a row.
- * Leaves drawing to viz/space_time_cells.h and viz/export/chart.h. */
+ * Leaves drawing to viz/paint/space_time_cells.h and viz/export/chart.h. */
 #ifndef VIZ_MODEL_SPACE_TIME_H
 #define VIZ_MODEL_SPACE_TIME_H
 

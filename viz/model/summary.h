@@ -1,7 +1,7 @@
 /* viz/model/summary.h - describes the state of a cluster in plain sentences, the most important one
  * first, such as "Peer 4 leads term 2." and "Peer 5 is dead."
  * Leaves the events that led to this state to viz/model/feed.h, and colors to
- *        viz/paint_header.c. */
+ *        viz/paint/header.c. */
 #ifndef VIZ_MODEL_SUMMARY_H
 #define VIZ_MODEL_SUMMARY_H
 

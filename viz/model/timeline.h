@@ -1,7 +1,7 @@
 /* viz/model/timeline.h - the last few minutes in one line: terms, leaders and faults.
  * Owns   a ring of cells. Each one covers half a second of real time in which the cluster clock
  *        ran.
- * Leaves drawing to viz/paint_timeline.c.
+ * Leaves drawing to viz/paint/timeline_bar.c.
  * Always (TL1) no cells are added while the clock is stopped
  *        (TL2) a cell keeps its most important mark. */
 #ifndef VIZ_MODEL_TIMELINE_H

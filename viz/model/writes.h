@@ -2,7 +2,7 @@
  * Most of them are answered at once. But if too few peers can store an operation, its client gives
  * up, and the entry is committed or lost later.
  * Owns   the newest WRITES operations that wait, their log entries, and sentences about them.
- * Leaves sending them to viz/commands.h, and drawing the sentences to viz/paint_writes.c.
+ * Leaves sending them to viz/input/commands.h, and drawing the sentences to viz/paint/write_list.c.
  * Always (WR1) an operation is reported as lost only if its client sent it to a single peer, as for
  *              "put color red on 1", and a conflicting entry has been committed [R §5.4.3]. Other
  *              operations may have reached several leaders

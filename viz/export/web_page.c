@@ -1,0 +1,223 @@
+/* viz/export/web_page.c - fills in the page's template.
+ *
+ * The recordings are one compressed string, which web_page.js reads:
+ *     text    = recording { \v recording }
+ *     recording = frame { \f frame } \v diagram, as SVG
+ *     frame   = time \t time in the film \t mark \t row of the diagram \t number of the event
+ *              \t caption { \n row }
+ *     row     = nothing, if it is the same as in the previous frame, or { style text }
+ *     style   = a character from U+E000: the number of a CSS class */
+#include "viz/export/web_page.h"
+
+#include "base/embed.h"
+#include "viz/export/cells.h"
+#include "viz/export/chart.h"
+#include "viz/export/export_file.h"
+#include "viz/export/film.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <zlib.h>
+
+EMBED(page_html, "viz/export/web_page.html")
+EMBED(page_css, "viz/export/web_page.css")
+EMBED(page_js, "viz/export/web_page.js")
+
+enum { STYLES_MAX = 256, FIRST_STYLE = 0xe000 };
+
+struct page {
+    const struct record_head *head; /* head of the first recording */
+    FILE *text;                     /* the page's compressed data: all frames and diagrams */
+    bool is_first;                  /* the next frame is the first one of its recording */
+    uint32_t styles;
+    struct style style[STYLES_MAX];
+    char *row[FILM_ROWS]; /* the rows of the previous frame, to find out which rows have changed */
+};
+
+/* ---- frames ---- */
+
+static uint32_t style_number(struct page *page, const struct style *style)
+{
+    uint32_t number = 0;
+    while (number < page->styles && !style_equal(&page->style[number], style)) number++;
+    if (number == STYLES_MAX) return 0;
+    if (number == page->styles) page->style[page->styles++] = *style;
+    return number;
+}
+
+/* Return a row as text. The caller frees it. */
+static char *row_text(struct page *page, WINDOW *window, int y)
+{
+    char *text = NULL;
+    size_t size;
+    FILE *row = open_memstream(&text, &size);
+    struct style last = { 0 };
+    CHECK(row != NULL);
+    for (int x = 0; x < FILM_COLUMNS; x++) {
+        struct style style;
+        wchar_t character = cell_read(window, y, x, &style);
+        if (x == 0 || !style_equal(&style, &last))
+            put_utf8(row, (wchar_t)(FIRST_STYLE + style_number(page, &style)));
+        put_utf8(row, character >= FIRST_STYLE ? L'?' : character);
+        last = style;
+    }
+    fclose(row);
+    return text;
+}
+
+/* Add the title and the text of a lesson's page. */
+static void put_lesson(FILE *file, const struct lesson_page *page)
+{
+    const char *const texts[] = { page->title, page->text };
+    const size_t sizes[] = { sizeof(page->title), sizeof(page->text) };
+    for (size_t i = 0; i < COUNT(texts); i++) {
+        fputc('\t', file);
+        for (size_t at = 0; at < sizes[i] && texts[i][at] != '\0'; at++)
+            fputc(texts[i][at] >= ' ' && texts[i][at] <= '~' ? texts[i][at] : ' ', file);
+    }
+    if (page->state == LESSON_OVER)
+        fprintf(file,
+                " (To control the cluster yourself, run `ringside learn %llu` in a terminal.)",
+                U(page->number));
+}
+
+static void add_frame(void *context, const struct film_frame *frame)
+{
+    static const char marks[] = {
+        [FILM_ELECTION] = 'e', [FILM_FAULT] = 'f', [FILM_FAILURE] = 'x', [FILM_PAGE] = 'p'
+    };
+    struct page *page = context;
+    char mark[2] = { frame->mark != FILM_NOTHING ? marks[frame->mark] : '\0', '\0' };
+    fprintf(page->text, "%s%.6f\t%llu\t%s\t%llu\t%llu\t%s", page->is_first ? "" : "\f",
+            (double)frame->time_ns / 1e9, (unsigned long long)frame->at_ms, mark,
+            (unsigned long long)frame->row, (unsigned long long)frame->position, frame->caption);
+    page->is_first = false;
+    if (frame->mark == FILM_PAGE) put_lesson(page->text, frame->page);
+    for (int y = 0; y < FILM_ROWS; y++) {
+        char *row = row_text(page, frame->window, y);
+        bool same = page->row[y] != NULL && strcmp(page->row[y], row) == 0;
+        fprintf(page->text, "\n%s", same ? "" : row);
+        free(page->row[y]);
+        page->row[y] = row;
+    }
+}
+
+static err_t add_diagram(struct page *page, const struct recording *recording,
+                         const struct selection *selection)
+{
+    char *text = NULL;
+    size_t size;
+    FILE *file = open_memstream(&text, &size);
+    CHECK(file != NULL);
+    err_t err = chart_draw(file, recording, selection);
+    if (err == ERR_OK) fprintf(page->text, "\v%s", text);
+    free(text);
+    return err;
+}
+
+/* ---- template ---- */
+
+/* Write compressed data as base64. */
+static void put_packed(FILE *file, const char *text, size_t size)
+{
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    uLongf length = compressBound(size);
+    uint8_t *bytes = calloc(1, length + 2);
+    CHECK(bytes != NULL);
+    CHECK(compress2(bytes, &length, (const uint8_t *)text, size, Z_BEST_COMPRESSION) == Z_OK);
+    for (size_t i = 0; i < length; i += 3) {
+        uint32_t group = (uint32_t)bytes[i] << 16 | (uint32_t)bytes[i + 1] << 8 | bytes[i + 2];
+        for (size_t digit = 0; digit < 4; digit++)
+            fputc(i + digit > length ? '=' : digits[group >> (18 - 6 * digit) & 63], file);
+    }
+    free(bytes);
+}
+
+static void put_colors(FILE *file, const struct page *page)
+{
+    for (uint32_t i = 0; i < page->styles; i++) {
+        const struct style *style = &page->style[i];
+        const char *text = style->reversed ? "background" : "color";
+        const char *behind = style->reversed ? "color" : "background";
+        fprintf(file, ".s%u{", i);
+        if (style->foreground >= 0)
+            fprintf(file, "%s:#%06x;", text, color_rgb(style->foreground, 0));
+        else if (style->reversed) fputs("background:var(--text);", file);
+        if (style->background >= 0)
+            fprintf(file, "%s:#%06x;", behind, color_rgb(style->background, 0));
+        else if (style->reversed) fputs("color:var(--screen);", file);
+        fprintf(file, "%s%s}\n", style->bold ? "font-weight:bold;" : "",
+                style->underlined ? "text-decoration:underline" : "");
+    }
+}
+
+/* Describe the recording in one line. */
+static void put_about(FILE *file, const struct page *page)
+{
+    const struct record_head *head = page->head;
+    put_escaped(file, head->name);
+    fprintf(file, " · %u peers · seed %llu", head->peers, (unsigned long long)head->seed);
+    if (head->broken[0] == '\0') return;
+    bool is_unmet = strncmp(head->broken, "LV: ", 4) == 0;
+    fprintf(file, " · <strong>%s: ", is_unmet ? "the plan failed" : "safety was violated");
+    put_escaped(file, head->broken + (is_unmet ? 4 : 0));
+    fputs("</strong>", file);
+}
+
+static void put_part(FILE *file, const char *name, const struct page *page, const char *frames,
+                     size_t size)
+{
+    if (strncmp(name, "style", 5) == 0) fputs(embedded_page_css, file);
+    else if (strncmp(name, "colors", 6) == 0) put_colors(file, page);
+    else if (strncmp(name, "script", 6) == 0) fputs(embedded_page_js, file);
+    else if (strncmp(name, "frames", 6) == 0) put_packed(file, frames, size);
+    else if (strncmp(name, "name", 4) == 0) put_escaped(file, page->head->name);
+    else if (strncmp(name, "about", 5) == 0) put_about(file, page);
+}
+
+/* Write the template. Replace each {{name}} with the part that it names. */
+static void put_page(FILE *file, const struct page *page, const char *frames, size_t size)
+{
+    const char *at = embedded_page_html;
+    for (const char *part; (part = strstr(at, "{{")) != NULL; at = strstr(part, "}}") + 2) {
+        fwrite(at, 1, (size_t)(part - at), file);
+        put_part(file, part + 2, page, frames, size);
+    }
+    fputs(at, file);
+}
+
+static err_t add_recordings(struct page *page, struct recording *const *recordings, size_t count,
+                            struct selection *selection)
+{
+    const struct selection wanted = *selection;
+    err_t err = ERR_OK;
+    for (size_t i = 0; err == ERR_OK && i < count; i++) {
+        struct selection shown = wanted;
+        if (i > 0) fputc('\v', page->text);
+        page->is_first = true;
+        err = film_paint(recordings[i], &shown, false, add_frame, page);
+        if (err == ERR_OK) err = add_diagram(page, recordings[i], &shown);
+        if (i == 0 || shown.detail < selection->detail) *selection = shown;
+    }
+    return err;
+}
+
+err_t web_page_write(const char *path, struct recording *const *recordings, size_t count,
+                     struct selection *selection)
+{
+    struct page page = { .head = recording_head(recordings[0]) };
+    char *text = NULL;
+    size_t size = 0;
+    FILE *file;
+    err_t err = export_open("--html", path, &file);
+    if (err != ERR_OK) return err;
+    page.text = open_memstream(&text, &size);
+    CHECK(page.text != NULL);
+    err = add_recordings(&page, recordings, count, selection);
+    fclose(page.text);
+    if (err == ERR_OK) put_page(file, &page, text, size);
+    for (int y = 0; y < FILM_ROWS; y++) free(page.row[y]);
+    free(text);
+    err_t close_err = export_close("--html", path, file);
+    return err != ERR_OK ? err : close_err;
+}

@@ -1,0 +1,113 @@
+/* viz/input/commands.c - sends commands and shows their replies. */
+#include "viz/input/commands.h"
+
+#include "base/text.h"
+#include "viz/model/recording.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+enum { WAITING_MAX = 64 };
+
+/* Execute `save` or `save FILE`. */
+static void save(struct view *view, const struct model *model, const char *line)
+{
+    char path[LINE_MAX_BYTES], text[LINE_MAX_BYTES + 96];
+    const char *name = line + strlen("save");
+    while (*name == ' ') name++;
+    if (*name != '\0') snprintf(path, sizeof(path), "%s", name);
+    else
+        snprintf(path, sizeof(path), "ringside-%s-%llu.rec", model->cluster.name,
+                 (unsigned long long)time(NULL));
+    const char *suffix = strrchr(path, '.');
+    if (model->recording == NULL || recording_end(model->recording) == 0)
+        view_show_message(view, false, "nothing has been recorded yet");
+    else if (suffix != NULL && strcmp(suffix, ".html") == 0)
+        view_show_message(view, false,
+                          "save writes a recording, such as run.rec; for a web page, "
+                          "type in a shell: ringside play run.rec --html run.html");
+    else if (recording_save(model->recording, path) != ERR_OK)
+        view_show_message(view, false, err_context());
+    else {
+        snprintf(text, sizeof(text),
+                 "saved; open it with: ringside play %s (add --html FILE for a web page to share)",
+                 path);
+        view_show_message(view, true, text);
+        snprintf(view->saved, sizeof(view->saved), "%s", path);
+    }
+}
+
+/* If the command is an operation, track its outcome. */
+static void track_operation(struct view *view, const struct model *model, const char *line)
+{
+    struct command command;
+    struct parse_error error;
+    char copy[LINE_MAX_BYTES];
+    snprintf(copy, sizeof(copy), "%s", line);
+    if (command_parse_line(copy, model->cluster.peers, &command, &error) != ERR_OK ||
+        !verb_is_operation(command.verb))
+        return;
+    peer_set named = command.groups > 0 ? command.group[0].peers : 0;
+    writes_add(&view->writes, model, line, named != 0 ? (uint32_t)__builtin_ctzll(named) : 0);
+}
+
+void commands_send(struct view *view, const struct model *model, const struct viz_options *options)
+{
+    char answer[MESSAGE_MAX] = "";
+    if (text_begins_with_word(view->outgoing, "save")) save(view, model, view->outgoing);
+    else if (view_refuse_command(view)) view->next_command[0] = '\0';
+    else if (view->replies_due >= WAITING_MAX)
+        view_show_message(view, false, "too many commands are waiting for a reply");
+    else if (options->send(options->context, view->outgoing, answer, sizeof(answer))) {
+        view->replies_due++;
+        track_operation(view, model, view->outgoing);
+        memcpy(view->last_command, view->outgoing, sizeof(view->last_command));
+        snprintf(answer, sizeof(answer), "%.200s ...", view->outgoing);
+        /* the reply will replace this message; the `next` command of a lesson needs no message */
+        if (strcmp(view->last_command, "next") != 0) view_show_message(view, true, answer);
+    } else {
+        answer[sizeof(answer) - 1] = '\0';
+        view_show_message(view, false, answer);
+    }
+    snprintf(view->outgoing, sizeof(view->outgoing), "%s", view->next_command);
+    view->next_command[0] = '\0';
+}
+
+/* If the supervisor refused `line` because its first word is not a verb, replace the reply, which
+ * lists all verbs and fills several lines. */
+static void shorten_reply(const char *line, uint32_t peers, char *answer, size_t size)
+{
+    struct command command;
+    struct parse_error error;
+    char copy[LINE_MAX_BYTES];
+    int blank = (int)strspn(line, " "), length = (int)strcspn(line + blank, " ");
+    snprintf(copy, sizeof(copy), "%s", line);
+    if (command_parse_line(copy, peers, &command, &error) == ERR_OK ||
+        error.column != (uint32_t)blank + 1 || strstr(answer, error.text) == NULL)
+        return;
+    if (error.suggestion != NULL)
+        snprintf(answer, size, "did you mean '%s'? (? lists the commands)", error.suggestion);
+    else
+        snprintf(answer, size, "unknown command '%.*s' (? lists the commands)", MIN_OF(length, 40),
+                 line + blank);
+}
+
+void commands_show_replies(struct view *view, const struct model *model,
+                           const struct viz_options *options)
+{
+    char answer[MESSAGE_MAX] = "";
+    bool done;
+    while (view->replies_due > 0 &&
+           options->receive(options->context, &done, answer, sizeof(answer))) {
+        answer[sizeof(answer) - 1] = '\0';
+        view->replies_due--;
+        if (writes_reply(&view->writes, model, answer, done)) {
+            size_t length = strlen(view->last_command);
+            if (strncmp(answer, view->last_command, length) == 0) view->message[0] = L'\0';
+            continue;
+        }
+        if (!done) shorten_reply(view->last_command, model->cluster.peers, answer, sizeof(answer));
+        if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, answer);
+    }
+}

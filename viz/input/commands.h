@@ -1,0 +1,16 @@
+/* viz/input/commands.h - sends the commands that keys have prepared.
+ * Owns   `save`, and the messages about commands and their replies.
+ * Leaves creating commands to viz/input/keys.h, and executing them to options->send. */
+#ifndef VIZ_INPUT_COMMANDS_H
+#define VIZ_INPUT_COMMANDS_H
+
+#include "viz/view/view.h"
+#include "viz/viz.h"
+
+/* Send view->outgoing, or execute it here if it is `save`. */
+void commands_send(struct view *view, const struct model *model, const struct viz_options *options);
+/* Show the replies that have arrived. */
+void commands_show_replies(struct view *view, const struct model *model,
+                           const struct viz_options *options);
+
+#endif

@@ -1,0 +1,172 @@
+/* viz/input/keys.c - handles key presses, which change the view or prepare a command. */
+#include "viz/input/keys.h"
+
+#include "viz/input/prompt_keys.h"
+#include "viz/input/time_keys.h"
+#include "viz/input/verb_keys.h"
+#include "viz/paint/panes.h"
+#include "viz/view/lesson_strip.h"
+#include "viz/view/log_selection.h"
+#include "viz/view/pending_selection.h"
+#include "viz/view/sliders.h"
+
+#include <ncursesw/curses.h>
+#include <stdio.h>
+#include <string.h>
+
+enum { PAGE = 10 };
+
+/* Move the selection of the pane down by `rows`. If the pane has no selection, scroll it. */
+static void move_by(struct view *view, const struct model *model, int rows)
+{
+    const struct pane_row *pane = &pane_rows[view->pane];
+    if (pane->move_selection != NULL) pane->move_selection(view, model, rows);
+    else {
+        int back = (int)view->pane_back + (view_scrolls_from_top(view) ? rows : -rows);
+        view->pane_back = (uint32_t)MIN_OF(MAX_OF(back, 0), FEED_LINES);
+    }
+}
+
+/* Select the next link of the selected peer. After the last one, select none. */
+static void select_other(struct view *view, const struct model *model, bool back)
+{
+    uint32_t step = back ? model->cluster.peers : 1;
+    do view->link_to = (view->link_to + step) % (model->cluster.peers + 1);
+    while (view->link_to == view->selected);
+}
+
+static void view_key(struct view *view, const struct model *model, enum view_key key)
+{
+    if (time_key(view, model, key)) return;
+    if (key_help(key, view->replay) == NULL && view_refuse_command(view)) return;
+    switch (key) {
+    case VIEW_HELP:
+        view->help = true;
+        view->help_top = 0;
+        /* show the whole screen, because the first page of the help explains it */
+        view->zoom = view->large = false;
+        break;
+    case VIEW_PROMPT: prompt_open(&view->prompt, L':', ""); break;
+    case VIEW_FILTER:
+        view_show_pane(view, PANE_EVENTS);
+        view->filter[0] = L'\0';
+        prompt_open(&view->prompt, L'/', "");
+        break;
+    case VIEW_DOWN: move_by(view, model, 1); break;
+    case VIEW_UP: move_by(view, model, -1); break;
+    case VIEW_PAGE_DOWN: move_by(view, model, PAGE); break;
+    case VIEW_PAGE_UP: move_by(view, model, -PAGE); break;
+    case VIEW_DIGITS: break; /* keys_handle has already handled the digit */
+    case VIEW_DELIVER: pending_deliver(view, model, view->outgoing, sizeof(view->outgoing)); break;
+    case VIEW_LESS:
+    case VIEW_MORE:
+        view_show_pane(view, PANE_FAULTS);
+        sliders_change(view, model, key == VIEW_MORE);
+        break;
+    case VIEW_LEADER: view_select_peer(view, model, model->cluster.leader); break;
+    case VIEW_LINK: select_other(view, model, false); break;
+    case VIEW_LINK_BACK: select_other(view, model, true); break;
+    case VIEW_MARK:
+        view->marked ^= peer_bit(view->selected);
+        view->marks_used = false;
+        break;
+    case VIEW_SAVE: snprintf(view->outgoing, sizeof(view->outgoing), "save"); break;
+    case VIEW_CLEAR:
+        view->zoom = view->large = false;
+        view->link_to = 0;
+        view->marked = 0;
+        view->filter[0] = L'\0';
+        break;
+    case VIEW_PANE: view_show_pane(view, (view->pane + 1) % PANE_COUNT); break;
+    case VIEW_PANE_BACK: view_show_pane(view, (view->pane + PANE_COUNT - 1) % PANE_COUNT); break;
+    case VIEW_ZOOM: view->zoom = !view->zoom; break;
+    case VIEW_LARGE: view->large = !view->large; break;
+    case VIEW_DIVERGENCE: log_selection_diverging(view, model); break;
+    case VIEW_ROUTINE: view->hide_routine = !view->hide_routine; break;
+    case VIEW_REDRAW: break; /* nothing to do here, because viz/loop.c redraws the screen */
+    case VIEW_QUIT: view->quit = true; break;
+    default: break;
+    }
+}
+
+/* Return true if the key is one that users press to close a help page. */
+static bool only_closes_help(bool is_function_key, wint_t key)
+{
+    enum view_key own;
+    return key_find(is_function_key, key, &own) &&
+           (own == VIEW_HELP || own == VIEW_CLEAR || own == VIEW_QUIT || own == VIEW_DELIVER ||
+            own == VIEW_CLOCK);
+}
+
+/* Scroll or close the help. Return false if the key must also have its usual effect, because the
+ * help suggests keys to press. */
+static bool help_key(struct view *view, bool is_function_key, wint_t key)
+{
+    bool page = is_function_key && (key == KEY_NPAGE || key == KEY_PPAGE);
+    bool down = is_function_key ? key == KEY_DOWN || key == KEY_NPAGE : key == 'j';
+    bool up = is_function_key ? key == KEY_UP || key == KEY_PPAGE : key == 'k';
+    uint32_t rows = page ? PAGE : 1, last = VERB_COUNT + VIEW_KEY_COUNT + GLYPH_COUNT;
+    if (down) view->help_top = MIN_OF(view->help_top + rows, last);
+    else if (up) view->help_top -= MIN_OF(view->help_top, rows);
+    else view->help = false;
+    return view->help || only_closes_help(is_function_key, key);
+}
+
+/* If the user has typed a word from the bottom line or the name of a pane, do what its key does. */
+static void press_typed_key(struct view *view, const struct model *model)
+{
+    enum pane pane = pane_named(view->outgoing);
+    enum view_key key = 0;
+    while (key < VIEW_KEY_COUNT &&
+           (key_rows[key].word == NULL || strcmp(view->outgoing, key_rows[key].word) != 0))
+        key++;
+    if (pane == PANE_COUNT && key == VIEW_KEY_COUNT) return;
+    view->outgoing[0] = '\0';
+    if (pane != PANE_COUNT) view_show_pane(view, pane);
+    else view_key(view, model, key);
+}
+
+/* Handle Enter, n and Backspace during a lesson. Return false for all other keys. */
+static bool lesson_key(struct view *view, const struct model *model, bool is_function_key,
+                       wint_t key)
+{
+    bool enter = is_function_key ? key == KEY_ENTER : key == '\r' || key == '\n';
+    bool before = is_function_key ? key == KEY_BACKSPACE : key == 0x7f || key == '\b';
+    if (!strip_is_active(view)) return false;
+    if (before) {
+        strip_back(view, model);
+        return true;
+    }
+    view->strip.confirm_restart = false;
+    if (!(enter && strip_uses_enter(view)) && (is_function_key || key != 'n')) return false;
+    strip_forward(view, model);
+    return true;
+}
+
+void keys_handle(struct view *view, const struct model *model, bool is_function_key, wint_t key)
+{
+    enum view_key own;
+    /* resizing needs no action, because each frame uses the current size */
+    if (is_function_key && key == KEY_RESIZE) return;
+    view->message[0] = L'\0';
+    if (view->prompt.open) {
+        prompt_keys_handle(view, model, is_function_key, key);
+        press_typed_key(view, model);
+        return;
+    }
+    if (view->help && help_key(view, is_function_key, key)) return;
+    if (lesson_key(view, model, is_function_key, key)) return;
+    if (!is_function_key && verb_keys_handle(view, model, key)) return; /* KA1 */
+    if (key_find(is_function_key, key, &own)) view_key(view, model, own);
+    else if (is_function_key && key > KEY_F(1) && key <= KEY_F(12)) {
+        enum pane shown = pane_of_key(key - KEY_F(0));
+        if (shown != PANE_COUNT) view_show_pane(view, shown);
+    } else if (!is_function_key && key >= '0' && key <= '9')
+        view_select_peer(view, model,
+                         view_type_digit(view, model, (uint32_t)(key - '0'), model->cluster.peers));
+    else if (!is_function_key && key > ' ' && key <= '~') {
+        char text[64];
+        snprintf(text, sizeof(text), "%c has no effect; ? lists all keys", (char)key);
+        view_show_message(view, false, text);
+    }
+}

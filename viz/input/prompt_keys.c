@@ -1,0 +1,100 @@
+/* viz/input/prompt_keys.c - prepares the command that the user types. */
+#include "viz/input/prompt_keys.h"
+
+#include "base/text.h"
+#include "viz/model/summary.h"
+#include "viz/view/log_selection.h"
+#include "viz/view/past.h"
+
+#include <stdio.h>
+#include <string.h>
+
+void prompt_keys_open(struct view *view, const struct model *model, enum verb verb)
+{
+    char start[64];
+    uint32_t leader = summary_nearby_leader(&model->cluster, view->selected);
+    snprintf(start, sizeof(start), "%s ", verb_rows[verb].word);
+    size_t cursor = strlen(start);
+    if (verb_is_operation(verb) && leader != 0)
+        snprintf(start + cursor, sizeof(start) - cursor, " on %u", leader);
+    prompt_open(&view->prompt, L':', start);
+    view->prompt.cursor = cursor;
+}
+
+/* If the user names a peer although the prompt already suggests one, remove the suggestion: change
+ * "put color red on 2 on 3" to "put color red on 2" if the cursor is before the second "on". */
+static void remove_suggested_peer(struct prompt *prompt, const struct model *model)
+{
+    const wchar_t *suggested = prompt->text + prompt->cursor;
+    struct command command;
+    struct parse_error error;
+    char line[LINE_MAX_BYTES];
+    if (prompt->cursor == 0 || wcsncmp(suggested, L" on ", 4) != 0 ||
+        suggested[4 + wcsspn(suggested + 4, L"0123456789")] != L'\0')
+        return;
+    prompt_line(prompt, line, sizeof(line));
+    size_t typed = strlen(line) - wcslen(suggested);
+    /* after "on ", the user will type a peer */
+    snprintf(line + typed, sizeof(line) - typed, "%s", line[typed - 1] == ' ' ? "1" : "");
+    if (command_parse_line(line, model->cluster.peers, &command, &error) != ERR_OK ||
+        !verb_is_operation(command.verb) || command.groups == 0)
+        return;
+    prompt->length = prompt->cursor;
+    prompt->text[prompt->length] = L'\0';
+}
+
+/* If the line starts with a word from the help instead of a verb, insert the verb. */
+static void replace_help_word(char *line, size_t size)
+{
+    static const struct {
+        const char *typed, *verb;
+    } rows[] = { { "write", "put" },
+                 { "set", "put" },
+                 { "q", "quit" },
+                 { "exit", "quit" },
+                 { "read", "get" },
+                 { "split vote", "timeout all" },
+                 { "split the vote", "timeout all" } };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        char rest[LINE_MAX_BYTES];
+        if (!text_begins_with_word(line, rows[i].typed)) continue;
+        snprintf(rest, sizeof(rest), "%s", line + strlen(rows[i].typed));
+        snprintf(line, size, "%s%s", rows[i].verb, rest);
+        return;
+    }
+}
+
+/* If the line is a command for the shell, tell the user. */
+static bool explain_shell_command(struct view *view, const char *line)
+{
+    static const char *const words[] = { "learn", "play", "run", "sim", "explore", "bugs" };
+    char text[128];
+    for (size_t i = 0; i < COUNT(words); i++) {
+        if (!text_begins_with_word(line, words[i])) continue;
+        snprintf(text, sizeof(text),
+                 "%s is a command for the shell: press q, then type ringside %s", words[i],
+                 words[i]);
+        view_show_message(view, false, text);
+        return true;
+    }
+    return false;
+}
+
+void prompt_keys_handle(struct view *view, const struct model *model, bool is_function_key,
+                        wint_t key)
+{
+    struct prompt *prompt = &view->prompt;
+    enum prompt_result result = prompt_key(prompt, is_function_key, key);
+    if (prompt->sign == L'/') { /* a filter is applied while it is typed */
+        wcsncpy(view->filter, result == PROMPT_CANCELED ? L"" : prompt->text,
+                COUNT(view->filter) - 1);
+        view->pane_back = 0;
+    } else if (result == PROMPT_ENTERED) {
+        prompt_line(prompt, view->outgoing, sizeof(view->outgoing));
+        replace_help_word(view->outgoing, sizeof(view->outgoing));
+        if (log_selection_typed(view, model, view->outgoing) ||
+            past_show_time(view, model->recording, view->outgoing) ||
+            explain_shell_command(view, view->outgoing))
+            view->outgoing[0] = '\0';
+    } else if (result == PROMPT_EDITING) remove_suggested_peer(prompt, model);
+}

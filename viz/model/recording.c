@@ -1,0 +1,525 @@
+/* viz/model/recording.c - stores events in blocks and shows the cluster as it was at any event. */
+#include "viz/model/recording_internal.h"
+
+#include "viz/model/apply_event.h"
+#include "viz/model/entries.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* If the wanted event is at most this many events ahead, apply them instead of starting
+ * from a keyframe. */
+enum { FAR = 4 * BLOCK_EVENTS };
+
+/* ---- keyframes ---- */
+
+static bool is_blank(const struct model_link *link)
+{
+    return link->sent == 0 && link->dropped == 0 && link_rule_is_faultless(&link->rule);
+}
+
+static struct keyframe *keyframe_take(const struct cluster_state *state)
+{
+    uint32_t links = 0;
+    for (uint32_t from = 1; from <= state->peers; from++)
+        for (uint32_t to = 1; to <= state->peers; to++) links += !is_blank(&state->link[from][to]);
+    size_t bytes = keyframe_bytes(state->peers, links, state->in_flight.count);
+    struct keyframe *keyframe = calloc(1, bytes);
+    CHECK(keyframe != NULL);
+    keyframe->bytes = bytes;
+    keyframe->peers = state->peers;
+    keyframe->links = links;
+    keyframe->transits = state->in_flight.count;
+    keyframe->cluster_ns = state->time_ns;
+    keyframe->last_leader_ns = state->last_leader_ns;
+    keyframe->rate_ppm = state->clock.rate_ppm;
+    keyframe->violations = state->page.violations;
+    memcpy(keyframe_peers(keyframe), &state->peer[1], state->peers * sizeof(state->peer[0]));
+    memcpy(keyframe_transits(keyframe), state->in_flight.transit,
+           keyframe->transits * sizeof(struct transit));
+    struct keyframe_link *link = keyframe_links(keyframe);
+    for (uint32_t from = 1; from <= state->peers; from++)
+        for (uint32_t to = 1; to <= state->peers; to++)
+            if (!is_blank(&state->link[from][to]))
+                *link++ = (struct keyframe_link){ from, to, state->link[from][to] };
+    return keyframe;
+}
+
+/* Set the numbers of held messages to 0. They are counted again when all messages in flight are
+ * known. */
+static void clear_held(struct cluster_state *state)
+{
+    for (uint32_t from = 1; from <= state->peers; from++) {
+        state->peer[from].page.held = 0;
+        for (uint32_t to = 1; to <= state->peers; to++) state->link[from][to].held = 0;
+    }
+}
+
+static void count_held(struct cluster_state *state)
+{
+    for (uint32_t i = 0; i < state->in_flight.count; i++) {
+        const struct transit *transit = &state->in_flight.transit[i];
+        uint32_t from = transit->sent.from, to = transit->sent.to;
+        if (transit->deliver_at_ns == 0 || from > state->peers || to > state->peers) continue;
+        state->link[from][to].held++;
+        state->peer[to].page.held++;
+    }
+}
+
+/* Restore a keyframe. It may come from a file, so its values are checked here. */
+static void keyframe_restore(const struct keyframe *keyframe, struct cluster_state *state)
+{
+    const struct keyframe_link *link = keyframe_links((struct keyframe *)(uintptr_t)keyframe);
+    state->time_ns = keyframe->cluster_ns;
+    state->last_leader_ns = keyframe->last_leader_ns;
+    state->clock.rate_ppm = keyframe->rate_ppm;
+    state->page.violations = keyframe->violations;
+    memcpy(&state->peer[1], keyframe_peers((struct keyframe *)(uintptr_t)keyframe),
+           state->peers * sizeof(state->peer[0]));
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        struct status_page *page = &state->peer[id].page;
+        page->term_run_count = MIN_OF(page->term_run_count, TERM_RUNS_MAX);
+        /* peers don't trace the heartbeat timer, so its deadline is unknown */
+        page->heartbeat_deadline_ns = TIME_NEVER;
+    }
+    memset(&state->in_flight, 0, sizeof(state->in_flight));
+    state->in_flight.count = MIN_OF(keyframe->transits, IN_FLIGHT_MAX);
+    memcpy(state->in_flight.transit, keyframe_transits((struct keyframe *)(uintptr_t)keyframe),
+           state->in_flight.count * sizeof(struct transit));
+    for (uint32_t from = 1; from <= state->peers; from++)
+        for (uint32_t to = 1; to <= state->peers; to++)
+            state->link[from][to] = (struct model_link){ 0 };
+    for (uint32_t i = 0; i < keyframe->links; i++)
+        if (link[i].from >= 1 && link[i].from <= state->peers && link[i].to >= 1 &&
+            link[i].to <= state->peers && link_rule_is_valid(&link[i].link.rule))
+            state->link[link[i].from][link[i].to] = link[i].link;
+    clear_held(state);
+}
+
+/* ---- creation ---- */
+
+struct record_head record_head_of(const struct region *region)
+{
+    const struct region_config *config = region_config(region);
+    struct record_head head = { .peers = MIN_OF(config->peers, PEER_MAX),
+                                .seed = config->seed,
+                                .election_min_ns = config->election_min_ns,
+                                .election_max_ns = config->election_max_ns,
+                                .heartbeat_ns = config->heartbeat_ns };
+    memcpy(head.name, config->name, sizeof(head.name) - 1);
+    memcpy(head.bug, config->bug, sizeof(head.bug) - 1);
+    return head;
+}
+
+void record_head_init_state(const struct record_head *head, struct cluster_state *state)
+{
+    CHECK(head->peers >= 1);
+    CHECK(head->peers <= PEER_MAX);
+    state->peers = head->peers;
+    state->election_min_ns = head->election_min_ns;
+    state->election_max_ns = head->election_max_ns;
+    memcpy(state->name, head->name, sizeof(state->name));
+    memcpy(state->bug, head->bug, sizeof(state->bug));
+    memcpy(state->page.first_violation, head->broken, sizeof(state->page.first_violation));
+    state->clock.rate_ppm = PPM;
+}
+
+struct model *model_new(const struct record_head *head)
+{
+    struct model *model = calloc(1, sizeof(*model));
+    CHECK(model != NULL);
+    record_head_init_state(head, &model->cluster);
+    model->past = true;
+    model->position = NO_POSITION;
+    return model;
+}
+
+struct model *recording_model(const struct recording *recording)
+{
+    return model_new(&recording->head);
+}
+
+struct recording *recording_new(const struct record_head *head, uint64_t max_bytes, uint64_t max_ns)
+{
+    struct recording *recording = calloc(1, sizeof(*recording));
+    CHECK(recording != NULL);
+    recording->head = *head;
+    recording->max_bytes = max_bytes;
+    recording->max_ns = max_ns;
+    recording->texts = calloc(1, sizeof(*recording->texts));
+    CHECK(recording->texts != NULL);
+    record_head_init_state(head, &recording->end_state);
+    return recording;
+}
+
+static void forget_block(struct recording *recording)
+{
+    struct block *block = recording->blocks[0];
+    recording->bytes -= block_bytes(block);
+    recording->first += block->count;
+    free(block->keyframe);
+    free(block);
+    recording->count--;
+    memmove(&recording->blocks[0], &recording->blocks[1], recording->count * sizeof(void *));
+}
+
+void recording_free(struct recording *recording)
+{
+    while (recording->count > 0) forget_block(recording);
+    free(recording->blocks);
+    free(recording->texts);
+    free(recording->pages);
+    free(recording);
+}
+
+struct entry_texts *recording_texts(const struct recording *recording)
+{
+    return recording->texts;
+}
+
+void recording_add_page(struct recording *recording, const struct lesson_page *page)
+{
+    uint32_t count = recording->page_count;
+    if (page->says == 0 || recording->end == 0) return;
+    if (count > 0 && recording->pages[count - 1].page.says == page->says) return;
+    recording->pages = realloc(recording->pages, (count + 1) * sizeof(recording->pages[0]));
+    CHECK(recording->pages != NULL);
+    recording->pages[recording->page_count++] = (struct recorded_page){ recording->end - 1, *page };
+}
+
+const struct lesson_page *recording_page(const struct recording *recording, uint32_t number,
+                                         uint64_t *position)
+{
+    if (number >= recording->page_count) return NULL;
+    *position = recording->pages[number].position;
+    return &recording->pages[number].page;
+}
+
+void recording_set_violation(struct recording *recording, const char *sentence)
+{
+    snprintf(recording->head.broken, sizeof(recording->head.broken), "%s", sentence);
+}
+
+const struct record_head *recording_head(const struct recording *recording)
+{
+    return &recording->head;
+}
+
+/* ---- appending ---- */
+
+/* Append a block that starts with `keyframe`, and take ownership of `keyframe`. */
+static struct block *append_block(struct recording *recording, struct keyframe *keyframe,
+                                  uint64_t real_ns)
+{
+    if (recording->count == recording->capacity) {
+        recording->capacity = MAX_OF(2 * recording->capacity, 64u);
+        recording->blocks = realloc(recording->blocks, recording->capacity * sizeof(void *));
+        CHECK(recording->blocks != NULL);
+    }
+    struct block *block = malloc(sizeof(*block));
+    CHECK(block != NULL);
+    block->count = 0;
+    block->first = recording->end;
+    block->real_ns = real_ns;
+    block->keyframe = keyframe;
+    recording->blocks[recording->count++] = block;
+    recording->bytes += block_bytes(block);
+    return block;
+}
+
+void recording_restore_keyframe(struct recording *recording, struct keyframe *keyframe)
+{
+    append_block(recording, keyframe, 0);
+}
+
+bool recording_restore_events(struct recording *recording, const struct trace_event *events,
+                              uint32_t count)
+{
+    struct block *block = recording->count > 0 ? recording->blocks[recording->count - 1] : NULL;
+    if (block == NULL || count > BLOCK_EVENTS - block->count) return false;
+    memcpy(&block->events[block->count], events, count * sizeof(*events));
+    block->count += count;
+    recording->end += count;
+    return true;
+}
+
+static void begin_block(struct recording *recording, uint64_t real_ns)
+{
+    append_block(recording, keyframe_take(&recording->end_state), real_ns);
+    while (recording->count > 2 &&
+           ((recording->max_bytes > 0 && recording->bytes > recording->max_bytes) ||
+            (recording->max_ns > 0 && real_ns - recording->blocks[1]->real_ns > recording->max_ns)))
+        forget_block(recording); /* RC1 */
+}
+
+void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns)
+{
+    struct block *block = recording->count > 0 ? recording->blocks[recording->count - 1] : NULL;
+    if (block == NULL || block->count == BLOCK_EVENTS) {
+        begin_block(recording, real_ns);
+        block = recording->blocks[recording->count - 1];
+    }
+    block->events[block->count++] = *event;
+    recording->end++;
+    apply_event(&recording->end_state, event, 0);
+}
+
+const struct cluster_state *recording_end_state(const struct recording *recording)
+{
+    return &recording->end_state;
+}
+
+void recording_lose_messages(struct recording *recording, const struct cluster_state *now)
+{
+    recording->end_state.in_flight.count = 0;
+    memcpy(recording->end_state.link, now->link, sizeof(now->link));
+}
+
+void recording_resume(struct recording *recording, const struct cluster_state *now,
+                      uint64_t real_ns)
+{
+    struct cluster_state *state = &recording->end_state;
+    memcpy(state->peer, now->peer, sizeof(state->peer));
+    memcpy(state->link, now->link, sizeof(state->link));
+    state->in_flight = now->in_flight;
+    state->clock = now->clock;
+    begin_block(recording, real_ns);
+    recording->blocks[recording->count - 1]->keyframe->gap = 1;
+}
+
+void recording_backdate_violation(struct recording *recording)
+{
+    struct trace_event violation;
+    struct block **blocks = recording->blocks;
+    uint32_t count = recording->count;
+    uint64_t from = recording_find(recording, recording->first, false, STOP_UNSAFE);
+    if (!recording_event(recording, from, &violation)) return;
+    if (violation.answer_ns <= blocks[0]->events[0].time_ns) return;
+    violation.time_ns = violation.answer_ns;
+    uint64_t to = MIN_OF(recording_find_time(recording, violation.time_ns) + 1, from);
+    /* add all events again, because the keyframes depend on them */
+    recording->blocks = NULL;
+    recording->bytes = recording->count = recording->capacity = 0;
+    recording->end = recording->first;
+    for (uint32_t at = 0; at < count; at++) {
+        struct block *block = blocks[at];
+        if (at == 0 || block->keyframe->gap) {
+            if (block->first > to) block->keyframe->violations = 1;
+            keyframe_restore(block->keyframe, &recording->end_state);
+            append_block(recording, block->keyframe, block->real_ns);
+        } else free(block->keyframe);
+        for (uint32_t i = 0; i < block->count; i++) {
+            if (block->first + i == to) recording_add(recording, &violation, block->real_ns);
+            if (block->first + i != from)
+                recording_add(recording, &block->events[i], block->real_ns);
+        }
+        free(block);
+    }
+    free(blocks);
+}
+
+/* ---- reading ---- */
+
+uint64_t recording_first(const struct recording *recording)
+{
+    return recording->first;
+}
+
+uint64_t recording_end(const struct recording *recording)
+{
+    return recording->end;
+}
+
+/* Return the block that contains an event. The event must exist. */
+static uint32_t block_of(const struct recording *recording, uint64_t position)
+{
+    uint32_t low = 0, high = recording->count - 1;
+    while (low < high) { /* find the last block that starts at or before the event */
+        uint32_t middle = (low + high + 1) / 2;
+        if (recording->blocks[middle]->first <= position) low = middle;
+        else high = middle - 1;
+    }
+    return low;
+}
+
+bool recording_event(const struct recording *recording, uint64_t position,
+                     struct trace_event *event)
+{
+    if (position < recording->first || position >= recording->end) return false;
+    const struct block *block = recording->blocks[block_of(recording, position)];
+    *event = block->events[position - block->first];
+    return true;
+}
+
+bool record_stop_matches(enum record_stop stop, const struct trace_event *event)
+{
+    enum topic topic = trace_topic(event->kind);
+    switch (stop) {
+    case STOP_ELECTION:
+        return event->kind == TRACE_BECAME_CANDIDATE || event->kind == TRACE_BECAME_LEADER;
+    case STOP_FAULT:
+        return event->kind == TRACE_TIMEOUT_FORCED ||
+               (topic == TOPIC_FAULT && event->kind != TRACE_STARTED &&
+                event->kind != TRACE_CLOCK_RATE && !trace_confirms_kill(event));
+    case STOP_UNSAFE: return event->kind == TRACE_UNSAFE;
+    case STOP_PLAN_FAILED: return event->kind == TRACE_PLAN_FAILED;
+    case STOP_EVENT:
+        return event->kind == TRACE_STORED ||
+               (!trace_is_hidden(event->kind) && !trace_is_message(event->kind) &&
+                topic != TOPIC_DROP);
+    case STOP_RARE:
+        return event->kind == TRACE_PROPOSED ||
+               (!trace_is_hidden(event->kind) && !trace_is_message(event->kind) &&
+                !feed_is_frequent(event->kind));
+    case STOP_EACH: break;
+    }
+    return true;
+}
+
+static bool stops_at(const struct recording *recording, enum record_stop stop,
+                     const struct trace_event *event)
+{
+    bool may_be_read = stop == STOP_RARE && event->kind == TRACE_PROPOSED;
+    return record_stop_matches(stop, event) &&
+           !(may_be_read && entries_are_reads(recording->texts, event));
+}
+
+uint64_t recording_find(const struct recording *recording, uint64_t position, bool back,
+                        enum record_stop stop)
+{
+    struct trace_event event;
+    if (recording->end == recording->first) return recording->end;
+    if (back) {
+        for (uint64_t at = MIN_OF(position, recording->end); at > recording->first; at--)
+            if (recording_event(recording, at - 1, &event) && stops_at(recording, stop, &event))
+                return at - 1;
+    } else {
+        for (uint64_t at = MAX_OF(position + 1, recording->first); at < recording->end; at++)
+            if (recording_event(recording, at, &event) && stops_at(recording, stop, &event))
+                return at;
+    }
+    return recording->end;
+}
+
+uint64_t recording_find_time(const struct recording *recording, uint64_t time_ns)
+{
+    uint64_t low = recording->first, high = recording->end;
+    struct trace_event event;
+    while (low < high) { /* times rarely decrease */
+        uint64_t middle = low + (high - low) / 2;
+        if (recording_event(recording, middle, &event) && event.time_ns <= time_ns)
+            low = middle + 1;
+        else high = middle;
+    }
+    return low > recording->first ? low - 1 : low;
+}
+
+/* Add the newest events before block `before` to the feed, except for messages and frequent events.
+ * Of the writes, add only the newest ones. */
+static void add_earlier(const struct recording *recording, uint32_t before, struct feed *feed)
+{
+    enum { EARLIER = FEED_LINES / 4, WRITES = EARLIER / 4 };
+    const struct trace_event *found[EARLIER];
+    uint32_t count = 0, writes = 0;
+    while (before > 0 && count < EARLIER) {
+        const struct block *block = recording->blocks[--before];
+        for (uint32_t i = block->count; i > 0 && count < EARLIER; i--) {
+            const struct trace_event *event = &block->events[i - 1];
+            if (trace_is_message(event->kind) || trace_is_hidden(event->kind)) continue;
+            bool is_write = event->kind == TRACE_PROPOSED && writes < WRITES &&
+                            !entries_are_reads(recording->texts, event);
+            writes += is_write;
+            if (is_write || !feed_is_frequent(event->kind)) found[count++] = event;
+        }
+    }
+    while (count > 0) feed_add(feed, found[--count]);
+}
+
+/* Recompute the statistics from the blocks that precede block `before`, so that they don't depend
+ * on what the user has viewed so far (RC2). This overwrites model->cluster. */
+static void add_earlier_numbers(const struct recording *recording, uint32_t before,
+                                struct model *model)
+{
+    numbers_clear(&model->numbers);
+    for (uint32_t at = 0; at < before; at++) {
+        const struct block *block = recording->blocks[at];
+        if (at == 0 || block->keyframe->gap) keyframe_restore(block->keyframe, &model->cluster);
+        for (uint32_t i = 0; i < block->count; i++) {
+            const struct trace_event *event = &block->events[i];
+            if (!trace_is_message(event->kind)) apply_event(&model->cluster, event, 0);
+            model_find_split(model, event, &model->cluster);
+            numbers_event(&model->numbers, event, &model->cluster);
+        }
+    }
+}
+
+/* Restore the keyframe of the previous block, so that the events before `position` are also
+ * shown. */
+static void go_back(const struct recording *recording, uint64_t position, struct model *model)
+{
+    uint32_t at = block_of(recording, position);
+    at -= at > 0;
+    const struct block *block = recording->blocks[at];
+    memset(&model->feed, 0, sizeof(model->feed));
+    add_earlier(recording, at, &model->feed);
+    add_earlier_numbers(recording, at, model);
+    model->space_time.rows = 0;
+    memset(model->space_time.taken, 0, sizeof(model->space_time.taken));
+    keyframe_restore(block->keyframe, &model->cluster);
+    state_derive(&model->cluster);
+    model->view_ns = model->cluster.time_ns;
+    model->position = block->first; /* the next event to apply is the block's first one */
+}
+
+/* Apply the next event to the cluster's state, the diagram, the statistics and the feed. */
+static void apply_next(const struct recording *recording, struct model *model)
+{
+    const struct block *block = recording->blocks[block_of(recording, model->position)];
+    const struct trace_event *event = &block->events[model->position - block->first];
+    if (model->position == block->first && block->keyframe->gap)
+        keyframe_restore(block->keyframe, &model->cluster);
+    /* the animation time identifies the messages that the current event sends or ends */
+    model->view_ns = MAX_OF(model->view_ns + 1, event->time_ns);
+    apply_event(&model->cluster, event, model->view_ns);
+    space_time_event(&model->space_time, &model->cluster, event, model->position);
+    numbers_event(&model->numbers, event, &model->cluster);
+    if (!trace_is_message(event->kind)) feed_add(&model->feed, event);
+    model_find_split(model, event, &model->cluster);
+    enum topic topic = trace_topic(event->kind);
+    if (topic == TOPIC_LEAD || topic == TOPIC_TERM || topic == TOPIC_FAULT)
+        state_derive(&model->cluster);
+    if (model->cluster.leader != 0) model->cluster.last_leader_ns = model->cluster.time_ns;
+    model->position++;
+}
+
+void recording_show(const struct recording *recording, uint64_t position, struct model *model)
+{
+    if (recording->end == recording->first) return;
+    position = MIN_OF(MAX_OF(position, recording->first), recording->end - 1);
+    model->cluster.time_ns = model->position_ns; /* undo recording_advance */
+    clear_held(&model->cluster);
+    if (model->position > position + 1 || position + 1 - model->position > FAR ||
+        model->position < recording->first)
+        go_back(recording, position, model);
+    while (model->position <= position) {
+        if (model->position == position) model_mark(model);
+        apply_next(recording, model);
+    }
+    model->position_ns = model->cluster.time_ns;
+    model->highlights_changes = true;
+    model->play_ppm = 0;
+    state_derive(&model->cluster);
+    count_held(&model->cluster);
+    model->commits_per_s = (double)numbers_commits_per_s(&model->numbers);
+    model->cluster.leaderless_ns =
+        model->cluster.time_ns - MIN_OF(model->cluster.last_leader_ns, model->cluster.time_ns);
+}
+
+void recording_advance(struct model *model, uint64_t time_ns, uint64_t rate_ppm)
+{
+    model->cluster.time_ns = MAX_OF(model->cluster.time_ns, time_ns);
+    model->cluster.leaderless_ns =
+        model->cluster.time_ns - MIN_OF(model->cluster.last_leader_ns, model->cluster.time_ns);
+    model->play_ppm = rate_ppm;
+    model->highlights_changes = false;
+}

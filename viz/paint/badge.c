@@ -1,0 +1,78 @@
+/* viz/paint/badge.c - a peer in the cluster pane: a label in the color of its role, and a frame. */
+#include "viz/model/summary.h"
+#include "viz/paint/paint.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { ROLE = 4 }; /* column of the role in the label */
+
+/* Draw the votes of a candidate or leader, or the remaining time of a follower's timer. */
+static void paint_votes_or_timer(const struct area *area, int y, int x, int width,
+                                 const struct model *model, uint32_t id)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    uint32_t left;
+    if (!peer->published || !peer->process.alive || peer->process.paused) return;
+    if (peer->page.role == FOLLOWER && state_timer(&model->cluster, id, &left))
+        put_timer(area, y, x, width, left);
+    /* If there are too many votes, only their number is drawn. A leader needs no number. */
+    bool fits = (int)model->cluster.peers <= width;
+    bool is_known = peer->page.votes != 0; /* users' nodes do not report their votes */
+    if (is_known && (fits || peer->page.role == CANDIDATE))
+        put_votes(area, y, x, width, model, id, 1);
+}
+
+static void paint_outline(const struct area *badge, enum ink ink)
+{
+    static const enum glyph corners[2][2] = { { GLYPH_TOP_LEFT, GLYPH_TOP_RIGHT },
+                                              { GLYPH_BOTTOM_LEFT, GLYPH_BOTTOM_RIGHT } };
+    int bottom = badge->rows - 1, right = badge->columns - 1;
+    for (int y = 0; y <= bottom; y++)
+        for (int x = 0; x <= right; x++) {
+            bool at_row = y == 0 || y == bottom, at_column = x == 0 || x == right;
+            if (at_row && at_column) put_glyph(badge, y, x, ink, corners[y > 0][x > 0]);
+            else if (at_row) put_glyph(badge, y, x, ink, GLYPH_RULE);
+            else if (at_column) put_glyph(badge, y, x, ink, GLYPH_DIVIDER);
+        }
+}
+
+void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
+                 uint32_t id)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    int framed = badge->rows == FRAMED_ROWS;
+    const char *role = summary_peer(&model->cluster, id);
+    int corner = framed && ROLE + (int)strlen(role) + 2 <= badge->columns;
+    struct area name = area_part(badge, 0, corner, 1, badge->columns - 2 * corner);
+    enum ink ink = peer_ink(model, id);
+    for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
+    if (framed) paint_outline(badge, ink == INK_PLAIN ? INK_QUIET : ink);
+    put_fill(&name, 0, 0, name.columns, INK_PLAIN, L' ');
+    put_peer(&name, 0, model, view, id);
+    put_text(&name, 0, ROLE, INK_PLAIN, "%s", role);
+    put_colors(&name, 0, 0, name.columns, badge_ink(model, id));
+    put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
+    if (!framed || !peer->published) return;
+    struct area inside = area_part(badge, 1, 2, 1, badge->columns - 4);
+    int x =
+        put_text(&inside, 0, 0, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term) + 1;
+    if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
+}
+
+void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view)
+{
+    int across = MAX_OF(area->columns / (BADGE_COLUMNS + 1), 1);
+    int all = ((int)model->cluster.peers + across - 1) / across;
+    /* leave an empty row between the badges, if there is room */
+    int height = MAX_OF(MIN_OF(area->rows / all, 4), 1);
+    int visible = MAX_OF(area->rows / height, 1), chosen = (int)(view->selected - 1) / across;
+    int first = (int)first_visible((uint32_t)chosen + 1, (uint32_t)visible, (uint32_t)all) - 1;
+    for (int i = 0; i < visible * across; i++) {
+        int id = first * across + i + 1;
+        if (id > (int)model->cluster.peers) return;
+        struct area badge = area_part(area, i / across * height, i % across * (BADGE_COLUMNS + 1),
+                                      height >= FRAMED_ROWS ? FRAMED_ROWS : 1, BADGE_COLUMNS);
+        paint_badge(&badge, model, view, (uint32_t)id);
+    }
+}

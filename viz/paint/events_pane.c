@@ -1,0 +1,519 @@
+/* viz/paint/events_pane.c - the event feed: time, peers and description, newest last. */
+#include "base/trace_text.h"
+#include "viz/model/entries.h"
+#include "viz/model/recording.h"
+#include "viz/paint/paint.h"
+
+#include "base/text.h"
+#include "viz/view/lesson_strip.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <string.h>
+#include <wctype.h>
+
+enum { TIME_WIDTH = 10, ACTORS_WIDTH = 7, SENTENCE_MAX = 320, BUSY = 100 };
+enum { ROOMY_ROWS = 16 }; /* with fewer rows, each event gets one row */
+
+struct sentence {
+    uint64_t time_ns;
+    uint32_t kind;
+    peer_set peers;
+    enum ink ink;
+    char text[SENTENCE_MAX];
+    int rows;
+};
+
+/* Return the actors of an event in at most ACTORS_WIDTH columns: "1,3-5", "12 +3" if the list is
+ * too long, or the label of an event of the supervisor. */
+static const char *text_actors(uint32_t kind, peer_set selves, uint32_t peers, char text[32])
+{
+    struct out out = { text, 32, 0 };
+    if (selves == peer_bit(0)) return feed_label(kind);
+    selves &= peers_up_to(peers);
+    text[0] = '\0';
+    feed_list_peers(&out, selves);
+    if (out.length > ACTORS_WIDTH)
+        snprintf(text, 32, "%d +%u", __builtin_ctzll(selves), peer_count(selves) - 1);
+    return text;
+}
+
+static int rows_of(const char *text, size_t width)
+{
+    int rows = 0, length;
+    do {
+        text_row(&text, width, &length);
+        rows++;
+    } while (*text != '\0');
+    return rows;
+}
+
+/* Write the deleted commands after the indexes of their entries, and before the reason. */
+static void insert_deleted(struct out *out, const struct trace_event *event,
+                           const struct entry_texts *texts)
+{
+    enum { SHOWN = 3 };
+    char reason[SENTENCE_MAX];
+    char *end = strstr(out->text, ": ");
+    if (end == NULL ||
+        entries_text(texts, event->self, event->first_index, event->entry_term) == NULL)
+        return;
+    snprintf(reason, sizeof(reason), "%s", end);
+    out->length = (size_t)(end - out->text);
+    for (uint64_t index = event->first_index;
+         index <= event->last_index && index <= event->first_index + SHOWN; index++) {
+        const char *command = entries_text(texts, event->self, index, event->entry_term);
+        out_add(out, "%s%s", index == event->first_index ? " (" : ", ",
+                command == NULL || index == event->first_index + SHOWN ? "..." : command);
+    }
+    out_add(out, ")%s", reason);
+}
+
+/* Append the commands of the entries that were proposed or deleted. */
+static void add_commands(struct out *out, const struct trace_event *event,
+                         const struct model *model)
+{
+    char commands[SENTENCE_MAX];
+    if (event->kind == TRACE_TRUNCATED) insert_deleted(out, event, model->texts);
+    if (event->kind != TRACE_PROPOSED) return;
+    entries_list_proposed(model->texts, event, commands, sizeof(commands));
+    if (strcmp(commands, "...") != 0) out_add(out, ": %s", commands);
+}
+
+/* Return the reason for a safety violation or a failed plan, or NULL for other events. */
+static const char *failure_of(const struct trace_event *event, const char *broken)
+{
+    char name[sizeof(uint64_t) + 1];
+    const char *how = strstr(broken, ": ");
+    if (how == NULL) return NULL;
+    snprintf(name, sizeof(name), "%.*s", (int)(how - broken), broken);
+    bool known = (event->kind == TRACE_UNSAFE && event->a == invariant_encode(name)) ||
+                 (event->kind == TRACE_PLAN_FAILED && strcmp(name, FAILURE_LV) == 0);
+    return known ? how + 2 : NULL;
+}
+
+/* Return why a peer died without being killed. Return NULL if it was killed or the reason is
+ * unknown. */
+static const char *death_of(const struct trace_event *event, const struct model *model)
+{
+    if (event->kind != TRACE_DIED || event->signal_number == SIGKILL ||
+        event->other > model->cluster.peers)
+        return NULL;
+    const char *died_of = model->cluster.peer[event->other].process.died_of;
+    return died_of[0] != '\0' ? died_of : NULL;
+}
+
+/* Replace the description of a failure with what happened, followed by the rule that was broken. */
+static void put_failure(struct out *out, const char *how)
+{
+    char rule[SENTENCE_MAX], failure[SENTENCE_MAX];
+    snprintf(rule, sizeof(rule), "%s", out->text);
+    text_plan_failure(how, failure, sizeof(failure));
+    const char *text = strstr(rule, ": "), *history = strstr(how, "not linearizable: ");
+    if (history != NULL)
+        how = history; /* omit the line of the plan, because it is not the cause of the violation */
+    out->length = 0;
+    if (text == NULL || strncmp(rule, "PLAN", 4) == 0) out_add(out, "%s", failure);
+    else out_add(out, "%.*s: %s. The rule: %s", (int)(text - rule), rule, how, text + 2);
+}
+
+/* Change "vote request from 4" to "vote requests from 1 3 4". */
+static void name_others(struct out *out, peer_set others)
+{
+    char rest[SENTENCE_MAX];
+    char *from = strstr(out->text, " from ");
+    if (from == NULL || peer_count(others) < 2) return;
+    snprintf(rest, sizeof(rest), "%s", from + strcspn(from, ":"));
+    out->length = (size_t)(from - out->text);
+    out_add(out, "s from ");
+    out_peers(out, others);
+    out_add(out, "%s", rest);
+}
+
+/* Return true if a new leader was the only candidate since the previous leader, because its timer
+ * ran out first. */
+static bool timed_out_first(const struct feed *feed, const struct trace_event *won)
+{
+    bool timed_out = false, had_rivals = false;
+    for (uint32_t i = 0; i < feed->count; i++) {
+        const struct feed_line *line = &feed->lines[i];
+        const struct trace_event *event = &line->event;
+        if (event->kind == TRACE_BECAME_LEADER && event->term < won->term)
+            timed_out = had_rivals = false;
+        if (event->kind != TRACE_BECAME_CANDIDATE || event->term > won->term) continue;
+        had_rivals |= line->peers != peer_bit(won->self);
+        timed_out |= event->term == won->term && event->c > 0;
+    }
+    return timed_out && !had_rivals;
+}
+
+/* Explain why this peer won: change ": 3 of 5 votes" to ": first to time out; 3 of 5 votes". */
+static void explain_election(struct out *out, const struct feed *feed,
+                             const struct trace_event *event)
+{
+    char votes[64];
+    char *end = strstr(out->text, ": ");
+    if (event->kind != TRACE_BECAME_LEADER || end == NULL || !timed_out_first(feed, event)) return;
+    snprintf(votes, sizeof(votes), "%s", end + 2);
+    out->length = (size_t)(end + 2 - out->text);
+    out_add(out, "first to time out; %s", votes);
+}
+
+/* Name the peers that a command affected, unless it ends with their numbers: change "kill leader"
+ * to "kill leader (peer 3)". */
+static void add_affected(struct out *out, peer_set peers)
+{
+    char text[SENTENCE_MAX] = " ";
+    struct out names = { text, sizeof(text), 1 };
+    if (peers == 0) return;
+    out_peers(&names, peers);
+    if (out->length > names.length && strcmp(out->text + out->length - names.length, text) == 0)
+        return;
+    out_add(out, " (peer%s%s)", peer_count(peers) > 1 ? "s" : "", text);
+}
+
+/* Replace the text of the last rejection with the result of the election. */
+static void put_split_vote(struct out *out, uint64_t term, uint32_t peers)
+{
+    out->length = 0;
+    out_add(out, "split the vote in term %llu: none of them can get %u of %u votes", U(term),
+            peers / 2 + 1, peers);
+}
+
+static void make_sentence(struct sentence *sentence, const struct feed_line *line,
+                          const struct model *model)
+{
+    struct out out = { .text = sentence->text, .size = sizeof(sentence->text) };
+    const struct trace_event *event = &line->event;
+    const char *how = failure_of(event, model->cluster.page.first_violation),
+               *death = death_of(event, model);
+    feed_describe(&out, event, line->peers);
+    if (line->is_fault_step || event->kind == TRACE_LINKS_CHANGED)
+        add_affected(&out, line->others & ~peer_bit(0));
+    if (line->is_split_vote) put_split_vote(&out, event->term, model->cluster.peers);
+    uint32_t reports = peer_count(line->peers) * peer_count(line->others);
+    name_others(&out, line->others);
+    explain_election(&out, &model->feed, event);
+    if (how != NULL) put_failure(&out, how);
+    if (death != NULL) out_add(&out, "; %s", death);
+    /* in routine events, the indexes already show how much has happened */
+    if (line->count > reports && !feed_is_routine(event->kind))
+        out_add(&out, ", %" PRIu64 " times", line->count);
+    add_commands(&out, event, model);
+    sentence->time_ns = event->time_ns;
+    sentence->kind = event->kind;
+    sentence->peers = line->peers;
+    sentence->ink = line->is_fault_step ? INK_FAULT : ink_of_event(line->event.kind);
+}
+
+/* Combine the routine events of a busy cluster into one sentence. They are at the end of `lines`.
+ * Return the number of combined lines, or 0 if there are so few events that each can be shown. */
+static uint32_t combine_routine(struct sentence *sentence, const struct feed_line *lines,
+                                uint32_t count, const struct entry_texts *texts)
+{
+    const struct trace_event *proposed = NULL;
+    char commands[SENTENCE_MAX / 2];
+    uint64_t events = 0, appended = 0, committed = 0;
+    uint32_t combined = 0;
+    sentence->peers = 0;
+    for (; combined < count && feed_is_routine(lines[count - 1 - combined].event.kind);
+         combined++) {
+        const struct feed_line *line = &lines[count - 1 - combined];
+        if (trace_topic(line->event.kind) == TOPIC_COMMIT)
+            committed = MAX_OF(committed, line->event.index);
+        else appended = MAX_OF(appended, line->event.last_index);
+        if (line->event.kind == TRACE_PROPOSED) proposed = &line->event;
+        events += line->count;
+        sentence->peers |= line->peers;
+        if (combined == 0) sentence->time_ns = line->event.time_ns;
+        if (combined == 0) sentence->kind = line->event.kind;
+    }
+    if (events < BUSY) return 0;
+    bool is_listed =
+        proposed != NULL && entries_list_proposed(texts, proposed, commands, sizeof(commands));
+    snprintf(sentence->text, sizeof(sentence->text), "%s up to %" PRIu64 "%s%s",
+             committed > 0 ? "commits entries" : "appends entries",
+             committed > 0 ? committed : appended, is_listed ? ": " : "",
+             is_listed ? commands : "");
+    if (peer_count(sentence->peers) > 1)
+        trace_text_make_plural(sentence->text, sizeof(sentence->text));
+    sentence->ink = INK_QUIET;
+    return combined;
+}
+
+/* Change "becomes candidate in term 6 after 158 ms without a leader" to "times out, becomes
+ * candidate in term 6". */
+static void shorten_timeout(char *text)
+{
+    char brief[SENTENCE_MAX];
+    const char *after = strstr(text, " after ");
+    if (after == NULL) return;
+    int length = snprintf(brief, sizeof(brief), "time%s out, %.*s",
+                          strncmp(text, "becomes ", 8) == 0 ? "s" : "", (int)(after - text), text);
+    if (length < (int)strlen(text)) memcpy(text, brief, (size_t)length + 1);
+}
+
+/* Omit details of a plan's step or failure, but keep the first phrase after the line number. */
+static void shorten_plan_line(char *text, size_t width)
+{
+    char *rest = strstr(text, ": ");
+    if (rest == NULL || rest + 2 - text >= (ptrdiff_t)width) return;
+    text_shorten(rest + 2, width - (size_t)(rest + 2 - text));
+}
+
+/* Omit details until the text fits in one row, if possible. Most details are at the end. */
+static void shorten(char *text, uint32_t kind, size_t width)
+{
+    char *colon = strstr(text, ": "), *source = strstr(text, " from ");
+    if (strlen(text) <= width) return;
+    if (kind == TRACE_PROPOSED) { /* keep the command, but omit a long list of commands */
+        if (source != NULL && colon > source) memmove(source, colon, strlen(colon) + 1);
+        colon = strstr(text, ": ");
+        if (strlen(text) > width && colon != NULL && strstr(colon, ", ") != NULL) *colon = '\0';
+        return;
+    }
+    if (kind == TRACE_PLAN_STEP) shorten_plan_line(text, width);
+    else text_shorten(text, width);
+    if (kind == TRACE_BECAME_CANDIDATE && strlen(text) > width) shorten_timeout(text);
+}
+
+/* Shorten the text to one row. Use a second row if the reason for rejecting a vote request needs
+ * it. */
+static void shorten_sentence(struct sentence *sentence, uint32_t kind, size_t width)
+{
+    char full[SENTENCE_MAX];
+    snprintf(full, sizeof(full), "%s", sentence->text);
+    shorten(sentence->text, kind, width);
+    if (trace_topic(kind) != TOPIC_VOTE || !feed_is_setback(kind)) return;
+    if (strstr(full, ": ") == NULL || strstr(sentence->text, ": ") != NULL) return;
+    snprintf(sentence->text, sizeof(sentence->text), "%s", full);
+    shorten(sentence->text, kind, 2 * width);
+}
+
+/* Draw an event. If its time is that of the event above it, omit the time. */
+static void paint_sentence(const struct area *area, int y, const struct sentence *sentence,
+                           bool same_time, const struct model *model, size_t width)
+{
+    char text[32];
+    int x = TIME_WIDTH + 1;
+    if (!same_time) put_text(area, y, 1, INK_QUIET, "%s", text_time(sentence->time_ns, text));
+    put_text(area, y, x, sentence->ink, "%*s", ACTORS_WIDTH,
+             text_actors(sentence->kind, sentence->peers, model->cluster.peers, text));
+    x += ACTORS_WIDTH + 1;
+    int length;
+    for (const char *rest = sentence->text; *rest != '\0'; y++) {
+        const char *row = text_row(&rest, width, &length);
+        put_text(area, y, x, sentence->ink, "%.*s", length, row);
+    }
+}
+
+/* Return true if the sentence contains the filter, ignoring case. */
+static bool contains(const struct sentence *sentence, const struct feed_line *line,
+                     const wchar_t *filter, uint32_t peers)
+{
+    char all[SENTENCE_MAX + 64], selves[32];
+    int length = snprintf(all, sizeof(all), "%s %s %s",
+                          text_actors(line->event.kind, line->peers, peers, selves), sentence->text,
+                          topic_name(trace_topic(line->event.kind)));
+    size_t wanted = wcslen(filter);
+    for (size_t at = 0; at + wanted <= (size_t)length; at++) {
+        size_t i = 0;
+        while (i < wanted &&
+               towlower((wint_t)filter[i]) == (wint_t)tolower((unsigned char)all[at + i]))
+            i++;
+        if (i == wanted) return true;
+    }
+    return false;
+}
+
+/* Return true if this kind of event may be hidden to make room for others. Client writes stay
+ * visible because they explain the entries in the logs; the feed combines many writes into one
+ * line. */
+static bool can_be_left_out(uint32_t kind)
+{
+    return feed_is_frequent(kind) && kind != TRACE_PROPOSED;
+}
+
+/* Return how many rows frequent events may use: the rows that other events leave free, but at least
+ * a quarter of all rows. The rest is enough for the other events of an election. If there is a
+ * filter, frequent events may use all rows. */
+static int room_for_frequent(const struct model *model, const struct view *view, int rows)
+{
+    int others = 0;
+    if (view->hide_routine) return 0;
+    if (view->filter[0] != L'\0') return rows;
+    for (uint32_t i = 0; i < model->feed.count; i++)
+        others += !can_be_left_out(model->feed.lines[i].event.kind);
+    return MAX_OF(rows - others, rows / 4);
+}
+
+/* Return true if this kind of event can change the state of the whole cluster. */
+static bool is_major(uint32_t kind)
+{
+    return feed_is_milestone(kind) || kind == TRACE_BECAME_CANDIDATE ||
+           kind == TRACE_VOTE_REJECTION_RECEIVED || kind == TRACE_TRUNCATED;
+}
+
+/* Return true if this kind of event should stay visible after a plan has failed. Without a leader,
+ * there can be so many candidates that they would push out the fault that caused them. */
+static bool explains_failure(uint32_t kind)
+{
+    return (is_major(kind) && kind != TRACE_LEADER_KNOWN && kind != TRACE_BECAME_CANDIDATE) ||
+           kind == TRACE_PROPOSED;
+}
+
+/* Return how many rows minor events may use. If a plan has just failed, leave room for the faults
+ * that led to the failure. After a safety violation, do so only in small panes, because votes often
+ * explain it. */
+static int room_for_minor(const struct model *model, const struct view *view, int rows)
+{
+    const struct feed *feed = &model->feed;
+    int major = 0;
+    uint32_t last = feed->count > 0 ? feed->lines[feed->count - 1].event.kind : TRACE_KIND_COUNT;
+    if (last != TRACE_PLAN_FAILED && (last != TRACE_UNSAFE || rows >= ROOMY_ROWS)) return rows;
+    if (view->filter[0] != L'\0') return rows;
+    for (uint32_t i = 0; i < feed->count; i++) major += explains_failure(feed->lines[i].event.kind);
+    return MAX_OF(rows - 2 * major, rows / 5); /* most major events need two rows */
+}
+
+void paint_events(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct sentence sentences[256];
+    int indent = TIME_WIDTH + 1 + ACTORS_WIDTH + 1, rows = 0, count = 0;
+    int frequent_rows = room_for_frequent(model, view, area->rows);
+    int minor_rows = room_for_minor(model, view, area->rows);
+    if (area->rows <= 0 || area->columns < indent + 8) return;
+    size_t width = (size_t)(area->columns - indent);
+    bool is_brief = !view->zoom || area->rows < ROOMY_ROWS;
+    uint32_t skip = view->pane_back, combined;
+    int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* the rows that each kind of event uses */
+    for (uint32_t i = model->feed.count;
+         i > 0 && rows < area->rows && count < (int)COUNT(sentences); i -= combined) {
+        struct sentence *sentence = &sentences[count];
+        const struct feed_line *line = &model->feed.lines[i - 1];
+        bool frequent = can_be_left_out(line->event.kind), filtered = view->filter[0] != L'\0';
+        combined = 1;
+        bool minor = !explains_failure(line->event.kind);
+        if ((frequent && frequent_rows <= 0) || (minor && minor_rows <= 0)) continue;
+        /* An isolated peer becomes a candidate again and again. Keep the fault that isolated it. */
+        int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
+        if (!filtered && !feed_is_milestone(line->event.kind) && *same_kind > area->rows / 2)
+            continue;
+        uint32_t routine =
+            filtered ? 0 : combine_routine(sentence, model->feed.lines, i, model->texts);
+        if (routine > 0) combined = routine;
+        else make_sentence(sentence, line, model);
+        if (filtered && !contains(sentence, line, view->filter, model->cluster.peers)) continue;
+        if (skip > 0 && skip-- > 0) continue;
+        if (is_brief && sentence->ink != INK_BAD)
+            shorten_sentence(sentence, line->event.kind, width);
+        sentence->rows = rows_of(sentence->text, width);
+        rows += sentence->rows;
+        *same_kind += sentence->rows;
+        if (frequent) frequent_rows -= sentence->rows;
+        if (minor) minor_rows -= sentence->rows;
+        count++;
+    }
+    if (count == 0 && view->filter[0] != L'\0')
+        put_text(area, 0, 1, INK_QUIET, "no event matches /%ls", view->filter);
+    /* omit the oldest event if only its last rows fit */
+    if (rows > area->rows && count > 1) rows -= sentences[--count].rows;
+    int y = MIN_OF(area->rows - rows, 0);
+    for (int i = count - 1; i >= 0; i--) {
+        bool same_time = i + 1 < count &&
+                         sentences[i].time_ns / NS_PER_MS == sentences[i + 1].time_ns / NS_PER_MS;
+        paint_sentence(area, y, &sentences[i], same_time && y > 0, model, width);
+        y += sentences[i].rows;
+    }
+}
+
+/* Return the newest fault, candidate, split vote, leader change or deleted entry. If there is none,
+ * return the newest event, or NULL. But if safety was violated, return the violation, because the
+ * events after it only report that the peers are paused. */
+static const struct feed_line *latest(const struct feed *feed)
+{
+    const struct feed_line *found = NULL;
+    for (uint32_t i = feed->count; i > 0; i--) {
+        uint32_t kind = feed->lines[i - 1].event.kind;
+        bool minor = kind == TRACE_LEADER_KNOWN || kind == TRACE_CLOCK_RATE ||
+                     (kind == TRACE_PLAN_STEP && !feed->lines[i - 1].is_fault_step);
+        if (kind == TRACE_UNSAFE) return &feed->lines[i - 1];
+        if (found == NULL && is_major(kind) && !minor) found = &feed->lines[i - 1];
+    }
+    return found != NULL || feed->count == 0 ? found : &feed->lines[feed->count - 1];
+}
+
+/* Return the newest write, its commit or a snapshot, if that follows `line`. Otherwise, return
+ * `line`. In lessons, these events are rare enough to be important. */
+static const struct feed_line *latest_in_lesson(const struct feed *feed,
+                                                const struct feed_line *line)
+{
+    if (line == NULL || line->event.kind == TRACE_UNSAFE) return line;
+    for (const struct feed_line *later = line; later < feed->lines + feed->count; later++) {
+        uint32_t kind = later->event.kind;
+        if (kind == TRACE_PROPOSED || kind == TRACE_SNAPSHOT_TAKEN ||
+            kind == TRACE_SNAPSHOT_INSTALLED ||
+            (kind == TRACE_COMMITTED && line->event.kind == TRACE_PROPOSED))
+            line = later;
+    }
+    return line;
+}
+
+/* Write "peer 2", "peers 3-5" or "plan". */
+static int put_actors(const struct area *area, int x, const struct sentence *sentence,
+                      const struct model *model)
+{
+    char text[32];
+    uint32_t count = peer_count(sentence->peers);
+    const char *all = text_actors(sentence->kind, sentence->peers, model->cluster.peers, text);
+    if (sentence->peers == peer_bit(0)) return put_text(area, 0, x, INK_PLAIN, "%s", all);
+    return put_text(area, 0, x, INK_PLAIN, "peer%s %s", count > 1 ? "s" : "", all);
+}
+
+/* Return true if an event's description needs a subject. Commands and failures do not. */
+static bool has_subject(const struct trace_event *event)
+{
+    return event->self != 0 ? event->kind != TRACE_HELD : event->kind == TRACE_PLAN_STEP;
+}
+
+void paint_latest(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct feed_line recorded = { .others = peer_bit(0), .count = 1 };
+    const struct feed_line *line = latest(&model->feed);
+    struct sentence sentence;
+    char text[32];
+    if (strip_is_active(view)) line = latest_in_lesson(&model->feed, line);
+    /* During playback and between two events, keep showing the last important event. */
+    if (view->past && !view->playback.on && view->playback.time_ns == 0 &&
+        recording_event(model->recording, view->at, &recorded.event)) {
+        if (recorded.event.self <= PEER_MAX) recorded.peers = peer_bit(recorded.event.self);
+        if (recorded.event.other <= PEER_MAX) recorded.others = peer_bit(recorded.event.other);
+        line = &recorded;
+    }
+    if (line == NULL) return;
+    make_sentence(&sentence, line, model);
+    int x = put_text(area, 0, 1, INK_TITLE, line == &recorded ? "event" : "latest event") + 1;
+    if (line == &recorded)
+        x = put_text(area, 0, x, INK_TITLE, "%" PRIu64 " of %" PRIu64, view->at,
+                     recording_end(model->recording) - 1) +
+            1;
+    x = put_text(area, 0, x, INK_QUIET, "%s", text_time(sentence.time_ns, text)) + 1;
+    if (has_subject(&line->event)) x = put_actors(area, x, &sentence, model) + 1;
+    if (sentence.ink != INK_BAD)
+        shorten(sentence.text, line->event.kind, (size_t)(area->columns - x));
+    else if (area->rows > 1) { /* for a failure, show the whole reason */
+        const char *rest = sentence.text;
+        char *rule = strstr(sentence.text, ". The rule: ");
+        if (rule != NULL && rows_of(rest, (size_t)(area->columns - x)) > area->rows) *rule = '\0';
+        for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
+            const char *row = text_row(&rest, (size_t)(area->columns - x), &length);
+            put_text(area, y, x, sentence.ink, "%.*s", length, row);
+        }
+        return;
+    }
+    if (line->event.kind == TRACE_PLAN_FAILED)
+        shorten_plan_line(sentence.text, (size_t)(area->columns - x));
+    if (put_text(area, 0, x, sentence.ink, "%s", sentence.text) > area->columns)
+        put_glyph(area, 0, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+}

@@ -1,0 +1,47 @@
+/* viz/paint/faults_pane.c - the faults pane: a slider for each fault that has a strength. */
+#include "viz/view/sliders.h"
+
+#include "viz/paint/paint.h"
+
+enum { TITLE = 3, VALUE = 14, BAR = 21, STEP = 2, STEPS = 11, TARGET = BAR + STEP * STEPS + 2 };
+
+/* Draw a slider's scale. A click on a step selects that value. */
+static void paint_bar(const struct area *area, int y, enum slider slider, uint32_t at)
+{
+    uint32_t rest = slider_zero(slider);
+    for (uint32_t i = 0; i < slider_steps(slider); i++) {
+        /* mark the steps between no fault and the current value */
+        bool on = i >= MIN_OF(rest, at) && i < MAX_OF(rest, at);
+        enum ink ink = on ? INK_FAULT : INK_QUIET;
+        int x = BAR + STEP * (int)i;
+        put_glyph(area, y, x, i == at ? INK_STRONG : ink,
+                  i == at ? GLYPH_SLIDER
+                  : on    ? GLYPH_TIMER
+                          : GLYPH_TIMER_GONE);
+        if (i + 1 < slider_steps(slider))
+            put_glyph(area, y, x + 1, ink, on ? GLYPH_TIMER : GLYPH_TIMER_GONE);
+        put_hit(area, y, x, 1, STEP, (struct hit){ HIT_SLIDER, slider, i });
+    }
+}
+
+static void paint_slider(const struct area *area, int y, enum slider slider,
+                         const struct model *model, const struct view *view)
+{
+    char target[128];
+    bool exact, selected = slider == view->slider;
+    uint32_t at = slider_step(slider, model, view, &exact);
+    enum ink ink = at == slider_zero(slider) && exact ? INK_QUIET : INK_FAULT;
+    if (selected) put_glyph(area, y, 1, INK_SELECTED, GLYPH_SELECTED);
+    put_hit(area, y, 0, 1, BAR, (struct hit){ HIT_SLIDER, slider, slider_steps(slider) });
+    put_text(area, y, TITLE, selected ? INK_SELECTED : INK_PLAIN, "%s", slider_title(slider));
+    put_text(area, y, VALUE, ink, "%s%s", exact ? "" : "~", slider_value_text(slider, at));
+    paint_bar(area, y, slider, at);
+    slider_target(slider, view, target, sizeof(target));
+    put_text(area, y, TARGET, INK_QUIET, "%s", target);
+}
+
+void paint_faults(const struct area *area, const struct model *model, const struct view *view)
+{
+    for (unsigned i = 0; i < SLIDER_COUNT; i++)
+        paint_slider(area, (int)i, (enum slider)i, model, view);
+}

@@ -1,0 +1,260 @@
+/* viz/paint/frame.c - the layout: the rows and columns of each part of a frame. */
+#include "viz/paint/panes.h"
+
+#include <string.h>
+
+enum {
+    PANE_MIN = 6,     /* minimum height of the selected pane, with its title */
+    ROOMY_ROWS = 34,  /* screens with at least this many rows have empty rows between their parts */
+    GRID_MIN = 24,    /* minimum width of the log next to the table of peers */
+    ROOMY_TABS = 112, /* screens with at least this many columns show the key of each pane */
+    LIST_ROWS = 9,    /* minimum rows of the events and of the log, with their titles */
+    RING_ROWS = 13,   /* minimum size of the cluster picture with its title */
+    RING_COLUMNS = 56,
+};
+
+/* Place the table of peers with their logs next to it, and the latest event below. If not all peers
+ * fit, show those around the selected one. Return the first free row. */
+static int place_peers(struct layout *layout, const struct area *all, const struct model *model,
+                       const struct view *view)
+{
+    int roomy = all->rows >= ROOMY_ROWS, y = 2;
+    int most = all->rows - y - 2 - MAX_OF(PANE_MIN, all->rows / 4);
+    layout->visible = (uint32_t)MIN_OF((int)model->cluster.peers, most);
+    layout->top = first_visible(view->selected, layout->visible, model->cluster.peers);
+    int rows = 1 + (int)layout->visible;
+    int table = peers_columns(all->columns - MAX_OF(GRID_MIN, all->columns / 3));
+    layout->log_title = area_part(all, 1, table, roomy, all->columns - table);
+    layout->legend = area_part(all, roomy ? y + rows : 1, 0, 1, all->columns);
+    layout->peers = area_part(all, y, 0, rows, table);
+    layout->log = area_part(all, y, table, rows, all->columns - table);
+    y += rows + roomy;
+    layout->latest = area_part(all, y, 0, 1 + roomy, all->columns);
+    return y + 1 + roomy;
+}
+
+/* Return the maximum number of rows that a pane can use, or 0 if there is no limit. */
+static int rows_needed(const struct model *model, const struct view *view)
+{
+    int peers = (int)model->cluster.peers;
+    if (view->pane == PANE_LINKS) return peers + (view->link_to != 0 ? 11 : 4);
+    return pane_rows[view->pane].rows;
+}
+
+/* If the selected pane leaves at least `least` rows free, show another one below it. */
+static void place_below(struct layout *layout, enum pane pane, int needed, int least)
+{
+    struct area *own = &layout->pane;
+    if (needed == 0 || own->rows < needed + least || layout->beside_count == SIDE_PANES) return;
+    layout->beside[layout->beside_count++] =
+        (struct beside){ pane, area_part(own, needed, 0, own->rows - needed, own->columns) };
+    own->rows = needed;
+}
+
+/* Place as many other panes as possible below each other in `room`, the most important first. The
+ * first one also gets the rows that are left. Return true if one of them is the log. */
+static bool stack_panes(struct layout *layout, struct area room, const struct model *model,
+                        const struct view *view)
+{
+    const int links = (int)model->cluster.peers + 4;
+    const bool has_link = view->link_to != 0;
+    const struct {
+        enum pane pane;
+        int rows;
+        bool is_wanted;
+    } others[] = {
+        { PANE_CLUSTER, RING_ROWS, true },
+        { PANE_LINKS, links, has_link },
+        { PANE_EVENTS, LIST_ROWS, !has_link },
+        { PANE_LOG, LIST_ROWS, true },
+        { PANE_LINKS, links, !has_link && room.rows > 3 * LIST_ROWS },
+    };
+    int rows = room.rows;
+    bool has_log = false;
+    for (size_t i = 0; i < COUNT(others); i++) {
+        if (!others[i].is_wanted || others[i].pane == view->pane || others[i].rows > rows) continue;
+        room.rows = others[i].rows;
+        layout->beside[layout->beside_count++] = (struct beside){ others[i].pane, room };
+        rows -= room.rows;
+        has_log = has_log || others[i].pane == PANE_LOG;
+    }
+    layout->beside[0].area.rows += rows;
+    for (uint32_t i = 1; i < layout->beside_count; i++)
+        layout->beside[i].area.y = layout->beside[i - 1].area.y + layout->beside[i - 1].area.rows;
+    return has_log;
+}
+
+/* Place more panes next to the selected one, or below it if the screen is narrow. */
+static void place_more_panes(struct layout *layout, const struct model *model,
+                             const struct view *view)
+{
+    struct area *pane = &layout->pane;
+    int own = pane_rows[view->pane].columns;
+    if (view->pane == PANE_CLUSTER) own = MAX_OF(own, cluster_columns(model->cluster.peers));
+    int spare = pane->columns - own;
+    int columns = MAX_OF(RING_COLUMNS, MIN_OF(spare - 1, pane->columns / 2 + 2));
+    if (spare < columns) {
+        if (view->pane != PANE_CLUSTER)
+            place_below(layout, PANE_CLUSTER, rows_needed(model, view), RING_ROWS);
+        else if (pane->rows >= RING_ROWS + LIST_ROWS)
+            place_below(layout, PANE_EVENTS, pane->rows - LIST_ROWS, LIST_ROWS);
+        return;
+    }
+    if (pane->rows < MAX_OF(LIST_ROWS, pane_rows[view->pane].rows)) return;
+    struct area room = area_part(pane, 0, pane->columns - columns, pane->rows, columns);
+    pane->columns -= columns + 1;
+    if (!stack_panes(layout, room, model, view) && view->pane != PANE_LOG)
+        place_below(layout, PANE_LOG, rows_needed(model, view), LIST_ROWS);
+}
+
+/* Place the keys, the user's writes, the timeline and the lesson, from the last row upwards. Return
+ * the first row that they use. */
+static int place_bottom(struct layout *layout, const struct area *all, const struct view *view)
+{
+    int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
+    int roomy = all->rows >= ROOMY_ROWS && !view->large;
+    layout->bottom = area_part(all, y, 0, 1, columns);
+    y -= roomy;
+    layout->actions = area_part(all, y, 0, roomy, columns);
+    /* Writes share their rows with the timeline, so that no pane moves when they appear. */
+    int shared = roomy + (view->large || view->help || strip > 0 ? 1 : 2);
+    int writes = MIN_OF(writes_rows(view), MAX_OF(shared - 1, 1));
+    layout->writes = area_part(all, y - writes, 0, writes, columns);
+    y -= shared;
+    layout->timeline = area_part(all, y, 0, shared - writes, columns);
+    layout->strip = area_part(all, y - strip, 0, strip, columns);
+    return y - strip;
+}
+
+struct layout layout_of(const struct area *all, const struct model *model, const struct view *view)
+{
+    struct layout layout = { .top = 1, .header = area_part(all, 0, 0, 1, all->columns) };
+    int end = place_bottom(&layout, all, view);
+    struct area above = area_part(all, 0, 0, end, all->columns);
+    bool has_peers = !view->zoom && !view->large;
+    int y = has_peers ? place_peers(&layout, &above, model, view) : 1;
+    layout.tabs = area_part(all, y, 0, !view->large && !view->help, all->columns);
+    y += layout.tabs.rows;
+    layout.pane = area_part(all, y, 0, end - y, all->columns);
+    if (has_peers && !view->help) place_more_panes(&layout, model, view);
+    return layout;
+}
+
+/* Return the number of messages that the user has to deliver. All others arrive after their
+ * delay. */
+static uint32_t count_waiting(const struct model *model)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < model->held_count; i++)
+        count += model->cluster.clock.rate_ppm == 0 || model->held[i].deliver_at_ns == TIME_NEVER;
+    return count;
+}
+
+/* Draw the names of all panes. */
+static void paint_tabs(const struct area *area, const struct model *model, const struct view *view)
+{
+    uint32_t waiting = count_waiting(model);
+    bool has_keys = area->columns >= ROOMY_TABS;
+    put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
+    int x = has_keys ? 0 : put_text(area, 0, 1, INK_BAR_STRONG, "tab ");
+    for (unsigned i = 0; i < PANE_COUNT; i++) {
+        int begin = x;
+        if (has_keys) x = put_text(area, 0, x, INK_BAR_STRONG, " F%u", pane_rows[i].function_key);
+        x = put_text(area, 0, x, INK_BAR_QUIET, " %s ", pane_titles[i]);
+        if (i == PANE_PENDING && waiting > 0)
+            x = put_text(area, 0, x, INK_BAR_WARN, "%u ", waiting);
+        if (i == PANE_PEER) x = put_text(area, 0, x, INK_BAR_QUIET, "%u ", view->selected);
+        if (i == view->pane) put_colors(area, 0, begin, x - begin, INK_TAB);
+        put_hit(area, 0, begin, 1, x - begin, (struct hit){ HIT_PANE, i, 0 });
+        x += has_keys;
+    }
+}
+
+/* Starting at column x, describe the events that the events pane does not show. Return false if it
+ * shows all of them. */
+static bool put_hidden_events(const struct area *area, int x, const struct model *model,
+                              const struct view *view)
+{
+    char count[32];
+    int begin = x;
+    if (view->filter[0] != L'\0') {
+        x = put_wide(area, 0, put_text(area, 0, x, INK_SELECTED, " /"), INK_SELECTED, view->filter);
+        x = put_text(area, 0, x, INK_SELECTED, " ");
+    }
+    if (view->hide_routine) x = put_text(area, 0, x, INK_QUIET, " routine hidden (f) ");
+    if (view->pane == PANE_EVENTS && view->pane_back > 0)
+        x = put_text(area, 0, x, INK_WARN, " %u newer ", view->pane_back);
+    if (model->skipped > 0)
+        x = put_text(area, 0, x, INK_QUIET, " %s events skipped ",
+                     text_count(model->skipped, count));
+    return x > begin;
+}
+
+/* Draw a pane other than the selected one, with its title and a line on its left. */
+static void paint_side_pane(const struct beside *beside, const struct model *model,
+                            const struct view *view)
+{
+    const struct area *area = &beside->area;
+    struct area body = area_part(area, 1, 0, area->rows - 1, area->columns);
+    struct area divider = area_part(area, 0, -1, area->x > 0 ? area->rows : 0, 1);
+    for (int y = 0; y < divider.rows; y++)
+        put_glyph(&divider, y, 0, INK_FAINT, y == 0 ? GLYPH_DIVIDER_RULE : GLYPH_DIVIDER);
+    int x = put_title(area, pane_titles[beside->pane]);
+    if (beside->pane == PANE_EVENTS) put_hidden_events(area, x, model, view);
+    put_hit(area, 0, 1, 1, area->columns, (struct hit){ HIT_PANE, beside->pane, 0 });
+    pane_rows[beside->pane].paint(&body, model, view);
+}
+
+static void paint_panes(const struct layout *layout, const struct model *model,
+                        const struct view *view)
+{
+    const struct area *pane = &layout->pane;
+    int y = view->pane == PANE_EVENTS && put_hidden_events(pane, 0, model, view);
+    struct area body = area_part(pane, y, 0, pane->rows - y, pane->columns);
+    paint_tabs(&layout->tabs, model, view);
+    pane_rows[view->pane].paint(&body, model, view);
+    for (uint32_t i = 0; i < layout->beside_count; i++)
+        paint_side_pane(&layout->beside[i], model, view);
+}
+
+static void paint_too_small(const struct area *all)
+{
+    char text[80];
+    int length = snprintf(text, sizeof(text), "screen too small: %dx%d (needs %dx%d)", all->columns,
+                          all->rows, VIEW_COLUMNS_MIN, VIEW_ROWS_MIN);
+    put_text(all, all->rows / 2, MAX_OF((all->columns - length) / 2, 0), INK_STRONG, "%s", text);
+}
+
+void paint_frame(WINDOW *window, const struct model *model, const struct view *view,
+                 struct hits *hits)
+{
+    struct area all = { .window = window, .theme = &view->theme, .hits = hits };
+    getmaxyx(window, all.rows, all.columns);
+    werase(window);
+    if (hits != NULL) hits->count = 0;
+    if (all.rows < VIEW_ROWS_MIN || all.columns < VIEW_COLUMNS_MIN) {
+        paint_too_small(&all);
+        return;
+    }
+    struct layout layout = layout_of(&all, model, view);
+    paint_header(&layout.header, model, view);
+    if (view->help && view->help_top > 0) {
+        all.y++;
+        all.rows -= 2 + layout.actions.rows;
+        paint_help(&all, view);
+    } else {
+        paint_timeline(&layout.timeline, model, view);
+        if (view->large) paint_large(&layout.pane, model, view);
+        else if (!view->zoom) {
+            layout.marks_changes = paint_peers(&layout, model, view);
+            paint_log_grid(&layout, model, view);
+            paint_latest(&layout.latest, model, view);
+        }
+        if (!view->help && !view->large) paint_panes(&layout, model, view);
+        paint_strip(&layout.strip, view);
+        paint_writes(&layout.writes, view);
+    }
+    paint_keys(&layout, model, view);
+    paint_prompt(&layout, model, view);
+    if (view->help && view->help_top == 0) paint_first_help(&layout, model, view);
+}

@@ -1,0 +1,131 @@
+/* viz/paint/header.c - the first line: the state of the cluster, its safety and its clock. */
+#include "viz/model/summary.h"
+#include "viz/paint/paint.h"
+#include "viz/view/playback.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+/* A field of the header. If there is not enough room, the fields with the highest ranks are
+ * omitted. Safety has rank 0 and is always shown. */
+struct header_field {
+    int rank;
+    enum ink ink;
+    char text[SUMMARY_BYTES];
+};
+enum { FIELDS_MAX = SUMMARY_SENTENCES + 6, FIELD_GAP = 3, RANK_MAX = 12 };
+struct header {
+    /* number of fields; the first `sentences` fields are on the left, and all others on the
+     * right */
+    size_t count, sentences;
+    struct header_field field[FIELDS_MAX];
+};
+
+static void __attribute__((format(printf, 4, 5)))
+add(struct header *header, int rank, enum ink ink, const char *format, ...)
+{
+    CHECK(header->count < FIELDS_MAX);
+    struct header_field *field = &header->field[header->count++];
+    va_list arguments;
+    field->rank = rank;
+    field->ink = ink;
+    va_start(arguments, format);
+    vsnprintf(field->text, sizeof(field->text), format, arguments);
+    va_end(arguments);
+}
+
+/* Add the state of the cluster in sentences. */
+static void add_summary(struct header *header, const struct cluster_state *cluster)
+{
+    struct summary summary;
+    summary_write(cluster, &summary);
+    for (uint32_t i = 0; i < summary.count; i++)
+        add(header, i == 0 ? 1 : 3 + (int)i,
+            i > 0                  ? INK_BAR
+            : cluster->leader != 0 ? INK_BAR_STRONG
+                                   : INK_BAR_WARN,
+            "%s", summary.sentence[i]);
+    header->sentences = summary.count;
+}
+
+/* Add the speed of the clock, or of playback. */
+static void add_speed(struct header *header, const struct model *model, const struct view *view)
+{
+    double rate = (double)view->playback.rate_ppm / PPM;
+    double slowly = (double)playback_slow_rate(&view->playback) / PPM;
+    if (view->past && view->playback.on && slowly < 0.001)
+        add(header, 2, INK_BAR_WARN, "playing <0.001..%gx", rate);
+    else if (view->past && view->playback.on && view->playback.slow_ppm < PPM)
+        add(header, 2, INK_BAR_WARN, "playing %.1g..%gx", slowly, rate);
+    else if (view->past && view->playback.on) add(header, 2, INK_BAR_WARN, "playing %gx", rate);
+    else if (view->past) add(header, 2, INK_BAR_WARN, "%s", view->replay ? "recorded" : "PAST");
+    else if (model->cluster.page.holding != 0)
+        add(header, 2, INK_BAR_WARN, "%s",
+            model->cluster.clock.rate_ppm == 0 ? "manual mode" : "messages held");
+    else if (model->cluster.clock.rate_ppm == 0) add(header, 2, INK_BAR_WARN, "clock stopped");
+    else if (model->cluster.clock.rate_ppm != PPM)
+        add(header, 3, INK_BAR, "clock %gx", (double)model->cluster.clock.rate_ppm / PPM);
+}
+
+static void add_safety(struct header *header, const struct cluster_page *cluster_page)
+{
+    char count[32];
+    int name = (int)strcspn(cluster_page->first_violation, ":");
+    if (cluster_page->violations > 0)
+        add(header, 0, INK_BAR_BAD, " UNSAFE: %.*s ", name > 0 ? name : 32,
+            name > 0 ? cluster_page->first_violation : text_count(cluster_page->violations, count));
+    else if (cluster_page->missed > 0)
+        add(header, 0, INK_BAR_WARN, "unverified: %s missed",
+            text_count(cluster_page->missed, count));
+    else add(header, 0, INK_BAR_GOOD, "safe");
+}
+
+/* Keep the fields that fit, by rank. Return the width of the fields on the right. */
+static int fit(struct header *header, int columns)
+{
+    bool kept[FIELDS_MAX] = { false };
+    int used = 1, right = 0;
+    size_t count = 0, sentences = 0;
+    for (int rank = 0; rank <= RANK_MAX; rank++)
+        for (size_t i = 0; i < header->count; i++) {
+            int width =
+                (int)strlen(header->field[i].text) + (i < header->sentences ? 1 : FIELD_GAP);
+            if (header->field[i].rank != rank || (rank > 0 && used + width > columns)) continue;
+            kept[i] = true;
+            used += width;
+        }
+    for (size_t i = 0; i < header->count; i++) {
+        if (!kept[i]) continue;
+        if (i < header->sentences) sentences++;
+        else right += (int)strlen(header->field[i].text) + FIELD_GAP;
+        header->field[count++] = header->field[i];
+    }
+    header->count = count;
+    header->sentences = sentences;
+    return right;
+}
+
+void paint_header(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct header header = { 0 };
+    char text[32];
+    put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
+    add_summary(&header, &model->cluster);
+    if (strcmp(model->cluster.name, "main") != 0)
+        add(&header, 12, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
+    if (model->cluster.bug[0] != '\0') add(&header, 2, INK_BAR_WARN, "bug %s", model->cluster.bug);
+    if (model->commits_per_s >= 2)
+        add(&header, 11, INK_BAR_QUIET, "%s commits/s",
+            text_count((uint64_t)(model->commits_per_s + 0.5), text));
+    add_speed(&header, model, view);
+    add_safety(&header, &model->cluster.page);
+    /* In a recording, the time must stay visible. */
+    add(&header, view->past ? 0 : 10, INK_BAR_QUIET, "%s", text_time(model->cluster.time_ns, text));
+    int right = area->columns - fit(&header, area->columns), x = 1;
+    for (size_t i = 0; i < header.count; i++) {
+        if (i == header.sentences) x = right + FIELD_GAP - 1;
+        else if (i > header.sentences) x = put_glyph(area, 0, x, INK_BAR_QUIET, GLYPH_DOT) + 1;
+        x = put_text(area, 0, x, header.field[i].ink, "%s", header.field[i].text) + 1;
+    }
+}

@@ -1,0 +1,153 @@
+/* viz/paint/help.c - the help page, generated from the tables of keys, commands and glyphs. */
+#include "viz/view/key_table.h"
+
+#include "viz/paint/panes.h"
+
+#include "fault/command.h"
+
+#include <string.h>
+
+enum { KEY = 2, TEXT = 13, WORD = 5, HELP = 17 }; /* columns */
+
+/* ---- the first page explains the screen ---- */
+
+/* Draw the number of an explanation at the left edge of a part of the screen. */
+static void put_callout(const struct area *part, int number)
+{
+    put_text(part, 0, 0, INK_CURSOR, "%d", number);
+}
+
+static void explain(const struct area *area, int *y, int x, const char *key, const char *text)
+{
+    put_text(area, *y, KEY, INK_KEY, "%s", key);
+    put_text(area, (*y)++, x, INK_PLAIN, "%s", text);
+}
+
+enum { TRIES = 5, ROOMY_ROWS = 18 };
+
+void paint_first_help(const struct layout *layout, const struct model *model,
+                      const struct view *view)
+{
+    /* a cluster of three peers needs a different hint, because the old leader's vote would decide
+     * the election */
+    const char *split =
+        model->cluster.peers == 3
+            ? "Split the vote: press g, space and K, type \"timeout all\", press space."
+            : "Split the vote: type \"timeout all\". All followers ask for votes at once.";
+    const struct {
+        const char *key, *text;
+    } tries[2][TRIES] = {
+        {
+            { "g K", "Kill the leader. The others elect a new one. r restarts the dead peer." },
+            { "w", "Write: type \"color red\". If there are two leaders, select one first." },
+            { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
+            { ":", split },
+            { "v", "Watch the last election in slow motion. End returns to the live cluster." },
+        },
+        {
+            { "space", "Play the recording, or pause it. + and - change the speed." },
+            { "right", "Show the next event. The left arrow shows the previous one." },
+            { ">", "Go to the next election. < goes back to the previous one." },
+            { "}", "Go to the next fault, such as a kill. { goes back to the previous one." },
+            { "tab", "Show the next pane. F2 to F10 choose one." },
+        },
+    };
+    const struct area *parts[] = { &layout->header, &layout->peers,    &layout->log,
+                                   &layout->latest, &layout->timeline, &layout->bottom };
+    const char *const texts[] = {
+        "The cluster's state. It is safe as long as no Raft rule is broken.",
+        "One row per peer. If a follower's timer runs out, it asks for votes.",
+        "Each peer's log. Each cell is an entry, and shows the entry's term.",
+        view->replay ? "The current event. F2 lists earlier ones."
+                     : "The last important event. F2 lists all events.",
+        view->replay ? "The whole recording. Click anywhere to jump to that moment."
+                     : "The last few minutes. Click anywhere to return to that moment.",
+        view->replay ? "Keys. They play the recording and move in it."
+                     : "Keys. They act on the selected peer. Capital letters cause faults.",
+    };
+    struct area area = layout->pane;
+    int roomy = area.rows >= ROOMY_ROWS, y = 0;
+    if (roomy) {
+        put_title(&area, "help");
+        y = 2;
+    }
+    for (int i = 0; i < (int)COUNT(parts); i++) {
+        char number[2] = { (char)('1' + i), '\0' };
+        put_callout(parts[i], i + 1);
+        explain(&area, &y, KEY + 2, number, texts[i]);
+    }
+    y += roomy;
+    put_text(&area, y++, KEY, INK_STRONG, "Five things to try");
+    put_text(&area, y - 1, KEY + 20, INK_QUIET,
+             "Lessons explain more: type \"ringside learn\" in a shell.");
+    for (size_t i = 0; i < TRIES; i++)
+        explain(&area, &y, KEY + 6, tries[view->replay][i].key, tries[view->replay][i].text);
+    y += roomy;
+    explain(&area, &y, KEY + 6, "down",
+            "All keys and symbols. b shows big type for projectors. Esc closes this.");
+}
+
+/* ---- the other pages are generated from the tables ---- */
+
+/* A page that can be longer than the screen. */
+struct page {
+    const struct area *area;
+    int row; /* number of the next row, relative to the first visible one */
+};
+
+static void title(struct page *page, const char *text)
+{
+    page->row++;
+    put_text(page->area, page->row++, KEY, INK_STRONG, "%s", text);
+}
+
+/* Draw the explanation of a row, wrapped at column `x`, and go to the next row. */
+static void describe(struct page *page, int x, const char *text)
+{
+    for (int length; *text != '\0'; page->row++) {
+        const char *row = text_row(&text, (size_t)(page->area->columns - x - 1), &length);
+        put_text(page->area, page->row, x, INK_QUIET, "%.*s", length, row);
+    }
+}
+
+/* Draw the commands that have a key, or those that have none. */
+static void verb_lines(struct page *page, bool with_key)
+{
+    title(page, with_key ? "Faults and commands, for the selected or marked peers, link or message"
+                         : "More commands (press : and type them)");
+    for (size_t i = 0; i < VERB_COUNT; i++) {
+        const struct verb_row *verb = &verb_rows[i];
+        if ((verb->key != 0) != with_key) continue;
+        if (with_key) put_char(page->area, page->row, KEY, INK_KEY, (wchar_t)verb->key);
+        put_text(page->area, page->row, with_key ? WORD : KEY, INK_PLAIN, "%s", verb->word);
+        describe(page, HELP, verb->help);
+    }
+}
+
+static void paint_symbols(struct page *page)
+{
+    title(page, "Symbols");
+    for (unsigned i = 0; i < GLYPH_COUNT; i++) {
+        if (glyph_legend((enum glyph)i) == NULL) continue;
+        put_glyph(page->area, page->row, KEY, INK_STRONG, (enum glyph)i);
+        describe(page, TEXT, glyph_legend((enum glyph)i));
+    }
+}
+
+void paint_help(const struct area *area, const struct view *view)
+{
+    struct area body = *area;
+    struct page page = { &body, -(int)view->help_top };
+    put_text(area, --body.rows, KEY, INK_QUIET,
+             "up, down, pgup, pgdn scroll; esc closes the help; other keys also take effect");
+    if (!view->replay) verb_lines(&page, true);
+    for (enum view_key key = 0; key < VIEW_KEY_COUNT; key++) {
+        const char *help = key_help(key, view->replay);
+        if (key_rows[key].topic != NULL) title(&page, key_rows[key].topic);
+        if (help == NULL) continue;
+        put_text(&body, page.row, KEY, INK_KEY, "%s", key_rows[key].shown);
+        describe(&page, TEXT, help);
+    }
+    if (!view->replay) verb_lines(&page, false);
+    paint_symbols(&page);
+}

@@ -1,0 +1,218 @@
+/* viz/paint/key_hints.c - the keys at the bottom of the screen. Tall screens have two rows: one for
+ * keys that change the cluster, and one for keys that change the view. */
+#include "viz/model/summary.h"
+#include "viz/paint/panes.h"
+#include "viz/view/key_table.h"
+#include "viz/view/verb_line.h"
+
+#include "base/text.h"
+#include "fault/command.h"
+
+#include <string.h>
+
+enum { GAP = 2 }; /* spaces between two keys */
+
+/* A row that is filled from left to right. Keys that don't fit are omitted. */
+struct key_bar {
+    const struct area *area;
+    const struct model *model;
+    const struct view *view;
+    int x;
+    bool is_listed[128]; /* for each ASCII key, whether it has been added */
+};
+
+/* ---- single keys ---- */
+
+static void begin_row(struct key_bar *bar, const struct area *area)
+{
+    bar->area = area;
+    bar->x = 1;
+    put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
+}
+
+static void add_hint(struct key_bar *bar, const char *key, const char *label, struct hit hit)
+{
+    int width = (int)(strlen(key) + 1 + strlen(label));
+    if (bar->x + width > bar->area->columns) return;
+    put_hit(bar->area, 0, bar->x, 1, width, hit);
+    bar->x = put_text(bar->area, 0, bar->x, INK_BAR_STRONG, "%s", key);
+    bar->x = put_text(bar->area, 0, bar->x, INK_BAR_QUIET, " %s", label) + GAP;
+}
+
+static void add_view_key(struct key_bar *bar, enum view_key key, const char *label)
+{
+    add_hint(bar, key_rows[key].shown, label, key_hit(key));
+}
+
+/* Add two keys with opposite effects. Use arrow characters if possible. */
+static void add_pair(struct key_bar *bar, enum view_key back, enum view_key forward,
+                     const char *label)
+{
+    const struct area *area = bar->area;
+    const enum view_key keys[] = { back, forward };
+    bool has_arrows = back == VIEW_EVENT_BACK && !area->theme->ascii;
+    if (bar->x + 3 + (int)strlen(label) > area->columns) return;
+    for (size_t i = 0; i < COUNT(keys); i++) {
+        const char *shown = key_rows[keys[i]].shown;
+        int x = bar->x, length = (int)strcspn(shown, " ");
+        if (has_arrows) bar->x = put_char(area, 0, x, INK_BAR_STRONG, i == 0 ? L'←' : L'→');
+        else
+            bar->x = put_text(area, 0, x, INK_BAR_STRONG, "%.*s", length, shown) +
+                     (length > 1 && i == 0);
+        put_hit(area, 0, x, 1, bar->x - x, key_hit(keys[i]));
+    }
+    bar->x = put_text(area, 0, bar->x, INK_BAR_QUIET, " %s", label) + GAP;
+}
+
+/* Return true if a verb can affect one of the peers or the links. */
+static bool is_useful(enum verb verb, const struct cluster_state *cluster, peer_set peers)
+{
+    peer_set alive = 0, paused = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        const struct process_page *process = &cluster->peer[id].process;
+        if (process->alive) alive |= peer_bit(id);
+        if (process->alive && process->paused) paused |= peer_bit(id);
+    }
+    switch (verb) {
+    case VERB_RESTART: return (peers & ~alive) != 0;
+    case VERB_RESUME: return (peers & paused) != 0;
+    case VERB_PAUSE:
+    case VERB_TIMEOUT_NOW: return (peers & alive & ~paused) != 0;
+    case VERB_KILL:
+    case VERB_ISOLATE: return (peers & alive) != 0;
+    case VERB_HEAL: return !state_is_faultless(cluster);
+    default: return true;
+    }
+}
+
+/* Add the key of a verb. The label says what the key acts on, unless that is the selected peer. */
+static void add_verb(struct key_bar *bar, enum verb verb)
+{
+    const struct verb_row *row = &verb_rows[verb];
+    char shown[2] = { row->key, '\0' }, command[64];
+    struct hit hit = { HIT_KEY, (unsigned char)row->key, 0 };
+    if (!is_useful(verb, &bar->model->cluster, view_targets(bar->view))) return;
+    bool has_user_nodes = bar->model->output[1].path[0] != '\0';
+    if (verb == VERB_TIMEOUT_NOW && has_user_nodes) return; /* they have their own timers */
+    bool has_target = (verb == VERB_CUT || verb == VERB_PARTITION) &&
+                      verb_line(bar->view, bar->model, verb, command, sizeof(command));
+    add_hint(bar, shown, has_target ? command : verb == VERB_PUT ? "write" : row->word, hit);
+}
+
+/* Add each of the given keys, unless it is already listed. */
+static void add_keys(struct key_bar *bar, const char *keys)
+{
+    for (const char *key = keys; *key != '\0'; key++) {
+        enum view_key found;
+        if (bar->is_listed[(int)*key]) continue;
+        bar->is_listed[(int)*key] = true;
+        for (unsigned v = 0; v < VERB_COUNT; v++)
+            if (verb_rows[v].key == *key) add_verb(bar, (enum verb)v);
+        if (key_find(false, (wint_t)*key, &found)) add_view_key(bar, found, key_rows[found].word);
+    }
+}
+
+/* ---- groups of keys ---- */
+
+/* Add the keys that act on the selected peer, after its number and state: "▸3 leader  K kill". If
+ * peers are marked, the keys act on them instead: "◆2 4 marked  K kill". */
+static void add_peer_keys(struct key_bar *bar)
+{
+    const struct view *view = bar->view;
+    char peers[PEER_MAX * 3 + 16];
+    struct out out = { peers, sizeof(peers), 0 };
+    bool marked = view->marked != 0;
+    enum ink ink = marked ? INK_BADGE_PAUSED : badge_ink(bar->model, view->selected);
+    out_peers(&out, view_targets(view));
+    out_add(&out, " %s ", marked ? "marked" : summary_peer(&bar->model->cluster, view->selected));
+    if (bar->x + 1 + (int)(out.length + strlen(" K kill")) > bar->area->columns) return;
+    bar->x = put_glyph(bar->area, 0, bar->x, ink, marked ? GLYPH_MARKED : GLYPH_SELECTED);
+    bar->x = put_text(bar->area, 0, bar->x, ink, "%s", peers) + 1;
+    add_keys(bar, marked ? "PTKIrc" : "rKcI");
+}
+
+/* Add the keys of the selected pane and of the selected link. */
+static void add_pane_keys(struct key_bar *bar)
+{
+    const struct view *view = bar->view;
+    bool too_fast = bar->model->cluster.clock.rate_ppm > PPM / 10; /* to select a message */
+    add_keys(bar, view->pane == PANE_PENDING && too_fast ? "S" : pane_rows[view->pane].hints);
+    if (view->link_to != 0) add_keys(bar, "X");
+}
+
+static void add_clock_key(struct key_bar *bar)
+{
+    add_view_key(bar, VIEW_CLOCK,
+                 bar->model->cluster.clock.rate_ppm == 0 ? "run clock" : "stop clock");
+}
+
+static void add_leader_key(struct key_bar *bar, const char *label)
+{
+    uint32_t leader = bar->model->cluster.leader;
+    if (leader != 0 && leader != bar->view->selected) add_view_key(bar, VIEW_LEADER, label);
+}
+
+/* ---- rows ---- */
+
+static void fill_single_row(struct key_bar *bar)
+{
+    add_pane_keys(bar);
+    add_peer_keys(bar);
+    add_keys(bar, "wHq");
+    add_leader_key(bar, "leader");
+    add_keys(bar, "vZT");
+    add_clock_key(bar);
+    add_keys(bar, "Sf:/zPDL");
+}
+
+static void fill_two_rows(struct key_bar *bar, const struct area *actions)
+{
+    add_keys(bar, "q");
+    add_pane_keys(bar);
+    add_clock_key(bar);
+    add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
+    add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
+    add_keys(bar, "Sf");
+    add_view_key(bar, VIEW_VOTE, "replay election");
+    add_view_key(bar, VIEW_LARGE, "big type");
+    add_keys(bar, "z/R");
+    begin_row(bar, actions);
+    add_peer_keys(bar);
+    add_keys(bar, "ZTwH");
+    add_leader_key(bar, "select leader");
+    add_keys(bar, "P:mDL");
+}
+
+/* Add the keys that navigate a recording. */
+static void fill_playback_rows(struct key_bar *bar, const struct area *actions)
+{
+    if (actions->rows > 0) {
+        add_keys(bar, "qfvbz/");
+        begin_row(bar, actions);
+    }
+    add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : "play");
+    if (bar->view->replay) add_keys(bar, "q");
+    else add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
+    add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
+    add_pair(bar, VIEW_ELECTION_BACK, VIEW_ELECTION, "election");
+    add_pair(bar, VIEW_FAULT_BACK, VIEW_FAULT, "fault");
+    add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
+    add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "message");
+    if (bar->view->replay) add_view_key(bar, VIEW_FAILURE, "failure");
+    add_keys(bar, "q");
+}
+
+void paint_keys(const struct layout *layout, const struct model *model, const struct view *view)
+{
+    struct key_bar bar = { .model = model, .view = view };
+    struct area bottom = layout->bottom;
+    if (view->prompt.open) return;
+    if (view->message[0] != L'\0')
+        bottom.rows = 0; /* a click on the message must not press a key */
+    begin_row(&bar, &bottom);
+    if (view->large) add_view_key(&bar, VIEW_LARGE, "back");
+    add_keys(&bar, "?");
+    if (view->past && model->recording != NULL) fill_playback_rows(&bar, &layout->actions);
+    else if (layout->actions.rows > 0) fill_two_rows(&bar, &layout->actions);
+    else fill_single_row(&bar);
+}

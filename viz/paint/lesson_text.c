@@ -1,0 +1,76 @@
+/* viz/paint/lesson_text.c - the strip that shows a lesson's title, keys and text. */
+#include "viz/paint/paint.h"
+
+#include "viz/view/lesson_strip.h"
+
+#include <string.h>
+
+enum { WIDE = 120, TITLE_MAX = 26, STRIP_ROWS = 7 };
+
+static const char *shown_text(const struct view *view)
+{
+    return strip_is_active(view) ? strip_shown(&view->strip)->text
+                                 : "The cluster is being prepared.";
+}
+
+int strip_rows(const struct view *view, int columns)
+{
+    if (view->strip.lesson.state == LESSON_NONE || view->strip.is_hidden) return 0;
+    const char *text = shown_text(view);
+    /* if possible, use the same height for all pages, so that the rest of the screen does not
+     * move */
+    int rows = 1, length;
+    for (; *text != '\0' && rows < STRIP_ROWS; rows++)
+        text_row(&text, (size_t)columns - 2, &length);
+    return MAX_OF(rows, columns < WIDE ? 5 : 4);
+}
+
+static int put_key(const struct area *area, int x, const char *name, const char *word,
+                   struct hit hit)
+{
+    int end = put_text(area, 0, x, INK_BAR_STRONG, "%s", name);
+    end = put_text(area, 0, end + 1, INK_BAR, "%s", word);
+    put_hit(area, 0, x, 1, end - x, hit);
+    return end + 2;
+}
+
+/* Draw the lesson's title on the left, and the keys on the right. */
+static void paint_title(const struct area *area, const struct view *view)
+{
+    static const char back_key[] = "Backspace";
+    const struct lesson_strip *strip = &view->strip;
+    const struct lesson_page *page = &strip->lesson;
+    bool forward = strip->back > 0 || view->past, before = strip->back + 1 < strip->count;
+    const char *enter = strip_uses_enter(view) ? "Enter" : "n";
+    const char *word = forward ? "forward" : page->enter;
+    int keys = (int)(strlen(enter) + strlen(word) + sizeof(back_key) + 10);
+    put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
+    int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
+                     TITLE_MAX, page->title);
+    if (!strip_is_active(view)) return;
+    put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
+             (unsigned)page->page - strip->back, (unsigned)page->pages);
+    x = area->columns - keys;
+    x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
+    if (before || !page->first)
+        put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_BACKSPACE, 0 });
+}
+
+/* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. */
+static void paint_text(const struct area *area, const char *text)
+{
+    bool marked = false;
+    for (int y = 1, length; *text != '\0'; y++) {
+        const char *row = text_row(&text, (size_t)area->columns - 2, &length);
+        for (int i = 0, x = 1; i < length; i++)
+            if (row[i] == '`') marked = !marked;
+            else x = put_char(area, y, x, marked ? INK_KEY : INK_PLAIN, (wchar_t)row[i]);
+    }
+}
+
+void paint_strip(const struct area *area, const struct view *view)
+{
+    if (area->rows == 0) return;
+    paint_title(area, view);
+    paint_text(area, shown_text(view));
+}

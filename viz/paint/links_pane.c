@@ -1,0 +1,191 @@
+/* viz/paint/links_pane.c - the matrix of directed links, with the faults, waiting messages and
+ * losses of each link. A link without problems is shown as one dot, so that problems stand out. */
+#include "viz/paint/paint.h"
+
+#include "base/text.h"
+#include "fault/command.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { LABEL = 6, CELL_WIDEST = 18, CELL_DETAILED = 8 };
+
+/* Format a link's faults in a few columns: "cut", "5%", "20ms", or the name of another fault. */
+static const char *rule_summary(const struct link_rule *rule, char text[32])
+{
+    char time[32];
+    size_t used = 0;
+    if (rule->cut) return "cut";
+    text[0] = '\0';
+    if (rule->loss_ppm > 0)
+        used += (size_t)snprintf(text, 32, "%g%% ", (double)rule->loss_ppm * 100 / PPM);
+    if (rule->delay_max_ns > 0) {
+        time_print(rule->delay_max_ns, time, sizeof(time));
+        used += (size_t)snprintf(text + used, 32 - used, "%.12s ", time);
+    }
+    if (used == 0 && rule->dup_ppm > 0) return "dup";
+    if (used == 0 && rule->reorder_ppm > 0) return "reorder";
+    if (used == 0 && rule->corrupt_ppm > 0) return "corrupt";
+    if (used == 0 && rule->unreliable != UNRELIABLE_OFF) return "unreliable";
+    if (used > 0) text[used - 1] = '\0';
+    return text;
+}
+
+/* Draw a link. Losses are shown only while it has a fault, so that a healed link looks like any
+ * other. */
+static void paint_cell(const struct area *area, int y, int x, int width,
+                       const struct model_link *link)
+{
+    char rule[32], number[32];
+    bool faulty = !link_rule_is_faultless(&link->rule);
+    enum ink ink = link->rule.cut ? INK_DEAD : INK_FAULT;
+    if (!faulty && link->queued_bytes == 0 && link->held == 0) {
+        put_glyph(area, y, x, INK_QUIET, GLYPH_LINK_FINE);
+        return;
+    }
+    struct area cell = *area; /* this smaller area clips strings that don't fit in their column */
+    cell.columns = MIN_OF(area->columns, x + width - 1);
+    if (faulty) x = put_text(&cell, y, x, ink, "%s", rule_summary(&link->rule, rule)) + 1;
+    if (link->queued_bytes > 0)
+        x = put_whole(&cell, y, x, INK_WARN, "u%s", text_short(link->queued_bytes, number));
+    if (link->held > 0)
+        x = put_whole(&cell, y, x, INK_QUIET, "f%s", text_short(link->held, number));
+    if (faulty && link->dropped > 0)
+        put_whole(&cell, y, x, INK_QUIET, "-%s", text_short(link->dropped, number));
+}
+
+/* Draw a link as one glyph, for clusters with many peers. */
+static void paint_link_glyph(const struct area *area, int y, int x, const struct model_link *link)
+{
+    if (link->rule.cut) put_glyph(area, y, x, INK_DEAD, GLYPH_LINK_CUT);
+    else if (!link_rule_is_faultless(&link->rule))
+        put_glyph(area, y, x, INK_FAULT, GLYPH_LINK_FAULTY);
+    else if (link->queued_bytes > 0 || link->held > 0)
+        put_glyph(area, y, x, INK_WARN, GLYPH_LINK_BUSY);
+    else put_glyph(area, y, x, INK_QUIET, GLYPH_LINK_FINE);
+}
+
+static void paint_titles(const struct area *area, const struct model *model, int width)
+{
+    put_text(area, 0, 1, INK_TITLE, "from");
+    for (uint32_t to = 1; to <= model->cluster.peers; to++) {
+        int x = LABEL + (int)(to - 1) * width;
+        if (width <= 3) put_text(area, 0, x, INK_TITLE, "%u", width < 3 ? to % 10 : to);
+        else put_text(area, 0, x, peer_ink(model, to), "to %u", to);
+    }
+}
+
+/* Warn if delays violate broadcastTime << electionTimeout [R §5.6]. */
+static void paint_warning(const struct area *area, int y, const struct model *model)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    uint64_t worst_ns = 0;
+    char trip[32], timer[32];
+    for (uint32_t a = 1; a <= cluster->peers; a++)
+        for (uint32_t b = a + 1; b <= cluster->peers; b++) {
+            uint64_t there =
+                MIN_OF(link_rule_max_delay_ns(&cluster->link[a][b].rule), TIME_NEVER / 4);
+            uint64_t back =
+                MIN_OF(link_rule_max_delay_ns(&cluster->link[b][a].rule), TIME_NEVER / 4);
+            worst_ns = MAX_OF(worst_ns, there + back);
+        }
+    if (cluster->election_min_ns == 0 || worst_ns < cluster->election_min_ns) return;
+    time_print(worst_ns, trip, sizeof(trip));
+    time_print(cluster->election_min_ns, timer, sizeof(timer));
+    put_text(area, y, 1, INK_WARN, "round trips take up to %s, but election timeouts start at %s",
+             trip, timer);
+}
+
+/* Draw a histogram of message latencies. Each bucket ends at twice the time of the previous one. */
+static void paint_latencies(const struct area *area, int y,
+                            const uint32_t latencies[NUMBER_BUCKETS])
+{
+    enum { BAR = 7 };
+    uint32_t most = 0;
+    uint64_t all = 0;
+    for (int i = 0; i < NUMBER_BUCKETS; i++) {
+        most = MAX_OF(most, latencies[i]);
+        all += latencies[i];
+    }
+    int x = put_text(area, y, 1, INK_TITLE, "took");
+    if (all == 0) put_text(area, y, x + 2, INK_QUIET, "no messages have arrived yet");
+    for (int i = 0, row = 0; all > 0 && i < NUMBER_BUCKETS; i++) {
+        char time[32];
+        if (latencies[i] == 0) continue;
+        uint64_t upto_ns = (64ull << i) * 1000;
+        time_print(upto_ns >= NS_PER_MS ? upto_ns / NS_PER_MS * NS_PER_MS : upto_ns, time,
+                   sizeof(time));
+        x = put_text(area, y + row, 7, INK_QUIET, "%s%-6s", i + 1 < NUMBER_BUCKETS ? "< " : "> ",
+                     time);
+        int bar = (int)((uint64_t)latencies[i] * BAR * 4 / most);
+        for (int c = 0; c < MAX_OF(bar, 1); c++)
+            put_glyph(area, y + row, x + c, INK_TIMER, GLYPH_TIMER);
+        put_text(area, y + row++, x + BAR * 4 + 1, INK_QUIET, "%.1f%%",
+                 100.0 * latencies[i] / (double)all);
+    }
+}
+
+/* Draw all details of one link. */
+static void paint_link_details(const struct area *area, int y, const struct model *model,
+                               uint32_t from, uint32_t to)
+{
+    const struct model_link *link = &model->cluster.link[from][to];
+    char rule[128], a[32], b[32], c[32], d[32] = "-";
+    int x = put_text(area, y, 1, INK_SELECTED, "link %u > %u", from, to);
+    text_rule(&link->rule, rule, sizeof(rule));
+    put_text(area, y++, x + 2, link->rule.cut ? INK_DEAD : INK_FAULT, "%s",
+             rule[0] != '\0' ? rule : "no faults");
+    if (!model->past) snprintf(d, sizeof(d), "%" PRIu64 " B", link->queued_bytes);
+    put_text(area, y++, 1, INK_PLAIN,
+             "sent %s, arrived %s, duplicated %s, unread %s, in flight %llu",
+             text_short(link->sent, a), text_short(link->delivered, b),
+             text_short(link->duplicated, c), d, U(link->held));
+    x = put_text(area, y, 1, INK_PLAIN, "lost %s so far: ", text_short(link->dropped, a));
+    x = put_text(area, y, x, INK_QUIET, "drop %s, ", text_short(link->lost, a));
+    x = put_text(area, y, x, INK_QUIET, "cut %s, ", text_short(link->cut, a));
+    x = put_text(area, y, x, INK_QUIET, "corrupt %s, ", text_short(link->corrupted, a));
+    x = put_text(area, y, x, INK_QUIET, "ring full %s", text_short(link->refused, a));
+    if (link->down > 0)
+        put_text(area, y, x, INK_QUIET, ", peer down %s", text_short(link->down, a));
+    y++;
+    paint_latencies(area, y, model->numbers.delivery_buckets[from][to]);
+}
+
+void paint_links(const struct area *area, const struct model *model, const struct view *view)
+{
+    int peers = (int)model->cluster.peers, room = area->rows - 1;
+    int width = MIN_OF((area->columns - LABEL) / peers, CELL_WIDEST);
+    int skip = (int)first_visible(view->selected, (uint32_t)MAX_OF(room, 0), (uint32_t)peers) - 1;
+    bool chosen = view->link_to != 0 && view->link_to <= model->cluster.peers;
+    /* if there is no room for the matrix as well, show only the selected link */
+    if (chosen && room <= peers + 4) {
+        paint_link_details(area, 0, model, view->selected, view->link_to);
+        return;
+    }
+    width = MAX_OF(width, 1);
+    if (width < CELL_DETAILED) width = MIN_OF(width, 3);
+    paint_titles(area, model, width);
+    for (int row = 0; row < room && row + skip < peers; row++) {
+        uint32_t from = (uint32_t)(row + skip + 1);
+        put_peer(area, row + 1, model, view, from);
+        for (uint32_t to = 1; to <= model->cluster.peers; to++) {
+            int x = LABEL + (int)(to - 1) * width;
+            if (to == from) continue;
+            put_hit(area, row + 1, x - 1, 1, width, (struct hit){ HIT_LINK, from, to });
+            if (from == view->selected && to == view->link_to)
+                put_glyph(area, row + 1, x - 1, INK_SELECTED, GLYPH_SELECTED);
+            if (width < CELL_DETAILED)
+                paint_link_glyph(area, row + 1, x, &model->cluster.link[from][to]);
+            else paint_cell(area, row + 1, x, width, &model->cluster.link[from][to]);
+        }
+    }
+    if (chosen) {
+        paint_link_details(area, peers + 2, model, view->selected, view->link_to);
+        return;
+    }
+    if (room <= peers + 1 || width < CELL_DETAILED) return;
+    int x = put_symbol(area, peers + 2, 1, INK_QUIET, GLYPH_LINK_FINE, "works") - 1;
+    struct area legend = area_part(area, peers + 2, x, 1, area->columns - x);
+    put_legend(&legend, 0, "f: in flight  u: unread bytes  -: lost");
+    paint_warning(area, peers + 3, model);
+}

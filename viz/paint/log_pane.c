@@ -1,0 +1,307 @@
+/* viz/paint/log_pane.c - the logs as a grid: one row per peer, one column per index. */
+#include "viz/paint/paint.h"
+
+#include "viz/view/lesson_strip.h"
+#include "viz/view/log_selection.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { LABEL = 4, AFTER = 4, SLOTS_MAX = 128, DIGITS_MAX = 4 };
+enum { ROOMY_COLUMNS = 40 }; /* wide grids have wide cells */
+/* minimum and maximum number of entries that have their own column, and the maximum next to the
+ * table of peers */
+enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_BESIDE = 6 };
+enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
+
+/* A column of the grid. It shows one entry, or several that are collapsed. */
+struct slot {
+    uint64_t first, last;
+    int x, width;
+};
+/* What a cell of the grid shows. COMMITTED is what the peer itself knows: a peer that has restarted
+ * does not know yet that its entries are committed, so it shows them as OPEN. */
+enum content { COMMITTED, OPEN, VOLATILE, COMPACTED, OLDER, UNKNOWN, MATCH, NEXT, CONTENT_COUNT };
+struct grid {
+    uint32_t count;
+    struct slot slot[SLOTS_MAX]; /* columns of the grid, from the newest entries to the oldest */
+    int gap;                     /* empty columns at the end of each cell */
+    int entry_width;             /* width of a column that shows a single entry */
+    bool is_mixed;               /* the column of the oldest entries contains several terms */
+    uint32_t seen;               /* one bit for each value of enum content that has been drawn */
+};
+
+/* ---- columns ---- */
+
+static int digits_of(uint64_t number)
+{
+    int digits = 1;
+    for (; number >= 10; number /= 10) digits++;
+    return digits;
+}
+
+/* Return the last index to show: a few entries past the selected one. If no entry is selected, it
+ * is the end of the longest log, plus one if a mark for next_index is there. */
+static uint64_t last_visible_index(const struct model *model, const struct view *view, bool marks)
+{
+    uint64_t end = model->cluster.log_end;
+    return view->entry == 0 ? end + marks : MIN_OF(MIN_OF(view->entry, end) + AFTER, end + marks);
+}
+
+/* Return `start` if it is between `begin` and `index`, otherwise `begin`. */
+static uint64_t later_start(uint64_t begin, uint64_t start, uint64_t index)
+{
+    return start > begin && start <= index ? start : begin;
+}
+
+/* Return the first index of the entries up to `index` that can be collapsed: no log begins, ends
+ * or changes to a different term between them, no commit index divides them, and none is
+ * selected. */
+static uint64_t run_begin(const struct model *model, const struct view *view, uint64_t index)
+{
+    uint64_t begin = later_start(1, view->entry, index);
+    if (view->entry != 0) begin = later_start(begin, view->entry + 1, index);
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        const struct status_page *page = &model->cluster.peer[id].page;
+        begin = later_start(begin, page->first_index, index);
+        begin = later_start(begin, page->last_index + 1, index);
+        begin = later_start(begin, page->commit_index + 1, index);
+        for (uint64_t i = 0; i < page->term_run_count; i++)
+            begin = later_start(begin, page->term_runs[i].first_index, index);
+    }
+    return begin;
+}
+
+static int width_of(const struct grid *grid, uint64_t first, uint64_t last)
+{
+    int range = digits_of(first) + digits_of(last) + 3; /* "1..142 " */
+    return first == last ? grid->entry_width : MAX_OF(range, grid->entry_width);
+}
+
+/* Add columns from right to left. The `newest` entries have their own columns. If there is not
+ * enough room for all entries, the first column contains the oldest ones. Return the last entry in
+ * that column, or 0. */
+static uint64_t make_columns(struct grid *grid, const struct model *model, const struct view *view,
+                             uint64_t edge, int room, uint64_t newest)
+{
+    grid->count = 0;
+    for (uint64_t index = edge; index > 0;) {
+        uint64_t begin = edge - index < newest ? index : run_begin(model, view, index);
+        int older = begin > 1 ? width_of(grid, 1, begin - 1) : 0;
+        bool fits = width_of(grid, begin, index) + older <= room && grid->count < SLOTS_MAX - 1;
+        struct slot slot = { fits ? begin : 1, index, 0, width_of(grid, fits ? begin : 1, index) };
+        grid->slot[grid->count++] = slot;
+        if (!fits) return index;
+        room -= slot.width;
+        index = begin - 1;
+    }
+    return 0;
+}
+
+/* Give as many of the newest entries as possible their own columns. The selected entry, and the
+ * first one at which logs differ, stay visible. */
+static void choose_columns(struct grid *grid, const struct layout *layout,
+                           const struct model *model, const struct view *view, int x)
+{
+    const struct area *area = &layout->log;
+    uint64_t edge = last_visible_index(model, view, layout->shows_match), oldest;
+    uint64_t newest = layout->peers.columns > 0 ? NEWEST_BESIDE : NEWEST_MAX;
+    uint64_t differ = state_divergence(&model->cluster, 0);
+    uint64_t needed = MIN_OF(differ - 1, view->entry - 1); /* 0 - 1 is the maximum */
+    int term = digits_of(model->cluster.term) + 2, index = MIN_OF(digits_of(edge), DIGITS_MAX) + 1;
+    grid->gap = area->columns >= ROOMY_COLUMNS;
+    grid->entry_width = MAX_OF(term, index) + grid->gap;
+    do oldest = make_columns(grid, model, view, edge, area->columns - x, newest);
+    while (oldest > needed && newest-- > NEWEST_MIN);
+    grid->is_mixed = oldest > 0 && run_begin(model, view, oldest) > 1;
+    for (uint32_t i = grid->count; i > 0; i--) {
+        grid->slot[i - 1].x = x;
+        x += grid->slot[i - 1].width;
+    }
+}
+
+/* ---- drawing ---- */
+
+static const struct {
+    /* the glyph that fills the cell; GLYPH_COUNT: the cell shows the entry's term */
+    enum glyph glyph;
+    const char *meaning;
+} contents[CONTENT_COUNT] = {
+    [COMMITTED] = { GLYPH_COUNT, "committed" },  [OPEN] = { GLYPH_COUNT, "possibly uncommitted" },
+    [VOLATILE] = { GLYPH_COUNT, "not on disk" }, [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
+    [OLDER] = { GLYPH_OLDER, "older" },          [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
+    [MATCH] = { GLYPH_MATCH, "match_index" },    [NEXT] = { GLYPH_NEXT, "next_index" },
+};
+
+/* Draw a cell. Committed entries are solid. Brackets or tildes enclose the others: " 4 ", "[4]",
+ * "~4~". */
+static void put_cell(const struct area *area, int y, int x, int width, enum content content,
+                     uint64_t term)
+{
+    bool has_term = contents[content].glyph == GLYPH_COUNT;
+    int length = has_term ? digits_of(term) : 1, at = x + (width - length + 1) / 2;
+    enum ink ink = content == COMMITTED ? ink_of_committed(term)
+                   : has_term           ? ink_of_term(term)
+                   : content < MATCH    ? INK_BADGE
+                                        : INK_STRONG;
+    if (content != OPEN && content != VOLATILE && content < MATCH)
+        put_fill(area, y, x, width, ink, L' ');
+    if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
+    else put_text(area, y, at, ink, "%" PRIu64, term);
+    if (content == OPEN || content == VOLATILE) {
+        put_char(area, y, at - 1, ink, content == OPEN ? L'[' : L'~');
+        put_char(area, y, at + length, ink, content == OPEN ? L']' : L'~');
+    }
+}
+
+/* The cells in the legend are empty, because users would mistake a term for a number of entries. */
+static const char *const legend_cells[CONTENT_COUNT] = { [OPEN] = "[ ]", [VOLATILE] = "~ ~" };
+
+static int legend_width(const char *title, uint32_t seen)
+{
+    int width = (int)strlen(title);
+    for (int i = 0; i < CONTENT_COUNT; i++)
+        if ((seen & 1u << i) != 0)
+            width += (legend_cells[i] != NULL ? (int)strlen(legend_cells[i]) : 1) + 1 +
+                     (int)strlen(contents[i].meaning) + 2;
+    return width - 1;
+}
+
+/* Explain the cells, and the mark of changed values in the table. The first two cells are always
+ * explained, because a constantly changing legend is hard to read. The legend begins at column `x`,
+ * or further to the left if it is too long. If it still does not fit, omit the cells that are the
+ * easiest to guess. */
+static void paint_legend(const struct layout *layout, int x, uint32_t seen)
+{
+    const struct area *area = &layout->legend;
+    const char *title = layout->log_title.rows > 0 ? "" : "terms in the log:  ";
+    static const enum content easy[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
+    static const char changed[] = "changed";
+    seen |= 1u << COMMITTED | 1u << OPEN;
+    if (legend_width(title, seen) >= area->columns) title = "log:  ";
+    for (size_t i = 0; i < COUNT(easy) && legend_width(title, seen) >= area->columns; i++)
+        seen &= ~(1u << easy[i]);
+    x = MAX_OF(MIN_OF(x, area->columns - legend_width(title, seen)), 1);
+    if (layout->marks_changes && x > (int)sizeof(changed) + 2) {
+        put_glyph(area, 0, 1, INK_WARN, GLYPH_CHANGED);
+        put_text(area, 0, 3, INK_TITLE, changed);
+    }
+    x = put_text(area, 0, x, INK_TITLE, "%s", title);
+    for (int i = 0; i < CONTENT_COUNT; i++) {
+        if ((seen & 1u << i) == 0) continue;
+        if (legend_cells[i] != NULL) x = put_text(area, 0, x, INK_QUIET, "%s", legend_cells[i]);
+        else
+            x = put_glyph(area, 0, x, INK_QUIET,
+                          i == COMMITTED ? GLYPH_COMMITTED : contents[i].glyph);
+        x = put_text(area, 0, x + 1, INK_TITLE, "%s", contents[i].meaning) + 2;
+    }
+}
+
+/* Draw the index of each column. */
+static void paint_indexes(const struct area *area, const struct grid *grid,
+                          const struct model *model, const struct view *view)
+{
+    uint64_t chosen = view->entry > 0 || view->pane == PANE_LOG ? log_selection(view, model) : 0;
+    for (uint32_t i = 0; i < grid->count; i++) {
+        const struct slot *slot = &grid->slot[i];
+        enum ink ink = slot->last == chosen ? INK_SELECTED : INK_TITLE;
+        if (slot->first == slot->last)
+            put_number(area, 0, slot->x, ink, slot->width - grid->gap - 1, slot->last);
+        else put_text(area, 0, slot->x, ink, "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
+    }
+}
+
+static void paint_cells(const struct area *area, int y, struct grid *grid,
+                        const struct model *model, uint32_t id)
+{
+    const struct status_page *page = &model->cluster.peer[id].page;
+    for (uint32_t i = 0; i < grid->count; i++) {
+        const struct slot *slot = &grid->slot[i];
+        uint64_t term = 0;
+        enum content content = OLDER;
+        enum entry_state found = state_entry(&model->cluster, id, slot->last, &term);
+        bool is_mixed = grid->is_mixed && i + 1 == grid->count && page->last_index > 0;
+        if (found == ENTRY_COMPACTED) content = COMPACTED;
+        else if (found == ENTRY_UNKNOWN) content = UNKNOWN;
+        else if (found == ENTRY_HERE && !is_mixed)
+            content = slot->last <= page->commit_index    ? COMMITTED
+                      : slot->last <= page->durable_index ? OPEN
+                                                          : VOLATILE;
+        else if (!is_mixed) continue; /* this log ends before the column's entries */
+        put_cell(area, y, slot->x, slot->width - grid->gap, content, term);
+        grid->seen |= 1u << content;
+    }
+}
+
+/* Draw the leader's match_index and next_index for a follower, in the row below it. */
+static void paint_marks(const struct area *area, int y, struct grid *grid,
+                        const struct model *model, uint32_t id)
+{
+    uint32_t leader = model->cluster.leader;
+    if (leader == 0 || leader == id || !model->cluster.peer[id].process.alive) return;
+    const struct follower_progress *follower = &model->cluster.peer[leader].page.followers[id];
+    for (uint32_t i = 0; i < grid->count; i++) {
+        const struct slot *slot = &grid->slot[i];
+        bool match = follower->match_index >= slot->first && follower->match_index <= slot->last;
+        bool next = follower->next_index >= slot->first && follower->next_index <= slot->last;
+        if (match) put_cell(area, y, slot->x, slot->width - grid->gap - 2 * next, MATCH, 0);
+        if (next) put_cell(area, y, slot->x + match, slot->width - grid->gap, NEXT, 0);
+        grid->seen |= (uint32_t)match << MATCH | (uint32_t)next << NEXT;
+    }
+}
+
+void paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view)
+{
+    const struct area *area = &layout->log;
+    struct grid grid = { 0 };
+    /* the table of peers is next to the grid, so the grid needs no names */
+    bool beside = layout->peers.columns > 0;
+    int x = beside ? 1 : LABEL, y = 1;
+    choose_columns(&grid, layout, model, view, x);
+    paint_indexes(area, &grid, model, view);
+    if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
+    for (uint32_t i = 0; i < layout->visible; i++) {
+        uint32_t id = layout->top + i;
+        if (!beside) put_peer(area, y, model, view, id);
+        paint_cells(area, y++, &grid, model, id);
+        /* the row below the leader is empty, so omit it if the last follower needs it */
+        if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
+        if (layout->shows_match) paint_marks(area, y++, &grid, model, id);
+    }
+    if (model->cluster.log_end > 0 || layout->marks_changes)
+        paint_legend(layout, area->x - layout->legend.x + x, grid.seen);
+    if (model->cluster.log_end > 0 && beside)
+        put_text(&layout->log_title, 0, x, INK_TITLE, "log: term at each index");
+    for (uint32_t i = 0; i < grid.count && view->pane == PANE_LOG; i++)
+        put_hit(area, 0, grid.slot[i].x, y, grid.slot[i].width,
+                (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
+}
+
+/* Draw the grid at the top of the log pane. If not all peers fit, show those around the selected
+ * one. In lessons, the grid takes precedence over the list, because they need all marks. */
+static int paint_grid(const struct area *area, const struct model *model, const struct view *view)
+{
+    int peers = (int)model->cluster.peers,
+        room = area->rows - (strip_is_active(view) ? 0 : LIST_ROWS + 1);
+    struct layout layout = { .log = *area, .top = 1, .visible = model->cluster.peers };
+    layout.shows_match = room >= 1 + 2 * peers && peers > 1;
+    if (room < 2 + peers) {
+        layout.visible = (uint32_t)MAX_OF(room - 2, 1);
+        layout.top = first_visible(view->selected, layout.visible, model->cluster.peers);
+    }
+    layout.legend = *area;
+    layout.log.y++;
+    layout.log.rows = MIN_OF(1 + (int)layout.visible * (layout.shows_match ? 2 : 1), room - 1);
+    paint_log_grid(&layout, model, view);
+    return layout.log.rows + 2;
+}
+
+void paint_log_pane(const struct area *area, const struct model *model, const struct view *view)
+{
+    bool roomy = area->rows >= 2 + 2 * (int)model->cluster.peers + LIST_ROWS;
+    int rows = view->zoom || roomy ? paint_grid(area, model, view) : 0;
+    /* lessons about logs don't need the list of commands, unless the reader selects an entry */
+    if (view->zoom && strip_is_active(view) && view->entry == 0) return;
+    struct area list = area_part(area, rows, 0, area->rows - rows, area->columns);
+    if (list.rows > 1) paint_entries(&list, model, view);
+}

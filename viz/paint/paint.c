@@ -1,0 +1,287 @@
+/* viz/paint/paint.c - the basic drawing functions: clipping, wide characters, numbers, wrapped
+ * text. */
+#include "viz/paint/paint.h"
+
+#include "base/text.h"
+#include "base/trace_text.h"
+#include "fault/command.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+struct area area_part(const struct area *area, int y, int x, int rows, int columns)
+{
+    struct area part = *area;
+    part.y += y;
+    part.x += x;
+    part.rows = MAX_OF(rows, 0);
+    part.columns = MAX_OF(columns, 0);
+    return part;
+}
+
+int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t character)
+{
+    wchar_t text[2] = { character, L'\0' };
+    int width = character >= L' ' && character <= L'~' ? 1 : wcwidth(character);
+    if (width <= 0 || (area->theme->ascii && character > L'~')) {
+        text[0] = L'?';
+        width = 1;
+    }
+    if (y < 0 || y >= area->rows || x < 0 || x + width > area->columns) return x + width; /* PA2 */
+    cchar_t cell;
+    setcchar(&cell, text, ink_attributes(area->theme, ink), ink_pair(area->theme, ink), NULL);
+    mvwadd_wch(area->window, area->y + y, area->x + x, &cell);
+    return x + width;
+}
+
+int put_glyph(const struct area *area, int y, int x, enum ink ink, enum glyph glyph)
+{
+    return put_char(area, y, x, ink, glyph_char(area->theme, glyph));
+}
+
+int put_wide(const struct area *area, int y, int x, enum ink ink, const wchar_t *text)
+{
+    for (; *text != L'\0'; text++) x = put_char(area, y, x, ink, *text);
+    return x;
+}
+
+int put_text(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
+{
+    char text[1024];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    for (const char *c = text; *c != '\0'; c++)
+        x = put_char(area, y, x, ink, (wchar_t)(unsigned char)*c);
+    return x;
+}
+
+int put_whole(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
+{
+    char text[256];
+    va_list arguments;
+    va_start(arguments, format);
+    int width = vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    return x + width > area->columns ? x : put_text(area, y, x, ink, "%s", text) + 1;
+}
+
+void put_legend(const struct area *area, int y, const char *legend)
+{
+    for (int x = 1; *legend != '\0';) {
+        const char *end = strstr(legend, "  ");
+        int length = end != NULL ? (int)(end - legend) : (int)strlen(legend);
+        x = put_whole(area, y, x, INK_QUIET, "%.*s", length, legend) + 1;
+        for (legend += length; *legend == ' ';) legend++;
+    }
+}
+
+int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph glyph,
+               const char *meaning)
+{
+    if (x + 2 + (int)strlen(meaning) > area->columns) return x;
+    return put_text(area, y, put_glyph(area, y, x, ink, glyph), INK_TITLE, " %s  ", meaning);
+}
+
+int put_title(const struct area *area, const char *title)
+{
+    put_fill(area, 0, 0, area->columns, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
+    return put_text(area, 0, 1, INK_STRONG, " %s ", title);
+}
+
+void row_begin(struct rows *rows, const char *label)
+{
+    put_text(rows->area, ++rows->y, 1, INK_TITLE, "%s", label);
+    rows->x = rows->label_width;
+}
+
+void row_add(struct rows *rows, enum ink ink, const char *format, ...)
+{
+    char text[1024];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    rows->x = put_text(rows->area, rows->y, rows->x, ink, "%s", text);
+}
+
+int put_number(const struct area *area, int y, int x, enum ink ink, int width, uint64_t number)
+{
+    char text[32];
+    int length = snprintf(text, sizeof(text), "%" PRIu64, number);
+    if (length <= width) return put_text(area, y, x, ink, "%*s", width, text);
+    put_glyph(area, y, x, ink, GLYPH_MORE_LEFT);
+    return put_text(area, y, x + 1, ink, "%s", text + length - width + 1);
+}
+
+void put_fill(const struct area *area, int y, int x, int columns, enum ink ink, wchar_t character)
+{
+    for (int i = 0; i < columns; i++) put_char(area, y, x + i, ink, character);
+}
+
+void put_colors(const struct area *area, int y, int x, int columns, enum ink ink)
+{
+    mvwchgat(area->window, area->y + y, area->x + x, columns, ink_attributes(area->theme, ink),
+             ink_pair(area->theme, ink), NULL);
+}
+
+uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all)
+{
+    uint32_t first = chosen > visible / 2 ? chosen - visible / 2 : 1;
+    return MIN_OF(first, all - MIN_OF(visible, all) + 1);
+}
+
+const char *text_row(const char **text, size_t width, int *length)
+{
+    const char *row = *text;
+    size_t end = strlen(row);
+    if (end > width) {
+        for (end = width; end > width / 2 && row[end] != ' ';) end--;
+        if (row[end] != ' ') end = width; /* split a word that is longer than a row */
+    }
+    *length = (int)end;
+    for (*text = row + end; **text == ' ';) ++*text;
+    return row;
+}
+
+int put_wrapped(const struct area *area, int y, enum ink ink, const char *text)
+{
+    for (int length; *text != '\0'; y++) {
+        const char *row = text_row(&text, (size_t)MAX_OF(area->columns - 2, 8), &length);
+        put_text(area, y, 1, ink, "%.*s", length, row);
+    }
+    return y;
+}
+
+void put_hit(const struct area *area, int y, int x, int rows, int columns, struct hit hit)
+{
+    struct hits *hits = area->hits;
+    int bottom = MIN_OF(y + rows, area->rows), right = MIN_OF(x + columns, area->columns);
+    y = MAX_OF(y, 0);
+    x = MAX_OF(x, 0);
+    if (hits == NULL || hits->count == HITS_MAX || y >= bottom || x >= right) return;
+    hits->place[hits->count].y = area->y + y;
+    hits->place[hits->count].x = area->x + x;
+    hits->place[hits->count].rows = bottom - y;
+    hits->place[hits->count].columns = right - x;
+    hits->place[hits->count++].hit = hit;
+}
+
+struct hit key_hit(enum view_key key)
+{
+    if (key_rows[key].keys[0] != '\0')
+        return (struct hit){ HIT_KEY, (unsigned char)key_rows[key].keys[0], 0 };
+    return (struct hit){ HIT_FUNCTION_KEY, (uint64_t)key_function_code(key), 0 };
+}
+
+const struct hit *hits_find(const struct hits *hits, int y, int x)
+{
+    for (uint32_t i = hits->count; i > 0; i--) {
+        int top = hits->place[i - 1].y, left = hits->place[i - 1].x;
+        if (y >= top && y < top + hits->place[i - 1].rows && x >= left &&
+            x < left + hits->place[i - 1].columns)
+            return &hits->place[i - 1].hit;
+    }
+    return NULL;
+}
+
+const char *text_count(uint64_t number, char text[32])
+{
+    char digits[24];
+    int length = snprintf(digits, sizeof(digits), "%" PRIu64, number), used = 0;
+    for (int i = 0; i < length; i++) {
+        if (i > 0 && (length - i) % 3 == 0) text[used++] = ',';
+        text[used++] = digits[i];
+    }
+    text[used] = '\0';
+    return text;
+}
+
+const char *text_short(uint64_t number, char text[32])
+{
+    static const char units[] = " kMGTPE";
+    double value = (double)number;
+    size_t unit = 0;
+    while (value >= 999.5 && units[unit + 1] != '\0') {
+        value /= 1000;
+        unit++;
+    }
+    if (unit == 0) snprintf(text, 32, "%" PRIu64, number);
+    else snprintf(text, 32, value < 9.95 ? "%.1f%c" : "%.0f%c", value, units[unit]);
+    return text;
+}
+
+const char *text_time(uint64_t cluster_ns, char text[32])
+{
+    uint64_t ms = cluster_ns / NS_PER_MS;
+    snprintf(text, 32, "%02" PRIu64 ":%02" PRIu64 ".%03" PRIu64, ms / 60000, ms / 1000 % 60,
+             ms % 1000);
+    return text;
+}
+
+void text_plan_failure(const char *how, char *text, size_t size)
+{
+    const char *reason = plan_failure_reason(how), *statement = strstr(how, ": ");
+    if (reason == how) snprintf(text, size, "PLAN FAILED: %s", how);
+    else
+        snprintf(text, size, "PLAN FAILED at %.*s: %s (%.*s)", (int)(statement - how), how, reason,
+                 (int)(reason - statement - 4), statement + 2);
+}
+
+void text_shorten(char *text, size_t width)
+{
+    bool inside = false; /* parentheses, whose content is kept or omitted as a whole */
+    for (size_t i = strlen(text); i-- > 1 && strlen(text) > width;) {
+        bool opens = strncmp(text + i, " (", 2) == 0;
+        bool separates = text[i + 1] == ' ' && strchr(":;,", text[i]) != NULL;
+        inside = text[i] == ')' || (inside && !opens);
+        if (!inside && (opens || separates)) text[i] = '\0';
+    }
+}
+
+const char *text_rule(const struct link_rule *rule, char *text, size_t size)
+{
+    struct out out = { text, size, 0 };
+    uint32_t fields = (rule->loss_ppm > 0 ? RULE_FIELD(VERB_DROP) : 0) |
+                      (rule->delay_max_ns > 0 ? RULE_FIELD(VERB_DELAY) : 0) |
+                      (rule->dup_ppm > 0 ? RULE_FIELD(VERB_DUP) : 0) |
+                      (rule->reorder_ppm > 0 ? RULE_FIELD(VERB_REORDER) : 0) |
+                      (rule->corrupt_ppm > 0 ? RULE_FIELD(VERB_CORRUPT) : 0) |
+                      (rule->unreliable != UNRELIABLE_OFF ? RULE_FIELD(VERB_UNRELIABLE) : 0);
+    out_add(&out, "%s%s", rule->cut ? "cut" : "", rule->cut && fields != 0 ? " " : "");
+    link_faults_print(&out, rule, fields);
+    return text;
+}
+
+void frame_write(WINDOW *window, FILE *file)
+{
+    int rows, columns;
+    getmaxyx(window, rows, columns);
+    for (int y = 0; y < rows; y++) {
+        int blanks = 0;
+        for (int x = 0; x < columns; x++) {
+            cchar_t cell;
+            wchar_t text[CCHARW_MAX + 1];
+            attr_t attributes;
+            short pair;
+            if (mvwin_wch(window, y, x, &cell) == ERR) break;
+            if (getcchar(&cell, text, &attributes, &pair, NULL) == ERR) continue;
+            if (text[0] == L' ' || text[0] == L'\0') {
+                blanks++;
+                continue;
+            }
+            for (; blanks > 0; blanks--) fputc(' ', file);
+            char bytes[MB_LEN_MAX];
+            mbstate_t state = { 0 };
+            size_t length = wcrtomb(bytes, text[0], &state);
+            if (length == (size_t)-1) fputc('?', file);
+            else fwrite(bytes, 1, length, file);
+            x += MAX_OF(wcwidth(text[0]), 1) - 1;
+        }
+        fputc('\n', file);
+    }
+}

@@ -1,0 +1,212 @@
+/* viz/paint/paint.h - draws a model and a view as character cells: layout, areas, and one function
+ * for each part of a frame.
+ * Owns   the position of each part on screens of any size, and clipping.
+ * Leaves the data to viz/model/model.h, colors and glyphs to viz/paint/palette.h, and the terminal
+ *        to viz/loop.c.
+ * Always (PA1) drawing changes only the window and the list of mouse targets
+ *        (PA2) nothing is drawn outside its area
+ *        (PA3) the same model, view and size always give the same cells. */
+#ifndef VIZ_PAINT_PAINT_H
+#define VIZ_PAINT_PAINT_H
+
+#include "viz/paint/palette.h"
+#include "viz/view/key_table.h"
+
+/* The target of a mouse click. Drawing functions register a target for each clickable part of the
+ * screen. */
+enum hit_kind {
+    HIT_KEY,
+    HIT_FUNCTION_KEY,
+    HIT_PEER,
+    HIT_LINK,
+    HIT_PANE,
+    HIT_MOMENT,
+    HIT_SLIDER,
+    HIT_PENDING,
+    HIT_ENTRY
+};
+struct hit {
+    enum hit_kind kind;
+    /* The meaning of these numbers depends on the kind of target: a key, a peer, the sender and
+     * receiver of a link, a pane, an event of the recording, a slider and its step, a row of the
+     * pending pane, or a log index. */
+    uint64_t a, b;
+};
+enum { HITS_MAX = 1024 };
+struct hits {
+    uint32_t count; /* if targets overlap, a click selects the last one */
+    struct {
+        int y, x, rows, columns;
+        struct hit hit;
+    } place[HITS_MAX];
+};
+
+struct area {
+    WINDOW *window;
+    const struct theme *theme;
+    /* list to which drawing functions add mouse targets; NULL: no targets are needed */
+    struct hits *hits;
+    int y, x, rows, columns;
+};
+enum { SIDE_PANES = 4 };
+struct layout {
+    /* the legend explains the symbols in the table of peers and in the log next to it */
+    struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
+    /* Only tall screens have these two: a title above the log, and a second row of keys. */
+    struct area log_title, actions;
+    struct beside { /* panes shown next to the selected one, if there is room */
+        enum pane pane;
+        struct area area;
+    } beside[SIDE_PANES];
+    uint32_t beside_count;
+    bool shows_match;      /* below each follower, a row shows match_index and next_index */
+    bool marks_changes;    /* the table of peers marks a changed value, so the legend explains it */
+    uint32_t top, visible; /* the first visible peer, and the number of visible peers */
+};
+
+/* Return a part of an area. `y` and `x` are relative to the area. */
+struct area area_part(const struct area *area, int y, int x, int rows, int columns);
+
+/* The functions below draw strings. They clip a string to its area and return the column after
+ * it. */
+int put_glyph(const struct area *area, int y, int x, enum ink ink, enum glyph glyph);
+int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t character);
+int put_wide(const struct area *area, int y, int x, enum ink ink, const wchar_t *text);
+int put_text(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
+/* Draw a number right-aligned in `width` columns. If it is too long, omit its first digits, because
+ * the last ones change most often. */
+int put_number(const struct area *area, int y, int x, enum ink ink, int width, uint64_t number);
+/* Draw a string only if all of it fits. Return the column after the string and a space, or x if
+ * nothing was drawn. */
+int put_whole(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
+/* Draw the parts of a legend that fit. Two spaces separate the parts. */
+void put_legend(const struct area *area, int y, const char *legend);
+/* Draw a symbol and its meaning, if both fit. Return the column for the next symbol. */
+int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph glyph,
+               const char *meaning);
+/* Draw a line with a title across the first row. Return the column after the title. */
+int put_title(const struct area *area, const char *title);
+void put_fill(const struct area *area, int y, int x, int columns, enum ink ink, wchar_t character);
+/* Change the colors of text that is already drawn. */
+void put_colors(const struct area *area, int y, int x, int columns, enum ink ink);
+
+/* Choose which `visible` rows of a list with rows 1 .. all to show, with `chosen` in the middle if
+ * possible. Return the first of them. */
+uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all);
+
+/* Return the next row of `text`, which is wrapped at spaces, and advance `text` past it. At the
+ * end, `text` is "". */
+const char *text_row(const char **text, size_t width, int *length);
+/* Draw wrapped text and return the row after it. */
+int put_wrapped(const struct area *area, int y, enum ink ink, const char *text);
+
+/* A list of rows that begin with a label. `y` is -1 before the first row, or less if the list is
+ * scrolled. */
+struct rows {
+    const struct area *area;
+    int label_width, y, x; /* x is the column at which the next string of the row is drawn */
+};
+void row_begin(struct rows *rows, const char *label);
+void row_add(struct rows *rows, enum ink ink, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/* Add a mouse target, clipped to the area. */
+void put_hit(const struct area *area, int y, int x, int rows, int columns, struct hit hit);
+/* Return the mouse target that has the same effect as the first key in a table row. */
+struct hit key_hit(enum view_key key);
+/* Return the mouse target at a position, or NULL. */
+const struct hit *hits_find(const struct hits *hits, int y, int x);
+
+/* Format a number as 1,234. */
+const char *text_count(uint64_t number, char text[32]);
+/* Format a number in at most 5 columns: 999, 12k, 3.4M. */
+const char *text_short(uint64_t number, char text[32]);
+/* Format a time as mm:ss.mmm. */
+const char *text_time(uint64_t cluster_ns, char text[32]);
+/* Describe a plan's failure, with the reason first, in case the end is cut off: change "line 4:
+ * expect leader: no leader" to "PLAN FAILED at line 4: no leader (expect leader)". */
+void text_plan_failure(const char *how, char *text, size_t size);
+/* Omit details at the end until `text` fits in `width` columns, if possible. */
+void text_shorten(char *text, size_t width);
+/* Format the faults of a link as "drop 5% delay 1ms..20ms". Without faults, the result is "". */
+const char *text_rule(const struct link_rule *rule, char *text, size_t size);
+
+/* Return the color of a peer: by its state if it is dead or paused, otherwise by its role. */
+enum ink peer_ink(const struct model *model, uint32_t peer);
+/* Return the peer's color as a background color. */
+enum ink badge_ink(const struct model *model, uint32_t peer);
+
+/* Draw a peer's number in columns 1 and 2, and symbols in front of it if it is selected or marked.
+ * A click on the row selects the peer. */
+void put_peer(const struct area *area, int y, const struct model *model, const struct view *view,
+              uint32_t peer);
+
+/* Draw the votes of a candidate or leader, with `marks` glyphs per peer. Draw nothing for a
+ * follower. */
+void put_votes(const struct area *area, int y, int x, int width, const struct model *model,
+               uint32_t peer, int marks);
+/* Draw the remaining time of a timer as a bar. */
+void put_timer(const struct area *area, int y, int x, int width, uint32_t left_ppm);
+
+struct layout layout_of(const struct area *all, const struct model *model, const struct view *view);
+void paint_header(const struct area *area, const struct model *model, const struct view *view);
+void paint_timeline(const struct area *area, const struct model *model, const struct view *view);
+/* Return true if a changed value is marked. */
+bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view);
+/* Return the width of the peer table, which is at most `columns`. */
+int peers_columns(int columns);
+void paint_log_grid(const struct layout *layout, const struct model *model,
+                    const struct view *view);
+/* Draw the log pane: a list of entries, below a grid if there is room. */
+void paint_log_pane(const struct area *area, const struct model *model, const struct view *view);
+/* Draw log entries, one per row, with the peers that have stored, committed and applied them. */
+void paint_entries(const struct area *area, const struct model *model, const struct view *view);
+void paint_events(const struct area *area, const struct model *model, const struct view *view);
+/* Draw the last important event or, in a recording, the current event. */
+void paint_latest(const struct area *area, const struct model *model, const struct view *view);
+/* Return the number of writes that wait, or that have just been committed or lost. Each one needs a
+ * row. */
+int writes_rows(const struct view *view);
+void paint_writes(const struct area *area, const struct view *view);
+enum { BADGE_COLUMNS = 18, FRAMED_ROWS = 3 };
+/* Draw a peer's number and role. If the area has FRAMED_ROWS, also draw a frame that contains its
+ * term and its timer or votes. */
+void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
+                 uint32_t id);
+/* Draw badges in rows, for clusters that are too large for a circle. */
+void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view);
+/* Return the width that the cluster pane needs to show messages. */
+int cluster_columns(uint32_t peers);
+void paint_cluster(const struct area *area, const struct model *model, const struct view *view);
+void paint_links(const struct area *area, const struct model *model, const struct view *view);
+void paint_space_time(const struct area *area, const struct model *model, const struct view *view);
+void paint_numbers(const struct area *area, const struct model *model, const struct view *view);
+void paint_pending(const struct area *area, const struct model *model, const struct view *view);
+void paint_faults(const struct area *area, const struct model *model, const struct view *view);
+void paint_peer(const struct area *area, const struct model *model, const struct view *view);
+/* Draw the peers' roles and terms in large letters that can be read from the back of a room. */
+void paint_large(const struct area *area, const struct model *model, const struct view *view);
+/* Draw help in place of the pane: what the parts of the screen show, and what to try. */
+void paint_first_help(const struct layout *layout, const struct model *model,
+                      const struct view *view);
+/* Draw the list of keys, commands and symbols. */
+void paint_help(const struct area *area, const struct view *view);
+/* Draw the keys that are useful at the moment. */
+void paint_keys(const struct layout *layout, const struct model *model, const struct view *view);
+/* Return the height of the strip that shows a lesson; 0 without a lesson. */
+int strip_rows(const struct view *view, int columns);
+void paint_strip(const struct area *area, const struct view *view);
+/* Draw the prompt or a message, if there is one. It hides the key hints. */
+void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view);
+
+/* Erase `window` and draw a whole frame. `hits` receives the mouse targets, or is NULL. */
+void paint_frame(WINDOW *window, const struct model *model, const struct view *view,
+                 struct hits *hits);
+/* Write the cells of `window` as lines of text, without trailing spaces. */
+void frame_write(WINDOW *window, FILE *file);
+/* Write the cells of `window` as an SVG drawing, in color. */
+void frame_svg(WINDOW *window, FILE *file);
+
+#endif

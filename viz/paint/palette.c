@@ -1,0 +1,124 @@
+/* viz/paint/palette.c - the tables of viz/paint/palette.h, and the choice of a scheme for a
+ * terminal. */
+#include "viz/paint/palette.h"
+
+#include "viz/model/feed.h"
+
+#include <langinfo.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { TERM_COLORS = 8 };
+_Static_assert(INK_TERM_7 - INK_TERM_0 == TERM_COLORS - 1,
+               "ink_of_term expects consecutive colors from INK_TERM_0 on");
+
+static const struct {
+    short rich_foreground, rich_background;
+    attr_t rich;
+    short plain_foreground, plain_background;
+    attr_t plain, mono;
+} inks[] = {
+#define INK_ROW(name, f256, b256, a256, f8, b8, a8, mono) { f256, b256, a256, f8, b8, a8, mono },
+    INK_LIST(INK_ROW)
+#undef INK_ROW
+};
+
+static const struct {
+    wchar_t unicode, ascii;
+    const char *legend;
+} glyphs[] = {
+#define GLYPH_ROW(name, unicode, ascii, legend) { unicode, ascii, legend },
+    GLYPH_LIST(GLYPH_ROW)
+#undef GLYPH_ROW
+};
+
+static enum viz_scheme best_scheme(enum viz_scheme wanted)
+{
+    const char *no_color = getenv("NO_COLOR");
+    if (wanted == VIZ_AUTO && no_color != NULL && no_color[0] != '\0') return VIZ_MONO;
+    if (wanted == VIZ_MONO || !has_colors() || start_color() == ERR) return VIZ_MONO;
+    if (COLORS < 8 || COLOR_PAIRS <= INK_COUNT) return VIZ_MONO;
+    return COLORS >= 256 && wanted != VIZ_8 ? VIZ_256 : VIZ_8;
+}
+
+struct theme theme_choose(enum viz_scheme wanted, bool ascii)
+{
+    struct theme look = { best_scheme(wanted),
+                          ascii || strcmp(nl_langinfo(CODESET), "UTF-8") != 0 };
+    if (look.scheme == VIZ_MONO) return look;
+    bool has_default = use_default_colors() != ERR;
+    for (int i = 0; i < INK_COUNT; i++) {
+        bool rich = look.scheme == VIZ_256;
+        short foreground = rich ? inks[i].rich_foreground : inks[i].plain_foreground;
+        short background = rich ? inks[i].rich_background : inks[i].plain_background;
+        if (!has_default && foreground == -1) foreground = COLOR_WHITE;
+        if (!has_default && background == -1) background = COLOR_BLACK;
+        init_pair((short)(i + 1), foreground, background);
+    }
+    return look;
+}
+
+attr_t ink_attributes(const struct theme *look, enum ink ink)
+{
+    CHECK(ink < INK_COUNT);
+    if (look->scheme == VIZ_256) return inks[ink].rich;
+    return look->scheme == VIZ_8 ? inks[ink].plain : inks[ink].mono;
+}
+
+short ink_pair(const struct theme *look, enum ink ink)
+{
+    CHECK(ink < INK_COUNT);
+    return look->scheme == VIZ_256 || look->scheme == VIZ_8 ? (short)(ink + 1) : 0;
+}
+
+void ink_colors(enum ink ink, int *foreground, int *background)
+{
+    bool known = (unsigned)ink < INK_COUNT;
+    *foreground = known ? inks[ink].rich_foreground : -1;
+    *background = known ? inks[ink].rich_background : -1;
+}
+
+enum ink ink_of_term(uint64_t term)
+{
+    return (enum ink)(INK_TERM_0 + (int)(term % TERM_COLORS));
+}
+
+enum ink ink_of_committed(uint64_t term)
+{
+    return (enum ink)(INK_COMMITTED_0 + (int)(term % TERM_COLORS));
+}
+
+enum ink ink_of_event(uint32_t kind)
+{
+    if (kind == TRACE_UNSAFE || kind == TRACE_PLAN_FAILED) return INK_BAD;
+    if (kind == TRACE_BECAME_LEADER) return INK_LEADER;
+    if (kind == TRACE_BECAME_CANDIDATE) return INK_CANDIDATE;
+    if (feed_is_frequent(kind) && kind != TRACE_PROPOSED) return INK_QUIET;
+    if (feed_is_setback(kind) || kind == TRACE_STEPPED_DOWN) return INK_WARN;
+    if (trace_topic(kind) == TOPIC_FAULT && kind != TRACE_STARTED) return INK_FAULT;
+    return INK_PLAIN;
+}
+
+enum ink ink_of_message(const struct message_event *message)
+{
+    switch (message->kind) {
+    case MESSAGE_VOTE_REQUEST: return INK_CANDIDATE;
+    case MESSAGE_APPEND_REQUEST:
+    case MESSAGE_SNAPSHOT_REQUEST:
+    case MESSAGE_TIMEOUT_NOW: return INK_LEADER;
+    case MESSAGE_APPEND_REPLY: return message->granted ? INK_QUIET : INK_STRONG;
+    default: return INK_STRONG;
+    }
+}
+
+wchar_t glyph_char(const struct theme *look, enum glyph glyph)
+{
+    CHECK(glyph < GLYPH_COUNT);
+    return look->ascii ? glyphs[glyph].ascii : glyphs[glyph].unicode;
+}
+
+const char *glyph_legend(enum glyph glyph)
+{
+    CHECK(glyph < GLYPH_COUNT);
+    return glyphs[glyph].legend;
+}

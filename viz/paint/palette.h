@@ -1,0 +1,165 @@
+/* viz/paint/palette.h - colors and glyphs by role, one table each.
+ * Owns   three color schemes (256 colors, 8 colors, none) and two character sets (Unicode, ASCII).
+ * Leaves their use to viz/paint/paint.h.
+ * Always (PT1) the screen is complete without colors and Unicode: every state has its own
+ *              glyph or word
+ *        (PT2) the legend on the help page is generated from the table of glyphs. */
+#ifndef VIZ_PAINT_PALETTE_H
+#define VIZ_PAINT_PALETTE_H
+
+#include "base/message_event.h"
+#include "viz/view/view.h"
+#include <ncursesw/curses.h>
+
+/* The colors of each role. Each row has a name; the foreground, background and attributes with 256
+ * colors; the same three with 8 colors; and the attributes without colors. -1 is the terminal's
+ * default color. Grays near 245 are readable on dark and light terminals. Terms that are at most 3
+ * apart have clearly different hues: yellow, blue, pink and turquoise take turns. */
+#define INK_LIST(X)                                                                                \
+    X(PLAIN, -1, -1, 0, -1, -1, 0, 0)                                                              \
+    X(STRONG, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                              \
+    X(QUIET, 245, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
+    X(FAINT, 241, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
+    X(BAR, 252, 237, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                                     \
+    X(BAR_STRONG, 231, 237, A_BOLD, COLOR_WHITE, COLOR_BLUE, A_BOLD, A_REVERSE | A_BOLD)           \
+    X(BAR_QUIET, 248, 237, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                               \
+    X(BAR_GOOD, 114, 237, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE)                          \
+    X(BAR_WARN, 221, 237, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0, A_REVERSE | A_BOLD)                \
+    X(BAR_BAD, 231, 160, A_BOLD, COLOR_WHITE, COLOR_RED, A_BOLD, A_REVERSE | A_BOLD | A_BLINK)     \
+    X(TAB, 16, 252, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_BOLD | A_UNDERLINE)                     \
+    X(TITLE, 245, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
+    X(SELECTED, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                            \
+    X(LEADER, 71, -1, A_BOLD, COLOR_GREEN, -1, A_BOLD, A_BOLD)                                     \
+    X(STALE_LEADER, 65, -1, 0, COLOR_GREEN, -1, A_UNDERLINE, A_DIM | A_UNDERLINE)                  \
+    X(CANDIDATE, 172, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_UNDERLINE)                           \
+    X(BADGE, 231, 240, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                                   \
+    X(BADGE_LEADER, 231, 28, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE | A_BOLD)              \
+    X(BADGE_STALE_LEADER, 231, 65, 0, COLOR_BLACK, COLOR_WHITE, 0,                                 \
+      A_REVERSE | A_DIM | A_UNDERLINE)                                                             \
+    X(BADGE_CANDIDATE, 16, 172, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0, A_REVERSE | A_UNDERLINE)     \
+    X(BADGE_PAUSED, 231, 97, 0, COLOR_WHITE, COLOR_MAGENTA, 0, A_REVERSE | A_DIM)                  \
+    X(BADGE_DEAD, 231, 124, 0, COLOR_WHITE, COLOR_RED, 0, A_DIM)                                   \
+    X(DEAD, 167, -1, 0, COLOR_RED, -1, 0, A_DIM)                                                   \
+    X(PAUSED, 134, -1, 0, COLOR_MAGENTA, -1, 0, A_UNDERLINE)                                       \
+    X(TIMER, -1, -1, 0, -1, -1, 0, 0)                                                              \
+    X(TIMER_LOW, 172, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_BOLD)                                \
+    X(GOOD, 71, -1, 0, COLOR_GREEN, -1, 0, 0)                                                      \
+    X(WARN, 172, -1, 0, COLOR_YELLOW, -1, 0, 0)                                                    \
+    X(BAD, 167, -1, A_BOLD, COLOR_RED, -1, A_BOLD, A_BOLD)                                         \
+    X(FAULT, 134, -1, 0, COLOR_MAGENTA, -1, 0, 0)                                                  \
+    X(CURSOR, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                                     \
+    X(KEY, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                                 \
+    X(TERM_0, 101, -1, 0, COLOR_CYAN, -1, 0, 0)                                                    \
+    X(TERM_1, 69, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
+    X(TERM_2, 169, -1, 0, -1, -1, 0, 0)                                                            \
+    X(TERM_3, 37, -1, 0, COLOR_CYAN, -1, 0, 0)                                                     \
+    X(TERM_4, 100, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
+    X(TERM_5, 105, -1, 0, -1, -1, 0, 0)                                                            \
+    X(TERM_6, 199, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
+    X(TERM_7, 30, -1, 0, -1, -1, 0, 0)                                                             \
+    X(COMMITTED_0, 231, 101, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                             \
+    X(COMMITTED_1, 231, 25, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
+    X(COMMITTED_2, 231, 132, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                            \
+    X(COMMITTED_3, 231, 30, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                              \
+    X(COMMITTED_4, 231, 58, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
+    X(COMMITTED_5, 231, 61, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                             \
+    X(COMMITTED_6, 231, 89, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
+    X(COMMITTED_7, 231, 23, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
+#define INK_ENUM(name, ...) INK_##name,
+enum ink { INK_LIST(INK_ENUM) INK_COUNT };
+#undef INK_ENUM
+_Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs");
+
+/* The symbols. Each row has a name, the character in Unicode and in ASCII, and the explanation on
+ * the help page or NULL. */
+#define GLYPH_LIST(X)                                                                              \
+    X(SELECTED, L'▸', L'>', "the selected peer")                                                   \
+    X(OTHER, L'▹', L')', "the other end of the selected link")                                     \
+    X(MARKED, L'◆', L'*', "a marked peer")                                                         \
+    X(CHANGED, L'*', L'*', "peers: changed by the last event or command")                          \
+    X(VOTE_YES, L'●', L'#', "votes: granted")                                                      \
+    X(VOTE_NO, L'✕', L'x', "votes: refused")                                                       \
+    X(VOTE_OPEN, L'○', L'.', "votes: no reply yet")                                                \
+    X(VOTE_SPARE, L'·', L'-', "votes: no reply, but the peer already leads")                       \
+    X(TIMER, L'━', L'=', "time left until the election timeout")                                   \
+    X(TIMER_HALF, L'╾', L'-', NULL)                                                                \
+    X(TIMER_GONE, L'─', L'.', NULL)                                                                \
+    X(SLIDER, L'◆', L'O', "faults: the current value; ~ means that it differs between targets")    \
+    X(MESSAGE, L'▶', L'>', "cluster: a message, in the color of its sender's role")                \
+    X(MESSAGE_DOWN, L'▼', L'v', NULL)                                                              \
+    X(MESSAGE_LEFT, L'◀', L'<', NULL)                                                              \
+    X(MESSAGE_UP, L'▲', L'^', NULL)                                                                \
+    X(WALL, L'⣿', L':', "cluster: a partition; no message crosses this line")                      \
+    X(COPY, L'²', L'"', "cluster: the second copy of a duplicated message")                        \
+    X(HELD, L'‖', L'|', "cluster: a message that waits for manual delivery")                       \
+    X(COMMITTED, L'■', L'#', "log: a filled cell is a committed entry")                            \
+    X(OLDER, L'…', L':', "log: older entries")                                                     \
+    X(UNKNOWN, L'·', L'.', "log: an entry that is too old to be known")                            \
+    X(COMPACTED, L'≡', L'=', "log: a snapshot contains these entries")                             \
+    X(MATCH, L'o', L'o', "match_index: the leader knows that the peer has stored this entry")      \
+    X(NEXT, L'^', L'^', "next_index: the leader sends this entry next")                            \
+    X(LINK_FINE, L'·', L'.', "links: no faults")                                                   \
+    X(LINK_CUT, L'✕', L'X', "links: cut")                                                          \
+    X(LINK_FAULTY, L'%', L'%', "links: drops, delays, duplicates, reorders or corrupts messages")  \
+    X(LINK_BUSY, L'≥', L'q', "links: messages are waiting")                                        \
+    X(TIMELINE_LED, L'━', L'-', "timeline: time with a leader, in the color of its term")          \
+    X(TIMELINE_LEADERLESS, L'╌', L'.', "timeline: time without a leader")                          \
+    X(TIMELINE_HERE, L'▲', L'^', "timeline: the current position")                                 \
+    X(TIMELINE_WRITE, L'•', L'w', "timeline: a client sent a command")                             \
+    X(TIMELINE_ELECTION, L'◇', L'e', "timeline: an election started")                              \
+    X(TIMELINE_KILL, L'✕', L'x', "timeline: a peer was killed or died")                            \
+    X(TIMELINE_PAUSE, L'‖', L'p', "timeline: a peer was paused")                                   \
+    X(TIMELINE_RESTART, L'+', L'+', "timeline: a peer was restarted or resumed")                   \
+    X(TIMELINE_LINKS, L'/', L'/', "timeline: link faults were changed")                            \
+    X(TIMELINE_PLAN_FAILED, L'F', L'F', "timeline: the plan failed")                               \
+    X(TIMELINE_UNSAFE, L'!', L'!', "timeline: safety was violated")                                \
+    X(LANE, L'│', L'|', "lanes: a follower's lane; time runs downwards")                           \
+    X(LANE_CANDIDATE, L'┆', L':', "lanes: a candidate's lane")                                     \
+    X(LANE_LEADER, L'┃', L'H', "lanes: a leader's lane")                                           \
+    X(LANE_PAUSED, L'╎', L';', "lanes: a paused peer's lane; a dead peer has none")                \
+    X(LANE_ARROW, L'─', L'-', "lanes: a message arrives; the circle marks its sender")             \
+    X(LANE_CROSS, L'┼', L'+', NULL)                                                                \
+    X(LANE_RIGHT, L'▶', L'>', NULL)                                                                \
+    X(LANE_LEFT, L'◀', L'<', NULL)                                                                 \
+    X(LANE_FROM, L'○', L'o', "lanes: a peer sends a message")                                      \
+    X(LANE_MARK, L'●', L'*', "lanes: an event on a peer")                                          \
+    X(DOT, L'·', L'-', NULL)                                                                       \
+    X(RULE, L'─', L'-', NULL)                                                                      \
+    X(DIVIDER, L'│', L'|', NULL)                                                                   \
+    X(DIVIDER_RULE, L'├', L'+', NULL)                                                              \
+    X(TOP_LEFT, L'╭', L'+', NULL)                                                                  \
+    X(TOP_RIGHT, L'╮', L'+', NULL)                                                                 \
+    X(BOTTOM_LEFT, L'╰', L'+', NULL)                                                               \
+    X(BOTTOM_RIGHT, L'╯', L'+', NULL)                                                              \
+    X(FULL, L'█', L'#', NULL)                                                                      \
+    X(UPPER_HALF, L'▀', L'"', NULL)                                                                \
+    X(LOWER_HALF, L'▄', L'o', NULL)                                                                \
+    X(MORE_LEFT, L'…', L'<', NULL)                                                                 \
+    X(MORE_RIGHT, L'…', L'>', NULL)
+#define GLYPH_ENUM(name, ...) GLYPH_##name,
+enum glyph { GLYPH_LIST(GLYPH_ENUM) GLYPH_COUNT };
+#undef GLYPH_ENUM
+
+/* Choose the best scheme for the current terminal and locale, and define its color pairs. If
+ * NO_COLOR is set, use no colors. If the locale does not use UTF-8, use ASCII. */
+struct theme theme_choose(enum viz_scheme wanted, bool ascii);
+/* Return the attributes and the color pair of an ink. An ink is a color named after its purpose. */
+attr_t ink_attributes(const struct theme *look, enum ink ink);
+short ink_pair(const struct theme *look, enum ink ink);
+/* Get the colors of an ink in the 256-color scheme. -1: the terminal's default color, or no such
+ * ink. */
+void ink_colors(enum ink ink, int *foreground, int *background);
+/* Return the color of a term: one of eight, or of three if the terminal has 8 colors. These colors
+ * have no other meaning. */
+enum ink ink_of_term(uint64_t term);
+/* Return the colors of a committed entry: white on a dark shade of its term's color. */
+enum ink ink_of_committed(uint64_t term);
+/* Return the color of an event. */
+enum ink ink_of_event(uint32_t trace_kind);
+/* Return the color of a message, which is that of the role that sends such messages. */
+enum ink ink_of_message(const struct message_event *message);
+wchar_t glyph_char(const struct theme *look, enum glyph glyph);
+/* Return the glyph's explanation, or NULL if it has none. */
+const char *glyph_legend(enum glyph glyph);
+
+#endif

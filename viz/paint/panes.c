@@ -1,0 +1,72 @@
+/* viz/paint/panes.c - the table of panes. */
+#include "viz/paint/panes.h"
+
+#include "base/text.h"
+#include "viz/view/log_selection.h"
+#include "viz/view/pending_selection.h"
+#include "viz/view/sliders.h"
+
+#include <string.h>
+
+const struct pane_row pane_rows[PANE_COUNT] = {
+    [PANE_EVENTS] = { .function_key = 2, .columns = 64, .paint = paint_events, .hints = "f/" },
+    [PANE_CLUSTER] = { .function_key = 3,
+                       .columns = 56,
+                       .paint = paint_cluster,
+                       .move_selection = view_move_peer,
+                       .hints = "" },
+    [PANE_LINKS] = { .function_key = 4,
+                     .columns = 64,
+                     .paint = paint_links,
+                     .move_selection = view_move_peer,
+                     .hints = "oX" },
+    [PANE_PENDING] = { .function_key = 5,
+                       .columns = 64,
+                       .paint = paint_pending,
+                       .move_selection = pending_move,
+                       .hints = "\rDUCh." },
+    [PANE_PEER] = { .function_key = 6, .columns = 88, .paint = paint_peer, .hints = "" },
+    [PANE_LANES] = { .function_key = 7, .columns = 100, .paint = paint_space_time, .hints = "z" },
+    [PANE_NUMBERS] = { .function_key = 8,
+                       .columns = 100,
+                       .rows = 9,
+                       .paint = paint_numbers,
+                       .hints = "z" },
+    [PANE_LOG] = { .function_key = 9,
+                   .columns = 200,
+                   .paint = paint_log_pane,
+                   .move_selection = log_selection_move,
+                   .hints = "dz" },
+    [PANE_FAULTS] = { .function_key = 10,
+                      .columns = 64,
+                      .rows = SLIDER_COUNT + 1,
+                      .paint = paint_faults,
+                      .move_selection = sliders_move,
+                      .hints = "()om" },
+};
+
+enum pane pane_of_key(uint32_t function_key)
+{
+    for (unsigned i = 0; i < PANE_COUNT; i++)
+        if (pane_rows[i].function_key == function_key) return (enum pane)i;
+    return PANE_COUNT;
+}
+
+enum pane pane_named(const char *title)
+{
+    for (unsigned i = 0; i < PANE_COUNT; i++)
+        if (strcmp(pane_titles[i], title) == 0) return (enum pane)i;
+    return PANE_COUNT;
+}
+
+bool viz_has_pane(const char *name)
+{
+    return pane_named(name) != PANE_COUNT;
+}
+
+void viz_pane_names(char *text, size_t size)
+{
+    struct out out = { .text = text, .size = size };
+    for (unsigned i = 0; i < PANE_COUNT; i++)
+        out_add(&out, "%s%s", i == 0 ? "" : ", ", pane_titles[i]);
+}

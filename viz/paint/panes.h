@@ -1,0 +1,28 @@
+/* viz/paint/panes.h - the table of panes: function key, drawing function, and what the up and down
+ * keys do.
+ * Owns   one row per pane.
+ * Leaves names of panes to base/pane.h, keys to viz/input/keys.h, and the selection to
+ *        viz/view/view.h. */
+#ifndef VIZ_PAINT_PANES_H
+#define VIZ_PAINT_PANES_H
+
+#include "viz/paint/paint.h"
+
+struct pane_row {
+    uint32_t function_key; /* number of the function key, such as 2 for F2 */
+    /* Minimum size of the pane. Other panes are shown next to it only if it keeps this size. */
+    int columns, rows;
+    void (*paint)(const struct area *area, const struct model *model, const struct view *view);
+    /* Move the selection down by `rows`, or up if it is negative. NULL: scroll the pane. */
+    void (*move_selection)(struct view *view, const struct model *model, int rows);
+    /* keys whose labels come first on the bottom line while the pane is selected */
+    const char *hints;
+};
+extern const struct pane_row pane_rows[PANE_COUNT];
+
+/* Return the pane for a function key, or PANE_COUNT if the key has none. */
+enum pane pane_of_key(uint32_t function_key);
+/* Return the pane with this name, or PANE_COUNT. */
+enum pane pane_named(const char *title);
+
+#endif

@@ -1,0 +1,195 @@
+/* viz/paint/peer_pane.c - the peer pane: state, log, disk, clients, followers and links of one
+ * peer. */
+#include "base/trace_text.h"
+#include "viz/model/entries.h"
+#include "viz/paint/paint.h"
+
+#include "base/text.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { LABEL = 13 };
+
+static void paint_state(struct rows *rows, const struct model *model, uint32_t id)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    const struct status_page *page = &peer->page;
+    row_begin(rows, "state");
+    row_add(rows, peer_ink(model, id), "%s",
+            !peer->process.alive   ? "dead"
+            : peer->process.paused ? "paused"
+                                   : "alive");
+    row_add(rows, INK_PLAIN, ", %s, incarnation %" PRIu64,
+            role_name((uint32_t)MIN_OF(page->role, ROLE_COUNT)), page->incarnation);
+    if (page->leader != 0 && page->leader != id)
+        row_add(rows, INK_PLAIN, ", follows %" PRIu64, page->leader);
+    if (!peer->process.alive || model->past) return;
+    row_begin(rows, "debug with");
+    row_add(rows, INK_KEY,
+            "gdb -p %" PRIu64 "    strace -tt -p %" PRIu64 "    perf top -p %" PRIu64,
+            peer->process.pid, peer->process.pid, peer->process.pid);
+}
+
+/* Draw the last lines that a user's node has written to stderr. */
+static void paint_output(struct rows *rows, const struct model *model, uint32_t id)
+{
+    const struct node_output *output = &model->output[id];
+    uint64_t problems = model->cluster.peer[id].page.node_problems;
+    if (output->path[0] == '\0') return;
+    row_begin(rows, "stderr");
+    row_add(rows, INK_KEY, "%s", output->path);
+    if (problems > 0) row_add(rows, INK_WARN, "  %" PRIu64 " protocol errors", problems);
+    for (uint32_t i = 0; i < output->count; i++) {
+        row_begin(rows, "");
+        row_add(rows, INK_PLAIN, "%s", output->lines[i]);
+    }
+}
+
+/* Draw the state that Figure 2 from the paper defines for all servers, with the paper's names. */
+static void paint_figure_2(struct rows *rows, const struct status_page *page)
+{
+    row_begin(rows, "in memory");
+    row_add(rows, INK_PLAIN, "currentTerm %" PRIu64 "  votedFor ", page->term);
+    if (page->voted_for == 0) row_add(rows, INK_PLAIN, "none");
+    else row_add(rows, INK_PLAIN, "%" PRIu64, page->voted_for);
+    if (page->last_index < page->first_index) row_add(rows, INK_PLAIN, "  log[] empty");
+    else
+        row_add(rows, INK_PLAIN, "  log[] %" PRIu64 "..%" PRIu64, page->first_index,
+                page->last_index);
+    row_begin(rows, "");
+    row_add(rows, INK_PLAIN,
+            "commitIndex %" PRIu64 "  lastApplied %" PRIu64 "  (state %08" PRIx64 ")",
+            page->commit_index, page->last_applied, page->state_hash & 0xffffffff);
+}
+
+/* Draw the newest terms in the log with their indexes, as many as fit in a row. */
+static void paint_runs(struct rows *rows, const struct status_page *page)
+{
+    row_begin(rows, "log");
+    uint64_t shown =
+        MIN_OF(page->term_run_count, (uint64_t)MAX_OF((rows->area->columns - LABEL) / 22, 1));
+    if (page->first_index > 1)
+        row_add(rows, INK_PLAIN, "snapshot up to %" PRIu64 " (term %" PRIu64 ")  ",
+                page->first_index - 1, page->base_term);
+    if (page->term_run_count == 0) row_add(rows, INK_QUIET, "empty");
+    if (shown < page->term_run_count) row_add(rows, INK_QUIET, "... ");
+    for (uint64_t i = page->term_run_count - shown; i < page->term_run_count; i++) {
+        uint64_t last = i + 1 < page->term_run_count ? page->term_runs[i + 1].first_index - 1
+                                                     : page->last_index;
+        row_add(rows, ink_of_term(page->term_runs[i].term), " %" PRIu64 " ",
+                page->term_runs[i].term);
+        row_add(rows, INK_PLAIN, " %" PRIu64 "..%" PRIu64 "  ", page->term_runs[i].first_index,
+                last);
+    }
+}
+
+/* Draw the newest keys in the state machine, as many as fit in a row. */
+static void paint_state_machine(struct rows *rows, const struct model *model, uint32_t id)
+{
+    if (!entries_have_state(model, id) || model->output[id].path[0] != '\0') return;
+    const struct preview_item *items = model->texts->state[id].items;
+    char count[32];
+    row_begin(rows, "keys");
+    row_add(rows, INK_PLAIN, "%s", text_count(model->texts->state[id].keys, count));
+    for (uint32_t i = 0; i < PREVIEW_ITEMS && items[i].text[0] != '\0'; i++) {
+        if (rows->x + 2 + (int)strlen(items[i].text) > rows->area->columns) break;
+        row_add(rows, INK_PLAIN, "  %s", items[i].text);
+    }
+}
+
+static void paint_disk(struct rows *rows, const struct status_page *page)
+{
+    char writes[32];
+    row_begin(rows, "disk");
+    if (page->disk_errno != 0)
+        row_add(rows, INK_BAD, "fails: errno %" PRIu64 ", ", page->disk_errno);
+    row_add(rows, INK_PLAIN, "%s writes", text_count(page->disk_writes, writes));
+    if (page->disk_ns > 0) /* simulated disks take no time */
+        row_add(rows, INK_PLAIN, " of %.2f ms",
+                (double)page->disk_ns / (double)page->disk_writes / (double)NS_PER_MS);
+}
+
+static void paint_clients(struct rows *rows, const struct model *model,
+                          const struct status_page *page)
+{
+    char a[32], b[32];
+    row_begin(rows, "clients");
+    row_add(rows, INK_PLAIN, "%s commands received", text_count(page->proposals, a));
+    if (!model->past) /* recordings do not contain the number of answers */
+        row_add(rows, INK_PLAIN, ", %s answered", text_count(page->answers, b));
+}
+
+/* Draw the last events in which the peer rejected or lost something. */
+static void paint_reasons(struct rows *rows, const struct model *model, uint32_t id)
+{
+    enum { REASONS = 2 };
+    uint32_t shown = 0;
+    for (uint32_t i = model->feed.count; i > 0 && shown < REASONS; i--) {
+        const struct feed_line *line = &model->feed.lines[i - 1];
+        char text[256], time[32];
+        if (!peer_in(line->peers, id) || !feed_is_setback(line->event.kind)) continue;
+        trace_event_text(&line->event, text, sizeof(text));
+        row_begin(rows, shown++ == 0 ? "reasons" : "");
+        row_add(rows, INK_QUIET, "%s ", text_time(line->event.time_ns, time));
+        row_add(rows, INK_WARN, "%s", text);
+    }
+}
+
+/* Draw a leader's state for each follower, with the names from Figure 2. */
+static void paint_followers(struct rows *rows, const struct model *model, uint32_t id)
+{
+    const struct status_page *page = &model->cluster.peer[id].page;
+    if (page->role != LEADER) return;
+    for (uint32_t i = 1; i <= model->cluster.peers; i++) {
+        const struct follower_progress *follower = &page->followers[i];
+        if (i == id || follower->next_index == 0) continue; /* 0: a user's node */
+        uint64_t behind = page->last_index - MIN_OF(follower->match_index, page->last_index);
+        row_begin(rows, "follower");
+        row_add(rows, INK_PLAIN, "%2u  matchIndex %-9" PRIu64 " nextIndex %-9" PRIu64, i,
+                follower->match_index, follower->next_index);
+        uint64_t flying =
+            follower->next_index - 1 - MIN_OF(follower->match_index, follower->next_index - 1);
+        if (follower->next_index > 0 && flying > 0)
+            row_add(rows, INK_PLAIN, " in flight %" PRIu64, flying);
+        if (behind > 0) row_add(rows, INK_QUIET, " behind by %" PRIu64, behind);
+    }
+}
+
+static void paint_link(struct rows *rows, const struct model *model, uint32_t from, uint32_t to)
+{
+    const struct model_link *link = &model->cluster.link[from][to];
+    char sent[32], lost[32], queued[32], rule[128];
+    row_begin(rows, "link");
+    row_add(rows, INK_PLAIN, "%2u > %-2u", from, to);
+    row_add(rows, INK_QUIET, "  sent %-6s lost %-6s unread %-6s in flight %-5llu",
+            text_short(link->sent, sent), text_short(link->dropped, lost),
+            model->past ? "-" : text_short(link->queued_bytes, queued), U(link->held));
+    row_add(rows, link->rule.cut ? INK_DEAD : INK_FAULT, " %s",
+            text_rule(&link->rule, rule, sizeof(rule)));
+}
+
+void paint_peer(const struct area *area, const struct model *model, const struct view *view)
+{
+    uint32_t id = view->selected;
+    int lines = 10 + 3 * ((int)model->cluster.peers - 1) + (int)model->output[id].count;
+    struct rows rows = { area, LABEL, -1 - (int)MIN_OF(view->pane_back, (uint32_t)lines), 0 };
+    if (!model->cluster.peer[id].published) {
+        put_text(area, 0, 1, INK_QUIET, "the peer has not published its state yet");
+        return;
+    }
+    paint_state(&rows, model, id);
+    paint_output(&rows, model, id);
+    paint_figure_2(&rows, &model->cluster.peer[id].page);
+    paint_followers(&rows, model, id);
+    paint_runs(&rows, &model->cluster.peer[id].page);
+    paint_state_machine(&rows, model, id);
+    paint_reasons(&rows, model, id);
+    if (model->output[id].path[0] == '\0') paint_disk(&rows, &model->cluster.peer[id].page);
+    paint_clients(&rows, model, &model->cluster.peer[id].page);
+    for (uint32_t i = 1; i <= model->cluster.peers; i++) {
+        if (i == id) continue;
+        paint_link(&rows, model, id, i);
+        paint_link(&rows, model, i, id);
+    }
+}

@@ -1,0 +1,349 @@
+/* viz/paint/peer_table.c - the table of peers: one row per peer, and as many columns as fit. */
+#include "viz/model/summary.h"
+#include "viz/paint/paint.h"
+
+#include "base/text.h"
+#include "fault/command.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* The columns of the table of peers. Each row has a name, a title, a width, true if the column is
+ * right-aligned, a rank, a drawing function, a member of the status page, and another member: if
+ * both members are equal, the value is dimmed. If there is not enough room, columns with high ranks
+ * are omitted. */
+#define COLUMN_LIST(X)                                                                             \
+    X(ROLE, "role", 13, false, 1, paint_role, OF(role), NOTHING)                                   \
+    X(TERM, "term", 4, true, 2, paint_term, OF(term), NOTHING)                                     \
+    X(VOTED, "voted for", 9, true, 4, paint_other, OF(voted_for), NOTHING)                         \
+    X(TIMER, "timeout or votes", 17, false, 3, paint_timer, OF(timer_deadline_ns), NOTHING)        \
+    X(LAST, "last entry", 10, true, 6, paint_index, OF(last_index), NOTHING)                       \
+    X(DURABLE, "on disk", 7, true, 7, paint_index, OF(durable_index), OF(last_index))              \
+    X(COMMIT, "committed", 9, true, 5, paint_index, OF(commit_index), OF(last_index))              \
+    X(APPLIED, "applied", 7, true, 8, paint_index, OF(last_applied), OF(commit_index))             \
+    X(LEADER, "leader", 6, true, 9, paint_other, OF(leader), NOTHING)                              \
+    X(HELD, "in flight", 9, true, 10, paint_held, NOTHING, NOTHING)                                \
+    X(INBOX, "unread bytes", 12, true, 12, paint_inbox, NOTHING, NOTHING)                          \
+    X(AGE, "last report", 11, true, 13, paint_age, NOTHING, NOTHING)                               \
+    X(DISK, "disk write", 10, true, 11, paint_disk, NOTHING, NOTHING)                              \
+    X(PID, "pid", 7, true, 14, paint_pid, NOTHING, NOTHING)
+#define OF(field) offsetof(struct status_page, field)
+#define NOTHING SIZE_MAX
+#define COLUMN_ENUM(name, ...) COLUMN_##name,
+enum column { COLUMN_LIST(COLUMN_ENUM) COLUMN_COUNT };
+#undef COLUMN_ENUM
+
+enum { LABEL = 4, GAP = 2, LOW_PERCENT = 20, TIME_WIDTH = 10 /* " in 142 ms" */ };
+enum { ROOMY_COLUMNS = 66, ROOMY_TIMER = 28 }; /* wide tables have long timers */
+
+struct cell {
+    const struct area *area;
+    int y, x, width;
+    const struct model *model;
+    uint32_t id;
+    const struct model_peer *peer;
+    size_t field, like; /* see COLUMN_LIST */
+};
+
+static uint64_t value_at(const struct status_page *page, size_t field)
+{
+    uint64_t value;
+    memcpy(&value, (const uint8_t *)page + field, sizeof(value));
+    return value;
+}
+
+void put_peer(const struct area *area, int y, const struct model *model, const struct view *view,
+              uint32_t id)
+{
+    bool selected = id == view->selected;
+    if (selected) put_glyph(area, y, 0, INK_SELECTED, GLYPH_SELECTED);
+    else if (id == view->link_to) put_glyph(area, y, 0, INK_SELECTED, GLYPH_OTHER);
+    put_text(area, y, 1, selected ? INK_SELECTED : peer_ink(model, id), "%2u", id);
+    /* in front of two digits, there is room for only one symbol */
+    if (peer_in(view->marked, id) && (id < 10 || !selected))
+        put_glyph(area, y, id < 10, INK_FAULT, GLYPH_MARKED);
+    put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_PEER, id, 0 });
+}
+
+enum ink peer_ink(const struct model *model, uint32_t peer)
+{
+    const struct model_peer *p = &model->cluster.peer[peer];
+    if (!p->process.alive) return p->process.starts > 0 ? INK_DEAD : INK_QUIET;
+    if (p->process.paused) return INK_PAUSED;
+    if (p->page.role == CANDIDATE) return INK_CANDIDATE;
+    if (p->page.role != LEADER) return INK_PLAIN;
+    return summary_is_stale_leader(&model->cluster, peer) ? INK_STALE_LEADER : INK_LEADER;
+}
+
+enum ink badge_ink(const struct model *model, uint32_t peer)
+{
+    switch (peer_ink(model, peer)) {
+    case INK_DEAD: return INK_BADGE_DEAD;
+    case INK_PAUSED: return INK_BADGE_PAUSED;
+    case INK_LEADER: return INK_BADGE_LEADER;
+    case INK_STALE_LEADER: return INK_BADGE_STALE_LEADER;
+    case INK_CANDIDATE: return INK_BADGE_CANDIDATE;
+    default: return INK_BADGE;
+    }
+}
+
+void put_votes(const struct area *area, int y, int x, int width, const struct model *model,
+               uint32_t id, int marks)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    bool leads = peer->page.role == LEADER;
+    if (peer->page.role != CANDIDATE && !leads) return;
+    peer_set votes = state_votes(peer) & peers_up_to(model->cluster.peers);
+    peer_set rejections = state_rejections(peer);
+    /* the votes of a stale leader no longer count */
+    bool stale = summary_is_stale_leader(&model->cluster, id);
+    if ((int)model->cluster.peers > width) {
+        put_text(area, y, x, INK_PLAIN, "%u/%u", peer_count(votes), model->cluster.peers);
+        return;
+    }
+    for (uint32_t i = 1; i <= model->cluster.peers; i++) {
+        bool yes = peer_in(votes, i), no = peer_in(rejections, i);
+        enum ink ink = stale ? INK_QUIET : yes ? INK_GOOD : no ? INK_DEAD : INK_QUIET;
+        enum glyph open = leads ? GLYPH_VOTE_SPARE : GLYPH_VOTE_OPEN;
+        for (int mark = 0; mark < marks; mark++)
+            x = put_glyph(area, y, x, ink, yes ? GLYPH_VOTE_YES : no ? GLYPH_VOTE_NO : open);
+        x += marks > 1;
+    }
+}
+
+void put_timer(const struct area *area, int y, int x, int width, uint32_t left_ppm)
+{
+    enum ink ink = left_ppm < PPM / 100 * LOW_PERCENT ? INK_TIMER_LOW : INK_TIMER;
+    int halves = (int)((2ull * (unsigned)width * left_ppm + PPM - 1) / PPM);
+    for (int i = 0; i < width; i++) {
+        if (halves >= 2 * i + 2) put_glyph(area, y, x + i, ink, GLYPH_TIMER);
+        else if (halves == 2 * i + 1) put_glyph(area, y, x + i, ink, GLYPH_TIMER_HALF);
+        else put_glyph(area, y, x + i, INK_FAINT, GLYPH_TIMER_GONE);
+    }
+}
+
+/* ---- cells ---- */
+
+static void paint_role(const struct cell *cell)
+{
+    put_text(cell->area, cell->y, cell->x, peer_ink(cell->model, cell->id), "%s",
+             summary_peer(&cell->model->cluster, cell->id));
+}
+
+static void paint_term(const struct cell *cell)
+{
+    uint64_t term = cell->peer->page.term;
+    put_number(cell->area, cell->y, cell->x, ink_of_term(term), cell->width, term);
+}
+
+/* Draw the votes. If there are `room` columns, also write their number, such as "3 yes". */
+static void paint_votes(const struct cell *cell, int room)
+{
+    const struct model_peer *peer = cell->peer;
+    uint32_t peers = cell->model->cluster.peers, yes = peer_count(state_votes(peer));
+    uint32_t no = peer_count(state_rejections(peer));
+    char words[32];
+    if (yes == 0) return; /* users' nodes do not report their votes */
+    put_votes(cell->area, cell->y, cell->x, cell->width, cell->model, cell->id, 1);
+    int length = snprintf(words, sizeof(words), "%u yes", yes);
+    if (no > 0) length += snprintf(words + length, sizeof(words) - (size_t)length, " %u no", no);
+    if (summary_is_stale_leader(&cell->model->cluster, cell->id))
+        length = snprintf(words, sizeof(words), "in term %" PRIu64, peer->page.term);
+    if ((int)peers + 1 + length <= room)
+        put_text(cell->area, cell->y, cell->x + (int)peers + 1, INK_QUIET, "%s", words);
+}
+
+/* Draw the remaining time of a timer. If timeouts take seconds, milliseconds would change too fast
+ * to read. */
+static void paint_time_left(const struct cell *cell, int x)
+{
+    const struct cluster_state *cluster = &cell->model->cluster;
+    uint64_t left_ns = state_timer_left_ns(cluster, cell->id);
+    if (left_ns >= 100 * NS_PER_S)
+        put_text(cell->area, cell->y, x, INK_QUIET, "in %.0fmin", (double)left_ns / NS_PER_S / 60);
+    else if (MAX_OF(cluster->election_max_ns, left_ns) >= NS_PER_S)
+        put_text(cell->area, cell->y, x, INK_QUIET, "in %.1f s", (double)left_ns / NS_PER_S);
+    else put_text(cell->area, cell->y, x, INK_QUIET, "in %.0f ms", (double)left_ns / NS_PER_MS);
+}
+
+/* Draw the votes of a candidate or leader, or a follower's timer as a bar. Then draw the remaining
+ * time. */
+static void paint_timer(const struct cell *cell)
+{
+    const struct process_page *process = &cell->peer->process;
+    const struct cluster_state *cluster = &cell->model->cluster;
+    uint32_t left;
+    if (!process->alive || process->paused) return;
+    bool runs = state_timer(cluster, cell->id, &left), follows = cell->peer->page.role == FOLLOWER;
+    int room = cell->width - (runs ? TIME_WIDTH : 0);
+    if (!follows) paint_votes(cell, room);
+    else if (runs) put_timer(cell->area, cell->y, cell->x, room, left);
+    if (runs && (follows || (int)cluster->peers <= room)) paint_time_left(cell, cell->x + room + 1);
+}
+
+/* Draw an index. It is dimmed if it equals the `like` member, so that differences stand out. */
+static void paint_index(const struct cell *cell)
+{
+    const struct status_page *page = &cell->peer->page;
+    uint64_t value = value_at(page, cell->field);
+    bool quiet = !cell->peer->process.alive || cell->peer->process.paused ||
+                 (cell->like != NOTHING && value == value_at(page, cell->like));
+    put_number(cell->area, cell->y, cell->x, quiet ? INK_QUIET : INK_PLAIN, cell->width, value);
+}
+
+/* Draw the number of another peer. 0 means none. */
+static void paint_other(const struct cell *cell)
+{
+    if (value_at(&cell->peer->page, cell->field) != 0) paint_index(cell);
+}
+
+/* Draw a string, and highlight it if `bad` is true. "" means that the value is unknown. */
+static void paint_measure(const struct cell *cell, bool bad, const char *text)
+{
+    put_text(cell->area, cell->y, cell->x, bad ? INK_WARN : INK_QUIET, "%*.*s", cell->width,
+             cell->width, text);
+}
+
+static void paint_pid(const struct cell *cell)
+{
+    uint64_t pid = cell->peer->process.pid;
+    if (pid != 0) put_number(cell->area, cell->y, cell->x, INK_QUIET, cell->width, pid);
+    else if (cell->model->past) paint_measure(cell, false, "-");
+}
+
+static const char *text_age(uint64_t age_ns, char text[32])
+{
+    uint64_t tenths = age_ns / (NS_PER_S / 10);
+    if (tenths < 100) snprintf(text, 32, "%" PRIu64 ".%" PRIu64 "s", tenths / 10, tenths % 10);
+    else if (tenths < 1000) snprintf(text, 32, "%" PRIu64 "s", tenths / 10);
+    else if (tenths < 60000) snprintf(text, 32, "%" PRIu64 "m", tenths / 600);
+    else snprintf(text, 32, "%" PRIu64 "h", MIN_OF(tenths / 36000, 999));
+    return text;
+}
+
+static const char *text_disk(const struct status_page *page, char text[32])
+{
+    if (page->disk_errno != 0) {
+        const char *name = strerrorname_np((int)MIN_OF(page->disk_errno, 4096));
+        snprintf(text, 32, "%s", name != NULL ? name : "failed");
+    } else if (page->disk_writes > 0 && page->disk_ns > 0) {
+        snprintf(text, 32, "%.2fms",
+                 (double)page->disk_ns / (double)page->disk_writes / (double)NS_PER_MS);
+    }
+    return text;
+}
+
+/* A recording does not contain the age of pages or the bytes in rings. */
+static void paint_age(const struct cell *cell)
+{
+    char text[32];
+    bool old = cell->peer->age_ns >= NS_PER_S && cell->peer->process.alive;
+    if (cell->model->past) paint_measure(cell, false, "-");
+    else paint_measure(cell, old, text_age(cell->peer->age_ns, text));
+}
+
+static void paint_inbox(const struct cell *cell)
+{
+    char text[32];
+    paint_measure(cell, false, cell->model->past ? "-" : text_short(cell->peer->inbox_bytes, text));
+}
+
+static void paint_held(const struct cell *cell)
+{
+    char text[32];
+    paint_measure(cell, false, text_short(cell->peer->page.held, text));
+}
+
+static void paint_disk(const struct cell *cell)
+{
+    char text[32] = "";
+    paint_measure(cell, cell->peer->page.disk_errno != 0, text_disk(&cell->peer->page, text));
+}
+
+/* ---- columns ---- */
+
+static const struct {
+    const char *title;
+    int width;
+    bool is_right_aligned;
+    int rank;
+    void (*paint)(const struct cell *cell);
+    size_t field, like;
+} columns[] = {
+#define COLUMN_ROW(name, ...) { __VA_ARGS__ },
+    COLUMN_LIST(COLUMN_ROW)
+#undef COLUMN_ROW
+};
+
+/* Choose columns in order of rank until no room is left. Set the widths of the others to 0. Return
+ * the total width. */
+static int fit(int room, int widths[COLUMN_COUNT])
+{
+    int used = LABEL;
+    memset(widths, 0, COLUMN_COUNT * sizeof(widths[0]));
+    for (int rank = 1; rank <= COLUMN_COUNT; rank++)
+        for (int i = 0; i < COLUMN_COUNT; i++) {
+            int width = i == COLUMN_TIMER && room >= ROOMY_COLUMNS ? ROOMY_TIMER : columns[i].width;
+            if (columns[i].rank != rank) continue;
+            if (used + width >= room) return used; /* leave a column for the change marker */
+            widths[i] = width;
+            used += width + GAP;
+        }
+    return used;
+}
+
+int peers_columns(int room)
+{
+    int widths[COLUMN_COUNT];
+    return MIN_OF(fit(room, widths), room);
+}
+
+/* ---- table ---- */
+
+/* Return true if the row marks a changed value. */
+static bool paint_row(const struct layout *layout, const struct model *model,
+                      const struct view *view, uint32_t id, int y, const int widths[COLUMN_COUNT])
+{
+    bool marks_changes = false;
+    const struct model_peer *peer = &model->cluster.peer[id];
+    struct cell cell = { &layout->peers, y, LABEL, 0, model, id, peer, 0, 0 };
+    put_peer(cell.area, y, model, view, id);
+    if (!peer->published) {
+        put_text(cell.area, y, LABEL, INK_QUIET, "%s", summary_peer(&model->cluster, id));
+        return false;
+    }
+    if (peer->process.alive && peer->page.start_bytes > 0) {
+        put_text(cell.area, y, LABEL, INK_PLAIN, "starting: has read %llu MiB of its data",
+                 U(peer->page.start_bytes >> 20));
+        return false;
+    }
+    for (int i = 0; i < COLUMN_COUNT; i++) {
+        if (widths[i] == 0) continue;
+        cell.width = widths[i];
+        cell.field = columns[i].field;
+        cell.like = columns[i].like;
+        bool changed =
+            model->highlights_changes && cell.field != NOTHING &&
+            value_at(&model->before[id], cell.field) != value_at(&peer->page, cell.field);
+        columns[i].paint(&cell);
+        if (changed) put_glyph(cell.area, y, cell.x + cell.width, INK_WARN, GLYPH_CHANGED);
+        marks_changes = marks_changes || changed;
+        cell.x += cell.width + GAP;
+    }
+    return marks_changes;
+}
+
+bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view)
+{
+    const struct area *area = &layout->peers;
+    int widths[COLUMN_COUNT];
+    bool marks_changes = false;
+    fit(area->columns, widths);
+    for (int i = 0, x = LABEL; i < COLUMN_COUNT; i++) {
+        int width = columns[i].is_right_aligned ? widths[i] : -widths[i];
+        if (width != 0) x = put_text(area, 0, x, INK_TITLE, "%*s", width, columns[i].title) + GAP;
+    }
+    for (uint32_t i = 0; i < layout->visible; i++)
+        marks_changes |= paint_row(layout, model, view, layout->top + i, 1 + (int)i, widths);
+    return marks_changes;
+}

@@ -1,0 +1,130 @@
+/* viz/paint/prompt_line.c - the command that the user types, a hint above it, and the reply. */
+#include "viz/model/summary.h"
+#include "viz/paint/paint.h"
+
+#include "base/text.h"
+#include "fault/command.h"
+
+#include <string.h>
+
+/* Write an example that works in this cluster. If there are several leaders, show how to choose one
+ * for a write. If the selected peer cannot reach a leader, say which leader gets the write. */
+static void write_example(struct out *out, enum verb verb, const struct cluster_state *cluster,
+                          uint32_t selected)
+{
+    peer_set leaders = summary_leaders(cluster);
+    const char *start = "such as: ";
+    if (verb == VERB_PARTITION) {
+        out_add(out, "%s", start);
+        partition_example(out, cluster->peers);
+    }
+    if (verb != VERB_PUT) return;
+    if (cluster->leader != 0 && cluster->link[selected][cluster->leader].rule.cut &&
+        summary_nearby_leader(cluster, selected) == 0)
+        out_add(out, "default: leader %u, which peer %u cannot reach", cluster->leader, selected);
+    else if (peer_count(leaders) < 2) out_add(out, "%sput color red", start);
+    else
+        for (uint32_t id = 1; id <= cluster->peers; id++) {
+            if (!peer_in(leaders, id)) continue;
+            out_add(out, "%sput color red on %u", start, id);
+            start = ", ";
+        }
+}
+
+/* Draw a hint above the prompt that explains what the user can type. */
+static void paint_prompt_hint(const struct layout *layout, const struct model *model,
+                              const struct view *view)
+{
+    const struct prompt *prompt = &view->prompt;
+    struct area row = layout->bottom;
+    const struct verb_row *verb = prompt_verb(prompt);
+    char words[256] = "";
+    row.y--;
+    put_fill(&row, 0, 0, row.columns, INK_BAR, L' ');
+    if (prompt->sign != L':') {
+        put_text(&row, 0, 1, INK_BAR_QUIET,
+                 "show events that contain this text; Enter keeps the filter, Esc clears it");
+    } else if (verb != NULL) {
+        int x = put_text(&row, 0, 1, INK_BAR_STRONG, "%s ", verb->word);
+        struct out example = { words, sizeof(words), 0 };
+        write_example(&example, (enum verb)(verb - verb_rows), &model->cluster, view->selected);
+        x = put_text(&row, 0, x, INK_BAR, "%s  ", verb->arguments);
+        if (words[0] != '\0') x = put_text(&row, 0, x, INK_BAR, "%s  ", words);
+        snprintf(words, sizeof(words), "%s", verb->help);
+        text_shorten(words, (size_t)MAX_OF(row.columns - x, 0));
+        put_whole(&row, 0, x, INK_BAR_QUIET, "%s", words);
+    } else if (prompt->length > 0 && prompt_candidates(prompt, words, sizeof(words)) > 1) {
+        put_text(&row, 0, 1, INK_BAR, "%s", words);
+    } else {
+        put_text(&row, 0, 1, INK_BAR_QUIET,
+                 view->replay ? "type a time such as 1.5s, a log index, or save FILE; Esc cancels"
+                 : view->past
+                     ? "type live to return, a time such as 1.5s, or a log index"
+                     : "type a command or a log index; Tab completes, Up recalls, Esc cancels");
+    }
+}
+
+static void paint_input(const struct layout *layout, const struct model *model,
+                        const struct view *view)
+{
+    const struct prompt *prompt = &view->prompt;
+    char missing[MISSING_MAX];
+    const struct area *area = &layout->bottom;
+    int room = area->columns - 3, before = 0;
+    size_t from = prompt->cursor; /* index of the first character that fits in the line */
+    while (from > 0 && before + MAX_OF(wcwidth(prompt->text[from - 1]), 1) < room) {
+        from--;
+        before += MAX_OF(wcwidth(prompt->text[from]), 1);
+    }
+    int x = put_char(area, 0, 0, INK_KEY, prompt->sign);
+    prompt_missing(prompt, missing, sizeof(missing));
+    for (size_t i = from; i <= prompt->length; i++) {
+        wchar_t c = i < prompt->length ? prompt->text[i] : L' ';
+        if (i == prompt->cursor && missing[0] != '\0') {
+            /* the cursor covers the first letter of the hint for the missing arguments */
+            put_text(area, 0, x, INK_QUIET, "%s", missing);
+            put_colors(area, 0, x, 1, INK_CURSOR);
+            x = put_char(area, 0, x + (int)strlen(missing), INK_PLAIN, c);
+        } else x = put_char(area, 0, x, i == prompt->cursor ? INK_CURSOR : INK_PLAIN, c);
+    }
+    paint_prompt_hint(layout, model, view);
+}
+
+/* Return how many characters fit in a row. Break at a space if possible. */
+static size_t message_row(const wchar_t *text, size_t width)
+{
+    size_t length = wcslen(text);
+    if (length <= width) return length;
+    for (size_t i = width; i > width / 2; i--)
+        if (text[i] == L' ') return i;
+    return width;
+}
+
+/* Draw a message. A long one also covers rows above the last line. */
+static void paint_message(const struct area *area, const struct view *view)
+{
+    enum { ROWS = 6 };
+    size_t begin[ROWS], length[ROWS], width = (size_t)area->columns - 2, at = 0;
+    int rows = 0;
+    for (; rows < ROWS && (rows == 0 || view->message[at] != L'\0'); rows++) {
+        begin[rows] = at;
+        length[rows] = message_row(view->message + at, width);
+        at += length[rows];
+        while (view->message[at] == L' ') at++;
+    }
+    struct area above = *area;
+    above.y -= rows - 1;
+    above.rows = rows;
+    for (int row = 0; row < rows; row++) {
+        put_fill(&above, row, 0, area->columns, INK_PLAIN, L' ');
+        for (size_t i = 0, x = 1; i < length[row]; i++)
+            x = (size_t)put_char(&above, row, (int)x, view->message_bad ? INK_BAD : INK_GOOD,
+                                 view->message[begin[row] + i]);
+    }
+}
+
+void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view)
+{
+    if (view->prompt.open) paint_input(layout, model, view);
+    else if (view->message[0] != L'\0') paint_message(&layout->bottom, view);
+}

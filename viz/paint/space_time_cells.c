@@ -1,0 +1,85 @@
+/* viz/paint/space_time_cells.c - draws the lanes first, then an arrow or marks on top of them. */
+#include "viz/paint/space_time_cells.h"
+
+int lane_column(uint32_t peer, int width)
+{
+    return (int)(peer - 1) * width + width / 2;
+}
+
+enum ink space_time_ink(const struct space_time_row *row)
+{
+    uint32_t kind = row->event.kind;
+    struct message_event message;
+    if (message_event_decode(&row->event, &message))
+        return kind == TRACE_SENT || kind == TRACE_RECEIVED ? ink_of_message(&message) : INK_DEAD;
+    return ink_of_event(kind);
+}
+
+static struct lane_cell lane_cell(enum lane lane)
+{
+    static const struct lane_cell cells[] = {
+        [LANE_DEAD] = { GLYPH_COUNT, INK_PLAIN },
+        [LANE_FOLLOWER] = { GLYPH_LANE, INK_QUIET },
+        [LANE_CANDIDATE] = { GLYPH_LANE_CANDIDATE, INK_CANDIDATE },
+        [LANE_LEADER] = { GLYPH_LANE_LEADER, INK_LEADER },
+        [LANE_PAUSED] = { GLYPH_LANE_PAUSED, INK_PAUSED },
+    };
+    return cells[MIN_OF(lane, COUNT(cells) - 1u)];
+}
+
+/* Draw an arrow from lane to lane. The arrow of a lost message ends just before the receiver. */
+static void draw_arrow(const struct message_event *message, int width, enum ink ink,
+                       struct lane_cell *cells)
+{
+    int from = lane_column(message->from, width), to = lane_column(message->to, width);
+    int step = from < to ? 1 : -1;
+    bool received = message->event == TRACE_RECEIVED;
+    int end = received || width < 2 ? to : to - step;
+    for (int x = from + step; x != end; x += step)
+        cells[x] =
+            (struct lane_cell){ cells[x].glyph == GLYPH_COUNT ? GLYPH_LANE_ARROW : GLYPH_LANE_CROSS,
+                                ink };
+    cells[from] = (struct lane_cell){ GLYPH_LANE_FROM, ink };
+    enum glyph head = step > 0 ? GLYPH_LANE_RIGHT : GLYPH_LANE_LEFT;
+    cells[end] = (struct lane_cell){ received ? head : GLYPH_LINK_CUT, ink };
+}
+
+static enum glyph mark_of(uint32_t kind)
+{
+    switch (kind) {
+    case TRACE_BECAME_CANDIDATE: return GLYPH_TIMELINE_ELECTION;
+    case TRACE_KILLED:
+    case TRACE_DIED: return GLYPH_TIMELINE_KILL;
+    case TRACE_PAUSED: return GLYPH_TIMELINE_PAUSE;
+    case TRACE_RESUMED:
+    case TRACE_RESTARTED:
+    case TRACE_STARTED: return GLYPH_TIMELINE_RESTART;
+    case TRACE_PLAN_FAILED: return GLYPH_TIMELINE_PLAN_FAILED;
+    case TRACE_UNSAFE: return GLYPH_TIMELINE_UNSAFE;
+    default: return GLYPH_LANE_MARK;
+    }
+}
+
+void space_time_cells(const struct space_time_row *row, uint32_t peers, int width,
+                      struct lane_cell *cells)
+{
+    struct message_event message;
+    enum ink ink = space_time_ink(row);
+    CHECK(width >= 1 && (int)peers * width <= LANE_CELLS_MAX);
+    for (int x = 0; x < (int)peers * width; x++)
+        cells[x] = (struct lane_cell){ GLYPH_COUNT, INK_PLAIN };
+    for (uint32_t id = 1; id <= peers; id++)
+        cells[lane_column(id, width)] = lane_cell((enum lane)row->of[id]);
+    if (message_event_decode(&row->event, &message)) {
+        bool inside = message.from <= peers && message.to <= peers && message.from != message.to;
+        if (message.event == TRACE_SENT && message.from <= peers)
+            cells[lane_column(message.from, width)] = (struct lane_cell){ GLYPH_LANE_FROM, ink };
+        else if (inside) draw_arrow(&message, width, ink, cells);
+        return;
+    }
+    peer_set marked = row->peers & ~peer_bit(0);
+    if (row->event.self == 0 && row->event.other != 0) marked = peer_bit(row->event.other);
+    for (uint32_t id = 1; id <= peers; id++)
+        if (peer_in(marked, id))
+            cells[lane_column(id, width)] = (struct lane_cell){ mark_of(row->event.kind), ink };
+}

@@ -1,0 +1,140 @@
+/* viz/paint/timeline_bar.c - draws the timeline: a line in the colors of the terms, with marks for
+ * elections, faults and writes. If there is room, a row above it explains the marks. */
+#include "viz/paint/paint.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { TIME = 5 /* "00:02" */ };
+
+static const struct {
+    enum ink ink;
+    enum glyph glyph;
+    const char *meaning;
+} marks[] = {
+    [TIMELINE_NOTHING] = { INK_PLAIN, GLYPH_TIMELINE_LED, "" },
+    [TIMELINE_WRITE] = { INK_QUIET, GLYPH_TIMELINE_WRITE, "write" },
+    [TIMELINE_ELECTION] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "election" },
+    [TIMELINE_LINKS] = { INK_FAULT, GLYPH_TIMELINE_LINKS, "link change" },
+    [TIMELINE_RESTART] = { INK_PLAIN, GLYPH_TIMELINE_RESTART, "restart or resume" },
+    [TIMELINE_PAUSE] = { INK_PAUSED, GLYPH_TIMELINE_PAUSE, "pause" },
+    [TIMELINE_KILL] = { INK_DEAD, GLYPH_TIMELINE_KILL, "death" },
+    [TIMELINE_PLAN_FAILED] = { INK_BAD, GLYPH_TIMELINE_PLAN_FAILED, "failed plan" },
+    [TIMELINE_UNSAFE] = { INK_BAD, GLYPH_TIMELINE_UNSAFE, "unsafe" },
+};
+
+/* The timeline's cells, merged into one cell per screen column. */
+struct columns {
+    struct area area;
+    int count, here; /* `here` is the column of the current position, or -1 */
+    struct timeline_cell cell[TIMELINE_CELLS];
+};
+
+/* ---- columns ---- */
+
+/* Combine the cells from `first` up to but not including `end`. */
+static struct timeline_cell combine(const struct timeline *timeline, uint64_t first, uint64_t end)
+{
+    struct timeline_cell all = timeline->cells[first % TIMELINE_CELLS];
+    for (uint64_t i = first + 1; i < end; i++) {
+        const struct timeline_cell *cell = &timeline->cells[i % TIMELINE_CELLS];
+        all.term = cell->term;
+        all.has_leader = all.has_leader && cell->has_leader;
+        all.mark = MAX_OF(all.mark, cell->mark);
+    }
+    return all;
+}
+
+/* If there are more cells than columns, combine them, so that the oldest ones stay visible. */
+static void fit(struct columns *columns, const struct timeline *timeline)
+{
+    uint64_t count = MIN_OF(timeline->count, TIMELINE_CELLS - 1), begin = timeline->count - count;
+    uint64_t room = MIN_OF((uint64_t)columns->area.columns, count);
+    for (uint64_t x = 0; x < room; x++)
+        columns->cell[x] =
+            combine(timeline, begin + x * count / room, begin + (x + 1) * count / room);
+    columns->count = (int)room;
+}
+
+/* ---- rows ---- */
+
+/* Explain the marks in the order in which they first appear, so that new ones are added at the
+ * end. */
+static void paint_legend(const struct area *area, const struct columns *columns)
+{
+    bool explained[COUNT(marks)] = { [TIMELINE_NOTHING] = true };
+    int x = put_char(area, 0, put_title(area, "timeline"), INK_PLAIN, L' ');
+    for (int i = 0; i < columns->count; i++) {
+        enum timeline_mark mark = columns->cell[i].mark;
+        if (!explained[mark])
+            x = put_symbol(area, 0, x, marks[mark].ink, marks[mark].glyph, marks[mark].meaning);
+        explained[mark] = true;
+    }
+    put_symbol(area, 0, x, INK_QUIET, GLYPH_TIMELINE_LEADERLESS, "no leader");
+}
+
+/* Return true if the number of `term` may cover column x. It may cover only the marks of writes. */
+static bool is_free(const struct columns *columns, int x, uint64_t term)
+{
+    return x < columns->count && x != columns->here && columns->cell[x].term == term &&
+           columns->cell[x].mark <= TIMELINE_WRITE;
+}
+
+/* Write the number of a term at x, if it fits. Return the column after it. */
+static int put_term(const struct columns *columns, int x)
+{
+    uint64_t term = columns->cell[x].term;
+    char text[32];
+    int end = x;
+    while (is_free(columns, end, term)) end++;
+    int length = snprintf(text, sizeof(text), " term %" PRIu64 " ", term);
+    if (x + length >= end) length = snprintf(text, sizeof(text), "%" PRIu64, term);
+    if (x + length >= end) return x; /* leave a column before the next number */
+    return put_text(&columns->area, 0, x, ink_of_term(term), "%s", text);
+}
+
+static void paint_line(const struct columns *columns)
+{
+    const struct area *area = &columns->area;
+    uint64_t shown = 0; /* the last term whose number was written */
+    for (int x = 0, next; x < columns->count; x = next) {
+        const struct timeline_cell *cell = &columns->cell[x];
+        enum ink ink =
+            cell->mark > TIMELINE_WRITE ? marks[cell->mark].ink : ink_of_term(cell->term);
+        next = cell->term == shown ? x : put_term(columns, x);
+        if (next > x) shown = cell->term;
+        else if (cell->has_leader || cell->mark != TIMELINE_NOTHING)
+            next = put_glyph(area, 0, x, ink, marks[cell->mark].glyph);
+        else next = put_glyph(area, 0, x, INK_QUIET, GLYPH_TIMELINE_LEADERLESS);
+    }
+    if (columns->here >= 0) put_glyph(area, 0, columns->here, INK_CURSOR, GLYPH_TIMELINE_HERE);
+}
+
+/* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
+static void put_time(const struct area *area, int y, int x, uint64_t time_ns, bool is_short)
+{
+    char text[32];
+    text_time(is_short ? time_ns : time_ns + NS_PER_S / 2, text);
+    if (is_short) put_text(area, y, x, INK_TITLE, "%.3f", (double)time_ns / NS_PER_S);
+    else put_text(area, y, x, INK_TITLE, "%.*s", (int)strcspn(text, "."), text);
+}
+
+void paint_timeline(const struct area *area, const struct model *model, const struct view *view)
+{
+    const int left = TIME + 2, y = area->rows > 1;
+    struct columns columns = { .here = -1 };
+    int room = MIN_OF(area->columns - 2 * left, TIMELINE_CELLS);
+    if (model->timeline.count == 0 || area->rows == 0) return;
+    columns.area = area_part(area, y, left, 1, room);
+    fit(&columns, &model->timeline);
+    for (int x = 0; x < columns.count; x++) {
+        const struct timeline_cell *cell = &columns.cell[x];
+        put_hit(&columns.area, 0, x, 1, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });
+        if (view->past && cell->begin_ns <= model->cluster.time_ns) columns.here = x;
+    }
+    if (y > 0) paint_legend(area, &columns);
+    paint_line(&columns);
+    uint64_t end_ns = MAX_OF(columns.cell[columns.count - 1].begin_ns, model->cluster.time_ns);
+    put_time(area, y, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
+    put_time(area, y, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);
+}

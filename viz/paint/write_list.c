@@ -1,0 +1,40 @@
+/* viz/paint/write_list.c - draws one row for each of the user's recent writes. */
+#include "viz/paint/paint.h"
+
+#include <string.h>
+
+int writes_rows(const struct view *view)
+{
+    int rows = 0;
+    for (uint32_t i = 0; i < WRITES && !view->past; i++) rows += view->writes.write[i].visible;
+    return rows;
+}
+
+/* Draw the command and its status. If they don't fit, first drop the details of the status
+ * (after the semicolon), then the end of the command. */
+static void paint_write(const struct area *area, int y, const struct write *write)
+{
+    static const enum ink inks[] = { [WRITE_WAITS] = INK_WARN,
+                                     [WRITE_CONFLICTS] = INK_BAD,
+                                     [WRITE_UNANSWERED] = INK_WARN,
+                                     [WRITE_DONE] = INK_GOOD,
+                                     [WRITE_FAILED] = INK_BAD };
+    int length = (int)strlen(write->line), status = (int)strlen(write->status);
+    int x = put_text(area, y, 1, INK_TITLE, "sent:") + 1;
+    for (int i = status; i > 0 && x + length + 2 + status > area->columns; i--)
+        if (write->status[i] == ';') status = i;
+    int room = MAX_OF(area->columns - x - status - 2, 0);
+    x = put_text(area, y, x, INK_PLAIN, "%.*s", room, write->line);
+    if (length > room && room > 0) put_glyph(area, y, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+    put_text(area, y, x + 2, inks[write->state], "%.*s", status, write->status);
+}
+
+void paint_writes(const struct area *area, const struct view *view)
+{
+    const struct writes *writes = &view->writes;
+    int y = area->rows; /* the newest write is in the last row */
+    for (uint32_t i = 1; i <= WRITES && y > 0; i++) {
+        const struct write *write = &writes->write[(writes->next + WRITES - i) % WRITES];
+        if (write->visible) paint_write(area, --y, write);
+    }
+}

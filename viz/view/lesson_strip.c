@@ -1,0 +1,122 @@
+/* viz/view/lesson_strip.c - stores the pages of a lesson and moves between them. */
+#include "viz/view/lesson_strip.h"
+
+#include "base/text.h"
+#include "viz/view/past.h"
+
+#include <string.h>
+
+/* Ignore Enter for this time after the lesson has continued or shown a new page. The user may have
+ * pressed it twice, or meant the previous page. */
+static const uint64_t DOUBLE_PRESS_NS = NS_PER_S / 4;
+
+bool strip_is_active(const struct view *view)
+{
+    return view->strip.count > 0;
+}
+
+/* Return true if the lesson waits for the user. */
+static bool is_waiting(const struct lesson_strip *strip)
+{
+    return strip->lesson.state == LESSON_WAITS || strip->lesson.state == LESSON_OVER;
+}
+
+/* ---- pages ---- */
+
+static void add(struct lesson_strip *strip, uint64_t position)
+{
+    if (strip->count == STRIP_PAGES) {
+        memmove(&strip->pages[0], &strip->pages[1], (STRIP_PAGES - 1) * sizeof(strip->pages[0]));
+        strip->count--;
+    }
+    struct strip_page *page = &strip->pages[strip->count++];
+    page->position = position;
+    page->time_ns = strip->lesson.time_ns;
+    page->pane = strip->lesson.pane < PANE_COUNT ? (enum pane)strip->lesson.pane : PANE_CLUSTER;
+    memcpy(page->text, strip->lesson.text, sizeof(page->text));
+}
+
+const struct strip_page *strip_shown(const struct lesson_strip *strip)
+{
+    return &strip->pages[strip->count - 1 - strip->back];
+}
+
+/* Open the pane that the page is about. The log pane fills the screen, because a smaller one may
+ * lack the marks for match_index and next_index. */
+static void open_pane(struct view *view)
+{
+    view_show_pane(view, strip_shown(&view->strip)->pane);
+    view->zoom = view->pane == PANE_LOG;
+}
+
+void strip_update(struct view *view, const struct model *live)
+{
+    struct lesson_strip *strip = &view->strip;
+    uint64_t says = strip->lesson.says;
+    if (live->lesson.state == LESSON_NONE) return;
+    if (is_waiting(strip) && live->lesson.state == LESSON_RUNS) strip->continued_ns = live->view_ns;
+    if (live->lesson.state != strip->lesson.state || live->lesson.says != says)
+        strip->changed_ns = live->view_ns;
+    strip->lesson = live->lesson;
+    text_sanitize(strip->lesson.title, sizeof(strip->lesson.title));
+    text_sanitize(strip->lesson.enter, sizeof(strip->lesson.enter));
+    text_sanitize(strip->lesson.text, sizeof(strip->lesson.text));
+    if (!view->past) strip->back = 0;
+    if (strip->lesson.says == says) return;
+    add(strip, live->recording != NULL ? recording_end(live->recording) - 1 : 0);
+    if (strip->lesson.rate_ppm != 0) view->former_rate_ppm = strip->lesson.rate_ppm;
+    if (strip->back > 0) strip->back++; /* if the user went back, stay on the same page */
+    else open_pane(view);
+}
+
+/* ---- moving between pages ---- */
+
+static void go(struct view *view, const struct model *model, uint32_t back)
+{
+    struct lesson_strip *strip = &view->strip;
+    strip->back = back;
+    if (model->recording == NULL) return;
+    past_show(view, model->recording,
+              back == 0 ? UINT64_MAX : strip->pages[strip->count - 1 - back].position);
+    if (back > 0)
+        view->playback.time_ns =
+            MAX_OF(strip_shown(strip)->time_ns, 1); /* 0 would select the event */
+    open_pane(view);
+}
+
+bool strip_uses_enter(const struct view *view)
+{
+    return view->pane != PANE_PENDING || view->past;
+}
+
+void strip_forward(struct view *view, const struct model *model)
+{
+    struct lesson_strip *strip = &view->strip;
+    if (strip->back > 0) go(view, model, strip->back - 1);
+    else if (view->past) go(view, model, 0);
+    else if (model->view_ns >= strip->changed_ns + DOUBLE_PRESS_NS) {
+        strip->changed_ns = model->view_ns;
+        snprintf(view->outgoing, sizeof(view->outgoing), "next");
+    }
+}
+
+void strip_back(struct view *view, const struct model *model)
+{
+    struct lesson_strip *strip = &view->strip;
+    if (strip->back + 1 < strip->count) {
+        go(view, model, strip->back + 1);
+    } else if (strip->lesson.first) {
+        view_show_message(view, false, "this is the first page");
+    } else if (!strip->confirm_restart) {
+        strip->confirm_restart = true;
+        view_show_message(view, true, "press Backspace again to restart the previous part");
+    } else {
+        go(view, model, 0);
+        snprintf(view->outgoing, sizeof(view->outgoing), "next back");
+    }
+}
+
+bool strip_owns_command(const struct view *view)
+{
+    return strip_is_active(view) && strncmp(view->outgoing, "next", 4) == 0;
+}

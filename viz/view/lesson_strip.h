@@ -1,0 +1,26 @@
+/* viz/view/lesson_strip.h - the pages of a lesson, which a strip above the bottom line shows.
+ * Owns   view->strip: the pages shown so far, the current page, and which pane a page opens.
+ * Leaves keys to viz/input/keys.c, drawing to viz/paint/lesson_text.c, and the lesson itself to the
+ *        supervisor, which receives the `next` command. */
+#ifndef VIZ_VIEW_LESSON_STRIP_H
+#define VIZ_VIEW_LESSON_STRIP_H
+
+#include "viz/view/view.h"
+
+/* Copy the lesson's state from the live model. Call it once per frame. A new page opens its
+ * pane. */
+void strip_update(struct view *view, const struct model *live);
+bool strip_is_active(const struct view *view);
+/* Return the page that is shown. The strip must be active. */
+const struct strip_page *strip_shown(const struct lesson_strip *strip);
+/* Show the next page, or let the lesson continue. */
+void strip_forward(struct view *view, const struct model *model);
+/* Show the previous page. On the first page, the second call restarts the previous part of the
+ * lesson. */
+void strip_back(struct view *view, const struct model *model);
+/* Return true if Enter continues the lesson. In the pending pane, it delivers a message instead. */
+bool strip_uses_enter(const struct view *view);
+/* Return true if the next command belongs to the lesson, not to the user. */
+bool strip_owns_command(const struct view *view);
+
+#endif

@@ -1,0 +1,195 @@
+/* viz/view/past.c - finds, shows and parses positions in a recording. */
+#include "viz/view/past.h"
+
+#include "base/text.h"
+#include "viz/model/entries.h"
+#include "viz/view/speed.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+void past_show(struct view *view, const struct recording *recording, uint64_t position)
+{
+    uint64_t first = recording_first(recording), end = recording_end(recording);
+    if (first == end) return;
+    uint64_t rate_ppm = view->playback.rate_ppm;
+    if (rate_ppm == 0) rate_ppm = speed_of_playback(recording);
+    view->playback =
+        (struct playback){ .rate_ppm = rate_ppm, .slow_ppm = PPM }; /* playback stops */
+    view->past = view->replay || position < end;
+    view->at = MIN_OF(MAX_OF(position, first), end - 1);
+    /* show the new current event in panes that list the newest events last */
+    if (!view_scrolls_from_top(view)) view->pane_back = 0;
+}
+
+bool past_go(struct view *view, const struct recording *recording, bool back, enum record_stop stop)
+{
+    uint64_t end = recording_end(recording), from = view->past ? view->at : end;
+    uint64_t found = recording_find(recording, from, back, stop);
+    if (found == end && (back || !view->past)) return false;
+    past_show(view, recording, found);
+    return true;
+}
+
+/* Return the first safety violation. If there is none, return the event at which a plan failed, or
+ * the end. */
+static uint64_t find_failure(const struct recording *recording)
+{
+    static const enum record_stop failures[] = { STOP_UNSAFE, STOP_PLAN_FAILED };
+    uint64_t first = recording_first(recording), end = recording_end(recording), found = end;
+    for (size_t i = 0; i < COUNT(failures) && found == end; i++)
+        found = recording_find(recording, first, false, failures[i]);
+    return found;
+}
+
+bool past_show_failure(struct view *view, const struct recording *recording)
+{
+    uint64_t found = find_failure(recording);
+    if (found == recording_end(recording)) return false;
+    past_show(view, recording, found);
+    const char *index = strstr(recording_head(recording)->broken, " index ");
+    const char *peer = strstr(recording_head(recording)->broken, " peer ");
+    uint64_t id = peer != NULL ? strtoull(peer + strlen(" peer "), NULL, 10) : 0;
+    if (id >= 1 && id <= recording_head(recording)->peers) {
+        view->selected = (uint32_t)id;
+        view->link_to = 0;
+    }
+    if (index != NULL) view->entry = strtoull(index + strlen(" index "), NULL, 10);
+    return true;
+}
+
+uint64_t past_opening(const struct recording *recording)
+{
+    uint64_t end = recording_end(recording), found = find_failure(recording);
+    return found < end ? found : end - (end > recording_first(recording));
+}
+
+bool past_last_election(const struct recording *recording, struct past_election *election)
+{
+    struct trace_event last = { 0 }, event;
+    uint64_t end = recording_end(recording), at = end;
+    *election = (struct past_election){ .begin = end };
+    while ((at = recording_find(recording, at, true, STOP_ELECTION)) != end) {
+        recording_event(recording, at, &event);
+        if (election->begin == end) {
+            last = event;
+            if (event.kind == TRACE_BECAME_LEADER) election->won_ns = event.time_ns;
+        } else if (event.kind == TRACE_BECAME_LEADER ||
+                   event.time_ns + 2 * recording_head(recording)->election_max_ns < last.time_ns)
+            break;
+        else if (event.term != last.term) election->is_repeated = true;
+        else if (event.self == last.self) election->vote_ns = last.time_ns - event.time_ns;
+        election->begin = at;
+    }
+    return election->begin != end;
+}
+
+/* The current leader and its term, as far as events have reported them. */
+struct leadership {
+    uint64_t term;
+    uint32_t leader; /* 0: none */
+};
+
+static void track_leader(struct leadership *leadership, const struct trace_event *event)
+{
+    bool gone =
+        event->kind == TRACE_KILLED || event->kind == TRACE_DIED || event->kind == TRACE_PAUSED;
+    if (event->kind == TRACE_BECAME_LEADER) leadership->leader = event->self;
+    if (gone && event->other == leadership->leader) leadership->leader = 0;
+    if (event->kind == TRACE_STEPPED_DOWN && event->self == leadership->leader)
+        leadership->leader = 0;
+    if (event->self != 0 && event->kind != TRACE_RULE)
+        leadership->term = MAX_OF(leadership->term, event->term);
+}
+
+void past_timeline(const struct recording *recording, uint64_t shortest_ns,
+                   struct timeline *timeline)
+{
+    enum { CELLS = 240 }; /* maximum width of the timeline on a wide screen, in cells */
+    uint64_t first = recording_first(recording), end = recording_end(recording);
+    struct trace_event oldest = { 0 }, newest = { 0 }, event;
+    struct leadership leadership = { 0 };
+    memset(timeline, 0, sizeof(*timeline));
+    if (first == end) return;
+    recording_event(recording, first, &oldest);
+    recording_event(recording, end - 1, &newest);
+    uint64_t all_ns = newest.time_ns - MIN_OF(oldest.time_ns, newest.time_ns);
+    uint64_t cell_ns = MAX_OF(all_ns / CELLS, shortest_ns);
+    for (uint64_t position = first; position < end && recording_event(recording, position, &event);
+         position++) {
+        uint64_t at_ns = MIN_OF(event.time_ns - MIN_OF(oldest.time_ns, event.time_ns), all_ns);
+        for (; timeline->count * cell_ns <= at_ns; timeline->count++)
+            timeline->cells[timeline->count] =
+                (struct timeline_cell){ .begin_ns = oldest.time_ns + timeline->count * cell_ns,
+                                        .term = leadership.term,
+                                        .position = position,
+                                        .has_leader = leadership.leader != 0 };
+        if (trace_is_message(event.kind)) continue;
+        if (event.kind == TRACE_PROPOSED && entries_are_reads(recording_texts(recording), &event))
+            continue;
+        track_leader(&leadership, &event);
+        struct timeline_cell *cell = &timeline->cells[timeline->count - 1];
+        cell->term = leadership.term;
+        cell->has_leader = cell->has_leader && leadership.leader != 0;
+        timeline_event(timeline, event.kind);
+    }
+}
+
+/* Parse a time as the dashboard shows it (00:02.517), in seconds (2.517), or with a unit (1.5s). */
+static err_t parse_time(const char *text, uint64_t *ns)
+{
+    uint64_t minutes = 0;
+    const char *colon = strchr(text, ':'), *seconds = colon == NULL ? text : colon + 1;
+    if (colon != NULL && !decimal_parse(text, (size_t)(colon - text), 1, 60000, &minutes))
+        return ERR_INPUT;
+    if (!decimal_parse(seconds, strlen(seconds), NS_PER_S, TIME_MAX_NS, ns))
+        return time_parse(text, ns);
+    *ns += minutes * 60 * NS_PER_S;
+    return ERR_OK;
+}
+
+err_t past_parse(const struct recording *recording, const char *text, uint64_t *position,
+                 uint64_t *time_ns)
+{
+    char *rest;
+    uint64_t ns;
+    struct trace_event event = { 0 };
+    *time_ns = 0;
+    if (strcmp(text, "end") == 0) {
+        *position = recording_end(recording) - 1;
+        return ERR_OK;
+    }
+    unsigned long long number = strtoull(text, &rest, 10);
+    if (rest != text && *rest == '\0') {
+        if (number < recording_first(recording) || number >= recording_end(recording))
+            return err_set(ERR_INPUT, "the recording has no event %s (expected %llu-%llu)", text,
+                           (unsigned long long)recording_first(recording),
+                           (unsigned long long)recording_end(recording) - 1);
+        *position = number;
+        return ERR_OK;
+    }
+    if (parse_time(text, &ns) != ERR_OK)
+        return err_set(ERR_INPUT,
+                       "invalid position '%s' (expected a time such as 1.5s or 00:01.500, an "
+                       "event number or end)",
+                       text);
+    /* Times are displayed rounded down, so include the whole last millisecond or microsecond. */
+    uint64_t unit_ns = ns % NS_PER_MS == 0 ? NS_PER_MS : ns % NS_PER_US == 0 ? NS_PER_US : 1;
+    *position = recording_find_time(recording, ns + unit_ns - 1);
+    recording_event(recording, *position, &event);
+    if (event.time_ns < ns && *position + 1 < recording_end(recording)) *time_ns = ns;
+    return ERR_OK;
+}
+
+bool past_show_time(struct view *view, const struct recording *recording, const char *line)
+{
+    uint64_t position = 0, time_ns;
+    bool is_number = line[strspn(line, "0123456789")] == '\0';
+    if (is_number || !isdigit((unsigned char)line[0]) || recording == NULL ||
+        past_parse(recording, line, &position, &time_ns) != ERR_OK)
+        return false;
+    past_show(view, recording, position);
+    view->playback.time_ns = time_ns;
+    return true;
+}

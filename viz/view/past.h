@@ -1,0 +1,45 @@
+/* viz/view/past.h - navigates a recording.
+ * Owns   view->past, view->at (the current event), and the timeline of a recording that was opened
+ *        from a file.
+ * Leaves reconstructing past states to viz/model/recording.h, and key handling to viz/input/keys.c.
+ *
+ * Looking back never affects the live cluster. */
+#ifndef VIZ_VIEW_PAST_H
+#define VIZ_VIEW_PAST_H
+
+#include "viz/model/recording.h"
+#include "viz/view/view.h"
+
+/* Show the next or previous event of a kind. After the last one, return to the live cluster if
+ * there is one. Return false if there is no such event. */
+bool past_go(struct view *view, const struct recording *recording, bool back,
+             enum record_stop stop);
+/* Show an event. A position beyond the end returns to the live cluster. */
+void past_show(struct view *view, const struct recording *recording, uint64_t position);
+/* Show the first safety violation, or else the event at which a plan failed. Select the first log
+ * entry and the first peer that its description names. Return false if there is no such event. */
+bool past_show_failure(struct view *view, const struct recording *recording);
+/* Return the event at which a recording opens: the failure, or else the last event. */
+uint64_t past_opening(const struct recording *recording);
+struct past_election {
+    uint64_t begin; /* the event of the first candidate since the last leader */
+    /* cluster time of the victory, and how long the winner had waited for its votes; 0: there is no
+     * winner */
+    uint64_t won_ns, vote_ns;
+    bool is_repeated; /* the votes in an earlier term were split */
+};
+/* Find the last election. If elections have failed for a long time, begin with one of the last
+ * candidates. Return false if there was no election. */
+bool past_last_election(const struct recording *recording, struct past_election *election);
+/* Create a timeline of the whole recording. Each cell covers at least `shortest_ns`. */
+void past_timeline(const struct recording *recording, uint64_t shortest_ns,
+                   struct timeline *timeline);
+/* If `line` is a time such as 1.5s or 00:01.500, show this moment and return true. */
+bool past_show_time(struct view *view, const struct recording *recording, const char *line);
+/* Parse the argument of --at: a time, an event number or "end". Return ERR_INPUT for anything
+ * else. If nothing happened at this time, *position is the event before it, and *time_ns is the
+ * time; otherwise *time_ns is 0. */
+err_t past_parse(const struct recording *recording, const char *text, uint64_t *position,
+                 uint64_t *time_ns);
+
+#endif

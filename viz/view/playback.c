@@ -1,0 +1,142 @@
+/* viz/view/playback.c - advances a recording from one frame to the next. */
+#include "viz/view/playback.h"
+
+#include "viz/view/past.h"
+#include "viz/view/speed.h"
+
+/* Events recorded while the clock was stopped are played at this interval. */
+#define STEP_NS (NS_PER_S / 2)
+/* The longest time by which one frame can advance playback. After a long pause, playback continues
+ * where it was. */
+#define FRAME_MAX_NS (NS_PER_S / 4)
+
+/* ---- speed ---- */
+
+uint64_t playback_slow_rate(const struct playback *playback)
+{
+    return MAX_OF(playback->rate_ppm * playback->slow_ppm / PPM, 1);
+}
+
+/* Return the median latency of the first NUMBER_SAMPLES delayed messages after `position`, or 0 if
+ * there are none. */
+static uint64_t median_latency_ns(const struct recording *recording, uint64_t position)
+{
+    struct latencies latencies = { 0 };
+    struct trace_event event;
+    for (; latencies.count < NUMBER_SAMPLES && recording_event(recording, position, &event);
+         position++)
+        if (event.kind == TRACE_HELD && event.d != TIME_NEVER && event.d > event.time_ns)
+            latencies.us[latencies.count++] =
+                (uint32_t)MIN_OF((event.d - event.time_ns) / NS_PER_US, UINT32_MAX);
+    return latencies_percentile(&latencies, 50) * NS_PER_US;
+}
+
+/* Return the factor by which playback slows down, so that a typical message is visible for
+ * FLIGHT_NS. */
+static uint64_t slow_motion(const struct recording *recording, uint64_t position)
+{
+    uint64_t latency_ns = MIN_OF(median_latency_ns(recording, position), FLIGHT_NS);
+    if (latency_ns == 0) return PPM;
+    return MIN_OF(latency_ns * PPM / FLIGHT_NS * PPM / speed_of_playback(recording), PPM);
+}
+
+/* Return the cluster time until which a message is visible (PY2). */
+static uint64_t visible_until(const struct playback *playback, const struct trace_event *event)
+{
+    struct message_event message;
+    uint64_t slowly = playback_slow_rate(playback), due_ns = event->d;
+    if (!message_event_decode(event, &message) || message.event == TRACE_RECEIVED) return 0;
+    if (message.event == TRACE_SENT) return event->time_ns + FLIGHT_NS / PPM * slowly;
+    if (message.event != TRACE_HELD) return event->time_ns + DYING_NS / PPM * slowly;
+    /* a message with a long delay is visible at any speed */
+    return due_ns < event->time_ns + FLIGHT_NS / PPM * playback->rate_ppm ? due_ns : 0;
+}
+
+/* ---- time ---- */
+
+void playback_show(const struct view *view, struct model *past)
+{
+    recording_show(past->recording, view->at, past);
+    if (view->playback.time_ns != 0)
+        recording_advance(past, view->playback.time_ns, playback_slow_rate(&view->playback));
+}
+
+void playback_toggle(struct view *view, const struct model *past)
+{
+    /* number of past events whose messages may still be in flight */
+    enum { IN_FLIGHT_EVENTS = 256 };
+    struct playback *playback = &view->playback;
+    const struct recording *recording = past->recording;
+    struct trace_event event;
+    if (playback->on) {
+        playback->on = false;
+        return;
+    }
+    if (view->replay && view->at + 1 >= recording_end(recording)) past_show(view, recording, 0);
+    playback->on = true;
+    playback->real_ns = real_now_ns();
+    playback->slow_ppm = slow_motion(recording, view->at);
+    for (uint64_t at = view->at - MIN_OF(view->at, IN_FLIGHT_EVENTS); at <= view->at; at++)
+        if (recording_event(recording, at, &event))
+            playback->slow_until_ns =
+                MAX_OF(playback->slow_until_ns, visible_until(playback, &event));
+}
+
+/* PY3 */
+static void step(struct view *view, const struct recording *recording, uint64_t now_ns)
+{
+    if (now_ns - MIN_OF(view->playback.real_ns, now_ns) < STEP_NS) return;
+    view->at = recording_find(recording, view->at, false, STOP_EVENT);
+    view->playback.time_ns = 0;
+    view->playback.real_ns = now_ns;
+}
+
+/* Advance playback by `left_ns` of real time. The speed can change at each event and at the end of
+ * slow motion. */
+static void advance(struct view *view, const struct recording *recording, uint64_t left_ns)
+{
+    struct playback *playback = &view->playback;
+    struct trace_event next;
+    while (recording_event(recording, view->at + 1, &next)) {
+        bool slow = playback->time_ns < playback->slow_until_ns;
+        uint64_t rate_ppm = slow ? playback_slow_rate(playback) : playback->rate_ppm;
+        bool position = !slow || next.time_ns <= playback->slow_until_ns;
+        uint64_t goal_ns =
+            MAX_OF(position ? next.time_ns : playback->slow_until_ns, playback->time_ns);
+        uint64_t can_ns = left_ns * rate_ppm / PPM;
+        if (playback->time_ns + can_ns < goal_ns) {
+            playback->time_ns += can_ns;
+            return;
+        }
+        left_ns -= MIN_OF((goal_ns - playback->time_ns) * PPM / rate_ppm, left_ns);
+        playback->time_ns = goal_ns;
+        if (!position) continue;
+        view->at++; /* PY1 */
+        playback->slow_until_ns = MAX_OF(playback->slow_until_ns, visible_until(playback, &next));
+    }
+}
+
+void playback_advance(struct view *view, struct model *past, uint64_t now_ns)
+{
+    struct playback *playback = &view->playback;
+    const struct recording *recording = past->recording;
+    if (!playback->on) return;
+    playback_show(view, past); /* a key may have selected a different event since the last frame */
+    if (past->cluster.clock.rate_ppm == 0) step(view, recording, now_ns);
+    else {
+        uint64_t passed_ns = now_ns - MIN_OF(playback->real_ns, now_ns);
+        playback->time_ns = past->cluster.time_ns;
+        playback->real_ns = now_ns;
+        /* the recording may have dropped its oldest events */
+        view->at = MAX_OF(view->at, recording_first(recording));
+        advance(view, recording, MIN_OF(passed_ns, FRAME_MAX_NS));
+    }
+    if (playback->vote_ns != 0 && playback->time_ns >= playback->vote_ns) {
+        playback->on = false;
+        playback->vote_ns = 0;
+        view_show_message(view, true,
+                          view->replay ? "this election is over; space continues"
+                                       : "this election is over; End returns to the live cluster");
+    }
+    if (view->at + 1 >= recording_end(recording)) past_show(view, recording, UINT64_MAX);
+}

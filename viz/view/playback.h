@@ -1,0 +1,25 @@
+/* viz/view/playback.h - playback of a recording.
+ * Owns   view->playback: whether the recording is playing, its speed, and the current moment
+ *        between two events.
+ * Leaves the current event to viz/view/past.h, and the state at that event to
+ *        viz/model/recording.h. Playback never affects the live cluster or its clock.
+ * Always (PY1) no event is skipped, however long a frame takes
+ *        (PY2) playback slows down while messages are in flight: elections are seconds apart, but
+ *              messages take milliseconds
+ *        (PY3) events recorded while the clock was stopped play one at a time. */
+#ifndef VIZ_VIEW_PLAYBACK_H
+#define VIZ_VIEW_PLAYBACK_H
+
+#include "viz/view/view.h"
+
+/* Start or stop playback. At the end of a recording, start from the beginning. */
+void playback_toggle(struct view *view, const struct model *past);
+/* Advance playback. Call it once per frame. At the end, return to the live cluster, or stop if
+ * there is none. */
+void playback_advance(struct view *view, struct model *past, uint64_t now_ns);
+/* Update the model `past` to the moment that playback has reached. */
+void playback_show(const struct view *view, struct model *past);
+/* Return the speed of playback while messages are in flight. */
+uint64_t playback_slow_rate(const struct playback *playback);
+
+#endif

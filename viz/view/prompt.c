@@ -1,0 +1,306 @@
+/* viz/view/prompt.c - handles the usual editing keys: arrows, Home, End, ^A ^E ^K ^U ^W. */
+#include "viz/view/prompt.h"
+
+#include "base/text.h"
+
+#include <limits.h>
+#include <ncursesw/curses.h>
+#include <stdio.h>
+#include <string.h>
+#include <wctype.h>
+
+#define CTRL(letter) ((letter) - '@')
+enum { ESCAPE = '\033', DEL = 0x7f };
+
+static void set(struct prompt *prompt, const wchar_t *text)
+{
+    wcsncpy(prompt->text, text, PROMPT_MAX - 1);
+    prompt->text[PROMPT_MAX - 1] = L'\0';
+    prompt->length = prompt->cursor = wcslen(prompt->text);
+}
+
+void prompt_open(struct prompt *prompt, wchar_t sign, const char *text)
+{
+    wchar_t wide[PROMPT_MAX];
+    size_t length = strlen(text);
+    CHECK(length < PROMPT_MAX);
+    for (size_t i = 0; i <= length; i++) /* the text is ASCII, so each byte is a character */
+        wide[i] = (wchar_t)(unsigned char)text[i];
+    set(prompt, wide);
+    prompt->open = true;
+    prompt->sign = sign;
+    prompt->at = prompt->entries;
+}
+
+static void insert(struct prompt *prompt, wchar_t c)
+{
+    if (prompt->length + 1 >= PROMPT_MAX) return;
+    wchar_t *at = prompt->text + prompt->cursor;
+    wmemmove(at + 1, at, prompt->length - prompt->cursor + 1);
+    *at = c;
+    prompt->length++;
+    prompt->cursor++;
+}
+
+static void cut_out(struct prompt *prompt, size_t from, size_t to)
+{
+    CHECK(from <= to);
+    CHECK(to <= prompt->length);
+    wmemmove(prompt->text + from, prompt->text + to, prompt->length - to + 1);
+    prompt->length -= to - from;
+    prompt->cursor = from;
+}
+
+static void erase_word(struct prompt *prompt)
+{
+    size_t from = prompt->cursor;
+    while (from > 0 && prompt->text[from - 1] == L' ') from--;
+    while (from > 0 && prompt->text[from - 1] != L' ') from--;
+    cut_out(prompt, from, prompt->cursor);
+}
+
+static void recall(struct prompt *prompt, uint32_t at)
+{
+    if (prompt->at == prompt->entries) wcscpy(prompt->draft, prompt->text);
+    prompt->at = at;
+    set(prompt, at == prompt->entries ? prompt->draft : prompt->history[at]);
+}
+
+static void remember(struct prompt *prompt)
+{
+    if (prompt->entries > 0 && wcscmp(prompt->history[prompt->entries - 1], prompt->text) == 0)
+        return;
+    if (prompt->entries == PROMPT_HISTORY) {
+        memmove(prompt->history[0], prompt->history[1],
+                sizeof(prompt->history) - sizeof(prompt->history[0]));
+        prompt->entries--;
+    }
+    wcscpy(prompt->history[prompt->entries++], prompt->text);
+}
+
+const struct verb_row *prompt_verb(const struct prompt *prompt)
+{
+    for (size_t v = 0; v < VERB_COUNT; v++) {
+        const char *word = verb_rows[v].word;
+        size_t i = 0;
+        while (word[i] != '\0' && prompt->text[i] == (wchar_t)word[i]) i++;
+        if (word[i] == '\0' && (prompt->text[i] == L' ' || prompt->text[i] == L'\0'))
+            return &verb_rows[v];
+    }
+    return NULL;
+}
+
+void prompt_missing(const struct prompt *prompt, char *text, size_t size)
+{
+    const struct verb_row *verb = prompt->sign == L':' ? prompt_verb(prompt) : NULL;
+    const wchar_t *cursor = prompt->text + prompt->cursor;
+    struct out out = { text, size, 0 };
+    out_add(&out, "%s", "");
+    if (verb == NULL || (*cursor != L'\0' && wcsncmp(cursor, L" on ", 4) != 0)) return;
+    const wchar_t *at = prompt->text + strlen(verb->word);
+    const char *missing = verb->arguments, *end = missing + strcspn(missing, "[");
+    while (at < cursor) { /* for each word before the cursor, skip an argument in the help text */
+        at += wcsspn(at, L" ");
+        if (at >= cursor) break;
+        at += wcscspn(at, L" ");
+        /* PEERS can be any number of words, so the next argument is unknown: show no hint */
+        if (strncmp(missing, "PEERS", 5) == 0) return;
+        missing += strcspn(missing, " ");
+        missing += strspn(missing, " ");
+    }
+    while (end > missing && end[-1] == ' ') end--;
+    if (missing < end)
+        out_add(&out, "%s%.*s", cursor[-1] == L' ' ? "" : " ", (int)(end - missing), missing);
+}
+
+/* ---- completion ---- */
+
+enum { WORDS_MAX = 64, WORD_MAX = 32 };
+struct words {
+    uint32_t count;
+    char word[WORDS_MAX][WORD_MAX];
+};
+
+/* Add a word to the completions if it starts with the typed text. */
+static void add_completion(struct words *words, const wchar_t *typed, const char *word,
+                           size_t length)
+{
+    if (length >= WORD_MAX || words->count == WORDS_MAX || wcslen(typed) > length) return;
+    for (size_t i = 0; typed[i] != L'\0'; i++)
+        if (typed[i] != (wchar_t)word[i]) return;
+    for (uint32_t i = 0; i < words->count; i++)
+        if (strlen(words->word[i]) == length && strncmp(words->word[i], word, length) == 0) return;
+    snprintf(words->word[words->count++], WORD_MAX, "%.*s", (int)length, word);
+}
+
+/* Add the keywords among a command's arguments. They are in lower case. */
+static void add_argument_completions(struct words *words, const wchar_t *typed,
+                                     const char *arguments)
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyz-";
+    for (const char *at = arguments; *at != '\0';) {
+        size_t length = strspn(at, letters);
+        if (length > 1) add_completion(words, typed, at, length);
+        at += length > 0 ? length : 1;
+    }
+}
+
+static void add_peer_completions(struct words *words, const wchar_t *typed)
+{
+    static const char *const names[] = {
+#define SELECT_WORD(name, word) word,
+        SELECT_LIST(SELECT_WORD)
+#undef SELECT_WORD
+    };
+    for (size_t i = SELECT_SET + 1; i < COUNT(names); i++)
+        add_completion(words, typed, names[i], strlen(names[i]));
+}
+
+/* Find completions for the last word of the line and set *typed to that word. */
+static void find_words(const struct prompt *prompt, struct words *words, const wchar_t **typed)
+{
+    const wchar_t *blank = wcsrchr(prompt->text, L' ');
+    *typed = blank == NULL ? prompt->text : blank + 1;
+    words->count = 0;
+    if (prompt->sign != L':') return;
+    for (size_t v = 0; blank == NULL && v < VERB_COUNT; v++)
+        add_completion(words, *typed, verb_rows[v].word, strlen(verb_rows[v].word));
+    const struct verb_row *verb = blank == NULL ? NULL : prompt_verb(prompt);
+    if (verb == NULL) return;
+    add_argument_completions(words, *typed, verb->arguments);
+    if (strstr(verb->arguments, "PEERS") != NULL || strstr(verb->arguments, "LINKS") != NULL)
+        add_peer_completions(words, *typed);
+}
+
+uint32_t prompt_candidates(const struct prompt *prompt, char *text, size_t size)
+{
+    struct words words;
+    const wchar_t *typed;
+    struct out out = { .text = text, .size = size };
+    find_words(prompt, &words, &typed);
+    if (size > 0) text[0] = '\0';
+    for (uint32_t i = 0; i < words.count; i++)
+        out_add(&out, "%s%s", i > 0 ? " " : "", words.word[i]);
+    return words.count;
+}
+
+/* Add the characters that all completions share. If there is only one completion, also add a
+ * space. */
+static void complete(struct prompt *prompt)
+{
+    struct words words;
+    const wchar_t *typed;
+    find_words(prompt, &words, &typed);
+    if (words.count == 0 || prompt->length == 0) return;
+    size_t have = wcslen(typed), same = strlen(words.word[0]);
+    for (uint32_t i = 1; i < words.count; i++)
+        for (size_t c = 0; c < same; c++)
+            if (words.word[i][c] != words.word[0][c]) same = c;
+    prompt->cursor = prompt->length;
+    for (size_t i = have; i < same; i++) insert(prompt, (wchar_t)words.word[0][i]);
+    if (words.count == 1) insert(prompt, L' ');
+}
+
+static enum prompt_result close_prompt(struct prompt *prompt, enum prompt_result result)
+{
+    prompt->open = false;
+    return result;
+}
+
+static enum prompt_result enter(struct prompt *prompt)
+{
+    char missing[MISSING_MAX];
+    if (wcsspn(prompt->text, L" ") == prompt->length) return close_prompt(prompt, PROMPT_CANCELED);
+    prompt_missing(prompt, missing, sizeof(missing));
+    if (missing[0] != '\0' && prompt->cursor < prompt->length)
+        /* missing arguments must be typed first: "put on 2" would set the key "on" to 2 */
+        return PROMPT_EDITING;
+    if (prompt->sign == L':') remember(prompt);
+    return close_prompt(prompt, PROMPT_ENTERED);
+}
+
+/* Handle a key that moves the cursor or edits the text. Control characters such as ^A act like one
+ * of these keys. */
+static void move_key(struct prompt *prompt, wint_t key)
+{
+    switch (key) {
+    case KEY_LEFT: prompt->cursor -= prompt->cursor > 0; break;
+    case KEY_RIGHT: prompt->cursor += prompt->cursor < prompt->length; break;
+    case KEY_HOME: prompt->cursor = 0; break;
+    case KEY_END: prompt->cursor = prompt->length; break;
+    case KEY_BACKSPACE:
+        if (prompt->cursor > 0) cut_out(prompt, prompt->cursor - 1, prompt->cursor);
+        break;
+    case KEY_DC:
+        if (prompt->cursor < prompt->length) cut_out(prompt, prompt->cursor, prompt->cursor + 1);
+        break;
+    case KEY_UP:
+        if (prompt->at > 0 && prompt->sign == L':') recall(prompt, prompt->at - 1);
+        break;
+    case KEY_DOWN:
+        if (prompt->at < prompt->entries && prompt->sign == L':') recall(prompt, prompt->at + 1);
+        break;
+    default: break;
+    }
+}
+
+static wint_t arrow_of(wint_t control)
+{
+    switch (control) {
+    case CTRL('A'): return KEY_HOME;
+    case CTRL('B'): return KEY_LEFT;
+    case CTRL('D'): return KEY_DC;
+    case CTRL('E'): return KEY_END;
+    case CTRL('F'): return KEY_RIGHT;
+    case CTRL('H'):
+    case DEL: return KEY_BACKSPACE;
+    case CTRL('N'): return KEY_DOWN;
+    case CTRL('P'): return KEY_UP;
+    default: return 0;
+    }
+}
+
+enum prompt_result prompt_key(struct prompt *prompt, bool is_function_key, wint_t key)
+{
+    if (is_function_key && key == KEY_ENTER) return enter(prompt);
+    if (is_function_key) {
+        move_key(prompt, key);
+        return PROMPT_EDITING;
+    }
+    switch (key) {
+    case L'\n':
+    case L'\r': return enter(prompt);
+    case ESCAPE:
+    case CTRL('G'): return close_prompt(prompt, PROMPT_CANCELED);
+    case L'\t': complete(prompt); break;
+    case CTRL('K'): cut_out(prompt, prompt->cursor, prompt->length); break;
+    case CTRL('U'): cut_out(prompt, 0, prompt->cursor); break;
+    case CTRL('W'): erase_word(prompt); break;
+    default:
+        if (arrow_of(key) != 0) {
+            if ((key == CTRL('H') || key == DEL) && prompt->length == 0)
+                return close_prompt(prompt, PROMPT_CANCELED);
+            move_key(prompt, arrow_of(key));
+        } else if (iswprint(key)) {
+            insert(prompt, (wchar_t)key);
+        }
+    }
+    return PROMPT_EDITING;
+}
+
+void prompt_line(const struct prompt *prompt, char *line, size_t size)
+{
+    CHECK(size > MB_LEN_MAX);
+    size_t used = 0;
+    mbstate_t state = { 0 };
+    for (size_t i = 0; i < prompt->length && used + MB_LEN_MAX < size; i++) {
+        size_t length = wcrtomb(line + used, prompt->text[i], &state);
+        if (length == (size_t)-1) {
+            line[used] = '?';
+            length = 1;
+            state = (mbstate_t){ 0 };
+        }
+        used += length;
+    }
+    line[used] = '\0';
+}

@@ -1,0 +1,42 @@
+/* viz/view/prompt.h - the line editor for `:` and `/`, with history and completion.
+ * Owns   the text, the cursor and the history.
+ * Leaves drawing to viz/paint/prompt_line.c, and parsing the line to fault/command.h. */
+#ifndef VIZ_VIEW_PROMPT_H
+#define VIZ_VIEW_PROMPT_H
+
+#include "fault/command.h"
+#include <wchar.h>
+
+enum { PROMPT_MAX = 1024, PROMPT_HISTORY = 32, MISSING_MAX = 128 };
+enum prompt_result { PROMPT_EDITING, PROMPT_CANCELED, PROMPT_ENTERED };
+
+struct prompt {
+    bool open;
+    /* L':' for a command; L'/' for a filter, which has neither history nor completion */
+    wchar_t sign;
+    size_t length, cursor;
+    wchar_t text[PROMPT_MAX]; /* ends with 0 */
+    /* Number of lines in the history, and index of the current line. If `at` equals `entries`, it
+     * is the new line. */
+    uint32_t entries, at;
+    wchar_t history[PROMPT_HISTORY][PROMPT_MAX];
+    /* the new line, which is kept here while a line of the history is shown */
+    wchar_t draft[PROMPT_MAX];
+};
+
+/* Open the prompt with an initial line. */
+void prompt_open(struct prompt *prompt, wchar_t sign, const char *text);
+/* Return the command that the line starts with, or NULL. */
+const struct verb_row *prompt_verb(const struct prompt *prompt);
+/* Write the required arguments that are missing at the cursor, such as "KEY VALUE". */
+void prompt_missing(const struct prompt *prompt, char *text, size_t size);
+/* List possible completions of the last word, separated by spaces. Return their number. */
+uint32_t prompt_candidates(const struct prompt *prompt, char *text, size_t size);
+/* Handle a key as get_wch reports it. `is_function_key` is true for KEY_* codes. Enter and Esc
+ * close the prompt; the line stays in `text`. */
+enum prompt_result prompt_key(struct prompt *prompt, bool is_function_key, wint_t key);
+/* Convert the line to the locale's encoding, with '?' for characters that the encoding lacks. The
+ * result always ends with 0. */
+void prompt_line(const struct prompt *prompt, char *line, size_t size);
+
+#endif

@@ -1,0 +1,38 @@
+/* viz/view/verb_line.c - fills the placeholders in the lines of VERB_LIST. */
+#include "viz/view/verb_line.h"
+
+#include "base/text.h"
+#include "viz/view/pending_selection.h"
+
+/* Insert the selection into the line of a verb (fault/command.h). Return false if the line needs
+ * something that is not selected. */
+static bool fill_line(const struct view *view, const struct model *model, const char *line,
+                      char *text, size_t size)
+{
+    struct out out = { .text = text, .size = size };
+    struct pending held = { 0 };
+    bool has_message = pending_selected(view, model, &held) && held.message != NULL;
+    for (; *line != '\0'; line++) {
+        char what = line[0] == '%' ? *++line : '\0';
+        if ((what == 'o' && view->link_to == 0) || (what == 'm' && view->marked == 0) ||
+            (what == 'h' && !has_message))
+            return false;
+        if (what == '\0') out_add(&out, "%c", *line);
+        else if (what == 'm' || what == 'p') out_peers(&out, view_targets(view));
+        else if (what == 'h')
+            out_add(&out, "%u > %u message %llu", held.message->from, held.message->to,
+                    (unsigned long long)held.message->sequence);
+        else out_add(&out, "%u", what == 'u' ? view->selected : view->link_to);
+    }
+    return true;
+}
+
+/* On a link that is cut, X removes the cut but keeps other faults. */
+bool verb_line(const struct view *view, const struct model *model, enum verb verb, char *text,
+               size_t size)
+{
+    bool cut = verb == VERB_CUT && view->link_to != 0 &&
+               model->cluster.link[view->selected][view->link_to].rule.cut != 0;
+    const char *line = cut ? "heal cuts %u > %o" : verb_rows[verb].line;
+    return line != NULL && fill_line(view, model, line, text, size);
+}

@@ -1,0 +1,14 @@
+/* viz/view/verb_line.h - applies a verb to the selection, as in `kill 3`.
+ * Owns   which peers, link or message a key acts on.
+ * Leaves the table of verbs to fault/command.h. */
+#ifndef VIZ_VIEW_VERB_LINE_H
+#define VIZ_VIEW_VERB_LINE_H
+
+#include "viz/view/view.h"
+
+/* Write the command that the key of `verb` would send now. Return false if the key opens the
+ * prompt. */
+bool verb_line(const struct view *view, const struct model *model, enum verb verb, char *text,
+               size_t size);
+
+#endif

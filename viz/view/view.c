@@ -1,0 +1,95 @@
+/* viz/view/view.c - changes to the view that several modules need. */
+#include "viz/view/view.h"
+
+#include "viz/model/model.h"
+
+#include <string.h>
+
+/* Time to notice a message, and to read each of its characters. */
+#define NOTICE_NS (2 * NS_PER_S)
+#define READ_NS (60 * NS_PER_MS)
+#define TYPING_NS NS_PER_S /* digits typed within this time form one number */
+
+void view_init(struct view *view, const struct model *model, struct theme look)
+{
+    memset(view, 0, sizeof(*view));
+    view->theme = look;
+    view->rows = VIEW_ROWS_MIN;
+    view->columns = VIEW_COLUMNS_MIN;
+    view->selected = 1;
+    view->pane = PANE_CLUSTER;
+    view->former_rate_ppm = model->cluster.clock.rate_ppm > 0 ? model->cluster.clock.rate_ppm : PPM;
+}
+
+void view_select_peer(struct view *view, const struct model *model, uint32_t peer)
+{
+    if (peer < 1 || peer > model->cluster.peers) return;
+    if (view->marks_used) view->marked = 0;
+    view->marks_used = false;
+    view->selected = peer;
+    if (view->link_to == peer) view->link_to = 0;
+}
+
+void view_move_peer(struct view *view, const struct model *model, int rows)
+{
+    int peers = (int)model->cluster.peers, to = ((int)view->selected - 1 + rows) % peers;
+    view_select_peer(view, model, (uint32_t)(to < 0 ? to + peers : to) + 1);
+}
+
+peer_set view_targets(const struct view *view)
+{
+    return view->marked != 0 ? view->marked : peer_bit(view->selected);
+}
+
+void view_show_pane(struct view *view, enum pane pane)
+{
+    view->pane = pane;
+    view->pane_back = 0;
+}
+
+bool view_scrolls_from_top(const struct view *view)
+{
+    return view->pane == PANE_PEER || view->pane == PANE_NUMBERS;
+}
+
+uint32_t view_type_digit(struct view *view, const struct model *model, uint32_t digit,
+                         uint32_t most)
+{
+    bool going_on = view->typed > 0 && model->now_ns - view->typed_ns < TYPING_NS;
+    uint32_t both = view->typed * 10 + digit;
+    view->typed = going_on && both <= most ? both : digit;
+    view->typed_ns = model->now_ns;
+    return view->typed;
+}
+
+void view_show_message(struct view *view, bool done, const char *answer)
+{
+    wchar_t *to = view->message;
+    mbstate_t state = { 0 };
+    for (const char *from = answer; *from != '\0' && to < view->message + MESSAGE_MAX - 1;) {
+        size_t length = mbrtowc(to, from, strlen(from), &state);
+        if (length == 0 || length > MESSAGE_MAX) {
+            /* replace a byte that is not part of a valid character in this locale */
+            *to = L'?';
+            length = 1;
+            state = (mbstate_t){ 0 };
+        }
+        if (*to == L'\n') *to = L' ';
+        from += length;
+        to++;
+    }
+    *to = L'\0';
+    if (view->message[0] == L'\0') wcscpy(view->message, done ? L"done" : L"failed");
+    view->message_bad = !done;
+    /* the command may have taken a long time, so read the clock again */
+    view->message_until_ns = real_now_ns() + NOTICE_NS + wcslen(view->message) * READ_NS;
+}
+
+bool view_refuse_command(struct view *view)
+{
+    if (view->past)
+        view_show_message(view, false,
+                          view->replay ? "commands need a live cluster, but this is a recording"
+                                       : "commands need the live cluster: press End or type :live");
+    return view->past;
+}

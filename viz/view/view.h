@@ -1,0 +1,129 @@
+/* viz/view/view.h - the state of the user interface: selected peer, pane, scroll position, prompt
+ * and so on.
+ * Owns   everything on the screen that does not come from the cluster. Keys change it, and drawing
+ *        functions read it. */
+#ifndef VIZ_VIEW_VIEW_H
+#define VIZ_VIEW_VIEW_H
+
+#include "base/pane.h"
+#include "viz/model/model.h"
+#include "viz/model/writes.h"
+#include "viz/view/prompt.h"
+#include "viz/viz.h"
+
+enum { VIEW_ROWS_MIN = 24, VIEW_COLUMNS_MIN = 80, MESSAGE_MAX = 512, LINE_MAX_BYTES = 4096 };
+
+/* A color scheme and a character set. VIZ_AUTO has the same effect as VIZ_MONO. */
+struct theme {
+    enum viz_scheme scheme;
+    bool ascii;
+};
+
+/* The playback of a recording (viz/view/playback.h). */
+struct playback {
+    bool on;
+    uint64_t rate_ppm;      /* speed of playback: how much cluster time passes per real time */
+    uint64_t slow_ppm;      /* rate_ppm is multiplied by this factor while messages are in flight */
+    uint64_t slow_until_ns; /* cluster time at which slow motion ends */
+    /* playback position in cluster time, or 0 if it is just after the current event */
+    uint64_t time_ns;
+    uint64_t real_ns; /* real time at which time_ns was computed */
+    uint64_t vote_ns; /* the end of the current election: playback pauses then; 0: never */
+};
+
+/* The pages of a lesson (viz/view/lesson_strip.h). */
+enum { STRIP_PAGES = 24 };
+struct strip_page {
+    uint64_t position; /* the last event of the recording when the page appeared */
+    uint64_t time_ns;  /* the cluster time at that moment */
+    enum pane pane;    /* the pane that the page is about */
+    char text[sizeof(((struct lesson_page *)0)->text)];
+};
+struct lesson_strip {
+    struct lesson_page lesson; /* the current page; its untrusted strings have been checked */
+    /* number of pages, and how many pages the user has gone back from the newest */
+    uint32_t count, back;
+    /* Real time at which the lesson continued; messages lost before this are not drawn. */
+    uint64_t continued_ns;
+    /* Real time at which the user last continued, or at which the lesson continued or showed a new
+     * page. */
+    uint64_t changed_ns;
+    /* Backspace was pressed on the first page; pressing it again restarts the previous part */
+    bool confirm_restart;
+    bool is_hidden; /* a web page shows the text itself */
+    struct strip_page pages[STRIP_PAGES];
+};
+
+struct view {
+    struct theme theme;
+    uint32_t selected; /* the selected peer */
+    /* the selected link goes from peer `selected` to this peer; 0: no link is selected */
+    uint32_t link_to;
+    peer_set marked; /* the marked peers, on which the next command acts */
+    bool marks_used; /* a command has used the marks: selecting a peer removes them */
+    enum pane pane;
+    bool zoom;         /* the selected pane fills the screen between the header and the timeline */
+    bool large;        /* show only the peers, in large letters */
+    int rows, columns; /* size of the screen */
+    uint64_t entry;    /* the selected log index; 0: the newest one */
+    /* the last index that was shown because logs diverge there; 0: none was shown */
+    uint64_t divergence;
+    uint32_t pane_back;   /* number of lines by which the selected pane is scrolled */
+    uint32_t slider;      /* the selected slider in the faults pane (enum slider) */
+    uint32_t pending_row; /* number of the selected row in the pending pane */
+    wchar_t filter[64];   /* show only events that contain this text; "": show all events */
+    bool hide_routine;    /* hide routine events */
+    bool past;            /* show the recording instead of the live cluster */
+    uint64_t at;          /* number of the current event in the recording; see also `playback` */
+    bool replay;          /* there is no live cluster, only a recording */
+    bool help;
+    uint32_t help_top;
+    struct playback playback;
+    struct lesson_strip strip;
+    struct prompt prompt;
+    char outgoing[LINE_MAX_BYTES];     /* the command to send next, or "" */
+    char next_command[64];             /* the command to send after `outgoing`, or "" */
+    char last_command[LINE_MAX_BYTES]; /* the last command sent */
+    uint32_t replies_due;              /* number of commands that have not been answered yet */
+    struct writes writes;              /* writes that wait to be committed */
+    char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
+    wchar_t message[MESSAGE_MAX];      /* a message on the last line, shown instead of the keys */
+    bool message_bad;
+    uint64_t message_until_ns; /* real time at which the message disappears */
+    uint64_t former_rate_ppm;  /* clock rate before the user froze the clock */
+    uint32_t typed;            /* the peer's number that the user is typing */
+    uint64_t typed_ns;         /* time at which the last digit of `typed` was typed */
+    bool quit;
+};
+
+/* A row in a table of keys. The help page shows these tables. */
+struct key_row {
+    /* the characters that trigger the action; "": only function keys trigger it */
+    const char *keys;
+    const char *shown; /* names of the keys, as shown to the user */
+    const char *word;  /* the key's label on the bottom line, or NULL */
+    const char *topic; /* title above this row on the help page, or NULL */
+    const char *help;
+};
+
+void view_init(struct view *view, const struct model *model, struct theme look);
+/* Select a peer by its number. Ignore numbers without a peer. */
+void view_select_peer(struct view *view, const struct model *model, uint32_t peer);
+/* Select the peer `rows` below the selected one. The first peer follows the last one. */
+void view_move_peer(struct view *view, const struct model *model, int rows);
+/* Return the marked peers, or the selected one if no peer is marked. */
+peer_set view_targets(const struct view *view);
+/* Show a pane, scrolled to its start. */
+void view_show_pane(struct view *view, enum pane pane);
+/* Return true if the selected pane scrolls down from its top, not back from its end. */
+bool view_scrolls_from_top(const struct view *view);
+/* Show a message on the last line for a few seconds. `done` is false for errors. */
+void view_show_message(struct view *view, bool done, const char *message);
+/* If the past is shown, tell the user that commands need the live cluster, and return true. */
+bool view_refuse_command(struct view *view);
+/* Add a typed digit to the number that is being typed, unless the result exceeds `most`. Return the
+ * number. */
+uint32_t view_type_digit(struct view *view, const struct model *model, uint32_t digit,
+                         uint32_t most);
+
+#endif
