@@ -102,11 +102,11 @@ enum topic topic_find(const char *name);
     X(STORED, DISK,                                                                                \
       "has stored term {term}, vote for {other}, log up to {b} of term {c} ({d.hex})")             \
     X(PROMISED, DISK, "sends promises for term {term}: vote for {other}, log up to {a}")           \
-    X(DROPPED_LOSS, DROP, "loses a message from {other} (rule: loss)")                             \
-    X(DROPPED_CUT, DROP, "loses a message from {other} (rule: cut)")                               \
+    X(DROPPED_LOSS, DROP, "loses a message from {other} (lossy link)")                             \
+    X(DROPPED_CUT, DROP, "loses a message from {other} (link is cut)")                             \
     X(DROPPED_CORRUPT, DROP, "loses a message from {other}: wrong checksum")                       \
     X(DROPPED_FULL, DROP, "cannot send to {other}: the ring is full")                              \
-    X(DUPLICATED, DROP, "receives a message from {other} twice (rule: dup)")                       \
+    X(DUPLICATED, DROP, "receives a message from {other} twice (duplicated)")                      \
     X(KILLED, FAULT, "kills {other} (SIGKILL)")                                                    \
     X(PAUSED, FAULT, "pauses {other} (SIGSTOP)")                                                   \
     X(RESUMED, FAULT, "resumes {other} (SIGCONT)")                                                 \
@@ -125,8 +125,8 @@ enum topic topic_find(const char *name);
     X(SENT, MESSAGE, "sends to {other}: {message}")                                                \
     X(HELD, MESSAGE, "link {other} > {self} delays a message: {message}")                          \
     X(RECEIVED, MESSAGE, "receives from {other}: {message}")                                       \
-    X(LOST_LOSS, MESSAGE, "loses a message from {other} (rule: loss): {message}")                  \
-    X(LOST_CUT, MESSAGE, "loses a message from {other} (rule: cut): {message}")                    \
+    X(LOST_LOSS, MESSAGE, "loses a message from {other} (lossy link): {message}")                  \
+    X(LOST_CUT, MESSAGE, "loses a message from {other} (link is cut): {message}")                  \
     X(LOST_CORRUPT, MESSAGE, "loses a message from {other} with a wrong checksum: {message}")      \
     X(LOST_FULL, MESSAGE, "cannot send to {other}, the ring is full: {message}")                   \
     X(LOST_DEAD, MESSAGE, "is down and loses a message from {other}: {message}")                   \

@@ -155,15 +155,16 @@ static const struct figure {
 static void read_log(const char *frame, uint32_t id, char log[COLUMNS])
 {
     char label[8];
-    const char *line = strstr(frame, " log: "); /* the next line contains the indexes */
+    const char *line = strstr(frame, " index ");
     size_t used = 0;
     snprintf(label, sizeof(label), "%2u ", id);
     log[0] = '\0';
     if (line == NULL) return;
-    line = strchr(line, '\n') + 1;
+    while (line[-1] != '\n') line--;
     size_t column = strcspn(line, "0123456789") - 2; /* the first cell may begin with a bracket */
-    do line = strchr(line, '\n') + 1;
-    while (strncmp(line + 1, label, 3) != 0);
+    do line = strchr(line + 1, '\n');
+    while (line != NULL && strncmp(line + strlen("\n| "), label, 3) != 0);
+    if (line++ == NULL) return;
     for (const char *c = line + MIN_OF(column, strcspn(line, "\n")); *c != '\n'; c++)
         if (*c >= '0' && *c <= '9' && used + 3 <= COLUMNS)
             used += (size_t)snprintf(log + used, COLUMNS - used, used > 0 ? " %c" : "%c", *c);

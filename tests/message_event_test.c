@@ -88,7 +88,7 @@ static const struct sentence_row {
       { .event = TRACE_RECEIVED, .kind = MESSAGE_APPEND_REPLY, .granted = true } },
     { "receives from 2: no match at 33, term 2",
       { .event = TRACE_RECEIVED, .kind = MESSAGE_APPEND_REPLY } },
-    { "loses a message from 2 (rule: cut): append 34..35, term 2",
+    { "loses a message from 2 (link is cut): append 34..35, term 2",
       { .event = TRACE_LOST_CUT, .kind = MESSAGE_APPEND_REQUEST } },
     { "receives from 2: no vote, term 2", { .event = TRACE_RECEIVED, .kind = MESSAGE_VOTE_REPLY } },
 };

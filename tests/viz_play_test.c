@@ -48,7 +48,7 @@ static void timeline_is_as_long_as_its_recording(void **state)
     recording_show(recording, view->at, model);
     enum { TIMES = 7 }; /* width of the time label at each end of the timeline */
     char *frame = frame_text(model, view, 240 + 2 * TIMES, 24), *row = frame;
-    for (int line = 0; line < 22; line++) row = strchr(row, '\n') + 1;
+    for (int line = 0; line < 21; line++) row = strchr(row, '\n') + 1;
     assert_int_equal(strncmp(row, " 00:00 e term 7 --", 18), 0);
     row += TIMES;
     assert_in_range(strchr(row, '^') - row, 59, 61);

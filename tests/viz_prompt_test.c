@@ -22,7 +22,7 @@ static const struct prompt_case {
     { "the prompt suggests nothing if the cursor is before the arguments",
       ":kill 3\001\006\006\006\006", "", ":kill 3\n", CONNECTED },
     { "w writes to the leader that the selected peer can reach", "1w",
-      "such as: put color red on 2, put color red on 4", ":put KEY VALUE on 2\n", TWO_LEADERS },
+      "goes to stale leader 2; for peer 4, add: on 4", ":put KEY VALUE on 2\n", TWO_LEADERS },
     { "Enter does not use the suggested peer as a value", "1w\n", "", ":put KEY VALUE on 2\n",
       TWO_LEADERS },
     { "a typed peer replaces the suggested one", "1wcolor blue on 1", "", ":put color blue on 1\n",
@@ -33,7 +33,7 @@ static const struct prompt_case {
     { "w writes to the other leader if the selected peer is on its side", "3w", "",
       ":put KEY VALUE on 4\n", TWO_LEADERS },
     { "a hint says that the selected peer cannot reach the leader", "1w",
-      "default: leader 4, which peer 1 cannot reach", ":put KEY VALUE\n", ONE_LEADER },
+      "goes to leader 4, which peer 1 cannot reach", ":put KEY VALUE\n", ONE_LEADER },
 };
 
 static void prompt_shows(void **state)

@@ -170,6 +170,27 @@ static void empty_lanes_are_explained(void **state)
     free(model);
 }
 
+static void steady_writes_leave_room_for_the_election(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    for (uint64_t index = 16; index < 60; index++) {
+        struct trace_event event = {
+            index * NS_PER_S, TRACE_PROPOSED, 2, 0, 0, 4, index, index, 0, 0
+        };
+        model_event(model, &event, &model->cluster, 0);
+    }
+    type_keys(view, model, "\xf2");
+    char *text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, "appends entry 59"));
+    assert_non_null(strstr(text, " 2 becomes candidate in term 4"));
+    assert_null(strstr(text, "appends entry 55"));
+    free(text);
+    free(view);
+    free(model);
+}
+
 /* A long filter is fully visible, and so are the names of the panes. */
 static void filter_is_visible(void **state)
 {
@@ -219,7 +240,7 @@ static void writes_do_not_cover_the_marks(void **state)
 {
     static const struct {
         int columns, rows, marks; /* `marks` is the row with the marks, counted from the bottom */
-    } sizes[] = { { 80, 24, 2 }, { 120, 40, 4 } };
+    } sizes[] = { { 80, 24, 3 }, { 120, 40, 5 } };
     UNUSED(state);
     struct model *model = scene_timeline();
     for (size_t i = 0; i < COUNT(sizes); i++) {
@@ -480,6 +501,8 @@ int main(void)
     const struct CMUnitTest others[] = { cmocka_unit_test(all_color_schemes_show_the_same_text),
                                          cmocka_unit_test(empty_lanes_are_explained),
                                          cmocka_unit_test(filter_is_visible),
+                                         cmocka_unit_test(
+                                             steady_writes_leave_room_for_the_election),
                                          cmocka_unit_test(writes_and_faults_move_no_pane),
                                          cmocka_unit_test(writes_do_not_cover_the_marks),
                                          cmocka_unit_test(long_texts_lose_details_at_the_end),

@@ -183,7 +183,7 @@ static void read_cluster(struct scene *scene, struct view *view)
         timeline->seen_ns = scene->live->now_ns;
     }
     strip_update(view, scene->live);
-    writes_update(&view->writes, scene->live);
+    commands_track_writes(view, scene->live);
 }
 
 static void show(struct scene *scene, const struct view *view)

@@ -74,6 +74,16 @@ void commands_send(struct view *view, const struct model *model, const struct vi
     view->next_command[0] = '\0';
 }
 
+void commands_track_writes(struct view *view, const struct model *model)
+{
+    const struct write *newest = &view->writes.write[(view->writes.next + WRITES - 1) % WRITES];
+    bool was_visible = newest->visible;
+    writes_update(&view->writes, model);
+    /* the write's own row replaces the message that it was sent */
+    if (newest->visible && !was_visible && strcmp(newest->line, view->last_command) == 0)
+        view->message[0] = L'\0';
+}
+
 /* If the supervisor refused `line` because its first word is not a verb, replace the reply, which
  * lists all verbs and fills several lines. */
 static void shorten_reply(const char *line, uint32_t peers, char *answer, size_t size)

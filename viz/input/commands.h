@@ -9,6 +9,8 @@
 
 /* Send view->outgoing, or execute it here if it is `save`. */
 void commands_send(struct view *view, const struct model *model, const struct viz_options *options);
+/* Update the writes that the user has sent. Call it once per frame. */
+void commands_track_writes(struct view *view, const struct model *model);
 /* Show the replies that have arrived. */
 void commands_show_replies(struct view *view, const struct model *model,
                            const struct viz_options *options);

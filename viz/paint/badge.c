@@ -23,35 +23,22 @@ static void paint_votes_or_timer(const struct area *area, int y, int x, int widt
         put_votes(area, y, x, width, model, id, 1);
 }
 
-static void paint_outline(const struct area *badge, enum ink ink)
-{
-    static const enum glyph corners[2][2] = { { GLYPH_TOP_LEFT, GLYPH_TOP_RIGHT },
-                                              { GLYPH_BOTTOM_LEFT, GLYPH_BOTTOM_RIGHT } };
-    int bottom = badge->rows - 1, right = badge->columns - 1;
-    for (int y = 0; y <= bottom; y++)
-        for (int x = 0; x <= right; x++) {
-            bool at_row = y == 0 || y == bottom, at_column = x == 0 || x == right;
-            if (at_row && at_column) put_glyph(badge, y, x, ink, corners[y > 0][x > 0]);
-            else if (at_row) put_glyph(badge, y, x, ink, GLYPH_RULE);
-            else if (at_column) put_glyph(badge, y, x, ink, GLYPH_DIVIDER);
-        }
-}
-
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    int framed = badge->rows == FRAMED_ROWS;
+    bool framed = badge->rows == FRAMED_ROWS;
     const char *role = summary_peer(&model->cluster, id);
-    int corner = framed && ROLE + (int)strlen(role) + 2 <= badge->columns;
-    struct area name = area_part(badge, 0, corner, 1, badge->columns - 2 * corner);
+    int width = framed ? MIN_OF(ROLE + (int)strlen(role) + 1, badge->columns - 2) : badge->columns;
+    struct area name = area_part(badge, 0, (badge->columns - width) / 2, 1, width);
     enum ink ink = peer_ink(model, id);
     for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
-    if (framed) paint_outline(badge, ink == INK_PLAIN ? INK_QUIET : ink);
+    if (framed) put_box(badge, ink == INK_PLAIN ? INK_QUIET : ink);
     put_fill(&name, 0, 0, name.columns, INK_PLAIN, L' ');
     put_peer(&name, 0, model, view, id);
     put_text(&name, 0, ROLE, INK_PLAIN, "%s", role);
-    put_colors(&name, 0, 0, name.columns, badge_ink(model, id));
+    /* a follower's frame has no colored label, so that the other roles stand out */
+    if (!framed || ink != INK_PLAIN) put_colors(&name, 0, 0, name.columns, badge_ink(model, id));
     put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
     if (!framed || !peer->published) return;
     struct area inside = area_part(badge, 1, 2, 1, badge->columns - 4);

@@ -31,6 +31,7 @@ struct circle {
     bool is_small;                   /* there are so few rows that badges have no frames */
     struct point at[CIRCLE_MAX + 1]; /* the upper left cell of each peer's badge */
     bool has_walls;             /* the cluster is partitioned, so walls replace the cut links */
+    bool shows_wall;            /* a wall is drawn; a single isolated peer has only a label */
     uint32_t order[CIRCLE_MAX]; /* the peers, clockwise from the top */
     bool *taken;           /* for each cell, whether a badge or a label is already drawn there */
     struct canvas *canvas; /* contains the links, and the tails of messages */
@@ -69,7 +70,7 @@ static void place_peers(struct circle *circle)
     uint32_t peers = circle->model->cluster.peers;
     double rows = circle->area->rows - circle->badge_rows,
            columns = circle->area->columns - BADGE_COLUMNS;
-    double wide = MIN_OF(columns, rows * 5 + 30), lowest = -1;
+    double wide = MIN_OF(columns - 1, rows * 5 + 30), lowest = -1;
     order_peers(circle);
     for (uint32_t i = 0; i < peers; i++) lowest = MAX_OF(lowest, -cos(2 * M_PI * i / peers));
     for (uint32_t i = 0; i < peers; i++) {
@@ -187,33 +188,34 @@ static void draw_wall(const struct circle *circle, uint32_t first, uint32_t size
         x[i] = (before->x + after->x + BADGE_COLUMNS) / 2.0;
     }
     struct path path = { y[0], x[0], y[1] - y[0], x[1] - x[0] };
-    canvas_bar(circle->canvas, INK_BAD, 3, &path, -0.3, 1.3);
+    canvas_bar(circle->canvas, INK_BAD, 2, &path, -0.3, 1.3);
 }
 
-/* Draw a wall around a single peer. A straight line would pass behind its badge. */
-static void enclose_peer(const struct circle *circle, uint32_t id)
+/* Write "isolated" above a peer's badge, or below it if the peer is at the top. */
+static void paint_isolated(const struct circle *circle, uint32_t id)
 {
-    double top = circle->at[id].y - 0.75, height = circle->badge_rows + 1;
-    double left = circle->at[id].x - 2, width = BADGE_COLUMNS + 3;
-    const struct path sides[] = { { top, left, 0, width },
-                                  { top + height, left, 0, width },
-                                  { top, left, height, 0 },
-                                  { top, left + width, height, 0 } };
-    for (size_t i = 0; i < COUNT(sides); i++)
-        canvas_bar(circle->canvas, INK_BAD, 2, &sides[i], 0, 1);
+    struct point p = circle->at[id];
+    p.y += p.y > 0 ? -1 : circle->badge_rows;
+    p.x = put_glyph(circle->area, p.y, p.x + BADGE_COLUMNS / 2 - 5, INK_BAD, GLYPH_LINK_CUT);
+    put_text(circle->area, p.y, p.x, INK_BAD, " isolated");
 }
 
-/* Draw a wall around each side of a partition. A majority needs none. */
-static void draw_walls(const struct circle *circle)
+/* Draw a wall around each side of a partition. A majority needs none, and a single peer gets
+ * a label instead. Return true if a wall was drawn. */
+static bool draw_walls(const struct circle *circle)
 {
     uint32_t peers = circle->model->cluster.peers;
+    bool is_drawn = false;
     for (uint32_t first = 0; first < peers; first++) {
         uint32_t id = circle->order[first], size = 1;
         if (!is_cut(circle, id, circle->order[(first + peers - 1) % peers])) continue;
         while (!is_cut(circle, id, circle->order[(first + size) % peers])) size++;
-        if (size == 1) enclose_peer(circle, id);
-        else if (2 * size <= peers) draw_wall(circle, first, size);
+        if (size == 1) paint_isolated(circle, id);
+        if (size == 1 || 2 * size > peers) continue;
+        draw_wall(circle, first, size);
+        is_drawn = true;
     }
+    return is_drawn;
 }
 
 /* ---- messages ---- */
@@ -465,7 +467,7 @@ static void draw_tail(const struct circle *circle, const struct drawn_message *m
     else canvas_bar(circle->canvas, ink, 2, &message->path, from, message->part);
 }
 
-static void paint_lines(const struct circle *circle)
+static void paint_lines(struct circle *circle)
 {
     uint32_t peers = circle->model->cluster.peers;
     for (uint32_t a = 1; a <= peers; a++)
@@ -475,7 +477,7 @@ static void paint_lines(const struct circle *circle)
             if (link_ink(circle, a, b) != link_ink(circle, b, a)) draw_link(circle, b, a);
         }
     for (uint32_t i = 0; i < circle->messages; i++) draw_tail(circle, &circle->message[i]);
-    if (circle->has_walls) draw_walls(circle);
+    circle->shows_wall = circle->has_walls && draw_walls(circle);
     canvas_put(circle->canvas, circle->area);
 }
 
@@ -511,7 +513,7 @@ static void paint_legend(const struct circle *circle, int y)
     } marks[] = {
         { (!circle->is_still || (circle->is_small && cut)) && cluster->leader != 0, INK_LEADER,
           GLYPH_MESSAGE, "heartbeat" },
-        { circle->has_walls, INK_BAD, GLYPH_WALL, "partition" },
+        { circle->shows_wall, INK_BAD, GLYPH_WALL, "partition" },
         { cut && !circle->has_walls, INK_BAD, GLYPH_LINK_CUT, "cut link" },
         { faulty, INK_FAULT, GLYPH_LINK_FAULTY, "faulty link" },
         { held, INK_PLAIN, GLYPH_HELD, "held message" },

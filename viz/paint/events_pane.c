@@ -273,6 +273,8 @@ static void shorten(char *text, uint32_t kind, size_t width)
         if (strlen(text) > width && colon != NULL && strstr(colon, ", ") != NULL) *colon = '\0';
         return;
     }
+    char *unit = strstr(text, " votes, needs"); /* write "(has 2, needs 3)" */
+    if (unit != NULL) memmove(unit, unit + strlen(" votes"), strlen(unit + strlen(" votes")) + 1);
     if (kind == TRACE_PLAN_STEP) shorten_plan_line(text, width);
     else text_shorten(text, width);
     if (kind == TRACE_BECAME_CANDIDATE && strlen(text) > width) shorten_timeout(text);
@@ -377,6 +379,14 @@ static int room_for_minor(const struct model *model, const struct view *view, in
     return MAX_OF(rows - 2 * major, rows / 5); /* most major events need two rows */
 }
 
+/* Return how many rows one kind of event may use. An isolated peer becomes a candidate again and
+ * again, and clients keep writing, but the last fault and election must stay visible. */
+static int room_for_kind(const struct view *view, uint32_t kind, int rows)
+{
+    if (feed_is_milestone(kind)) return rows;
+    return kind == TRACE_PROPOSED && !view->replay ? MAX_OF(rows / 4, 3) : rows / 2 + 1;
+}
+
 void paint_events(const struct area *area, const struct model *model, const struct view *view)
 {
     struct sentence sentences[256];
@@ -396,10 +406,8 @@ void paint_events(const struct area *area, const struct model *model, const stru
         combined = 1;
         bool minor = !explains_failure(line->event.kind);
         if ((frequent && frequent_rows <= 0) || (minor && minor_rows <= 0)) continue;
-        /* An isolated peer becomes a candidate again and again. Keep the fault that isolated it. */
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
-        if (!filtered && !feed_is_milestone(line->event.kind) && *same_kind > area->rows / 2)
-            continue;
+        if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
         uint32_t routine =
             filtered ? 0 : combine_routine(sentence, model->feed.lines, i, model->texts);
         if (routine > 0) combined = routine;

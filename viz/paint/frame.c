@@ -4,13 +4,14 @@
 #include <string.h>
 
 enum {
-    PANE_MIN = 6,     /* minimum height of the selected pane, with its title */
-    ROOMY_ROWS = 34,  /* screens with at least this many rows have empty rows between their parts */
-    GRID_MIN = 24,    /* minimum width of the log next to the table of peers */
-    ROOMY_TABS = 112, /* screens with at least this many columns show the key of each pane */
-    LIST_ROWS = 9,    /* minimum rows of the events and of the log, with their titles */
-    RING_ROWS = 13,   /* minimum size of the cluster picture with its title */
-    RING_COLUMNS = 56,
+    PANE_MIN = 6,      /* minimum height of the selected pane, with its title */
+    ROOMY_ROWS = 34,   /* screens with at least this many rows have boxes around their parts */
+    GRID_MIN = 24,     /* minimum width of the log next to the table of peers */
+    ROOMY_TABS = 112,  /* screens with at least this many columns show the key of each pane */
+    BORDERS = 2,       /* rows or columns that a box takes up */
+    LIST_ROWS = 9,     /* minimum height of the events and of the log, with their boxes */
+    DIAGRAM_ROWS = 12, /* minimum size of the cluster diagram with its box */
+    DIAGRAM_COLUMNS = 59,
 };
 
 /* Place the table of peers with their logs next to it, and the latest event below. If not all peers
@@ -23,22 +24,22 @@ static int place_peers(struct layout *layout, const struct area *all, const stru
     layout->visible = (uint32_t)MIN_OF((int)model->cluster.peers, most);
     layout->top = first_visible(view->selected, layout->visible, model->cluster.peers);
     int rows = 1 + (int)layout->visible;
-    int table = peers_columns(all->columns - MAX_OF(GRID_MIN, all->columns / 3));
-    layout->log_title = area_part(all, 1, table, roomy, all->columns - table);
-    layout->legend = area_part(all, roomy ? y + rows : 1, 0, 1, all->columns);
-    layout->peers = area_part(all, y, 0, rows, table);
-    layout->log = area_part(all, y, table, rows, all->columns - table);
+    int table = peers_columns(all->columns - MAX_OF(GRID_MIN, all->columns / 3)) + roomy;
+    layout->peers_box = area_part(all, 1, 0, roomy ? rows + BORDERS : 0, all->columns);
+    layout->legend = area_part(all, roomy ? y + rows : 1, roomy, 1, all->columns - 3 * roomy);
+    layout->peers = area_part(all, y, roomy, rows, table - roomy);
+    layout->log = area_part(all, y, table, rows, all->columns - table - roomy);
     y += rows + roomy;
     layout->latest = area_part(all, y, 0, 1 + roomy, all->columns);
     return y + 1 + roomy;
 }
 
-/* Return the maximum number of rows that a pane can use, or 0 if there is no limit. */
+/* Return the maximum number of rows that a pane and its box can use, or 0 if there is no limit. */
 static int rows_needed(const struct model *model, const struct view *view)
 {
     int peers = (int)model->cluster.peers;
-    if (view->pane == PANE_LINKS) return peers + (view->link_to != 0 ? 11 : 4);
-    return pane_rows[view->pane].rows;
+    if (view->pane == PANE_LINKS) return peers + (view->link_to != 0 ? 11 : 4) + BORDERS;
+    return pane_rows[view->pane].rows == 0 ? 0 : pane_rows[view->pane].rows + BORDERS;
 }
 
 /* If the selected pane leaves at least `least` rows free, show another one below it. */
@@ -56,14 +57,14 @@ static void place_below(struct layout *layout, enum pane pane, int needed, int l
 static bool stack_panes(struct layout *layout, struct area room, const struct model *model,
                         const struct view *view)
 {
-    const int links = (int)model->cluster.peers + 4;
+    const int links = (int)model->cluster.peers + 3 + BORDERS;
     const bool has_link = view->link_to != 0;
     const struct {
         enum pane pane;
         int rows;
         bool is_wanted;
     } others[] = {
-        { PANE_CLUSTER, RING_ROWS, true },
+        { PANE_CLUSTER, DIAGRAM_ROWS, true },
         { PANE_LINKS, links, has_link },
         { PANE_EVENTS, LIST_ROWS, !has_link },
         { PANE_LOG, LIST_ROWS, true },
@@ -91,18 +92,18 @@ static void place_more_panes(struct layout *layout, const struct model *model,
     struct area *pane = &layout->pane;
     int own = pane_rows[view->pane].columns;
     if (view->pane == PANE_CLUSTER) own = MAX_OF(own, cluster_columns(model->cluster.peers));
-    int spare = pane->columns - own;
-    int columns = MAX_OF(RING_COLUMNS, MIN_OF(spare - 1, pane->columns / 2 + 2));
+    int spare = pane->columns - own - BORDERS;
+    int columns = MAX_OF(DIAGRAM_COLUMNS, MIN_OF(spare, pane->columns / 2 + 2));
     if (spare < columns) {
         if (view->pane != PANE_CLUSTER)
-            place_below(layout, PANE_CLUSTER, rows_needed(model, view), RING_ROWS);
-        else if (pane->rows >= RING_ROWS + LIST_ROWS)
+            place_below(layout, PANE_CLUSTER, rows_needed(model, view), DIAGRAM_ROWS);
+        else if (pane->rows >= DIAGRAM_ROWS + LIST_ROWS)
             place_below(layout, PANE_EVENTS, pane->rows - LIST_ROWS, LIST_ROWS);
         return;
     }
-    if (pane->rows < MAX_OF(LIST_ROWS, pane_rows[view->pane].rows)) return;
+    if (pane->rows < MAX_OF(LIST_ROWS, pane_rows[view->pane].rows + BORDERS)) return;
     struct area room = area_part(pane, 0, pane->columns - columns, pane->rows, columns);
-    pane->columns -= columns + 1;
+    pane->columns -= columns;
     if (!stack_panes(layout, room, model, view) && view->pane != PANE_LOG)
         place_below(layout, PANE_LOG, rows_needed(model, view), LIST_ROWS);
 }
@@ -137,6 +138,7 @@ struct layout layout_of(const struct area *all, const struct model *model, const
     y += layout.tabs.rows;
     layout.pane = area_part(all, y, 0, end - y, all->columns);
     if (has_peers && !view->help) place_more_panes(&layout, model, view);
+    layout.has_boxes = layout.beside_count > 0 || all->rows >= ROOMY_ROWS;
     return layout;
 }
 
@@ -150,20 +152,22 @@ static uint32_t count_waiting(const struct model *model)
     return count;
 }
 
-/* Draw the names of all panes. */
-static void paint_tabs(const struct area *area, const struct model *model, const struct view *view)
+/* Draw the names of all panes. If panes have no boxes, a bar separates them from the peers. */
+static void paint_tabs(const struct layout *layout, const struct model *model,
+                       const struct view *view)
 {
+    const struct area *area = &layout->tabs;
     uint32_t waiting = count_waiting(model);
-    bool has_keys = area->columns >= ROOMY_TABS;
-    put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
-    int x = has_keys ? 0 : put_text(area, 0, 1, INK_BAR_STRONG, "tab ");
+    bool has_keys = area->columns >= ROOMY_TABS, is_bar = !layout->has_boxes;
+    enum ink key = is_bar ? INK_BAR_STRONG : INK_KEY, name = is_bar ? INK_BAR_QUIET : INK_QUIET;
+    put_fill(area, 0, 0, area->columns, name, L' ');
+    int x = has_keys ? 0 : put_text(area, 0, 1, key, "tab ");
     for (unsigned i = 0; i < PANE_COUNT; i++) {
         int begin = x;
-        if (has_keys) x = put_text(area, 0, x, INK_BAR_STRONG, " F%u", pane_rows[i].function_key);
-        x = put_text(area, 0, x, INK_BAR_QUIET, " %s ", pane_titles[i]);
-        if (i == PANE_PENDING && waiting > 0)
-            x = put_text(area, 0, x, INK_BAR_WARN, "%u ", waiting);
-        if (i == PANE_PEER) x = put_text(area, 0, x, INK_BAR_QUIET, "%u ", view->selected);
+        if (has_keys) x = put_text(area, 0, x, key, " F%u", pane_rows[i].function_key);
+        x = put_text(area, 0, x, name, " %s ", pane_titles[i]);
+        if (i == PANE_PENDING && waiting > 0) x = put_text(area, 0, x, key, "%u ", waiting);
+        if (i == PANE_PEER) x = put_text(area, 0, x, name, "%u ", view->selected);
         if (i == view->pane) put_colors(area, 0, begin, x - begin, INK_TAB);
         put_hit(area, 0, begin, 1, x - begin, (struct hit){ HIT_PANE, i, 0 });
         x += has_keys;
@@ -190,31 +194,31 @@ static bool put_hidden_events(const struct area *area, int x, const struct model
     return x > begin;
 }
 
-/* Draw a pane other than the selected one, with its title and a line on its left. */
-static void paint_side_pane(const struct beside *beside, const struct model *model,
-                            const struct view *view)
+static void paint_boxed_pane(const struct area *box, enum pane pane, const struct model *model,
+                             const struct view *view)
 {
-    const struct area *area = &beside->area;
-    struct area body = area_part(area, 1, 0, area->rows - 1, area->columns);
-    struct area divider = area_part(area, 0, -1, area->x > 0 ? area->rows : 0, 1);
-    for (int y = 0; y < divider.rows; y++)
-        put_glyph(&divider, y, 0, INK_FAINT, y == 0 ? GLYPH_DIVIDER_RULE : GLYPH_DIVIDER);
-    int x = put_title(area, pane_titles[beside->pane]);
-    if (beside->pane == PANE_EVENTS) put_hidden_events(area, x, model, view);
-    put_hit(area, 0, 1, 1, area->columns, (struct hit){ HIT_PANE, beside->pane, 0 });
-    pane_rows[beside->pane].paint(&body, model, view);
+    struct area inside = put_box(box, INK_FAINT);
+    struct area edge = area_part(box, 0, 0, 1, box->columns - 1);
+    int x = put_title(box, 1, pane_titles[pane], NULL);
+    if (pane != PANE_EVENTS || !put_hidden_events(&edge, x, model, view))
+        put_title(box, 1, pane_titles[pane], pane_rows[pane].subtitle);
+    put_hit(box, 0, 1, 1, box->columns, (struct hit){ HIT_PANE, pane, 0 });
+    pane_rows[pane].paint(&inside, model, view);
 }
 
 static void paint_panes(const struct layout *layout, const struct model *model,
                         const struct view *view)
 {
     const struct area *pane = &layout->pane;
-    int y = view->pane == PANE_EVENTS && put_hidden_events(pane, 0, model, view);
-    struct area body = area_part(pane, y, 0, pane->rows - y, pane->columns);
-    paint_tabs(&layout->tabs, model, view);
-    pane_rows[view->pane].paint(&body, model, view);
+    paint_tabs(layout, model, view);
+    if (layout->has_boxes) paint_boxed_pane(pane, view->pane, model, view);
+    else {
+        int y = view->pane == PANE_EVENTS && put_hidden_events(pane, 0, model, view);
+        struct area body = area_part(pane, y, 0, pane->rows - y, pane->columns);
+        pane_rows[view->pane].paint(&body, model, view);
+    }
     for (uint32_t i = 0; i < layout->beside_count; i++)
-        paint_side_pane(&layout->beside[i], model, view);
+        paint_boxed_pane(&layout->beside[i].area, layout->beside[i].pane, model, view);
 }
 
 static void paint_too_small(const struct area *all)
@@ -246,6 +250,9 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         paint_timeline(&layout.timeline, model, view);
         if (view->large) paint_large(&layout.pane, model, view);
         else if (!view->zoom) {
+            put_box(&layout.peers_box, INK_FAINT);
+            put_title(&layout.peers_box, 1, "peers", NULL);
+            put_title(&layout.peers_box, layout.log.x, "logs", "the term of each entry");
             layout.marks_changes = paint_peers(&layout, model, view);
             paint_log_grid(&layout, model, view);
             paint_latest(&layout.latest, model, view);

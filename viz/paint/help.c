@@ -68,8 +68,9 @@ void paint_first_help(const struct layout *layout, const struct model *model,
     struct area area = layout->pane;
     int roomy = area.rows >= ROOMY_ROWS, y = 0;
     if (roomy) {
-        put_title(&area, "help");
-        y = 2;
+        area = put_box(&layout->pane, INK_FAINT);
+        put_title(&layout->pane, 1, "help", NULL);
+        y = 1;
     }
     for (int i = 0; i < (int)COUNT(parts); i++) {
         char number[2] = { (char)('1' + i), '\0' };

@@ -180,7 +180,7 @@ static void fill_two_rows(struct key_bar *bar, const struct area *actions)
     add_peer_keys(bar);
     add_keys(bar, "ZTwH");
     add_leader_key(bar, "select leader");
-    add_keys(bar, "P:mDL");
+    add_keys(bar, "P:m");
 }
 
 /* Add the keys that navigate a recording. */

@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LABEL = 6, CELL_WIDEST = 18, CELL_DETAILED = 8 };
+enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8 };
 
 /* Format a link's faults in a few columns: "cut", "5%", "20ms", or the name of another fault. */
 static const char *rule_summary(const struct link_rule *rule, char text[32])
@@ -31,12 +31,21 @@ static const char *rule_summary(const struct link_rule *rule, char text[32])
     return text;
 }
 
+/* Draw a count as "3 lost" or, if that does not fit, as "-3". */
+static int put_count(const struct area *cell, int y, int x, enum ink ink, uint64_t count,
+                     const char *prefix, const char *words)
+{
+    char number[32];
+    int end = put_whole(cell, y, x, ink, "%s %s", text_short(count, number), words);
+    return end > x ? end : put_whole(cell, y, x, ink, "%s%s", prefix, number);
+}
+
 /* Draw a link. Losses are shown only while it has a fault, so that a healed link looks like any
  * other. */
 static void paint_cell(const struct area *area, int y, int x, int width,
                        const struct model_link *link)
 {
-    char rule[32], number[32];
+    char rule[32];
     bool faulty = !link_rule_is_faultless(&link->rule);
     enum ink ink = link->rule.cut ? INK_DEAD : INK_FAULT;
     if (!faulty && link->queued_bytes == 0 && link->held == 0) {
@@ -47,11 +56,9 @@ static void paint_cell(const struct area *area, int y, int x, int width,
     cell.columns = MIN_OF(area->columns, x + width - 1);
     if (faulty) x = put_text(&cell, y, x, ink, "%s", rule_summary(&link->rule, rule)) + 1;
     if (link->queued_bytes > 0)
-        x = put_whole(&cell, y, x, INK_WARN, "u%s", text_short(link->queued_bytes, number));
-    if (link->held > 0)
-        x = put_whole(&cell, y, x, INK_QUIET, "f%s", text_short(link->held, number));
-    if (faulty && link->dropped > 0)
-        put_whole(&cell, y, x, INK_QUIET, "-%s", text_short(link->dropped, number));
+        x = put_count(&cell, y, x, INK_WARN, link->queued_bytes, "u", "unread");
+    if (link->held > 0) x = put_count(&cell, y, x, INK_QUIET, link->held, "f", "in flight");
+    if (faulty && link->dropped > 0) put_count(&cell, y, x, INK_QUIET, link->dropped, "-", "lost");
 }
 
 /* Draw a link as one glyph, for clusters with many peers. */

@@ -174,7 +174,7 @@ static int legend_width(const char *title, uint32_t seen)
 static void paint_legend(const struct layout *layout, int x, uint32_t seen)
 {
     const struct area *area = &layout->legend;
-    const char *title = layout->log_title.rows > 0 ? "" : "terms in the log:  ";
+    const char *title = layout->peers_box.rows > 0 ? "" : "terms in the log:  ";
     static const enum content easy[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
     static const char changed[] = "changed";
     seen |= 1u << COMMITTED | 1u << OPEN;
@@ -183,9 +183,11 @@ static void paint_legend(const struct layout *layout, int x, uint32_t seen)
         seen &= ~(1u << easy[i]);
     x = MAX_OF(MIN_OF(x, area->columns - legend_width(title, seen)), 1);
     if (layout->marks_changes && x > (int)sizeof(changed) + 2) {
+        put_char(area, 0, 0, INK_PLAIN, L' ');
         put_glyph(area, 0, 1, INK_WARN, GLYPH_CHANGED);
-        put_text(area, 0, 3, INK_TITLE, changed);
+        put_text(area, 0, 2, INK_TITLE, " %s ", changed);
     }
+    put_fill(area, 0, x - 1, legend_width(title, seen) + 1, INK_PLAIN, L' ');
     x = put_text(area, 0, x, INK_TITLE, "%s", title);
     for (int i = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
@@ -257,6 +259,8 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
     /* the table of peers is next to the grid, so the grid needs no names */
     bool beside = layout->peers.columns > 0;
     int x = beside ? 1 : LABEL, y = 1;
+    if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
+        x = put_text(area, 0, 1, INK_TITLE, "index") + 1;
     choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);
     if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
@@ -269,9 +273,7 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
         if (layout->shows_match) paint_marks(area, y++, &grid, model, id);
     }
     if (model->cluster.log_end > 0 || layout->marks_changes)
-        paint_legend(layout, area->x - layout->legend.x + x, grid.seen);
-    if (model->cluster.log_end > 0 && beside)
-        put_text(&layout->log_title, 0, x, INK_TITLE, "log: term at each index");
+        paint_legend(layout, area->x - layout->legend.x + 1, grid.seen);
     for (uint32_t i = 0; i < grid.count && view->pane == PANE_LOG; i++)
         put_hit(area, 0, grid.slot[i].x, y, grid.slot[i].width,
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });

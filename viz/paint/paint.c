@@ -87,10 +87,24 @@ int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph g
     return put_text(area, y, put_glyph(area, y, x, ink, glyph), INK_TITLE, " %s  ", meaning);
 }
 
-int put_title(const struct area *area, const char *title)
+struct area put_box(const struct area *area, enum ink ink)
 {
-    put_fill(area, 0, 0, area->columns, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
-    return put_text(area, 0, 1, INK_STRONG, " %s ", title);
+    static const enum glyph corners[2][2] = { { GLYPH_TOP_LEFT, GLYPH_TOP_RIGHT },
+                                              { GLYPH_BOTTOM_LEFT, GLYPH_BOTTOM_RIGHT } };
+    const int ys[] = { 0, area->rows - 1 }, xs[] = { 0, area->columns - 1 };
+    for (int i = 0; i < 2; i++) {
+        put_fill(area, ys[i], 0, area->columns, ink, glyph_char(area->theme, GLYPH_RULE));
+        for (int y = 1; y < ys[1]; y++) put_glyph(area, y, xs[i], ink, GLYPH_DIVIDER);
+        for (int j = 0; j < 2; j++) put_glyph(area, ys[i], xs[j], ink, corners[i][j]);
+    }
+    return area_part(area, 1, 1, area->rows - 2, area->columns - 2);
+}
+
+int put_title(const struct area *box, int x, const char *title, const char *subtitle)
+{
+    x = put_text(box, 0, x, INK_STRONG, " %s ", title);
+    if (subtitle == NULL || x + (int)strlen(subtitle) + 3 >= box->columns) return x;
+    return put_text(box, 0, x, INK_TITLE, " %s ", subtitle);
 }
 
 void row_begin(struct rows *rows, const char *label)

@@ -52,8 +52,10 @@ enum { SIDE_PANES = 4 };
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
-    /* Only tall screens have these two: a title above the log, and a second row of keys. */
-    struct area log_title, actions;
+    /* Only tall screens have these two: a box around the peers and their logs, and a second row of
+     * keys. */
+    struct area peers_box, actions;
+    bool has_boxes; /* the area of each pane includes a box around it */
     struct beside { /* panes shown next to the selected one, if there is room */
         enum pane pane;
         struct area area;
@@ -86,8 +88,10 @@ void put_legend(const struct area *area, int y, const char *legend);
 /* Draw a symbol and its meaning, if both fit. Return the column for the next symbol. */
 int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph glyph,
                const char *meaning);
-/* Draw a line with a title across the first row. Return the column after the title. */
-int put_title(const struct area *area, const char *title);
+/* Draw a box along the edges of an area. Return the area inside it. */
+struct area put_box(const struct area *area, enum ink ink);
+/* Draw a title on the top edge of a box, and a subtitle if it fits. `subtitle` may be NULL. */
+int put_title(const struct area *box, int x, const char *title, const char *subtitle);
 void put_fill(const struct area *area, int y, int x, int columns, enum ink ink, wchar_t character);
 /* Change the colors of text that is already drawn. */
 void put_colors(const struct area *area, int y, int x, int columns, enum ink ink);

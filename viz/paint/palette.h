@@ -126,7 +126,6 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(DOT, L'·', L'-', NULL)                                                                       \
     X(RULE, L'─', L'-', NULL)                                                                      \
     X(DIVIDER, L'│', L'|', NULL)                                                                   \
-    X(DIVIDER_RULE, L'├', L'+', NULL)                                                              \
     X(TOP_LEFT, L'╭', L'+', NULL)                                                                  \
     X(TOP_RIGHT, L'╮', L'+', NULL)                                                                 \
     X(BOTTOM_LEFT, L'╰', L'+', NULL)                                                               \

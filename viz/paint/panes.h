@@ -10,6 +10,7 @@
 
 struct pane_row {
     uint32_t function_key; /* number of the function key, such as 2 for F2 */
+    const char *subtitle;  /* what the pane shows, in a few words */
     /* Minimum size of the pane. Other panes are shown next to it only if it keeps this size. */
     int columns, rows;
     void (*paint)(const struct area *area, const struct model *model, const struct view *view);

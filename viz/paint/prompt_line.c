@@ -7,28 +7,28 @@
 
 #include <string.h>
 
-/* Write an example that works in this cluster. If there are several leaders, show how to choose one
- * for a write. If the selected peer cannot reach a leader, say which leader gets the write. */
+/* Say which leader gets a write, if there are several, and how to choose another one. */
+static void describe_target(struct out *out, const struct cluster_state *cluster, uint32_t selected)
+{
+    uint32_t target = summary_nearby_leader(cluster, selected);
+    if (target == 0) target = cluster->leader;
+    peer_set others = summary_leaders(cluster) & ~peer_bit(target);
+    if (target != 0 && others != 0)
+        out_add(out, "goes to %s %u; for peer %d, add: on %d", summary_peer(cluster, target),
+                target, __builtin_ctzll(others), __builtin_ctzll(others));
+    else if (target != 0 && cluster->link[selected][target].rule.cut)
+        out_add(out, "goes to leader %u, which peer %u cannot reach", target, selected);
+    else out_add(out, "such as: put color red");
+}
+
+/* Write an example that works in this cluster. */
 static void write_example(struct out *out, enum verb verb, const struct cluster_state *cluster,
                           uint32_t selected)
 {
-    peer_set leaders = summary_leaders(cluster);
-    const char *start = "such as: ";
-    if (verb == VERB_PARTITION) {
-        out_add(out, "%s", start);
-        partition_example(out, cluster->peers);
-    }
-    if (verb != VERB_PUT) return;
-    if (cluster->leader != 0 && cluster->link[selected][cluster->leader].rule.cut &&
-        summary_nearby_leader(cluster, selected) == 0)
-        out_add(out, "default: leader %u, which peer %u cannot reach", cluster->leader, selected);
-    else if (peer_count(leaders) < 2) out_add(out, "%sput color red", start);
-    else
-        for (uint32_t id = 1; id <= cluster->peers; id++) {
-            if (!peer_in(leaders, id)) continue;
-            out_add(out, "%sput color red on %u", start, id);
-            start = ", ";
-        }
+    if (verb == VERB_PUT) describe_target(out, cluster, selected);
+    if (verb != VERB_PARTITION) return;
+    out_add(out, "such as: ");
+    partition_example(out, cluster->peers);
 }
 
 /* Draw a hint above the prompt that explains what the user can type. */

@@ -1,5 +1,5 @@
-/* viz/paint/timeline_bar.c - draws the timeline: a line in the colors of the terms, with marks for
- * elections, faults and writes. If there is room, a row above it explains the marks. */
+/* viz/paint/timeline_bar.c - draws the timeline: a band in the colors of the terms, with marks for
+ * elections, faults and writes. If there is room, a row below it explains the marks. */
 #include "viz/paint/paint.h"
 
 #include <inttypes.h>
@@ -45,14 +45,20 @@ static struct timeline_cell combine(const struct timeline *timeline, uint64_t fi
     return all;
 }
 
-/* If there are more cells than columns, combine them, so that the oldest ones stay visible. */
-static void fit(struct columns *columns, const struct timeline *timeline)
+/* Fit the cells into the columns. If there are more cells than columns, combine them, so that the
+ * oldest ones stay visible. If there are few, stretch them: a finished recording fills all columns,
+ * and a growing one changes its scale rarely, so that the marks do not move all the time. */
+static void fit(struct columns *columns, const struct timeline *timeline, bool is_finished)
 {
+    enum { STRETCH_MAX = 4 };
     uint64_t count = MIN_OF(timeline->count, TIMELINE_CELLS - 1), begin = timeline->count - count;
-    uint64_t room = MIN_OF((uint64_t)columns->area.columns, count);
-    for (uint64_t x = 0; x < room; x++)
-        columns->cell[x] =
-            combine(timeline, begin + x * count / room, begin + (x + 1) * count / room);
+    uint64_t room = (uint64_t)columns->area.columns;
+    if (!is_finished && count < room) room = count * MIN_OF(room / count, STRETCH_MAX);
+    for (uint64_t x = 0; x < room; x++) {
+        uint64_t first = x * count / room;
+        columns->cell[x] = combine(timeline, begin + first, begin + (x + 1) * count / room);
+        if (x > 0 && first == (x - 1) * count / room) columns->cell[x].mark = TIMELINE_NOTHING;
+    }
     columns->count = (int)room;
 }
 
@@ -63,14 +69,28 @@ static void fit(struct columns *columns, const struct timeline *timeline)
 static void paint_legend(const struct area *area, const struct columns *columns)
 {
     bool explained[COUNT(marks)] = { [TIMELINE_NOTHING] = true };
-    int x = put_char(area, 0, put_title(area, "timeline"), INK_PLAIN, L' ');
+    int x = put_text(area, 1, columns->area.x - area->x, INK_TITLE, "timeline:  ");
     for (int i = 0; i < columns->count; i++) {
         enum timeline_mark mark = columns->cell[i].mark;
         if (!explained[mark])
-            x = put_symbol(area, 0, x, marks[mark].ink, marks[mark].glyph, marks[mark].meaning);
+            x = put_symbol(area, 1, x, marks[mark].ink, marks[mark].glyph, marks[mark].meaning);
         explained[mark] = true;
     }
-    put_symbol(area, 0, x, INK_QUIET, GLYPH_TIMELINE_LEADERLESS, "no leader");
+    put_symbol(area, 1, x, INK_QUIET, GLYPH_TIMELINE_LEADERLESS, "no leader");
+}
+
+/* Return true if a column is part of a solid band. This needs 256 colors; otherwise it is a
+ * line. */
+static bool is_solid(const struct columns *columns, int x)
+{
+    return columns->cell[x].has_leader && columns->area.theme->scheme == VIZ_256;
+}
+
+static enum ink ink_of_column(const struct columns *columns, int x)
+{
+    const struct timeline_cell *cell = &columns->cell[x];
+    if (cell->mark > TIMELINE_WRITE) return marks[cell->mark].ink;
+    return is_solid(columns, x) ? ink_of_committed(cell->term) : ink_of_term(cell->term);
 }
 
 /* Return true if the number of `term` may cover column x. It may cover only the marks of writes. */
@@ -80,17 +100,26 @@ static bool is_free(const struct columns *columns, int x, uint64_t term)
            columns->cell[x].mark <= TIMELINE_WRITE;
 }
 
+/* Return true if the term of column x has no leader yet, but gets one in a later column. */
+static bool awaits_leader(const struct columns *columns, int x)
+{
+    const struct timeline_cell *cell = columns->cell;
+    for (int i = x; i < columns->count && cell[i].term == cell[x].term; i++)
+        if (cell[i].has_leader) return i > x;
+    return false;
+}
+
 /* Write the number of a term at x, if it fits. Return the column after it. */
 static int put_term(const struct columns *columns, int x)
 {
     uint64_t term = columns->cell[x].term;
     char text[32];
     int end = x;
-    while (is_free(columns, end, term)) end++;
+    while (is_free(columns, end, term) && is_solid(columns, end) == is_solid(columns, x)) end++;
     int length = snprintf(text, sizeof(text), " term %" PRIu64 " ", term);
     if (x + length >= end) length = snprintf(text, sizeof(text), "%" PRIu64, term);
     if (x + length >= end) return x; /* leave a column before the next number */
-    return put_text(&columns->area, 0, x, ink_of_term(term), "%s", text);
+    return put_text(&columns->area, 0, x, ink_of_column(columns, x), "%s", text);
 }
 
 static void paint_line(const struct columns *columns)
@@ -99,10 +128,11 @@ static void paint_line(const struct columns *columns)
     uint64_t shown = 0; /* the last term whose number was written */
     for (int x = 0, next; x < columns->count; x = next) {
         const struct timeline_cell *cell = &columns->cell[x];
-        enum ink ink =
-            cell->mark > TIMELINE_WRITE ? marks[cell->mark].ink : ink_of_term(cell->term);
-        next = cell->term == shown ? x : put_term(columns, x);
+        enum ink ink = ink_of_column(columns, x);
+        next = cell->term == shown || awaits_leader(columns, x) ? x : put_term(columns, x);
         if (next > x) shown = cell->term;
+        else if (is_solid(columns, x) && cell->mark == TIMELINE_NOTHING)
+            next = put_char(area, 0, x, ink, L' ');
         else if (cell->has_leader || cell->mark != TIMELINE_NOTHING)
             next = put_glyph(area, 0, x, ink, marks[cell->mark].glyph);
         else next = put_glyph(area, 0, x, INK_QUIET, GLYPH_TIMELINE_LEADERLESS);
@@ -111,30 +141,31 @@ static void paint_line(const struct columns *columns)
 }
 
 /* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
-static void put_time(const struct area *area, int y, int x, uint64_t time_ns, bool is_short)
+static void put_time(const struct area *area, int x, uint64_t time_ns, bool is_short)
 {
     char text[32];
     text_time(is_short ? time_ns : time_ns + NS_PER_S / 2, text);
-    if (is_short) put_text(area, y, x, INK_TITLE, "%.3f", (double)time_ns / NS_PER_S);
-    else put_text(area, y, x, INK_TITLE, "%.*s", (int)strcspn(text, "."), text);
+    if (is_short) put_text(area, 0, x, INK_TITLE, "%.3f", (double)time_ns / NS_PER_S);
+    else put_text(area, 0, x, INK_TITLE, "%.*s", (int)strcspn(text, "."), text);
 }
 
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view)
 {
-    const int left = TIME + 2, y = area->rows > 1;
+    const int left = TIME + 2;
     struct columns columns = { .here = -1 };
     int room = MIN_OF(area->columns - 2 * left, TIMELINE_CELLS);
     if (model->timeline.count == 0 || area->rows == 0) return;
-    columns.area = area_part(area, y, left, 1, room);
-    fit(&columns, &model->timeline);
+    columns.area = area_part(area, 0, left, 1, room);
+    fit(&columns, &model->timeline, view->replay);
     for (int x = 0; x < columns.count; x++) {
         const struct timeline_cell *cell = &columns.cell[x];
         put_hit(&columns.area, 0, x, 1, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });
-        if (view->past && cell->begin_ns <= model->cluster.time_ns) columns.here = x;
+        bool is_new = x == 0 || cell->begin_ns != cell[-1].begin_ns;
+        if (view->past && is_new && cell->begin_ns <= model->cluster.time_ns) columns.here = x;
     }
-    if (y > 0) paint_legend(area, &columns);
+    paint_legend(area, &columns);
     paint_line(&columns);
     uint64_t end_ns = MAX_OF(columns.cell[columns.count - 1].begin_ns, model->cluster.time_ns);
-    put_time(area, y, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
-    put_time(area, y, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);
+    put_time(area, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
+    put_time(area, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);
 }
