@@ -64,10 +64,10 @@ void *check_allocated(void *memory, const char *file, int line)
 void *array_reserve(void *array, uint64_t *capacity, uint64_t index, size_t size)
 {
     if (index < *capacity) return array;
-    uint64_t larger = MAX_OF(2 * *capacity, index + 64);
-    array = xrealloc(array, larger * size);
-    memset((char *)array + *capacity * size, 0, (larger - *capacity) * size);
-    *capacity = larger;
+    uint64_t new_capacity = MAX_OF(2 * *capacity, index + 64);
+    array = xrealloc(array, new_capacity * size);
+    memset((char *)array + *capacity * size, 0, (new_capacity - *capacity) * size);
+    *capacity = new_capacity;
     return array;
 }
 

@@ -1,4 +1,4 @@
-/* base/base.h - CHECK, allocation, units of time, and sets of peers. Every module uses them.
+/* base/base.h - CHECK, allocation, units of time, and sets of peers. Every module uses these.
  * Owns   the handling of bugs in Ringside (CHECK), and the maximum number of peers.
  * Leaves all other errors to base/err.h, and the types of Raft to base/raft_types.h. */
 #ifndef BASE_BASE_H
@@ -9,7 +9,8 @@
 #include <stdint.h>
 
 /* Abort with a clear message if the condition is false, which means that Ringside has a bug. CHECKs
- * are active in all builds. Each CHECK tests only one condition. */
+ * are active in all builds. Use a separate CHECK for each condition, so that the message identifies
+ * it. */
 #define CHECK(condition) ((condition) ? (void)0 : check_failed(__FILE__, __LINE__, #condition))
 /* Abort if a condition on Raft's state is false. `meaning` tells the user what has gone wrong. */
 #define CHECK_RAFT(condition, meaning)                                                             \
@@ -18,7 +19,7 @@
 #define MIN_OF(a, b) ((a) < (b) ? (a) : (b))
 #define MAX_OF(a, b) ((a) > (b) ? (a) : (b))
 #define UNUSED(x) ((void)(x))
-/* Turn a list of rows X(NAME, value) into the elements of an array. */
+/* Expand each row X(NAME, value) of an X macro to its value, to initialize an array. */
 #define ROW_VALUE(name, value) value,
 
 #define NS_PER_US 1000ull
@@ -38,7 +39,7 @@ void check_set_context(const char *name, const char *bug);
  * bug museum uses this because it runs wrong code on purpose. NULL removes the handler. */
 void check_set_handler(void (*handler)(const char *file, int line, const char *condition));
 
-/* Like the functions without the x, but abort if out of memory. The message names the caller. */
+/* Wrappers that abort if out of memory. The error message contains the caller's file and line. */
 #define xmalloc(bytes) check_allocated(malloc(bytes), __FILE__, __LINE__)
 #define xcalloc(count, size) check_allocated(calloc(count, size), __FILE__, __LINE__)
 #define xrealloc(old, bytes) check_allocated(realloc(old, bytes), __FILE__, __LINE__)
@@ -46,14 +47,15 @@ void check_set_handler(void (*handler)(const char *file, int line, const char *c
 #define xstrdup(text) check_allocated(strdup(text), __FILE__, __LINE__)
 #define xstrndup(text, length) check_allocated(strndup(text, length), __FILE__, __LINE__)
 void *check_allocated(void *memory, const char *file, int line) __attribute__((returns_nonnull));
-/* Make room for array[index], and set new elements to 0. Return the array, which may have moved. */
+/* Grow the array so that array[index] is valid, and zero the new elements. Return the array, which
+ * may have moved. */
 void *array_reserve(void *array, uint64_t *capacity, uint64_t index, size_t size);
 
-/* Return CLOCK_MONOTONIC in nanoseconds. node/core does not use it, because each of its inputs
- * contains the time. */
+/* Return CLOCK_MONOTONIC in nanoseconds. The Raft core never calls this, because it receives the
+ * time with each input. */
 uint64_t real_now_ns(void);
-/* Return the CPU time that this process has used. Time limits for computations use it, so that a
- * busy machine does not shorten them. */
+/* Return the CPU time that this process has used. Computations measure their time limits in CPU
+ * time, so that they get as much work done on a busy machine as on an idle one. */
 uint64_t cpu_now_ns(void);
 
 /* Peers are numbered from 1. A set of peers is a bit mask in which bit `id` stands for peer `id`;

@@ -6,7 +6,7 @@
 
 #include <stddef.h>
 
-/* DEPRECATED(old name, new name) */
+/* Each row is X(old name, new name). */
 #define DEPRECATED_LIST(X)                                                                         \
     X("after-commit", "after-write")                                                               \
     X("before-commit", "before-write")                                                             \
@@ -17,7 +17,7 @@
 struct deprecated_name {
     const char *old_name, *new_name;
 };
-/* Return the row of an old name, or NULL if `name` is not deprecated. */
+/* Look up a deprecated name. Return NULL if `name` is not deprecated. */
 const struct deprecated_name *deprecated_find(const char *name, size_t length);
 
 #endif

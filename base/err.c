@@ -13,22 +13,22 @@ static _Thread_local char context[1024];
 __attribute__((format(printf, 1, 0))) static void prepend_context(const char *format,
                                                                   va_list arguments)
 {
-    char older[sizeof(context)];
-    memcpy(older, context, sizeof(context));
+    char previous[sizeof(context)];
+    memcpy(previous, context, sizeof(context));
     int length = vsnprintf(context, sizeof(context), format, arguments);
     /* file names and arguments in a message can contain escape sequences */
     text_replace_controls(context);
     if (length < 0) length = 0;
     size_t used = MIN_OF((size_t)length, sizeof(context) - 1);
-    if (older[0] == '\0' || used + 2 >= sizeof(context)) return;
+    if (previous[0] == '\0' || used + 2 >= sizeof(context)) return;
     memcpy(context + used, ": ", 2);
-    size_t kept = MIN_OF(strlen(older), sizeof(context) - 3 - used);
-    memcpy(context + used + 2, older, kept);
+    size_t kept = MIN_OF(strlen(previous), sizeof(context) - 3 - used);
+    memcpy(context + used + 2, previous, kept);
     context[used + 2 + kept] = '\0';
 }
 
-/* If a resource limit caused the error, explain how to raise it. Any function that opens or writes
- * a file can reach a limit. */
+/* If the error was caused by a resource limit, append advice on how to raise it. This is done here
+ * because any function that opens or writes a file can reach a limit. */
 static void add_remedy(void)
 {
     static const struct remedy {

@@ -13,7 +13,7 @@ typedef enum {
     ERR_FULL,
     ERR_CORRUPT, /* invalid data */
     ERR_TOO_LARGE,
-    ERR_INPUT,   /* bad input */
+    ERR_INPUT,   /* invalid input from the user */
     ERR_SYSTEM,  /* a system call failed */
     ERR_STORAGE, /* stored data is damaged or cannot be written */
     ERR_VERSION, /* the shared memory is from a different build */

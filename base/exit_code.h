@@ -3,7 +3,7 @@
 #define BASE_EXIT_CODE_H
 
 enum exit_code {
-    EXIT_OK = 0,     /* everything went as expected */
+    EXIT_OK = 0,     /* success */
     EXIT_INPUT = 1,  /* bad input or environment; one line on stderr says what is wrong */
     EXIT_UNMET = 2,  /* an expectation was not met */
     EXIT_UNSAFE = 3, /* safety was violated, or a history is not linearizable */

@@ -18,11 +18,11 @@ bool link_rule_is_valid(const struct link_rule *rule)
 struct link_rule link_rule_with_latency(const struct link_rule *rule,
                                         const struct link_latency *latency)
 {
-    struct link_rule whole = *rule;
-    if (rule->delay_max_ns > 0) return whole;
-    whole.delay_min_ns = latency->min_ns;
-    whole.delay_max_ns = latency->max_ns;
-    return whole;
+    struct link_rule result = *rule;
+    if (rule->delay_max_ns > 0) return result;
+    result.delay_min_ns = latency->min_ns;
+    result.delay_max_ns = latency->max_ns;
+    return result;
 }
 
 uint64_t link_rule_max_delay_ns(const struct link_rule *rule)
@@ -30,10 +30,10 @@ uint64_t link_rule_max_delay_ns(const struct link_rule *rule)
     static const uint32_t longest_ms[UNRELIABLE_COUNT] = {
         0, UNRELIABLE_REQUEST_MS, UNRELIABLE_HOLD_MS + UNRELIABLE_SPREAD_MS
     };
-    uint64_t more_ns =
+    uint64_t extra_ns =
         rule->unreliable < UNRELIABLE_COUNT ? longest_ms[rule->unreliable] * NS_PER_MS : 0;
     uint64_t delay_ns = MAX_OF(rule->delay_max_ns, rule->delay_min_ns);
-    return delay_ns < TIME_NEVER - more_ns ? delay_ns + more_ns : TIME_NEVER;
+    return delay_ns < TIME_NEVER - extra_ns ? delay_ns + extra_ns : TIME_NEVER;
 }
 
 /* ---- as a trace event ---- */
@@ -41,7 +41,7 @@ uint64_t link_rule_max_delay_ns(const struct link_rule *rule)
 void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
                       struct trace_event *event)
 {
-    CHECK(from >= 1 && from <= PEER_MAX); /* link_rule_decode() rejects all other peers */
+    CHECK(from >= 1 && from <= PEER_MAX); /* link_rule_decode() rejects IDs outside this range */
     CHECK(to >= 1 && to <= PEER_MAX);
     CHECK(from != to);
     CHECK(link_rule_is_valid(rule));
@@ -61,17 +61,17 @@ bool link_rule_decode(const struct trace_event *event, uint32_t *from, uint32_t 
     if (event->kind != TRACE_RULE || event->other < 1 || event->other > PEER_MAX || event->to < 1 ||
         event->to > PEER_MAX || event->to == event->other)
         return false;
-    struct link_rule read = { .delay_min_ns = event->delay_min_ns,
-                              .delay_max_ns = event->delay_max_ns,
-                              .loss_ppm = (uint32_t)event->term,
-                              .dup_ppm = (uint32_t)(event->term >> 32),
-                              .corrupt_ppm = (uint32_t)(event->rates >> 32),
-                              .reorder_ppm = (uint32_t)event->rates,
-                              .cut = event->extra & 0xff,
-                              .unreliable = event->extra >> 8 };
-    if (!link_rule_is_valid(&read)) return false;
+    struct link_rule decoded = { .delay_min_ns = event->delay_min_ns,
+                                 .delay_max_ns = event->delay_max_ns,
+                                 .loss_ppm = (uint32_t)event->term,
+                                 .dup_ppm = (uint32_t)(event->term >> 32),
+                                 .corrupt_ppm = (uint32_t)(event->rates >> 32),
+                                 .reorder_ppm = (uint32_t)event->rates,
+                                 .cut = event->extra & 0xff,
+                                 .unreliable = event->extra >> 8 };
+    if (!link_rule_is_valid(&decoded)) return false;
     *from = event->other;
     *to = (uint32_t)event->to;
-    *rule = read;
+    *rule = decoded;
     return true;
 }

@@ -20,21 +20,22 @@ enum unreliable_mode { UNRELIABLE_OFF, UNRELIABLE_ON, UNRELIABLE_LONG, UNRELIABL
 #define UNRELIABLE_HOLD_MS 200u
 #define UNRELIABLE_SPREAD_MS 1999u
 
-/* One direction of a link; if all fields are zero, it has no faults. */
+/* The faults on one direction of a link. An all-zero rule has no faults. */
 struct link_rule {
     /* messages are delayed by a random time between these limits, both inclusive */
     uint64_t delay_min_ns, delay_max_ns;
     uint32_t loss_ppm, dup_ppm, corrupt_ppm;
     uint32_t reorder_ppm; /* probability that a message can overtake others and be overtaken */
-    uint32_t cut;         /* 0 or 1 */
+    uint32_t cut;         /* 1 if the link drops every message, otherwise 0 */
     uint32_t unreliable;  /* enum unreliable_mode */
 };
 
-/* How long messages take if no rule delays them. This is not a fault. */
+/* The normal latency of a link, which applies if no rule sets a delay. It does not count as a
+ * fault. */
 struct link_latency {
     uint64_t min_ns, max_ns;
 };
-/* Return a copy of the rule. If the rule sets no delay, the copy has this latency. */
+/* Return a copy of the rule, with `latency` as its delay if the rule sets none. */
 struct link_rule link_rule_with_latency(const struct link_rule *rule,
                                         const struct link_latency *latency);
 bool link_rule_is_faultless(const struct link_rule *rule);
@@ -47,7 +48,7 @@ uint64_t link_rule_max_delay_ns(const struct link_rule *rule);
 /* Encode a rule as a trace event (TRACE_RULE), for recordings. */
 void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
                       struct trace_event *event);
-/* Return false if the event is not a valid TRACE_RULE. */
+/* Decode a rule from a trace event. Return false if the event is not a valid TRACE_RULE. */
 bool link_rule_decode(const struct trace_event *event, uint32_t *from, uint32_t *to,
                       struct link_rule *rule);
 

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-/* how the bits of trace_event.extra are used */
+/* layout of the bits in trace_event.extra */
 enum { KIND_BITS = 8, GRANTED_BIT = 8, COPY_BIT = 9, COUNT_SHIFT = 16 };
 
 bool trace_is_message(uint32_t trace_kind)
@@ -19,8 +19,8 @@ bool message_is_request(uint32_t message_kind, bool granted)
            message_kind == MESSAGE_SNAPSHOT_REQUEST || (message_kind == MESSAGE_NODE && !granted);
 }
 
-/* Return true if the sender writes this event, which means that the message was sent or that the
- * ring was full. The receiver writes all other events. */
+/* Return true if this kind of event is written by the sender. The receiver writes all events except
+ * SENT and LOST_FULL. */
 static bool sender_writes(uint32_t event_kind)
 {
     return event_kind == TRACE_SENT || event_kind == TRACE_LOST_FULL;
@@ -29,12 +29,12 @@ static bool sender_writes(uint32_t event_kind)
 void message_event_encode(const struct message_event *message_event, struct trace_event *event)
 {
     CHECK(trace_is_message(message_event->event));
-    bool sender = sender_writes(message_event->event);
+    bool is_sender = sender_writes(message_event->event);
     *event = (struct trace_event){
         .time_ns = message_event->time_ns,
         .kind = (uint16_t)message_event->event,
-        .self = sender ? message_event->from : message_event->to,
-        .other = sender ? message_event->to : message_event->from,
+        .self = is_sender ? message_event->from : message_event->to,
+        .other = is_sender ? message_event->to : message_event->from,
         .extra = message_event->kind | (uint32_t)message_event->granted << GRANTED_BIT |
                  (uint32_t)message_event->is_copy << COPY_BIT |
                  (uint32_t)message_event->count << COUNT_SHIFT,
@@ -53,12 +53,12 @@ bool message_event_decode(const struct trace_event *event, struct message_event 
     if (!trace_is_message(event->kind) || kind > MESSAGE_NODE) return false;
     if (event->self < 1 || event->self > PEER_MAX || event->other < 1 || event->other > PEER_MAX)
         return false;
-    bool sender = sender_writes(event->kind);
+    bool is_sender = sender_writes(event->kind);
     *message_event = (struct message_event){
         .time_ns = event->time_ns,
         .event = event->kind,
-        .from = sender ? event->self : event->other,
-        .to = sender ? event->other : event->self,
+        .from = is_sender ? event->self : event->other,
+        .to = is_sender ? event->other : event->self,
         .kind = (uint8_t)kind,
         .granted = (event->extra >> GRANTED_BIT) & 1,
         .is_copy = (event->extra >> COPY_BIT) & 1,

@@ -15,7 +15,7 @@
 struct message_event {
     uint64_t time_ns; /* cluster time */
     uint32_t event;   /* one of TRACE_SENT .. TRACE_LOST_DEAD */
-    uint8_t from, to; /* peers */
+    uint8_t from, to; /* IDs of the sender and the receiver */
     uint8_t kind;     /* one of MESSAGE_VOTE_REQUEST .. MESSAGE_NODE */
     /* replies: true if the vote was granted or the request succeeded; MESSAGE_NODE: true for
      * replies */
@@ -27,18 +27,21 @@ struct message_event {
     /* sequence number of the message on its link; the numbering continues after a restart */
     uint64_t sequence;
     uint64_t term;
-    /* vote request: the candidate's last entry. append request: prevLogIndex and prevLogTerm.
-     * append reply: the request's prevLogIndex and, if it was rejected, the conflicting term */
-    /* for a message between users' nodes: its type, packed by message_type_pack() */
+    /* For a vote request, these identify the candidate's last entry. For an append request, they
+     * are prevLogIndex and prevLogTerm. For an append reply, they are the request's prevLogIndex
+     * and, if the request was rejected, the conflicting term. For a message between users' nodes,
+     * they hold its type (see message_type_pack()). */
     uint64_t prev_index, prev_term;
-    /* SENT append request: leaderCommit. SENT rejected append reply: first index of the conflicting
-     * term. HELD: cluster time of the delivery, or TIME_NEVER for manual delivery. Events after the
-     * message has arrived: cluster time at which it was sent */
+    /* The meaning depends on the event. In a SENT event, this is the leaderCommit of an append
+     * request, or the first index of the conflicting term in a rejection. In a HELD event, it is
+     * the cluster time of the delivery (TIME_NEVER for manual delivery). In events after the
+     * message has arrived, it is the cluster time at which the message was sent. */
     uint64_t detail;
 };
 
 void message_event_encode(const struct message_event *message_event, struct trace_event *event);
-/* Return false if this is not a message event, or its kind or peers are invalid. */
+/* Decode a trace event. Return false if it is not a message event, or if its kind or peers are
+ * invalid. */
 bool message_event_decode(const struct trace_event *event, struct message_event *message_event);
 /* Describe the message briefly: "append 3..5, term 2". All events of a message have the same
  * description. It is null-terminated and truncated to `size` bytes. */

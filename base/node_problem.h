@@ -20,7 +20,7 @@
 #define NODE_PROBLEM_ENUM(name, text) PROBLEM_##name,
 enum node_problem { NODE_PROBLEM_LIST(NODE_PROBLEM_ENUM) PROBLEM_COUNT };
 #undef NODE_PROBLEM_ENUM
-const char *node_problem_text(unsigned problem); /* "?": unknown number */
+const char *node_problem_text(unsigned problem); /* returns "?" for an unknown problem */
 
 /* Exit code of a peer's process after its node has exited. The reason is on stderr. */
 #define BRIDGE_EXIT 20

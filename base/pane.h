@@ -3,7 +3,7 @@
 #ifndef BASE_PANE_H
 #define BASE_PANE_H
 
-/* PANE(name, title), in the order in which Tab selects them */
+/* Each row is X(name, title). The rows are in the order in which Tab selects the panes. */
 #define PANE_LIST(X)                                                                               \
     X(EVENTS, "events")                                                                            \
     X(CLUSTER, "cluster")                                                                          \
@@ -17,6 +17,6 @@
 #define PANE_ENUM(name, title) PANE_##name,
 enum pane { PANE_LIST(PANE_ENUM) PANE_COUNT };
 #undef PANE_ENUM
-extern const char *const pane_titles[PANE_COUNT]; /* fault/plan/plan.c */
+extern const char *const pane_titles[PANE_COUNT]; /* defined in fault/plan/plan.c */
 
 #endif

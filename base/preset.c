@@ -5,12 +5,12 @@
 #include <string.h>
 
 const struct preset presets[PRESET_COUNT] = {
-#define PRESET_ROW(id, name, low, high, beat, notify, from, to, noop, help)                        \
+#define PRESET_ROW(id, name, low, high, heartbeat, notify, from, to, noop, help)                   \
     { name,                                                                                        \
       help,                                                                                        \
       (low)*NS_PER_MS,                                                                             \
       (high)*NS_PER_MS,                                                                            \
-      (beat)*NS_PER_MS,                                                                            \
+      (heartbeat)*NS_PER_MS,                                                                       \
       (notify)*NS_PER_MS,                                                                          \
       (from)*NS_PER_MS,                                                                            \
       (to)*NS_PER_MS,                                                                              \

@@ -29,7 +29,7 @@ struct preset {
     uint64_t latency_min_ns, latency_max_ns;
     bool noop_on_election;
 };
-/* Return NULL if there is no such preset. err_context() then lists all presets. */
+/* Look up a preset by name. Return NULL if there is none; err_context() then lists all presets. */
 const struct preset *preset_find(const char *name);
 #define PRESET_COUNT 4
 extern const struct preset presets[PRESET_COUNT];

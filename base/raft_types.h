@@ -44,7 +44,7 @@ static inline bool message_is_raft(uint32_t kind)
 }
 
 /* The contents of an entry: nothing (a new leader's no-op), a key-value command, or bytes from a
- * test program. SNAPSHOT is never in a log: it stands for all entries that a snapshot has replaced,
+ * test program. SNAPSHOT is never in a log: it represents all entries that a snapshot has replaced,
  * and contains the data that a test program has stored with it. */
 #define ENTRY_LIST(X)                                                                              \
     X(NOOP, "noop")                                                                                \

@@ -1,7 +1,7 @@
 /* base/rng.c - splitmix64 (Steele, Lea and Flood, 2014) and uniform distributions. */
 #include "base/rng.h"
 
-__extension__ typedef unsigned __int128 wide;
+__extension__ typedef unsigned __int128 uint128;
 
 static uint64_t mix(uint64_t z)
 {
@@ -25,7 +25,7 @@ uint64_t rng_scale(uint64_t bits, uint64_t low, uint64_t high)
 {
     CHECK(low <= high);
     if (high - low == UINT64_MAX) return bits;
-    return low + (uint64_t)(((wide)bits * (high - low + 1)) >> 64);
+    return low + (uint64_t)(((uint128)bits * (high - low + 1)) >> 64);
 }
 
 uint64_t rng_range(struct rng *rng, uint64_t low, uint64_t high)

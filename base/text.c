@@ -102,7 +102,7 @@ void out_time(struct out *out, uint64_t ns)
     out_add(out, "%s", unit->name);
 }
 
-static bool is_plain(const char *word)
+static bool is_bare_word(const char *word)
 {
     if (word[0] == '\0' || word[0] == '#' || word[0] == '"') return false;
     for (const char *p = word; *p != '\0'; p++)
@@ -112,17 +112,17 @@ static bool is_plain(const char *word)
 
 void out_peers(struct out *out, peer_set peers)
 {
-    const char *blank = "";
+    const char *separator = "";
     for (uint32_t id = 1; id <= PEER_MAX; id++) {
         if (!peer_in(peers, id)) continue;
-        out_add(out, "%s%u", blank, id);
-        blank = " ";
+        out_add(out, "%s%u", separator, id);
+        separator = " ";
     }
 }
 
 void out_word(struct out *out, const char *word)
 {
-    if (is_plain(word)) {
+    if (is_bare_word(word)) {
         out_add(out, "%s", word);
         return;
     }

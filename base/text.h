@@ -18,8 +18,8 @@ bool decimal_parse(const char *text, size_t length, uint64_t scale, uint64_t max
  * err_context() says what was expected. */
 #define TIME_MAX_NS (1000ull * 3600 * NS_PER_S)
 err_t time_parse(const char *text, uint64_t *ns);
-/* Parse a time that is not null-terminated. Return NULL on success. Otherwise, return the part of
- * the error message that follows "expected a time". */
+/* Parse a time that is not null-terminated. Return NULL on success. On failure, return a hint that
+ * completes the error message "expected a time ...". */
 const char *time_parse_bytes(const char *text, size_t length, uint64_t *ns);
 
 /* A string in a buffer. It is truncated to the size of the buffer and always null-terminated.
@@ -40,7 +40,7 @@ void out_word(struct out *out, const char *word);
 /* Print the string in `count` 64-bit words, up to its first null byte. Characters other than
  * printable ASCII become '?'. */
 void out_characters(struct out *out, const uint64_t *words, size_t count);
-/* Print one value. Return its length before truncation, as snprintf does. */
+/* Format a single value into a buffer. Like snprintf, these return the length before truncation. */
 size_t time_print(uint64_t ns, char *text, size_t size);
 size_t word_print(const char *word, char *text, size_t size);
 /* Return true if `line` begins with `word` and a space, or is equal to `word`. */

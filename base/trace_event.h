@@ -25,7 +25,8 @@
 enum topic { TOPIC_LIST(TOPIC_ENUM) TOPIC_COUNT };
 #undef TOPIC_ENUM
 const char *topic_name(enum topic topic);
-/* Topics with very many events are shown only if the user names them. */
+/* The topics that are shown by default. Topics with a high volume of events are shown only on
+ * request. */
 #define TOPICS_DEFAULT (~(1u << TOPIC_LINK | 1u << TOPIC_MESSAGE | 1u << TOPIC_RESET))
 /* Return the topic called `name`, or TOPIC_COUNT if there is none. */
 enum topic topic_find(const char *name);
@@ -50,8 +51,8 @@ enum topic topic_find(const char *name);
  *   {problem}                              `extra` (base/node_problem.h)
  *   {characters}                           text in a..d
  *   {command}                              text in term and a..d (trace_event_set_command)
- * The text of a rejection contains the reason. base/message_event.h describes the fields of SENT
- * and the kinds after it. They are stored in a separate trace. */
+ * The text of each rejection event includes the reason. base/message_event.h describes the fields
+ * of SENT and the kinds after it. Those events are stored in a separate trace. */
 #define TRACE_LIST(X)                                                                              \
     X(STARTED, FAULT, "starts: incarnation {a}, term {term}, log ends at index {b} (term {c})")    \
     X(TIMEOUT_FORCED, TIMER, "starts an election on request")                                      \
@@ -172,73 +173,75 @@ struct trace_event {
      * base/message_event.h for SENT .. LOST_DEAD, and base/link_rule.h for RULE. */
     uint32_t extra;
     uint64_t term; /* current term of `self` after the event */
-    /* the fields a..d, also under the names that some kinds of events use for them */
+    /* the general-purpose fields a..d, with aliases that show what they mean for each kind of
+     * event */
     union {
         uint64_t a;
-        uint64_t incarnation;    /* STARTED */
+        uint64_t incarnation;    /* for STARTED events */
         uint64_t first_index;    /* for LOADED, APPENDED, PROPOSED, TRUNCATED and STORED events */
         uint64_t index;          /* for COMMITTED, COMMIT_LEARNED, PROMISED and COMPACTED events */
-        uint64_t applied_index;  /* APPLIED */
+        uint64_t applied_index;  /* for APPLIED events */
         uint64_t snapshot_index; /* for SNAPSHOT_TAKEN and SNAPSHOT_INSTALLED events */
         uint64_t prev_index;     /* for APPEND_REJECTED_SHORT and APPEND_REJECTED_PREV events */
         uint64_t old_index;      /* for BACKED_OFF and MATCH_BACK events */
-        uint64_t next_index;     /* SNAPSHOT_SENDING */
+        uint64_t next_index;     /* for SNAPSHOT_SENDING events */
         uint64_t candidate_last_term; /* for BECAME_CANDIDATE and VOTE_REJECTED_LOG events */
         uint64_t old_term;            /* for TERM_SEEN and STEPPED_DOWN events */
         /* for VOTE_REJECTED_TERM, VOTE_STALE and APPEND_REJECTED_TERM events */
         uint64_t stale_term;
         uint64_t votes;         /* for BECAME_LEADER and VOTE_COUNTED events */
-        uint64_t voted_for;     /* VOTE_REJECTED_VOTED */
-        uint64_t deadline_ns;   /* TIMER_RESET */
-        uint64_t duration_ns;   /* DISK_RESUMED */
+        uint64_t voted_for;     /* for VOTE_REJECTED_VOTED events */
+        uint64_t deadline_ns;   /* for TIMER_RESET events */
+        uint64_t duration_ns;   /* for DISK_RESUMED events */
         uint64_t error;         /* the errno value in DISK_FAILED and SNAPSHOT_FAILED events */
-        uint64_t percent;       /* SNAPSHOT_RECEIVED */
-        uint64_t signal_number; /* DIED */
-        uint64_t to;            /* RULE */
+        uint64_t percent;       /* for SNAPSHOT_RECEIVED events */
+        uint64_t signal_number; /* for DIED events */
+        uint64_t to;            /* for RULE events */
     };
     union {
         uint64_t b;
         /* for STARTED, APPEND_REJECTED_SHORT and all events that have a first_index */
         uint64_t last_index;
-        uint64_t log_first_index;      /* SNAPSHOT_SENDING */
+        uint64_t log_first_index;      /* for SNAPSHOT_SENDING events */
         uint64_t candidate_last_index; /* for BECAME_CANDIDATE and VOTE_REJECTED_LOG events */
         uint64_t new_index;            /* for BACKED_OFF and MATCH_BACK events */
-        uint64_t prev_term;            /* APPEND_REJECTED_PREV */
+        uint64_t prev_term;            /* for APPEND_REJECTED_PREV events */
         uint64_t snapshot_term;        /* for SNAPSHOT_TAKEN and SNAPSHOT_INSTALLED events */
-        uint64_t state_hash;           /* APPLIED */
-        uint64_t holders;              /* COMMITTED */
-        uint64_t voters;               /* BECAME_LEADER */
-        uint64_t votes_needed;         /* VOTE_COUNTED */
-        uint64_t reset_ns;             /* TIMER_RESET */
-        uint64_t delay_min_ns;         /* RULE */
-        uint64_t answer_ns;            /* UNSAFE */
-        uint64_t by_command;           /* DIED */
+        uint64_t state_hash;           /* for APPLIED events */
+        uint64_t holders;              /* for COMMITTED events */
+        uint64_t voters;               /* for BECAME_LEADER events */
+        uint64_t votes_needed;         /* for VOTE_COUNTED events */
+        uint64_t reset_ns;             /* for TIMER_RESET events */
+        uint64_t delay_min_ns;         /* for RULE events */
+        uint64_t answer_ns;            /* for UNSAFE events */
+        uint64_t by_command;           /* for DIED events */
     };
     union {
         uint64_t c;
         uint64_t last_term;         /* for STARTED and STORED events */
         uint64_t entry_term;        /* for LOADED, APPENDED and TRUNCATED events */
-        uint64_t index_term;        /* COMMITTED */
-        uint64_t leader_last_index; /* BECAME_LEADER */
-        uint64_t waited_ns;         /* BECAME_CANDIDATE */
-        uint64_t voter_last_term;   /* VOTE_REJECTED_LOG */
-        uint64_t own_term;          /* APPEND_REJECTED_PREV */
+        uint64_t index_term;        /* for COMMITTED events */
+        uint64_t leader_last_index; /* for BECAME_LEADER events */
+        uint64_t waited_ns;         /* for BECAME_CANDIDATE events */
+        uint64_t voter_last_term;   /* for VOTE_REJECTED_LOG events */
+        uint64_t own_term;          /* for APPEND_REJECTED_PREV events */
         uint64_t snapshot_hash;     /* for SNAPSHOT_TAKEN and SNAPSHOT_INSTALLED events */
-        uint64_t delay_max_ns;      /* RULE */
+        uint64_t delay_max_ns;      /* for RULE events */
     };
     union {
         uint64_t d;
         uint64_t log_hash;         /* for STARTED and STORED events */
-        uint64_t leader_last_term; /* BECAME_LEADER */
-        uint64_t voter_last_index; /* VOTE_REJECTED_LOG */
-        uint64_t peers;            /* COMMITTED */
-        uint64_t rates;            /* RULE */
+        uint64_t leader_last_term; /* for BECAME_LEADER events */
+        uint64_t voter_last_index; /* for VOTE_REJECTED_LOG events */
+        uint64_t peers;            /* for COMMITTED events */
+        uint64_t rates;            /* for RULE events */
     };
 };
 _Static_assert(sizeof(struct trace_event) == 56,
                "with its sequence number, an event must take 64 bytes");
 
-const char *trace_kind_name(uint32_t kind); /* such as "VOTE_GRANTED", or "?" if unknown */
+/* returns "VOTE_GRANTED", for example, or "?" for an unknown kind */
+const char *trace_kind_name(uint32_t kind);
 enum topic trace_topic(uint32_t kind);
 /* Return true if the event is only for checkers and recordings, not for users. */
 bool trace_is_hidden(uint32_t kind);

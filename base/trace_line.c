@@ -9,7 +9,7 @@
 
 enum { COLUMNS_MAX = 16 };
 
-static uint32_t topics_named(const char *word)
+static uint32_t topic_mask(const char *word)
 {
     enum topic topic = topic_find(word);
     if (strcmp(word, "all") == 0) return ~0u;
@@ -24,15 +24,15 @@ err_t topics_parse(const char *text, uint32_t *topics)
     snprintf(copy, sizeof(copy), "%s", text);
     char *word = strtok_r(copy, ",", &save);
     do {
-        uint32_t named = word != NULL ? topics_named(word) : 0;
+        uint32_t mask = word != NULL ? topic_mask(word) : 0;
 #define TOPIC_WORD(name, word) " " word
-        if (named == 0)
+        if (mask == 0)
             return err_set(
                 ERR_INPUT,
                 "unknown topic '%s' (expected one of: all default" TOPIC_LIST(TOPIC_WORD) ")",
                 word != NULL ? word : text);
 #undef TOPIC_WORD
-        *topics |= named;
+        *topics |= mask;
     } while ((word = strtok_r(NULL, ",", &save)) != NULL);
     return ERR_OK;
 }

@@ -17,12 +17,13 @@ struct trace_column { /* a peer's role and term after all events so far */
     uint64_t term;
 };
 struct trace_columns {
-    uint32_t peers; /* number of peers; set the other fields to 0 */
+    uint32_t peers; /* number of peers; the caller sets this field and zeroes the rest */
     struct trace_column peer[PEER_MAX + 1];
 };
 
 #define TRACE_LINE_MAX 1024u
-/* Update the columns with an event. Call this for all events in order, before writing them. */
+/* Update the columns with an event. Call this for every event, in order, before formatting the
+ * event. */
 void trace_columns_update(struct trace_columns *columns, const struct trace_event *event);
 /* Write the event as a line with a newline, and return its length. */
 size_t trace_line_format(const struct trace_columns *columns, const struct trace_event *event,

@@ -28,17 +28,17 @@ void trace_event_set_command(struct trace_event *event, const char *command)
     trace_event_set_characters(event, text + sizeof(event->term));
 }
 
-const char *plan_failure_reason(const char *how)
+const char *plan_failure_reason(const char *failure)
 {
-    const char *statement = strncmp(how, "line ", 5) == 0 ? strstr(how, ": ") : NULL;
+    const char *statement = strncmp(failure, "line ", 5) == 0 ? strstr(failure, ": ") : NULL;
     const char *reason = statement != NULL ? strstr(statement + 2, ": ") : NULL;
-    return reason != NULL ? reason + 2 : how;
+    return reason != NULL ? reason + 2 : failure;
 }
 
-struct trace_event plan_failed_event(uint32_t line, const char *how)
+struct trace_event plan_failed_event(uint32_t line, const char *failure)
 {
     struct trace_event event = { .kind = TRACE_PLAN_FAILED, .extra = line };
-    trace_event_set_command(&event, plan_failure_reason(how));
+    trace_event_set_command(&event, plan_failure_reason(failure));
     return event;
 }
 
@@ -128,7 +128,7 @@ const char *node_problem_text(unsigned problem)
 }
 
 /* Replace the first occurrence of `old`, if there is one. */
-static void replace(char *text, size_t size, const char *old, const char *new)
+static void replace_first(char *text, size_t size, const char *old, const char *new)
 {
     char rest[512];
     char *at = strstr(text, old);
@@ -142,14 +142,14 @@ void trace_text_make_plural(char *text, size_t size)
     static const char *const endings[][2] = {
         { "is", "are" }, { "has", "have" }, { "ies", "y" }, { "s", "" }
     };
-    replace(text, size, "becomes candidate", "become candidates");
-    replace(text, size, "votes for itself", "each votes for itself");
+    replace_first(text, size, "becomes candidate", "become candidates");
+    replace_first(text, size, "votes for itself", "each votes for itself");
     size_t length = strcspn(text, " :");
     for (size_t i = 0; i < COUNT(endings); i++) {
         size_t ending = strlen(endings[i][0]);
         if (length < ending || strncmp(text + length - ending, endings[i][0], ending) != 0)
             continue;
-        replace(text + length - ending, size - length + ending, endings[i][0], endings[i][1]);
+        replace_first(text + length - ending, size - length + ending, endings[i][0], endings[i][1]);
         return;
     }
 }

@@ -15,12 +15,13 @@ void trace_text_make_plural(char *text, size_t size);
 void trace_event_set_characters(struct trace_event *event, const char *text);
 /* Store a command in an event, for the placeholder {command}. If it is longer than
  * TRACE_COMMAND_MAX bytes, it is truncated and ends with "...". */
-#define TRACE_COMMAND_MAX (5 * sizeof(uint64_t)) /* term, a, b, c and d */
+/* the command is stored in the fields term, a, b, c and d */
+#define TRACE_COMMAND_MAX (5 * sizeof(uint64_t))
 void trace_event_set_command(struct trace_event *event, const char *command);
 
 /* Return the reason for a plan's failure: "no leader" for "line 4: expect leader: no leader". */
-const char *plan_failure_reason(const char *how);
+const char *plan_failure_reason(const char *failure);
 /* Return the event for a plan that failed at `line` (0 if the line is unknown). */
-struct trace_event plan_failed_event(uint32_t line, const char *how);
+struct trace_event plan_failed_event(uint32_t line, const char *failure);
 
 #endif
