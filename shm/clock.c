@@ -2,14 +2,15 @@
  * they are exact even after years at rate 100. */
 #include "shm/clock.h"
 
-__extension__ typedef unsigned __int128 wide;
+__extension__ typedef unsigned __int128 uint128;
 
 uint64_t clock_time_at(const struct clock_state *state, uint64_t real_ns)
 {
-    /* if the reader was interrupted, the real time may be older than the state (C1) */
+    /* if the reader was preempted, `real_ns` may be older than the state; time must not go back
+     * (C1) */
     if (real_ns <= state->real_ns) return state->base_ns;
-    uint64_t passed_ns = (uint64_t)((wide)(real_ns - state->real_ns) * state->rate_ppm / PPM);
-    uint64_t cluster_ns = state->base_ns + passed_ns;
+    uint64_t elapsed_ns = (uint64_t)((uint128)(real_ns - state->real_ns) * state->rate_ppm / PPM);
+    uint64_t cluster_ns = state->base_ns + elapsed_ns;
     if (state->stop_ns == 0) return cluster_ns;
     return MAX_OF(MIN_OF(cluster_ns, state->stop_ns), state->base_ns);
 }
@@ -20,7 +21,8 @@ uint64_t clock_when(const struct clock_state *state, uint64_t cluster_ns)
     if (cluster_ns <= state->base_ns) return state->real_ns;
     if (state->rate_ppm == 0 || (state->stop_ns != 0 && cluster_ns > state->stop_ns))
         return TIME_NEVER;
-    wide real = ((wide)(cluster_ns - state->base_ns) * PPM + state->rate_ppm - 1) / state->rate_ppm;
+    uint128 real =
+        ((uint128)(cluster_ns - state->base_ns) * PPM + state->rate_ppm - 1) / state->rate_ppm;
     return real > UINT64_MAX / 2 ? TIME_NEVER : state->real_ns + (uint64_t)real;
 }
 

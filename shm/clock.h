@@ -39,8 +39,8 @@ struct clock_view {
     struct clock_state state; /* state of the clock at the last read */
     uint64_t now_ns;          /* cluster time at the last read */
 };
-/* Read the clock and return the cluster time (C3). Read `real_ns` immediately before this call,
- * because the rate may change in between. */
+/* Read the clock and return the cluster time (C3). `real_ns` must be fresh, because the rate can
+ * change at any time. */
 uint64_t clock_now(struct clock_view *view, uint64_t real_ns);
 
 /* Read the current state. Return false and leave `state` unchanged if the writer kept changing it

@@ -6,7 +6,7 @@
 #include "base/base.h"
 #include "base/kill_point.h"
 
-/* What to do with one held message. */
+/* The actions that a user can apply to a held message. */
 enum manual_action {
     MANUAL_DELIVER = 1,
     MANUAL_DROP,

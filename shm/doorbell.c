@@ -30,15 +30,15 @@ void doorbell_ring(struct doorbell *doorbell, int eventfd)
 void doorbell_listen(struct doorbell *doorbell)
 {
     uint32_t calls = atomic_load_explicit(&doorbell->calls, memory_order_acquire);
-    atomic_store_explicit(&doorbell->heard, calls, memory_order_relaxed);
+    atomic_store_explicit(&doorbell->seen_calls, calls, memory_order_relaxed);
 }
 
-bool doorbell_begin_sleep(struct doorbell *doorbell, enum doorbell_state how)
+bool doorbell_begin_sleep(struct doorbell *doorbell, enum doorbell_state state)
 {
-    CHECK(how != DOORBELL_AWAKE);
-    atomic_store(&doorbell->state, how);
+    CHECK(state != DOORBELL_AWAKE);
+    atomic_store(&doorbell->state, state);
     return atomic_load(&doorbell->calls) ==
-           atomic_load_explicit(&doorbell->heard, memory_order_relaxed);
+           atomic_load_explicit(&doorbell->seen_calls, memory_order_relaxed);
 }
 
 void doorbell_end_sleep(struct doorbell *doorbell)
@@ -52,10 +52,10 @@ void doorbell_wait(struct doorbell *doorbell, uint64_t deadline_ns)
         /* never sleep without a deadline (B3) */
         uint64_t until_ns = MIN_OF(deadline_ns, real_now_ns() + NS_PER_S);
         struct timespec until = { (time_t)(until_ns / NS_PER_S), (long)(until_ns % NS_PER_S) };
-        uint32_t heard = atomic_load_explicit(&doorbell->heard, memory_order_relaxed);
-        long woken = syscall(SYS_futex, &doorbell->calls, FUTEX_WAIT_BITSET, heard, &until, NULL,
-                             FUTEX_BITSET_MATCH_ANY);
-        if (woken != 0 && errno == ETIMEDOUT)
+        uint32_t seen_calls = atomic_load_explicit(&doorbell->seen_calls, memory_order_relaxed);
+        long result = syscall(SYS_futex, &doorbell->calls, FUTEX_WAIT_BITSET, seen_calls, &until,
+                              NULL, FUTEX_BITSET_MATCH_ANY);
+        if (result != 0 && errno == ETIMEDOUT)
             atomic_fetch_add_explicit(&doorbell->timeouts, 1, memory_order_relaxed);
     }
     doorbell_end_sleep(doorbell);

@@ -20,10 +20,10 @@
 enum doorbell_state { DOORBELL_AWAKE, DOORBELL_SLEEPING, DOORBELL_POLLING };
 
 struct doorbell {
-    _Atomic uint32_t calls;    /* number of calls; every caller increments it */
-    _Atomic uint32_t state;    /* enum doorbell_state */
-    _Atomic uint32_t heard;    /* the value of `calls` at the last doorbell_listen() */
-    _Atomic uint32_t timeouts; /* number of sleeps that ended at their deadline */
+    _Atomic uint32_t calls;      /* number of calls; every caller increments it */
+    _Atomic uint32_t state;      /* enum doorbell_state */
+    _Atomic uint32_t seen_calls; /* the value of `calls` at the last doorbell_listen() */
+    _Atomic uint32_t timeouts;   /* number of sleeps that ended at their deadline */
     uint32_t unused[28];
 };
 
@@ -32,8 +32,8 @@ struct doorbell {
  * blocks, and makes no system call while the owner is awake. */
 void doorbell_ring(struct doorbell *doorbell, int eventfd);
 
-/* Call this before looking for work. Afterwards, the owner does not sleep if it may have missed
- * something that was published (B2). */
+/* Record the current number of calls. The owner calls this before it looks for work, so that it
+ * does not sleep through anything that is published later (B2). */
 void doorbell_listen(struct doorbell *doorbell);
 /* Sleep until the doorbell is rung after doorbell_listen, or until `deadline_ns` (CLOCK_MONOTONIC),
  * but for at most one second. It can also return earlier. */
@@ -41,7 +41,7 @@ void doorbell_wait(struct doorbell *doorbell, uint64_t deadline_ns);
 
 /* Call this before sleeping without doorbell_wait, and call doorbell_end_sleep afterwards. If this
  * returns false, do not sleep, because the doorbell has been rung since doorbell_listen. */
-bool doorbell_begin_sleep(struct doorbell *doorbell, enum doorbell_state how);
+bool doorbell_begin_sleep(struct doorbell *doorbell, enum doorbell_state state);
 void doorbell_end_sleep(struct doorbell *doorbell);
 
 #endif

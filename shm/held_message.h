@@ -1,5 +1,5 @@
-/* shm/held_message.h - one message that its receiver holds back. Each receiver has HELD_SLOTS of
- * these pages. It can hold more messages, but other processes can't see them. */
+/* shm/held_message.h - the page that describes a message whose delivery is delayed. Each receiver
+ * has HELD_SLOTS of these pages. It can hold more messages, but other processes can't see them. */
 #ifndef SHM_HELD_MESSAGE_H
 #define SHM_HELD_MESSAGE_H
 

@@ -34,7 +34,7 @@ uint64_t latch_version(const struct latch *latch)
 
 bool latch_read(const struct latch *latch, void *to, size_t words, uint64_t *version)
 {
-    for (int try = 0; try < READ_TRIES; try++) {
+    for (int attempt = 0; attempt < READ_TRIES; attempt++) {
         uint64_t before = atomic_load_explicit(&latch->version, memory_order_acquire);
         const _Atomic uint64_t *copy = latch->copy + (before & 1) * words;
         for (size_t i = 0; i < words; i++) {

@@ -16,7 +16,7 @@
 struct latch {
     _Atomic uint64_t version; /* number of completed writes; the current copy is version & 1 */
     uint64_t unused;
-    _Atomic uint64_t copy[]; /* 2 * words */
+    _Atomic uint64_t copy[]; /* two copies of the page, each `words` words long */
 };
 
 /* Return the size of a latch for a page of `words` words. A new latch must be all zero. */

@@ -5,7 +5,7 @@
 
 #include "base/base.h"
 
-/* WAITS: the lesson waits until the user continues. */
+/* In the state LESSON_WAITS, the lesson is paused until the user continues. */
 enum lesson_state { LESSON_NONE, LESSON_WAITS, LESSON_RUNS, LESSON_OVER };
 struct lesson_page {
     uint64_t state;       /* enum lesson_state */
@@ -15,11 +15,11 @@ struct lesson_page {
     uint64_t pane;        /* the pane that the text explains (enum pane) */
     uint64_t rate_ppm;    /* rate of the cluster clock when the lesson continues */
     uint64_t first;       /* 1 if there is no earlier text to return to, otherwise 0 */
-    /* the title of the lesson; like the strings below, it is null-terminated */
-    uint64_t time_ns; /* cluster time at which the text appeared */
-    char title[96];
+    /* cluster time at which the text appeared */
+    uint64_t time_ns;
+    char title[96];  /* title of the lesson; all three strings are null-terminated */
     char enter[96];  /* what the Enter key does, such as "continues" */
-    char text[1024]; /* text in `backquotes` is visible on the screen */
+    char text[1024]; /* the lesson text; words in `backquotes` refer to something on the screen */
 };
 #define LESSON_PAGE_WORDS (sizeof(struct lesson_page) / sizeof(uint64_t))
 _Static_assert(sizeof(struct lesson_page) % sizeof(uint64_t) == 0,

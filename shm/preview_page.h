@@ -1,6 +1,6 @@
 /* shm/preview_page.h - the newest entries of a peer's log and the newest keys of its state machine,
- * as text. They have a separate page because a peer publishes them less often than its status (see
- * node/preview.h). */
+ * as text. These previews have their own page because a peer publishes them less often than its
+ * status (see node/preview.h). */
 #ifndef SHM_PREVIEW_PAGE_H
 #define SHM_PREVIEW_PAGE_H
 

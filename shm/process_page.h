@@ -6,9 +6,9 @@
 
 #define DEATH_TEXT 256
 struct process_page {
-    uint64_t pid;    /* 0 if not running */
-    uint64_t alive;  /* 0 or 1 */
-    uint64_t paused; /* 0 or 1 */
+    uint64_t pid;    /* process ID, or 0 if the peer is not running */
+    uint64_t alive;  /* 1 if the process exists, otherwise 0 */
+    uint64_t paused; /* 1 if the process is paused, otherwise 0 */
     uint64_t starts; /* how many times the peer has been started */
     /* why the peer died, null-terminated; "" if it is running or was killed on purpose */
     char died_of[DEATH_TEXT];

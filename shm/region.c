@@ -35,12 +35,12 @@ struct header {
 /* Offsets in the region. Arrays are indexed by the endpoint at the other end. */
 struct area {
     uint64_t start, end;
-    uint64_t producers, consumers; /* offsets of the pages in each ring that this endpoint writes */
+    uint64_t producers, consumers; /* offsets of this endpoint's halves of its rings */
     uint64_t link_counts;          /* only peers have counters for incoming links */
-    uint64_t status_page, preview_page, held_messages; /* peers only */
+    uint64_t status_page, preview_page, held_messages; /* only peers have these pages */
     /* only the supervisor and the peers have a trace */
     uint64_t trace;
-    uint64_t message_trace; /* peers only */
+    uint64_t message_trace; /* only peers have a message trace */
     uint64_t ring_data;     /* buffers of outgoing rings, aligned to pages */
 };
 struct layout {
@@ -373,7 +373,8 @@ struct ring region_ring(const struct region *region, uint32_t from, uint32_t to)
 {
     CHECK(region_has_ring(region, from, to));
     const struct area *sender = endpoint_area(region, from), *receiver = endpoint_area(region, to);
-    /* A peer has a ring to every other endpoint; other endpoints have rings only to peers. */
+    /* Find the ring among the sender's outgoing rings. A peer has one to every other endpoint;
+     * other endpoints have rings only to peers. */
     uint32_t rank = is_peer(&region->config, from) && to < from ? to : to - 1;
     return (struct ring){
         .producer = address(region, sender->producers + to * sizeof(struct ring_producer)),

@@ -73,17 +73,18 @@ bool region_has_ring(const struct region *region, uint32_t from, uint32_t to);
  * held messages and link counters. The supervisor writes everything else. */
 struct ring region_ring(const struct region *region, uint32_t from, uint32_t to);
 struct doorbell *region_doorbell(const struct region *region, uint32_t endpoint);
-/* supervisor and peers */
+/* Return an endpoint's trace. Only the supervisor and the peers have one. */
 struct trace *region_trace(const struct region *region, uint32_t endpoint);
-/* the trace with all messages that this peer sends, holds, receives or loses
- * (base/message_event.h) */
+/* Return the trace of all messages that a peer sends, holds, receives or loses
+ * (base/message_event.h). */
 struct trace *region_message_trace(const struct region *region, uint32_t peer);
 struct latch *region_status_page(const struct region *region, uint32_t peer);
 struct latch *region_preview_page(const struct region *region, uint32_t peer);
 struct latch *region_held_message(const struct region *region, uint32_t peer, uint32_t slot);
 struct link_counts *region_link_counts(const struct region *region, uint32_t from, uint32_t to);
 struct latch *region_clock(const struct region *region);
-struct latch *region_link_rule(const struct region *region, uint32_t from, uint32_t to); /* peers */
+/* both endpoints must be peers */
+struct latch *region_link_rule(const struct region *region, uint32_t from, uint32_t to);
 struct latch *region_process_page(const struct region *region, uint32_t peer);
 struct latch *region_control_page(const struct region *region, uint32_t peer);
 struct latch *region_cluster_page(const struct region *region);

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #define HEADER_BYTES 8u
-#define RESTART_BYTES 16384u
+#define REWIND_BYTES 16384u
 #define RECORD_TAG 0x52494e47u
 
 static uint64_t record_bytes(uint64_t length)
@@ -55,7 +55,8 @@ uint64_t ring_next_number(const struct ring_writer *writer)
            atomic_load_explicit(&producer->refused, memory_order_relaxed) + 1;
 }
 
-/* The consumer writes the head. If it is invalid, treat the ring as full (R1). */
+/* Return true if `bytes` more bytes fit. If the consumer has written an invalid head, treat the
+ * ring as full (R1). */
 static bool has_room(const struct ring_writer *writer, uint64_t bytes)
 {
     uint64_t used = writer->tail - writer->cached_head;
@@ -67,12 +68,12 @@ static void refresh_head(struct ring_writer *writer)
     writer->cached_head = atomic_load_explicit(&writer->ring.consumer->head, memory_order_acquire);
 }
 
-/* Each time the tail is about to leave a block of RESTART_BYTES, go back to the start of the buffer
- * if the ring is empty (R7). If the reader keeps up, a link then uses a few pages of memory instead
- * of the whole ring. */
-static void restart_empty_buffer(struct ring_writer *writer, uint64_t size)
+/* Rewind to the start of the buffer if the ring is empty (R7). This is tried whenever the tail is
+ * about to leave a block of REWIND_BYTES. If the reader keeps up, a link then touches only a few
+ * pages of memory instead of the whole ring. */
+static void rewind_if_empty(struct ring_writer *writer, uint64_t size)
 {
-    uint64_t capacity = writer->ring.capacity, block = MIN_OF(RESTART_BYTES, capacity / 4);
+    uint64_t capacity = writer->ring.capacity, block = MIN_OF(REWIND_BYTES, capacity / 4);
     uint64_t offset = (writer->tail - writer->origin) & (capacity - 1);
     if ((offset ^ (offset + size)) < block) return;
     refresh_head(writer);
@@ -86,7 +87,7 @@ err_t ring_claim(struct ring_writer *writer, size_t length, void **record)
     writer->claimed = 0;
     if (length > RING_RECORD_MAX(ring->capacity)) return ERR_TOO_LARGE;
     uint64_t size = record_bytes(length);
-    restart_empty_buffer(writer, size);
+    rewind_if_empty(writer, size);
     if (!has_room(writer, size)) refresh_head(writer);
     if (!has_room(writer, size)) {
         counter_add(&ring->producer->refused, 1);
@@ -117,8 +118,8 @@ void ring_commit(struct ring_writer *writer)
     atomic_store_explicit(&producer->tail, writer->tail, memory_order_release);
 }
 
-/* Skip everything that has been published so far. `taken` may then include the record that the
- * producer is about to publish. */
+/* Skip everything that has been published so far. The `taken` counter may then be one too high, if
+ * the producer is just publishing a record. */
 static void discard_all(struct ring_reader *reader)
 {
     const struct ring *ring = &reader->ring;
@@ -147,7 +148,7 @@ bool ring_pending(struct ring_reader *reader)
     return reader->head != reader->cached_tail;
 }
 
-static err_t reject_ring(struct ring_reader *reader)
+static err_t discard_corrupt_ring(struct ring_reader *reader)
 {
     counter_add(&reader->ring.consumer->corrupt, 1);
     discard_all(reader); /* recover by emptying the ring (R4) */
@@ -160,16 +161,16 @@ err_t ring_read(struct ring_reader *reader, void *to, size_t size, size_t *lengt
     if (!ring_pending(reader)) return ERR_EMPTY;
     uint64_t start = reader->head, left = reader->cached_tail - start;
     uint64_t origin = reader->cached_origin;
-    if (left > ring->capacity) return reject_ring(reader);
-    if ((start | left | origin) % 8 != 0) return reject_ring(reader);
+    if (left > ring->capacity) return discard_corrupt_ring(reader);
+    if ((start | left | origin) % 8 != 0) return discard_corrupt_ring(reader);
     const _Atomic uint64_t *at = header_at(ring, start - origin);
     uint64_t header = atomic_load_explicit(at, memory_order_relaxed);
     uint64_t bytes = header & UINT32_MAX;
-    if (header != record_header(start, bytes)) return reject_ring(reader);
-    if (bytes == 0) return reject_ring(reader);
-    if (bytes > RING_RECORD_MAX(ring->capacity)) return reject_ring(reader);
-    if (bytes > size) return reject_ring(reader);
-    if (record_bytes(bytes) > left) return reject_ring(reader);
+    if (header != record_header(start, bytes)) return discard_corrupt_ring(reader);
+    if (bytes == 0) return discard_corrupt_ring(reader);
+    if (bytes > RING_RECORD_MAX(ring->capacity)) return discard_corrupt_ring(reader);
+    if (bytes > size) return discard_corrupt_ring(reader);
+    if (record_bytes(bytes) > left) return discard_corrupt_ring(reader);
     memcpy(to, (const void *)(uintptr_t)(at + 1), bytes);
     *length = bytes;
     reader->head = start + record_bytes(bytes);

@@ -23,8 +23,8 @@
 #define CACHE_LINE 64
 /* payload size of the largest record in bytes */
 #define RING_RECORD_MAX(capacity) ((capacity) / 2 - 8)
-/* Size of the buffer. It is larger than the capacity, so that a record that starts near the end is
- * contiguous. */
+/* Size of a ring's buffer. It is larger than the capacity, so that a record that starts near the
+ * end never has to wrap around. */
 #define RING_DATA_BYTES(capacity) ((capacity) + (capacity) / 2)
 
 /* The part of a ring that the producer writes. The counters are for display. */
@@ -35,12 +35,13 @@ struct ring_producer {
     _Atomic uint64_t bytes;       /* payload bytes published */
     /* number of records dropped because the ring was full */
     _Atomic uint64_t refused;
-    _Atomic uint64_t origin; /* the byte position at the start of the buffer */
+    /* the position that corresponds to the first byte of the buffer (R7) */
+    _Atomic uint64_t origin;
     uint64_t unused[10];
 };
 /* The part of a ring that the consumer writes. */
 struct ring_consumer {
-    _Atomic uint64_t head; /* bytes taken */
+    _Atomic uint64_t head; /* bytes consumed */
     _Atomic uint64_t incarnation;
     /* number of records that were read or skipped, before link rules are applied */
     _Atomic uint64_t taken;
@@ -94,13 +95,13 @@ err_t ring_claim(struct ring_writer *writer, size_t length, void **record);
 /* Publish the claimed record with one release store. Without a claim, do nothing. */
 void ring_commit(struct ring_writer *writer);
 
-/* Start a consumer (R5). */
+/* Start a consumer, and discard any records that are already in the ring (R5). */
 void ring_reader_open(struct ring_reader *reader, const struct ring *ring);
 /* Copy the next record to `to` and set *length. Only the consumer may call this. Wait-free. Return
  * ERR_EMPTY if there is no record. Return ERR_CORRUPT if a position or header is invalid, or the
  * record is larger than `size`; all records in the ring are then lost (R4). */
 err_t ring_read(struct ring_reader *reader, void *to, size_t size, size_t *length);
-/* Return true if ring_read would not return ERR_EMPTY. */
+/* Return true if the ring is not empty. */
 bool ring_pending(struct ring_reader *reader);
 /* Return the number of bytes in the ring, at most `capacity`. Any process can call this; it is for
  * display. */

@@ -9,21 +9,22 @@
 
 #include "base/raft_types.h"
 
-/* maximum number of published runs */
+/* maximum number of term runs on a status page */
 #define TERM_RUNS_MAX 48
 
 struct follower_progress { /* the leader's view of a follower [R Fig.2] */
     uint64_t next_index, match_index;
 };
 struct status_page {
-    uint64_t published_ns; /* CLOCK_MONOTONIC */
+    uint64_t published_ns; /* real time (CLOCK_MONOTONIC) at which the page was published */
     uint64_t cluster_ns;
     uint64_t incarnation; /* number of times that the peer was started */
-    uint64_t start_bytes; /* number of bytes read from disk during startup; 0 after it */
-    uint64_t role;        /* enum role */
-    uint64_t term;        /* current_term */
-    uint64_t voted_for;   /* the candidate that this peer voted for in the current term, or 0 */
-    uint64_t leader;      /* 0 if unknown */
+    /* number of bytes read from disk so far during startup; 0 once the peer has started */
+    uint64_t start_bytes;
+    uint64_t role;      /* enum role */
+    uint64_t term;      /* the peer's current term */
+    uint64_t voted_for; /* the candidate that this peer voted for in the current term, or 0 */
+    uint64_t leader;    /* ID of the current leader, or 0 if it is unknown */
     /* the peers whose votes a candidate or leader has received in this term */
     peer_set votes;
     uint64_t first_index, last_index, last_term;

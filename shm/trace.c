@@ -9,23 +9,24 @@
 enum { SLOT_WORDS = 7 };
 _Static_assert(sizeof(struct trace_event) == SLOT_WORDS * sizeof(uint64_t),
                "one slot must have room for one event");
-#define LAST_MAX (UINT64_MAX / 2) /* a higher event number can come only from a memory error */
+#define LAST_MAX (UINT64_MAX / 2) /* a higher event number means that the memory is corrupted */
 
-static uint64_t newest(const struct trace *trace)
+static uint64_t newest_number(const struct trace *trace)
 {
     uint64_t last = atomic_load_explicit(&trace->last, memory_order_acquire);
     return last <= LAST_MAX ? last : 0;
 }
 
 /* Return the oldest event that the writer cannot be overwriting now. */
-static uint64_t oldest(uint64_t last)
+static uint64_t oldest_number(uint64_t last)
 {
     return last < TRACE_EVENTS ? 1 : last - TRACE_EVENTS + 2;
 }
 
 void trace_write(struct trace *trace, const struct trace_event *event)
 {
-    uint64_t next = newest(trace) + 1; /* one writer; numbering survives restarts (T1, T3) */
+    /* there is only one writer (T1), and the numbering continues after a restart (T3) */
+    uint64_t next = newest_number(trace) + 1;
     struct trace_slot *slot = &trace->events[next % TRACE_EVENTS];
     uint64_t words[SLOT_WORDS];
     memcpy(words, event, sizeof(words));
@@ -39,9 +40,9 @@ void trace_write(struct trace *trace, const struct trace_event *event)
 
 void trace_reader_open(struct trace_reader *reader, const struct trace *trace, bool from_start)
 {
-    uint64_t last = newest(trace);
+    uint64_t last = newest_number(trace);
     reader->trace = trace;
-    reader->next = from_start ? oldest(last) : last + 1;
+    reader->next = from_start ? oldest_number(last) : last + 1;
     reader->last = last;
     reader->missed = 0;
 }
@@ -62,32 +63,33 @@ bool trace_read(struct trace_reader *reader, struct trace_event *event)
 {
     for (;;) {
         /* Read `last` only if necessary: the writer changes its cache line with each event. */
-        if (reader->next > reader->last) reader->last = newest(reader->trace);
+        if (reader->next > reader->last) reader->last = newest_number(reader->trace);
         if (reader->next > reader->last) break;
         if (copy_event(reader->trace, reader->next, event)) {
             reader->next++;
             return true;
         }
-        reader->last = newest(reader->trace); /* the event was overwritten while it was read */
-        uint64_t next = MAX_OF(reader->next + 1, oldest(reader->last));
+        reader->last =
+            newest_number(reader->trace); /* the event was overwritten while it was read */
+        uint64_t next = MAX_OF(reader->next + 1, oldest_number(reader->last));
         reader->missed += next - reader->next;
         reader->next = next;
     }
-    /* `last` may have been wrong before, for example because of a memory error */
+    /* resynchronize, in case memory corruption had made `last` too high */
     reader->next = reader->last + 1;
     return false;
 }
 
 uint64_t trace_available(const struct trace_reader *reader)
 {
-    uint64_t last = newest(reader->trace);
+    uint64_t last = newest_number(reader->trace);
     return reader->next <= last ? MIN_OF(last - reader->next + 1, TRACE_EVENTS) : 0;
 }
 
 uint64_t trace_skip(struct trace_reader *reader)
 {
     uint64_t skipped = trace_available(reader);
-    reader->last = newest(reader->trace);
+    reader->last = newest_number(reader->trace);
     reader->next = reader->last + 1;
     return skipped;
 }

@@ -24,7 +24,7 @@ struct trace {
     uint64_t unused[15];
     struct trace_slot events[TRACE_EVENTS];
 };
-/* Private to a reader. */
+/* A reader's position in a trace. It is not in shared memory. */
 struct trace_reader {
     const struct trace *trace;
     uint64_t next;   /* number of the next event */

@@ -1,5 +1,5 @@
 /* shm/trace_merge.c - merges all traces in time order. It compares the next event of each trace.
- * There are few traces, so a heap data structure is not necessary. */
+ * There are few traces, so a linear scan is fast enough. */
 #include "shm/trace_merge.h"
 
 #include "base/message_event.h"
@@ -45,7 +45,8 @@ static bool read_event(struct trace_merge *trace_merge, uint32_t trace)
     return false;
 }
 
-/* Read an event from each trace that has none ready. Return true if any was read. */
+/* Read ahead one event from each trace that has none buffered. Return true if any event was
+ * read. */
 static bool read_next_events(struct trace_merge *trace_merge)
 {
     bool more = false;

@@ -12,8 +12,8 @@
 
 struct trace_merge {
     uint32_t peers, traces;
-    /* [0]: the supervisor's trace; [1 .. peers]: the peers' traces; then the traces of the peers'
-     * messages */
+    /* The arrays have one element per trace. Element 0 is for the supervisor, and elements 1..peers
+     * are for the peers. The peers' message traces follow. */
     struct trace_reader reader[2 * PEER_MAX + 1];
     struct trace_event next[2 * PEER_MAX + 1];
     bool has_next[2 * PEER_MAX + 1];
@@ -27,8 +27,9 @@ void trace_merge_open(struct trace_merge *trace_merge, const struct region *regi
                       bool with_messages);
 /* Get the next event. Return false if none is available. */
 bool trace_merge_next(struct trace_merge *trace_merge, struct trace_event *event);
-/* If the next events in the same trace have the same kind and time, replace the event with the last
- * of them. The event must be the one that trace_merge_next returned last, and not a message. */
+/* Collapse a burst of events: while the next event in the same trace has the same kind and time,
+ * replace `event` with it. `event` must be the last one that trace_merge_next() returned, and must
+ * not be a message event. */
 void trace_merge_last_of_kind(struct trace_merge *trace_merge, struct trace_event *event);
 /* Skip all messages that are available, and return their number. */
 uint64_t trace_merge_skip_messages(struct trace_merge *trace_merge);
