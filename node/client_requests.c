@@ -7,7 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { APPLY_PER_TURN = 8192, APPLIED_INTERVAL = 64, UNCOMMITTED_MAX = 32768 };
+enum {
+    APPLY_PER_TURN = 8192,  /* maximum number of entries to apply in one turn */
+    APPLIED_INTERVAL = 64,  /* number of entries between two APPLIED events */
+    UNCOMMITTED_MAX = 32768 /* with this many uncommitted entries, new commands are rejected */
+};
 static const uint64_t UNCOMMITTED_BYTES_MAX = 64u << 20, APPLY_BYTES_PER_TURN = 8u << 20;
 
 struct packet client_requests_reply(const struct peer *peer, enum message_kind kind,
@@ -41,8 +45,8 @@ static enum reply_status rejection_reason(const struct peer *peer, const struct 
     const struct raft *raft = &peer->raft;
     if (raft->role != LEADER) return REPLY_NOT_LEADER;
     if (packet->frame.body_bytes > ENTRY_BYTES_MAX) return REPLY_TOO_LARGE;
-    /* always accept a term's first entry, because earlier entries can be committed only with it [R
-     * §5.4.2] */
+    /* Always accept the first entry of a term, because entries from earlier terms cannot be
+     * committed without it [R §5.4.2]. */
     if (log_last(&raft->log).term != raft->current_term) return REPLY_OK;
     if (raft->log.last_index - raft->commit_index >= UNCOMMITTED_MAX) return REPLY_BUSY;
     if (raft->log.last_index > raft->commit_index && peer->log_cache.bytes > UNCOMMITTED_BYTES_MAX)
@@ -56,14 +60,14 @@ static struct entry_id append_client_entry(struct peer *peer, const struct packe
     struct input proposal = *input;
     proposal.kind = INPUT_PROPOSE;
     raft_step(&peer->raft, &proposal, &peer->update);
-    struct entry_id at = peer->update.proposed;
-    CHECK(at.index == peer->log_cache.last_index + 1);
-    CHECK(at.term == log_last(&peer->raft.log).term);
-    CHECK(packet->frame.body_bytes <= ENTRY_BYTES_MAX); /* no follower accepts a larger entry */
-    struct entry entry = { at.term, kind, packet->frame.body_bytes, packet->body };
+    struct entry_id id = peer->update.proposed;
+    CHECK(id.index == peer->log_cache.last_index + 1);
+    CHECK(id.term == log_last(&peer->raft.log).term);
+    CHECK(packet->frame.body_bytes <= ENTRY_BYTES_MAX); /* followers would reject a larger entry */
+    struct entry entry = { id.term, kind, packet->frame.body_bytes, packet->body };
     log_cache_append(&peer->log_cache, &entry);
     peer->proposals++;
-    return at;
+    return id;
 }
 
 static struct pending_reply *pending_reply_at(const struct pending_replies *replies, uint64_t index)
@@ -96,14 +100,15 @@ static void send_pending_reply(struct peer *peer, uint64_t index, uint64_t term,
     send_reply(peer, &reply, status);
 }
 
-/* Remember that a client is waiting for an entry. Double the table until each waiting client has a
- * slot. If another client already waits for this index, tell it that its entry was deleted. */
-static void add_pending_reply(struct peer *peer, const struct pending_reply *new)
+/* Record that a client is waiting for an entry. The table grows until no two entries share a slot.
+ * If another client is already waiting for this index, tell that client that its leader was
+ * deposed. */
+static void add_pending_reply(struct peer *peer, const struct pending_reply *pending)
 {
     struct pending_replies *replies = &peer->pending_replies;
-    CHECK(new->index != 0); /* 0 marks a free slot */
-    send_pending_reply(peer, new->index, 0, REPLY_LEADERSHIP_LOST, NULL);
-    while (pending_reply_at(replies, new->index)->index != 0) {
+    CHECK(pending->index != 0); /* index 0 is reserved for free slots */
+    send_pending_reply(peer, pending->index, 0, REPLY_LEADERSHIP_LOST, NULL);
+    while (pending_reply_at(replies, pending->index)->index != 0) {
         struct pending_replies larger = { .capacity = 2 * replies->capacity,
                                           .count = replies->count };
         larger.slots = xcalloc(larger.capacity, sizeof(*larger.slots));
@@ -113,7 +118,7 @@ static void add_pending_reply(struct peer *peer, const struct pending_reply *new
         free(replies->slots);
         *replies = larger;
     }
-    *pending_reply_at(replies, new->index) = *new;
+    *pending_reply_at(replies, pending->index) = *pending;
     replies->count++;
 }
 
@@ -142,9 +147,9 @@ static void on_client_request(struct peer *peer, const struct packet *packet,
         read_without_log(peer, packet, &reply);
         return;
     }
-    struct entry_id at = append_client_entry(peer, packet, ENTRY_COMMAND, input);
+    struct entry_id id = append_client_entry(peer, packet, ENTRY_COMMAND, input);
     add_pending_reply(peer,
-                      &(struct pending_reply){ at.index, at.term, packet->frame.client.request,
+                      &(struct pending_reply){ id.index, id.term, packet->frame.client.request,
                                                packet->frame.from });
 }
 
@@ -155,8 +160,8 @@ static void on_start(struct peer *peer, const struct packet *packet, const struc
     struct packet reply = reply_to(packet, MESSAGE_START_REPLY, peer);
     enum reply_status status = rejection_reason(peer, packet);
     if (status == REPLY_OK) {
-        struct entry_id at = append_client_entry(peer, packet, ENTRY_OPAQUE, input);
-        reply.frame.client.index = at.index;
+        struct entry_id id = append_client_entry(peer, packet, ENTRY_OPAQUE, input);
+        reply.frame.client.index = id.index;
         reply.frame.flag = 1;
     }
     send_reply(peer, &reply, status);
@@ -170,13 +175,13 @@ static uint32_t read_applied(struct peer *peer, uint64_t *from)
     struct entry *entries = peer->scratch->entries;
     const struct entry *read = NULL;
     struct entry snapshot = { .term = peer->snapshot.last.term, .kind = ENTRY_SNAPSHOT };
-    bool replaced = *from < peer->raft.log.first_index;
-    if (replaced) *from = peer->snapshot.last.index;
-    uint64_t first = *from + replaced;
+    bool is_compacted = *from < peer->raft.log.first_index;
+    if (is_compacted) *from = peer->snapshot.last.index;
+    uint64_t first = *from + is_compacted;
     uint32_t count = 0;
     if (first <= peer->raft.last_applied)
         count = peer_read_entries(peer, first, peer->raft.last_applied, &read);
-    if (!replaced) return count;
+    if (!is_compacted) return count;
     count = MIN_OF(count, WIRE_ENTRIES_MAX - 1);
     kv_get_data(peer->kv, &snapshot.data, &snapshot.bytes);
     uint64_t bytes = snapshot.bytes;
@@ -243,9 +248,9 @@ bool client_requests_apply(struct peer *peer)
     bool readable = true;
     while (index < limit && bytes < APPLY_BYTES_PER_TURN) {
         const struct entry *entries;
-        const struct entry *newest = log_cache_get(&peer->log_cache, index + 1);
+        const struct entry *cached = log_cache_get(&peer->log_cache, index + 1);
         uint32_t count = 1;
-        if (newest != NULL) entries = newest;
+        if (cached != NULL) entries = cached;
         else count = peer_read_entries(peer, index + 1, limit, &entries);
         readable = count > 0;
         if (!readable) break;
@@ -255,7 +260,7 @@ bool client_requests_apply(struct peer *peer)
             if (index % APPLIED_INTERVAL == 0) trace_applied(peer, traced = index);
         }
     }
-    CHECK(index <= MAX_OF(limit, raft->last_applied)); /* the disk returned no extra entries */
+    CHECK(index <= MAX_OF(limit, raft->last_applied)); /* never apply entries beyond the limit */
     if (index == raft->last_applied) return readable;
     if (index > traced) trace_applied(peer, index);
     struct input input = { .kind = INPUT_APPLIED, .now_ns = raft->now_ns, .index = index };

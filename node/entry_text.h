@@ -1,5 +1,5 @@
 /* node/entry_text.h - describes entries, keys and values as text, for example: put color red.
- * Owns   these descriptions. The control socket's `applied` and the dashboard use them.
+ * Owns   these descriptions. The dashboard and the `applied` command use them.
  * Always (ET1) a description contains only printable ASCII. Other bytes are shown as \xHH. Words
  *              that are empty or contain a space are in double quotes
  *        (ET2) a description that is too long is truncated between two characters and ends with

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- commands as bytes ---- */
+/* ---- encoding ---- */
 
 /* The start of an encoded command. It is in native byte order, because all peers run the same
  * program on one machine. */
@@ -48,7 +48,7 @@ size_t kv_encode(const struct kv_command *command, uint8_t *to, size_t size)
 {
     size_t bytes = kv_encoded_bytes(command);
     CHECK(size >= bytes);
-    CHECK(command->op < OPERATION_COUNT); /* kv_decode() rejects all other operations */
+    CHECK(command->op < OPERATION_COUNT); /* kv_decode() rejects unknown operations */
     struct command_header header = { command->client,      command->sequence,
                                      command->op,          command->key_bytes,
                                      command->value_bytes, command->expected_bytes };
@@ -89,7 +89,8 @@ enum outcome { OUTCOME_NONE, OUTCOME_NOT_FOUND, OUTCOME_FOUND, OUTCOME_TOO_LARGE
 
 struct session {     /* a client's session: the value of a RECORD_SESSION */
     uint64_t newest; /* highest sequence number, or 0 if the record is new */
-    uint64_t used;   /* 1 if the session was used since its slot was last examined */
+    /* reference bit: 1 if the session was used since claim_session_slot() last passed it */
+    uint64_t used;
     /* outcomes of the last KV_WINDOW commands, up to number `newest` */
     uint64_t outcomes[KV_WINDOW / OUTCOMES_PER_WORD];
 };
@@ -101,7 +102,7 @@ struct kv_state { /* the state of the whole store: the value of RECORD_STATE */
 struct kv {
     struct kv_table *table;
     struct kv_state *state; /* the store's RECORD_STATE in the current generation */
-    /* the last session used, or NULL; clients often send several commands in a row */
+    /* cache of the last session used, or NULL; clients often send several commands in a row */
     struct session *session;
     uint64_t client; /* the client ID of `session` */
 };
@@ -111,7 +112,8 @@ static struct bytes bytes_of(const void *data, uint32_t length)
     return (struct bytes){ data, length };
 }
 
-/* Get the records that the store changes in place. Each generation has its own copies. */
+/* Refresh the pointers to records that are modified in place. This is needed after every change of
+ * generation, because each one has its own copies. */
 static void open_records(struct kv *kv)
 {
     kv->state = kv_table_edit(kv->table, RECORD_STATE, bytes_of(NULL, 0), sizeof(*kv->state));
@@ -195,8 +197,8 @@ static struct bytes client_key(const uint64_t *client)
     return bytes_of(client, sizeof(*client));
 }
 
-/* Find a slot for a new session. Take one that is free, or whose session has not been used since
- * this function last examined it. */
+/* Find a slot for a new session with the clock (second chance) algorithm: take a slot that is free,
+ * or whose session has not been used since the previous sweep. */
 static void *claim_session_slot(struct kv *kv)
 {
     for (;;) {
@@ -215,8 +217,9 @@ static void *claim_session_slot(struct kv *kv)
     }
 }
 
-/* Return a client's session, or NULL if it was replaced. */
-static struct session *session_of(struct kv *kv, uint64_t client)
+/* Return a client's session, and create it if the client is new. Return NULL if the session was
+ * evicted. */
+static struct session *get_session(struct kv *kv, uint64_t client)
 {
     if (kv->session != NULL && kv->client == client) return kv->session;
     struct bytes value;
@@ -252,7 +255,8 @@ static void session_record(struct session *session, uint64_t sequence, enum outc
     *word |= (uint64_t)outcome << outcome_shift(sequence);
 }
 
-/* Move the window to `sequence`. Commands with the new numbers have not been applied yet. */
+/* Advance the window to `sequence`, and mark the sequence numbers that enter it as not yet
+ * applied. */
 static void session_advance(struct session *session, uint64_t sequence)
 {
     if (sequence - session->newest >= KV_WINDOW) {
@@ -275,13 +279,13 @@ static enum outcome execute_write(struct kv *kv, const struct kv_command *comman
     struct bytes key = { command->key, command->key_bytes };
     struct bytes value = { command->value, command->value_bytes }, old = { NULL, 0 };
     bool exists = kv_table_find(kv->table, RECORD_KEY, key, &old);
-    uint64_t after_bytes = value.length; /* size of the key's value after the command */
-    if (command->op == OPERATION_APPEND && exists) after_bytes += old.length;
+    uint64_t new_bytes = value.length; /* size of the key's value after the command */
+    if (command->op == OPERATION_APPEND && exists) new_bytes += old.length;
 
     switch (command->op) {
     case OPERATION_PUT:
     case OPERATION_APPEND:
-        if (after_bytes > KV_VALUE_MAX) return OUTCOME_TOO_LARGE;
+        if (new_bytes > KV_VALUE_MAX) return OUTCOME_TOO_LARGE;
         if (command->op == OPERATION_PUT) kv_table_put(kv->table, RECORD_KEY, key, value);
         else kv_table_append(kv->table, RECORD_KEY, key, value);
         kv->state->keys += !exists;
@@ -295,7 +299,7 @@ static enum outcome execute_write(struct kv *kv, const struct kv_command *comman
         if (!exists) return OUTCOME_NOT_FOUND;
         if (!bytes_equal(old, (struct bytes){ command->expected, command->expected_bytes }))
             return OUTCOME_NOT_FOUND;
-        if (after_bytes > KV_VALUE_MAX) return OUTCOME_TOO_LARGE;
+        if (new_bytes > KV_VALUE_MAX) return OUTCOME_TOO_LARGE;
         kv_table_put(kv->table, RECORD_KEY, key, value);
         return OUTCOME_FOUND;
     }
@@ -306,7 +310,7 @@ static enum outcome execute_write(struct kv *kv, const struct kv_command *comman
  * stale. */
 static enum outcome apply_once(struct kv *kv, const struct kv_command *command)
 {
-    struct session *session = session_of(kv, command->client);
+    struct session *session = get_session(kv, command->client);
     if (session == NULL) return OUTCOME_NONE;
     session->used = 1;
     if (command->sequence > session->newest) session_advance(session, command->sequence);

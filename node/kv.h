@@ -35,16 +35,17 @@
 #define KV_SESSIONS 4096u
 
 struct kv_command {
-    /* client 0 has no session, so its commands are always applied; sequence numbers start at 1 */
+    /* The client's ID and the command's sequence number, which starts at 1. Client 0 has no
+     * session, so its commands are never deduplicated. */
     uint64_t client, sequence;
     uint32_t op; /* enum operation_kind */
     uint32_t key_bytes, value_bytes, expected_bytes;
-    /* these can contain any bytes or be empty; the command does not own them */
+    /* these strings are binary and can be empty; the command does not own them */
     const uint8_t *key, *value, *expected;
 };
 struct kv_answer {
-    /* get, del: true if the key existed; cas: true if the value was replaced; put, append: always
-     * true */
+    /* For get and del, true if the key existed. For cas, true if the value was replaced. For put
+     * and append, always true. */
     bool found;
     /* true if the command is below the session's window, so its answer is no longer known */
     bool stale;
@@ -76,27 +77,28 @@ void kv_reload(struct kv *kv);
  * value would exceed KV_VALUE_MAX. In both cases nothing changes, and a retry has the same result.
  * The error has no context. */
 err_t kv_apply(struct kv *kv, const uint8_t *bytes, size_t length, struct kv_answer *answer);
-/* Store data for a test program, whose commands this store does not understand. */
+/* Store opaque data on behalf of a test program that has its own state machine, so that snapshots
+ * include it. */
 void kv_set_data(struct kv *kv, const uint8_t *data, uint32_t length);
 /* Find the data that kv_set_data stored last. Return false if there is none. The store owns it
  * until the next change. */
 bool kv_get_data(const struct kv *kv, const uint8_t **data, uint32_t *length);
 
-/* Collect everything that has changed since the last call, so that a background thread can write
- * it. This takes constant time, regardless of the store's size. Call kv_thaw before the next
- * kv_freeze. */
+/* Freeze the changes made since the last call, so that a background thread can write them. This
+ * takes constant time, regardless of the store's size. Call kv_thaw() before the next
+ * kv_freeze(). */
 void kv_freeze(struct kv *kv, struct snapshot_changes *changes);
 /* Discard the frozen changes, which are now in the current snapshot. */
 void kv_thaw(struct kv *kv);
 
-/* For display: return the number of keys. */
+/* Return the number of keys, for display. */
 size_t kv_key_count(const struct kv *kv);
 struct kv_item {
     uint32_t key_bytes, value_bytes;
     const uint8_t *key, *value; /* the store owns the key and the value */
 };
-/* For display: call `each` for every key, newest first, until it returns false. Keys that have not
- * changed since the last snapshot come last. */
+/* Call `each` for every key, newest first, until it returns false. Keys that have not changed since
+ * the last snapshot come last. This function is meant for display. */
 void kv_list_newest(const struct kv *kv, bool (*each)(void *context, const struct kv_item *item),
                     void *context);
 

@@ -27,7 +27,7 @@ struct kv_table {
     bool is_frozen;
     /* discarded items, linked by hh.next, which are freed gradually */
     struct item *discarded[RECORD_KINDS];
-    /* the next frozen item to write; the background thread owns these members */
+    /* iterator over the frozen items; only the background thread uses these members */
     struct item *next;
     uint32_t next_kind;
     uint8_t *record_key;
@@ -36,7 +36,7 @@ struct kv_table {
 static const uint8_t kinds[RECORD_KINDS] = { RECORD_KEY, RECORD_SESSION, RECORD_SLOT, RECORD_STATE,
                                              RECORD_DATA };
 
-static uint32_t kind_number(enum record_kind kind)
+static uint32_t kind_index(enum record_kind kind)
 {
     uint32_t number = 0;
     while (kinds[number] != kind) number++;
@@ -109,7 +109,8 @@ static struct item *item_find(const struct generation *generation, uint32_t numb
                               struct bytes key, unsigned hash)
 {
     struct item *item;
-    const void *data = key.length > 0 ? (const void *)key.data : ""; /* memcmp rejects NULL */
+    /* memcmp() must not be called with NULL */
+    const void *data = key.length > 0 ? (const void *)key.data : "";
     HASH_FIND_BYHASHVALUE(hh, generation->items[number], data, key.length, hash, item);
     return item;
 }
@@ -134,7 +135,7 @@ static bool find_in_snapshot(const struct kv_table *table, enum record_kind kind
 static bool find_record(const struct kv_table *table, enum record_kind kind, struct bytes key,
                         unsigned hash, struct bytes *value)
 {
-    uint32_t number = kind_number(kind);
+    uint32_t number = kind_index(kind);
     const struct item *item = item_find(&table->active, number, key, hash);
     if (item == NULL) item = item_find(&table->frozen, number, key, hash);
     if (item == NULL) return find_in_snapshot(table, kind, key, value);
@@ -158,7 +159,7 @@ static void item_reserve(struct item *item, uint32_t capacity_bytes)
 
 static void item_set(struct item *item, struct bytes value)
 {
-    /* Keep some unused memory for the next value, but not much more than the value needs. */
+    /* Reuse the buffer unless it is too small, or much larger than the value. */
     bool wasteful = item->capacity_bytes > 4096 && item->capacity_bytes / 4 > value.length;
     if (item->capacity_bytes < value.length || wasteful)
         item_reserve(item, MAX_OF(value.length, VALUE_BYTES_MIN));
@@ -167,10 +168,10 @@ static void item_set(struct item *item, struct bytes value)
 }
 
 /* Return the record's item in the active generation. A new item has no value yet. */
-static struct item *item_active(struct kv_table *table, enum record_kind kind, struct bytes key,
-                                unsigned hash)
+static struct item *get_active_item(struct kv_table *table, enum record_kind kind, struct bytes key,
+                                    unsigned hash)
 {
-    uint32_t number = kind_number(kind);
+    uint32_t number = kind_index(kind);
     struct item *item = item_find(&table->active, number, key, hash);
     free_discarded(table, 2);
     if (item != NULL && !item->deleted) return item;
@@ -190,25 +191,26 @@ void kv_table_put(struct kv_table *table, enum record_kind kind, struct bytes ke
 {
     unsigned hash;
     HASH_VALUE(key.data, key.length, hash);
-    item_set(item_active(table, kind, key, hash), value);
+    item_set(get_active_item(table, kind, key, hash), value);
 }
 
 /* Return the record's item in the active generation, with its current value. */
-static struct item *item_current(struct kv_table *table, enum record_kind kind, struct bytes key)
+static struct item *copy_on_write(struct kv_table *table, enum record_kind kind, struct bytes key)
 {
     unsigned hash;
     struct bytes value;
     HASH_VALUE(key.data, key.length, hash);
     bool found = find_record(table, kind, key, hash, &value);
-    struct item *item = item_active(table, kind, key, hash);
-    if (found && item->value != value.data) item_set(item, value); /* a new item has no value yet */
+    struct item *item = get_active_item(table, kind, key, hash);
+    /* copy the old value into a newly created item */
+    if (found && item->value != value.data) item_set(item, value);
     return item;
 }
 
 void kv_table_append(struct kv_table *table, enum record_kind kind, struct bytes key,
                      struct bytes value)
 {
-    struct item *item = item_current(table, kind, key);
+    struct item *item = copy_on_write(table, kind, key);
     uint32_t needed = item->value_bytes + value.length;
     if (item->capacity_bytes < needed) item_reserve(item, MAX_OF(needed, 2 * item->capacity_bytes));
     if (value.length > 0) memcpy(item->value + item->value_bytes, value.data, value.length);
@@ -217,7 +219,7 @@ void kv_table_append(struct kv_table *table, enum record_kind kind, struct bytes
 
 void *kv_table_edit(struct kv_table *table, enum record_kind kind, struct bytes key, uint32_t size)
 {
-    struct item *item = item_current(table, kind, key);
+    struct item *item = copy_on_write(table, kind, key);
     if (item->value_bytes == size) return item->value;
     CHECK(item->value_bytes == 0);
     item_reserve(item, MAX_OF(size, VALUE_BYTES_MIN));
@@ -230,7 +232,7 @@ void kv_table_delete(struct kv_table *table, enum record_kind kind, struct bytes
 {
     unsigned hash;
     HASH_VALUE(key.data, key.length, hash);
-    struct item *item = item_active(table, kind, key, hash);
+    struct item *item = get_active_item(table, kind, key, hash);
     item->value_bytes = 0;
     item->deleted = true;
 }
@@ -248,7 +250,7 @@ struct visit {
 /* Visit the newest items first; uthash links them in insertion order. */
 static void visit_items(struct visit *visit, const struct generation *generation)
 {
-    uint32_t number = kind_number(visit->kind);
+    uint32_t number = kind_index(visit->kind);
     const struct item *first = generation->items[number];
     if (first == NULL) return;
     const UT_hash_table *table = first->hh.tbl;
@@ -267,7 +269,7 @@ static bool visit_stored_record(void *context, const struct snapshot_record *rec
     struct visit *visit = context;
     struct bytes key = { record->key + 1, record->key_bytes - 1 };
     struct bytes value = { record->value, record->value_bytes };
-    uint32_t number = kind_number(visit->kind);
+    uint32_t number = kind_index(visit->kind);
     unsigned hash;
     HASH_VALUE(key.data, key.length, hash);
     if (item_find(&visit->table->active, number, key, hash) != NULL) return true;

@@ -5,7 +5,7 @@
  * Leaves the meaning of records to node/kv.c, and the stored ones to node/storage/snapshots.h.
  * Always (KT1) a record is found in the newest generation that has it, then in the snapshot
  *        (KT2) a frozen generation does not change
- *        (KT3) the time for a change or a search does not depend on the number of records. Memory
+ *        (KT3) the cost of an update or a lookup does not depend on the number of records. Memory
  *              is freed gradually. */
 #ifndef NODE_KV_TABLE_H
 #define NODE_KV_TABLE_H
@@ -23,18 +23,20 @@ enum record_kind {
 enum { RECORD_KINDS = 5 };
 
 struct kv_table;
-struct bytes { /* not owned */
+struct bytes { /* a byte string that does not own its data */
     const uint8_t *data;
     uint32_t length;
 };
 
-/* `snapshots` must stay valid. If it is NULL, nothing is stored. */
+/* Create a table on top of `snapshots`, which must outlive it. If `snapshots` is NULL, all records
+ * stay in memory. */
 struct kv_table *kv_table_new(const struct snapshots *snapshots);
 void kv_table_free(struct kv_table *table);
 /* Discard all changes. */
 void kv_table_reset(struct kv_table *table);
 
-/* Find a record. `value` is valid until the next change or search. */
+/* Look up a record. Return false if there is none. `value` is valid until the next update or
+ * lookup. */
 bool kv_table_find(const struct kv_table *table, enum record_kind kind, struct bytes key,
                    struct bytes *value);
 void kv_table_put(struct kv_table *table, enum record_kind kind, struct bytes key,

@@ -7,9 +7,10 @@
 
 #include "node/storage/disk.h"
 
-struct log_sum {    /* sum over the entries 1..n, including entries that a snapshot has replaced */
-    uint64_t hash;  /* sum of the hashes that entry_hash() returns */
-    uint64_t bytes; /* size of the entries, except those in the snapshot loaded at startup */
+struct log_sum {   /* sum over the entries 1..n, including entries that a snapshot has replaced */
+    uint64_t hash; /* sum of the hashes that entry_hash() returns */
+    /* total size of the entries, excluding those in the snapshot that was loaded at startup */
+    uint64_t bytes;
 };
 
 /* Hash an entry and its index. */

@@ -25,7 +25,7 @@ struct main_loop {
     struct peer peer;
     struct control_page control_page;
     uint64_t control_page_version;
-    bool manual_seen;
+    bool has_run_commands;
     struct clock_view clock; /* converts real time to cluster time */
     struct clock_state skew; /* converts cluster time to the peer's own time */
     uint64_t published_ns;
@@ -70,8 +70,8 @@ static void publish_log(struct status_page *page, const struct raft *raft)
                                                           raft->followers[id].match_index };
 }
 
-/* Publish the peer's state. Return the real time at which to call this again even if nothing
- * happens. */
+/* Publish the peer's state. Return the real time at which the next call is due, even if nothing
+ * happens until then. */
 static uint64_t publish(struct main_loop *loop, uint64_t real_ns)
 {
     const struct peer *peer = &loop->peer;
@@ -113,7 +113,7 @@ static uint64_t publish(struct main_loop *loop, uint64_t real_ns)
                            region_preview_page(loop->region, loop->config->self), real_ns);
 }
 
-/* Publish the events of this turn that have not been published yet (U4 of node/peer.h). */
+/* Publish the current turn's events that have not been published yet (see U4 in node/peer.h). */
 static void publish_events(struct main_loop *loop)
 {
     struct trace *trace = region_trace(loop->region, loop->config->self);
@@ -136,14 +136,14 @@ static void publish_events(struct main_loop *loop)
     }
 }
 
-/* Publish how much of its data this peer has read. Until the peer has started, the page shows the
- * log of its previous incarnation. */
-static void publish_start(void *context, uint64_t bytes)
+/* Publish how much data the peer has read during startup. Until startup is complete, the page still
+ * shows the log of the previous incarnation. */
+static void publish_startup_progress(void *context, uint64_t bytes)
 {
     struct main_loop *loop = context;
     struct status_page *page = &loop->page;
     struct latch *latch = region_status_page(loop->region, loop->config->self);
-    if (loop->published_ns != 0) return; /* it has started */
+    if (loop->published_ns != 0) return; /* startup is already complete */
     if (loop->start_bytes == 0) latch_read(latch, page, STATUS_PAGE_WORDS, NULL);
     page->start_bytes = loop->start_bytes += bytes;
     page->role = FOLLOWER;
@@ -152,15 +152,15 @@ static void publish_start(void *context, uint64_t bytes)
     latch_write(latch, page, STATUS_PAGE_WORDS);
 }
 
-/* Write to the journal, but more slowly or with an error if the control page requests that. */
+/* Write to the journal. Inject a delay or an error if the control page asks for one. */
 static err_t write_to_disk(void *state, const struct disk_save *save, int *error)
 {
     struct main_loop *loop = state;
-    uint64_t begun = real_now_ns();
+    uint64_t start_ns = real_now_ns();
     if (loop->control_page.slow_disk_ns > 0) {
         /* publish the events now, because a slow write delays the end of the turn */
         publish_events(loop);
-        publish(loop, begun);
+        publish(loop, start_ns);
         struct timespec wait = { (time_t)(loop->control_page.slow_disk_ns / NS_PER_S),
                                  (long)(loop->control_page.slow_disk_ns % NS_PER_S) };
         nanosleep(&wait, NULL);
@@ -170,11 +170,11 @@ static err_t write_to_disk(void *state, const struct disk_save *save, int *error
         return err_set(ERR_STORAGE, "disk write failed because of fail-disk (errno %d)", *error);
     }
     err_t err = loop->journal.write(loop->journal.state, save, error);
-    loop->peer.disk_ns += real_now_ns() - begun;
+    loop->peer.disk_ns += real_now_ns() - start_ns;
     return err;
 }
 
-/* Wake the peer, because the thread that writes snapshots has a result for its next turn. */
+/* Wake the peer. The snapshot thread calls this when it has finished a job. */
 static void wake_peer(void *context)
 {
     const struct main_loop *loop = context;
@@ -184,12 +184,12 @@ static void wake_peer(void *context)
 static bool kill_at_point(void *context, enum kill_point point)
 {
     const struct main_loop *loop = context;
-    struct control_page now;
+    struct control_page latest;
     if (loop->control_page.kill_point != (uint64_t)point) return false;
     /* `kill ... off` may have canceled the kill during this turn, because a write can be slow */
-    if (latch_read(region_control_page(loop->region, loop->config->self), &now, CONTROL_PAGE_WORDS,
-                   NULL) &&
-        now.kill_point != (uint64_t)point)
+    if (latch_read(region_control_page(loop->region, loop->config->self), &latest,
+                   CONTROL_PAGE_WORDS, NULL) &&
+        latest.kill_point != (uint64_t)point)
         return false;
     raise(SIGKILL);
     return true;
@@ -201,7 +201,7 @@ static err_t main_loop_open(struct main_loop *loop)
 {
     const struct main_loop_config *config = loop->config;
     struct store_config store = config->store;
-    loop->progress = (struct read_progress){ publish_start, loop };
+    loop->progress = (struct read_progress){ publish_startup_progress, loop };
     store.progress = &loop->progress;
     store.snapshot_errno = &loop->disk_errno;
     loop->region = config->region;
@@ -231,8 +231,8 @@ static err_t main_loop_open(struct main_loop *loop)
     return ERR_OK;
 }
 
-/* While disk writes fail, the peer receives nothing (U3 of node/peer.h). It only waits for the next
- * attempt. */
+/* Return true while disk writes fail. In this state the peer receives nothing, and only waits for
+ * the next attempt (see U3 in node/peer.h). */
 static bool is_disk_failing(const struct main_loop *loop)
 {
     return loop->peer.disk_errno != 0;
@@ -240,7 +240,7 @@ static bool is_disk_failing(const struct main_loop *loop)
 
 /* Return the real time at which the next turn is due: when the peer's own clock reaches `due_ns`,
  * or when a held message is due. */
-static uint64_t wake_at(const struct main_loop *loop, uint64_t due_ns)
+static uint64_t next_wake_time(const struct main_loop *loop, uint64_t due_ns)
 {
     uint64_t cluster_ns = clock_when(&loop->skew, due_ns);
     if (!is_disk_failing(loop)) cluster_ns = MIN_OF(cluster_ns, ring_net_deadline(loop->net));
@@ -262,12 +262,13 @@ int main_loop_run(const struct main_loop_config *config)
         uint64_t now_ns = loop->turn_ns = clock_now(&loop->clock, real_now_ns());
         read_control_page(loop, now_ns);
         ring_net_begin_turn(loop->net, now_ns);
-        ring_net_execute_commands(loop->net, &loop->control_page, !loop->manual_seen);
-        loop->manual_seen = true;
+        ring_net_execute_commands(loop->net, &loop->control_page, !loop->has_run_commands);
+        loop->has_run_commands = true;
         loop->events_published = 0;
         uint64_t due_ns = peer_turn(&loop->peer, peer_time(loop, now_ns), rng_next(&rng));
         publish_events(loop);
-        uint64_t real_ns = real_now_ns(), wake_ns = due_ns == 0 ? real_ns : wake_at(loop, due_ns);
+        uint64_t real_ns = real_now_ns(),
+                 wake_ns = due_ns == 0 ? real_ns : next_wake_time(loop, due_ns);
         if (wake_ns > real_ns || real_ns - loop->published_ns > PUBLISH_NS)
             wake_ns = MIN_OF(wake_ns, publish(loop, real_ns));
         if (wake_ns <= real_ns) continue;

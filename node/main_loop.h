@@ -11,21 +11,21 @@
 struct main_loop_config {
     struct region *region;
     uint32_t self;
-    /* incarnation: 1 when this peer is started for the first time, then 2, and so on */
+    /* 1 when the peer is started for the first time, 2 after its first restart, and so on */
     uint64_t incarnation;
     struct peer_config peer;
     struct store_config store;
     int supervisor_eventfd;
-    /* called before peer_open; it can change the disk, the network and the configuration, for
-     * example to add a bug from the museum. If it is NULL, nothing is changed. `peer` is the peer
-     * that will be opened */
+    /* An optional hook that runs before peer_open(). It can change the disk, the network and the
+     * configuration, for example to inject a bug from the museum. `peer` is the peer that is about
+     * to be opened. */
     void (*wrap)(const void *context, const struct peer *peer, struct disk *disk, struct net *net,
                  struct peer_config *config);
     const void *wrap_context;
     uint64_t random; /* seed for random timeouts; different in each incarnation */
 };
 
-#define MAIN_LOOP_FAILED 10 /* exit code */
+#define MAIN_LOOP_FAILED 10 /* exit code of a peer that cannot start */
 
 /* Run until the process is killed. Call this in the child after fork. It returns only if the peer
  * cannot start, with MAIN_LOOP_FAILED; the reason is on stderr. */

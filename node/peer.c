@@ -1,10 +1,11 @@
-/* node/peer.c - the steps of a turn, in order. peer_turn and write_if_needed ensure U1..U3. */
+/* node/peer.c - runs the steps of a turn in order. peer_turn() and write_if_needed() maintain the
+ * invariants U1..U3 of node/peer.h. */
 #include "node/peer_internal.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { RUNS_SPARE = WIRE_ENTRIES_MAX + 1, STEPS_PER_TURN = 4096, PENDING_FIRST = 64 };
+enum { SPARE_RUNS = WIRE_ENTRIES_MAX + 1, STEPS_PER_TURN = 4096, PENDING_INITIAL_CAPACITY = 64 };
 static const uint64_t CACHE_BYTES = 4u << 20;
 /* Maximum number of bytes to receive in a turn. Writing them to a slow disk must not take longer
  * than an election timeout, because a leader sends no heartbeats in the meantime. */
@@ -18,11 +19,12 @@ static void step_core(struct peer *peer, const struct input *input)
     raft_step(&peer->raft, input, &peer->update);
 }
 
-/* Make room for the runs that the next step can add: one for each entry of a message. */
+/* Make room for the term runs that the next step can add, at most one for each entry in a
+ * message. */
 static void reserve_term_runs(struct peer *peer)
 {
     struct log *log = &peer->raft.log;
-    if (log_free_runs(log) >= RUNS_SPARE) return;
+    if (log_free_runs(log) >= SPARE_RUNS) return;
     uint32_t capacity = log->capacity * 2;
     struct term_run *old = log->runs, *memory = xmalloc(capacity * sizeof(*memory));
     log_set_memory(log, memory, capacity);
@@ -38,14 +40,15 @@ static void cache_received_entries(struct peer *peer, const struct packet *packe
     for (uint32_t i = 0; i < packet->frame.count; i++) {
         uint64_t index = packet->frame.raft.prev.index + 1 + i;
         const struct entry *entry = &packet->entries[i];
-        if (index < peer->raft.log.first_index) continue; /* in the snapshot */
+        /* the snapshot already contains this entry */
+        if (index < peer->raft.log.first_index) continue;
         if (log_term(&peer->raft.log, index) != entry->term)
             return; /* the core has rejected the entry, so do not cache it */
-        bool kept = peer->update.save_log_from == 0 || index < peer->update.save_log_from;
+        bool is_unchanged = peer->update.save_log_from == 0 || index < peer->update.save_log_from;
         /* the entry is already on disk and has not changed */
-        if (index < peer->log_cache.first_index && kept) continue;
-        const struct entry *ours = log_cache_get(&peer->log_cache, index);
-        if (ours != NULL && ours->term == entry->term) continue;
+        if (index < peer->log_cache.first_index && is_unchanged) continue;
+        const struct entry *cached = log_cache_get(&peer->log_cache, index);
+        if (cached != NULL && cached->term == entry->term) continue;
         log_cache_truncate(&peer->log_cache, index);
         log_cache_append(&peer->log_cache, entry);
     }
@@ -74,7 +77,7 @@ static void process_packet(struct peer *peer, const struct packet *packet, struc
         client_requests_receive(peer, packet, input);
         return;
     }
-    if (!is_peer) return; /* the following messages are valid only between peers */
+    if (!is_peer) return; /* only peers can send Raft messages */
     struct message message;
     message_from_packet(packet, &message);
     input->kind = INPUT_MESSAGE;
@@ -103,7 +106,7 @@ static bool process_packets(struct peer *peer, struct input *input)
         if (!peer->net.receive(peer->net.state, &packet)) return false;
         bytes += sizeof(packet.frame) + packet.frame.body_bytes;
         process_packet(peer, &packet, input);
-        /* one set of random bits per turn is enough, because the core derives all others from it */
+        /* the core derives further random numbers itself, so pass the bits only once per turn */
         input->random = 0;
     }
     return true;
@@ -113,7 +116,8 @@ static bool process_packets(struct peer *peer, struct input *input)
 
 struct entry_collector {
     struct peer *peer;
-    bool copies_data; /* the entries' data is valid only during the call */
+    /* true if the data must be copied, because it is valid only during the callback */
+    bool copies_data;
     uint32_t count;
     size_t bytes;
 };
@@ -127,10 +131,10 @@ static bool collect_entry(void *context, uint64_t index, const struct entry *ent
     if (packing != PACK_TAKE) return packing == PACK_SKIP;
     CHECK(collector->count < WIRE_ENTRIES_MAX);
     CHECK(collector->bytes + entry->bytes <= WIRE_BYTES_SOFT + ENTRY_BYTES_MAX);
-    struct entry *taken = &peer->scratch->entries[collector->count++];
-    *taken = *entry;
+    struct entry *copy = &peer->scratch->entries[collector->count++];
+    *copy = *entry;
     if (collector->copies_data && entry->bytes > 0)
-        taken->data = memcpy(peer->entry_data + collector->bytes, entry->data, entry->bytes);
+        copy->data = memcpy(peer->entry_data + collector->bytes, entry->data, entry->bytes);
     collector->bytes += entry->bytes;
     return true;
 }
@@ -184,8 +188,9 @@ struct trace_event *peer_trace(struct peer *peer, enum trace_kind kind)
     return raft_trace(&peer->raft, &peer->update, kind, PEER_NONE);
 }
 
-/* Add an event for the votes and acknowledgments in `messages` that belong to the highest term. The
- * safety checker uses it. No event is necessary if there is no vote and all the data is on disk. */
+/* Add a PROMISED event for the safety checker. It covers the votes and acknowledgments in
+ * `messages` that belong to the highest term. The event is omitted if there is no vote and
+ * everything else is already on disk. */
 static void trace_promises(struct peer *peer, const struct message *messages, uint32_t count)
 {
     uint64_t term = 0, match = 0;
@@ -248,7 +253,7 @@ static bool sum_after_save(struct peer *peer, const struct disk_save *save, stru
     return known;
 }
 
-static void trace_stored(struct peer *peer, const struct disk_save *save, uint64_t took_ns)
+static void trace_stored(struct peer *peer, const struct disk_save *save, uint64_t elapsed_ns)
 {
     struct trace_event *event = peer_trace(peer, TRACE_STORED);
     event->term = peer->disk_term;
@@ -257,18 +262,18 @@ static void trace_stored(struct peer *peer, const struct disk_save *save, uint64
     event->last_index = peer->disk_last_index;
     event->last_term = log_term(&peer->raft.log, peer->disk_last_index);
     event->log_hash = peer->is_disk_sum_known ? peer->disk_sum.hash : 0;
-    event->extra = (uint32_t)MIN_OF(took_ns / 1000, UINT32_MAX);
+    event->extra = (uint32_t)MIN_OF(elapsed_ns / 1000, UINT32_MAX);
 }
 
-static void remember_save(struct peer *peer, const struct disk_save *save, bool hashed,
-                          const struct log_sum *sum)
+static void record_save(struct peer *peer, const struct disk_save *save, bool is_sum_known,
+                        const struct log_sum *sum)
 {
     if (save->has_term_and_vote) {
         peer->disk_term = save->term;
         peer->disk_vote = save->voted_for;
     }
     if (save->first_index != 0) peer->disk_last_index = save->first_index + save->count - 1;
-    peer->is_disk_sum_known = hashed;
+    peer->is_disk_sum_known = is_sum_known;
     peer->disk_sum = *sum;
     peer->disk_writes++;
 }
@@ -302,7 +307,7 @@ static bool write_update(struct peer *peer)
     }
     int error = 0;
     struct log_sum sum;
-    bool hashed = sum_after_save(peer, &save, &sum);
+    bool is_sum_known = sum_after_save(peer, &save, &sum);
     peer_reach_kill_point(peer, KILL_BEFORE_WRITE);
     uint64_t before_ns = peer->disk_ns;
     err_t err = peer->disk.write(peer->disk.write_state, &save, &error);
@@ -316,7 +321,7 @@ static bool write_update(struct peer *peer)
         peer->disk_errno = error;
         return false;
     }
-    remember_save(peer, &save, hashed, &sum);
+    record_save(peer, &save, is_sum_known, &sum);
     trace_stored(peer, &save, peer->disk_ns - before_ns);
     peer_reach_kill_point(peer, KILL_AFTER_WRITE);
     update->save_term_and_vote = false;
@@ -340,7 +345,7 @@ static bool write_if_needed(struct peer *peer, struct input *input)
     input->kind = INPUT_STORED;
     input->index = peer->raft.log.last_index;
     step_core(peer, input);
-    cache_noop(peer); /* a peer without followers becomes leader in this step */
+    cache_noop(peer); /* in a single-peer cluster, the step above makes the peer leader */
     return true;
 }
 
@@ -359,8 +364,9 @@ static void trace_timer(struct peer *peer)
     event->reset_ns = raft->timer_started_ns;
 }
 
-/* Clear the update, but keep unsaved data. A cluster of one peer can have some: the peer becomes
- * leader as soon as its vote is on disk, and then appends an entry. */
+/* Clear the update, but remember what still has to be written to disk. This matters in a
+ * single-peer cluster, where the peer becomes leader as soon as its vote is on disk, and then
+ * appends an entry. */
 static void begin_update(struct peer *peer)
 {
     bool save_term_and_vote = peer->update.save_term_and_vote;
@@ -371,8 +377,8 @@ static void begin_update(struct peer *peer)
     peer->update.save_log_from = from;
 }
 
-/* Trigger the kill point if the commit index differs from *known. No message
- * has announced the new index yet. */
+/* Trigger the kill point AFTER_RAFT_COMMIT if the commit index has moved past *known. At this
+ * point, no message has announced the new index yet. */
 static void reach_commit_kill_point(struct peer *peer, uint64_t *known)
 {
     if (peer->raft.commit_index == *known) return;
@@ -385,11 +391,11 @@ uint64_t peer_turn(struct peer *peer, uint64_t now_ns, uint64_t random)
     struct raft *raft = &peer->raft;
     struct input input = { .now_ns = MAX_OF(now_ns, raft->now_ns), .random = random };
     uint64_t committed = raft->commit_index;
-    bool more = true;
+    bool has_more_work = true;
     if (peer->disk_errno == 0) {
         begin_update(peer);
         peer_snapshots_poll(peer, &input);
-        more = process_packets(peer, &input);
+        has_more_work = process_packets(peer, &input);
         input.kind = INPUT_TICK;
         step_core(peer, &input);
         input.kind = INPUT_FLUSH;
@@ -407,7 +413,7 @@ uint64_t peer_turn(struct peer *peer, uint64_t now_ns, uint64_t random)
     reach_commit_kill_point(peer, &committed);
     peer_reach_kill_point(peer, KILL_BEFORE_SEND);
     for (uint32_t i = 0; i < peer->update.after_write_count; i++)
-        /* U1: the term in the message is on disk */
+        /* the message's term must already be on disk (U1) */
         CHECK(peer->update.after_write[i].term <= peer->disk_term);
     send_messages(peer, peer->update.after_write, &peer->update.after_write_count);
     peer_reach_kill_point(peer, KILL_AFTER_SEND);
@@ -416,9 +422,9 @@ uint64_t peer_turn(struct peer *peer, uint64_t now_ns, uint64_t random)
     peer_snapshots_take(peer);
     log_cache_trim(&peer->log_cache, MIN_OF(raft->last_applied, raft->durable_index),
                    peer->config.cache_bytes);
-    more |= readable && raft->commit_index > raft->last_applied;
-    more |= peer_has_unsaved_state(peer);
-    if (more) return 0;
+    has_more_work |= readable && raft->commit_index > raft->last_applied;
+    has_more_work |= peer_has_unsaved_state(peer);
+    if (has_more_work) return 0;
     uint64_t due_ns = raft_deadline(raft);
     if (peer->snapshot_retry_ns != 0 && !raft->incoming_snapshot.storing)
         due_ns = MIN_OF(due_ns, peer->snapshot_retry_ns);
@@ -436,10 +442,10 @@ static bool load_term(void *context, uint64_t index, const struct entry *entry)
 }
 
 /* Read all entries once, because the core needs their terms. */
-static err_t load_terms(struct peer *peer, const struct restart_state *found)
+static err_t load_terms(struct peer *peer, const struct restart_state *restored)
 {
-    if (found->last_index < found->first_index) return ERR_OK;
-    return peer->disk.read(peer->disk.state, found->first_index, found->last_index, load_term,
+    if (restored->last_index < restored->first_index) return ERR_OK;
+    return peer->disk.read(peer->disk.state, restored->first_index, restored->last_index, load_term,
                            peer);
 }
 
@@ -454,12 +460,13 @@ static void trace_started(struct peer *peer)
     event->extra = (uint32_t)MIN_OF(log->first_index - 1, UINT32_MAX);
 }
 
-/* Add events for the newest terms in the log. */
+/* Add a LOADED event for each of the newest terms in the log. */
 static void trace_loaded(struct peer *peer)
 {
-    enum { NEWEST = 48 };
+    enum { LOADED_RUNS_MAX = 48 };
     const struct log *log = &peer->raft.log;
-    for (uint32_t i = log->count > NEWEST ? log->count - NEWEST : 0; i < log->count; i++) {
+    for (uint32_t i = log->count > LOADED_RUNS_MAX ? log->count - LOADED_RUNS_MAX : 0;
+         i < log->count; i++) {
         uint64_t first = log->runs[i].first_index;
         uint64_t last = i + 1 < log->count ? log->runs[i + 1].first_index - 1 : log->last_index;
         if (last < first || first == 0) continue;
@@ -472,12 +479,13 @@ static void trace_loaded(struct peer *peer)
 
 static void allocate_buffers(struct peer *peer)
 {
-    uint32_t capacity = 2 * RUNS_SPARE;
+    uint32_t capacity = 2 * SPARE_RUNS;
     struct term_run *runs = xmalloc(capacity * sizeof(*runs));
     peer->scratch = xmalloc(sizeof(*peer->scratch));
     peer->entry_data = xmalloc(WIRE_BYTES_SOFT + ENTRY_BYTES_MAX);
-    peer->pending_replies.capacity = PENDING_FIRST;
-    peer->pending_replies.slots = xcalloc(PENDING_FIRST, sizeof(*peer->pending_replies.slots));
+    peer->pending_replies.capacity = PENDING_INITIAL_CAPACITY;
+    peer->pending_replies.slots =
+        xcalloc(PENDING_INITIAL_CAPACITY, sizeof(*peer->pending_replies.slots));
     peer->kv = kv_new(peer->config.snapshots.state != NULL ? &peer->config.snapshots : NULL);
     log_init(&peer->raft.log, runs, capacity);
 }
@@ -492,10 +500,10 @@ err_t peer_open(struct peer *peer, const struct peer_config *config, const struc
     peer->disk = *disk;
     peer->net = *net;
     const struct snapshots *snapshots = &peer->config.snapshots;
-    struct restart_state found;
+    struct restart_state restored;
     err_t err = ERR_OK;
     if (snapshots->state != NULL) err = snapshots->load(snapshots->state, &peer->snapshot);
-    if (err == ERR_OK) err = disk->load(disk->state, &peer->snapshot, &found);
+    if (err == ERR_OK) err = disk->load(disk->state, &peer->snapshot, &restored);
     if (err != ERR_OK) {
         peer_close(peer);
         return err;
@@ -505,17 +513,17 @@ err_t peer_open(struct peer *peer, const struct peer_config *config, const struc
     log_reset(&peer->raft.log, peer->snapshot.last);
     peer->snapshot_sum.hash = peer->snapshot.hash;
     peer->disk_sum = peer->applied_sum = peer->snapshot_sum;
-    err = load_terms(peer, &found);
+    err = load_terms(peer, &restored);
     if (err != ERR_OK) {
         peer_close(peer);
         return err;
     }
     struct log log = peer->raft.log;
-    raft_init(&peer->raft, &config->raft, found.term, found.voted_for, &log, now_ns, random);
-    CHECK(log.last_index == found.last_index);
+    raft_init(&peer->raft, &config->raft, restored.term, restored.voted_for, &log, now_ns, random);
+    CHECK(log.last_index == restored.last_index);
     log_cache_init(&peer->log_cache, log.last_index);
-    peer->disk_term = found.term;
-    peer->disk_vote = found.voted_for;
+    peer->disk_term = restored.term;
+    peer->disk_vote = restored.voted_for;
     peer->disk_last_index = log.last_index;
     peer->is_disk_sum_known = true;
     trace_started(peer);
@@ -528,7 +536,8 @@ void peer_close(struct peer *peer)
 {
     if (peer->log_cache.slots != NULL) log_cache_free(&peer->log_cache);
     if (peer->disk.close != NULL) peer->disk.close(peer->disk.state);
-    /* close the snapshots before kv_free(), which frees the changes that are being written */
+    /* close the snapshots first, because their thread may still be reading changes that kv_free()
+     * frees */
     if (peer->config.snapshots.state != NULL)
         peer->config.snapshots.close(peer->config.snapshots.state);
     kv_free(peer->kv);

@@ -40,10 +40,11 @@ struct pending_replies { /* the reply for entry `index` is in slots[index & (cap
 };
 
 struct peer;
+/* Whether to add an entry to a frame, end the frame, or skip the entry (only a bug does that). */
 enum packing { PACK_TAKE, PACK_STOP, PACK_SKIP };
 
-/* Decisions of the event loop that some implementations got wrong. Those of the core are in struct
- * rules. The correct functions are in node/turn_rules.c. */
+/* Decisions in the event loop that some Raft implementations got wrong. node/turn_rules.c has the
+ * correct versions. For decisions in the core, see struct rules. */
 struct turn_rules {
     /* decide whether to add `next` to a frame that has `count` entries with `bytes` bytes */
     enum packing (*pack)(uint32_t count, size_t bytes, const struct entry *next);
@@ -58,7 +59,7 @@ struct peer_config {
     struct raft_config raft;
     const struct turn_rules *turn_rules; /* NULL selects turn_rules_raft */
     uint64_t retry_ns;                   /* delay before a failed disk write or read is repeated */
-    /* memory for durable and applied entries, which slow followers may need, or 0 for 4 MiB */
+    /* size of the cache for applied entries, which slow followers may need; 0 selects 4 MiB */
     uint64_t cache_bytes;
     /* The storage for snapshots. If `snapshots.state` is NULL, the log is never compacted. */
     struct snapshots snapshots;
@@ -81,27 +82,29 @@ struct peer {
     struct update update;
     struct log_cache log_cache;
     struct kv *kv;
-    /* the state on the peer's disk */
-    uint64_t disk_term, disk_last_index; /* current term, and last index of the log, on disk */
+    /* the term, vote and log that are known to be on disk */
+    uint64_t disk_term, disk_last_index; /* the term and the last log index on disk */
     uint32_t disk_vote;
     struct log_sum disk_sum;
     /* false if the sum is unknown, because deleted entries could not be read */
     bool is_disk_sum_known;
-    struct log_sum applied_sum; /* the applied entries */
+    struct log_sum applied_sum; /* log_sum of the applied entries */
     /* errno value of the last disk write, or 0 if it succeeded (U3) */
     int disk_errno;
-    uint64_t failed_ns;            /* time at which disk writes began to fail */
-    uint64_t retry_at_ns;          /* time at which the failed write is repeated */
-    uint64_t disk_writes, disk_ns; /* the host updates disk_ns */
+    uint64_t failed_ns;   /* time at which disk writes began to fail */
+    uint64_t retry_at_ns; /* time at which the failed write is repeated */
+    /* number and total duration of disk writes; the host updates disk_ns */
+    uint64_t disk_writes, disk_ns;
     uint64_t proposals, answers;
     uint64_t timer_traced_ns; /* the election deadline in the last TIMER_RESET event */
     struct pending_replies pending_replies;
-    /* the state of snapshots (node/peer_snapshots.c) */
-    struct snapshot_id snapshot;     /* the current snapshot */
-    struct log_sum snapshot_sum;     /* sum of the entries in the snapshot */
-    uint64_t kept_bytes;             /* size of the log entries that the snapshot also contains */
-    bool snapshot_writing;           /* true while the next snapshot is being written */
-    struct snapshot_changes changes; /* the changes that the next snapshot contains */
+    /* ---- snapshots (node/peer_snapshots.c) ---- */
+    struct snapshot_id snapshot; /* the current snapshot */
+    struct log_sum snapshot_sum; /* log_sum of the entries in the current snapshot */
+    /* size of the entries that are still in the log although the snapshot contains them */
+    uint64_t kept_bytes;
+    bool snapshot_writing;              /* true while the next snapshot is being written */
+    struct snapshot_changes changes;    /* the changes that the next snapshot contains */
     struct snapshot_id snapshot_failed; /* position of a snapshot that must be written again */
     /* time at which to write that snapshot again, or 0 if there was no error */
     uint64_t snapshot_retry_ns;
@@ -111,7 +114,7 @@ struct peer {
         uint64_t last_index;    /* last entry that the snapshot includes, or 0 if there is none */
         uint64_t chunk_ns;      /* time at which the last chunk was sent */
     } sending[PEER_MAX + 1];
-    /* how much of the leader's snapshot had arrived at the last trace event, in tenths */
+    /* progress of the incoming snapshot at the last trace event, in tenths */
     uint64_t received_tenths;
     bool snapshot_wanted;    /* true if a user has requested a snapshot as soon as possible */
     bool snapshot_requested; /* true if snapshot_client is waiting for the snapshot */
@@ -122,8 +125,7 @@ struct peer {
 };
 
 /* Read the peer's state from disk and start as a follower. Entries are applied later, when the
- * commit index is known. Call peer_close to free the memory. If there is an error, everything is
- * closed already. */
+ * commit index is known. Call peer_close() when done. On error, there is no need to call it. */
 err_t peer_open(struct peer *peer, const struct peer_config *config, const struct disk *disk,
                 const struct net *net, uint64_t now_ns, uint64_t random);
 /* Run one turn at the peer's time `now_ns`. Return the latest time for the next turn, or 0 if there

@@ -9,8 +9,8 @@
 void peer_config_from_preset(const struct preset *preset, uint32_t peers,
                              struct peer_config *config);
 
-/* Make a peer take a snapshot after `bytes` bytes of log entries; 0 selects the default. It keeps
- * up to half of them in memory for slow followers. */
+/* Make a peer take a snapshot after `bytes` bytes of log entries; 0 selects the default. The peer
+ * keeps up to half that amount in memory for slow followers. */
 void peer_config_set_log_limit(struct peer_config *config, uint64_t bytes);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include "node/peer.h"
 
-/* node/peer.c */
+/* ---- defined in node/peer.c ---- */
 /* Report that the peer has reached a point at which `kill` can kill it. */
 void peer_reach_kill_point(struct peer *peer, enum kill_point point);
 /* Add a trace event to the update. */
@@ -15,8 +15,8 @@ struct trace_event *peer_trace(struct peer *peer, enum trace_kind kind);
 uint32_t peer_read_entries(struct peer *peer, uint64_t first, uint64_t last,
                            const struct entry **entries);
 
-/* node/peer_snapshots.c: the part of a turn that takes, sends and receives snapshots */
-/* Process the results of background work. */
+/* ---- defined in node/peer_snapshots.c ---- */
+/* Process the results of finished snapshot jobs. */
 void peer_snapshots_poll(struct peer *peer, const struct input *input);
 /* Store the chunk that the core has accepted. */
 void peer_snapshots_receive(struct peer *peer, const struct packet *packet);
@@ -27,7 +27,7 @@ void peer_snapshots_take(struct peer *peer);
 /* Handle a user's request to compact this peer's log. */
 void peer_snapshots_request(struct peer *peer, const struct packet *packet);
 
-/* node/client_requests.c: the part of a turn that serves clients */
+/* ---- defined in node/client_requests.c ---- */
 void client_requests_receive(struct peer *peer, const struct packet *packet,
                              const struct input *input);
 /* Return a reply to a client's request. The caller adds the result. */

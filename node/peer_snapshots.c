@@ -3,9 +3,11 @@
 #include "node/core/rules.h"
 #include "node/peer_internal.h"
 
-/* A snapshot is a copy of the whole state, so a large state is copied less often. */
-static const uint64_t LOG_BYTES = 64u << 20;
-enum { LOGS_PER_STATE = 2 };
+/* By default, a snapshot is due after SNAPSHOT_THRESHOLD_BYTES of new entries. Each snapshot copies
+ * the whole state, so the new entries must also amount to 1 / STATE_TO_LOG_RATIO of the last
+ * snapshot's size. */
+static const uint64_t SNAPSHOT_THRESHOLD_BYTES = 64u << 20;
+enum { STATE_TO_LOG_RATIO = 2 };
 
 /* ---- take ---- */
 
@@ -18,20 +20,20 @@ struct position {
 static void write_snapshot(struct peer *peer, const struct snapshot_id *id)
 {
     const struct snapshots *snapshots = &peer->config.snapshots;
-    CHECK(peer->snapshot_writing); /* the changes are frozen */
+    CHECK(peer->snapshot_writing); /* the changes must already be frozen */
     CHECK(!peer->raft.incoming_snapshot.storing);
     snapshots->write(snapshots->state, id, &peer->changes);
 }
 
 /* Start to write everything that has changed since the last snapshot. */
-static void begin_snapshot(struct peer *peer, const struct position *at)
+static void begin_snapshot(struct peer *peer, const struct position *position)
 {
     CHECK(!peer->snapshot_writing);
-    CHECK(at->last.index <= peer->raft.last_applied);
+    CHECK(position->last.index <= peer->raft.last_applied);
     kv_freeze(peer->kv, &peer->changes);
     peer->snapshot_writing = true;
-    peer->writing_sum = at->sum;
-    write_snapshot(peer, &(struct snapshot_id){ at->last, at->sum.hash });
+    peer->writing_sum = position->sum;
+    write_snapshot(peer, &(struct snapshot_id){ position->last, position->sum.hash });
     peer_reach_kill_point(peer, KILL_DURING_SNAPSHOT);
 }
 
@@ -47,7 +49,7 @@ static struct position applied_position(const struct peer *peer)
     return (struct position){ { log_term(&peer->raft.log, index), index }, peer->applied_sum };
 }
 
-/* Return true if the entries since the last snapshot have reached the limit. */
+/* Return true if enough entries have been applied since the last snapshot to take a new one. */
 static bool is_snapshot_due(const struct peer *peer)
 {
     const struct snapshots *snapshots = &peer->config.snapshots;
@@ -55,7 +57,8 @@ static bool is_snapshot_due(const struct peer *peer)
     uint64_t applied = peer->applied_sum.bytes;
     uint64_t bytes = applied - MIN_OF(peer->snapshot_sum.bytes, applied);
     if (peer->config.snapshot_bytes != 0) return bytes >= peer->config.snapshot_bytes;
-    return bytes >= LOG_BYTES && bytes >= snapshots->size(snapshots->state) / LOGS_PER_STATE;
+    return bytes >= SNAPSHOT_THRESHOLD_BYTES &&
+           bytes >= snapshots->size(snapshots->state) / STATE_TO_LOG_RATIO;
 }
 
 void peer_snapshots_take(struct peer *peer)
@@ -67,14 +70,16 @@ void peer_snapshots_take(struct peer *peer)
     }
     if (peer->snapshot_writing) return;
     if (!peer->snapshot_wanted && !is_snapshot_due(peer)) return;
-    if (peer->raft.last_applied == peer->snapshot.last.index) return; /* no new entries */
+    /* nothing has been applied since the last snapshot */
+    if (peer->raft.last_applied == peer->snapshot.last.index) return;
     struct position applied = applied_position(peer);
     peer->compact_fully = peer->snapshot_wanted;
     peer->snapshot_wanted = false;
     begin_snapshot(peer, &applied);
 }
 
-/* Delete the entries that the core has dropped. The current snapshot must contain them. */
+/* Let the disk reuse the space of the entries that the core has compacted. The current snapshot
+ * must contain them. */
 static void release_entries(struct peer *peer)
 {
     uint64_t index = peer->raft.log.first_index - 1;
@@ -82,10 +87,10 @@ static void release_entries(struct peer *peer)
     peer->disk.release(peer->disk.state, index);
 }
 
-/* Return the last entry that is in every snapshot that this peer is sending. The followers need the
- * entries after it when they have installed their snapshots. Ignore followers that have stopped
- * answering. */
-static uint64_t last_unneeded_index(const struct peer *peer)
+/* Return the highest index that can be compacted without disrupting a snapshot transfer. After a
+ * follower has installed its snapshot, it needs all later entries. Followers that have stopped
+ * answering are ignored. */
+static uint64_t compaction_limit(const struct peer *peer)
 {
     uint64_t index = UINT64_MAX;
     for (uint32_t id = 1; id <= peer->config.raft.peers; id++) {
@@ -103,7 +108,7 @@ static void compact_log(struct peer *peer, const struct input *input)
     struct input compaction = *input;
     uint64_t cached = peer->log_cache.first_index - 1;
     compaction.kind = INPUT_COMPACT;
-    compaction.index = MIN_OF(peer->snapshot.last.index, last_unneeded_index(peer));
+    compaction.index = MIN_OF(peer->snapshot.last.index, compaction_limit(peer));
     if (!peer->compact_fully) compaction.index = MIN_OF(compaction.index, cached);
     peer->compact_fully = false;
     raft_step(&peer->raft, &compaction, &peer->update);
@@ -160,21 +165,20 @@ static void on_snapshot_written(struct peer *peer, const struct snapshot_result 
 
 /* ---- take on request ---- */
 
-/* Take a snapshot that contains a test program's own data and includes the entries up to `index`.
- * This is possible only if the key-value store is empty, because its state is then the same at
- * every index. */
+/* Start a snapshot up to `index` that contains a test program's own data. The key-value store must
+ * be empty, because only then is its current state also valid for an earlier index. */
 static enum reply_status begin_snapshot_with_data(struct peer *peer, uint64_t index,
                                                   const struct packet *packet)
 {
-    struct position at = applied_position(peer);
+    struct position position = applied_position(peer);
     if (peer->snapshot_writing || is_installing(peer)) return REPLY_BUSY;
     if (index > peer->raft.last_applied || kv_key_count(peer->kv) > 0) return REPLY_BAD;
-    at.last = (struct entry_id){ log_term(&peer->raft.log, index), index };
-    if (!log_sum_subtract(&at.sum, &peer->disk, index + 1, peer->raft.last_applied))
+    position.last = (struct entry_id){ log_term(&peer->raft.log, index), index };
+    if (!log_sum_subtract(&position.sum, &peer->disk, index + 1, peer->raft.last_applied))
         return REPLY_BUSY;
     kv_set_data(peer->kv, packet->body, packet->frame.body_bytes);
     peer->compact_fully = true;
-    begin_snapshot(peer, &at);
+    begin_snapshot(peer, &position);
     return REPLY_OK;
 }
 
@@ -182,7 +186,7 @@ void peer_snapshots_request(struct peer *peer, const struct packet *packet)
 {
     struct pending_reply client = { .request = packet->frame.client.request,
                                     .client = packet->frame.from };
-    /* index 0 stands for everything that has been applied */
+    /* index 0 requests a snapshot of everything that has been applied */
     uint64_t index = packet->frame.client.index;
     enum reply_status status = peer->config.snapshots.state == NULL ? REPLY_BAD : REPLY_OK;
     if (status == REPLY_OK && index > peer->snapshot.last.index) {
@@ -260,8 +264,7 @@ void peer_snapshots_receive(struct peer *peer, const struct packet *packet)
     event->percent = tenths * 10;
 }
 
-/* If this peer could not write an older snapshot, don't try again: the new one contains the same
- * changes. */
+/* Cancel the retry of a failed snapshot if the newly installed snapshot supersedes it. */
 static void drop_failed_snapshot(struct peer *peer)
 {
     if (peer->snapshot_retry_ns == 0) return;
@@ -273,8 +276,8 @@ static void drop_failed_snapshot(struct peer *peer)
     peer->snapshot_requested = false;
 }
 
-/* The leader's snapshot is now the current one. If it is newer than what this peer has applied,
- * continue from there. Otherwise, keep the changes in memory, which are newer. */
+/* Switch to the leader's snapshot. If it is ahead of the applied entries, reload the state machine
+ * from it. Otherwise, keep the changes in memory, because they are newer. */
 static void on_snapshot_installed(struct peer *peer, const struct snapshot_result *result,
                                   const struct input *input)
 {

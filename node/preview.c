@@ -4,7 +4,7 @@
 
 #include "node/entry_text.h"
 
-enum { LOAD_BYTES = 1 << 20 }; /* maximum size of the entries to read at the start */
+enum { LOAD_BYTES = 1 << 20 }; /* maximum size of the entries to read at startup */
 
 static void add_entry(struct preview_page *page, uint64_t index, const struct entry *entry)
 {
@@ -14,16 +14,16 @@ static void add_entry(struct preview_page *page, uint64_t index, const struct en
     entry_text(entry, slot->text, sizeof(slot->text));
 }
 
-struct loading {
+struct entry_loader {
     struct preview_page *page;
     uint64_t bytes;
 };
 
 static bool load_entry(void *context, uint64_t index, const struct entry *entry)
 {
-    struct loading *loading = context;
-    add_entry(loading->page, index, entry);
-    loading->bytes += entry->bytes;
+    struct entry_loader *loader = context;
+    add_entry(loader->page, index, entry);
+    loader->bytes += entry->bytes;
     return true;
 }
 
@@ -32,11 +32,11 @@ void preview_open(struct previewer *previewer, const struct peer *peer)
 {
     const struct disk *disk = &peer->disk;
     const struct log *log = &peer->raft.log;
-    struct loading loading = { .page = &previewer->page };
-    for (uint64_t i = 0; i < PREVIEW_ENTRIES && loading.bytes < LOAD_BYTES; i++) {
+    struct entry_loader loader = { .page = &previewer->page };
+    for (uint64_t i = 0; i < PREVIEW_ENTRIES && loader.bytes < LOAD_BYTES; i++) {
         uint64_t index = log->last_index - i;
         if (index < log->first_index || index == 0) return;
-        if (disk->read(disk->state, index, index, load_entry, &loading) != ERR_OK) return;
+        if (disk->read(disk->state, index, index, load_entry, &loader) != ERR_OK) return;
     }
 }
 
@@ -50,25 +50,25 @@ static void add_cached_entries(struct preview_page *page, const struct log_cache
     }
 }
 
-struct taking {
+struct item_collector {
     struct preview_page *page;
     uint32_t items;
 };
 
 static bool add_item(void *context, const struct kv_item *item)
 {
-    struct taking *taking = context;
-    struct preview_item *to = &taking->page->items[taking->items++];
+    struct item_collector *collector = context;
+    struct preview_item *to = &collector->page->items[collector->items++];
     kv_item_text(item, to->text, sizeof(to->text));
-    return taking->items < PREVIEW_ITEMS;
+    return collector->items < PREVIEW_ITEMS;
 }
 
 static void add_items(struct preview_page *page, const struct kv *kv)
 {
-    struct taking taking = { .page = page };
+    struct item_collector collector = { .page = page };
     page->keys = kv_key_count(kv);
-    kv_list_newest(kv, add_item, &taking);
-    while (taking.items < PREVIEW_ITEMS) page->items[taking.items++].text[0] = '\0';
+    kv_list_newest(kv, add_item, &collector);
+    while (collector.items < PREVIEW_ITEMS) page->items[collector.items++].text[0] = '\0';
 }
 
 uint64_t preview_publish(struct previewer *previewer, const struct peer *peer, struct latch *latch,

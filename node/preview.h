@@ -15,15 +15,18 @@
 #include "shm/preview_page.h"
 
 #define PREVIEW_NS (50 * NS_PER_MS) /* the dashboard reads the page at this interval */
-/* After a quiet period, this many more changes are published at once. Otherwise, the recording of a
- * failed run would lack its last commands. */
+/* After a quiet period, this many extra updates can be published without delay. Without this burst,
+ * the recording of a failed run would lack its last commands. */
 #define PREVIEW_BURST 15
 
 struct previewer {
     struct preview_page page;
-    struct entry_id last; /* end of the log and last applied index when the page was last written */
+    /* the end of the log when the page was last written; `applied` is the last applied index at
+     * that time */
+    struct entry_id last;
     uint64_t applied;
-    uint64_t used_ns; /* real time up to which earlier writes have used the allowed rate */
+    /* state of the rate limiter: a real time that advances by PREVIEW_NS with each write */
+    uint64_t used_ns;
 };
 
 /* Read the newest entries from disk. `previewer` must be all zero, and `peer` must be open. */

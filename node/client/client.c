@@ -15,17 +15,19 @@ static const uint64_t STOPPED_CLOCK_NS = NS_PER_S;
 
 struct slot {
     bool is_used, is_command;
-    bool send_once;      /* see CL6 */
+    /* true for a write that must not be repeated, because a user's node could apply it twice
+     * (CL6) */
+    bool send_once;
     uint32_t only_peer;  /* the only peer that may receive the operation, or 0 for any peer */
     uint32_t generation; /* changes each time the slot is used, so that late replies do not match */
     uint32_t next_free;
-    /* number of times the command was sent to a peer that may have appended it to its log (CL2) */
+    /* number of sends that may have added the command to a leader's log (CL2) */
     uint32_t uncertain_sends;
     peer_set awaited;    /* peers to which the command was sent, and which may still answer (CL3) */
     peer_set tried;      /* peers to which the command was sent in this round (CL4) */
     uint32_t last_reply; /* status of the last rejection (enum reply_status) */
     uint64_t sequence;
-    uint64_t begun_ns, retry_at_ns, give_up_ns;
+    uint64_t started_ns, retry_at_ns, give_up_ns;
     void *tag;
     uint8_t *bytes;
     uint32_t length, capacity;
@@ -80,8 +82,8 @@ static uint64_t request_number(const struct client *client, const struct slot *s
     return (uint64_t)slot->generation << 32 | (uint64_t)(slot - client->slots);
 }
 
-/* Replies to an earlier client of this endpoint may still arrive. They must not match this client's
- * requests, so the first generation is a hash of the session. */
+/* Return the first generation of a slot. It is a hash of the session ID, so that late replies to an
+ * earlier client of this endpoint do not match this client's requests. */
 static uint32_t first_generation(const struct client *client)
 {
     uint32_t hash = (uint32_t)((client->config.session * 0x9e3779b97f4a7c15ull) >> 32);
@@ -153,11 +155,13 @@ static void send_to(struct client *client, struct slot *slot, uint32_t peer, enu
         .frame = { .kind = (uint8_t)kind,
                    .from = (uint8_t)client->config.self,
                    .to = (uint8_t)peer,
-                   .term = 1, /* Raft messages need a term, and term 1 cannot depose a leader */
+                   /* every Raft message needs a term, and term 1 is too low to depose a leader */
+                   .term = 1,
                    .body_bytes = slot->length },
         .body = slot->bytes,
     };
-    /* A request that Raft itself defines, such as timeout-now, has no number and gets no reply. */
+    /* Messages that belong to Raft itself, such as timeout-now, have no request number and get no
+     * reply. */
     if (!message_is_raft(kind)) {
         packet.frame.client.request = request_number(client, slot);
         packet.frame.client.index = index;
@@ -171,9 +175,10 @@ static void send_command(struct client *client, struct slot *slot, uint32_t peer
 {
     CHECK(slot->is_command);
     CHECK(!peer_in(slot->awaited, peer)); /* no reply from this peer is pending (CL3) */
-    /* the operation may go to this peer (CL5) */
+    /* an operation for one particular peer must not go to another (CL5) */
     CHECK(slot->only_peer == 0 || slot->only_peer == peer);
-    CHECK(!slot->send_once || slot->uncertain_sends == 0); /* no unsafe retry of a write (CL6) */
+    /* never repeat a write that may have taken effect (CL6) */
+    CHECK(!slot->send_once || slot->uncertain_sends == 0);
     slot->tried |= peer_bit(peer);
     slot->awaited |= peer_bit(peer);
     slot->uncertain_sends++;
@@ -206,9 +211,9 @@ static void send_to_only_peer(struct client *client, struct slot *slot, uint64_t
     else slot->retry_at_ns = now_ns + wait_ns;
 }
 
-/* Send the command to the next peer (CL4), but skip peers that may still answer (CL3). Followers
- * answer at once. So if a peer does not answer, try the others quickly, then wait before the next
- * round. */
+/* Send the command to the next peer (CL4), skipping peers that may still answer (CL3). A follower
+ * normally rejects a command at once. So if one peer is silent, try the others in quick succession,
+ * and then wait before the next round. */
 static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t now_ns)
 {
     if (slot->only_peer != 0) {
@@ -259,7 +264,7 @@ bool client_submit(struct client *client, const struct client_request *request, 
         client->config.has_user_nodes && !client->config.can_repeat && numbered.op != OPERATION_GET;
     slot->only_peer = request->peer;
     slot->sequence = numbered.sequence;
-    slot->begun_ns = now_ns;
+    slot->started_ns = now_ns;
     slot->give_up_ns = request->give_up_ns;
     slot->tag = request->tag;
     send_to_next_peer(client, slot, now_ns);
@@ -300,24 +305,25 @@ void client_allow_repeats(struct client *client)
 
 /* ---- replies ---- */
 
-static bool is_answer(uint32_t status)
+static bool is_final_reply(uint32_t status)
 {
     return status != REPLY_NOT_LEADER && status != REPLY_LEADERSHIP_LOST && status != REPLY_BUSY;
 }
 
 /* Return the leader that a rejection names, or 0. */
-static uint32_t named_leader(const struct client *client, const struct frame *frame)
+static uint32_t leader_hint(const struct client *client, const struct frame *frame)
 {
     uint32_t leader = frame->client.leader;
     return leader <= client->config.peers && leader != frame->from ? leader : 0;
 }
 
-/* After a rejection, send the command to the leader that it names, or to the next peer after a
- * pause. Return true if no other peer may receive the command (CL5). */
+/* Handle a rejection: send the command to the leader that the reply names, or to the next peer
+ * after a pause. Return true if the operation has failed, because no other peer may receive it
+ * (CL5). */
 static bool handle_rejection(struct client *client, struct slot *slot, const struct frame *frame,
                              uint64_t now_ns)
 {
-    uint32_t leader = named_leader(client, frame);
+    uint32_t leader = leader_hint(client, frame);
     bool was_tried = peer_in(slot->tried | slot->awaited, leader);
     slot->last_reply = frame->client.status;
     slot->awaited &= ~peer_bit(frame->from);
@@ -335,7 +341,7 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
 static void finish_operation(struct client *client, struct slot *slot, struct client_result *result)
 {
     const struct frame *frame = &client->packet.frame;
-    bool is_rejected = slot->is_command && !is_answer(frame->client.status);
+    bool is_rejected = slot->is_command && !is_final_reply(frame->client.status);
     *result = (struct client_result){ .tag = slot->tag,
                                       .reply = frame->client.status,
                                       .sequence = slot->sequence,
@@ -360,7 +366,7 @@ static bool poll_replies(struct client *client, uint64_t now_ns, struct client_r
         struct slot *slot = &client->slots[index];
         /* ignore replies to operations that have already completed */
         if (!slot->is_used || slot->generation != frame->client.request >> 32) continue;
-        if (slot->is_command && !is_answer(frame->client.status) &&
+        if (slot->is_command && !is_final_reply(frame->client.status) &&
             !handle_rejection(client, slot, frame, now_ns)) {
             update_deadline(client, slot);
             continue;
@@ -381,16 +387,17 @@ void client_clock_moved(struct client *client, uint64_t clock_moved_ns)
 static bool is_clock_stopped(const struct client *client, const struct slot *slot, uint64_t now_ns)
 {
     return client->clock_moved_ns != TIME_NEVER && slot->is_command &&
-           now_ns >= MAX_OF(slot->begun_ns, client->clock_moved_ns) + STOPPED_CLOCK_NS;
+           now_ns >= MAX_OF(slot->started_ns, client->clock_moved_ns) + STOPPED_CLOCK_NS;
 }
 
-/* Return true if a command may have been executed, but no peer will answer it any more (CL6). */
+/* Return true if a command may have been executed, but can no longer be answered or repeated
+ * (CL6). */
 static bool is_lost(const struct slot *slot)
 {
     return slot->send_once && slot->uncertain_sends > 0 && slot->awaited == 0;
 }
 
-/* Give up or repeat an operation if necessary. Return true if the operation was given up; *result
+/* Retry or abandon an operation whose deadline has passed. Return true if it was abandoned; *result
  * then describes it. */
 static bool check_slot(struct client *client, struct slot *slot, uint64_t now_ns,
                        struct client_result *result)

@@ -35,7 +35,7 @@ struct client_result {
     uint32_t reply; /* status of the reply (enum reply_status); for FAIL, the reason */
     /* number of the command in the client's session; 0 for requests sent by client_send_query() */
     uint64_t sequence;
-    /* true if no leader answered in time, or if the only peer to ask follows a different leader */
+    /* true if no leader answered in time, or if the requested peer follows a different leader */
     bool unanswered;
     bool is_clock_stopped; /* true if the client gave up because the cluster clock is stopped */
     /* the reply; NULL if the operation timed out. Valid until the next client_poll */
@@ -45,7 +45,7 @@ struct client_result {
 struct client;
 struct client_config {
     struct net net;
-    uint32_t self; /* endpoint */
+    uint32_t self; /* the client's own endpoint */
     uint32_t peers;
     /* the client's ID, higher than those of all clients that have used this cluster's data */
     uint64_t session;
@@ -60,7 +60,7 @@ void client_close(struct client *client);
 struct client_request {
     /* the command; client_submit() sets its session and sequence number */
     const struct kv_command *command;
-    uint32_t peer;       /* the only peer to ask, or 0 to find the leader */
+    uint32_t peer;       /* the peer that must receive the command, or 0 to send it to the leader */
     uint64_t give_up_ns; /* time at which the operation times out */
     void *tag;
 };
@@ -68,9 +68,9 @@ struct client_request {
  * try again. */
 bool client_submit(struct client *client, const struct client_request *request, uint64_t now_ns);
 
-/* Send new commands to `leader` first. Without this call, the client first tries the last leader
- * that it knows. If that leader was deposed, it would append the command, but could not commit
- * it. */
+/* Send new commands to `leader` first. Otherwise, the client first tries the last leader that it
+ * knows of, which may have been deposed. A deposed leader would append the command, but could never
+ * commit it. */
 void client_set_leader(struct client *client, uint32_t leader);
 
 struct client_query { /* a request that is not a command, such as `start` or `applied` */
@@ -91,8 +91,8 @@ bool client_send_query(struct client *client, const struct client_query *query);
 /* Call this if messages to or from `peer` may have been lost, or if the peer has restarted.
  * Operations that it has not answered can then be sent to it again (CL3). */
 void client_messages_lost(struct client *client, uint32_t peer);
-/* Set can_repeat. Call this when the user's nodes have reported that they recognize repeated
- * commands. */
+/* Allow the client to resend writes. Call this once the user's nodes have reported that they
+ * recognize repeated commands. */
 void client_allow_repeats(struct client *client);
 /* Report that the cluster clock last advanced at `moved_ns`. If the clock stays stopped for a
  * second, the client gives up on all waiting commands. Call this only if the client's own clock is

@@ -2,13 +2,14 @@
  * decide which entries are committed: `leader_commit_index` and `follower_commit_index`. */
 #include "node/core/internal.h"
 
-void set_commit_index(struct raft *raft, struct update *update, uint64_t index, enum trace_kind how)
+void set_commit_index(struct raft *raft, struct update *update, uint64_t index,
+                      enum trace_kind event_kind)
 {
     if (index == raft->commit_index) return;
     raft->commit_index = index;
-    struct trace_event *event = raft_trace(raft, update, how, raft->leader);
+    struct trace_event *event = raft_trace(raft, update, event_kind, raft->leader);
     event->index = index;
-    if (how != TRACE_COMMITTED) return;
+    if (event_kind != TRACE_COMMITTED) return;
     event->holders = raft->durable_index >= index ? peer_bit(raft->config.self) : 0;
     event->index_term = log_term(&raft->log, index);
     event->peers = raft->config.peers;

@@ -1,7 +1,7 @@
 /* node/core/election.c - decides which candidate gets a vote, and counts votes [R §5.2, §5.4.1]. */
 #include "node/core/internal.h"
 
-/* [R Fig.2 RequestVote 1, 2] */
+/* Decide whether to grant a vote [R Fig.2 RequestVote 1, 2]. */
 enum vote_decision decide_vote(const struct raft *raft, const struct message *request)
 {
     if (request->term < raft->current_term) return VOTE_REJECT_TERM;
@@ -57,7 +57,7 @@ void on_vote_request(struct raft *raft, const struct message *request, struct up
  * a majority, without waiting for more replies. */
 void count_vote(struct raft *raft, uint32_t from, struct update *update)
 {
-    if (peer_in(raft->votes, from)) return; /* ignore duplicates */
+    if (peer_in(raft->votes, from)) return; /* ignore a duplicate vote */
     raft->votes |= peer_bit(from);
     struct trace_event *event = raft_trace(raft, update, TRACE_VOTE_COUNTED, from);
     event->votes = peer_count(raft->votes);

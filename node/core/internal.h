@@ -5,8 +5,8 @@
 #include "base/rng.h"
 #include "node/core/rules.h"
 
-/* only the following three functions of raft.c change the role or the term */
-void become_follower(struct raft *raft, struct update *update, uint64_t term, uint32_t because_of);
+/* These three functions, defined in raft.c, are the only ones that change the role or the term. */
+void become_follower(struct raft *raft, struct update *update, uint64_t term, uint32_t caused_by);
 void become_candidate(struct raft *raft, struct update *update, uint64_t waited_ns);
 void become_leader(struct raft *raft, struct update *update);
 
@@ -19,22 +19,22 @@ struct message *send_before_write(const struct raft *raft, struct update *update
 struct message *send_after_write(const struct raft *raft, struct update *update,
                                  enum message_kind kind, uint32_t to);
 void append_entry(struct raft *raft, struct update *update, uint64_t term);
-void truncate_log(struct raft *raft, struct update *update, uint64_t from, uint32_t because_of);
+void truncate_log(struct raft *raft, struct update *update, uint64_t from, uint32_t caused_by);
 
-/* election.c */
+/* ---- defined in election.c ---- */
 void on_vote_request(struct raft *raft, const struct message *request, struct update *update);
 void on_vote_reply(struct raft *raft, const struct message *reply, struct update *update);
 void count_vote(struct raft *raft, uint32_t from, struct update *update);
 
-/* commit.c */
-/* Set the commit index. `how` is the kind of the trace event. */
+/* ---- defined in commit.c ---- */
+/* Set the commit index, and add a trace event of the given kind. */
 void set_commit_index(struct raft *raft, struct update *update, uint64_t index,
-                      enum trace_kind how);
+                      enum trace_kind event_kind);
 void advance_leader_commit(struct raft *raft, struct update *update);
 void advance_follower_commit(struct raft *raft, const struct message *append,
                              struct update *update);
 
-/* replication.c */
+/* ---- defined in replication.c ---- */
 void on_append_request(struct raft *raft, const struct message *append, struct update *update);
 void on_append_reply(struct raft *raft, const struct message *reply, struct update *update);
 void flush_appends(struct raft *raft, struct update *update);
@@ -42,7 +42,7 @@ void flush_appends(struct raft *raft, struct update *update);
 void trace_proposed(struct raft *raft, struct update *update);
 void on_sent_partly(struct raft *raft, const struct message *append, uint64_t sent_to);
 
-/* snapshot.c */
+/* ---- defined in snapshot.c ---- */
 bool needs_snapshot(const struct raft *raft, uint32_t id);
 void send_snapshot(struct raft *raft, uint32_t id, struct update *update);
 void on_snapshot_request(struct raft *raft, const struct message *request, struct update *update);

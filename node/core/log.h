@@ -12,8 +12,8 @@
 
 #include "base/raft_types.h"
 
-/* identifies an entry. If two logs contain an entry with the same term and index, the logs are
- * equal up to that entry [R §5.3] */
+/* An entry's term and index identify it: if two logs contain an entry with the same term and index,
+ * the logs are equal up to that entry [R §5.3]. */
 struct entry_id {
     uint64_t term, index;
 };
@@ -25,7 +25,7 @@ struct log {
 };
 
 void log_init(struct log *log, struct term_run *memory, uint32_t capacity);
-/* Copy the runs to larger memory. The caller frees the old memory afterwards. */
+/* Move the runs to a larger array. The caller frees the old one afterwards. */
 void log_set_memory(struct log *log, struct term_run *memory, uint32_t capacity);
 /* Return how many runs can still be added. Each appended entry needs at most one. */
 uint32_t log_free_runs(const struct log *log);

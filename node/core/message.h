@@ -34,8 +34,8 @@ struct message {
     /* successful append or snapshot reply: the logs are equal up to this index */
     uint64_t match_index;
     uint64_t offset; /* snapshot request: offset of the chunk; reply: offset of the next one */
-    /* rejected append reply: the term at prev.index and the first index of that term. If the log is
-     * too short, the term is 0 and the index is its end + 1 [R §5.3] */
+    /* in a rejected append reply, the follower's term at prev.index and the first index of that
+     * term. If its log is too short, the term is 0 and the index is its last index + 1 [R §5.3] */
     struct entry_id conflict;
     /* received append request: the terms of its `count` entries. NULL in outgoing requests, because
      * the host knows the terms */

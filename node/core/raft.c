@@ -63,10 +63,10 @@ void append_entry(struct raft *raft, struct update *update, uint64_t term)
         update->save_log_from = raft->log.last_index;
 }
 
-void truncate_log(struct raft *raft, struct update *update, uint64_t from, uint32_t because_of)
+void truncate_log(struct raft *raft, struct update *update, uint64_t from, uint32_t caused_by)
 {
     struct log *log = &raft->log;
-    struct trace_event *event = raft_trace(raft, update, TRACE_TRUNCATED, because_of);
+    struct trace_event *event = raft_trace(raft, update, TRACE_TRUNCATED, caused_by);
     event->first_index = from;
     event->last_index = log->last_index;
     event->entry_term = log_term(log, from);
@@ -78,27 +78,27 @@ void truncate_log(struct raft *raft, struct update *update, uint64_t from, uint3
 
 /* ---- the roles ---- */
 
-void become_follower(struct raft *raft, struct update *update, uint64_t term, uint32_t because_of)
+void become_follower(struct raft *raft, struct update *update, uint64_t term, uint32_t caused_by)
 {
     CHECK(term >= raft->current_term); /* the term never decreases (I7) */
     uint64_t old_term = raft->current_term;
     bool was_leader = raft->role == LEADER;
-    trace_proposed(raft, update); /* trace proposals before the term changes */
+    trace_proposed(raft, update); /* the event for pending proposals must carry the old term */
     raft->voted_for = raft->config.rules->vote_in_new_term(raft, term);
     if (term > old_term) {
         raft->current_term = term;
         raft->leader = PEER_NONE;
         update->save_term_and_vote = true;
-        raft_trace(raft, update, TRACE_TERM_SEEN, because_of)->old_term = old_term;
+        raft_trace(raft, update, TRACE_TERM_SEEN, caused_by)->old_term = old_term;
     }
     if (was_leader) {
-        raft_trace(raft, update, TRACE_STEPPED_DOWN, because_of)->old_term = old_term;
+        raft_trace(raft, update, TRACE_STEPPED_DOWN, caused_by)->old_term = old_term;
         uint64_t kept = raft->config.rules->last_kept_index(raft);
-        if (kept < raft->log.last_index) truncate_log(raft, update, kept + 1, because_of);
+        if (kept < raft->log.last_index) truncate_log(raft, update, kept + 1, caused_by);
     }
     if (raft->role != FOLLOWER) {
         raft->role = FOLLOWER;
-        raft_trace(raft, update, TRACE_BECAME_FOLLOWER, because_of);
+        raft_trace(raft, update, TRACE_BECAME_FOLLOWER, caused_by);
         if (was_leader) reset_election_timer(raft); /* a leader has no election timer */
     }
     raft->votes = 0;
@@ -157,13 +157,14 @@ void become_leader(struct raft *raft, struct update *update)
     event->extra = raft->config.noop_on_election;
     for (uint32_t id = 1; id <= raft->config.peers; id++)
         raft->followers[id] = (struct follower){
-            .next_index = raft->log.last_index + 1, /* [R Fig.2] */
+            .next_index = raft->log.last_index + 1, /* initial value from the paper [R Fig.2] */
             .match_index = 0,
             .probing = true,
             /* a new leader "sends heartbeat messages to all of the other servers" [R §5.2] */
             .heartbeat_due = true,
         };
-    if (raft->config.noop_on_election) append_entry(raft, update, raft->current_term); /* [R §8] */
+    /* a no-op entry lets the new leader commit entries from earlier terms [R §8] */
+    if (raft->config.noop_on_election) append_entry(raft, update, raft->current_term);
 }
 
 /* ---- inputs ---- */
@@ -213,7 +214,8 @@ static void on_message(struct raft *raft, const struct message *message, struct 
     case MESSAGE_SNAPSHOT_REQUEST: on_snapshot_request(raft, message, update); break;
     case MESSAGE_SNAPSHOT_REPLY: on_snapshot_reply(raft, message, update); break;
     case MESSAGE_TIMEOUT_NOW:
-        if (message->term == raft->current_term) on_timeout_now(raft, update); /* [T §3.10] */
+        /* the peer is told to start an election now, as in a leadership transfer [T §3.10] */
+        if (message->term == raft->current_term) on_timeout_now(raft, update);
         break;
     default: CHECK(false);
     }
@@ -306,20 +308,20 @@ void raft_check(const struct raft *raft)
 {
     const struct log *log = &raft->log;
     CHECK_RAFT(log->first_index - 1 <= raft->last_applied,
-               "the peer deleted an entry that it has not applied"); /* I1 */
+               "the peer deleted an entry that it has not applied"); /* (I1) */
     CHECK_RAFT(raft->last_applied <= raft->commit_index,
-               "the peer applied an uncommitted entry"); /* I1 */
+               "the peer applied an uncommitted entry"); /* (I1) */
     CHECK_RAFT(raft->commit_index <= log->last_index,
-               "the peer committed an entry that it does not have"); /* I1 */
+               "the peer committed an entry that it does not have"); /* (I1) */
     CHECK_RAFT(raft->durable_index <= log->last_index,
-               "an entry on the disk is missing from the log"); /* I2 */
+               "an entry on the disk is missing from the log"); /* (I2) */
     CHECK_RAFT(log_last(log).term <= raft->current_term,
-               "the peer has an entry from a term that it has not reached"); /* I3 */
+               "the peer has an entry from a term that it has not reached"); /* (I3) */
     if (raft->role == FOLLOWER) return;
     CHECK_RAFT(raft->voted_for == raft->config.self,
-               "a candidate or leader has not voted for itself"); /* I4 */
+               "a candidate or leader has not voted for itself"); /* (I4) */
     uint32_t leader = raft->role == LEADER ? raft->config.self : PEER_NONE;
-    CHECK_RAFT(raft->leader == leader, "a candidate or leader follows another leader"); /* I6 */
+    CHECK_RAFT(raft->leader == leader, "a candidate or leader follows another leader"); /* (I6) */
     if (raft->role != LEADER) return;
     /* each follower's indexes are in range (I5) */
     for (uint32_t id = 1; id <= raft->config.peers; id++) {

@@ -31,7 +31,8 @@ struct raft_config {
     /* each reset of the timer chooses a new random timeout [R §5.2] */
     uint64_t election_min_ns, election_max_ns;
     uint64_t heartbeat_ns;
-    /* an idle leader sends a new commit index after this time, unless entries carry it earlier */
+    /* delay after which a leader announces a new commit index, unless an append request has already
+     * carried it */
     uint64_t notify_ns;
     uint32_t window; /* maximum number of entries in flight to one follower */
     /* true if a new leader appends an empty entry [R §8]; false in the lab preset */
@@ -40,7 +41,7 @@ struct raft_config {
 };
 
 struct follower {                     /* the leader's view of a follower */
-    uint64_t next_index, match_index; /* [R Fig.2 volatile state on leaders] */
+    uint64_t next_index, match_index; /* nextIndex and matchIndex in the paper [R Fig.2] */
     uint64_t sent_commit_index;       /* the commit index in the newest message to this follower */
     /* true if the leader does not know where the logs match; it then sends one message at a time,
      * without entries */
@@ -67,13 +68,13 @@ struct raft {
     struct log log;
     /* volatile state [R Fig.2] */
     enum role role;
-    uint32_t leader; /* 0 if unknown */
+    uint32_t leader; /* ID of the current leader, or 0 if it is unknown */
     uint64_t commit_index, last_applied;
     uint64_t durable_index; /* last index that is on disk, according to the host */
     struct incoming_snapshot incoming_snapshot;
     peer_set votes; /* the peers from which this peer has received votes in current_term */
     struct follower followers[PEER_MAX + 1];
-    /* time */
+    /* the time and the random bits of the latest input */
     uint64_t now_ns, random;
     /* the election deadline is TIME_NEVER for a leader */
     uint64_t timer_started_ns, election_deadline_ns;
@@ -100,7 +101,7 @@ enum input_kind {
 };
 struct input {
     enum input_kind kind;
-    uint64_t now_ns; /* must not decrease */
+    uint64_t now_ns; /* the current time, which must never decrease */
     uint64_t random; /* random bits, uniformly distributed, from which a new timeout is chosen */
     const struct message *message;
     uint64_t index;
@@ -148,7 +149,7 @@ void raft_init(struct raft *raft, const struct raft_config *config, uint64_t ter
 /* Process one input. Never blocks and never fails. log_free_runs(&raft->log) must be at least 1 +
  * the number of entries in the message. */
 void raft_step(struct raft *raft, const struct input *input, struct update *update);
-/* Return when INPUT_TICK is due, or TIME_NEVER. */
+/* Return the time at which the next INPUT_TICK is due, or TIME_NEVER. */
 uint64_t raft_deadline(const struct raft *raft);
 /* Return true if the update has room for everything that one more step can add. */
 bool update_has_room(const struct update *update);

@@ -42,15 +42,15 @@ static void append_new_entries(struct raft *raft, const struct message *append,
     if (from != 0) truncate_log(raft, update, from, append->from);
     uint64_t last_new = append->prev.index + append->count;
     if (last_new <= log->last_index) return;
-    /* the event for the current term; there is one for each term, up to APPEND_EVENTS_MAX */
+    /* add one event for each term, up to APPEND_EVENTS_MAX events */
     struct trace_event *event = NULL;
-    uint32_t trace = 0;
+    uint32_t event_count = 0;
     while (log->last_index < last_new) {
         uint64_t term = append->terms[log->last_index - append->prev.index];
-        if (event == NULL || (term != event->entry_term && trace < APPEND_EVENTS_MAX)) {
+        if (event == NULL || (term != event->entry_term && event_count < APPEND_EVENTS_MAX)) {
             event = raft_trace(raft, update, TRACE_APPENDED, append->from);
             event->first_index = log->last_index + 1;
-            trace++;
+            event_count++;
         }
         append_entry(raft, update, term);
         event->last_index = log->last_index;
@@ -58,8 +58,8 @@ static void append_new_entries(struct raft *raft, const struct message *append,
     }
 }
 
-/* Reply to an append request. The numbers in the comments are those of the steps in the paper [R
- * Fig.2 AppendEntries RPC, receiver]. */
+/* Handle an append request. The step numbers are those of the paper [R Fig.2 AppendEntries RPC,
+ * receiver]. */
 void on_append_request(struct raft *raft, const struct message *append, struct update *update)
 {
     const struct rules *rules = raft->config.rules;
@@ -71,20 +71,20 @@ void on_append_request(struct raft *raft, const struct message *append, struct u
     reply->term = term;
     if (raft->role != LEADER && rules->resets_election_timer(raft, append, false))
         reset_election_timer(raft);
-    if (append->term < term) { /* 1 */
+    if (append->term < term) { /* step 1: reject a stale term */
         raft_trace(raft, update, TRACE_APPEND_REJECTED_TERM, append->from)->stale_term =
             append->term;
         return;
     }
     /* [R §5.2] a candidate recognizes the leader and returns to follower state */
     follow_leader(raft, update, append->from);
-    if (!rules->prev_matches(&raft->log, append->prev)) { /* 2 */
+    if (!rules->prev_matches(&raft->log, append->prev)) { /* step 2: check the previous entry */
         reject_append(raft, append, reply, update);
         return;
     }
-    /* 3, 4 */
+    /* steps 3 and 4: delete conflicting entries, and append the new ones */
     append_new_entries(raft, append, update);
-    advance_follower_commit(raft, append, update); /* 5 */
+    advance_follower_commit(raft, append, update); /* step 5: advance the commit index */
     reply->success = true;
     reply->match_index = rules->acknowledged_index(raft, append);
 }
@@ -171,8 +171,8 @@ void flush_appends(struct raft *raft, struct update *update)
 {
     if (raft->role != LEADER) return;
     trace_proposed(raft, update);
-    bool is_notice_due = raft->now_ns >= raft->notify_deadline_ns;
-    if (is_notice_due) raft->notify_deadline_ns = TIME_NEVER;
+    bool is_notify_due = raft->now_ns >= raft->notify_deadline_ns;
+    if (is_notify_due) raft->notify_deadline_ns = TIME_NEVER;
     for (uint32_t id = 1; id <= raft->config.peers; id++) {
         struct follower *follower = &raft->followers[id];
         if (id == raft->config.self) continue;
@@ -183,14 +183,14 @@ void flush_appends(struct raft *raft, struct update *update)
         uint32_t count = count_sendable(raft, follower);
         bool probe = follower->probing && !follower->waiting;
         bool commit_due =
-            is_notice_due && !follower->probing && follower->sent_commit_index < raft->commit_index;
+            is_notify_due && !follower->probing && follower->sent_commit_index < raft->commit_index;
         if (count > 0 || follower->heartbeat_due || probe || commit_due)
             send_append(raft, id, count, update);
     }
 }
 
-/* The host has sent only some of the entries. A later flush sends the rest, at the latest after the
- * follower's next reply or with the next heartbeat. */
+/* Rewind next_index, because the host has sent only some of the entries. A later flush sends the
+ * rest, no later than the follower's next reply or the next heartbeat. */
 void on_sent_partly(struct raft *raft, const struct message *append, uint64_t sent_to)
 {
     struct follower *follower = &raft->followers[append->to];

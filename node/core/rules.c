@@ -17,9 +17,9 @@ static uint64_t election_timeout(const struct raft_config *config, uint64_t bits
 static bool resets_election_timer(const struct raft *raft, const struct message *request,
                                   bool granted)
 {
-    bool leads =
+    bool is_from_leader =
         request->kind == MESSAGE_APPEND_REQUEST || request->kind == MESSAGE_SNAPSHOT_REQUEST;
-    return granted || (leads && request->term == raft->current_term);
+    return granted || (is_from_leader && request->term == raft->current_term);
 }
 
 /* [R Fig.2] "votedFor: candidateId that received vote in current term (or null if none)" */
@@ -49,8 +49,8 @@ static bool is_quorum(peer_set set, uint32_t peers)
     return peer_count(set & peers_up_to(peers)) > peers / 2;
 }
 
-/* [R Fig.2 AppendEntries 1, results] Compare the term of an append request to the current term, as
- * for a vote request. */
+/* [R Fig.2 AppendEntries 1, results] An append request is checked against the current term, just
+ * like a vote request. The reply carries the current term. */
 static uint64_t append_reply_term(const struct raft *raft, const struct message *append)
 {
     UNUSED(append);
@@ -62,7 +62,7 @@ static uint64_t append_reply_term(const struct raft *raft, const struct message 
 static bool prev_matches(const struct log *log, struct entry_id prev)
 {
     if (prev.index > log->last_index) return false;
-    /* a snapshot has replaced the entry, so it is committed, and the leader also has it */
+    /* the entry is in a snapshot, so it is committed and must match the leader's */
     if (prev.index + 1 < log->first_index) return true;
     return log_term(log, prev.index) == prev.term;
 }
@@ -74,7 +74,7 @@ static uint64_t first_conflict(const struct log *log, const struct message *appe
     for (uint32_t i = 0; i < append->count; i++) {
         uint64_t index = append->prev.index + 1 + i;
         if (index > log->last_index) return 0;
-        if (index < log->first_index) continue; /* in the snapshot */
+        if (index < log->first_index) continue; /* the snapshot already contains this entry */
         if (log_term(log, index) != append->terms[i]) return index;
     }
     return 0;
@@ -156,18 +156,19 @@ static uint64_t leader_commit_index(const struct raft *raft)
 {
     uint32_t peers = raft->config.peers;
     uint64_t best = raft->commit_index;
-    for (uint32_t candidate = 1; candidate <= peers; candidate++) {
-        uint64_t index = match_index_of(raft, candidate);
+    for (uint32_t peer = 1; peer <= peers; peer++) {
+        uint64_t index = match_index_of(raft, peer);
         if (index <= best || log_term(&raft->log, index) != raft->current_term) continue;
-        peer_set have = 0;
+        peer_set holders = 0;
         for (uint32_t id = 1; id <= peers; id++)
-            if (match_index_of(raft, id) >= index) have |= peer_bit(id);
-        if (raft->config.rules->is_quorum(have, peers)) best = index;
+            if (match_index_of(raft, id) >= index) holders |= peer_bit(id);
+        if (raft->config.rules->is_quorum(holders, peers)) best = index;
     }
     return best;
 }
 
-/* [R Fig.2 AppendEntries 5] "min(leaderCommit, index of last new entry)", but never decrease. */
+/* [R Fig.2 AppendEntries 5] The new commit index is "min(leaderCommit, index of last new entry)",
+ * but it never decreases. */
 static uint64_t follower_commit_index(const struct raft *raft, const struct message *append)
 {
     uint64_t verified = append->prev.index + append->count;

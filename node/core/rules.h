@@ -15,7 +15,8 @@ struct rules {
     /* Elections */
     /* return a random election timeout; `bits` are uniformly distributed */
     uint64_t (*election_timeout)(const struct raft_config *config, uint64_t bits);
-    /* `granted` is true if this peer has just voted for the sender */
+    /* return true if a request resets the election timer; `granted` is true if this peer has just
+     * voted for the sender */
     bool (*resets_election_timer)(const struct raft *raft, const struct message *request,
                                   bool granted);
     uint32_t (*vote_in_new_term)(const struct raft *raft, uint64_t new_term);
@@ -24,7 +25,8 @@ struct rules {
     bool (*is_valid_vote)(const struct raft *raft, const struct message *reply);
     bool (*is_quorum)(peer_set set, uint32_t peers);
     /* Replication */
-    /* return the term to which an append request is compared, and which the reply contains */
+    /* return the term against which an append request is checked; the reply carries the same
+     * term */
     uint64_t (*append_reply_term)(const struct raft *raft, const struct message *append);
     bool (*prev_matches)(const struct log *log, struct entry_id prev);
     /* return the first index to delete, or 0 if there is none */
@@ -50,7 +52,8 @@ struct rules {
 };
 
 extern const struct rules rules_raft;
-/* The rule for votes is in election.c, next to the code that sends the reply. */
+/* Decide whether to grant a vote. This rule is defined in election.c, next to the code that sends
+ * the reply. */
 enum vote_decision decide_vote(const struct raft *raft, const struct message *request);
 
 #endif

@@ -17,16 +17,16 @@ bool needs_snapshot(const struct raft *raft, uint32_t id)
 void send_snapshot(struct raft *raft, uint32_t id, struct update *update)
 {
     struct follower *follower = &raft->followers[id];
-    bool chunk = !follower->waiting;
-    if (!chunk && !follower->heartbeat_due) return;
-    if (chunk && follower->chunk_offset == 0) {
+    bool send_chunk = !follower->waiting;
+    if (!send_chunk && !follower->heartbeat_due) return;
+    if (send_chunk && follower->chunk_offset == 0) {
         struct trace_event *event = raft_trace(raft, update, TRACE_SNAPSHOT_SENDING, id);
         event->next_index = follower->next_index;
         event->log_first_index = raft->log.first_index;
     }
     struct message *request = send_before_write(raft, update, MESSAGE_SNAPSHOT_REQUEST, id);
     request->last = (struct entry_id){ raft->log.base_term, raft->log.first_index - 1 };
-    request->has_chunk = chunk;
+    request->has_chunk = send_chunk;
     request->offset = follower->chunk_offset;
     follower->waiting = true;
     follower->heartbeat_due = false;
@@ -44,7 +44,7 @@ void on_snapshot_reply(struct raft *raft, const struct message *reply, struct up
     }
     /* ignore a reply about an entry that the leader does not have */
     if (reply->match_index > raft->log.last_index) return;
-    if (reply->match_index < follower->match_index) return; /* outdated */
+    if (reply->match_index < follower->match_index) return; /* ignore an outdated reply */
     follower->match_index = reply->match_index;
     follower->next_index = MAX_OF(follower->next_index, reply->match_index + 1);
     follower->chunk_offset = 0;
@@ -82,7 +82,7 @@ static struct message *reply_to_snapshot(struct raft *raft, struct entry_id last
     return reply;
 }
 
-/* [R Fig.13 InstallSnapshot RPC, receiver] */
+/* Handle a snapshot request [R Fig.13 InstallSnapshot RPC, receiver]. */
 void on_snapshot_request(struct raft *raft, const struct message *request, struct update *update)
 {
     struct incoming_snapshot *incoming = &raft->incoming_snapshot;
@@ -145,7 +145,8 @@ void on_installed(struct raft *raft, struct update *update)
     } else {
         log_reset(&raft->log, last);
         raft->durable_index = last.index;
-        update->save_log_from = last.index + 1; /* delete the later entries from the disk */
+        /* make the host delete the later entries from the disk */
+        update->save_log_from = last.index + 1;
     }
     raft->durable_index = MAX_OF(raft->durable_index, last.index);
     raft->last_applied = MAX_OF(raft->last_applied, last.index);

@@ -21,7 +21,7 @@ void delay_queue_add(struct delay_queue *queue, struct delayed *message)
     queue->heap[at] = message;
 }
 
-/* Put `message` at position `at` or below, so that no child is due before its parent. */
+/* Sift `message` down from position `at`, until no child is due before its parent. */
 static void sift_down(struct delay_queue *queue, size_t at, struct delayed *message)
 {
     struct delayed **heap = queue->heap;

@@ -141,8 +141,8 @@ static void drop_message(struct held_messages *held, size_t position)
     free(message);
 }
 
-/* Change the last byte. The checksum covers this byte, and it is not part of a field that
- * identifies the message. */
+/* Corrupt a message by changing its last byte. The checksum covers this byte, but the fields that
+ * identify the message stay intact. */
 static void corrupt_message(struct held_messages *held, struct queued_message *message)
 {
     if (message->length > 0) ((uint8_t *)message->bytes)[message->length - 1]++;

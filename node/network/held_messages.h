@@ -25,7 +25,7 @@ struct queued_message {
 struct held_messages {
     const struct traffic *traffic;
     struct delay_queue queue;
-    uint64_t order;                  /* the `order` of the newest message */
+    uint64_t order;                  /* the highest `order` that has been assigned so far */
     uint64_t slots[HELD_SLOTS / 64]; /* a bit for each page, which is set if the page is in use */
     bool is_manual;                  /* true if new messages wait for a manual command */
     uint64_t commands_done;

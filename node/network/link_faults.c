@@ -1,7 +1,7 @@
 /* node/network/link_faults.c - decides what happens to each message, and when it is delivered. */
 #include "node/network/link_faults.h"
 
-/* Add times. Return TIME_NEVER if the sum is too large. */
+/* Add two times, saturating at TIME_NEVER. */
 static uint64_t add_time(uint64_t now_ns, uint64_t delay_ns)
 {
     return delay_ns < TIME_NEVER - now_ns ? now_ns + delay_ns : TIME_NEVER;
@@ -37,8 +37,8 @@ static uint64_t arrival_time(struct link_state *state, const struct link_rule *r
     }
     uint64_t at = add_time(now_ns, min == max ? min : rng_range(&state->rng, min, max));
     /* Deliver messages in order (F2), but not later than F4 allows. */
-    uint64_t behind = MIN_OF(state->last_deliver_ns, add_time(now_ns, max));
-    state->last_deliver_ns = MAX_OF(at, behind);
+    uint64_t previous_ns = MIN_OF(state->last_deliver_ns, add_time(now_ns, max));
+    state->last_deliver_ns = MAX_OF(at, previous_ns);
     return state->last_deliver_ns;
 }
 

@@ -17,7 +17,7 @@ struct link { /* the two rings that connect this endpoint to another one */
     struct ring_reader reader;
     bool has_rings;
     bool must_ring_doorbell; /* true if a message has been sent since the last flush */
-    /* members used only between peers */
+    /* these members are used only on links between peers */
     struct link_rule rule;
     struct link_state state;
     uint64_t rule_version;
@@ -128,7 +128,8 @@ static bool decode_message(struct ring_net *net, uint32_t from, const void *byte
         traffic_received(&net->traffic, from, &packet->frame);
         return true;
     }
-    struct frame frame = { 0 }; /* identifies the lost message, unless these bytes are damaged */
+    /* the frame identifies the lost message, unless the frame itself is damaged */
+    struct frame frame = { 0 };
     memcpy(&frame, bytes, MIN_OF(length, sizeof(frame)));
     traffic_lost(&net->traffic, from, &frame, TRACE_LOST_CORRUPT);
     return false;
@@ -212,8 +213,8 @@ static bool net_receive(void *state, struct packet *packet)
 
 struct net ring_net_interface(struct ring_net *net)
 {
-    struct net made = { net, net_send, net_receive, net_flush };
-    return made;
+    struct net interface = { net, net_send, net_receive, net_flush };
+    return interface;
 }
 
 /* ---- the turn ---- */

@@ -28,7 +28,8 @@ void traffic_event(const struct traffic *traffic, enum trace_kind kind, uint32_t
     write_event(traffic, kind, other, 0);
 }
 
-/* Write an event for a message. The caller sets what happened, the peers and the details. */
+/* Write an event for a message. The caller has set the kind of event, the peers and the detail in
+ * `message`. */
 static void write_message(const struct traffic *traffic, const struct frame *frame,
                           struct message_event message)
 {
@@ -79,27 +80,27 @@ void traffic_received(const struct traffic *traffic, uint32_t from, const struct
 {
     struct link_counts *counts = counts_from(traffic, from);
     counter_add(&counts->delivered, 1);
-    /* count only requests, because each RPC has one */
+    /* count requests only, so that each RPC is counted once */
     counter_add(&counts->requests, message_is_request(frame->kind, frame->flag));
     write_arrival(traffic, from, frame, TRACE_RECEIVED);
 }
 
 void traffic_lost(const struct traffic *traffic, uint32_t from, const struct frame *frame,
-                  enum trace_kind why)
+                  enum trace_kind cause)
 {
     struct link_counts *counts = counts_from(traffic, from);
-    if (why == TRACE_LOST_CUT) {
+    if (cause == TRACE_LOST_CUT) {
         counter_add(&counts->cut, 1);
         traffic_event(traffic, TRACE_DROPPED_CUT, from);
-    } else if (why == TRACE_LOST_CORRUPT) {
+    } else if (cause == TRACE_LOST_CORRUPT) {
         counter_add(&counts->corrupted, 1);
         traffic_event(traffic, TRACE_DROPPED_CORRUPT, from);
     } else {
-        CHECK(why == TRACE_LOST_LOSS);
+        CHECK(cause == TRACE_LOST_LOSS);
         counter_add(&counts->lost, 1);
         traffic_event(traffic, TRACE_DROPPED_LOSS, from);
     }
-    write_arrival(traffic, from, frame, why);
+    write_arrival(traffic, from, frame, cause);
 }
 
 void traffic_duplicated(const struct traffic *traffic, uint32_t from)

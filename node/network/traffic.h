@@ -19,16 +19,16 @@ struct traffic {
 /* Write an event about the endpoint `other` to this peer's trace. */
 void traffic_event(const struct traffic *traffic, enum trace_kind kind, uint32_t other);
 
-/* The sender calls traffic_sent() and traffic_ring_full(). `frame` is complete. */
+/* The sender calls these two functions, with a fully initialized frame. */
 void traffic_sent(const struct traffic *traffic, const struct frame *frame);
 void traffic_ring_full(const struct traffic *traffic, const struct frame *frame);
 
-/* The receiver calls the other functions. `frame` can be damaged, so `from` is the sender according
- * to the ring. */
+/* The receiver calls the remaining functions. `frame` can be damaged, so `from` identifies the
+ * sender by the ring on which the message arrived. */
 void traffic_received(const struct traffic *traffic, uint32_t from, const struct frame *frame);
-/* `why` is TRACE_LOST_LOSS, TRACE_LOST_CUT or TRACE_LOST_CORRUPT. */
+/* Report a lost message. `cause` is TRACE_LOST_LOSS, TRACE_LOST_CUT or TRACE_LOST_CORRUPT. */
 void traffic_lost(const struct traffic *traffic, uint32_t from, const struct frame *frame,
-                  enum trace_kind why);
+                  enum trace_kind cause);
 void traffic_duplicated(const struct traffic *traffic, uint32_t from);
 /* Report that a message will be delivered at `deliver_at_ns`. Call this again if that time
  * changes. */

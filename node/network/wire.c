@@ -6,7 +6,7 @@
 
 enum { FRAME_MAGIC = 0x52494e47 }; /* "RING" */
 
-struct entry_head {
+struct entry_header {
     uint64_t term;
     uint32_t bytes, kind;
 };
@@ -32,7 +32,7 @@ size_t wire_bytes(struct packet *packet)
     if (has_entries(packet->frame.kind)) {
         size_t bytes = 0;
         for (uint32_t i = 0; i < packet->frame.count; i++)
-            bytes += sizeof(struct entry_head) + align_up(packet->entries[i].bytes);
+            bytes += sizeof(struct entry_header) + align_up(packet->entries[i].bytes);
         packet->frame.body_bytes = (uint32_t)bytes;
     }
     return sizeof(struct frame) + packet->frame.body_bytes;
@@ -41,7 +41,7 @@ size_t wire_bytes(struct packet *packet)
 void wire_encode(const struct packet *packet, uint8_t *to)
 {
     struct frame frame = packet->frame;
-    CHECK(frame.kind < MESSAGE_KIND_COUNT); /* wire_decode() rejects all other kinds */
+    CHECK(frame.kind < MESSAGE_KIND_COUNT); /* wire_decode() rejects unknown kinds */
     CHECK(frame.count <= WIRE_ENTRIES_MAX);
     if (message_is_raft(frame.kind)) {
         CHECK(frame.term > 0);
@@ -59,9 +59,9 @@ void wire_encode(const struct packet *packet, uint8_t *to)
             CHECK(entry->term >= term); /* terms never decrease [R §5.3] */
             CHECK(entry->term <= frame.term);
             term = entry->term;
-            struct entry_head head = { entry->term, entry->bytes, entry->kind };
-            memcpy(at, &head, sizeof(head));
-            at += sizeof(head);
+            struct entry_header header = { entry->term, entry->bytes, entry->kind };
+            memcpy(at, &header, sizeof(header));
+            at += sizeof(header);
             if (entry->bytes > 0) memcpy(at, entry->data, entry->bytes);
             memset(at + entry->bytes, 0, align_up(entry->bytes) - entry->bytes);
             at += align_up(entry->bytes);
@@ -75,25 +75,27 @@ void wire_encode(const struct packet *packet, uint8_t *to)
     memcpy(to, &frame.checksum, sizeof(frame.checksum));
 }
 
-/* Check every length against the remaining bytes before using it. Terms never decrease [R §5.3]. */
+/* Decode the entries of a packet. Check every length against the remaining bytes, and reject terms
+ * that decrease [R §5.3]. */
 static err_t decode_entries(const uint8_t *at, size_t left, struct wire_scratch *scratch,
                             struct packet *packet)
 {
     uint64_t term = packet->frame.kind == MESSAGE_APPEND_REQUEST ? packet->frame.raft.prev.term : 0;
     for (uint32_t i = 0; i < packet->frame.count; i++) {
-        struct entry_head head;
-        if (left < sizeof(head)) return ERR_CORRUPT;
-        memcpy(&head, at, sizeof(head));
-        at += sizeof(head);
-        left -= sizeof(head);
-        if (head.bytes > ENTRY_BYTES_MAX || align_up(head.bytes) > left) return ERR_CORRUPT;
-        if (head.kind >= ENTRY_KIND_COUNT || head.term < term || head.term == 0) return ERR_CORRUPT;
-        if (head.term > packet->frame.term) return ERR_CORRUPT;
-        term = head.term;
-        scratch->entries[i] = (struct entry){ head.term, head.kind, head.bytes, at };
-        scratch->terms[i] = head.term;
-        at += align_up(head.bytes);
-        left -= align_up(head.bytes);
+        struct entry_header header;
+        if (left < sizeof(header)) return ERR_CORRUPT;
+        memcpy(&header, at, sizeof(header));
+        at += sizeof(header);
+        left -= sizeof(header);
+        if (header.bytes > ENTRY_BYTES_MAX || align_up(header.bytes) > left) return ERR_CORRUPT;
+        if (header.kind >= ENTRY_KIND_COUNT || header.term < term || header.term == 0)
+            return ERR_CORRUPT;
+        if (header.term > packet->frame.term) return ERR_CORRUPT;
+        term = header.term;
+        scratch->entries[i] = (struct entry){ header.term, header.kind, header.bytes, at };
+        scratch->terms[i] = header.term;
+        at += align_up(header.bytes);
+        left -= align_up(header.bytes);
     }
     if (left != 0) return ERR_CORRUPT;
     packet->entries = scratch->entries;
@@ -117,7 +119,8 @@ err_t wire_decode(const uint8_t *bytes, size_t length, uint32_t from, uint32_t t
     packet->entries = NULL;
     packet->terms = NULL;
     packet->body = bytes + sizeof(*frame);
-    if (message_is_raft(frame->kind)) { /* no peer sends numbers that exceed these limits */
+    /* reject terms and indexes that no correct peer would send */
+    if (message_is_raft(frame->kind)) {
         if (frame->term > UINT64_MAX / 2 || frame->raft.prev.index > UINT64_MAX / 2)
             return ERR_CORRUPT;
         if (frame->term == 0 || frame->raft.prev.term > frame->term) return ERR_CORRUPT;
@@ -179,8 +182,8 @@ void message_event_set_frame(struct message_event *message_event, const struct f
 {
     bool reply = frame->kind == MESSAGE_APPEND_REPLY;
     bool rejected = reply && frame->flag == 0;
-    uint64_t end = rejected ? frame->raft.conflict.index : frame->raft.commit_index;
-    if (is_snapshot(frame->kind)) end = frame->snapshot.offset;
+    uint64_t detail = rejected ? frame->raft.conflict.index : frame->raft.commit_index;
+    if (is_snapshot(frame->kind)) detail = frame->snapshot.offset;
     uint64_t stored =
         frame->raft.match_index - MIN_OF(frame->raft.prev.index, frame->raft.match_index);
     message_event->kind = frame->kind;
@@ -190,5 +193,5 @@ void message_event_set_frame(struct message_event *message_event, const struct f
     message_event->term = frame->term;
     message_event->prev_index = frame->raft.prev.index;
     message_event->prev_term = rejected ? frame->raft.conflict.term : frame->raft.prev.term;
-    if (message_event->event == TRACE_SENT) message_event->detail = end;
+    if (message_event->event == TRACE_SENT) message_event->detail = detail;
 }

@@ -37,13 +37,13 @@ struct frame {
     uint64_t checksum; /* XXH3 checksum of all bytes after this field */
     uint32_t magic;
     uint32_t body_bytes; /* number of bytes after the frame */
-    /* from, to: endpoints; flag: message.granted, kv_answer.found, or whether the peer is the
-     * leader */
+    /* `from` and `to` are endpoints. Depending on the kind, `flag` is message.granted,
+     * kv_answer.found, or whether the peer is the leader. */
     uint8_t kind, from, to, flag;
     uint32_t count; /* number of entries in the body */
     /* number of the message on its link; a gap means that messages were dropped */
     uint64_t sequence;
-    uint64_t sent_ns; /* cluster time */
+    uint64_t sent_ns; /* cluster time at which the message was sent */
     uint64_t term;
     union {
         struct { /* for the paper's RPCs: the same fields as in struct message */
@@ -62,7 +62,7 @@ struct frame {
              * entry */
             uint64_t index;
             uint32_t status; /* enum reply_status */
-            uint32_t leader; /* 0 if unknown */
+            uint32_t leader; /* ID of the current leader, or 0 if it is unknown */
             uint64_t unused[3];
         } client;
     };
@@ -102,8 +102,8 @@ err_t wire_decode(const uint8_t *bytes, size_t length, uint32_t from, uint32_t t
 /* Convert a packet that contains one of the paper's RPCs to a message for the core, and back. */
 void message_from_packet(const struct packet *packet, struct message *message);
 void packet_from_message(const struct message *message, struct packet *packet);
-/* Copy the contents of a message, which may be damaged, from its frame. The caller sets `event`,
- * `from`, `to` and, unless the event is TRACE_SENT, `detail`. */
+/* Fill in a message event from a frame, which may be damaged. The caller sets `event`, `from`, `to`
+ * and, unless the event is TRACE_SENT, `detail`. */
 void message_event_set_frame(struct message_event *message_event, const struct frame *frame);
 
 #endif

@@ -13,9 +13,9 @@
 
 enum { LOCK_TRIES = 100 }; /* number of attempts to lock a file, 10 ms apart */
 
-err_t storage_error(const char *path, const char *what)
+err_t storage_error(const char *path, const char *reason)
 {
-    return err_set(ERR_STORAGE, "%s: %s", path, what);
+    return err_set(ERR_STORAGE, "%s: %s", path, reason);
 }
 
 err_t directory_sync(const char *directory)
@@ -43,15 +43,15 @@ static err_t create_directories(const char *path, bool durable)
         if (path[i] != '/' && path[i] != '\0') continue;
         memcpy(part, path, i);
         part[i] = '\0';
-        bool made = mkdir(part, 0700) == 0;
+        bool is_new = mkdir(part, 0700) == 0;
         int error = errno;
-        if (!made && stat(part, &status) != 0)
+        if (!is_new && stat(part, &status) != 0)
             return err_set(ERR_STORAGE, "%s: cannot create the directory: %s", part,
                            strerror(error));
         char *slash = strrchr(part, '/');
         if (slash != NULL) slash[slash == part ? 1 : 0] = '\0';
         const char *parent = slash != NULL ? part : ".";
-        if (!durable || (!made && access(parent, R_OK) != 0)) continue;
+        if (!durable || (!is_new && access(parent, R_OK) != 0)) continue;
         err_t err = directory_sync(parent);
         if (err != ERR_OK) return err;
     }

@@ -32,13 +32,13 @@ struct store_config {
     /* if true, sync each write; otherwise, data survives a killed process but not a power
      * failure */
     bool durable;
-    /* Use this only for a dead or paused peer: its lock is ignored, and nothing is written. */
+    /* if true, ignore the lock and write nothing; safe only if the peer is dead or paused */
     bool read_only;
     uint32_t peer, peers;
-    /* size of a new log's segments, larger than any entry, or 0 for the default */
+    /* segment size for a new log, or 0 for the default; it must be larger than any entry */
     uint32_t segment_bytes;
     uint64_t cluster; /* random number that identifies the cluster. All its peers store it */
-    const struct read_progress *progress; /* can be NULL */
+    const struct read_progress *progress; /* optional callback for progress reports */
     /* errno value with which writing a snapshot fails; if this is NULL or points to 0, the snapshot
      * is written normally */
     const _Atomic int *snapshot_errno;
@@ -46,7 +46,7 @@ struct store_config {
 
 struct data_file {
     char path[4096]; /* the file's path, for error messages */
-    int fd;          /* -1 if not open */
+    int fd;          /* the descriptor, or -1 if the file is not open */
 };
 /* Open and lock the existing file `name` in the peer's directory, or the unnamed file `unnamed_fd`
  * if there is no directory. Fail if another process holds the lock for longer than a second. If
@@ -57,8 +57,8 @@ err_t data_file_open(const struct store_config *config, const char *name, int un
 err_t data_file_create(const struct store_config *config, const char *name, int unnamed_fd,
                        struct data_file *file);
 void data_file_close(struct data_file *file);
-/* Return ERR_STORAGE with a context that contains the path and what is wrong. */
-err_t storage_error(const char *path, const char *what);
+/* Set the error context to "PATH: REASON", and return ERR_STORAGE. */
+err_t storage_error(const char *path, const char *reason);
 /* Write all bytes. `flags` are those of pwritev2. Return 0 or an errno value. */
 int data_file_write(int fd, const uint8_t *bytes, size_t length, uint64_t position, int flags);
 /* Write part of a file from the page cache to disk, and wait until the write completes. The file's

@@ -1,5 +1,5 @@
-/* node/storage/disk.c - copies data that is written later, for simulated disks and for the bug
- * museum. */
+/* node/storage/disk.c - copies a pending write, so that simulated disks and the bug museum can
+ * perform it later. */
 #include "node/storage/disk.h"
 
 #include <stdlib.h>

@@ -14,15 +14,15 @@
 
 struct disk_save {
     bool has_term_and_vote;
-    /* if true, do not sync. A power failure may then undo this write, until the next write with a
-     * sync */
+    /* if true, skip the sync; a power failure can then undo this write, until a later write is
+     * synced */
     bool skip_sync;
     uint64_t term;
     uint32_t voted_for; /* 0 if the peer has not voted */
     /* index from which old entries are deleted before new ones are written, or 0 to keep all */
     uint64_t truncate_from;
-    /* index of entries[0], directly after the (truncated) log. After installing a snapshot, it
-     * can also be the index after the snapshot; then all older entries are deleted */
+    /* Index of entries[0]. It normally follows the last entry that remains after truncation. It can
+     * also follow a newly installed snapshot, in which case all older entries are deleted. */
     uint64_t first_index;
     const struct entry *entries;
     uint32_t count;

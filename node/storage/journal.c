@@ -44,14 +44,14 @@ static uint8_t *reserve_buffer(struct journal *journal, size_t bytes)
 
 /* ---- segments ---- */
 
-uint64_t journal_segment_position(const struct journal *journal, uint32_t place)
+uint64_t journal_segment_position(const struct journal *journal, uint32_t rank)
 {
-    CHECK(place < journal->segments);
+    CHECK(rank < journal->segments);
     return JOURNAL_HEADER_BYTES +
-           (uint64_t)journal->segment_order[place] * journal->header.segment_bytes;
+           (uint64_t)journal->segment_order[rank] * journal->header.segment_bytes;
 }
 
-/* Return true if the oldest segment contains no entry that can still be read. */
+/* Return true if all entries in the oldest segment have been released. */
 static bool oldest_is_free(const struct journal *journal)
 {
     const struct record_list *records = &journal->records;
@@ -107,7 +107,8 @@ static int buffer_write(struct journal *journal, uint64_t position, size_t lengt
     /* for a large write, preallocation would take more time than it saves */
     int error = preallocate(journal, length < FILL_BYTES ? position + length : position);
     if (error != 0) return error;
-    /* RWF_DSYNC writes only the new data to disk. Earlier unsynced data needs fdatasync(). */
+    /* RWF_DSYNC syncs only the data of this write. If earlier writes are unsynced, fdatasync() is
+     * needed instead. */
     int flags = sync && !journal->has_unsynced_data ? RWF_DSYNC : 0;
     error = data_file_write(journal->file.fd, journal->buffer, length, position, flags);
     if (error == 0 && sync && journal->has_unsynced_data && fdatasync(journal->file.fd) != 0)
@@ -119,7 +120,7 @@ static int buffer_write(struct journal *journal, uint64_t position, size_t lengt
 }
 
 /* Return true if an entry's header is valid. Both the writer and the reader check this. */
-static bool entry_head_valid(const struct entry_head *entry)
+static bool is_entry_header_valid(const struct entry_header *entry)
 {
     return entry->bytes <= ENTRY_BYTES_MAX && entry->kind < ENTRY_KIND_COUNT && entry->term > 0;
 }
@@ -127,21 +128,21 @@ static bool entry_head_valid(const struct entry_head *entry)
 /* Return how many of the entries fit into one record, and the size of the record. */
 static uint32_t count_entries_in_record(const struct entry *entries, uint32_t count, size_t *bytes)
 {
-    uint32_t taken = 0;
-    *bytes = sizeof(struct journal_record_head);
-    while (taken < count && (taken == 0 || *bytes + entries[taken].bytes <= RECORD_BYTES))
-        *bytes += sizeof(struct entry_head) + entries[taken++].bytes;
-    return taken;
+    uint32_t fitting = 0;
+    *bytes = sizeof(struct journal_record_header);
+    while (fitting < count && (fitting == 0 || *bytes + entries[fitting].bytes <= RECORD_BYTES))
+        *bytes += sizeof(struct entry_header) + entries[fitting++].bytes;
+    return fitting;
 }
 
 static void record_encode(const struct journal *journal, struct transaction *transaction,
-                          const struct entry *entries, struct journal_record_head *head,
+                          const struct entry *entries, struct journal_record_header *head,
                           uint8_t *to)
 {
     uint8_t *next = to + sizeof(*head);
     for (uint32_t i = 0; i < head->count; i++) {
-        struct entry_head entry = { entries[i].term, entries[i].kind, entries[i].bytes };
-        CHECK(entry_head_valid(&entry));
+        struct entry_header entry = { entries[i].term, entries[i].kind, entries[i].bytes };
+        CHECK(is_entry_header_valid(&entry));
         memcpy(next, &entry, sizeof(entry));
         if (entry.bytes > 0) memcpy(next + sizeof(entry), entries[i].data, entry.bytes);
         next += sizeof(entry) + entry.bytes;
@@ -178,17 +179,17 @@ static int write_transaction(struct journal *journal, struct transaction *transa
             begin = transaction->end.position;
             used = 0;
         }
-        struct journal_record_head head = { .previous = transaction->end.previous,
-                                            .number = transaction->end.number,
-                                            .part = transaction->part++,
-                                            .is_last = done + count == save->count,
-                                            .magic = JOURNAL_RECORD_MAGIC,
-                                            .bytes = (uint32_t)bytes,
-                                            .term = transaction->term,
-                                            .voted_for = transaction->voted_for,
-                                            .count = count,
-                                            .first_index = transaction->first_index + done,
-                                            .log_start = transaction->log_start };
+        struct journal_record_header head = { .previous = transaction->end.previous,
+                                              .number = transaction->end.number,
+                                              .part = transaction->part++,
+                                              .is_last = done + count == save->count,
+                                              .magic = JOURNAL_RECORD_MAGIC,
+                                              .bytes = (uint32_t)bytes,
+                                              .term = transaction->term,
+                                              .voted_for = transaction->voted_for,
+                                              .count = count,
+                                              .first_index = transaction->first_index + done,
+                                              .log_start = transaction->log_start };
         uint8_t *to = reserve_buffer(journal, used + journal_aligned(bytes)) + used;
         record_encode(journal, transaction, save->entries + done, &head, to);
         done += count;
@@ -269,21 +270,21 @@ struct visit {
 static bool visit_record(struct journal *journal, const struct record_location *record,
                          struct visit *visit, int *read_errno)
 {
-    struct journal_record_head head;
+    struct journal_record_header head;
     uint8_t *bytes = reserve_buffer(journal, record->bytes);
-    ssize_t got = pread(journal->file.fd, bytes, record->bytes, (off_t)record->position);
-    *read_errno = got < 0 ? errno : 0;
-    if (got != (ssize_t)record->bytes) return false;
+    ssize_t bytes_read = pread(journal->file.fd, bytes, record->bytes, (off_t)record->position);
+    *read_errno = bytes_read < 0 ? errno : 0;
+    if (bytes_read != (ssize_t)record->bytes) return false;
     read_progress_add(journal->progress, record->bytes);
     if (!journal_record_valid(journal, record->position, bytes, record->bytes, &head)) return false;
     size_t at = sizeof(head);
     uint64_t index = record->first_index;
     for (uint32_t i = 0; i < record->count && !visit->stopped && visit->next <= visit->last; i++) {
-        struct entry_head entry;
+        struct entry_header entry;
         if (record->bytes - at < sizeof(entry)) return false;
         memcpy(&entry, bytes + at, sizeof(entry));
         at += sizeof(entry);
-        if (record->bytes - at < entry.bytes || !entry_head_valid(&entry)) return false;
+        if (record->bytes - at < entry.bytes || !is_entry_header_valid(&entry)) return false;
         struct entry found = { entry.term, entry.kind, entry.bytes, bytes + at };
         at += entry.bytes;
         if (index++ < visit->next) continue;
@@ -292,9 +293,9 @@ static bool visit_record(struct journal *journal, const struct record_location *
     return true;
 }
 
-static err_t damaged_entry(const struct journal *journal, uint64_t index, const char *what)
+static err_t damaged_entry(const struct journal *journal, uint64_t index, const char *reason)
 {
-    journal_damaged(journal, "entry %llu %s", (unsigned long long)index, what);
+    journal_damaged(journal, "entry %llu %s", (unsigned long long)index, reason);
     return ERR_CORRUPT;
 }
 
@@ -380,7 +381,8 @@ static err_t journal_load(void *state, const struct snapshot_id *base, struct re
         (struct restart_state){ journal->term, journal->voted_for,
                                 base != NULL ? base->last.index + 1 : first_index(journal), last };
     if (journal->read_only) return ERR_OK;
-    /* A process that was killed may have written its last transaction, but not synced it. */
+    /* The previous incarnation may have been killed after writing its last transaction, but before
+     * syncing it. */
     if (journal->durable && fdatasync(journal->file.fd) != 0)
         return storage_error(journal->file.path, strerror(errno));
     atomic_store(journal->last_complete, journal_complete_encode(journal->end.number - 1));
@@ -406,8 +408,8 @@ static err_t header_read(struct journal *journal)
 {
     struct journal_header *header = &journal->header;
     struct stat status;
-    ssize_t got = pread(journal->file.fd, header, sizeof(*header), 0);
-    if (got < 0 || fstat(journal->file.fd, &status) != 0)
+    ssize_t bytes_read = pread(journal->file.fd, header, sizeof(*header), 0);
+    if (bytes_read < 0 || fstat(journal->file.fd, &status) != 0)
         return storage_error(journal->file.path, strerror(errno));
     if (status.st_size < (off_t)JOURNAL_HEADER_BYTES) {
         storage_error(journal->file.path, "the file is empty, so the peer's log is lost");

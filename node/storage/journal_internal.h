@@ -2,8 +2,8 @@
  * this module.
  *
  * The file has a header page and segments of equal size. A segment contains records one after
- * another. A transaction writes one record, or several if it is large. Its number increases by 1.
- * Segments whose entries have all been released are reused, oldest first.
+ * another. A transaction writes one record, or several if it is large. Transactions are numbered
+ * consecutively. Segments whose entries have all been released are reused, oldest first.
  *
  * The checksum of a record covers its position in the file and the checksum of the previous record.
  * So a record is valid only at its own position and after its predecessor. Data that remains from
@@ -22,7 +22,7 @@
 
 #define JOURNAL_FORMAT 2u /* format 1 was an LMDB database */
 #define JOURNAL_HEADER_BYTES 4096u
-#define JOURNAL_SEGMENT_BYTES (4u << 20) /* default */
+#define JOURNAL_SEGMENT_BYTES (4u << 20) /* default size of a segment */
 #define JOURNAL_RECORD_MAGIC 0x6c6a7372u
 #define JOURNAL_ALIGNMENT 8u
 static inline size_t journal_aligned(size_t bytes)
@@ -31,19 +31,20 @@ static inline size_t journal_aligned(size_t bytes)
 }
 
 struct journal_header {
-    char magic[16]; /* JOURNAL_MAGIC */
+    char magic[16]; /* always JOURNAL_MAGIC */
     uint32_t format, peer, peers;
     uint32_t segment_bytes;
     uint64_t cluster; /* see struct store_config in node/storage/data_file.h */
-    uint64_t seed;    /* a random number, so that no client can forge records */
+    /* random seed for the checksums, so that a client cannot forge a record inside a value */
+    uint64_t seed;
     uint64_t checksum;
 };
 #define JOURNAL_MAGIC "ringside journal"
-/* position of the last complete transaction's number in the file */
+/* file offset at which the number of the last complete transaction is stored */
 #define JOURNAL_COMPLETE_OFFSET 2048
 
-/* the header of a record, which is followed by its entries, each with a struct entry_head */
-struct journal_record_head {
+/* the header of a record, which is followed by its entries, each with a struct entry_header */
+struct journal_record_header {
     /* checksum of everything after this field, and of the record's position */
     uint64_t checksum;
     uint64_t previous; /* checksum of the previous record */
@@ -59,13 +60,13 @@ struct journal_record_head {
     /* entries before this index are invalid, because a snapshot has replaced them */
     uint64_t log_start;
 };
-_Static_assert(sizeof(struct journal_record_head) == 72,
+_Static_assert(sizeof(struct journal_record_header) == 72,
                "the checksum covers all bytes, so there must be no padding");
-struct entry_head {
+struct entry_header {
     uint64_t term;
     uint32_t kind, bytes;
 };
-_Static_assert(sizeof(struct entry_head) == 16,
+_Static_assert(sizeof(struct entry_header) == 16,
                "the checksum covers all bytes, so there must be no padding");
 
 /* Where a record's entries are. The locations are sorted by index, which is also the order in which
@@ -79,7 +80,7 @@ struct record_list {
     struct record_location *items; /* the elements items[first .. end - 1] are valid */
     size_t first, end, capacity;
 };
-struct journal_end {  /* where the next transaction begins */
+struct journal_end {  /* the position at which the next transaction begins */
     uint32_t segment; /* index of the segment in `segment_order` */
     uint64_t position;
     uint64_t number, previous;
@@ -89,7 +90,7 @@ struct journal_end {  /* where the next transaction begins */
 struct transaction {
     uint64_t term, first_index, log_start;
     uint32_t voted_for, part;
-    struct journal_end end; /* after the transaction */
+    struct journal_end end; /* where the journal ends after this transaction */
     struct record_list new_records;
 };
 
@@ -116,16 +117,16 @@ struct journal {
     uint64_t preallocated_bytes;
     bool has_unsynced_data;
 
-    struct transaction transaction; /* memory that every transaction reuses */
-    uint8_t *buffer;                /* for encoded records */
+    struct transaction transaction; /* reused for every transaction, to avoid allocations */
+    uint8_t *buffer;                /* buffer for encoding and reading records */
     size_t buffer_bytes;
 };
 
 /* Return the position of the segment segment_order[place]. */
-uint64_t journal_segment_position(const struct journal *journal, uint32_t place);
+uint64_t journal_segment_position(const struct journal *journal, uint32_t rank);
 /* Return true if `bytes` begins with a record that is valid at `position`. */
 bool journal_record_valid(const struct journal *journal, uint64_t position, const uint8_t *bytes,
-                          size_t room, struct journal_record_head *head);
+                          size_t room, struct journal_record_header *head);
 uint64_t journal_record_checksum(const struct journal *journal, uint64_t position,
                                  const uint8_t *record, size_t bytes);
 uint64_t journal_header_checksum(const struct journal_header *header);

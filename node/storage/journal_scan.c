@@ -43,7 +43,7 @@ static bool journal_complete_decode(uint64_t word, uint64_t *number)
 }
 
 bool journal_record_valid(const struct journal *journal, uint64_t position, const uint8_t *bytes,
-                          size_t room, struct journal_record_head *head)
+                          size_t room, struct journal_record_header *head)
 {
     if (room < sizeof(*head)) return false;
     memcpy(head, bytes, sizeof(*head));
@@ -106,7 +106,7 @@ struct segment_start { /* the first record of a segment, by which the segments a
 };
 struct scan {
     struct journal *journal;
-    uint8_t *bytes; /* the current segment */
+    uint8_t *bytes; /* contents of the segment that is being scanned */
     size_t length;
     bool has_records;
     /* the transaction that is being read, until its last record has been found */
@@ -125,12 +125,12 @@ static int read_part(int fd, void *bytes, size_t *length, uint64_t position)
 {
     size_t wanted = *length;
     for (*length = 0; *length < wanted;) {
-        ssize_t got =
+        ssize_t bytes_read =
             pread(fd, (uint8_t *)bytes + *length, wanted - *length, (off_t)(position + *length));
-        if (got < 0 && errno == EINTR) continue;
-        if (got < 0) return errno;
-        if (got == 0) break;
-        *length += (size_t)got;
+        if (bytes_read < 0 && errno == EINTR) continue;
+        if (bytes_read < 0) return errno;
+        if (bytes_read == 0) break;
+        *length += (size_t)bytes_read;
     }
     return 0;
 }
@@ -143,11 +143,11 @@ static int segment_read(struct scan *scan, uint64_t position)
     return error;
 }
 
-/* Sort the segments by their first records. Unused ones are last. */
+/* Sort the segments by their first records. Unused segments come last. */
 static int segments_sort(struct journal *journal, struct segment_start *starts)
 {
     for (uint32_t i = 0; i < journal->segments; i++) {
-        struct journal_record_head head;
+        struct journal_record_header head;
         size_t length = sizeof(head);
         uint64_t position = JOURNAL_HEADER_BYTES + (uint64_t)i * journal->header.segment_bytes;
         int error = read_part(journal->file.fd, &head, &length, position);
@@ -159,9 +159,9 @@ static int segments_sort(struct journal *journal, struct segment_start *starts)
     return 0;
 }
 
-/* Return true if the record follows the last one that was found. The first record can have any
- * number. */
-static bool is_next(const struct scan *scan, const struct journal_record_head *head)
+/* Return true if the record directly follows the last one found. The first record of a scan can
+ * have any number. */
+static bool is_next_record(const struct scan *scan, const struct journal_record_header *head)
 {
     const struct transaction *transaction = &scan->transaction;
     return !scan->has_records ||
@@ -169,7 +169,7 @@ static bool is_next(const struct scan *scan, const struct journal_record_head *h
             head->previous == transaction->end.previous);
 }
 
-static void add_record(struct scan *scan, const struct journal_record_head *head, uint32_t place,
+static void add_record(struct scan *scan, const struct journal_record_header *head, uint32_t rank,
                        uint64_t position)
 {
     struct transaction *transaction = &scan->transaction;
@@ -187,27 +187,27 @@ static void add_record(struct scan *scan, const struct journal_record_head *head
             (struct record_location){ head->first_index, position, head->bytes, head->count });
     transaction->part = head->is_last ? 0 : head->part + 1;
     transaction->end =
-        (struct journal_end){ place, position, head->number + head->is_last, head->checksum };
+        (struct journal_end){ rank, position, head->number + head->is_last, head->checksum };
     transaction->end.position += journal_aligned(head->bytes);
     if (head->is_last) journal_apply(scan->journal, transaction);
 }
 
 /* Scan the records in segment segment_order[place]. */
-static void scan_segment(struct scan *scan, uint32_t place)
+static void scan_segment(struct scan *scan, uint32_t rank)
 {
-    uint64_t begin = journal_segment_position(scan->journal, place);
+    uint64_t begin = journal_segment_position(scan->journal, rank);
     size_t at = 0;
-    struct journal_record_head head;
+    struct journal_record_header head;
     while (at < scan->length &&
            journal_record_valid(scan->journal, begin + at, scan->bytes + at, scan->length - at,
                                 &head) &&
-           is_next(scan, &head)) {
-        add_record(scan, &head, place, begin + at);
+           is_next_record(scan, &head)) {
+        add_record(scan, &head, rank, begin + at);
         at = scan->transaction.end.position - begin;
     }
 }
 
-/* Discard what has been found so far, because later segments do not continue it. */
+/* Discard the records found so far, because the later segments do not continue from them. */
 static void discard_records(struct scan *scan)
 {
     struct journal *journal = scan->journal;
@@ -223,13 +223,13 @@ static int scan_segments(struct scan *scan, const struct segment_start *starts)
     struct journal *journal = scan->journal;
     uint32_t used = 0, end = journal->segments;
     for (uint32_t i = 0; i < journal->segments; i++) {
-        struct journal_record_head head;
+        struct journal_record_header head;
         uint64_t position =
             JOURNAL_HEADER_BYTES + (uint64_t)starts[i].segment * journal->header.segment_bytes;
         int error = segment_read(scan, position);
         if (error != 0) return error;
         bool valid = journal_record_valid(journal, position, scan->bytes, scan->length, &head);
-        if (valid && !is_next(scan, &head)) {
+        if (valid && !is_next_record(scan, &head)) {
             valid = head.number > scan->transaction.end.number;
             if (valid) discard_records(scan);
         }
@@ -241,14 +241,14 @@ static int scan_segments(struct scan *scan, const struct segment_start *starts)
 
 /* Return true if the segment segment_order[place] has a record of a later transaction than the last
  * one found. Records begin at multiples of JOURNAL_ALIGNMENT. */
-static bool has_later_record(struct scan *scan, uint32_t place)
+static bool has_later_record(struct scan *scan, uint32_t rank)
 {
     const struct journal *journal = scan->journal;
-    uint64_t begin = journal_segment_position(journal, place);
-    struct journal_record_head head;
+    uint64_t begin = journal_segment_position(journal, rank);
+    struct journal_record_header head;
     for (size_t at = 0; at + sizeof(head) <= scan->length; at += JOURNAL_ALIGNMENT) {
         uint32_t magic;
-        memcpy(&magic, scan->bytes + at + offsetof(struct journal_record_head, magic),
+        memcpy(&magic, scan->bytes + at + offsetof(struct journal_record_header, magic),
                sizeof(magic));
         if (magic == JOURNAL_RECORD_MAGIC &&
             journal_record_valid(journal, begin + at, scan->bytes + at, scan->length - at, &head) &&
@@ -266,10 +266,10 @@ static err_t check_end(struct scan *scan)
     bool lost = false;
     if (!journal_complete_decode(atomic_load(journal->last_complete), &last_complete))
         return journal_damaged(journal, "the number of transactions does not match its checksum");
-    for (uint32_t place = journal->end.segment; !lost && place < journal->segments; place++) {
-        int error = segment_read(scan, journal_segment_position(journal, place));
+    for (uint32_t rank = journal->end.segment; !lost && rank < journal->segments; rank++) {
+        int error = segment_read(scan, journal_segment_position(journal, rank));
         if (error != 0) return storage_error(journal->file.path, strerror(error));
-        lost = has_later_record(scan, place);
+        lost = has_later_record(scan, rank);
     }
     if (!lost && last_complete < next) return ERR_OK;
     return journal_damaged(journal, "transaction %llu is unreadable, but it was complete",

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { CAPACITY_FIRST = 256, ENTRY_OVERHEAD = 64 };
+enum { INITIAL_CAPACITY = 256, ENTRY_OVERHEAD = 64 };
 
 static struct entry *entry_slot(const struct log_cache *cache, uint64_t index)
 {
@@ -14,7 +14,7 @@ static struct entry *entry_slot(const struct log_cache *cache, uint64_t index)
 
 void log_cache_init(struct log_cache *cache, uint64_t last_index)
 {
-    *cache = (struct log_cache){ .capacity = CAPACITY_FIRST,
+    *cache = (struct log_cache){ .capacity = INITIAL_CAPACITY,
                                  .first_index = last_index + 1,
                                  .last_index = last_index };
     cache->slots = xcalloc(cache->capacity, sizeof(*cache->slots));

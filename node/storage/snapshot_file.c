@@ -27,21 +27,21 @@ _Static_assert(sizeof(struct snapshot_footer) <= SNAPSHOT_FOOTER_BYTES, "the foo
 
 /* LMDB limits keys to 511 bytes. For a longer key, the LMDB key is its first bytes plus its hash,
  * and the full key is stored in front of the value. */
-enum { KEY_MAX = 511, KEY_START = KEY_MAX - sizeof(XXH128_canonical_t) };
+enum { KEY_MAX = 511, KEY_PREFIX_BYTES = KEY_MAX - sizeof(XXH128_canonical_t) };
 
-static bool is_short(size_t key_bytes)
+static bool is_short_key(size_t key_bytes)
 {
-    return key_bytes < KEY_START;
+    return key_bytes < KEY_PREFIX_BYTES;
 }
 
 /* Return the key of a record in the database. `buffer` has KEY_MAX bytes. */
 static MDB_val database_key(const uint8_t *key, uint32_t key_bytes, uint8_t *buffer)
 {
-    if (is_short(key_bytes)) return (MDB_val){ key_bytes, (void *)(uintptr_t)key };
+    if (is_short_key(key_bytes)) return (MDB_val){ key_bytes, (void *)(uintptr_t)key };
     XXH128_canonical_t hash;
     XXH128_canonicalFromHash(&hash, XXH3_128bits(key, key_bytes));
-    memcpy(buffer, key, KEY_START);
-    memcpy(buffer + KEY_START, &hash, sizeof(hash));
+    memcpy(buffer, key, KEY_PREFIX_BYTES);
+    memcpy(buffer + KEY_PREFIX_BYTES, &hash, sizeof(hash));
     return (MDB_val){ KEY_MAX, buffer };
 }
 
@@ -51,7 +51,7 @@ static struct snapshot_record decode_record(const MDB_val *key, const MDB_val *v
                                       .value = value->mv_data,
                                       .key_bytes = (uint32_t)key->mv_size,
                                       .value_bytes = (uint32_t)value->mv_size };
-    if (is_short(key->mv_size)) return record;
+    if (is_short_key(key->mv_size)) return record;
     CHECK(value->mv_size >= sizeof(record.key_bytes));
     memcpy(&record.key_bytes, record.value, sizeof(record.key_bytes));
     record.key = record.value + sizeof(record.key_bytes);
@@ -71,15 +71,15 @@ static int apply_change(MDB_txn *txn, MDB_dbi dbi, const struct snapshot_record 
         int error = mdb_del(txn, dbi, &key, NULL);
         return error == MDB_NOTFOUND ? 0 : error;
     }
-    if (is_short(key.mv_size)) return mdb_put(txn, dbi, &key, &value, 0);
-    size_t before = sizeof(record->key_bytes) + record->key_bytes;
-    MDB_val whole = { before + record->value_bytes, NULL };
-    int error = mdb_put(txn, dbi, &key, &whole, MDB_RESERVE);
+    if (is_short_key(key.mv_size)) return mdb_put(txn, dbi, &key, &value, 0);
+    size_t prefix_bytes = sizeof(record->key_bytes) + record->key_bytes;
+    MDB_val reserved = { prefix_bytes + record->value_bytes, NULL };
+    int error = mdb_put(txn, dbi, &key, &reserved, MDB_RESERVE);
     if (error != 0) return error;
-    uint8_t *to = whole.mv_data;
+    uint8_t *to = reserved.mv_data;
     memcpy(to, &record->key_bytes, sizeof(record->key_bytes));
     memcpy(to + sizeof(record->key_bytes), record->key, record->key_bytes);
-    if (record->value_bytes > 0) memcpy(to + before, record->value, record->value_bytes);
+    if (record->value_bytes > 0) memcpy(to + prefix_bytes, record->value, record->value_bytes);
     return 0;
 }
 
@@ -239,19 +239,19 @@ err_t snapshot_file_list(const struct snapshot_file *file, uint8_t first,
 
 /* ---- writing ---- */
 
-/* Write all parts of the file to disk, after copying them from `from` if it is not NULL. All peers'
- * writes share the disk and the processors, so after each part, pause for as long as it has taken.
- * Return 0 or an errno value. */
+/* Flush the file to disk in parts. If `from` is not NULL, first copy each part from there. All
+ * peers share the disk and the CPUs, so pause after each part for as long as that part took. Return
+ * 0 or an errno value. */
 static int write_in_parts(const struct snapshot_write *write, const uint8_t *from, uint64_t bytes)
 {
     int fd = write->file->fd, error = 0;
     for (uint64_t at = 0; error == 0 && at < bytes; at += PART_BYTES) {
-        uint64_t begun_ns = real_now_ns(), length = MIN_OF(bytes - at, PART_BYTES);
+        uint64_t start_ns = real_now_ns(), length = MIN_OF(bytes - at, PART_BYTES);
         if (atomic_load_explicit(write->cancel, memory_order_relaxed)) return ECANCELED;
         if (from != NULL) error = data_file_write(fd, from + at, length, at, 0);
         if (error == 0 && write->durable) error = data_file_flush(fd, at, length);
-        uint64_t took_ns = MIN_OF(real_now_ns() - begun_ns, PAUSE_MAX_NS);
-        nanosleep(&(struct timespec){ .tv_nsec = (long)took_ns }, NULL);
+        uint64_t elapsed_ns = MIN_OF(real_now_ns() - start_ns, PAUSE_MAX_NS);
+        nanosleep(&(struct timespec){ .tv_nsec = (long)elapsed_ns }, NULL);
     }
     return error;
 }
@@ -260,7 +260,7 @@ static int write_in_parts(const struct snapshot_write *write, const uint8_t *fro
  * does not shrink by itself. */
 static bool is_sparse(const struct snapshot_file *file)
 {
-    /* the table of unused pages; each value starts with the number of pages that it lists */
+    /* LMDB's free list is database 0; each value starts with the number of pages that it lists */
     enum { FREE_PAGES = 0 };
     MDB_txn *txn;
     MDB_cursor *cursor;

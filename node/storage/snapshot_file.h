@@ -59,15 +59,15 @@ struct snapshot_write {
     struct data_file *file; /* the file to write; its contents are replaced */
     bool durable;
     const _Atomic bool *cancel; /* the write stops with ECANCELED when this becomes true */
-    /* for the footer */
+    /* values to store in the footer */
     uint64_t cluster, number;
     struct snapshot_id id;
 };
 /* Write a file with the records of `base` and the changes. Return 0 or an errno value; the file is
  * valid only if this returns 0. */
 int snapshot_file_write(const struct snapshot_write *write, const struct snapshot_changes *changes);
-/* Complete a file that was received from another peer: check it, and write its footer with the
- * given `number`. Return 0 or an errno value. EBADMSG: the file is damaged. */
+/* Complete a file that was received from another peer: verify it, and write its footer with the
+ * given `number`. Return 0 or an errno value, which is EBADMSG if the file is damaged. */
 int snapshot_file_accept(struct data_file *file, bool durable, uint64_t cluster, uint64_t number,
                          struct snapshot_footer *footer);
 

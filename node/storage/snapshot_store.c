@@ -1,5 +1,6 @@
-/* node/storage/snapshot_store.c - manages a live peer's snapshots. A snapshot copies the current
- * file and applies all changes to the copy. The peer's thread reads, and a second thread writes. */
+/* node/storage/snapshot_store.c - manages a live peer's snapshots. To write a snapshot, the store
+ * copies the current file and applies all changes to the copy. The peer's thread only reads files;
+ * a background thread writes them. */
 #include "node/storage/snapshot_store.h"
 
 #include "node/storage/snapshot_file.h"
@@ -16,12 +17,12 @@
 /* the background thread has a lower priority, so that it does not delay peers */
 enum { NICE_INCREMENT = 5 };
 
-struct write_job { /* a snapshot */
+struct write_job { /* a request to write a snapshot */
     bool pending;
     struct snapshot_id id;
     struct snapshot_changes changes;
 };
-struct receive_job { /* a chunk */
+struct receive_job { /* a request to store a chunk from the leader */
     bool pending, is_last;
     struct snapshot_id id;
     uint64_t offset;
@@ -43,8 +44,9 @@ struct store {
     pthread_mutex_t mutex;
     pthread_cond_t changed;
     pthread_t thread;
-    uint32_t user_count[SNAPSHOT_FILES]; /* the second thread clears files without users (SS1) */
-    bool must_clear[SNAPSHOT_FILES];     /* true if the contents of the file are no longer needed */
+    /* reference counts; the background thread clears files that have no users (SS1) */
+    uint32_t user_count[SNAPSHOT_FILES];
+    bool must_clear[SNAPSHOT_FILES]; /* true if the contents of the file are no longer needed */
     struct write_job write;
     struct receive_job receive;
     struct finished_job finished_jobs[2];
@@ -53,15 +55,15 @@ struct store {
 
     /* the members that only the peer's thread uses */
     uint32_t current;               /* the file with the current snapshot, or NO_FILE */
-    uint32_t sending[PEER_MAX + 1]; /* by follower */
+    uint32_t sending[PEER_MAX + 1]; /* for each follower, the file that is being sent to it */
     bool is_sending[PEER_MAX + 1];
 
-    /* the members that only the second thread uses */
-    /* the newest complete file; `current` follows when `poll` returns the result */
+    /* the members that only the background thread uses */
+    /* the newest complete file; it becomes `current` when `poll` returns the result */
     uint32_t newest;
     uint64_t number; /* number of the newest file */
     uint32_t receiving;
-    uint64_t received; /* bytes */
+    uint64_t received; /* number of bytes written to the file `receiving` */
 };
 
 /* ---- files ---- */
@@ -91,7 +93,7 @@ static void release_file(struct store *store, uint32_t file)
 static void clear_file(struct snapshot_file *file)
 {
     snapshot_file_unload(file);
-    /* the next write to this file reports the error */
+    /* ignore a failure, because the next write to this file reports it */
     if (ftruncate(file->file.fd, 0) != 0) return;
 }
 
@@ -110,10 +112,10 @@ static uint32_t reserve_file(struct store *store)
     return file;
 }
 
-/* ---- the second thread: snapshots ---- */
+/* ---- the background thread: snapshots ---- */
 
-/* Return the error with which the next write has to fail, or 0. */
-static int requested_error(const struct store *store)
+/* Return the errno value that fail-disk injects into the next write, or 0. */
+static int injected_error(const struct store *store)
 {
     return store->config.snapshot_errno == NULL ? 0 : *store->config.snapshot_errno;
 }
@@ -149,7 +151,7 @@ static struct finished_job run_write_job(struct store *store, const struct write
         .number = store->number + 1,
         .id = job->id,
     };
-    int error = requested_error(store);
+    int error = injected_error(store);
     if (error == 0) error = snapshot_file_write(&write, &job->changes);
     if (error == 0) error = make_newest(store, finished.file);
     finished.result.error = error;
@@ -160,7 +162,7 @@ static struct finished_job run_write_job(struct store *store, const struct write
     return finished;
 }
 
-/* ---- the second thread: chunks from the leader ---- */
+/* ---- the background thread: chunks from the leader ---- */
 
 /* Complete the file after its footer has arrived with the last chunk. Return 0 or an errno
  * value. */
@@ -194,7 +196,7 @@ static int chunk_write(struct store *store, const struct receive_job *job)
         memcpy(&footer, job->bytes + length, sizeof(footer));
     }
     int fd = store->files[store->receiving].file.fd;
-    int error = requested_error(store);
+    int error = injected_error(store);
     if (error == 0) error = data_file_write(fd, job->bytes, length, job->offset, 0);
     if (error == 0 && store->config.durable) error = data_file_flush(fd, job->offset, length);
     store->received += length;
@@ -221,7 +223,7 @@ static struct finished_job run_receive_job(struct store *store, const struct rec
     return finished;
 }
 
-/* ---- the second thread ---- */
+/* ---- the background thread: main loop ---- */
 
 /* Clear one file that is no longer needed. Return false if there is none. The caller must hold the
  * mutex. */
@@ -286,7 +288,8 @@ static err_t store_load(void *state, struct snapshot_id *id)
     store->newest = store->current;
     for (uint32_t i = 0; i < SNAPSHOT_FILES; i++) {
         store->must_clear[i] = i != store->current;
-        store->user_count[i] = i == store->current ? 2 : 0; /* `current` and `newest` */
+        /* the file has two users, `current` and `newest` */
+        store->user_count[i] = i == store->current ? 2 : 0;
     }
     int error = pthread_create(&store->thread, NULL, run_thread, store);
     if (error != 0) return err_set(ERR_SYSTEM, "cannot create a thread: %s", strerror(error));
@@ -416,7 +419,7 @@ static err_t open_file(const struct store_config *config, uint32_t number, struc
 {
     char name[16], old_name[16];
     snprintf(name, sizeof(name), "snapshot-%u", number + 1);
-    /* the file's name during the development of version 0.4 */
+    /* development builds of version 0.4 used this name for the file */
     snprintf(old_name, sizeof(old_name), "state-%u", number + 1);
     err_t err = data_file_open(config, name, config->snapshot_fds[number], file);
     if (err == ERR_EMPTY) err = data_file_open(config, old_name, -1, file);

@@ -19,9 +19,9 @@
 #define SNAPSHOT_CHUNK_BYTES (64u << 10)
 
 struct snapshot_id {
-    /* [R Fig.13] last included index and term; index 0 is the initial state */
+    /* index and term of the last included entry [R Fig.13]; index 0 is the initial state */
     struct entry_id last;
-    uint64_t hash; /* hash of the entries 1..last.index (base/raft_types.h) */
+    uint64_t hash; /* hash of the entries 1..last.index (node/log_sum.h) */
 };
 /* A key and its value, which can contain any bytes. Keys are unique and not empty. The record does
  * not own the bytes. */
@@ -42,8 +42,8 @@ struct snapshot_changes {
     void (*restart)(void *context);
 };
 
-/* A part of a snapshot that is being sent. Chunks are cut from one stream of bytes, so a record can
- * continue in the next chunk. */
+/* A part of a snapshot that is being sent. The snapshot is split as a stream of bytes, so a record
+ * can continue in the next chunk. */
 struct snapshot_chunk {
     struct snapshot_id id;
     uint64_t offset, total; /* `total` is the estimated size of all chunks */
