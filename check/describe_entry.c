@@ -8,17 +8,18 @@
 
 struct description describe_entry(uint64_t index, const struct entry *entry)
 {
-    struct description shown;
+    struct description description;
     char command[48];
     entry_text(entry, command, sizeof(command));
-    snprintf(shown.text, sizeof(shown.text), "index %llu term %llu (%s)", U(index), U(entry->term),
-             command);
-    return shown;
+    snprintf(description.text, sizeof(description.text), "index %llu term %llu (%s)", U(index),
+             U(entry->term), command);
+    return description;
 }
 
 struct description describe_vote(uint32_t vote)
 {
-    struct description shown = { "no vote" };
-    if (vote != PEER_NONE) snprintf(shown.text, sizeof(shown.text), "a vote for %u", vote);
-    return shown;
+    struct description description = { "no vote" };
+    if (vote != PEER_NONE)
+        snprintf(description.text, sizeof(description.text), "a vote for %u", vote);
+    return description;
 }

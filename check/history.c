@@ -11,7 +11,8 @@
 #define uthash_nonfatal_oom(text) ((text)->add_failed = true)
 #include "base/hash_table.h"
 
-/* ten times the size of a 1 MiB value in which every byte is escaped as \u00XX */
+/* maximum length of a line: ten times the size of a 1 MiB value in which every byte is escaped as
+ * \u00XX */
 #define LINE_BYTES_MAX (64u << 20)
 #define READ_BYTES (1u << 20)
 #define TEXT_OVERHEAD 24 /* bytes of overhead for each string, in malloc and the hash table */
@@ -128,11 +129,12 @@ static int name_find(const struct field *field, const char *const *names, size_t
     return -1;
 }
 
-static err_t report_wrong_field(const struct fields *line, enum field_name name, const char *right)
+static err_t report_wrong_field(const struct fields *line, enum field_name name,
+                                const char *expected)
 {
     char text[48];
     return err_set(ERR_INPUT, "\"%s\" is %s (expected %s)", field_label(name),
-                   field_describe(line, name, text), right);
+                   field_describe(line, name, text), expected);
 }
 
 /* Read a required string. */
@@ -143,11 +145,11 @@ static err_t read_text(const struct fields *line, enum field_name name, const ch
 }
 
 /* Read true or false, which can also be strings. Return false if the field is neither. */
-static bool read_boolean(const struct field *field, bool *truth)
+static bool read_boolean(const struct field *field, bool *is_true)
 {
     const char *text = field->text;
-    *truth = field->kind == FIELD_TRUE || (text != NULL && strcmp(text, "true") == 0);
-    return *truth || field->kind == FIELD_FALSE || (text != NULL && strcmp(text, "false") == 0);
+    *is_true = field->kind == FIELD_TRUE || (text != NULL && strcmp(text, "true") == 0);
+    return *is_true || field->kind == FIELD_FALSE || (text != NULL && strcmp(text, "false") == 0);
 }
 
 static bool is_missing_or_null(const struct field *field)
@@ -247,11 +249,11 @@ struct line_reader {
 /* Get the next line, without its newline. Return ERR_EMPTY if there are no more lines. */
 static err_t read_line(struct line_reader *reader, char **line, size_t *length)
 {
-    size_t looked = reader->begin;
+    size_t scanned = reader->begin;
     for (;;) {
-        char *end = reader->end == looked
+        char *end = reader->end == scanned
                         ? NULL
-                        : memchr(reader->buffer + looked, '\n', reader->end - looked);
+                        : memchr(reader->buffer + scanned, '\n', reader->end - scanned);
         if (end != NULL || (reader->at_end && reader->begin < reader->end)) {
             *line = reader->buffer + reader->begin;
             *length = (size_t)((end != NULL ? end : reader->buffer + reader->end) - *line);
@@ -259,11 +261,11 @@ static err_t read_line(struct line_reader *reader, char **line, size_t *length)
             return ERR_OK;
         }
         if (reader->at_end) return ERR_EMPTY;
-        looked = reader->end - reader->begin;
-        if (reader->begin > 0) memmove(reader->buffer, reader->buffer + reader->begin, looked);
+        scanned = reader->end - reader->begin;
+        if (reader->begin > 0) memmove(reader->buffer, reader->buffer + reader->begin, scanned);
         reader->begin = 0;
-        reader->end = looked;
-        if (looked >= LINE_BYTES_MAX)
+        reader->end = scanned;
+        if (scanned >= LINE_BYTES_MAX)
             return err_set(ERR_INPUT, "the line is longer than %u MiB", LINE_BYTES_MAX >> 20);
         if (reader->end == reader->capacity) {
             size_t capacity = MAX_OF(2 * reader->capacity, (size_t)READ_BYTES);

@@ -53,7 +53,7 @@ struct operation {
 struct history {
     struct operation *operations;
     size_t count, capacity;
-    void *texts;        /* interned strings, owned */
+    void *texts;        /* hash table of the interned strings, which the history owns */
     uint64_t bytes;     /* approximate memory use */
     uint64_t bytes_max; /* maximum value of `bytes`, or 0 for no limit */
     /* Shortens each value before it is stored. Equal values must stay equal, and different values
@@ -81,8 +81,8 @@ err_t history_add(struct history *history, const struct operation *operation);
  * ERR_TOO_LARGE if the history would need more than bytes_max. After an error, the history is
  * unchanged. */
 err_t history_load(struct history *history, const char *path);
-/* Add the operations from an open file, which stays open, as history_load() does. Error messages
- * call the file `name`. */
+/* Like history_load(), but read from an open file, and leave it open. `name` identifies the file in
+ * error messages. */
 err_t history_read(struct history *history, FILE *file, const char *name);
 /* Write one operation as a line. Return ERR_INPUT if a string is not UTF-8, and ERR_SYSTEM if the
  * file cannot be written. */

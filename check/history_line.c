@@ -132,14 +132,15 @@ static void read_json_value(const json_t *value, struct field *field)
 
 err_t fields_parse_json(const char *line, size_t length, struct fields *fields)
 {
-    json_error_t why;
-    *fields = (struct fields){ .json = json_loadb(line, length,
-                                                  JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &why) };
+    json_error_t error;
+    *fields =
+        (struct fields){ .json = json_loadb(line, length, JSON_REJECT_DUPLICATES | JSON_DECODE_ANY,
+                                            &error) };
     if (fields->json == NULL) {
-        if (json_error_code(&why) == json_error_out_of_memory)
+        if (json_error_code(&error) == json_error_out_of_memory)
             return err_set(ERR_SYSTEM, "not enough memory for a line");
-        text_make_printable(why.text);
-        return err_set(ERR_INPUT, "column %d: not JSON: %s", why.column, why.text);
+        text_make_printable(error.text);
+        return err_set(ERR_INPUT, "column %d: not JSON: %s", error.column, error.text);
     }
     if (!json_is_object(fields->json)) {
         fields_free(fields);

@@ -12,7 +12,7 @@ static bool ends_with(const char *value, const char *suffix)
 
 /* Return true if the key may have this value immediately after the write. Equal strings have the
  * same address (history.h H2). */
-static bool can_leave(const struct operation *write, const char *value)
+static bool can_produce(const struct operation *write, const char *value)
 {
     if (write->op == OPERATION_APPEND) return value != NULL && ends_with(value, write->value);
     return (write->op == OPERATION_DEL ? NULL : write->value) == value;
@@ -37,19 +37,19 @@ bool read_answer(const struct operation *subject, const char **value, bool *is_e
 }
 
 /* Among the writes that returned before `subject` was called, return the one that was called last.
- * If `leaves` is true, consider only writes after which the key certainly had `value`, otherwise
+ * If `produces` is true, consider only writes after which the key certainly had `value`, otherwise
  * only writes after which it certainly had a different value. */
 static const struct operation *last_write(const struct operation *const *operations, size_t count,
                                           const struct operation *subject, const char *value,
-                                          bool leaves)
+                                          bool produces)
 {
     const struct operation *last = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
         if (write->status != HISTORY_OK || !operation_may_write(write)) continue;
-        if (write->return_ns >= subject->call_ns || can_leave(write, value) != leaves) continue;
+        if (write->return_ns >= subject->call_ns || can_produce(write, value) != produces) continue;
         /* the result of an append depends on the previous value */
-        if (leaves && write->op == OPERATION_APPEND) continue;
+        if (produces && write->op == OPERATION_APPEND) continue;
         if (last == NULL || write->call_ns > last->call_ns) last = write;
     }
     return last;
@@ -86,7 +86,7 @@ static const struct operation *last_writer(const struct operation *const *operat
     const struct operation *last = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct operation *write = operations[i];
-        if (write == reader || !operation_may_write(write) || !can_leave(write, value)) continue;
+        if (write == reader || !operation_may_write(write) || !can_produce(write, value)) continue;
         if (write->call_ns > reader->return_ns) continue;
         if (last == NULL || write->return_ns > last->return_ns) last = write;
     }
@@ -100,7 +100,7 @@ static struct reason explain_unwritten(const struct operation *const *operations
     struct reason reason = { .kind = REASON_NEVER_WRITTEN, .subject = subject };
     for (size_t i = 0; i < count && reason.kind != REASON_WRITTEN_LATER; i++) {
         const struct operation *write = operations[i];
-        if (write == subject || write->op == OPERATION_GET || !can_leave(write, value)) continue;
+        if (write == subject || write->op == OPERATION_GET || !can_produce(write, value)) continue;
         if (!operation_may_write(write) && write->status != HISTORY_FAIL) continue;
         reason.kind = operation_may_write(write) ? REASON_WRITTEN_LATER : REASON_WRITE_FAILED;
         reason.other = write;
@@ -128,7 +128,8 @@ static struct reason explain_equal(const struct operation *const *operations, si
     return reason;
 }
 
-/* `subject` reported that it did not see `value`. Look for a reason why it must have. */
+/* `subject` reported that it did not see `value`. Look for a reason why it should have seen that
+ * value. */
 static struct reason explain_different(const struct operation *const *operations, size_t count,
                                        const struct operation *subject, const char *value)
 {
@@ -139,7 +140,7 @@ static struct reason explain_different(const struct operation *const *operations
         const struct operation *write = operations[i];
         if (write == subject || !operation_may_write(write) || write->call_ns > subject->return_ns)
             continue;
-        if (write->op != OPERATION_APPEND && can_leave(write, value)) continue;
+        if (write->op != OPERATION_APPEND && can_produce(write, value)) continue;
         if (last == NULL || write->return_ns >= last->call_ns) return reason;
     }
     reason.kind = REASON_STILL_THERE;

@@ -23,9 +23,9 @@ struct reason {
     enum reason_kind kind;
     const struct operation *subject;
     const struct operation *other; /* the other operation that the reason involves, or NULL */
-    /* REASON_OVERWRITTEN: the write whose value `subject` saw, or NULL */
+    /* for REASON_OVERWRITTEN: the write whose value `subject` saw, or NULL */
     const struct operation *before;
-    /* REASON_OVERWRITTEN: if `other` is a get, the write whose value it saw */
+    /* for REASON_OVERWRITTEN: if `other` is a get, the write whose value that get saw */
     const struct operation *source;
 };
 

@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* CPU time limits for shortening a counterexample: in total, and for each step. Both are higher if
- * the search took a long time. */
+/* Base CPU time limits for shortening a counterexample: in total, and for each step. Both are
+ * extended in proportion to the time that the search took. */
 #define SHRINK_NS NS_PER_MS
 #define SHRINK_STEP_NS NS_PER_MS
-#define SEEN_LOOKS_MAX 10000000u
+#define SEEN_COMPARISONS_MAX 10000000u
 /* how long to search for an order before looking for simple reasons */
 #define QUICK_NS (20 * NS_PER_MS)
 #define REASON_NS 3 /* approximate time that reason_find() needs for each operation */
@@ -76,8 +76,9 @@ struct minimizer {
     bool has_appends;
 };
 
-/* No order explains the operations up to the return of `failed`. Remove the operations that were
- * called after this return, and make those that returned after it optional. */
+/* Shorten the prefix, given that no order explains the operations up to the return of `failed`.
+ * Remove the operations that were called after this return, and make those that returned after it
+ * optional. */
 static void remove_later(struct minimizer *minimizer, size_t failed)
 {
     uint64_t end_ns = minimizer->operations[failed]->return_ns;
@@ -106,40 +107,41 @@ static bool is_any_operation(const struct operation *operation)
     return true;
 }
 
-static void collect_required(struct minimizer *minimizer, bool (*which)(const struct operation *))
+static void collect_required(struct minimizer *minimizer, bool (*selects)(const struct operation *))
 {
     minimizer->required_count = 0;
     for (size_t i = 0; i < minimizer->count; i++)
         if (!minimizer->optional[i] && minimizer->operations[i]->status == HISTORY_OK &&
-            which(minimizer->operations[i]))
+            selects(minimizer->operations[i]))
             minimizer->required[minimizer->required_count++] = i;
 }
 
 /* Make the given operations optional if the rest of the counterexample is still a contradiction.
  * Return true on success. */
-static bool make_optional(struct minimizer *minimizer, const size_t *places, size_t count)
+static bool make_optional(struct minimizer *minimizer, const size_t *indexes, size_t count)
 {
     size_t failed = 0;
     /* remove_later() may already have removed some of these operations or made them optional */
     for (size_t i = 0; i < count; i++)
-        if (minimizer->optional[places[i]] || places[i] >= minimizer->count) return false;
-    for (size_t i = 0; i < count; i++) minimizer->optional[places[i]] = true;
+        if (minimizer->optional[indexes[i]] || indexes[i] >= minimizer->count) return false;
+    for (size_t i = 0; i < count; i++) minimizer->optional[indexes[i]] = true;
     uint64_t deadline_ns = MIN_OF(minimizer->deadline_ns, cpu_now_ns() + minimizer->step_ns);
     if (find_order(minimizer->operations, minimizer->count, minimizer->optional,
                    minimizer->memory_bytes, deadline_ns, &failed) == LINEARIZABLE_NO) {
         remove_later(minimizer, failed);
         return true;
     }
-    for (size_t i = 0; i < count; i++) minimizer->optional[places[i]] = false;
+    for (size_t i = 0; i < count; i++) minimizer->optional[indexes[i]] = false;
     return false;
 }
 
-/* Make as many of the operations selected by `which` optional as possible. Try all of them at once,
- * then groups of half that size, and so on. At the end, try single operations until none can be
- * optional. */
-static void make_all_optional(struct minimizer *minimizer, bool (*which)(const struct operation *))
+/* Make as many of the operations selected by `selects` optional as possible. Try all of them at
+ * once, then groups of half that size, and so on. At the end, try single operations until none can
+ * be optional. */
+static void make_all_optional(struct minimizer *minimizer,
+                              bool (*selects)(const struct operation *))
 {
-    collect_required(minimizer, which);
+    collect_required(minimizer, selects);
     for (size_t size = minimizer->required_count; size > 0;) {
         bool more = size > 1;
         for (size_t from = 0; from < minimizer->required_count; from += size) {
@@ -149,7 +151,7 @@ static void make_all_optional(struct minimizer *minimizer, bool (*which)(const s
                                   MIN_OF(size, minimizer->required_count - from));
         }
         if (!more) return;
-        collect_required(minimizer, which);
+        collect_required(minimizer, selects);
         size = MAX_OF(size / 2, 1u);
     }
 }
@@ -182,7 +184,7 @@ static void write_counterexample(const struct minimizer *minimizer, const struct
                                  struct linearizable_result *result)
 {
     size_t next = 0;
-    bool check_seen = minimizer->required_count * minimizer->count < SEEN_LOOKS_MAX;
+    bool check_seen = minimizer->required_count * minimizer->count < SEEN_COMPARISONS_MAX;
     for (size_t i = 0; i < minimizer->count; i++) {
         bool kept = next < minimizer->required_count && minimizer->required[next] == i;
         next += kept;
@@ -196,22 +198,22 @@ static void write_counterexample(const struct minimizer *minimizer, const struct
 
 /* Find the counterexample. Return false if out of memory. */
 static bool find_counterexample(const struct history *history, const struct key_group *group,
-                                size_t failed, uint64_t memory_bytes, uint64_t took_ns,
+                                size_t failed, uint64_t memory_bytes, uint64_t search_ns,
                                 uint64_t deadline_ns, struct linearizable_result *result)
 {
     struct minimizer minimizer = {
         .operations = group->operations,
         .count = group->count,
         .memory_bytes = memory_bytes,
-        .step_ns = SHRINK_STEP_NS + 4 * took_ns,
-        .deadline_ns = MIN_OF(deadline_ns, cpu_now_ns() + SHRINK_NS + 2 * took_ns),
+        .step_ns = SHRINK_STEP_NS + 4 * search_ns,
+        .deadline_ns = MIN_OF(deadline_ns, cpu_now_ns() + SHRINK_NS + 2 * search_ns),
         .optional = calloc(group->count, sizeof(bool)),
         .required = calloc(group->count, sizeof(size_t)),
     };
     result->counterexample = calloc(group->count, sizeof(*result->counterexample));
-    bool made =
+    bool is_allocated =
         minimizer.optional != NULL && minimizer.required != NULL && result->counterexample != NULL;
-    if (made) {
+    if (is_allocated) {
         remove_later(&minimizer, failed);
         for (size_t i = 0; i < minimizer.count; i++)
             minimizer.has_appends |= minimizer.operations[i]->op == OPERATION_APPEND;
@@ -224,7 +226,7 @@ static bool find_counterexample(const struct history *history, const struct key_
     }
     free(minimizer.optional);
     free(minimizer.required);
-    return made;
+    return is_allocated;
 }
 
 /* ---- the verdict ---- */
@@ -243,15 +245,16 @@ static bool find_impossible(const struct key_group *group, uint64_t deadline_ns,
     return false;
 }
 
-/* Search for an order, which is quick for most keys. If this takes longer than looking for simple
- * reasons, look for those first, and then search again. */
+/* Check the operations on one key. Start with a short search for an order, which is enough for most
+ * keys. If it is inconclusive, look for a simple reason why an answer is impossible, and only then
+ * run the full search. */
 static enum linearizable_verdict check_group(const struct key_group *group, uint64_t memory_bytes,
                                              uint64_t deadline_ns, size_t *failed)
 {
     uint64_t scan_ns = REASON_NS * (uint64_t)group->count * group->count;
-    uint64_t soon_ns = MIN_OF(deadline_ns, cpu_now_ns() + MAX_OF(scan_ns, QUICK_NS));
+    uint64_t quick_deadline_ns = MIN_OF(deadline_ns, cpu_now_ns() + MAX_OF(scan_ns, QUICK_NS));
     enum linearizable_verdict verdict =
-        find_order(group->operations, group->count, NULL, memory_bytes, soon_ns, failed);
+        find_order(group->operations, group->count, NULL, memory_bytes, quick_deadline_ns, failed);
     if (verdict != LINEARIZABLE_UNDECIDED) return verdict;
     if (find_impossible(group, deadline_ns, failed)) return LINEARIZABLE_NO;
     return find_order(group->operations, group->count, NULL, memory_bytes, deadline_ns, failed);

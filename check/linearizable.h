@@ -29,7 +29,7 @@
 
 struct linearizable_limits {
     uint64_t memory_bytes; /* memory limit for the search, without the history itself */
-    uint64_t timeout_ns;   /* CPU time */
+    uint64_t timeout_ns;   /* limit on the CPU time of the check */
 };
 #define LINEARIZABLE_MEMORY_BYTES (1ull << 30) /* default limits */
 #define LINEARIZABLE_TIMEOUT_NS (60 * NS_PER_S)
@@ -42,7 +42,7 @@ struct linearizable_result {
     /* if the verdict is NO: the counterexample, as indexes sorted by call; the caller frees it */
     size_t *counterexample;
     size_t counterexample_count;
-    size_t operations, keys; /* in the history */
+    size_t operations, keys; /* number of operations and of keys in the history */
 };
 void linearizable_check(const struct history *history, const struct linearizable_limits *limits,
                         struct linearizable_result *result);

@@ -120,18 +120,18 @@ static uint32_t vote_of(const struct trace_event *event)
 
 static bool check_vote(struct safety *safety, const struct trace_event *event)
 {
-    uint32_t now = vote_of(event);
+    uint32_t voted_for = vote_of(event);
     struct observed_peer *peer = &safety->peers[event->self];
     struct vote *vote = NULL;
     struct vote_key key = { event->term, event->self };
-    if (now == PEER_NONE && event->kind != TRACE_STARTED) return false;
+    if (voted_for == PEER_NONE && event->kind != TRACE_STARTED) return false;
     HASH_FIND(hh, safety->votes, &key, sizeof(key), vote);
-    if (vote != NULL && now == PEER_NONE)
+    if (vote != NULL && voted_for == PEER_NONE)
         return report_violation(
             safety, "V1", &vote->event,
             "peer %u voted for %u in term %llu, but has no vote after a restart", event->self,
             vote_of(&vote->event), U(event->term));
-    if (now == PEER_NONE) return false;
+    if (voted_for == PEER_NONE) return false;
     if (vote == NULL) {
         vote = xcalloc(1, sizeof(*vote));
         vote->key = key;
@@ -140,10 +140,10 @@ static bool check_vote(struct safety *safety, const struct trace_event *event)
         peer->new_votes = vote;
         HASH_ADD(hh, safety->votes, key, sizeof(vote->key), vote);
     }
-    if (vote_of(&vote->event) == now) return false;
+    if (vote_of(&vote->event) == voted_for) return false;
     return report_violation(safety, "V1", &vote->event,
                             "peer %u voted for %u and for %u in term %llu", event->self,
-                            vote_of(&vote->event), now, U(event->term));
+                            vote_of(&vote->event), voted_for, U(event->term));
 }
 
 static bool check_append_only(struct safety *safety, const struct trace_event *event)
@@ -231,7 +231,7 @@ static bool check_applied_state(struct safety *safety, const struct trace_event 
         U(event->state_hash & UINT32_MAX));
 }
 
-/* (Y4) Save the durable state of peer `id`. Its next events are not durable yet. */
+/* Save the durable state of peer `id`, because its next events are not durable yet (Y4). */
 static void save_durable_state(struct safety *safety, uint32_t id)
 {
     if (peer_in(safety->writing, id)) return;

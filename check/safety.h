@@ -51,7 +51,7 @@
 
 struct safety;
 struct violation {
-    const char *invariant; /* "ES" ... */
+    const char *invariant; /* name of the violated invariant, such as "ES" */
     /* The two contradicting events. They are equal if an event contradicts itself. */
     struct trace_event first, second;
     char text[400]; /* one sentence that describes both events */

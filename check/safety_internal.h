@@ -49,7 +49,7 @@ struct observed_peer {
 /* The last known state of a peer's disk. */
 struct observed_disk {
     bool known;
-    struct trace_event event;  /* STORED or STARTED */
+    struct trace_event event;  /* the STORED or STARTED event that reported this state */
     struct trace_event lowest; /* the event that reports the shortest log in the same term */
 };
 
@@ -80,7 +80,7 @@ struct safety {
     bool is_violated;                /* true if the current event violates an invariant */
 };
 
-/* safety.c */
+/* ---- defined in safety.c ---- */
 /* Report that the current event contradicts `first`. Only the first violation of an event counts.
  * Return true. */
 __attribute__((format(printf, 4, 5))) bool report_violation(struct safety *safety,
@@ -90,12 +90,15 @@ __attribute__((format(printf, 4, 5))) bool report_violation(struct safety *safet
 /* Return the leadership record of this term. Create it if it does not exist. */
 struct leadership *find_or_add_leadership(struct safety *safety, uint64_t term);
 
-/* in safety_node.c: complete the event with what other nodes have reported (Y6) */
+/* Complete the event of a user's node with what other nodes have reported (Y6). Defined in
+ * safety_node.c. */
 void complete_event(const struct safety *safety, struct trace_event *event);
-/* NR: report a contradiction that the bridge (node/external/bridge.h) found in a node's reports. */
+/* Check rule NR: report a contradiction that the bridge (node/external/bridge.h) found in a node's
+ * reports. */
 bool check_node_report(struct safety *safety, const struct trace_event *event);
 
-/* in safety_log.c: functions that check one rule each, and remember the events that they need */
+/* Each of these functions checks one rule, and remembers the events that it needs later. They are
+ * defined in safety_log.c. */
 bool check_restored_state(struct safety *safety, const struct trace_event *event);
 bool check_promise(struct safety *safety, const struct trace_event *event);
 bool check_commit_quorum(struct safety *safety, const struct trace_event *event);

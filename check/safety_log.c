@@ -7,8 +7,8 @@ static bool has_disk_state(const struct trace_event *event)
     return event->kind == TRACE_STORED || event->kind == TRACE_STARTED;
 }
 
-/* PR: a restarted peer still has the state that it had stored. The events of its last turn may be
- * missing, so accept every change that this turn may have made. */
+/* Check rule PR: a restarted peer still has the state that it had stored. The events of its last
+ * turn may be missing, so accept every change that this turn may have made. */
 bool check_restored_state(struct safety *safety, const struct trace_event *event)
 {
     const struct observed_disk *disk = &safety->disks[event->self];
@@ -32,31 +32,33 @@ bool check_restored_state(struct safety *safety, const struct trace_event *event
     return false;
 }
 
-/* PR: a message promises only what is on the sender's disk. */
+/* Check rule PR: a message promises only what is on the sender's disk. */
 bool check_promise(struct safety *safety, const struct trace_event *event)
 {
     const struct observed_disk *disk = &safety->disks[event->self];
-    const struct trace_event has = disk->event;
+    const struct trace_event stored = disk->event;
     if (event->kind != TRACE_PROMISED || !disk->known) return false;
-    if (event->term > has.term)
-        return report_violation(safety, "PR", &has,
+    if (event->term > stored.term)
+        return report_violation(safety, "PR", &stored,
                                 "peer %u sends term %llu, but has stored term %llu", event->self,
-                                U(event->term), U(has.term));
+                                U(event->term), U(stored.term));
     /* the peer has already stored a later term in the same turn */
-    if (event->term < has.term) return false;
-    if (event->other != PEER_NONE && event->other != has.other)
-        return report_violation(
-            safety, "PR", &has, "peer %u promises its vote to %u in term %llu, but has stored %s",
-            event->self, event->other, U(event->term), describe_vote(has.other).text);
-    if (event->index > has.last_index)
-        return report_violation(safety, "PR", &has,
+    if (event->term < stored.term) return false;
+    if (event->other != PEER_NONE && event->other != stored.other)
+        return report_violation(safety, "PR", &stored,
+                                "peer %u promises its vote to %u in term %llu, but has stored %s",
+                                event->self, event->other, U(event->term),
+                                describe_vote(stored.other).text);
+    if (event->index > stored.last_index)
+        return report_violation(safety, "PR", &stored,
                                 "peer %u acknowledges its log up to index %llu, but has stored it "
                                 "only up to index %llu",
-                                event->self, U(event->index), U(has.last_index));
+                                event->self, U(event->index), U(stored.last_index));
     return false;
 }
 
-/* CQ: a leader commits only entries of its own term that it knows to be on a majority of peers. */
+/* Check rule CQ: a leader commits only entries of its own term that it knows to be on a majority of
+ * peers. */
 bool check_commit_quorum(struct safety *safety, const struct trace_event *event)
 {
     const struct observed_disk *disk = &safety->disks[event->self];
@@ -64,23 +66,23 @@ bool check_commit_quorum(struct safety *safety, const struct trace_event *event)
     const struct leadership *leadership = find_or_add_leadership(safety, event->term);
     const struct trace_event *first = leadership->leader.self != 0 ? &leadership->leader : event;
     uint32_t peers = (uint32_t)MIN_OF(event->peers, (uint64_t)PEER_MAX);
-    uint32_t have = peer_count(event->holders & peers_up_to(peers));
+    uint32_t holder_count = peer_count(event->holders & peers_up_to(peers));
     if (event->index_term != event->term)
         return report_violation(
             safety, "CQ", first,
             "peer %u leads term %llu, but commits index %llu of term %llu by counting replicas",
             event->self, U(event->term), U(event->index), U(event->index_term));
-    if (have <= peers / 2)
+    if (holder_count <= peers / 2)
         return report_violation(safety, "CQ", first,
                                 "peer %u commits index %llu, but only %u of %u peers have it",
-                                event->self, U(event->index), have, peers);
+                                event->self, U(event->index), holder_count, peers);
     if (peer_in(event->holders, event->self) && disk->known &&
         disk->event.last_index < event->index) {
-        const struct trace_event has = disk->event;
-        return report_violation(safety, "CQ", &has,
+        const struct trace_event stored = disk->event;
+        return report_violation(safety, "CQ", &stored,
                                 "peer %u commits index %llu and counts itself, but has stored its "
                                 "log only up to index %llu",
-                                event->self, U(event->index), U(has.last_index));
+                                event->self, U(event->index), U(stored.last_index));
     }
     return false;
 }
@@ -118,9 +120,9 @@ static bool record_counted_peer(struct safety *safety, uint32_t id,
     return report_missing_entry(safety, &disk->lowest, commit);
 }
 
-/* CQ: a peer that was counted for a commit has the entry. This is checked when the peer has reached
- * a later term, because within the term of the commit, the events may be older than the
- * acknowledgment (Y3). */
+/* Check rule CQ: a peer that was counted for a commit has the entry. The check waits until the peer
+ * has reached a later term, because within the term of the commit, the peer's events may be older
+ * than its acknowledgment (Y3). */
 bool check_counted_peers(struct safety *safety, const struct trace_event *event)
 {
     if (event->kind == TRACE_COMMITTED) {
@@ -163,8 +165,8 @@ static bool report_incomplete_leader(struct safety *safety, const struct leaders
                             U(leadership->leader.leader_last_term));
 }
 
-/* LC: a new leader has all entries that were committed in earlier terms. The two events can arrive
- * in either order. */
+/* Check rule LC: a new leader has all entries that were committed in earlier terms. The election
+ * and the commit can be reported in either order. */
 bool check_leader_completeness(struct safety *safety, const struct trace_event *event)
 {
     if (event->kind == TRACE_COMMITTED) {
@@ -207,7 +209,7 @@ static struct log_end log_end_of(const struct trace_event *event)
     return (struct log_end){ 0 };
 }
 
-/* LM: logs with the same last index and term are equal. SN: the same is true for snapshots. */
+/* Check rules LM and SN: logs and snapshots with the same last index and term are equal. */
 bool check_log_matching(struct safety *safety, const struct trace_event *event)
 {
     const struct log_end end = log_end_of(event);
@@ -234,7 +236,7 @@ bool check_log_matching(struct safety *safety, const struct trace_event *event)
     return false;
 }
 
-/* MI: within a term, a leader never lowers its match index for a follower [R Fig.2]. */
+/* Check rule MI: within a term, a leader never lowers its match index for a follower [R Fig.2]. */
 bool check_match_index(struct safety *safety, const struct trace_event *event)
 {
     if (event->kind != TRACE_MATCH_BACK) return false;

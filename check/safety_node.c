@@ -39,7 +39,7 @@ void complete_event(const struct safety *safety, struct trace_event *event)
     if (event->kind == TRACE_BECAME_LEADER && event->votes == 0) {
         for (uint32_t id = 1; id <= peers; id++)
             event->votes += has_voted_for(safety, id, event->term, event->self);
-        /* a node that does not report its own vote does not report any votes */
+        /* if a node does not even report its own vote, assume that nodes report no votes at all */
         if (find_vote(safety, event->self, event->term) == NULL) event->votes = peers;
     }
     if (event->kind != TRACE_COMMITTED || event->holders != 0) return;

@@ -10,7 +10,7 @@
 
 struct tap {
     FILE *file;
-    int indent; /* 4 in a subtest */
+    int indent; /* number of spaces before each line: 4 in a subtest, otherwise 0 */
     uint32_t points, failed;
 };
 
@@ -30,7 +30,7 @@ void tap_yaml_number(struct tap *tap, const char *key, uint64_t value);
 /* Write a counter. After a failure, omit zero counters on a terminal, so that the reason does not
  * scroll off the screen. */
 void tap_yaml_count(struct tap *tap, const char *key, uint64_t count);
-void tap_yaml_null(struct tap *tap, const char *key); /* a member without a value */
+void tap_yaml_null(struct tap *tap, const char *key); /* writes "KEY: null" */
 void tap_yaml_end(struct tap *tap);
 
 #endif

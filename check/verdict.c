@@ -24,11 +24,11 @@ static void write_text(FILE *file, const char *text)
 {
     char begin[VALUE_SHOWN + 1], word[4 * VALUE_SHOWN + 3];
     size_t length = strlen(text);
-    bool whole = length <= VALUE_SHOWN;
-    snprintf(begin, sizeof(begin), "%.*s", whole ? VALUE_SHOWN : VALUE_SHOWN - 16, text);
+    bool fits = length <= VALUE_SHOWN;
+    snprintf(begin, sizeof(begin), "%.*s", fits ? VALUE_SHOWN : VALUE_SHOWN - 16, text);
     word_print(begin, word, sizeof(word));
-    if (whole && word[0] != '"' && strpbrk(word, ";,.:") != NULL) fprintf(file, " \"%s\"", word);
-    else if (whole) fprintf(file, " %s", word);
+    if (fits && word[0] != '"' && strpbrk(word, ";,.:") != NULL) fprintf(file, " \"%s\"", word);
+    else if (fits) fprintf(file, " %s", word);
     else fprintf(file, " %s...(%zu bytes)", word, length);
 }
 
@@ -130,18 +130,19 @@ static void write_peer(const struct report *report, const struct operation *oper
 /* Write what the operation saw, for example " line 3 read a". */
 static void write_claim(const struct report *report, const struct operation *subject)
 {
-    const char *saw = subject->op == OPERATION_GET ? subject->output : subject->expect;
-    bool found = subject->op == OPERATION_GET ? saw != NULL : subject->done == (saw != NULL);
+    const char *observed = subject->op == OPERATION_GET ? subject->output : subject->expect;
+    bool found =
+        subject->op == OPERATION_GET ? observed != NULL : subject->done == (observed != NULL);
     write_number(report, subject);
     if (subject->op == OPERATION_DEL) found = subject->done;
-    if (saw == NULL) {
+    if (observed == NULL) {
         fprintf(report->file, found ? " found a value" : " found no value");
         return;
     }
     fprintf(report->file, subject->op == OPERATION_GET ? " read"
                           : found                      ? " replaced"
                                                        : " did not find");
-    write_text(report->file, saw);
+    write_text(report->file, observed);
 }
 
 /* Write what had changed, for example " line 2 had already replaced it with b". If only a get shows
@@ -242,8 +243,8 @@ static void write_empty(FILE *file, const struct history *history)
                 history->count - failed, failed);
 }
 
-/* Return the cluster time of the wrong answer, or 0. If there is no simple reason, the last answer
- * in the counterexample counts as wrong. */
+/* Return the cluster time of the wrong answer, or 0 if there is none. If no single answer is
+ * impossible, use the last answer in the counterexample. */
 static uint64_t wrong_answer_ns(const struct history *history,
                                 const struct linearizable_result *result)
 {

@@ -17,7 +17,7 @@ struct move_link {
 };
 
 struct applied_move {
-    uint64_t state; /* before the move */
+    uint64_t state; /* the state before the move */
     uint32_t call;
 };
 
@@ -75,7 +75,7 @@ static void fill_list(struct depth_first *search, uint32_t *latest)
     }
 }
 
-/* ---- (D1) situations ---- */
+/* ---- situations (D1) ---- */
 
 /* Return the hash table entry of a situation, or the empty entry in which to store it. */
 static uint64_t *find_entry(uint64_t (*seen)[2], size_t capacity, const uint64_t situation[2])
@@ -159,7 +159,7 @@ static bool undo_last_move(struct depth_first *search)
     return false;
 }
 
-/* (D2) Apply all reads that the state satisfies. */
+/* Apply all reads that the state satisfies (D2). */
 static void apply_reads(struct depth_first *search)
 {
     const struct move_link *links = search->links;
@@ -185,7 +185,7 @@ static bool can_apply(const struct depth_first *search, uint32_t call)
            !(move->optional && move_keeps_state(move, search->state));
 }
 
-/* (D4) Take the next move that the state allows. Return false if there is none before the first
+/* Apply the next move that the state allows (D4). Return false if there is none before the first
  * return. */
 static bool apply_next_move(struct depth_first *search)
 {
@@ -235,13 +235,13 @@ bool depth_first_init(struct depth_first *search, const struct schedule *schedul
         .required_left = schedule->return_count,
     };
     uint32_t *latest = calloc(schedule->kind_count + 1, sizeof(*latest));
-    bool made = search->links != NULL && search->applied != NULL && latest != NULL;
-    if (made) {
+    bool is_allocated = search->links != NULL && search->applied != NULL && latest != NULL;
+    if (is_allocated) {
         fill_list(search, latest);
         apply_reads(search);
     }
     free(latest);
-    return made;
+    return is_allocated;
 }
 
 void depth_first_free(struct depth_first *search)

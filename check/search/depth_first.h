@@ -38,9 +38,9 @@ struct depth_first {
     size_t furthest; /* the last return in the list that the search has reached */
 };
 
-/* FOUND: there is an order. NONE: there is no order, and no attempt gets past the return
- * `furthest`. UNDECIDED: not decided yet. OUT_OF_MEMORY: not decided, and the search cannot
- * continue. */
+/* The result of depth_first_run(). FOUND means that there is an order. NONE means that there is
+ * none, and that no attempt gets past the return `furthest`. UNDECIDED means that the search needs
+ * more steps, and OUT_OF_MEMORY that it cannot continue. */
 enum depth_first_result {
     DEPTH_FIRST_FOUND,
     DEPTH_FIRST_NONE,

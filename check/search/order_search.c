@@ -8,7 +8,7 @@
 
 #define STEPS_PER_CLOCK 256
 /* Step limit of the first breadth-first search. Each later search has twice the limit. */
-#define STEPS_FIRST 100
+#define INITIAL_STEPS 100
 /* Number of depth-first steps for each breadth-first step. Depth-first steps are cheaper. */
 #define DEPTH_FIRST_SHARE 30
 
@@ -52,8 +52,8 @@ static uint64_t *free_of(const struct order_search *search, uint64_t *situation)
 
 /* ---- what can follow a situation ---- */
 
-/* (Q2) Find all moves that are marked as todo and would change nothing. Mark reads as done, and
- * writes as free. */
+/* Find all todo moves that would change nothing. Mark the reads among them as done, and the writes
+ * as free (Q2). */
 static void apply_unchanging_moves(const struct order_search *search, uint64_t *situation)
 {
     uint64_t *todo_bits = todo_of(search, situation), *free_bits = free_of(search, situation);
@@ -78,7 +78,7 @@ static bool can_observe(const struct order_search *search, const struct move *mo
     return move->need != NEED_NOTHING && move_is_possible(move, state);
 }
 
-/* (Q4) Return true if an open move could come next and depends on the state of `situation`. */
+/* Return true if an open move could come next and depends on the state of `situation` (Q4). */
 static bool is_observable(const struct order_search *search, uint64_t *situation)
 {
     const struct schedule *schedule = &search->schedule;
@@ -96,7 +96,7 @@ static bool is_observable(const struct order_search *search, uint64_t *situation
     return false;
 }
 
-/* (Q3) Mark all blind writes in `situation` that are todo as free. Return true if there were
+/* Mark all blind writes in `situation` that are todo as free (Q3). Return true if there were
  * any. */
 static bool free_blind_writes(const struct order_search *search, uint64_t *situation)
 {
@@ -121,16 +121,17 @@ static bool apply_move(struct order_search *search, const struct move *move, boo
     bool freed_any = move_overwrites(move) && free_blind_writes(search, to);
     /* skip a move that changes nothing (Q2) */
     if (to[SITUATION_STATE] == state && !freed_any) return false;
-    bool pointless = to[SITUATION_STATE] == STATE_OTHER && !search->schedule.values.has_negatives;
-    if (is_free && pointless) return false; /* no operation could detect this write (Q7) */
+    bool is_undetectable =
+        to[SITUATION_STATE] == STATE_OTHER && !search->schedule.values.has_negatives;
+    if (is_free && is_undetectable) return false; /* no operation could detect this write (Q7) */
     if (!is_last && (is_free || move_is_blind(move)))
         /* skip a write that no open operation could see next (Q4) */
-        if (pointless || !is_observable(search, to)) return false;
+        if (is_undetectable || !is_observable(search, to)) return false;
     apply_unchanging_moves(search, to);
     return true;
 }
 
-/* (Q5) Return true if another open move of the same kind must be used first. */
+/* Return true if another open move of the same kind must be used first (Q5). */
 static bool has_preferred_move(struct order_search *search, const struct move *move, bool is_free)
 {
     const struct schedule *schedule = &search->schedule;
@@ -182,11 +183,12 @@ static bool add_situation(struct order_search *search, uint64_t *situation, size
 {
     uint32_t last = schedule_return(&search->schedule, at)->slot;
     uint64_t *todo_bits = todo_of(search, situation), *free_bits = free_of(search, situation);
-    bool may = bit_get(free_bits, last), must = bit_get(todo_bits, last);
+    bool may_apply = bit_get(free_bits, last), must_apply = bit_get(todo_bits, last);
     bool added;
-    if ((may || must) && !situations_add(&search->at_return, situation, &added)) return false;
+    if ((may_apply || must_apply) && !situations_add(&search->at_return, situation, &added))
+        return false;
     bit_clear(free_bits, last);
-    return must || !is_due || situations_add(&search->after_return, situation, &added);
+    return must_apply || !is_due || situations_add(&search->after_return, situation, &added);
 }
 
 /* Continue search->current at return `at`: add the moves that were called since the previous
@@ -294,31 +296,33 @@ static void free_situations(struct order_search *search)
 
 /* Continue a depth-first search for `steps` steps. */
 static enum depth_first_result continue_depth_first(const struct order_search *search,
-                                                    struct depth_first *deep, uint64_t steps)
+                                                    struct depth_first *depth_first, uint64_t steps)
 {
-    enum depth_first_result end = DEPTH_FIRST_UNDECIDED;
-    while (end == DEPTH_FIRST_UNDECIDED && steps > 0 && cpu_now_ns() <= search->deadline_ns) {
-        uint64_t some = MIN_OF(steps, 16u * STEPS_PER_CLOCK);
-        end = depth_first_run(deep, some, search->memory_bytes);
-        steps -= some;
+    enum depth_first_result result = DEPTH_FIRST_UNDECIDED;
+    while (result == DEPTH_FIRST_UNDECIDED && steps > 0 && cpu_now_ns() <= search->deadline_ns) {
+        uint64_t batch = MIN_OF(steps, 16u * STEPS_PER_CLOCK);
+        result = depth_first_run(depth_first, batch, search->memory_bytes);
+        steps -= batch;
     }
-    return end;
+    return result;
 }
 
-/* (Q8) Let the searches take turns until one finds the verdict or none can continue. */
+/* Let the searches take turns until one finds the verdict or none can continue (Q8). */
 static enum linearizable_verdict run_searches(struct order_search *search)
 {
-    enum depth_first_result ends[] = { DEPTH_FIRST_UNDECIDED, DEPTH_FIRST_UNDECIDED };
-    bool needs_more_steps = true; /* continue, because the breadth-first search needs more steps */
-    search->steps_max = STEPS_FIRST;
-    for (; ends[0] == DEPTH_FIRST_UNDECIDED || ends[1] == DEPTH_FIRST_UNDECIDED || needs_more_steps;
+    enum depth_first_result results[] = { DEPTH_FIRST_UNDECIDED, DEPTH_FIRST_UNDECIDED };
+    /* true while the breadth-first search is limited only by its step count */
+    bool needs_more_steps = true;
+    search->steps_max = INITIAL_STEPS;
+    for (; results[0] == DEPTH_FIRST_UNDECIDED || results[1] == DEPTH_FIRST_UNDECIDED ||
+           needs_more_steps;
          search->steps_max *= 2) {
-        for (size_t i = 0; i < COUNT(ends); i++) {
-            if (ends[i] == DEPTH_FIRST_UNDECIDED)
-                ends[i] = continue_depth_first(search, &search->depth_first[i],
-                                               DEPTH_FIRST_SHARE * search->steps_max);
-            if (ends[i] == DEPTH_FIRST_FOUND) return LINEARIZABLE_YES;
-            if (ends[i] == DEPTH_FIRST_NONE) return LINEARIZABLE_NO;
+        for (size_t i = 0; i < COUNT(results); i++) {
+            if (results[i] == DEPTH_FIRST_UNDECIDED)
+                results[i] = continue_depth_first(search, &search->depth_first[i],
+                                                  DEPTH_FIRST_SHARE * search->steps_max);
+            if (results[i] == DEPTH_FIRST_FOUND) return LINEARIZABLE_YES;
+            if (results[i] == DEPTH_FIRST_NONE) return LINEARIZABLE_NO;
         }
         if (cpu_now_ns() > search->deadline_ns) return LINEARIZABLE_UNDECIDED;
         if (!needs_more_steps) continue;
@@ -349,10 +353,10 @@ enum linearizable_verdict find_order(const struct operation **operations, size_t
         situations_init(&search.at_return, layout);
         situations_init(&search.before_return, layout);
         situations_init(&search.after_return, layout);
-        bool made = search.current != NULL && search.successor != NULL;
-        made &= depth_first_init(&search.depth_first[0], &search.schedule, false);
-        made &= depth_first_init(&search.depth_first[1], &search.schedule, true);
-        if (made) verdict = run_searches(&search);
+        bool is_allocated = search.current != NULL && search.successor != NULL;
+        is_allocated &= depth_first_init(&search.depth_first[0], &search.schedule, false);
+        is_allocated &= depth_first_init(&search.depth_first[1], &search.schedule, true);
+        if (is_allocated) verdict = run_searches(&search);
     }
     size_t reached = MAX_OF(search.depth_first[0].furthest, search.depth_first[1].furthest);
     reached = MAX_OF(reached, search.furthest);

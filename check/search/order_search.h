@@ -50,12 +50,12 @@ enum linearizable_verdict {
     LINEARIZABLE_UNDECIDED
 };
 
-/* Search for an order that explains `operations`. They are on the same key and sorted by call. If
- * optional[i] is true, operation i is treated as unknown; `optional` can be NULL. NO: no order is
- * left when operations[*failed] returns, so all operations that were called before this return form
- * the shortest prefix that cannot be explained. UNDECIDED: the search needs more than
- * `memory_bytes`, or cpu_now_ns() has passed `deadline_ns`; the search has reached the return of
- * operations[*failed]. */
+/* Search for an order that explains `operations`, which must be on the same key and sorted by call.
+ * If optional[i] is true, operation i is treated as unknown; `optional` can be NULL. If the verdict
+ * is NO, no order remains when operations[*failed] returns, so the operations called before that
+ * return form the shortest prefix that cannot be explained. The verdict is UNDECIDED if the search
+ * needs more than `memory_bytes`, or cpu_now_ns() has passed `deadline_ns`; the search has then
+ * reached the return of operations[*failed]. */
 enum linearizable_verdict find_order(const struct operation **operations, size_t count,
                                      const bool *optional, uint64_t memory_bytes,
                                      uint64_t deadline_ns, size_t *failed);

@@ -204,7 +204,7 @@ bool moves_build(struct value_table *table, const struct operation **operations,
         moves[used++] = move;
     }
     sort_values(table);
-    for (size_t i = 0; i < used; i++) { /* states can be computed only if all values are known */
+    for (size_t i = 0; i < used; i++) { /* states can be computed only after all values are known */
         struct move move = moves[i];
         classify_operation(operations[move.operation_index], &move, &expect, &result);
         if (move.need != NEED_NOTHING) move.expect = find_value_state(table, expect);

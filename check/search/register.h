@@ -8,8 +8,9 @@
 
 #include "check/history.h"
 
-/* ABSENT: the key does not exist. OTHER: its value is one that no client has seen. NONE: not a
- * state. For all other states, see make_state() in check/search/register.c. */
+/* Special states. STATE_ABSENT means that the key does not exist, and STATE_OTHER that no client
+ * has seen its value. STATE_NONE marks an invalid state. For all other states, see make_state() in
+ * check/search/register.c. */
 enum { STATE_ABSENT, STATE_OTHER, STATE_NONE };
 
 /* The state that a key must have to explain an operation's answer. */
@@ -21,7 +22,7 @@ struct move {
     bool optional;      /* true if the move may never take effect */
     uint64_t expect;    /* the state to compare with, for NEED_EQUAL and NEED_DIFFERENT */
     uint64_t result;    /* the new state, for EFFECT_SET */
-    const char *suffix; /* EFFECT_APPEND */
+    const char *suffix; /* the text to append, for EFFECT_APPEND */
     size_t suffix_bytes;
     uint64_t call_ns, return_ns;
     size_t operation_index; /* index of the operation in the caller's list */

@@ -150,9 +150,9 @@ bool schedule_build(struct schedule *schedule, const struct operation **operatio
     schedule->calls_end = calloc(room, sizeof(size_t));
     schedule->kinds = calloc(room, sizeof(struct move_kind));
     schedule->guard = calloc(room, sizeof(uint64_t));
-    bool made =
+    bool is_allocated =
         scratch && schedule->returns && schedule->calls_end && schedule->kinds && schedule->guard;
-    if (made) {
+    if (is_allocated) {
         sort_returns(schedule);
         schedule->layout.words = assign_slots(schedule, scratch) / 64 + 1;
         number_kinds(schedule, scratch);
@@ -162,7 +162,7 @@ bool schedule_build(struct schedule *schedule, const struct operation **operatio
         schedule->blind_slots = calloc(schedule->layout.words, sizeof(uint64_t));
     }
     free(scratch);
-    return made && schedule->open_moves != NULL && schedule->blind_slots != NULL;
+    return is_allocated && schedule->open_moves != NULL && schedule->blind_slots != NULL;
 }
 
 void schedule_free(struct schedule *schedule)

@@ -24,7 +24,7 @@ struct move_kind {
 
 struct schedule {
     struct value_table values;
-    struct move *moves; /* sorted by call */
+    struct move *moves; /* all moves, sorted by call time */
     size_t count;
     size_t *returns; /* indexes of the required moves in `moves`, sorted by return */
     size_t return_count;

@@ -20,8 +20,8 @@ void situations_init(struct situations *set, const struct situation_layout *layo
 void situations_free(struct situations *set)
 {
     free(set->items);
-    free(set->same);
-    free(set->newest);
+    free(set->by_content);
+    free(set->by_state);
     free(set->older);
     situations_init(set, &set->layout);
 }
@@ -40,8 +40,8 @@ static size_t table_mask(const struct situations *set)
 
 size_t situations_bytes(const struct situations *set, size_t about_to_add)
 {
-    size_t each = (set->length + 4) * sizeof(uint64_t) + sizeof(uint32_t);
-    return set->capacity * each * (set->count + about_to_add > set->capacity ? 3 : 1);
+    size_t item_bytes = (set->length + 4) * sizeof(uint64_t) + sizeof(uint32_t);
+    return set->capacity * item_bytes * (set->count + about_to_add > set->capacity ? 3 : 1);
 }
 
 bool situations_is_empty(const struct situations *set)
@@ -66,12 +66,13 @@ static void link_item(struct situations *set, uint32_t at)
 {
     const uint64_t *item = situations_item(set, at);
     uint64_t entry = (set->epoch & UINT32_MAX) << 32 | at;
-    size_t place = hash(set, item, set->length);
-    while (entry_item(set, set->same[place]) != NO_ITEM) place = (place + 1) & table_mask(set);
-    set->same[place] = entry;
-    place = hash(set, item, SITUATION_BITS);
-    set->older[at] = entry_item(set, set->newest[place]);
-    set->newest[place] = entry;
+    size_t bucket = hash(set, item, set->length);
+    while (entry_item(set, set->by_content[bucket]) != NO_ITEM)
+        bucket = (bucket + 1) & table_mask(set);
+    set->by_content[bucket] = entry;
+    bucket = hash(set, item, SITUATION_BITS);
+    set->older[at] = entry_item(set, set->by_state[bucket]);
+    set->by_state[bucket] = entry;
 }
 
 /* Make room for one more situation. Return false if out of memory. */
@@ -83,10 +84,10 @@ static bool reserve(struct situations *set)
     if (grown.capacity >= NO_ITEM) return false;
     grown.epoch = 1;
     grown.items = malloc(grown.capacity * set->length * sizeof(uint64_t));
-    grown.same = calloc(2 * grown.capacity, sizeof(uint64_t));
-    grown.newest = calloc(2 * grown.capacity, sizeof(uint64_t));
+    grown.by_content = calloc(2 * grown.capacity, sizeof(uint64_t));
+    grown.by_state = calloc(2 * grown.capacity, sizeof(uint64_t));
     grown.older = malloc(grown.capacity * sizeof(uint32_t));
-    if (!grown.items || !grown.same || !grown.newest || !grown.older) {
+    if (!grown.items || !grown.by_content || !grown.by_state || !grown.older) {
         situations_free(&grown);
         return false;
     }
@@ -98,8 +99,8 @@ static bool reserve(struct situations *set)
     return true;
 }
 
-/* (order_search.h Q6) Return true if everything that can follow `b` can also follow `a`. Both have
- * the same state. */
+/* Return true if everything that can follow `b` can also follow `a` (Q6 in order_search.h). Both
+ * must have the same state. */
 static bool covers(const struct situation_layout *layout, const uint64_t *a, const uint64_t *b)
 {
     const uint64_t *todo_a = a + SITUATION_BITS, *free_a = todo_a + layout->words;
@@ -118,11 +119,11 @@ static bool covers(const struct situation_layout *layout, const uint64_t *a, con
 
 static bool contains(const struct situations *set, const uint64_t *situation)
 {
-    size_t place = hash(set, situation, set->length), bytes = set->length * sizeof(*situation);
+    size_t bucket = hash(set, situation, set->length), bytes = set->length * sizeof(*situation);
     uint32_t at;
-    while ((at = entry_item(set, set->same[place])) != NO_ITEM) {
+    while ((at = entry_item(set, set->by_content[bucket])) != NO_ITEM) {
         if (memcmp(situations_item(set, at), situation, bytes) == 0) return true;
-        place = (place + 1) & table_mask(set);
+        bucket = (bucket + 1) & table_mask(set);
     }
     return false;
 }
@@ -132,7 +133,7 @@ bool situations_add(struct situations *set, const uint64_t *situation, bool *add
     *added = false;
     if (!reserve(set)) return false;
     if (contains(set, situation)) return true;
-    uint32_t at = entry_item(set, set->newest[hash(set, situation, SITUATION_BITS)]);
+    uint32_t at = entry_item(set, set->by_state[hash(set, situation, SITUATION_BITS)]);
     for (int n = 0; at != NO_ITEM && n < COMPARED_MAX; n++, at = set->older[at]) {
         uint64_t *other = situations_item(set, at);
         if (other[SITUATION_STATE] != situation[SITUATION_STATE]) continue;

@@ -43,9 +43,9 @@ struct situations {
     struct situation_layout layout;
     /* the states of all situations; STATE_NONE if a later situation covers this one */
     uint64_t *items;
-    uint64_t *same;   /* hash table of whole situations; each entry is epoch << 32 | item */
-    uint64_t *newest; /* hash table of states, with the newest situation for each */
-    uint32_t *older;  /* for each item, the previously added item with the same hash */
+    uint64_t *by_content; /* hash table of whole situations; each entry is epoch << 32 | item */
+    uint64_t *by_state;   /* hash table of states, with the newest situation for each */
+    uint32_t *older;      /* for each item, the previously added item with the same hash */
     size_t count, capacity, length;
     /* table entries from other epochs count as empty, so a new epoch clears the tables */
     uint64_t epoch;
