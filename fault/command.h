@@ -113,14 +113,14 @@ extern const struct verb_row verb_rows[VERB_COUNT];
 
 #define GROUPS_MAX 8
 /* The size limit of a key, a value or the text of `say`, including the terminating null byte. It is
- * twice the size limit of a log entry, so that the code that enforces that limit can report entries
- * that are too large. */
+ * twice the size limit of a log entry, so that an oversized entry passes the parser and is reported
+ * by the code that enforces that limit. */
 #define TEXT_MAX (2u << 20)
 
 #define LOAD_ENUM(name, text) LOAD_##name = 1 << OPERATION_##name,
 enum load_op { OPERATION_LIST(LOAD_ENUM) };
 #undef LOAD_ENUM
-#define LOAD_KEYS 16u /* defaults of `load` */
+#define LOAD_KEYS 16u /* default settings of the `load` verb */
 #define LOAD_CLIENTS 16u
 #define LOAD_BYTES 16u
 /* maximum number of client processes; each has one session and serves several clients */
@@ -132,7 +132,7 @@ static inline uint32_t load_processes(uint32_t clients)
 {
     return MIN_OF((clients + 3) / 4, LOAD_PROCESSES);
 }
-#define RULE_FIELD(verb) (1u << (verb)) /* the verb is one of VERB_DROP .. VERB_UNRELIABLE */
+#define RULE_FIELD(verb) (1u << (verb)) /* `verb` must be one of VERB_DROP .. VERB_UNRELIABLE */
 
 struct command {
     /* the verb; if a line sets several link faults, the one that comes first in VERB_LIST */
@@ -146,31 +146,30 @@ struct command {
     uint32_t rule_fields; /* RULE_FIELD bits for the `rule` fields that the command sets */
     struct link_rule rule;
     uint64_t sequence; /* for commands on one message: its number on the link; otherwise 0 */
-    /* slow-disk: the delay; step: the time to advance the clock, or 0 to advance to the next
-     * event */
+    /* for slow-disk, the delay; for step, the time by which to advance the clock, or 0 to advance
+     * to the next event */
     uint64_t time_ns;
-    uint64_t rate_ppm;   /* rate, skew: the speed of a clock in ppm; PPM is real time */
-    uint32_t kill_point; /* kill: one of enum kill_point; KILL_NOWHERE kills at once */
-    uint32_t disk_errno; /* fail-disk: the errno value, or 0 to turn the fault off */
-    bool is_on;          /* hold */
-    bool only_cuts;      /* heal: remove only cuts, and leave other link faults */
+    uint64_t rate_ppm;   /* for rate and skew: the speed of a clock in ppm; PPM is real time */
+    uint32_t kill_point; /* for kill: an enum kill_point; KILL_NOWHERE kills immediately */
+    uint32_t disk_errno; /* for fail-disk: the errno value, or 0 to turn the fault off */
+    bool is_on;          /* for hold: true for `hold on`, false for `hold off` */
+    bool only_cuts;      /* for heal: true to remove only cuts and keep other link faults */
     struct {
         uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */
         uint32_t per_second, keys, clients, bytes; /* per_second is 0 if there is no limit */
     } load;
     /* a deprecated name that the line contains, or NULL */
     const struct deprecated_name *deprecated;
-    /* strings in the parsed line; NULL if the verb takes none */
+    /* these point into the parsed line, or are NULL if the verb does not take them */
     const char *key, *value, *expected;
 };
 
 /* Write an example of a partition command, such as "partition 1 2 | 3 4 5". `peers` is the size of
  * the cluster, or 0 if it is not known. */
 void partition_example(struct out *out, uint32_t peers);
-/* Parse one line. `peers` is the size of the cluster, or 0 if it is not known yet. The function
- * removes the backslashes from quoted strings in `line`. The command points to these strings, so
- * `line` must remain valid as long as the command is used. ERR_INPUT fills `error` and leaves
- * `command` unchanged. */
+/* Parse one line. `peers` is the size of the cluster, or 0 if it is not known yet. Quoted strings
+ * are unescaped in place and the command points to them, so `line` must outlive the command. On
+ * ERR_INPUT, `error` is filled in and `command` is unchanged. */
 err_t command_parse_line(char *line, uint32_t peers, struct command *command,
                          struct parse_error *error);
 /* Parse a command that starts at the current word. Return false, without an error, if the word is
@@ -182,12 +181,12 @@ size_t command_print(const struct command *command, char *text, size_t size);
  * bits. */
 void link_faults_print(struct out *out, const struct link_rule *rule, uint32_t fields);
 struct command_effect {
-    peer_set peers;    /* the peers that the command affected */
-    peer_set leaders;  /* affected peers that were leaders; `timeout` has no effect on them */
-    peer_set same;     /* affected peers whose state did not change */
-    uint32_t from, to; /* sender and receiver of the message, for commands on one message */
-    /* For links: number of links that got a new rule, and number of links that are cut now. For
-     * rate, hold and load: `changed` is 1 if the command changed the setting. */
+    peer_set peers;     /* the peers that the command affected */
+    peer_set leaders;   /* affected peers that were leaders; `timeout` has no effect on them */
+    peer_set unchanged; /* affected peers whose state did not change */
+    uint32_t from, to;  /* sender and receiver of the message, for commands on one message */
+    /* For commands on links, the number of links that got a new rule, and the number of links that
+     * are now cut. For rate, hold and load, `changed` is 1 if the command changed the setting. */
     uint32_t changed, cut;
     uint64_t moved_ns; /* how far `step` has advanced the clock */
     bool holding;      /* true if messages are held */
@@ -203,13 +202,14 @@ bool command_kills_later(const struct command *command);
 /* Return false if nothing changed, for example because no peer matched. */
 bool command_had_effect(const struct command *command, const struct command_effect *effect);
 
-/* Return true if the command injects a fault. "fail-disk off" removes one, so it returns false. */
+/* Return true if the command injects a fault. A command that removes one, such as "fail-disk off",
+ * does not count. */
 bool command_is_fault(const struct command *command);
 /* Return true for drop, delay, dup, reorder, corrupt and unreliable. */
 bool verb_is_link_fault(enum verb verb);
 /* Return true if the command decides what happens to one held or delayed message. */
 bool command_targets_message(const struct command *command);
-/* Return true for put, get, del, append and cas. They have a result to wait for. */
+/* Return true for the client operations: put, get, del, append and cas. */
 bool verb_is_operation(enum verb verb);
 /* Return the kind of operation that the verb starts. */
 enum operation_kind verb_operation(enum verb verb);
@@ -231,8 +231,8 @@ struct link_table {
  * keep their links. Return the number of links with a new rule. */
 uint32_t command_apply_links(const struct command *command, const struct cluster_view *view,
                              struct rng *rng, struct link_table *table);
-/* Call `each` with a trace event for every rule that differs between the two tables. `each` sets
- * the event's time. */
+/* Call `each` with a trace event for every rule that differs between the two tables. The callback
+ * must set the event's time. */
 void link_table_events(const struct link_table *before, const struct link_table *after,
                        uint32_t peers, void (*each)(void *context, struct trace_event *event),
                        void *context);

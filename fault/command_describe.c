@@ -6,22 +6,22 @@
 #include <string.h>
 
 /* Print the start of a description, such as "disk of 1 2: ". */
-static void describe_subject(struct out *out, const char *what, peer_set peers)
+static void describe_subject(struct out *out, const char *subject, peer_set peers)
 {
-    out_add(out, "%s of ", what);
+    out_add(out, "%s of ", subject);
     out_peers(out, peers);
     out_add(out, ": ");
 }
 
 static void describe_timeout(struct out *out, const struct command_effect *effect)
 {
-    peer_set timed = effect->peers & ~effect->leaders;
-    if (timed != 0) {
+    peer_set timed_out = effect->peers & ~effect->leaders;
+    if (timed_out != 0) {
         out_add(out, "timeout ");
-        out_peers(out, timed);
+        out_peers(out, timed_out);
     }
     if (effect->leaders == 0) return;
-    if (timed != 0) out_add(out, "; ");
+    if (timed_out != 0) out_add(out, "; ");
     bool is_single = peer_count(effect->leaders) == 1;
     out_add(out, is_single ? "leader " : "leaders ");
     out_peers(out, effect->leaders);
@@ -32,9 +32,9 @@ static void describe_timeout(struct out *out, const struct command_effect *effec
 static void describe_command_on(struct out *out, const struct command *command, peer_set peers)
 {
     char text[320];
-    struct command done = *command;
-    done.group[0] = (struct selector){ .peers = peers };
-    command_print(&done, text, sizeof(text));
+    struct command resolved = *command;
+    resolved.group[0] = (struct selector){ .peers = peers };
+    command_print(&resolved, text, sizeof(text));
     out_add(out, "%s", text);
 }
 
@@ -129,7 +129,7 @@ bool command_had_effect(const struct command *command, const struct command_effe
     case VERB_STEP: return effect->moved_ns > 0;
     default: break;
     }
-    if (verb_rows[command->verb].flags & ON_PEERS) return (effect->peers & ~effect->same) != 0;
+    if (verb_rows[command->verb].flags & ON_PEERS) return (effect->peers & ~effect->unchanged) != 0;
     return command_targets_message(command) || effect->changed > 0;
 }
 

@@ -33,8 +33,8 @@ static uint32_t group_of(const struct link_change *change, uint32_t id)
 static bool affects_link(const struct link_change *change, uint32_t from, uint32_t to)
 {
     if (change->command->verb == VERB_PARTITION) {
-        uint32_t here = group_of(change, from), there = group_of(change, to);
-        return here != there && here < change->groups && there < change->groups;
+        uint32_t from_group = group_of(change, from), to_group = group_of(change, to);
+        return from_group != to_group && from_group < change->groups && to_group < change->groups;
     }
     if (change->groups == 2)
         return peer_in(change->group[0], from) && peer_in(change->group[1], to);
@@ -43,15 +43,15 @@ static bool affects_link(const struct link_change *change, uint32_t from, uint32
 
 static void set_fields(const struct command *command, struct link_rule *rule)
 {
-    const struct link_rule *new = &command->rule;
-    if (command->rule_fields & RULE_FIELD(VERB_DROP)) rule->loss_ppm = new->loss_ppm;
-    if (command->rule_fields & RULE_FIELD(VERB_DUP)) rule->dup_ppm = new->dup_ppm;
-    if (command->rule_fields & RULE_FIELD(VERB_REORDER)) rule->reorder_ppm = new->reorder_ppm;
-    if (command->rule_fields & RULE_FIELD(VERB_CORRUPT)) rule->corrupt_ppm = new->corrupt_ppm;
-    if (command->rule_fields & RULE_FIELD(VERB_UNRELIABLE)) rule->unreliable = new->unreliable;
+    const struct link_rule *wanted = &command->rule;
+    if (command->rule_fields & RULE_FIELD(VERB_DROP)) rule->loss_ppm = wanted->loss_ppm;
+    if (command->rule_fields & RULE_FIELD(VERB_DUP)) rule->dup_ppm = wanted->dup_ppm;
+    if (command->rule_fields & RULE_FIELD(VERB_REORDER)) rule->reorder_ppm = wanted->reorder_ppm;
+    if (command->rule_fields & RULE_FIELD(VERB_CORRUPT)) rule->corrupt_ppm = wanted->corrupt_ppm;
+    if (command->rule_fields & RULE_FIELD(VERB_UNRELIABLE)) rule->unreliable = wanted->unreliable;
     if (command->rule_fields & RULE_FIELD(VERB_DELAY)) {
-        rule->delay_min_ns = new->delay_min_ns;
-        rule->delay_max_ns = new->delay_max_ns;
+        rule->delay_min_ns = wanted->delay_min_ns;
+        rule->delay_max_ns = wanted->delay_max_ns;
     }
 }
 
@@ -77,9 +77,9 @@ uint32_t command_apply_links(const struct command *command, const struct cluster
     struct link_change change = { .command = command };
     uint32_t changed = 0;
     CHECK(view->peers <= PEER_MAX);
-    bool cuts = command->verb == VERB_CUT || command->verb == VERB_ISOLATE ||
-                command->verb == VERB_PARTITION;
-    if (!cuts && command->verb != VERB_HEAL && !verb_is_link_fault(command->verb)) return 0;
+    bool is_cut = command->verb == VERB_CUT || command->verb == VERB_ISOLATE ||
+                  command->verb == VERB_PARTITION;
+    if (!is_cut && command->verb != VERB_HEAL && !verb_is_link_fault(command->verb)) return 0;
     resolve_groups(&change, view, rng);
     update_isolated(&change, &table->isolated);
     for (uint32_t from = 1; from <= view->peers; from++) {
@@ -87,7 +87,7 @@ uint32_t command_apply_links(const struct command *command, const struct cluster
             if (from == to || !affects_link(&change, from, to)) continue;
             struct link_rule *rule = &table->rule[from][to], old = *rule;
             peer_set ends = peer_bit(from) | peer_bit(to);
-            if (cuts) rule->cut = 1;
+            if (is_cut) rule->cut = 1;
             else if (command->verb == VERB_HEAL)
                 heal_link(command, rule, change.groups == 1 && (table->isolated & ends) != 0);
             else set_fields(command, rule);

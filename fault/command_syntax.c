@@ -160,7 +160,7 @@ static void out_percent(struct out *out, uint64_t ppm)
     out_add(out, "%%");
 }
 
-static uint32_t parse_chance(struct line_parser *line)
+static uint32_t parse_probability(struct line_parser *line)
 {
     uint64_t ppm = 0;
     if (!accept_percent(line, PPM, &ppm))
@@ -185,11 +185,13 @@ static uint32_t parse_unreliable(struct line_parser *line)
 static void parse_link_fault(struct line_parser *line, enum verb verb, struct link_rule *rule)
 {
     switch (verb) {
-    case VERB_DROP: rule->loss_ppm = parse_chance(line); break;
+    case VERB_DROP: rule->loss_ppm = parse_probability(line); break;
     case VERB_DELAY: parse_delay(line, rule); break;
-    case VERB_DUP: rule->dup_ppm = parse_chance(line); break;
-    case VERB_REORDER: rule->reorder_ppm = line_at_digit(line) ? parse_chance(line) : PPM; break;
-    case VERB_CORRUPT: rule->corrupt_ppm = parse_chance(line); break;
+    case VERB_DUP: rule->dup_ppm = parse_probability(line); break;
+    case VERB_REORDER:
+        rule->reorder_ppm = line_at_digit(line) ? parse_probability(line) : PPM;
+        break;
+    case VERB_CORRUPT: rule->corrupt_ppm = parse_probability(line); break;
     default: rule->unreliable = parse_unreliable(line); break;
     }
 }
@@ -216,11 +218,11 @@ static void parse_link_faults(struct line_parser *line, uint32_t peers, struct c
 void link_faults_print(struct out *out, const struct link_rule *rule, uint32_t fields)
 {
     static const char *const modes[UNRELIABLE_COUNT] = { " off", "", " long" };
-    const char *blank = "";
+    const char *separator = "";
     for (enum verb verb = VERB_DROP; verb <= VERB_UNRELIABLE; verb++) {
         if (!(fields & RULE_FIELD(verb))) continue;
-        out_add(out, "%s%s", blank, verb_rows[verb].word);
-        blank = " ";
+        out_add(out, "%s%s", separator, verb_rows[verb].word);
+        separator = " ";
         if (verb == VERB_UNRELIABLE) {
             out_add(out, "%s", modes[rule->unreliable % UNRELIABLE_COUNT]);
             continue;
@@ -238,7 +240,8 @@ void link_faults_print(struct out *out, const struct link_rule *rule, uint32_t f
     }
 }
 
-/* Also print the verb, because each fault on the line has its own. */
+/* Print the link faults, including their verbs. Unlike other commands, this line can contain
+ * several verbs. */
 static void print_link_faults(struct out *out, const struct command *command)
 {
     link_faults_print(out, &command->rule, command->rule_fields);
@@ -306,11 +309,11 @@ static void print_fail_disk(struct out *out, const struct command *command)
 
 static void parse_skew(struct line_parser *line, uint32_t peers, struct command *command)
 {
-    bool signed_word = line->kind == WORD_BARE && (*line->word == '+' || *line->word == '-');
-    bool slow = signed_word && *line->word == '-';
+    bool has_sign = line->kind == WORD_BARE && (*line->word == '+' || *line->word == '-');
+    bool slow = has_sign && *line->word == '-';
     struct line_parser number = *line;
     uint64_t ppm = 0;
-    if (signed_word) {
+    if (has_sign) {
         number.word++;
         number.length--;
     }
@@ -391,8 +394,8 @@ static void parse_operation(struct line_parser *line, uint32_t peers, struct com
     if (command->verb != VERB_GET && command->verb != VERB_DEL)
         command->value = line_text(line, "a value", 0, TEXT_MAX);
     if (!line_accept(line, "on")) return;
-    /* an extra word after `on PEER` does not mean that quotes are missing */
-    line->text_taken = false;
+    /* if another word follows `on PEER`, the error must not suggest that quotes are missing */
+    line->has_parsed_text = false;
     selector_parse_one(line, peers, &command->group[0]);
     command->groups = 1;
 }

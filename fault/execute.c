@@ -14,15 +14,16 @@
 static bool is_affected(const struct execute_target *target, enum verb verb,
                         const struct cluster_view *view, uint32_t peer)
 {
-    bool runs = peer_in(view->alive & ~view->ending, peer), paused = peer_in(view->paused, peer);
+    bool is_running = peer_in(view->alive & ~view->ending, peer),
+         paused = peer_in(view->paused, peer);
     switch (verb) {
     case VERB_RESTART: return !peer_in(view->alive, peer);
-    case VERB_POWER_CUT: return runs || target->operations->loses_writes;
+    case VERB_POWER_CUT: return is_running || target->operations->loses_writes;
     case VERB_KILL:
     case VERB_PROPOSE:
     case VERB_SNAPSHOT:
-    case VERB_TIMEOUT_NOW: return runs;
-    case VERB_PAUSE: return runs && !paused;
+    case VERB_TIMEOUT_NOW: return is_running;
+    case VERB_PAUSE: return is_running && !paused;
     case VERB_RESUME: return paused;
     default: return true;
     }
@@ -41,8 +42,8 @@ static void trace(const struct execute_target *target, enum trace_kind kind, uin
     target->operations->trace(target->state, &event);
 }
 
-/* Add the command to the trace, as a user would type it. `peer` is the peer that the command's
- * words stand for, or 0. */
+/* Add the command to the trace, as a user would type it. `peer` is the peer that a selector such as
+ * `leader` resolved to, or 0. */
 static void trace_command(const struct execute_target *target, enum trace_kind kind,
                           const struct command *command, uint32_t peer)
 {
@@ -119,7 +120,7 @@ static err_t execute_on_peers(const struct execute_target *target, const struct 
         else err = execute_on_peer(target, command, peer, &changed);
         if (err != ERR_OK) break;
         effect->peers |= peer_bit(peer);
-        if (!changed) effect->same |= peer_bit(peer);
+        if (!changed) effect->unchanged |= peer_bit(peer);
     }
     effect->leaders = effect->peers & view.leaders;
     trace_peer_fault(target, command, effect, err);
@@ -128,8 +129,8 @@ static err_t execute_on_peers(const struct execute_target *target, const struct 
 
 /* ---- links and messages ---- */
 
-/* Replace the words of a command's only group, such as `leader`, with peer numbers. If they stand
- * for a single peer, return it. Otherwise, return 0. */
+/* If the command has only one group, replace its words, such as `leader`, with peer numbers. Return
+ * the peer if they resolve to exactly one, and otherwise 0. */
 static uint32_t resolve_words(struct command *command, const struct cluster_view *view,
                               struct rng *rng)
 {

@@ -17,9 +17,9 @@ enum process_change {
     PROCESS_PAUSE,
     PROCESS_RESUME
 };
-/* A fault that affects one peer. The comments describe the meaning of its value. */
+/* A fault that affects one peer. Each comment describes the value that set_fault() takes. */
 enum peer_fault {
-    FAULT_KILL_POINT, /* enum kill_point */
+    FAULT_KILL_POINT, /* where the peer is killed (enum kill_point) */
     FAULT_SLOW_DISK,  /* time in ns added to every write */
     FAULT_FAIL_DISK,  /* errno value with which every write fails, or 0 */
     FAULT_CLOCK_RATE  /* speed of the peer's clock in ppm */
@@ -33,7 +33,8 @@ struct cluster_operations {
     void (*trace)(void *state, struct trace_event *event);
 
     err_t (*change_process)(void *state, enum process_change change, uint32_t peer);
-    bool loses_writes; /* a power cut also makes dead peers lose writes that were not synced */
+    /* true if a power cut also makes dead peers lose writes that were not synced */
+    bool loses_writes;
     bool (*set_fault)(void *state, enum peer_fault fault, uint32_t peer, uint64_t value);
     /* Send a request to one peer: TIMEOUT_NOW, TAKE_SNAPSHOT_REQUEST, or START_REQUEST with a
      * value. */

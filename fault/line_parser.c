@@ -79,13 +79,13 @@ static void out_found(struct out *out, const struct line_parser *line)
 void line_expected(struct line_parser *line, const char *format, ...)
 {
     if (line->failed) return;
-    char what[400];
+    char description[400];
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(what, sizeof(what), format, arguments);
+    vsnprintf(description, sizeof(description), format, arguments);
     va_end(arguments);
     struct out text = error_text(line);
-    out_add(&text, "expected %s", what);
+    out_add(&text, "expected %s", description);
     out_found(&text, line);
     fail(line);
 }
@@ -122,9 +122,9 @@ static void scan_quoted(struct line_parser *line, char *p)
     line->kind = WORD_QUOTED;
     line->word = p;
     while (p < line->end && *p != '"') {
-        char *here = p;
+        char *start = p;
         if (*p == '\0') {
-            line->at = here;
+            line->at = start;
             line_error(line, "a string cannot contain a zero byte");
             return;
         }
@@ -134,7 +134,7 @@ static void scan_quoted(struct line_parser *line, char *p)
         }
         p = scan_escape(line, p + 1, to++);
         if (p == NULL) {
-            line->at = here;
+            line->at = start;
             line_error(line, "expected \\\" \\\\ \\n \\t or \\xHH (not \\x00) after a backslash");
             return;
         }
@@ -242,10 +242,10 @@ bool line_at_digit(const struct line_parser *line)
     return line->kind == WORD_BARE && line->word[0] >= '0' && line->word[0] <= '9';
 }
 
-const char *line_text(struct line_parser *line, const char *what, size_t min, size_t max)
+const char *line_text(struct line_parser *line, const char *description, size_t min, size_t max)
 {
     if (line->kind == WORD_NONE) {
-        line_expected(line, "%s", what);
+        line_expected(line, "%s", description);
         return NULL;
     }
     if (line->kind == WORD_BARE) { /* in a string, operators are ordinary characters: put k a|b */
@@ -255,40 +255,41 @@ const char *line_text(struct line_parser *line, const char *what, size_t min, si
         line->length = (size_t)(line->next - line->word);
     }
     if (line->length < min || line->length >= max) {
-        line_expected(line, "%s of %zu to %zu bytes", what, min, max - 1);
+        line_expected(line, "%s of %zu to %zu bytes", description, min, max - 1);
         return NULL;
     }
     char *text = line->word, *end = text + line->length;
-    line->text_taken = true;
-    /* Move on before writing the null byte, which can overwrite the space after the word. */
+    line->has_parsed_text = true;
+    /* Advance to the next word before writing the null byte, which may overwrite the separating
+     * space. */
     line_next(line);
     *end = '\0';
     return line->failed ? NULL : text;
 }
 
-uint64_t line_number(struct line_parser *line, const char *what, uint64_t low, uint64_t high)
+uint64_t line_number(struct line_parser *line, const char *description, uint64_t low, uint64_t high)
 {
     uint64_t value = 0;
     if (line->kind != WORD_BARE || memchr(line->word, '.', line->length) != NULL ||
         !decimal_parse(line->word, line->length, 1, high, &value) || value < low) {
-        line_expected(line, "%s (%llu to %llu)", what, U(low), U(high));
+        line_expected(line, "%s (%llu to %llu)", description, U(low), U(high));
         return 0;
     }
     line_next(line);
     return value;
 }
 
-uint64_t line_time(struct line_parser *line, const char *what, uint64_t low_ns)
+uint64_t line_time(struct line_parser *line, const char *description, uint64_t low_ns)
 {
     uint64_t ns = 0;
     const char *expected = "like 300ms, 1.5s or 2m";
     if (line->kind == WORD_BARE) expected = time_parse_bytes(line->word, line->length, &ns);
     if (expected != NULL) {
-        line_expected(line, "%s %s", what, expected);
+        line_expected(line, "%s %s", description, expected);
     } else if (ns < low_ns) {
         char low[32];
         time_print(low_ns, low, sizeof(low));
-        line_expected(line, "%s of %s or more", what, low);
+        line_expected(line, "%s of %s or more", description, low);
     } else {
         line_next(line);
         return line->failed ? 0 : ns;
@@ -320,22 +321,22 @@ static const char *nearest_word(const struct line_parser *line, const char *cons
     const char *best = NULL;
     size_t best_distance = 3;
     for (size_t i = 0; line->kind == WORD_BARE && i < count; i++) {
-        size_t d = edit_distance(line->word, line->length, words[i], strlen(words[i]));
-        if (d >= best_distance || d + 1 >= strlen(words[i])) continue;
-        best_distance = d;
+        size_t distance = edit_distance(line->word, line->length, words[i], strlen(words[i]));
+        if (distance >= best_distance || distance + 1 >= strlen(words[i])) continue;
+        best_distance = distance;
         best = words[i];
     }
     return best;
 }
 
-size_t line_one_of(struct line_parser *line, const char *what, const char *const *words,
+size_t line_one_of(struct line_parser *line, const char *description, const char *const *words,
                    size_t count)
 {
     for (size_t i = 0; i < count; i++)
         if (line_accept(line, words[i])) return line->failed ? count : i;
     if (line->failed) return count;
     struct out text = error_text(line);
-    out_add(&text, "expected %s (", what);
+    out_add(&text, "expected %s (", description);
     for (size_t i = 0; i < count; i++) out_add(&text, "%s%s", i == 0 ? "" : ", ", words[i]);
     out_add(&text, ")");
     out_found(&text, line);
@@ -352,7 +353,7 @@ err_t line_close(struct line_parser *line)
         struct out text = error_text(line);
         out_add(&text, "expected the end of the line");
         out_found(&text, line);
-        if (line->text_taken) out_add(&text, "; text with spaces needs double quotes");
+        if (line->has_parsed_text) out_add(&text, "; text with spaces needs double quotes");
         fail(line);
     }
     return line->failed ? ERR_INPUT : ERR_OK;

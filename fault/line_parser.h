@@ -16,8 +16,8 @@
 #include "base/text.h"
 
 struct parse_error {
-    uint32_t line, column;  /* line and column start at 1; the column is counted in bytes */
-    char text[512];         /* "expected a peer (1..63, leader, ...), found 'lead'" */
+    uint32_t line, column; /* line and column start at 1; the column is counted in bytes */
+    char text[512]; /* the message, such as "expected a peer (1..63, leader, ...), found 'lead'" */
     const char *suggestion; /* an accepted word that resembles the wrong one, or NULL */
 };
 
@@ -28,10 +28,10 @@ struct line_parser {
     char *at;          /* start of the current word in the source, for the column of an error */
     char *word;        /* the current word, without quotes; not null-terminated */
     size_t length;     /* length of the current word */
-    /* WORD_NONE at the end of the line */
+    /* the kind of the current word; WORD_NONE at the end of the line */
     enum { WORD_NONE, WORD_BARE, WORD_QUOTED } kind;
-    /* true if a string was parsed; if a word is left over, quotes may be missing */
-    bool text_taken;
+    /* true if a string was parsed; the error for an extra word then suggests quotes */
+    bool has_parsed_text;
     bool failed; /* true if an error was reported (N2) */
     struct parse_error *error;
 };
@@ -40,10 +40,10 @@ struct line_parser {
 void line_open(struct line_parser *line, char *start, char *end, uint32_t number,
                struct parse_error *error);
 bool line_at_end(const struct line_parser *line);
-/* Return true if the current word is this unquoted word, or its deprecated name. If so, line_accept
- * also moves to the next word. */
+/* Return true if the current word is unquoted and equal to `word` or to its deprecated name.
+ * line_accept() does the same, and consumes the word if it matches. */
 bool line_is(const struct line_parser *line, const char *word);
-/* If the current word is a deprecated name, return its entry, else NULL. */
+/* Return the table entry for the current word if it is a deprecated name, and otherwise NULL. */
 const struct deprecated_name *line_deprecated(const struct line_parser *line);
 /* Return true if the current word is unquoted and followed by `operator` (one of | > <). */
 bool line_is_before(const struct line_parser *line, char operator);
@@ -54,17 +54,20 @@ bool line_split(struct line_parser *line, const char *separator);
 /* Return true if the current word is unquoted and starts with a digit. */
 bool line_at_digit(const struct line_parser *line);
 void line_next(struct line_parser *line);
-/* Parse any word as a string of `min` to `max` - 1 bytes. Return NULL after an error. */
-const char *line_text(struct line_parser *line, const char *what, size_t min, size_t max);
-/* Parse a whole number from low to high, or a time of at least `low_ns`. Return 0 after an
- * error. */
-uint64_t line_number(struct line_parser *line, const char *what, uint64_t low, uint64_t high);
-uint64_t line_time(struct line_parser *line, const char *what, uint64_t low_ns);
+/* Parse the current word as a string of at least `min` and fewer than `max` bytes. Return NULL
+ * after an error. */
+const char *line_text(struct line_parser *line, const char *description, size_t min, size_t max);
+/* Parse an integer from `low` to `high`, or a time of at least `low_ns`. Both functions return 0
+ * after an error. */
+uint64_t line_number(struct line_parser *line, const char *description, uint64_t low,
+                     uint64_t high);
+uint64_t line_time(struct line_parser *line, const char *description, uint64_t low_ns);
 /* Parse one of `words` and return its index. If there is no match, report an error that lists all
  * words, and return `count`. */
-size_t line_one_of(struct line_parser *line, const char *what, const char *const *words,
+size_t line_one_of(struct line_parser *line, const char *description, const char *const *words,
                    size_t count);
-/* Report an error at the current word: "expected WHAT, found 'word'", or a message of your own. */
+/* Report an error at the current word. line_expected() writes "expected ..., found 'word'", and
+ * line_error() writes the message as given. */
 void line_expected(struct line_parser *line, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 void line_error(struct line_parser *line, const char *format, ...)

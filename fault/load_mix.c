@@ -56,29 +56,30 @@ char *load_mix_value(const struct load_mix *mix, uint32_t client, uint64_t opera
     size_t length = (size_t)snprintf(text, sizeof(text), "c%u-%llu;", client, U(operation));
     if (mix->has_numbers) /* the number must fit into 32 bits */
         length = (size_t)snprintf(text, sizeof(text), "%llu", U(operation * 1000 + client % 1000));
-    size_t whole = mix->has_numbers ? length : MAX_OF(length, bytes);
-    char *value = xmalloc(whole + 1);
-    memset(value, FILLER, whole);
+    size_t padded_length = mix->has_numbers ? length : MAX_OF(length, bytes);
+    char *value = xmalloc(padded_length + 1);
+    memset(value, FILLER, padded_length);
     memcpy(value, text, length);
-    value[whole] = '\0';
+    value[padded_length] = '\0';
     return value;
 }
 
 void load_mix_shorten(char *text)
 {
-    /* how much of a value such as "c12-345;" has been read: nothing, c, 12, -, 345, or all of it */
-    enum { NOTHING, C, CLIENT, DASH, OPERATION, ALL } read = NOTHING;
+    /* the part of a value such as "c12-345;" that was matched last: nothing, "c", "12", "-", "345"
+     * or ";" */
+    enum { NOTHING, C, CLIENT, DASH, OPERATION, ALL } matched = NOTHING;
     char *to = text;
     for (const char *from = text; *from != '\0'; from++) {
-        if (read == ALL && *from == FILLER) continue;
+        if (matched == ALL && *from == FILLER) continue;
         *to++ = *from;
         bool digit = isdigit((unsigned char)*from);
-        if (*from == 'c') read = C;
-        else if (*from == '-' && read == CLIENT) read = DASH;
-        else if (*from == ';' && read == OPERATION) read = ALL;
-        else if (digit && (read == C || read == CLIENT)) read = CLIENT;
-        else if (digit && (read == DASH || read == OPERATION)) read = OPERATION;
-        else read = NOTHING;
+        if (*from == 'c') matched = C;
+        else if (*from == '-' && matched == CLIENT) matched = DASH;
+        else if (*from == ';' && matched == OPERATION) matched = ALL;
+        else if (digit && (matched == C || matched == CLIENT)) matched = CLIENT;
+        else if (digit && (matched == DASH || matched == OPERATION)) matched = OPERATION;
+        else matched = NOTHING;
     }
     *to = '\0';
 }
@@ -89,30 +90,30 @@ const char *load_mix_expected(const struct load_mix *mix, uint32_t key)
     return mix->last_values[key];
 }
 
-/* Return `before` followed by `value`, or NULL if the result is too long to remember. */
-static char *joined(const char *before, const char *value, size_t bytes)
+/* Return `prefix` followed by `value`, or NULL if the result is too long to remember. */
+static char *concatenate(const char *prefix, const char *value, size_t bytes)
 {
-    size_t kept = strlen(before);
-    if (kept + bytes > LAST_VALUE_MAX) return NULL;
-    char *text = xmalloc(kept + bytes + 1);
-    memcpy(text, before, kept);
-    memcpy(text + kept, value, bytes);
-    text[kept + bytes] = '\0';
+    size_t prefix_bytes = strlen(prefix);
+    if (prefix_bytes + bytes > LAST_VALUE_MAX) return NULL;
+    char *text = xmalloc(prefix_bytes + bytes + 1);
+    memcpy(text, prefix, prefix_bytes);
+    memcpy(text + prefix_bytes, value, bytes);
+    text[prefix_bytes + bytes] = '\0';
     return text;
 }
 
 void load_mix_record_result(struct load_mix *mix, enum operation_kind operation, uint32_t key,
-                            bool done, const char *value, size_t bytes)
+                            bool found, const char *value, size_t bytes)
 {
     if ((mix->ops & LOAD_CAS) == 0) return;
-    const char *before = "";
-    bool known = done;
+    const char *prefix = "";
+    bool known = found;
     if (operation == OPERATION_DEL) known = false;
     if (operation == OPERATION_APPEND) {
-        before = mix->last_values[key];
-        known = before != NULL;
+        prefix = mix->last_values[key];
+        known = prefix != NULL;
     }
-    char *seen = known ? joined(before, value, bytes) : NULL;
+    char *latest = known ? concatenate(prefix, value, bytes) : NULL;
     free(mix->last_values[key]);
-    mix->last_values[key] = seen;
+    mix->last_values[key] = latest;
 }

@@ -31,10 +31,10 @@ char *load_mix_value(const struct load_mix *mix, uint32_t client, uint64_t opera
 void load_mix_shorten(char *text);
 /* Return the value that a cas on the key expects. */
 const char *load_mix_expected(const struct load_mix *mix, uint32_t key);
-/* Remember the result of an operation that succeeded. `done` is true if a get or del found the key,
- * or if a cas replaced the value. `value` is the value that was read or written. It is not
+/* Remember the result of an operation that succeeded. `found` is true if a get or del found the
+ * key, or if a cas replaced the value. `value` is the value that was read or written. It is not
  * null-terminated. */
 void load_mix_record_result(struct load_mix *mix, enum operation_kind operation, uint32_t key,
-                            bool done, const char *value, size_t bytes);
+                            bool found, const char *value, size_t bytes);
 
 #endif

@@ -32,12 +32,12 @@ static const char *clock_reason(const struct command *command)
 
 err_t node_restrictions_check(const struct command *command, bool is_virtual)
 {
-    const char *why = reasons[command->verb];
-    if (why == NULL && !is_virtual) why = clock_reason(command);
-    if (command->verb == VERB_KILL) why = kill_reasons[command->kill_point];
+    const char *reason = reasons[command->verb];
+    if (reason == NULL && !is_virtual) reason = clock_reason(command);
+    if (command->verb == VERB_KILL) reason = kill_reasons[command->kill_point];
     if (command->verb == VERB_LOAD && command->load.ops != 0 &&
         (command->load.ops & NODE_LOAD_OPS) == 0)
-        why = "nodes support only the operations put, get and cas";
-    if (why == NULL) return ERR_OK;
-    return err_set(ERR_INPUT, "this command does not work with --node: %s", why);
+        reason = "nodes support only the operations put, get and cas";
+    if (reason == NULL) return ERR_OK;
+    return err_set(ERR_INPUT, "this command does not work with --node: %s", reason);
 }

@@ -71,13 +71,13 @@ void selector_parse_one(struct line_parser *line, uint32_t peers, struct selecto
 
 void selector_print(struct out *out, const struct selector *selector)
 {
-    const char *blank = "";
+    const char *separator = "";
     for (uint32_t i = SELECT_SET + 1; i < SELECT_COUNT; i++) {
         if (!((selector->words >> i) & 1)) continue;
-        out_add(out, "%s%s", blank, select_words[i]);
-        blank = " ";
+        out_add(out, "%s%s", separator, select_words[i]);
+        separator = " ";
     }
-    if (selector->peers != 0) out_add(out, "%s", blank);
+    if (selector->peers != 0) out_add(out, "%s", separator);
     out_peers(out, selector->peers);
 }
 

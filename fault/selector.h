@@ -43,7 +43,8 @@ struct cluster_view {
     peer_set candidates, alive;
     peer_set leaders; /* live peers that think they are the leader */
     peer_set paused;
-    peer_set ending; /* peers that were killed, but are still waiting for their disk */
+    /* peers that were killed, but have not exited yet because they are blocked on their disk */
+    peer_set ending;
 };
 /* Return the peers that a selector names now; the set can be empty. `named` contains the peers of
  * earlier groups, for `rest`. `rng` is used only for words such as `random`, which choose random

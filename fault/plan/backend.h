@@ -46,7 +46,7 @@ struct backend {
      * already have been made. */
     err_t (*execute)(void *state, const struct command *command, struct command_effect *effect);
     /* Start a put, get, del, append or cas, and add it to the history. The command is copied, but
-     * the plan still owns its strings. On ERR_FULL, try again later. */
+     * its strings are not. ERR_FULL means that the caller should try again later. */
     err_t (*submit)(void *state, const struct command *command,
                     struct pending_operation **operation);
     /* Return false if the operation has no result yet. Every operation gets one eventually, because
@@ -58,8 +58,8 @@ struct backend {
     /* Stop the load, wait for its open operations, and check the history of all operations so far.
      * Return false until the check is done. The next call then starts another check. */
     bool (*check_history)(void *state, struct verdict *verdict);
-    /* Return the first violation of a safety rule, or NULL. If `self` is 0 in its events, only its
-     * `text` is valid. The interpreter calls this on every poll. */
+    /* Return the first violation of a safety rule, or NULL. If its events have `self` set to 0,
+     * only its `text` is valid. The interpreter calls this on every poll. */
     const struct violation *(*get_violation)(void *state);
     /* Return a message about the first peer that died without being killed, or NULL. The
      * interpreter calls this on every poll. The function pointer is NULL if peers cannot die this
@@ -74,8 +74,9 @@ struct backend {
      * pointer is NULL if the plan is hidden from the user. */
     void (*trace_step)(void *state, struct trace_event *event);
     /* Add an event for a failure, so that the recording opens at this event. `invariant` is "LV" if
-     * the expectation in `line` was not met. Return the time of the event. */
-    uint64_t (*record_failure)(void *state, const char *invariant, uint32_t line, const char *how);
+     * the expectation on line `line` was not met. Return the time of the event. */
+    uint64_t (*record_failure)(void *state, const char *invariant, uint32_t line,
+                               const char *failure);
 };
 
 #endif

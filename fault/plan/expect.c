@@ -47,19 +47,20 @@ static peer_set followers_of(const struct expect_view *view, uint32_t leader)
     return set;
 }
 
-/* Describe in `seen` what was found instead of the expected state. Most checks are repeated until
- * they pass, so `size` is 0 in all but the last one. */
-__attribute__((format(printf, 3, 4))) static void describe(char *seen, size_t size,
+/* Describe in `observed` what was found instead of the expected state. Most checks are repeated
+ * until they pass, so `size` is 0 in all but the last attempt. */
+__attribute__((format(printf, 3, 4))) static void describe(char *observed, size_t size,
                                                            const char *format, ...)
 {
     va_list arguments;
     if (size == 0) return;
     va_start(arguments, format);
-    vsnprintf(seen, size, format, arguments);
+    vsnprintf(observed, size, format, arguments);
     va_end(arguments);
 }
 
-/* Add "peer 1 is" or "peers 2 3 are" to a list. Long lists are replaced by their length. */
+/* Append the subject of a clause, such as "peer 1 is" or "peers 2 3 are". More than five peers are
+ * only counted: "6 peers are". */
 static void add_subject(struct out *out, peer_set peers, bool is_first)
 {
     uint32_t count = peer_count(peers);
@@ -74,27 +75,27 @@ static void add_subject(struct out *out, peer_set peers, bool is_first)
 
 /* Summarize the peers by role and term: "no leader: peer 1 is a candidate in term 5, peers 2 3 are
  * followers in term 5, peer 4 is dead or paused". */
-static void describe_roles(const struct expect_view *view, const char *what, char *seen,
+static void describe_roles(const struct expect_view *view, const char *headline, char *observed,
                            size_t size)
 {
-    struct out out = { seen, size, 0 };
+    struct out out = { observed, size, 0 };
     peer_set described = 0;
     if (size == 0) return;
-    out_add(&out, "%s:", what);
+    out_add(&out, "%s:", headline);
     for (uint32_t id = 1; id <= view->peers; id++) {
         const struct expect_peer *peer = &view->peer[id];
-        peer_set alike = 0;
+        peer_set same_state = 0;
         if (!peer_in(view->live, id) || peer_in(described, id)) continue;
         for (uint32_t other = id; other <= view->peers; other++) {
             const struct expect_peer *theirs = &view->peer[other];
             if (!peer_in(view->live, other)) continue;
             if (theirs->role != peer->role || theirs->term != peer->term) continue;
-            alike |= peer_bit(other);
+            same_state |= peer_bit(other);
         }
-        add_subject(&out, alike, described == 0);
-        out_add(&out, peer_count(alike) == 1 ? "a %s in term %llu" : "%ss in term %llu",
+        add_subject(&out, same_state, described == 0);
+        out_add(&out, peer_count(same_state) == 1 ? "a %s in term %llu" : "%ss in term %llu",
                 role_name((uint32_t)peer->role), U(peer->term));
-        described |= alike;
+        described |= same_state;
     }
     if (view->starting != 0) {
         add_subject(&out, view->starting, described == 0);
@@ -107,17 +108,17 @@ static void describe_roles(const struct expect_view *view, const char *what, cha
 }
 
 /* Return true if a majority follows `wanted`, or any leader if `wanted` is 0. */
-static bool has_followed_leader(const struct expect_view *view, uint32_t wanted, char *seen,
+static bool has_followed_leader(const struct expect_view *view, uint32_t wanted, char *observed,
                                 size_t size)
 {
-    char what[96];
+    char headline[96];
     uint32_t leader = newest_leader(view, view->live);
     if (leader == 0) {
         uint32_t missing = view->peers - peer_count(view->live | view->starting);
         uint32_t dead = peer_count(view->dead);
-        if (2 * missing < view->peers) describe_roles(view, "no leader", seen, size);
+        if (2 * missing < view->peers) describe_roles(view, "no leader", observed, size);
         else
-            describe(seen, size, "no majority: %u of %u peers are %s", missing, view->peers,
+            describe(observed, size, "no majority: %u of %u peers are %s", missing, view->peers,
                      dead == missing ? "dead"
                      : dead == 0     ? "paused"
                                      : "dead or paused");
@@ -125,9 +126,9 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
     }
     peer_set followers = followers_of(view, leader);
     if (is_majority(view, followers) && (wanted == 0 || wanted == leader)) return true;
-    snprintf(what, sizeof(what), "peer %u leads term %llu, and %u of %u peers agree", leader,
-             U(view->peer[leader].term), peer_count(followers), view->peers);
-    describe_roles(view, what, seen, size);
+    snprintf(headline, sizeof(headline), "peer %u leads term %llu, and %u of %u peers agree",
+             leader, U(view->peer[leader].term), peer_count(followers), view->peers);
+    describe_roles(view, headline, observed, size);
     return false;
 }
 
@@ -140,9 +141,9 @@ static peer_set connected_peers(const struct expect_view *view)
     return set;
 }
 
-static bool has_one_leader(const struct expect_view *view, char *seen, size_t size)
+static bool has_one_leader(const struct expect_view *view, char *observed, size_t size)
 {
-    char what[96];
+    char headline[96];
     uint64_t highest = 0;
     peer_set among = connected_peers(view);
     uint32_t leader = newest_leader(view, among);
@@ -152,44 +153,44 @@ static bool has_one_leader(const struct expect_view *view, char *seen, size_t si
         for (uint32_t other = id + 1; is_leader(view, id) && other <= view->peers; other++) {
             if (!peer_in(among, other) || !is_leader(view, other)) continue;
             if (view->peer[other].term != view->peer[id].term) continue;
-            describe(seen, size, "two leaders in term %llu: %u and %u", U(view->peer[id].term), id,
-                     other);
+            describe(observed, size, "two leaders in term %llu: %u and %u", U(view->peer[id].term),
+                     id, other);
             return false;
         }
     }
     if (leader != 0 && view->peer[leader].term == highest) return true;
-    snprintf(what, sizeof(what), "no peer leads term %llu", U(highest));
-    describe_roles(view, among == 0 ? "no peer can reach a majority" : what, seen, size);
+    snprintf(headline, sizeof(headline), "no peer leads term %llu", U(highest));
+    describe_roles(view, among == 0 ? "no peer can reach a majority" : headline, observed, size);
     return false;
 }
 
-static bool has_no_leader(const struct expect_view *view, char *seen, size_t size)
+static bool has_no_leader(const struct expect_view *view, char *observed, size_t size)
 {
     uint32_t leader = newest_leader(view, connected_peers(view));
     if (leader == 0) return true;
-    describe(seen, size, "peer %u can reach a majority and thinks it leads term %llu", leader,
+    describe(observed, size, "peer %u can reach a majority and thinks it leads term %llu", leader,
              U(view->peer[leader].term));
     return false;
 }
 
-static bool has_candidate(const struct expect_view *view, char *seen, size_t size)
+static bool has_candidate(const struct expect_view *view, char *observed, size_t size)
 {
     for (uint32_t id = 1; id <= view->peers; id++)
         if (peer_in(view->live, id) && view->peer[id].role == CANDIDATE) return true;
-    describe_roles(view, "no candidate", seen, size);
+    describe_roles(view, "no candidate", observed, size);
     return false;
 }
 
-static bool is_dead(const struct expect_view *view, uint32_t id, char *seen, size_t size)
+static bool is_dead(const struct expect_view *view, uint32_t id, char *observed, size_t size)
 {
     if (peer_in(view->dead, id)) return true;
-    describe(seen, size, "peer %u is running", id);
+    describe(observed, size, "peer %u is running", id);
     return false;
 }
 
-static void describe_logs(const struct expect_view *view, char *seen, size_t size)
+static void describe_logs(const struct expect_view *view, char *observed, size_t size)
 {
-    struct out out = { seen, size, 0 };
+    struct out out = { observed, size, 0 };
     if (size == 0) return;
     for (uint32_t id = 1; id <= view->peers; id++) {
         const struct expect_peer *peer = &view->peer[id];
@@ -203,11 +204,11 @@ static void describe_logs(const struct expect_view *view, char *seen, size_t siz
     if (view->live == 0) out_add(&out, "no peer is live");
 }
 
-static bool has_equal_logs(const struct expect_view *view, char *seen, size_t size)
+static bool has_equal_logs(const struct expect_view *view, char *observed, size_t size)
 {
     /* a comparison needs two live peers (EX3) */
     if (view->peers > 1 && peer_count(view->live | view->starting) == 1) {
-        describe(seen, size, "only peer %d is running: there is nothing to compare",
+        describe(observed, size, "only peer %d is running: there is nothing to compare",
                  __builtin_ctzll(view->live | view->starting));
         return false;
     }
@@ -224,54 +225,56 @@ static bool has_equal_logs(const struct expect_view *view, char *seen, size_t si
         if (hash == 0) hash = peer->state_hash;
         if (peer->state_hash != 0 && peer->state_hash != hash) equal = false;
     }
-    if (!equal) describe_logs(view, seen, size);
+    if (!equal) describe_logs(view, observed, size);
     return equal;
 }
 
-static bool has_committed(const struct expect_view *view, uint64_t wanted, char *seen, size_t size)
+static bool has_committed(const struct expect_view *view, uint64_t wanted, char *observed,
+                          size_t size)
 {
     uint64_t highest = 0;
     for (uint32_t id = 1; id <= view->peers; id++)
         if (peer_in(view->live, id)) highest = MAX_OF(highest, view->peer[id].commit_index);
-    describe(seen, size, "the highest commit index is %llu", U(highest));
+    describe(observed, size, "the highest commit index is %llu", U(highest));
     return highest >= wanted;
 }
 
-static bool has_enough_snapshots(uint64_t count, uint64_t wanted, char *seen, size_t size)
+static bool has_enough_snapshots(uint64_t count, uint64_t wanted, char *observed, size_t size)
 {
-    describe(seen, size, "%llu snapshots were taken or installed", U(count));
+    describe(observed, size, "%llu snapshots were taken or installed", U(count));
     return count >= wanted;
 }
 
-static bool has_short_logs(const struct expect_view *view, uint64_t limit, char *seen, size_t size)
+static bool has_short_logs(const struct expect_view *view, uint64_t limit, char *observed,
+                           size_t size)
 {
-    uint64_t most = 0;
+    uint64_t max_entries = 0;
     uint32_t longest = 0;
     for (uint32_t id = 1; id <= view->peers; id++) {
         const struct expect_peer *peer = &view->peer[id];
         if (!peer_in(view->live, id)) continue;
         uint64_t entries = peer->last_index + 1 - peer->first_index;
-        if (longest == 0 || entries > most) {
-            most = entries;
+        if (longest == 0 || entries > max_entries) {
+            max_entries = entries;
             longest = id;
         }
     }
-    if (longest == 0) describe_roles(view, "no peer is live", seen, size);
-    else describe(seen, size, "the log of peer %u has %llu entries", longest, U(most));
-    return longest != 0 && most < limit;
+    if (longest == 0) describe_roles(view, "no peer is live", observed, size);
+    else describe(observed, size, "the log of peer %u has %llu entries", longest, U(max_entries));
+    return longest != 0 && max_entries < limit;
 }
 
-static bool is_newest_term(uint64_t term, uint64_t wanted, char *seen, size_t size)
+static bool is_newest_term(uint64_t term, uint64_t wanted, char *observed, size_t size)
 {
-    if (term == 0) describe(seen, size, "no leader was ever elected");
-    else describe(seen, size, "the newest leader was elected in term %llu", U(term));
+    if (term == 0) describe(observed, size, "no leader was ever elected");
+    else describe(observed, size, "the newest leader was elected in term %llu", U(term));
     return term == wanted;
 }
 
-static bool is_fewer(uint64_t count, uint64_t limit, const char *one, const char *many, char *seen,
-                     size_t size)
+static bool is_below_limit(uint64_t count, uint64_t limit, const char *singular, const char *plural,
+                           char *observed, size_t size)
 {
-    describe(seen, size, "%llu %s", U(count), count == 1 ? one : many);
+    describe(observed, size, "%llu %s", U(count), count == 1 ? singular : plural);
     return count < limit;
 }
 
@@ -289,45 +292,46 @@ bool expects_absence(const struct step *step)
 }
 
 bool expect_holds(const struct expect_view *view, const struct step *step,
-                  const struct expect_counts *since, char *seen, size_t size)
+                  const struct expect_counts *since, char *observed, size_t size)
 {
     const struct expect_counts *now = &view->counts;
     uint64_t number = step->number;
     /* even a negative expectation needs a live peer (EX3) */
     if (expects_absence(step) && (view->live | view->starting) == 0) {
-        describe_roles(view, "no peer is running, so there is nothing to check", seen, size);
+        describe_roles(view, "no peer is running, so there is nothing to check", observed, size);
         return false;
     }
     if (view->is_unreported && step->expect != EXPECT_RPCS && step->expect != EXPECT_DEAD) {
-        describe(seen, size, EXPECT_UNREPORTED);
+        describe(observed, size, EXPECT_UNREPORTED);
         return false;
     }
     switch (step->expect) {
-    case EXPECT_LEADER: return has_followed_leader(view, (uint32_t)number, seen, size);
-    case EXPECT_ONE_LEADER: return has_one_leader(view, seen, size);
-    case EXPECT_NO_LEADER: return has_no_leader(view, seen, size);
+    case EXPECT_LEADER: return has_followed_leader(view, (uint32_t)number, observed, size);
+    case EXPECT_ONE_LEADER: return has_one_leader(view, observed, size);
+    case EXPECT_NO_LEADER: return has_no_leader(view, observed, size);
     case EXPECT_CANDIDATE:
         /* `wait candidate` also ends if a candidate has already won its election */
         if (step->kind == STEP_WAIT && now->elections > since->elections) return true;
-        return has_candidate(view, seen, size);
-    case EXPECT_DEAD: return is_dead(view, (uint32_t)number, seen, size);
-    case EXPECT_LOGS_EQUAL: return has_equal_logs(view, seen, size);
-    case EXPECT_TERM: return is_newest_term(now->term, number, seen, size);
-    case EXPECT_COMMIT: return has_committed(view, number, seen, size);
+        return has_candidate(view, observed, size);
+    case EXPECT_DEAD: return is_dead(view, (uint32_t)number, observed, size);
+    case EXPECT_LOGS_EQUAL: return has_equal_logs(view, observed, size);
+    case EXPECT_TERM: return is_newest_term(now->term, number, observed, size);
+    case EXPECT_COMMIT: return has_committed(view, number, observed, size);
     case EXPECT_SNAPSHOTS:
-        return has_enough_snapshots(now->snapshots - since->snapshots, number, seen, size);
-    case EXPECT_LOG: return has_short_logs(view, number, seen, size);
+        return has_enough_snapshots(now->snapshots - since->snapshots, number, observed, size);
+    case EXPECT_LOG: return has_short_logs(view, number, observed, size);
     case EXPECT_COMMITS:
-        return is_fewer(now->commits - since->commits, number, "entry was committed",
-                        "entries were committed", seen, size);
+        return is_below_limit(now->commits - since->commits, number, "entry was committed",
+                              "entries were committed", observed, size);
     case EXPECT_ELECTIONS:
         /* count terms, because some events were missed; a term has at most one leader */
         if (now->missed != since->missed)
-            return is_fewer(now->term - since->term, number, "leader may have been elected",
-                            "leaders may have been elected", seen, size);
-        return is_fewer(now->elections - since->elections, number, "leader was elected",
-                        "leaders were elected", seen, size);
-    case EXPECT_RPCS: return is_fewer(now->rpcs - since->rpcs, number, "RPC", "RPCs", seen, size);
+            return is_below_limit(now->term - since->term, number, "leader may have been elected",
+                                  "leaders may have been elected", observed, size);
+        return is_below_limit(now->elections - since->elections, number, "leader was elected",
+                              "leaders were elected", observed, size);
+    case EXPECT_RPCS:
+        return is_below_limit(now->rpcs - since->rpcs, number, "RPC", "RPCs", observed, size);
     default: check_failed(__FILE__, __LINE__, "the interpreter checks `value` and `linearizable`");
     }
 }

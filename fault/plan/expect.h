@@ -23,7 +23,7 @@ struct expect_peer {
     uint64_t state_hash; /* 0 if unknown */
 };
 struct expect_counts {  /* totals since the cluster started */
-    uint64_t rpcs;      /* received RPCs */
+    uint64_t rpcs;      /* number of RPCs that the peers have received */
     uint64_t elections; /* number of elections won; too low if events were missed */
     /* term of the newest leader, even if it is dead, or 0 if no leader was ever elected */
     uint64_t term;
@@ -34,7 +34,7 @@ struct expect_counts {  /* totals since the cluster started */
 /* The state of all peers at one moment, limited to what expectations need. */
 struct expect_view {
     uint32_t peers;
-    peer_set dead; /* not running */
+    peer_set dead; /* peers that are not running */
     peer_set live; /* peers that are alive and not paused; `peer` contains their state */
     /* peers that are alive and not paused, but have not published their state yet */
     peer_set starting;
@@ -51,10 +51,10 @@ struct expect_view {
 /* Fill view->reaches from view->live and the link rules. */
 void expect_view_connect(struct expect_view *view, const struct link_table *links);
 /* Return true if the expectation is met. `since` contains the totals at the start of the period
- * that the step covers. If the expectation is not met, `seen` receives what was found instead,
+ * that the step covers. If the expectation is not met, `observed` receives what was found instead,
  * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */
 bool expect_holds(const struct expect_view *view, const struct step *step,
-                  const struct expect_counts *since, char *seen, size_t size);
+                  const struct expect_counts *since, char *observed, size_t size);
 /* Return true if the step expects something not to happen. A plan with such a step can pass even if
  * no election takes place. */
 bool expects_absence(const struct step *step);

@@ -27,7 +27,7 @@ static bool has_reached(struct interpreter *run, uint64_t plan_ns)
 /* Poll again soon, because the step waits for a change in the cluster, not for a point in time. */
 static void poll_again_soon(struct interpreter *run)
 {
-    run->may_be_early = true;
+    run->may_finish_early = true;
     wake_at(run, run->now_ns + OBSERVE_INTERVAL_NS);
 }
 
@@ -56,20 +56,20 @@ uint64_t interpreter_watch_leader(struct interpreter *run)
 
 /* ---- commands ---- */
 
-/* Execute a command that has no result to wait for. If there is a report, describe the effect or
- * error in `done`. */
-static err_t execute(struct interpreter *run, const struct step *step, char done[SEEN_SIZE])
+/* Execute a command that has no result to wait for. If TAP output is enabled, describe the effect
+ * or the error in `outcome`. */
+static err_t execute(struct interpreter *run, const struct step *step, char outcome[MESSAGE_SIZE])
 {
     const struct command *command = step->command;
     struct command_effect effect;
     if (command->verb == VERB_LOAD && command->load.ops != 0) run->unchecked = true;
     err_t err = run->backend->execute(run->backend->state, command, &effect);
     if (run->tap == NULL) return err;
-    if (err == ERR_OK) command_describe(command, &effect, done, SEEN_SIZE);
-    else snprintf(done, SEEN_SIZE, "%s", err_context());
+    if (err == ERR_OK) command_describe(command, &effect, outcome, MESSAGE_SIZE);
+    else snprintf(outcome, MESSAGE_SIZE, "%s", err_context());
     /* outside of `every`, an error is reported as the failure of the step */
     if (err == ERR_OK || step->kind == STEP_EVERY)
-        interpreter_record_effect(run, step, err == ERR_OK ? &effect : NULL, done);
+        interpreter_record_effect(run, step, err == ERR_OK ? &effect : NULL, outcome);
     return err;
 }
 
@@ -94,7 +94,7 @@ static bool get_answer(struct interpreter *run, struct answer *answer)
 static void check_no_answer(struct interpreter *run, const struct step *step,
                             const struct answer *answer)
 {
-    char text[SEEN_SIZE] = "answered: ";
+    char text[MESSAGE_SIZE] = "answered: ";
     size_t used = strlen(text);
     interpreter_answer_text(step->command, answer, text + used, sizeof(text) - used);
     if (answer->unanswered || answer->status == HISTORY_UNKNOWN) interpreter_pass_step(run, step);
@@ -105,7 +105,7 @@ static void check_no_answer(struct interpreter *run, const struct step *step,
  * failed. */
 static bool run_operation(struct interpreter *run, const struct step *step)
 {
-    char text[SEEN_SIZE];
+    char text[MESSAGE_SIZE];
     struct answer answer;
     if (run->pending == NULL) {
         err_t err = submit(run, step->command, &run->pending);
@@ -155,7 +155,7 @@ static bool all_have_started(struct interpreter *run)
 /* Execute a command. Return true when the step is done, whether it passed or failed. */
 static bool run_command(struct interpreter *run, const struct step *step)
 {
-    char done[SEEN_SIZE] = "";
+    char outcome[MESSAGE_SIZE] = "";
     if (verb_is_operation(step->command->verb)) return run_operation(run, step);
     if (run->restarting) {
         run->restarting = !all_have_started(run);
@@ -164,11 +164,11 @@ static bool run_command(struct interpreter *run, const struct step *step)
     if (command_is_fault(step->command)) run->latest_counts = counts_now(run);
     /* trace the step before its effects, which cause events of their own */
     interpreter_trace_step(run, step, NULL);
-    if (execute(run, step, done) != ERR_OK) {
+    if (execute(run, step, outcome) != ERR_OK) {
         interpreter_fail_step(run, step, err_context());
         return true;
     }
-    interpreter_comment_step(run, step, done);
+    interpreter_comment_step(run, step, outcome);
     run->restarting = step->command->verb == VERB_RESTART && !all_have_started(run);
     return !run->restarting;
 }
@@ -178,12 +178,12 @@ static bool run_command(struct interpreter *run, const struct step *step)
 static void end_background(struct interpreter *run, size_t index)
 {
     struct background *background = &run->backgrounds[index];
-    char text[SEEN_SIZE] = "";
+    char text[MESSAGE_SIZE] = "";
     struct out out = { text, sizeof(text), 0 };
-    out_add(&out, "executed %llu times", U(background->times));
+    out_add(&out, "executed %llu times", U(background->runs));
     if (background->failures > 0)
         out_add(&out, "; %llu attempts failed (first error: %s)", U(background->failures),
-                background->why);
+                background->first_error);
     interpreter_comment_step(run, background->step, text);
     run->backgrounds[index] = run->backgrounds[--run->background_count];
 }
@@ -198,14 +198,14 @@ static void end_round(struct interpreter *run, uint32_t depth)
 static void run_background(struct interpreter *run, struct background *background)
 {
     struct pending_operation *pending;
-    char done[SEEN_SIZE];
+    char outcome[MESSAGE_SIZE];
     const struct step *step = background->step;
     err_t err = verb_is_operation(step->command->verb) ? submit(run, step->command, &pending)
-                                                       : execute(run, step, done);
-    background->times++;
+                                                       : execute(run, step, outcome);
+    background->runs++;
     if (err == ERR_OK) return;
     if (background->failures++ == 0)
-        snprintf(background->why, sizeof(background->why), "%s", err_context());
+        snprintf(background->first_error, sizeof(background->first_error), "%s", err_context());
 }
 
 /* Run the command now, and then once per period in the background. */
@@ -240,7 +240,8 @@ static void run_backgrounds(struct interpreter *run)
             end_background(run, i);
             continue;
         }
-        background->next_ns = MAX_OF(background->next_ns, run->now_ns + 1); /* skip missed runs */
+        /* skip runs whose time has passed */
+        background->next_ns = MAX_OF(background->next_ns, run->now_ns + 1);
         wake_at(run, MIN_OF(background->next_ns, background->until_ns));
     }
 }
@@ -250,7 +251,7 @@ static void run_backgrounds(struct interpreter *run)
 static void report_verdict(struct interpreter *run, const struct step *step,
                            const struct verdict *verdict)
 {
-    char what[640] = "all operations of the run", first[256];
+    char name[640] = "all operations of the run", first_line[256];
     if (verdict->err == ERR_OK) {
         run->result.checked = true;
         run->result.linearizable = verdict->linearizable;
@@ -259,19 +260,19 @@ static void report_verdict(struct interpreter *run, const struct step *step,
         if (is_met && run->tap == NULL) return;
     }
     const char *report = verdict->err == ERR_OK ? verdict->report : err_context();
-    snprintf(first, sizeof(first), "%.*s", (int)strcspn(report, "\n"), report);
-    if (step != NULL) interpreter_name_step(run, step, what, sizeof(what));
+    snprintf(first_line, sizeof(first_line), "%.*s", (int)strcspn(report, "\n"), report);
+    if (step != NULL) interpreter_name_step(run, step, name, sizeof(name));
     if (verdict->err != ERR_OK) {
-        interpreter_fail(run, PLAN_UNMET, FAILURE_LV, what, first);
+        interpreter_fail(run, PLAN_UNMET, FAILURE_LV, name, first_line);
         return;
     }
     if (verdict->linearizable == LINEARIZABLE_YES) {
-        tap_point(run->tap, true, "%s: %s", what, first);
+        tap_point(run->tap, true, "%s: %s", name, first_line);
         return;
     }
     if (verdict->linearizable == LINEARIZABLE_NO)
-        interpreter_fail(run, PLAN_UNSAFE, "LZ", what, first);
-    else if (step != NULL) interpreter_fail(run, PLAN_UNMET, FAILURE_LV, what, first);
+        interpreter_fail(run, PLAN_UNSAFE, "LZ", name, first_line);
+    else if (step != NULL) interpreter_fail(run, PLAN_UNMET, FAILURE_LV, name, first_line);
     if (run->tap != NULL) tap_comment(run->tap, "%s", report);
 }
 
@@ -300,20 +301,20 @@ static bool is_value_met(struct interpreter *run, const struct step *step)
     struct command get = { .verb = VERB_GET, .key = step->key };
     struct answer answer;
     if (run->pending == NULL) {
-        if (!has_reached(run, run->get_again_ns)) return false;
+        if (!has_reached(run, run->next_get_ns)) return false;
         if (submit(run, &get, &run->pending) != ERR_OK) run->pending = NULL;
         poll_again_soon(run);
         return false;
     }
     if (!get_answer(run, &answer)) return false;
     run->pending = NULL;
-    run->get_again_ns = run->now_ns + GET_INTERVAL_NS;
-    wake_at(run, run->get_again_ns);
+    run->next_get_ns = run->now_ns + GET_INTERVAL_NS;
+    wake_at(run, run->next_get_ns);
     if (answer.status != HISTORY_OK) {
-        interpreter_answer_text(&get, &answer, run->seen, sizeof(run->seen));
+        interpreter_answer_text(&get, &answer, run->observed, sizeof(run->observed));
         return false;
     }
-    snprintf(run->seen, sizeof(run->seen), "%.200s is %.200s", step->key,
+    snprintf(run->observed, sizeof(run->observed), "%.200s is %.200s", step->key,
              answer.found ? answer.output : "absent");
     return answer.found && strcmp(answer.output, step->value) == 0;
 }
@@ -326,7 +327,7 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     const struct expect_counts *since = &run->rounds[run->depth].counts;
     if (step->for_ns > 0) since = &run->step_start_counts;
     if (step->kind == STEP_WAIT && step->expect == EXPECT_CANDIDATE) since = &run->latest_counts;
-    bool met = expect_holds(&view, step, since, run->seen, last ? sizeof(run->seen) : 0);
+    bool met = expect_holds(&view, step, since, run->observed, last ? sizeof(run->observed) : 0);
     if (met) run->latest_counts = view.counts;
     return met;
 }
@@ -335,7 +336,7 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
 static bool run_expect_for(struct interpreter *run, const struct step *step)
 {
     if (!is_met(run, step, true)) {
-        interpreter_fail_step(run, step, run->seen);
+        interpreter_fail_step(run, step, run->observed);
         return true;
     }
     if (!has_reached(run, run->step_start_ns + step->for_ns)) {
@@ -356,16 +357,16 @@ static bool run_expect(struct interpreter *run, const struct step *step)
         interpreter_pass_step(run, step);
         return true;
     }
-    /* Without `within`, wait for the answer to one get, however long it takes. */
+    /* Without `within`, wait for the answer to a single get, however long it takes. */
     bool has_no_answer =
-        step->expect == EXPECT_VALUE && step->within_ns == 0 && run->seen[0] == '\0';
+        step->expect == EXPECT_VALUE && step->within_ns == 0 && run->observed[0] == '\0';
     if (run->now_ns < until_ns || has_no_answer) {
         if (!has_no_answer) wake_at(run, until_ns);
         if (step->expect != EXPECT_VALUE) poll_again_soon(run);
         return false;
     }
-    interpreter_fail_step(run, step,
-                          run->seen[0] != '\0' ? run->seen : "no peer has answered the get");
+    interpreter_fail_step(
+        run, step, run->observed[0] != '\0' ? run->observed : "no peer has answered the get");
     return true;
 }
 
@@ -420,8 +421,8 @@ static bool run_step(struct interpreter *run, const struct step *step)
         run->has_step_begun = true;
         run->step_start_ns = run->now_ns;
         run->pending = NULL;
-        run->get_again_ns = 0;
-        run->seen[0] = '\0';
+        run->next_get_ns = 0;
+        run->observed[0] = '\0';
         if (step->for_ns > 0) run->step_start_counts = counts_now(run);
     }
     switch (step->kind) {
@@ -464,21 +465,21 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
     return run;
 }
 
-static void comment_event(struct interpreter *run, const char *which,
+static void comment_event(struct interpreter *run, const char *label,
                           const struct trace_event *event)
 {
     char text[256];
     trace_event_text(event, text, sizeof(text));
-    tap_comment(run->tap, "%s: at %.6f peer %u %s", which, (double)event->time_ns / 1e9,
+    tap_comment(run->tap, "%s: at %.6f peer %u %s", label, (double)event->time_ns / 1e9,
                 event->self, text);
 }
 
 /* Report a safety violation and end the run immediately (IN2). */
 static void end_unsafe(struct interpreter *run, const struct violation *violation)
 {
-    char what[32];
-    snprintf(what, sizeof(what), "safety %s", violation->invariant);
-    interpreter_fail(run, PLAN_UNSAFE, violation->invariant, what, violation->text);
+    char name[32];
+    snprintf(name, sizeof(name), "safety %s", violation->invariant);
+    interpreter_fail(run, PLAN_UNSAFE, violation->invariant, name, violation->text);
     if (run->tap != NULL && violation->second.self != 0) {
         comment_event(run, "first", &violation->first);
         comment_event(run, "second", &violation->second);
@@ -519,8 +520,9 @@ static void run_last_check(struct interpreter *run)
     wake_at(run, run->now_ns);
 }
 
-/* A run without an election has tested nothing, unless the plan expects that there is none. If the
- * nodes do not report elections, a linearizable history is enough. */
+/* Decide the result of a plan in which no step has failed. A run without an election has tested
+ * nothing, unless the plan expects no election. If the nodes do not report elections, a
+ * linearizable history is enough. */
 static void decide_result(struct interpreter *run)
 {
     struct expect_view view;
@@ -549,10 +551,10 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     bool may_crash = run->phase == PHASE_STEPS && backend->get_crash != NULL;
     const char *crash = may_crash ? backend->get_crash(backend->state) : NULL;
     run->now_ns = backend->now(backend->state);
-    bool due = run->may_be_early || run->now_ns >= run->wake_ns;
+    bool due = run->may_finish_early || run->now_ns >= run->wake_ns;
     if (!due && violation == NULL && crash == NULL) return PLAN_RUNNING;
     run->wake_ns = TIME_NEVER;
-    run->may_be_early = false;
+    run->may_finish_early = false;
     /* Look for a leader before the next step can change the cluster. */
     if (run->tap != NULL) measure_leaderless_time(run);
     if (violation != NULL) end_unsafe(run, violation);

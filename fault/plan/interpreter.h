@@ -35,7 +35,8 @@ static inline int interpreter_exit_code(enum interpreter_end end)
 }
 struct interpreter_result {
     enum interpreter_end end;
-    char failure[1024]; /* the first failure: "line 12: expect no leader: peer 1 ..."; or "" */
+    /* the first failure, such as "line 12: expect no leader: peer 1 ...", or "" if there is none */
+    char failure[1024];
     /* the step that was running when the plan failed, or NULL if there is none */
     const struct step *failed;
     struct run_summary summary;
@@ -47,9 +48,9 @@ struct interpreter_result {
  * outlive the interpreter. */
 struct interpreter *interpreter_open(const struct backend *backend, const struct plan *plan,
                                      struct tap *tap);
-/* Continue as far as possible. Call this repeatedly, each time at interpreter_wake_ns or earlier,
- * until it no longer returns PLAN_RUNNING. A poll is cheap while a step only waits for a point in
- * time. */
+/* Run the plan as far as possible without blocking. Call this repeatedly, no later than the time
+ * that interpreter_wake_ns() returns, until the result is no longer PLAN_RUNNING. A poll is cheap
+ * while a step only waits for a point in time. */
 enum interpreter_end interpreter_poll(struct interpreter *run);
 /* Return the time on the plan's clock at which interpreter_poll has something to do. */
 uint64_t interpreter_wake_ns(const struct interpreter *run);

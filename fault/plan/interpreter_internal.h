@@ -7,7 +7,7 @@
 #include "fault/plan/interpreter.h"
 #include "fault/plan/leader_gaps.h"
 
-enum { SEEN_SIZE = 768 };
+enum { MESSAGE_SIZE = 768 };
 
 struct round { /* a round of `repeat`, or the whole plan */
     uint64_t number, start_ns;
@@ -17,8 +17,8 @@ struct background { /* a command that `every` repeats */
     const struct step *step;
     uint64_t next_ns, until_ns;
     uint32_t depth;
-    uint64_t times, failures;
-    char why[128]; /* the first error */
+    uint64_t runs, failures;
+    char first_error[128]; /* the message of the first error */
 };
 struct step_effect { /* summary of all executions of a command */
     bool has_effect;
@@ -39,9 +39,9 @@ struct interpreter {
     struct round rounds[REPEAT_DEPTH_MAX + 1];
     struct background *backgrounds;
     size_t background_count;
-    uint64_t now_ns, wake_ns;  /* the plan's clock */
+    uint64_t now_ns, wake_ns;  /* the current time and the next wake-up time, on the plan's clock */
     uint64_t cluster_start_ns; /* time on the cluster's clock at which the plan was started */
-    bool may_be_early;         /* true if the expected event may happen before wake_ns */
+    bool may_finish_early;     /* true if the expected event may happen before wake_ns */
     /* state of the current step */
     bool has_step_begun;
     uint64_t step_start_ns;
@@ -50,27 +50,28 @@ struct interpreter {
                                           * was met */
     bool restarting;
     struct pending_operation *pending;
-    uint64_t get_again_ns;
-    char seen[SEEN_SIZE];
+    uint64_t next_get_ns;
+    char observed[MESSAGE_SIZE];
     uint64_t next_watch_ns; /* time on the plan's clock at which to look for a leader again */
     struct leader_gaps leader_gaps;
-    /* the history */
+    /* true while the history is being checked */
     bool checking;
     bool unchecked; /* true if operations were started since the last check */
     /* True if the plan has met an expectation that can hold without a leader. A run without an
      * election is then not an error. */
     bool may_lack_election;
-    /* for each step, a summary of its executions; NULL if there is no report */
+    /* for each step, a summary of its executions; NULL if there is no TAP output */
     struct step_effect *effects;
 };
 
 /* Write the name of a step, such as "line 12: expect leader within 2s (round 3)". */
 void interpreter_name_step(const struct interpreter *run, const struct step *step, char *text,
                            size_t size);
-/* Report a failure of `what`. The first failure of the most serious kind determines the result. */
+/* Report that the test point `name` has failed. The first failure of the most serious kind
+ * determines the result. */
 void interpreter_fail(struct interpreter *run, enum interpreter_end end, const char *invariant,
-                      const char *what, const char *why);
-void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *why);
+                      const char *name, const char *reason);
+void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason);
 /* Add an event for a step to the trace, such as "line 4: put x 1: ok". `result` may be NULL. */
 void interpreter_trace_step(const struct interpreter *run, const struct step *step,
                             const char *result);
@@ -78,19 +79,20 @@ void interpreter_pass_step(struct interpreter *run, const struct step *step);
 /* Add a comment for each line of the plan that uses a deprecated name. */
 void interpreter_list_deprecated(const struct interpreter *run);
 /* Record whether a command had an effect. `effect` is NULL if it failed or was never executed.
- * `done` describes the result. */
+ * `outcome` describes the result. */
 void interpreter_record_effect(struct interpreter *run, const struct step *step,
-                               const struct command_effect *effect, const char *done);
+                               const struct command_effect *effect, const char *outcome);
 /* Add the lines that never had an effect to the result. */
 void interpreter_list_ineffective(struct interpreter *run);
 /* Write a comment with the result of a command. */
-void interpreter_comment_step(struct interpreter *run, const struct step *step, const char *done);
+void interpreter_comment_step(struct interpreter *run, const struct step *step,
+                              const char *outcome);
 /* Describe the answer to an operation: "ok", "value: x", "absent", "unknown: no answer in time" and
  * so on. */
 void interpreter_answer_text(const struct command *command, const struct answer *answer, char *text,
                              size_t size);
-/* Append the cause to the answer of a peer that is not the leader: name the leader, or explain how
- * to wait for one. */
+/* Extend the message in `text`, which says that a peer is not the leader: name the actual leader,
+ * or explain how to wait for one. */
 void interpreter_add_leader(struct interpreter *run, char *text, size_t size);
 
 #endif

@@ -41,38 +41,38 @@ static double seconds(uint64_t cluster_ns)
 }
 
 void interpreter_fail(struct interpreter *run, enum interpreter_end end, const char *invariant,
-                      const char *what, const char *why)
+                      const char *name, const char *reason)
 {
     const struct step *step = interpreter_current_step(run);
     struct interpreter_result *result = &run->result;
     if (end > result->end) {
-        snprintf(result->failure, sizeof(result->failure), "%s: %s", what, why);
+        snprintf(result->failure, sizeof(result->failure), "%s: %s", name, reason);
         result->failed = step;
     }
     result->end = MAX_OF(result->end, end);
     uint64_t at_ns = run->backend->record_failure(run->backend->state, invariant,
                                                   step != NULL ? step->line : 0, result->failure);
     if (run->tap == NULL) return;
-    tap_point(run->tap, false, "%s", what);
+    tap_point(run->tap, false, "%s", name);
     tap_yaml_begin(run->tap);
-    tap_yaml_text(run->tap, "seen", why);
+    tap_yaml_text(run->tap, "seen", reason);
     fprintf(run->tap->file, "%*s  at: %.3f\n", run->tap->indent, "", seconds(at_ns));
     tap_yaml_end(run->tap);
 }
 
-void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *why)
+void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason)
 {
     char name[640];
     interpreter_name_step(run, step, name, sizeof(name));
-    interpreter_fail(run, PLAN_UNMET, FAILURE_LV, name, why);
+    interpreter_fail(run, PLAN_UNMET, FAILURE_LV, name, reason);
 }
 
 /* Return true if the cluster has had enough time to elect its first leader. */
 static bool could_elect(const struct interpreter *run)
 {
     const struct preset *preset = preset_find(run->plan->preset);
-    uint64_t passed_ns = run->backend->cluster_now(run->backend->state) - run->cluster_start_ns;
-    return passed_ns >= MIN_OF(preset->election_max_ns, NS_PER_S);
+    uint64_t elapsed_ns = run->backend->cluster_now(run->backend->state) - run->cluster_start_ns;
+    return elapsed_ns >= MIN_OF(preset->election_max_ns, NS_PER_S);
 }
 
 void interpreter_pass_step(struct interpreter *run, const struct step *step)
@@ -98,57 +98,58 @@ void interpreter_list_deprecated(const struct interpreter *run)
 }
 
 void interpreter_record_effect(struct interpreter *run, const struct step *step,
-                               const struct command_effect *effect, const char *done)
+                               const struct command_effect *effect, const char *outcome)
 {
     if (run->effects == NULL) return;
-    struct step_effect *known = &run->effects[step - run->plan->steps];
+    struct step_effect *summary = &run->effects[step - run->plan->steps];
     const struct command *command = step->command;
-    known->has_effect |= effect != NULL && command_had_effect(command, effect);
-    if (effect != NULL && command_kills_later(command)) known->kill_pending |= effect->peers;
-    if (known->has_effect || known->no_effect_text != NULL) return;
-    known->no_effect_text = xstrdup(done);
+    summary->has_effect |= effect != NULL && command_had_effect(command, effect);
+    if (effect != NULL && command_kills_later(command)) summary->kill_pending |= effect->peers;
+    if (summary->has_effect || summary->no_effect_text != NULL) return;
+    summary->no_effect_text = xstrdup(outcome);
 }
 
 /* Return why a step had no effect, or NULL if it had one or was not reached. */
-static const char *why_ineffective(const struct step_effect *effect, peer_set kill_pending)
+static const char *ineffective_reason(const struct step_effect *effect, peer_set kill_pending)
 {
     if (!effect->has_effect) return effect->no_effect_text;
-    bool still_wait = effect->kill_pending != 0 && (effect->kill_pending & ~kill_pending) == 0;
-    return still_wait ? "no peer has reached that point" : NULL;
+    bool is_still_pending =
+        effect->kill_pending != 0 && (effect->kill_pending & ~kill_pending) == 0;
+    return is_still_pending ? "no peer has reached that point" : NULL;
 }
 
 void interpreter_list_ineffective(struct interpreter *run)
 {
-    /* Maximum length of a line; this leaves room for the last line, which counts the omitted
-     * ones. */
+    /* Maximum length of a line. It leaves room for a final line that says how many lines were
+     * omitted. */
     enum { LINE_MAX_BYTES = 640 };
     char statement[256], *text = run->result.summary.no_effect;
     struct out out = { text, sizeof(run->result.summary.no_effect), 0 };
     struct expect_view view;
-    size_t more = 0;
+    size_t omitted = 0;
     if (run->effects == NULL) return;
     run->backend->observe(run->backend->state, &view);
     for (size_t i = 0; i < run->plan->count; i++) {
         const struct step *step = &run->plan->steps[i];
-        const char *why = why_ineffective(&run->effects[i], view.kill_pending);
-        if (why == NULL) continue;
+        const char *reason = ineffective_reason(&run->effects[i], view.kill_pending);
+        if (reason == NULL) continue;
         if (out.length + LINE_MAX_BYTES > out.size) {
-            more++;
+            omitted++;
             continue;
         }
         step_print(step, statement, sizeof(statement));
-        out_add(&out, "line %u: %s: %.256s\n", step->line, statement, why);
+        out_add(&out, "line %u: %s: %.256s\n", step->line, statement, reason);
     }
-    if (more > 0) out_add(&out, "and %zu more\n", more);
+    if (omitted > 0) out_add(&out, "and %zu more\n", omitted);
 }
 
-void interpreter_comment_step(struct interpreter *run, const struct step *step, const char *done)
+void interpreter_comment_step(struct interpreter *run, const struct step *step, const char *outcome)
 {
     char name[640];
     if (run->tap == NULL) return;
     interpreter_name_step(run, step, name, sizeof(name));
     uint64_t now_ns = run->backend->cluster_now(run->backend->state);
-    tap_comment(run->tap, "%8.3f %s: %s", seconds(now_ns), name, done);
+    tap_comment(run->tap, "%8.3f %s: %s", seconds(now_ns), name, outcome);
 }
 
 void interpreter_answer_text(const struct command *command, const struct answer *answer, char *text,

@@ -1,6 +1,7 @@
 /* fault/plan/leader_gaps.h - measures how long a cluster has no leader.
- * Owns   the only definition of "no leader" for the summary of a run and for the dashboard: `expect
- *        leader` would fail. The time before the first leader does not count.
+ * Owns   the definition of "no leader" that the summary of a run and the dashboard share: a cluster
+ *        has no leader if `expect leader` would fail. The time before the first leader does not
+ *        count.
  * Leaves reading the state of peers to the caller. */
 #ifndef FAULT_PLAN_LEADER_GAPS_H
 #define FAULT_PLAN_LEADER_GAPS_H

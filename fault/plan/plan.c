@@ -63,7 +63,7 @@ static void add_step(struct parser *parser, struct step step)
     plan->steps[plan->count++] = step;
 }
 
-/* Add the command of the current step. The array of commands may still move, so connect_commands
+/* Add the command of the current step. The array of commands may still move, so link_commands
  * sets the pointers later: the n-th step with a command gets the n-th command. */
 static void add_command(struct parser *parser, const struct command *command)
 {
@@ -73,7 +73,7 @@ static void add_command(struct parser *parser, const struct command *command)
     if (!parser->line.failed) plan->commands[parser->command_count++] = *command;
 }
 
-static void connect_commands(struct plan *plan)
+static void link_commands(struct plan *plan)
 {
     const struct command *command = plan->commands;
     for (size_t i = 0; i < plan->count; i++)
@@ -81,7 +81,7 @@ static void connect_commands(struct plan *plan)
             plan->steps[i].command = command++;
 }
 
-/* Each function parses the arguments of one statement. */
+/* Each of the following parse_ functions parses the arguments of one statement. */
 
 static void parse_cluster(struct parser *parser, struct step *step)
 {
@@ -116,14 +116,14 @@ static void parse_at(struct parser *parser, struct step *step)
 
 /* Report that the current word is neither a verb nor one of the statements starting at `first`. The
  * error lists all of them. */
-static void report_expected_statement(struct line_parser *line, const char *what,
+static void report_expected_statement(struct line_parser *line, const char *description,
                                       enum step_kind first)
 {
     const char *words[STATEMENT_COUNT + VERB_COUNT];
     size_t count = 0;
     for (size_t i = first; i < STATEMENT_COUNT; i++) words[count++] = statement_rows[i].word;
     for (size_t i = 0; i < VERB_COUNT; i++) words[count++] = verb_rows[i].word;
-    line_one_of(line, what, words, count);
+    line_one_of(line, description, words, count);
 }
 
 static void parse_every(struct parser *parser, struct step *step)
@@ -138,7 +138,7 @@ static void parse_every(struct parser *parser, struct step *step)
 }
 
 /* Parse the name of an expectation, such as "one leader". Return false if the first word does not
- * match. If only the second word is wrong, reports an error. */
+ * match. Report an error if only the second word is wrong. */
 static bool accept_words(struct line_parser *line, const char *words)
 {
     char first[16];
@@ -152,17 +152,17 @@ static bool accept_words(struct line_parser *line, const char *words)
 /* Parse the optional [within TIME | for TIME] after an expectation. */
 static void parse_within_or_for(struct line_parser *line, struct step *step)
 {
-    bool waits = expect_rows[step->expect].waits, lasts = step->kind == STEP_EXPECT;
+    bool waits = expect_rows[step->expect].waits, allows_for = step->kind == STEP_EXPECT;
     if (step->expect == EXPECT_LINEARIZABLE) return;
     if (step->expect == EXPECT_VALUE)
-        lasts = false; /* a get takes time, so the value cannot be checked continuously */
+        allows_for = false; /* a get takes time, so the value cannot be checked continuously */
     if (waits && line_accept(line, "within")) step->within_ns = line_time(line, "a time", 0);
-    else if (lasts && line_accept(line, "for")) step->for_ns = line_time(line, "a time", 1);
+    else if (allows_for && line_accept(line, "for")) step->for_ns = line_time(line, "a time", 1);
     else if (!line_at_end(line) && step->expect != EXPECT_VALUE)
         line_expected(line, "%s and a time, or the end of the line",
-                      !lasts  ? "'within'"
-                      : waits ? "'within' or 'for'"
-                              : "'for'");
+                      !allows_for ? "'within'"
+                      : waits     ? "'within' or 'for'"
+                                  : "'for'");
 }
 
 /* Parse EXPECTATION [within TIME | for TIME]. If `waits` is true, accept only expectations that a
@@ -227,7 +227,7 @@ static void parse_repeat(struct parser *parser, struct step *step)
     if (parser->depth == REPEAT_DEPTH_MAX)
         line_error(&parser->line, "more than %d nested repeats", REPEAT_DEPTH_MAX);
     if (parser->line.failed) return;
-    /* the index of the new `repeat` */
+    /* remember the index of this `repeat` for its `end` */
     parser->open[parser->depth++] = (uint32_t)parser->plan.count;
     parser->last_at[parser->depth] = 0;
 }
@@ -290,12 +290,12 @@ static err_t parse_lines(struct parser *parser, size_t length, struct parse_erro
     if (length >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0)
         text += 3; /* skip the byte order mark, which some editors add */
     while (text < end) {
-        char *stop = memchr(text, '\n', (size_t)(end - text));
-        if (stop == NULL) stop = end;
-        line_open(&parser->line, text, stop, ++parser->number, error);
+        char *line_end = memchr(text, '\n', (size_t)(end - text));
+        if (line_end == NULL) line_end = end;
+        line_open(&parser->line, text, line_end, ++parser->number, error);
         if (!line_at_end(&parser->line)) parse_statement(parser, false);
         if (line_close(&parser->line) != ERR_OK) return ERR_INPUT;
-        text = stop + 1;
+        text = line_end + 1;
     }
     if (parser->depth == 0) return ERR_OK;
     *error = (struct parse_error){ .column = 1, .text = "'repeat' without 'end'" };
@@ -325,7 +325,7 @@ err_t plan_parse(const char *text, size_t length, struct plan *plan, struct pars
         plan_free(&parser.plan);
         return err;
     }
-    connect_commands(&parser.plan);
+    link_commands(&parser.plan);
     *plan = parser.plan;
     return ERR_OK;
 }

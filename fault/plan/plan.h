@@ -98,30 +98,34 @@ extern const struct expect_row expect_rows[EXPECT_COUNT];
 struct step {
     enum step_kind kind;
     uint32_t line; /* line number in the source, starting at 1 */
-    /* AT: the time; EVERY: the period; WAIT: the duration, or 0 to wait for `expect`. */
+    /* For AT, the time. For EVERY, the period. For WAIT, the duration, or 0 to wait for an
+     * expectation. */
     uint64_t time_ns;
-    uint64_t until_ns; /* EVERY: when to stop, or TIME_NEVER to run until the round or plan ends */
-    /* time limit for an expectation. EXPECT: 0 means now; WAIT: default WAIT_WITHIN_NS */
+    /* for EVERY: when to stop, or TIME_NEVER to run until the round or plan ends */
+    uint64_t until_ns;
+    /* Time limit for an expectation. For EXPECT, 0 means that it must be met immediately. For WAIT,
+     * the default is WAIT_WITHIN_NS. */
     uint64_t within_ns;
     /* how long the expectation, or `no_answer`, must be true; 0 if the line has no `for` */
     uint64_t for_ns;
-    enum expectation expect; /* EXPECT, WAIT */
-    /* REPEAT: index of the matching END; END: index of the matching REPEAT */
+    enum expectation expect; /* for EXPECT and WAIT: the expectation to check */
+    /* for REPEAT, the index of the matching END, and vice versa */
     uint32_t match;
-    /* REPEAT: number of rounds; expectations: N or PEER; EXPECT_LEADER: 0 means any peer */
+    /* For REPEAT, the number of rounds. For an expectation, its argument N or PEER; with
+     * EXPECT_LEADER, 0 means any peer. */
     uint64_t number;
     const struct command *command; /* the command of a COMMAND or EVERY; otherwise NULL */
-    bool no_answer;                /* COMMAND: true if the operation must not succeed */
+    bool no_answer;                /* for COMMAND: true if the operation must not succeed */
     /* the arguments of EXPECT_VALUE, or the text of SAY (in `value`) */
     const char *key, *value;
-    enum pane pane; /* SAY */
+    enum pane pane; /* for SAY: the pane to open */
 };
-/* For example, "at 2s kill leader" is parsed as two steps: AT and COMMAND. The times of AT never
- * decrease within a round. */
+/* A parsed plan. A line can become more than one step: "at 2s kill leader" is an AT and a COMMAND.
+ * The times of AT steps never decrease within a round. */
 struct plan {
-    uint32_t peers;  /* default 5 */
-    uint64_t seed;   /* default 1 */
-    char preset[16]; /* default "fast" */
+    uint32_t peers;  /* number of peers; the default is 5 */
+    uint64_t seed;   /* the default is 1 */
+    char preset[16]; /* name of the preset; the default is "fast" */
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint32_t log_limit;
     struct step *steps;
@@ -142,7 +146,7 @@ char *plan_print(const struct plan *plan);
 void plan_free(struct plan *plan);
 /* Return true if the plan has no commands and no expectations. Such a plan tests nothing. */
 bool plan_is_empty(const struct plan *plan);
-/* Return the largest number of clients that any of its loads uses. */
+/* Return the largest number of clients that any load in the plan uses. */
 uint32_t plan_clients(const struct plan *plan);
 /* Print one step for reports, such as "expect leader within 2s", truncated to `size`. Return the
  * full length. */

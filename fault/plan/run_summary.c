@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static int by_size(const void *left, const void *right)
+static int compare_latencies(const void *left, const void *right)
 {
     uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;
     return (a > b) - (a < b);
@@ -18,7 +18,7 @@ void run_summary_latency(struct run_summary *summary, const struct history *hist
         if (operation->status == HISTORY_OK)
             times_ns[count++] = operation->return_ns - operation->call_ns;
     }
-    qsort(times_ns, count, sizeof(*times_ns), by_size);
+    qsort(times_ns, count, sizeof(*times_ns), compare_latencies);
     summary->answered = count;
     if (count > 0) {
         summary->p50_ns = times_ns[(count - 1) * 50 / 100];

@@ -73,7 +73,7 @@ struct run_fields {
     const char *failure, *trace, *recording, *bug;
     const struct plan *plan;
     uint64_t duration_ms;
-    const char *safe, *linearizable; /* the verdicts */
+    const char *safe, *linearizable; /* the verdicts on safety and on linearizability */
     const uint64_t *counts;          /* the counters, indexed by enum run_count */
     const struct run_summary *summary;
 };
