@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Each macro sets a wrong function, and the names of the correct and the wrong function. */
+/* Each macro installs a wrong function, and records where to find its source and that of the
+ * correct one. */
 #define WITH_RULE(rule, wrong_rule)                                                                \
     .right = "node/core/rules.c " #rule, .wrong = "bugs/wrong_rules.c " #wrong_rule,               \
     .rules.rule = (wrong_rule)
@@ -33,7 +34,7 @@ const struct bug bugs[] = {
       "stale-vote-reply.plan", WITH_RULE(is_valid_vote, any_vote_counts) },
     { BUG_ELECTIONS, 7, 0, "votes-for-a-follower",
       "a peer counts votes although it is no longer a candidate", "ES", NULL,
-      WITH_RULE(is_valid_vote, all_but_leaders_count) },
+      WITH_RULE(is_valid_vote, followers_count_votes) },
     { BUG_ELECTIONS, 8, 'a', "longer-log-wins", "logs are compared only by length", "LC SM CQ",
       "longer-log-wins.plan", WITH_RULE(is_log_up_to_date, longer_log_wins) },
     { BUG_ELECTIONS, 8, 'b', "both-must-be-newer", "a vote needs a later term and a longer log",
@@ -49,19 +50,20 @@ const struct bug bugs[] = {
                  .flush = begin_new_round) },
     { BUG_ELECTIONS, 21, 'b', "sync-rpc", "RPCs are sent one by one, and each waits for its reply",
       "LV", "sync-rpc.plan",
-      WITH_HOOKS("node/peer.c send_messages", "call_in_turn,return_from_call,make_pending_calls",
-                 .send = call_in_turn, .receive = return_from_call, .flush = make_pending_calls) },
+      WITH_HOOKS("node/peer.c send_messages",
+                 "call_sequentially,return_from_call,make_pending_calls", .send = call_sequentially,
+                 .receive = return_from_call, .flush = make_pending_calls) },
     { BUG_ELECTIONS, 22, 0, "two-terms", "elections and replication use separate terms", "LC SM CQ",
-      "two-terms.plan", WITH_RULE(append_reply_term, term_of_the_log) },
+      "two-terms.plan", WITH_RULE(append_reply_term, last_log_term) },
     { BUG_ELECTIONS, 30, 'b', "half-is-enough", "half of the peers count as a majority", "ES CQ",
       "half-is-enough.plan", WITH_RULE(is_quorum, half_is_enough) },
     { BUG_ELECTIONS, 0, 0, "same-timeout", "all peers have the same election timeout", "LV",
-      "same-timeout.plan", WITH_RULE(election_timeout, always_the_shortest) },
+      "same-timeout.plan", WITH_RULE(election_timeout, fixed_election_timeout) },
     { BUG_ELECTIONS, 0, 0, "old-leader-heard",
       "messages from a deposed leader reset the election timer", "LV", "old-leader-heard.plan",
-      WITH_RULE(resets_election_timer, any_append_is_contact) },
+      WITH_RULE(resets_election_timer, any_append_resets_timer) },
     { BUG_ELECTIONS, 0, 0, "asked-is-contact", "every vote request resets the election timer", "LV",
-      "asked-is-contact.plan", WITH_RULE(resets_election_timer, any_request_is_contact) },
+      "asked-is-contact.plan", WITH_RULE(resets_election_timer, any_request_resets_timer) },
 
     { BUG_REPLICATION, 24, 0, "truncate-on-overlap",
       "entries after prevLogIndex are deleted without a conflict", "CM CQ",
@@ -79,9 +81,9 @@ const struct bug bugs[] = {
     { BUG_REPLICATION, 30, 'a', "upper-median", "two of four peers count as a majority", "CQ", NULL,
       WITH_RULE(leader_commit_index, upper_median) },
     { BUG_REPLICATION, 34, 0, "match-goes-back", "late replies move matchIndex back", "MI", NULL,
-      WITH_RULE(new_match_index, match_of_the_reply) },
+      WITH_RULE(new_match_index, match_index_from_reply) },
     { BUG_REPLICATION, 35, 0, "next-below-match", "late rejections move nextIndex below matchIndex",
-      "CHECK MI", NULL, WITH_RULE(new_next_index, next_of_the_reply) },
+      "CHECK MI", NULL, WITH_RULE(new_next_index, next_index_from_reply) },
     { BUG_REPLICATION, 36, 0, "ack-own-last",
       "a follower acknowledges entries that it has not verified", "MI CQ", "ack-own-last.plan",
       WITH_RULE(acknowledged_index, own_last_index) },
@@ -90,7 +92,7 @@ const struct bug bugs[] = {
       "conflict-by-leader-term.plan", WITH_RULE(first_conflict, truncate_other_terms) },
     { BUG_REPLICATION, 38, 'b', "rollback-on-step-down",
       "a deposed leader deletes its uncommitted entries", "CQ LC", "rollback-on-step-down.plan",
-      WITH_RULE(last_kept_index, back_to_commit) },
+      WITH_RULE(last_kept_index, keep_only_committed) },
     { BUG_REPLICATION, 40, 0, "skip-large-entry", "a message skips an entry that does not fit",
       "LM SM", "skip-large-entry.plan", WITH_TURN_RULE(pack, skip_large_entry) },
     { BUG_REPLICATION, 0, 0, "prev-by-index", "prevLogTerm is not compared", "LM CQ SM",
@@ -100,7 +102,7 @@ const struct bug bugs[] = {
       "TM PR V1", "term-not-stored.plan",
       WITH_WRITE("node/peer.c write_if_needed,write_update", term_with_entries_only) },
     { BUG_PERSISTENCE, 4, 'b', "vote-not-stored", "the vote is not saved", "PR V1 ES",
-      "vote-not-stored.plan", WITH_WRITE("node/peer.c write_update", without_the_vote) },
+      "vote-not-stored.plan", WITH_WRITE("node/peer.c write_update", write_without_vote) },
     { BUG_PERSISTENCE, 5, 0, "vote-then-term", "vote and term are saved in two steps", "V1",
       "vote-then-term.plan", WITH_WRITE("node/peer.c write_update", vote_then_term) },
     { BUG_PERSISTENCE, 20, 0, "heartbeats-without-disk",
@@ -124,8 +126,8 @@ const struct bug bugs[] = {
 
     { BUG_SNAPSHOTS, 49, 0, "ack-before-install",
       "a follower acknowledges a snapshot before it is stored", "MI PR", NULL,
-      WITH_HOOKS("node/core/snapshot.c on_installed", "acknowledge_at_arrival",
-                 .receive = acknowledge_at_arrival) },
+      WITH_HOOKS("node/core/snapshot.c on_installed", "acknowledge_on_arrival",
+                 .receive = acknowledge_on_arrival) },
     { BUG_SNAPSHOTS, 51, 0, "term-from-snapshot",
       "a snapshot's last term is mistaken for the leader's term", "LV", NULL,
       WITH_HOOKS("node/core/snapshot.c on_snapshot_request", "take_term_from_snapshot",
@@ -144,20 +146,20 @@ const struct bug bugs[] = {
 
     { BUG_CLIENTS, 67, 0, "read-before-own-commit",
       "a new leader serves reads before its first commit", "LZ", "read-before-own-commit.plan",
-      WITH_RULE(may_read_without_log, followed_leader_may_read) },
+      WITH_RULE(may_read_without_log, acknowledged_leader_may_read) },
     { BUG_CLIENTS, 68, 0, "read-without-quorum",
       "a leader serves reads without checking that it still leads", "LZ",
-      "read-without-quorum.plan", WITH_RULE(may_read_without_log, settled_leader_may_read) },
+      "read-without-quorum.plan", WITH_RULE(may_read_without_log, caught_up_leader_may_read) },
     { BUG_CLIENTS, 72, 0, "retry-executed-twice", "a repeated command is executed again", "X1 LZ",
       "retry-executed-twice.plan", WITH_TURN_RULE(apply, apply_again) },
     { BUG_CLIENTS, 73, 0, "failed-yet-committed",
       "a command is reported as failed, but committed later", "X1 LZ", "failed-yet-committed.plan",
-      WITH_TURN_RULE(deposed_reply, lost_is_refused) },
+      WITH_TURN_RULE(deposed_reply, report_deposed_as_failed) },
     { BUG_CLIENTS, 74, 0, "read-while-replaying",
       "a leader serves reads before it has applied its log", "LZ", "read-while-replaying.plan",
       WITH_RULE(may_read_without_log, leader_may_read) },
     { BUG_CLIENTS, 75, 0, "followers-do-not-apply", "followers do not apply committed entries",
-      "LZ", "followers-do-not-apply.plan", WITH_TURN_RULE(apply, apply_at_the_leader) },
+      "LZ", "followers-do-not-apply.plan", WITH_TURN_RULE(apply, apply_only_on_leader) },
 };
 const size_t bug_count = COUNT(bugs);
 

@@ -27,10 +27,11 @@ struct bug {
     enum bug_group group;
     /* number in the catalog of published bugs, or 0 for a common mistake in courses */
     uint32_t number;
-    char form;          /* a letter if the bug with this number has several forms; otherwise 0 */
-    const char *name;   /* "stale-vote-reply" */
-    const char *title;  /* one line */
-    const char *breaks; /* violated invariants, the most likely one first: "ES V1" */
+    char form;         /* a letter if the bug with this number has several forms; otherwise 0 */
+    const char *name;  /* for example "stale-vote-reply" */
+    const char *title; /* a one-line description */
+    /* the invariants that the bug violates, most likely first, such as "ES V1" */
+    const char *breaks;
     /* the file in plans/bugs that reproduces the bug, or NULL if there is no short plan */
     const char *plan;
     /* locations of the correct and the buggy code: a file name, a space, then one or two
@@ -50,8 +51,8 @@ extern const size_t bug_count;
 const struct bug *bug_find(const char *name);
 /* Return the bug's number and form, such as "4b", or "-" if it has no number. */
 const char *bug_number(const struct bug *bug, char text[16]);
-/* Fill in the rules of Raft or of a turn. If `bug` is not NULL, its wrong function replaces the
- * correct one. */
+/* Fill in a table of rules with the correct functions. If `bug` is not NULL, its wrong function
+ * replaces the correct one. */
 void bug_rules(const struct bug *bug, struct rules *rules);
 void bug_turn_rules(const struct bug *bug, struct turn_rules *turn_rules);
 

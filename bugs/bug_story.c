@@ -33,7 +33,8 @@ static const struct embedded {
 
 /* ---- stories ---- */
 
-/* A story begins with the line "# name". Empty lines separate paragraphs. */
+/* In bugs/stories.txt, a story begins with the line "# name", and empty lines separate its
+ * paragraphs. */
 bool bug_story(const struct bug *bug, struct span *story, struct span *source)
 {
     char heading[64];
@@ -55,7 +56,7 @@ bool bug_story(const struct bug *bug, struct span *story, struct span *source)
 
 /* ---- plans ---- */
 
-/* A plan begins after the line "==> path <==". */
+/* In the embedded file, each plan begins after a line "==> path <==". */
 struct span bug_plan(const struct bug *bug)
 {
     char heading[96];
@@ -81,8 +82,8 @@ bool source_function(const char *file, const char *name, struct span *code)
         const char *begin = at, *body = strstr(at, "\n{\n");
         if (body == NULL || at == text || (at[-1] != ' ' && at[-1] != '*')) continue;
         while (begin > text && begin[-1] != '\n') begin--;
-        if (begin[0] < 'a' || begin[0] > 'z') continue;             /* a call or a comment */
-        if (memchr(at, ';', (size_t)(body - at)) != NULL) continue; /* a declaration */
+        if (begin[0] < 'a' || begin[0] > 'z') continue;             /* skip calls and comments */
+        if (memchr(at, ';', (size_t)(body - at)) != NULL) continue; /* skip declarations */
         while (begin > text + 1 && (begin[-1] != '\n' || begin[-2] != '\n')) begin--;
         *code = (struct span){ begin, (size_t)(strstr(body, "\n}") + 2 - begin) };
         return true;

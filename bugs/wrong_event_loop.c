@@ -23,16 +23,16 @@ err_t apply_again(struct peer *peer, const struct entry *entry, struct kv_answer
     if (err != ERR_OK) return err;
     command.client = 0; /* without a session, the store does not detect duplicates */
     size_t bytes = kv_encoded_bytes(&command);
-    uint8_t *plain = xmalloc(bytes);
-    kv_encode(&command, plain, bytes);
-    err = kv_apply(peer->kv, plain, bytes, answer);
-    free(plain);
+    uint8_t *encoded = xmalloc(bytes);
+    kv_encode(&command, encoded, bytes);
+    err = kv_apply(peer->kv, encoded, bytes, answer);
+    free(encoded);
     return err;
 }
 
 /* Wrong idea: only the leader answers clients, so only its state matters. The other peers have the
  * log. */
-err_t apply_at_the_leader(struct peer *peer, const struct entry *entry, struct kv_answer *answer)
+err_t apply_only_on_leader(struct peer *peer, const struct entry *entry, struct kv_answer *answer)
 {
     *answer = (struct kv_answer){ .found = false };
     if (peer->raft.role != LEADER) return ERR_OK;
@@ -40,7 +40,7 @@ err_t apply_at_the_leader(struct peer *peer, const struct entry *entry, struct k
 }
 
 /* Wrong idea: this peer is no longer the leader, so the command has failed. */
-enum reply_status lost_is_refused(const struct peer *peer)
+enum reply_status report_deposed_as_failed(const struct peer *peer)
 {
     UNUSED(peer);
     return REPLY_NOT_LEADER;
@@ -52,22 +52,22 @@ enum reply_status lost_is_refused(const struct peer *peer)
 err_t term_with_entries_only(struct bug_hooks *hooks, const struct disk_save *save, int *error)
 {
     if (save->count == 0 && save->truncate_from == 0) return ERR_OK;
-    struct disk_save all = *save;
-    all.has_term_and_vote = true;
-    all.term = hooks->peer->raft.current_term;
-    all.voted_for = hooks->peer->raft.voted_for;
-    return correct_write(hooks, &all, error);
+    struct disk_save with_term = *save;
+    with_term.has_term_and_vote = true;
+    with_term.term = hooks->peer->raft.current_term;
+    with_term.voted_for = hooks->peer->raft.voted_for;
+    return correct_write(hooks, &with_term, error);
 }
 
 /* Wrong idea: votedFor matters only during one election, so it need not be saved. */
-err_t without_the_vote(struct bug_hooks *hooks, const struct disk_save *save, int *error)
+err_t write_without_vote(struct bug_hooks *hooks, const struct disk_save *save, int *error)
 {
-    struct disk_save most = *save;
-    most.voted_for = PEER_NONE;
-    return correct_write(hooks, &most, error);
+    struct disk_save without_vote = *save;
+    without_vote.voted_for = PEER_NONE;
+    return correct_write(hooks, &without_vote, error);
 }
 
-/* Wrong idea: two values need two writes: first votedFor, then currentTerm. */
+/* Wrong idea: two values need two writes, so store votedFor first and then currentTerm. */
 err_t vote_then_term(struct bug_hooks *hooks, const struct disk_save *save, int *error)
 {
     const struct peer *peer = hooks->peer;
@@ -143,14 +143,14 @@ err_t send_heartbeats_anyway(struct bug_hooks *hooks, const struct disk_save *sa
     if (err == ERR_OK || raft->role != LEADER) return err;
     for (uint32_t id = 1; id <= raft->config.peers; id++) {
         uint64_t match = raft->followers[id].match_index;
-        struct message beat = { .kind = MESSAGE_APPEND_REQUEST,
-                                .from = (uint8_t)raft->config.self,
-                                .to = (uint8_t)id,
-                                .term = raft->current_term,
-                                .prev = { log_term(&raft->log, match), match },
-                                .commit_index = MIN_OF(raft->commit_index, match) };
+        struct message heartbeat = { .kind = MESSAGE_APPEND_REQUEST,
+                                     .from = (uint8_t)raft->config.self,
+                                     .to = (uint8_t)id,
+                                     .term = raft->current_term,
+                                     .prev = { log_term(&raft->log, match), match },
+                                     .commit_index = MIN_OF(raft->commit_index, match) };
         struct packet packet;
-        packet_from_message(&beat, &packet);
+        packet_from_message(&heartbeat, &packet);
         if (id != raft->config.self) hooks->net.send(hooks->net.state, &packet);
     }
     hooks->net.flush(hooks->net.state);
@@ -190,7 +190,7 @@ bool record_replies(struct bug_hooks *hooks, struct packet *packet)
 }
 
 /* Wrong idea: the whole snapshot has arrived, so acknowledge it now and store it afterward. */
-bool acknowledge_at_arrival(struct bug_hooks *hooks, struct packet *packet)
+bool acknowledge_on_arrival(struct bug_hooks *hooks, struct packet *packet)
 {
     bool received = correct_receive(hooks, packet);
     const struct frame *frame = &packet->frame;
@@ -217,7 +217,7 @@ bool take_term_from_snapshot(struct bug_hooks *hooks, struct packet *packet)
     return received;
 }
 
-/* The next round of sending starts with the first peer again. */
+/* Flush the network, and start the next round of sending with the first peer again. */
 void begin_new_round(struct bug_hooks *hooks)
 {
     hooks->stopped_at = 0;
@@ -241,9 +241,10 @@ static void make_call(struct bug_hooks *hooks, struct rpc_call call)
     err_t err = wire_decode(call.bytes, call.length, self, call.to, hooks->scratch, &packet);
     CHECK(err == ERR_OK);
     hooks->net.send(hooks->net.state, &packet);
-    hooks->called = call.to;
-    hooks->answer = call.kind == MESSAGE_VOTE_REQUEST ? MESSAGE_VOTE_REPLY : MESSAGE_APPEND_REPLY;
-    hooks->called_ns = hooks->peer->raft.now_ns;
+    hooks->callee = call.to;
+    hooks->reply_kind =
+        call.kind == MESSAGE_VOTE_REQUEST ? MESSAGE_VOTE_REPLY : MESSAGE_APPEND_REPLY;
+    hooks->call_started_ns = hooks->peer->raft.now_ns;
 }
 
 /* Make the next pending call, or discard it if the peer has reached a later term since then. */
@@ -260,13 +261,14 @@ static void make_next_call(struct bug_hooks *hooks)
 void make_pending_calls(struct bug_hooks *hooks)
 {
     const struct raft *raft = &hooks->peer->raft;
-    if (raft->now_ns - hooks->called_ns > 10 * raft->config.election_max_ns) hooks->called = 0;
-    while (hooks->called == 0 && hooks->call_count > 0) make_next_call(hooks);
+    if (raft->now_ns - hooks->call_started_ns > 10 * raft->config.election_max_ns)
+        hooks->callee = 0;
+    while (hooks->callee == 0 && hooks->call_count > 0) make_next_call(hooks);
     hooks->net.flush(hooks->net.state);
 }
 
 /* Wrong idea: call one peer after another, and wait for each reply. */
-void call_in_turn(struct bug_hooks *hooks, struct packet *packet)
+void call_sequentially(struct bug_hooks *hooks, struct packet *packet)
 {
     if (!is_request(packet)) {
         hooks->net.send(hooks->net.state, packet);
@@ -283,11 +285,11 @@ void call_in_turn(struct bug_hooks *hooks, struct packet *packet)
     hooks->calls[hooks->call_count++] = call;
 }
 
-/* The reply ends the call, and the loop continues with the next peer. */
+/* Receive a packet. If it is the awaited reply, end the call, so that the next one can be made. */
 bool return_from_call(struct bug_hooks *hooks, struct packet *packet)
 {
     bool received = correct_receive(hooks, packet);
-    if (received && packet->frame.from == hooks->called && packet->frame.kind == hooks->answer)
-        hooks->called = 0;
+    if (received && packet->frame.from == hooks->callee && packet->frame.kind == hooks->reply_kind)
+        hooks->callee = 0;
     return received;
 }

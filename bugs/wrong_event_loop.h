@@ -9,15 +9,15 @@
 
 #include "bugs/bug_hooks.h"
 
-/* turn rules */
+/* ---- turn rules ---- */
 enum packing skip_large_entry(uint32_t count, size_t bytes, const struct entry *next);
 err_t apply_again(struct peer *peer, const struct entry *entry, struct kv_answer *answer);
-err_t apply_at_the_leader(struct peer *peer, const struct entry *entry, struct kv_answer *answer);
-enum reply_status lost_is_refused(const struct peer *peer);
+err_t apply_only_on_leader(struct peer *peer, const struct entry *entry, struct kv_answer *answer);
+enum reply_status report_deposed_as_failed(const struct peer *peer);
 
-/* disk */
+/* ---- the disk ---- */
 err_t term_with_entries_only(struct bug_hooks *hooks, const struct disk_save *save, int *error);
-err_t without_the_vote(struct bug_hooks *hooks, const struct disk_save *save, int *error);
+err_t write_without_vote(struct bug_hooks *hooks, const struct disk_save *save, int *error);
 err_t vote_then_term(struct bug_hooks *hooks, const struct disk_save *save, int *error);
 err_t write_later(struct bug_hooks *hooks, const struct disk_save *save, int *error);
 bool receive_after_write(struct bug_hooks *hooks, struct packet *packet);
@@ -26,13 +26,13 @@ err_t truncate_unsynced(struct bug_hooks *hooks, const struct disk_save *save, i
 err_t send_heartbeats_anyway(struct bug_hooks *hooks, const struct disk_save *save, int *error);
 err_t ignore_failed_write(struct bug_hooks *hooks, const struct disk_save *save, int *error);
 
-/* network */
+/* ---- the network ---- */
 void send_until_one_fails(struct bug_hooks *hooks, struct packet *packet);
-bool acknowledge_at_arrival(struct bug_hooks *hooks, struct packet *packet);
+bool acknowledge_on_arrival(struct bug_hooks *hooks, struct packet *packet);
 bool take_term_from_snapshot(struct bug_hooks *hooks, struct packet *packet);
 bool record_replies(struct bug_hooks *hooks, struct packet *packet);
 void begin_new_round(struct bug_hooks *hooks);
-void call_in_turn(struct bug_hooks *hooks, struct packet *packet);
+void call_sequentially(struct bug_hooks *hooks, struct packet *packet);
 bool return_from_call(struct bug_hooks *hooks, struct packet *packet);
 void make_pending_calls(struct bug_hooks *hooks);
 /* Discard the calls that are still pending. */

@@ -5,7 +5,7 @@
 /* ---- elections ---- */
 
 /* Wrong idea: a constant timeout is as good as a random one, and simpler. */
-uint64_t always_the_shortest(const struct raft_config *config, uint64_t bits)
+uint64_t fixed_election_timeout(const struct raft_config *config, uint64_t bits)
 {
     UNUSED(bits);
     return config->election_min_ns;
@@ -13,14 +13,14 @@ uint64_t always_the_shortest(const struct raft_config *config, uint64_t bits)
 
 /* Wrong idea: any append request shows that a leader is alive, so there is no need to check its
  * term. */
-bool any_append_is_contact(const struct raft *raft, const struct message *request, bool granted)
+bool any_append_resets_timer(const struct raft *raft, const struct message *request, bool granted)
 {
     UNUSED(raft);
     return granted || request->kind == MESSAGE_APPEND_REQUEST;
 }
 
 /* Wrong idea: another peer is already a candidate, so wait for the result of its election. */
-bool any_request_is_contact(const struct raft *raft, const struct message *request, bool granted)
+bool any_request_resets_timer(const struct raft *raft, const struct message *request, bool granted)
 {
     bool current = request->term == raft->current_term;
     return granted || current || request->kind == MESSAGE_VOTE_REQUEST;
@@ -53,8 +53,8 @@ bool longer_log_wins(struct entry_id theirs, struct entry_id ours)
     return theirs.index >= ours.index;
 }
 
-/* Wrong idea: a log is only as up to date as another one if neither its last term nor its last
- * index is lower. */
+/* Wrong idea: a candidate's log is up to date only if both its last term and its last index are at
+ * least as high as the voter's. */
 bool both_must_be_newer(struct entry_id theirs, struct entry_id ours)
 {
     return theirs.term >= ours.term && theirs.index >= ours.index;
@@ -68,7 +68,7 @@ bool any_vote_counts(const struct raft *raft, const struct message *reply)
 }
 
 /* Wrong idea: every peer that is not the leader can count votes. */
-bool all_but_leaders_count(const struct raft *raft, const struct message *reply)
+bool followers_count_votes(const struct raft *raft, const struct message *reply)
 {
     UNUSED(reply);
     return raft->role != LEADER;
@@ -83,8 +83,9 @@ bool half_is_enough(peer_set set, uint32_t peers)
 
 /* ---- replication ---- */
 
-/* Wrong idea: a log has the term of its last leader, and only elections need the current term. */
-uint64_t term_of_the_log(const struct raft *raft, const struct message *append)
+/* Wrong idea: only elections need the current term, so replication can use the term of the last log
+ * entry. */
+uint64_t last_log_term(const struct raft *raft, const struct message *append)
 {
     return MAX_OF(log_last(&raft->log).term, append->term);
 }
@@ -121,15 +122,15 @@ uint64_t own_last_index(const struct raft *raft, const struct message *append)
 }
 
 /* Wrong idea: the reply that arrives last contains the newest state. */
-uint64_t match_of_the_reply(const struct follower *follower, uint64_t acknowledged)
+uint64_t match_index_from_reply(const struct follower *follower, uint64_t acknowledged)
 {
     UNUSED(follower);
     return acknowledged;
 }
 
 /* Wrong idea: a rejection always says where to continue, even if it is old. */
-uint64_t next_of_the_reply(const struct raft *raft, const struct follower *follower,
-                           const struct message *rejection)
+uint64_t next_index_from_reply(const struct raft *raft, const struct follower *follower,
+                               const struct message *rejection)
 {
     UNUSED(follower);
     uint64_t next = rejection->conflict.index;
@@ -140,8 +141,9 @@ uint64_t next_of_the_reply(const struct raft *raft, const struct follower *follo
     return MIN_OF(next, rejection->prev.index);
 }
 
-/* Wrong idea: everything that a deposed leader had not committed has failed. */
-uint64_t back_to_commit(const struct raft *raft)
+/* Wrong idea: entries that a deposed leader had not committed can never be committed, so delete
+ * them. */
+uint64_t keep_only_committed(const struct raft *raft)
 {
     return raft->commit_index;
 }
@@ -154,7 +156,7 @@ uint64_t own_log_in_memory(const struct raft *raft)
     return raft->log.last_index;
 }
 
-static uint64_t match_of(const struct raft *raft, uint32_t id)
+static uint64_t match_index_of(const struct raft *raft, uint32_t id)
 {
     return id == raft->config.self ? raft->config.rules->own_match_index(raft)
                                    : raft->followers[id].match_index;
@@ -165,10 +167,10 @@ uint64_t commit_any_term(const struct raft *raft)
 {
     uint64_t best = raft->commit_index;
     for (uint64_t index = best + 1; index <= raft->log.last_index; index++) {
-        peer_set have = 0;
+        peer_set holders = 0;
         for (uint32_t id = 1; id <= raft->config.peers; id++)
-            if (match_of(raft, id) >= index) have |= peer_bit(id);
-        if (!raft->config.rules->is_quorum(have, raft->config.peers)) break;
+            if (match_index_of(raft, id) >= index) holders |= peer_bit(id);
+        if (!raft->config.rules->is_quorum(holders, raft->config.peers)) break;
         best = index;
     }
     return best;
@@ -182,7 +184,7 @@ uint64_t upper_median(const struct raft *raft)
     uint32_t peers = raft->config.peers;
     for (uint32_t count = 0; count < peers; count++) {
         uint32_t at = count;
-        uint64_t match = match_of(raft, count + 1);
+        uint64_t match = match_index_of(raft, count + 1);
         for (; at > 0 && sorted[at - 1] > match; at--) sorted[at] = sorted[at - 1];
         sorted[at] = match;
     }
@@ -253,18 +255,18 @@ bool leader_may_read(const struct raft *raft)
 }
 
 /* Wrong idea: a leader that a majority has answered in this term can answer reads. */
-bool followed_leader_may_read(const struct raft *raft)
+bool acknowledged_leader_may_read(const struct raft *raft)
 {
-    peer_set heard = peer_bit(raft->config.self);
+    peer_set responders = peer_bit(raft->config.self);
     if (raft->role != LEADER) return false;
     for (uint32_t id = 1; id <= raft->config.peers; id++)
-        if (id != raft->config.self && !raft->followers[id].probing) heard |= peer_bit(id);
-    return raft->config.rules->is_quorum(heard, raft->config.peers);
+        if (id != raft->config.self && !raft->followers[id].probing) responders |= peer_bit(id);
+    return raft->config.rules->is_quorum(responders, raft->config.peers);
 }
 
 /* Wrong idea: a leader that has committed an entry of its own term always knows the newest
  * state. */
-bool settled_leader_may_read(const struct raft *raft)
+bool caught_up_leader_may_read(const struct raft *raft)
 {
     return raft->role == LEADER && raft->last_applied == raft->commit_index &&
            log_term(&raft->log, raft->commit_index) == raft->current_term;

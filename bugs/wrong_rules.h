@@ -8,28 +8,28 @@
 
 #include "node/core/rules.h"
 
-/* elections */
-uint64_t always_the_shortest(const struct raft_config *config, uint64_t bits);
-bool any_append_is_contact(const struct raft *raft, const struct message *request, bool granted);
-bool any_request_is_contact(const struct raft *raft, const struct message *request, bool granted);
+/* ---- elections ---- */
+uint64_t fixed_election_timeout(const struct raft_config *config, uint64_t bits);
+bool any_append_resets_timer(const struct raft *raft, const struct message *request, bool granted);
+bool any_request_resets_timer(const struct raft *raft, const struct message *request, bool granted);
 uint32_t vote_forgotten(const struct raft *raft, uint64_t new_term);
 enum vote_decision first_peer_is_none(const struct raft *raft, const struct message *request);
 bool longer_log_wins(struct entry_id theirs, struct entry_id ours);
 bool both_must_be_newer(struct entry_id theirs, struct entry_id ours);
 bool any_vote_counts(const struct raft *raft, const struct message *reply);
-bool all_but_leaders_count(const struct raft *raft, const struct message *reply);
+bool followers_count_votes(const struct raft *raft, const struct message *reply);
 bool half_is_enough(peer_set set, uint32_t peers);
-/* replication */
-uint64_t term_of_the_log(const struct raft *raft, const struct message *append);
+/* ---- replication ---- */
+uint64_t last_log_term(const struct raft *raft, const struct message *append);
 bool prev_by_index(const struct log *log, struct entry_id prev);
 uint64_t truncate_always(const struct log *log, const struct message *append);
 uint64_t truncate_other_terms(const struct log *log, const struct message *append);
 uint64_t own_last_index(const struct raft *raft, const struct message *append);
-uint64_t match_of_the_reply(const struct follower *follower, uint64_t acknowledged);
-uint64_t next_of_the_reply(const struct raft *raft, const struct follower *follower,
-                           const struct message *rejection);
-uint64_t back_to_commit(const struct raft *raft);
-/* commitment */
+uint64_t match_index_from_reply(const struct follower *follower, uint64_t acknowledged);
+uint64_t next_index_from_reply(const struct raft *raft, const struct follower *follower,
+                               const struct message *rejection);
+uint64_t keep_only_committed(const struct raft *raft);
+/* ---- commitment ---- */
 uint64_t own_log_in_memory(const struct raft *raft);
 uint64_t commit_any_term(const struct raft *raft);
 uint64_t upper_median(const struct raft *raft);
@@ -37,15 +37,15 @@ uint64_t commit_own_tail(const struct raft *raft, const struct message *append);
 uint64_t commit_without_max(const struct raft *raft, const struct message *append);
 uint64_t apply_all(const struct raft *raft);
 
-/* snapshots */
+/* ---- snapshots ---- */
 bool needs_older_than_base(const struct log *log, const struct follower *follower);
 bool any_snapshot_is_newer(const struct raft *raft, struct entry_id last);
 bool snapshot_replaces_log(const struct log *log, struct entry_id last);
 uint64_t truncate_deleted_entries(const struct log *log, const struct message *append);
 
-/* reads */
+/* ---- reads ---- */
 bool leader_may_read(const struct raft *raft);
-bool followed_leader_may_read(const struct raft *raft);
-bool settled_leader_may_read(const struct raft *raft);
+bool acknowledged_leader_may_read(const struct raft *raft);
+bool caught_up_leader_may_read(const struct raft *raft);
 
 #endif
