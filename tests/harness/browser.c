@@ -81,7 +81,7 @@ static json_t *call(struct browser *browser, const char *method, json_t *paramet
         record_event(browser, reply);
         json_decref(reply);
     }
-    fail_msg("%s: Chromium has ended", method);
+    fail_msg("%s: Chromium has exited", method);
     return NULL;
 }
 
@@ -98,8 +98,8 @@ static void run_chromium(int in, int out)
     snprintf(profile, sizeof(profile), "--user-data-dir=%s", sandbox_path("chromium"));
     setenv("HOME", sandbox_path(""), 1);
     setenv("XDG_RUNTIME_DIR", sandbox_path(""), 1);
-    int nowhere = open("/dev/null", O_RDWR);
-    for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++) dup2(nowhere, fd);
+    int null_fd = open("/dev/null", O_RDWR);
+    for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++) dup2(null_fd, fd);
     in = fcntl(in, F_DUPFD, 10); /* keep descriptors 3 and 4 free, because Chromium needs them */
     out = fcntl(out, F_DUPFD, 10);
     dup2(in, 3);
@@ -156,17 +156,17 @@ const char *browser_errors(const struct browser *browser)
 
 /* ---- pages ---- */
 
-void browser_set_screen(struct browser *browser, const struct browser_screen *look)
+void browser_set_screen(struct browser *browser, const struct browser_screen *screen)
 {
-    browser->is_phone = look->is_phone;
+    browser->is_phone = screen->is_phone;
     command(browser, "Emulation.setDeviceMetricsOverride",
-            json_pack("{si, si, si, sb}", "width", look->width, "height", look->height,
-                      "deviceScaleFactor", look->is_phone ? 2 : 1, "mobile", look->is_phone));
+            json_pack("{si, si, si, sb}", "width", screen->width, "height", screen->height,
+                      "deviceScaleFactor", screen->is_phone ? 2 : 1, "mobile", screen->is_phone));
     command(browser, "Emulation.setTouchEmulationEnabled",
-            json_pack("{sb}", "enabled", look->is_phone));
+            json_pack("{sb}", "enabled", screen->is_phone));
     command(browser, "Emulation.setEmulatedMedia",
             json_pack("{s[{ss, ss}]}", "features", "name", "prefers-color-scheme", "value",
-                      look->is_dark ? "dark" : "light"));
+                      screen->is_dark ? "dark" : "light"));
 }
 
 char *browser_evaluate(struct browser *browser, const char *expression)
@@ -210,7 +210,8 @@ void browser_press(struct browser *browser, const char *key)
     command(browser, "Input.dispatchKeyEvent", json_pack("{ss, ss}", "type", "keyUp", "key", key));
 }
 
-static double number_at(struct browser *browser, const char *selector, const char *expression)
+static double evaluate_on_element(struct browser *browser, const char *selector,
+                                  const char *expression)
 {
     char text[512];
     snprintf(
@@ -226,8 +227,8 @@ static double number_at(struct browser *browser, const char *selector, const cha
 
 void browser_click(struct browser *browser, const char *selector)
 {
-    double x = number_at(browser, selector, "box.x + box.width / 2");
-    double y = number_at(browser, selector, "box.y + box.height / 2");
+    double x = evaluate_on_element(browser, selector, "box.x + box.width / 2");
+    double y = evaluate_on_element(browser, selector, "box.y + box.height / 2");
     if (browser->is_phone) {
         /* end the touch without waiting, because a long touch does not count as a click */
         begin_call(

@@ -9,7 +9,7 @@
 struct browser;
 struct browser_screen {
     int width, height;
-    bool is_phone; /* has a touch screen */
+    bool is_phone; /* true to emulate a phone with a touch screen */
     bool is_dark;
 };
 
@@ -18,7 +18,7 @@ bool browser_is_installed(void);
 /* Start Chromium in the sandbox. */
 struct browser *browser_open(void);
 void browser_close(struct browser *browser);
-void browser_set_screen(struct browser *browser, const struct browser_screen *look);
+void browser_set_screen(struct browser *browser, const struct browser_screen *screen);
 /* Open a page, and wait until the JavaScript expression `ready` is true. */
 void browser_visit(struct browser *browser, const char *url, const char *ready);
 /* Evaluate a JavaScript expression and return its value as a string. The caller frees it. */

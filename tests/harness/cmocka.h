@@ -1,4 +1,4 @@
-/* tests/harness/cmocka.h - cmocka, with the headers that it needs. */
+/* tests/harness/cmocka.h - includes cmocka, after the standard headers that it needs. */
 #ifndef TESTS_HARNESS_CMOCKA_H
 #define TESTS_HARNESS_CMOCKA_H
 

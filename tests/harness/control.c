@@ -83,7 +83,8 @@ json_t *control_receive(struct control *control)
         if (!read_more(control, end_ns)) return NULL;
     json_t *answer = json_loadb(control->buffer, (size_t)(end - control->buffer), 0, NULL);
     if (answer == NULL)
-        fail_msg("no JSON: %.*s", (int)MIN_OF(end - control->buffer, 200), control->buffer);
+        fail_msg("the reply is not JSON: %.*s", (int)MIN_OF(end - control->buffer, 200),
+                 control->buffer);
     size_t taken = (size_t)(end + 1 - control->buffer);
     memmove(control->buffer, end + 1, control->used - taken);
     control->used -= taken;
@@ -189,7 +190,8 @@ static bool accepts_connections(struct ringside *ringside)
 {
     if (control_open(&ringside->control, ringside->name)) return true;
     if (program_ended(&ringside->program))
-        fail_msg("the cluster does not start"); /* see ringside_close */
+        fail_msg(
+            "the cluster exited during startup"); /* ringside_close() prints the cluster's stderr */
     return false;
 }
 
@@ -268,15 +270,16 @@ long long ringside_link_number(struct ringside *ringside, uint32_t from, uint32_
     return sum;
 }
 
-uint32_t ringside_leader(struct ringside *ringside, uint32_t not_this)
+uint32_t ringside_leader(struct ringside *ringside, uint32_t excluded)
 {
     uint32_t leader = 0;
     long long term = 0;
     json_t *status = control_ask_ok(&ringside->control, "status");
     for (uint32_t id = 1; id <= ringside->peers; id++) {
         json_t *peer = status_peer(status, id);
-        bool runs = json_flag(peer, "alive") && !json_flag(peer, "paused");
-        if (!runs || id == not_this || strcmp(json_text(peer, "role"), "leader") != 0) continue;
+        bool is_running = json_flag(peer, "alive") && !json_flag(peer, "paused");
+        if (!is_running || id == excluded || strcmp(json_text(peer, "role"), "leader") != 0)
+            continue;
         if (json_number(peer, "term") <= term) continue;
         term = json_number(peer, "term");
         leader = id;
@@ -338,10 +341,10 @@ long ringside_cpu_ms(struct ringside *ringside)
 
 void ringside_limit_descriptors(struct ringside *ringside, unsigned long limit)
 {
-    struct rlimit both;
-    assert_int_equal(prlimit(ringside->program.pid, RLIMIT_NOFILE, NULL, &both), 0);
-    both.rlim_cur = limit;
-    assert_int_equal(prlimit(ringside->program.pid, RLIMIT_NOFILE, &both, NULL), 0);
+    struct rlimit limits;
+    assert_int_equal(prlimit(ringside->program.pid, RLIMIT_NOFILE, NULL, &limits), 0);
+    limits.rlim_cur = limit;
+    assert_int_equal(prlimit(ringside->program.pid, RLIMIT_NOFILE, &limits, NULL), 0);
 }
 
 unsigned long ringside_free_descriptor(struct ringside *ringside)

@@ -9,7 +9,7 @@
 
 #include <jansson.h>
 
-struct control { /* one connection */
+struct control { /* a connection to a control socket */
     int fd;
     char *buffer;
     size_t used, size;
@@ -40,7 +40,7 @@ const char *json_text(json_t *object, const char *key);
 json_t *status_peer(json_t *status, uint32_t id);
 json_t *status_link(json_t *status, uint32_t from, uint32_t to);
 
-struct ringside { /* one headless cluster */
+struct ringside { /* a headless cluster that runs as a child process */
     struct program program;
     char name[33];
     uint32_t peers;
@@ -61,9 +61,9 @@ bool ringside_peer_flag(struct ringside *ringside, uint32_t id, const char *key)
  * peers. */
 long long ringside_link_number(struct ringside *ringside, uint32_t from, uint32_t to,
                                const char *key);
-/* Return the running leader with the highest term, or 0 if there is none. Peer `not_this` is
+/* Return the running leader with the highest term, or 0 if there is none. Peer `excluded` is
  * ignored. */
-uint32_t ringside_leader(struct ringside *ringside, uint32_t not_this);
+uint32_t ringside_leader(struct ringside *ringside, uint32_t excluded);
 
 /* Define a test that runs with its own cluster of three peers, which is stored in `ringside`. */
 #define CLUSTER_TEST(function, ringside)                                                           \

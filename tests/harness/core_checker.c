@@ -13,16 +13,16 @@ struct known_entry {
     uint64_t prefix_hash;
     UT_hash_handle hh;
 };
-__attribute__((format(printf, 3, 4))) static void violated(struct core_checker *checker,
-                                                           const char *invariant,
-                                                           const char *format, ...)
+__attribute__((format(printf, 3, 4))) static void report_violation(struct core_checker *checker,
+                                                                   const char *invariant,
+                                                                   const char *format, ...)
 {
-    if (checker->broken != NULL) return;
-    checker->broken = invariant;
-    va_list list;
-    va_start(list, format);
-    vsnprintf(checker->text, sizeof(checker->text), format, list);
-    va_end(list);
+    if (checker->violated != NULL) return;
+    checker->violated = invariant;
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(checker->text, sizeof(checker->text), format, arguments);
+    va_end(arguments);
 }
 
 /* Return element `index` of an array that grows as needed. New elements are 0. */
@@ -65,15 +65,16 @@ static void check_log(struct core_checker *checker, uint32_t id, const struct te
             known->prefix_hash = entry->prefix_hash;
             HASH_ADD(hh, checker->known, id, sizeof(known->id), known);
         } else if (known->prefix_hash != entry->prefix_hash) {
-            violated(checker, "LM",
-                     "peer %u has entry %llu of term %llu, but another log with this entry is "
-                     "different before it",
-                     id, U(index), U(entry->term));
+            report_violation(
+                checker, "LM",
+                "peer %u has entry %llu of term %llu, but another log with this entry is "
+                "different before it",
+                id, U(index), U(entry->term));
         }
     }
 }
 
-/* ES, LC */
+/* Check invariants ES and LC when a peer becomes leader. */
 static void check_leader(struct core_checker *checker, const struct raft *raft,
                          const struct test_log *log)
 {
@@ -81,8 +82,8 @@ static void check_leader(struct core_checker *checker, const struct raft *raft,
     uint32_t *leader = element_at(&checker->leaders, &checker->leader_count, raft->current_term);
     if (*leader == id) return;
     if (*leader != 0) {
-        violated(checker, "ES", "peer %u leads term %llu, but peer %u has already led it", id,
-                 U(raft->current_term), *leader);
+        report_violation(checker, "ES", "peer %u leads term %llu, but peer %u has already led it",
+                         id, U(raft->current_term), *leader);
         return;
     }
     *leader = id;
@@ -92,9 +93,10 @@ static void check_leader(struct core_checker *checker, const struct raft *raft,
     for (uint64_t index = checker->committed.count; index >= 1; index--) {
         if (checker->committed_in[index - 1] >= raft->current_term) continue;
         if (!test_log_matches(&checker->committed, log, index))
-            violated(checker, "LC",
-                     "peer %u leads term %llu without entry %llu, which was committed in term %llu",
-                     id, U(raft->current_term), U(index), U(checker->committed_in[index - 1]));
+            report_violation(
+                checker, "LC",
+                "peer %u leads term %llu without entry %llu, which was committed in term %llu", id,
+                U(raft->current_term), U(index), U(checker->committed_in[index - 1]));
         break; /* if this entry is equal, all earlier entries are also equal */
     }
 }
@@ -104,23 +106,26 @@ static void check_leading(struct core_checker *checker, const struct raft *raft,
                           const struct test_log *log, uint64_t changed)
 {
     uint32_t self = raft->config.self;
-    struct core_checker_peer *seen = &checker->peer[self];
-    bool stays = seen->led && seen->term == raft->current_term;
-    if (stays && (changed <= seen->length || log->count < seen->length))
-        violated(checker, "LA", "peer %u leads term %llu and changes its own entry %llu", self,
-                 U(raft->current_term), U(changed));
+    struct core_checker_peer *previous = &checker->peer[self];
+    bool is_same_leadership = previous->was_leader && previous->term == raft->current_term;
+    if (is_same_leadership && (changed <= previous->length || log->count < previous->length))
+        report_violation(checker, "LA", "peer %u leads term %llu and changes its own entry %llu",
+                         self, U(raft->current_term), U(changed));
     for (uint32_t id = 1; id <= checker->peers; id++) {
-        uint64_t match = raft->followers[id].match_index, before = stays ? seen->match[id] : 0;
-        seen->match[id] = match;
+        uint64_t match = raft->followers[id].match_index,
+                 before = is_same_leadership ? previous->match[id] : 0;
+        previous->match[id] = match;
         if (id == self || match == before) continue;
         if (match < before)
-            violated(checker, "MI", "peer %u moves match_index of peer %u back from %llu to %llu",
-                     self, id, U(before), U(match));
+            report_violation(checker, "MI",
+                             "peer %u moves match_index of peer %u back from %llu to %llu", self,
+                             id, U(before), U(match));
         /* a follower that has seen a later term may have deleted these entries */
         const struct core_disk *disk = &checker->disks[id];
         if (disk->term == raft->current_term && !test_log_matches(&disk->log, log, match))
-            violated(checker, "MI", "peer %u wrongly assumes that peer %u has its log up to %llu",
-                     self, id, U(match));
+            report_violation(checker, "MI",
+                             "peer %u wrongly assumes that peer %u has its log up to %llu", self,
+                             id, U(match));
     }
 }
 
@@ -130,40 +135,41 @@ static void check_quorum(struct core_checker *checker, const struct raft *raft,
 {
     uint64_t index = raft->commit_index;
     if (log->entries[index - 1].term != raft->current_term)
-        violated(checker, "CQ", "peer %u leads term %llu and commits entry %llu of term %llu",
-                 raft->config.self, U(raft->current_term), U(index),
-                 U(log->entries[index - 1].term));
-    uint32_t have = count_disks(checker, log, index);
-    if (2 * have <= checker->peers)
-        violated(checker, "CQ", "peer %u commits entry %llu, which is on %u of %u disks",
-                 raft->config.self, U(index), have, checker->peers);
+        report_violation(
+            checker, "CQ", "peer %u leads term %llu and commits entry %llu of term %llu",
+            raft->config.self, U(raft->current_term), U(index), U(log->entries[index - 1].term));
+    uint32_t holders = count_disks(checker, log, index);
+    if (2 * holders <= checker->peers)
+        report_violation(checker, "CQ", "peer %u commits entry %llu, which is on %u of %u disks",
+                         raft->config.self, U(index), holders, checker->peers);
 }
 
-/* CM, CQ, SM */
+/* Check invariants CM, CQ and SM when a peer's commit index changes. */
 static void check_commit(struct core_checker *checker, const struct raft *raft,
                          const struct test_log *log)
 {
     uint32_t self = raft->config.self;
-    struct core_checker_peer *seen = &checker->peer[self];
+    struct core_checker_peer *previous = &checker->peer[self];
     uint64_t index = raft->commit_index;
-    if (index == seen->commit_index) return;
-    if (index < seen->commit_index || index > log->count) {
-        violated(checker, "CM",
-                 "peer %u moves its commit index from %llu to %llu; its log ends at %llu", self,
-                 U(seen->commit_index), U(index), U(log->count));
+    if (index == previous->commit_index) return;
+    if (index < previous->commit_index || index > log->count) {
+        report_violation(checker, "CM",
+                         "peer %u moves its commit index from %llu to %llu; its log ends at %llu",
+                         self, U(previous->commit_index), U(index), U(log->count));
         return;
     }
-    seen->commit_index = index;
+    previous->commit_index = index;
     if (raft->role == LEADER) check_quorum(checker, raft, log);
     struct test_log *committed = &checker->committed;
     if (!test_log_matches(committed, log, MIN_OF(index, committed->count)))
-        violated(checker, "SM",
-                 "peer %u commits up to %llu, but its log differs from the committed one", self,
-                 U(index));
+        report_violation(checker, "SM",
+                         "peer %u commits up to %llu, but its log differs from the committed one",
+                         self, U(index));
     if (index <= committed->count) return;
     if (raft->role != LEADER)
-        violated(checker, "SM", "peer %u commits entry %llu, but no leader has committed it", self,
-                 U(index));
+        report_violation(checker, "SM",
+                         "peer %u commits entry %llu, but no leader has committed it", self,
+                         U(index));
     if (index > checker->committed_in_count) {
         checker->committed_in_count = 2 * index;
         checker->committed_in = realloc(checker->committed_in, 2 * index * sizeof(uint64_t));
@@ -178,30 +184,31 @@ static void check_commit(struct core_checker *checker, const struct raft *raft,
 void core_checker_stepped(struct core_checker *checker, const struct raft *raft,
                           const struct test_log *log, uint64_t changed)
 {
-    struct core_checker_peer *seen = &checker->peer[raft->config.self];
-    if (raft->current_term < seen->term)
-        violated(checker, "TM", "peer %u goes from term %llu back to %llu", raft->config.self,
-                 U(seen->term), U(raft->current_term));
+    struct core_checker_peer *previous = &checker->peer[raft->config.self];
+    if (raft->current_term < previous->term)
+        report_violation(checker, "TM", "peer %u goes from term %llu back to %llu",
+                         raft->config.self, U(previous->term), U(raft->current_term));
     check_log(checker, raft->config.self, log, changed);
     if (raft->role == LEADER) {
         check_leader(checker, raft, log);
         check_leading(checker, raft, log, changed);
     }
     check_commit(checker, raft, log);
-    seen->term = raft->current_term;
-    seen->led = raft->role == LEADER;
-    seen->length = log->count;
+    previous->term = raft->current_term;
+    previous->was_leader = raft->role == LEADER;
+    previous->length = log->count;
 }
 
 /* Check invariant CQ: each committed entry remains on a majority of disks. */
 void core_checker_saved(struct core_checker *checker, uint32_t id, uint64_t from)
 {
     for (uint64_t index = from; index >= 1 && index <= checker->committed.count; index++) {
-        uint32_t have = count_disks(checker, &checker->committed, index);
-        if (2 * have <= checker->peers)
-            violated(checker, "CQ",
-                     "after a write of peer %u, committed entry %llu is on only %u of %u disks", id,
-                     U(index), have, checker->peers);
+        uint32_t holders = count_disks(checker, &checker->committed, index);
+        if (2 * holders <= checker->peers)
+            report_violation(
+                checker, "CQ",
+                "after a write of peer %u, committed entry %llu is on only %u of %u disks", id,
+                U(index), holders, checker->peers);
     }
 }
 
@@ -211,43 +218,47 @@ static void check_vote(struct core_checker *checker, uint32_t id, uint32_t candi
     struct core_checker_peer *peer = &checker->peer[id];
     uint32_t *vote = element_at(&peer->votes, &peer->vote_count, term);
     if (*vote != 0 && *vote != candidate)
-        violated(checker, "V1", "peer %u votes for %u in term %llu, but has already voted for %u",
-                 id, candidate, U(term), *vote);
+        report_violation(checker, "V1",
+                         "peer %u votes for %u in term %llu, but has already voted for %u", id,
+                         candidate, U(term), *vote);
     *vote = candidate;
     const struct core_disk *disk = &checker->disks[id];
     if (disk->term == term && disk->voted_for != candidate)
-        violated(checker, "PR", "peer %u votes for %u in term %llu, but has not stored the vote",
-                 id, candidate, U(term));
+        report_violation(checker, "PR",
+                         "peer %u votes for %u in term %llu, but has not stored the vote", id,
+                         candidate, U(term));
 }
 
 void core_checker_sent(struct core_checker *checker, const struct message *message)
 {
     const struct core_disk *disk = &checker->disks[message->from];
     if (disk->term < message->term)
-        violated(checker, "PR", "peer %u sends term %llu, but has stored term %llu", message->from,
-                 U(message->term), U(disk->term));
+        report_violation(checker, "PR", "peer %u sends term %llu, but has stored term %llu",
+                         message->from, U(message->term), U(disk->term));
     if (message->kind == MESSAGE_VOTE_REQUEST) /* a candidate votes for itself */
         check_vote(checker, message->from, message->from, message->term);
     if (message->kind == MESSAGE_VOTE_REPLY && message->granted)
         check_vote(checker, message->from, message->to, message->term);
     if (message->kind != MESSAGE_APPEND_REPLY || !message->success) return;
     if (disk->term == message->term && disk->log.count < message->match_index)
-        violated(checker, "PR", "peer %u acknowledges entry %llu, but its disk ends at %llu",
-                 message->from, U(message->match_index), U(disk->log.count));
+        report_violation(checker, "PR",
+                         "peer %u acknowledges entry %llu, but its disk ends at %llu",
+                         message->from, U(message->match_index), U(disk->log.count));
 }
 
 void core_checker_applied(struct core_checker *checker, uint32_t id, const struct test_log *log,
                           uint64_t index)
 {
-    struct core_checker_peer *seen = &checker->peer[id];
-    if (index < seen->applied)
-        violated(checker, "SM", "peer %u applies entry %llu after entry %llu", id, U(index),
-                 U(seen->applied));
-    seen->applied = index;
+    struct core_checker_peer *previous = &checker->peer[id];
+    if (index < previous->applied)
+        report_violation(checker, "SM", "peer %u applies entry %llu after entry %llu", id, U(index),
+                         U(previous->applied));
+    previous->applied = index;
     if (!test_log_matches(&checker->committed, log, index))
-        violated(checker, "SM",
-                 "peer %u applies entries up to %llu, but they differ from the committed ones", id,
-                 U(index));
+        report_violation(
+            checker, "SM",
+            "peer %u applies entries up to %llu, but they differ from the committed ones", id,
+            U(index));
 }
 
 void core_checker_started(struct core_checker *checker, uint32_t id)

@@ -29,7 +29,7 @@ struct core_disk { /* the content of a peer's disk */
 struct core_checker_peer {
     /* the peer's state after its last step, or at startup */
     uint64_t term, commit_index, applied;
-    bool led;        /* true if the peer was the leader after its last step */
+    bool was_leader; /* true if the peer was the leader after its last step */
     uint64_t length; /* length of the peer's log after its last step */
     /* the match index of each follower while the peer leads `term` */
     uint64_t match[PEER_MAX + 1];
@@ -50,9 +50,9 @@ struct core_checker {
     uint64_t committed_in_count;
     /* a hash table from an entry's index and term to the hash of the log up to that entry */
     struct known_entry *known;
-    uint64_t elections; /* number of terms that had a leader */
-    const char *broken; /* the first violated invariant, or NULL */
-    char text[256];     /* describes the violation */
+    uint64_t elections;   /* number of terms that had a leader */
+    const char *violated; /* the first violated invariant, or NULL */
+    char text[256];       /* describes the violation */
 };
 
 void core_checker_open(struct core_checker *checker, uint32_t peers, const struct core_disk *disks);

@@ -66,9 +66,9 @@ void cores_duplicate(struct cores *cores, size_t n)
 /* Update a peer's entries after its core has changed the log. Return the first changed index. */
 static uint64_t update_log(struct cores *cores, struct core *core, const struct sent_message *sent)
 {
-    const struct log *shape = &core->raft.log;
+    const struct log *core_log = &core->raft.log;
     struct test_log *log = &core->log;
-    uint64_t changed = MIN_OF(log->count, shape->last_index) + 1;
+    uint64_t changed = MIN_OF(log->count, core_log->last_index) + 1;
     const struct update *update = core->update;
     bool accepted = sent != NULL && sent->message.kind == MESSAGE_APPEND_REQUEST &&
                     update->after_write_count > 0 &&
@@ -76,16 +76,16 @@ static uint64_t update_log(struct cores *cores, struct core *core, const struct 
     for (uint32_t i = 0; accepted && i < sent->message.count; i++) {
         uint64_t index = sent->message.prev.index + 1 + i;
         const struct test_entry *entry = &sent->entries[i];
-        if (index > shape->last_index) break;
+        if (index > core_log->last_index) break;
         if (index <= log->count && log->entries[index - 1].term == entry->term) continue;
         test_log_truncate(log, index);
         if (log->count + 1 != index) break;
         test_log_append(log, entry->term, entry->id);
         changed = MIN_OF(changed, index);
     }
-    test_log_truncate(log, shape->last_index + 1);
-    while (log->count < shape->last_index) /* add the entries that this leader has created */
-        test_log_append(log, log_term(shape, log->count + 1), ++cores->next_id);
+    test_log_truncate(log, core_log->last_index + 1);
+    while (log->count < core_log->last_index) /* add the entries that this leader has created */
+        test_log_append(log, log_term(core_log, log->count + 1), ++cores->next_id);
     return changed;
 }
 
@@ -183,9 +183,9 @@ static bool execute_update(struct cores *cores, uint32_t id)
     update->before_write_count = 0;
     if (core->disk_held) return false;
 
-    static struct message late[UPDATE_AFTER_WRITE_MAX];
+    static struct message after_write[UPDATE_AFTER_WRITE_MAX];
     uint32_t after_write_count = update->after_write_count;
-    memcpy(late, update->after_write, after_write_count * sizeof(late[0]));
+    memcpy(after_write, update->after_write, after_write_count * sizeof(after_write[0]));
     bool saves = update->save_term_and_vote || update->save_log_from != 0;
     if (saves) save(cores, id);
     uint64_t apply_to = update->apply_to;
@@ -198,11 +198,11 @@ static bool execute_update(struct cores *cores, uint32_t id)
         step(cores, id, INPUT_STORED, core->raft.log.last_index, NULL);
         apply_to = update->apply_to;
     }
-    for (uint32_t i = 0; i < after_write_count; i++) send_message(cores, &late[i]);
+    for (uint32_t i = 0; i < after_write_count; i++) send_message(cores, &after_write[i]);
     if (apply_to != 0) {
         core_checker_applied(&cores->checker, id, &core->log, apply_to);
         /* after a violation, stop before a CHECK in the core fails */
-        if (cores->checker.broken != NULL) return false;
+        if (cores->checker.violated != NULL) return false;
         step(cores, id, INPUT_APPLIED, apply_to, NULL);
     }
     return saves || after_write_count > 0 || apply_to != 0;
@@ -264,7 +264,8 @@ void cores_set_disk(struct cores *cores, uint32_t id, uint64_t term, uint32_t vo
     disk->term = term;
     disk->voted_for = voted_for;
     test_log_truncate(&disk->log, 1);
-    /* the test's entries are equal if they have the same index and term */
+    /* derive the content from the index and term, so that matching entries are equal on all
+     * peers */
     for (uint64_t i = 0; i < count; i++)
         test_log_append(&disk->log, terms[i], (terms[i] << 32) + i);
     cores_crash(cores, id);

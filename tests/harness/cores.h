@@ -1,9 +1,9 @@
 /* tests/harness/cores.h - a cluster of pure cores in one process, without sockets, files or real
  * time.
- * Owns   the host's part: turns, messages in flight, a disk in memory for each peer, virtual
- *        time, and one random number generator.
+ * Owns   everything that a host provides to a core: turns, messages in flight, a disk in memory for
+ *        each peer, virtual time, and one random number generator.
  * Leaves the order of events to the transcripts, and the verdict to core_checker.h.
- * Always (CE1) a message that must wait for the disk leaves after the save
+ * Always (CE1) a message that must wait for the disk is sent after the save
  *        (CE2) a peer that crashes keeps only its disk
  *        (CE3) the same calls with the same seed give the same run. */
 #ifndef TESTS_HARNESS_CORES_H
@@ -25,9 +25,10 @@ struct core {
     struct term_run *runs;
     struct test_log log; /* the entries whose terms are in raft.log */
     bool is_running;
-    /* the disk does not finish writes, so messages that depend on them are not sent */
+    /* true while writes do not finish, so that messages that depend on them are not sent */
     bool disk_held;
-    bool dies_after_save; /* the peer crashes after its next save, before it sends messages */
+    /* true if the peer crashes after its next save, before it sends messages */
+    bool dies_after_save;
 };
 struct cores {
     struct raft_config config; /* the configuration of all peers, except for `self` */
@@ -40,7 +41,8 @@ struct cores {
     struct sent_message **messages; /* messages in flight, in the order in which they were sent */
     size_t message_count, message_capacity;
     struct core_checker checker;
-    void (*on_trace_event)(void *context, const struct trace_event *event); /* may be NULL */
+    /* optional callback for trace events */
+    void (*on_trace_event)(void *context, const struct trace_event *event);
     void *context;
 };
 

@@ -18,7 +18,7 @@ enum { OPEN_FILES = 1024 };
 
 /* The environment variables that keep their values. A name that ends with '_' stands for all
  * variables with that prefix. */
-static const char *const kept[] = {
+static const char *const kept_variables[] = {
     "PATH",         "HOME",          "RINGSIDE",     "REWRITE", "ROUNDS", "CMOCKA_",
     "ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS", "LD_",     "PHOTOS",
 };
@@ -34,17 +34,17 @@ static const struct variable {
 
 static bool is_kept(const char *variable)
 {
-    for (size_t i = 0; i < COUNT(kept); i++) {
-        size_t length = strlen(kept[i]);
-        if (strncmp(variable, kept[i], length) != 0) continue;
-        if (variable[length] == '=' || kept[i][length - 1] == '_') return true;
+    for (size_t i = 0; i < COUNT(kept_variables); i++) {
+        size_t length = strlen(kept_variables[i]);
+        if (strncmp(variable, kept_variables[i], length) != 0) continue;
+        if (variable[length] == '=' || kept_variables[i][length - 1] == '_') return true;
     }
     return false;
 }
 
 static void set_variables(void)
 {
-    char *values[COUNT(kept) * 4];
+    char *values[COUNT(kept_variables) * 4];
     size_t count = 0;
     for (char **at = environ; at != NULL && *at != NULL; at++)
         if (is_kept(*at) && count < COUNT(values)) values[count++] = *at;

@@ -7,7 +7,7 @@
 #include "tests/harness/files.h"
 #include "tests/harness/frames.h"
 
-static FILE *nowhere;
+static FILE *null_file;
 static SCREEN *terminal;
 
 struct view *new_view(const struct model *model, bool ascii)
@@ -61,14 +61,14 @@ static void screen_is_as_recorded(void **state)
     snprintf(path, sizeof(path), "tests/screens/%s.txt", screen->name);
     if (getenv("REWRITE") != NULL) file_write_text(path, text);
     char *expected = file_read_text(path);
-    const char *now = text, *then = expected;
-    for (int line = 1; *now != '\0' || *then != '\0'; line++) {
-        int length = (int)strcspn(now, "\n"), recorded = (int)strcspn(then, "\n");
-        if (length != recorded || strncmp(now, then, (size_t)length) != 0)
+    const char *actual_line = text, *expected_line = expected;
+    for (int line = 1; *actual_line != '\0' || *expected_line != '\0'; line++) {
+        int length = (int)strcspn(actual_line, "\n"), recorded = (int)strcspn(expected_line, "\n");
+        if (length != recorded || strncmp(actual_line, expected_line, (size_t)length) != 0)
             fail_msg("line %d of %s has changed (REWRITE=1 updates the file)\nold: %.*s\nnew: %.*s",
-                     line, path, recorded, then, length, now);
-        now += length + (now[length] == '\n');
-        then += recorded + (then[recorded] == '\n');
+                     line, path, recorded, expected_line, length, actual_line);
+        actual_line += length + (actual_line[length] == '\n');
+        expected_line += recorded + (expected_line[recorded] == '\n');
     }
     free(expected);
     free(text);
@@ -93,8 +93,8 @@ int run_screens(const char *group, const struct screen *screens, size_t count)
 void frames_open(void)
 {
     setlocale(LC_CTYPE, "C.UTF-8");
-    nowhere = fopen("/dev/null", "r+");
-    terminal = nowhere == NULL ? NULL : newterm("xterm-256color", nowhere, nowhere);
+    null_file = fopen("/dev/null", "r+");
+    terminal = null_file == NULL ? NULL : newterm("xterm-256color", null_file, null_file);
     CHECK(terminal != NULL);
 }
 
@@ -102,5 +102,5 @@ void frames_close(void)
 {
     endwin();
     delscreen(terminal);
-    fclose(nowhere);
+    fclose(null_file);
 }

@@ -9,7 +9,8 @@
 #include <string.h>
 
 enum { LEADER_ROUNDS = 10, WAIT_ROUNDS = 30, SNAPSHOT_EVERY = 10 };
-static const uint64_t ONE_NS = 10 * NS_PER_S, AGREE_NS = 2 * NS_PER_S, TEST_NS = 120 * NS_PER_S;
+static const uint64_t ONE_TIMEOUT_NS = 10 * NS_PER_S, AGREE_TIMEOUT_NS = 2 * NS_PER_S,
+                      TEST_TIMEOUT_NS = 120 * NS_PER_S;
 
 void lab_fail(struct lab *lab, const char *format, ...)
 {
@@ -200,7 +201,7 @@ void lab_check_no_leader(struct lab *lab)
         lab_fail(lab, "server %u is the leader, but there should be none", claims[leader].server);
 }
 
-/* ---- what was applied (AB1) ---- */
+/* ---- applied entries (AB1) ---- */
 
 static bool is_same_entry(const struct lab_entry *a, const struct lab_entry *b)
 {
@@ -215,12 +216,12 @@ static void add_entry(struct lab_log *log, const struct lab_entry *entry)
         log->entries = reallocarray(log->entries, log->capacity, sizeof(*log->entries));
         CHECK(log->entries != NULL);
     }
-    struct lab_entry *kept = &log->entries[log->count++];
-    *kept = *entry;
-    kept->kind = strdup(entry->kind);
-    kept->command = strdup(entry->command);
-    CHECK(kept->kind != NULL);
-    CHECK(kept->command != NULL);
+    struct lab_entry *copy = &log->entries[log->count++];
+    *copy = *entry;
+    copy->kind = strdup(entry->kind);
+    copy->command = strdup(entry->command);
+    CHECK(copy->kind != NULL);
+    CHECK(copy->command != NULL);
 }
 
 void lab_log_clear(struct lab_log *log)
@@ -259,9 +260,9 @@ static const char *snapshot_error(const struct lab_log *agreed, uint64_t *applie
     }
     *applied = snapshot->index;
     char *data = snapshot_data(agreed, snapshot->index);
-    bool right = strcmp(data, snapshot->command) == 0;
+    bool matches = strcmp(data, snapshot->command) == 0;
     free(data);
-    if (right) return NULL;
+    if (matches) return NULL;
     snprintf(error, sizeof(error), "server %u has a wrong snapshot up to index %llu: '%.40s...'",
              server, U(snapshot->index), snapshot->command);
     return error;
@@ -354,7 +355,7 @@ void lab_check_no_agreement(struct lab *lab, uint64_t index)
 
 /* Send the command to the next connected server that is a leader. Return the command's index, or 0
  * if there is no leader. */
-static uint64_t start_somewhere(struct lab *lab, const char *command, uint32_t *next)
+static uint64_t start_on_any_leader(struct lab *lab, const char *command, uint32_t *next)
 {
     for (uint32_t i = 0; i < lab->servers; i++) {
         *next = (*next + 1) % lab->servers;
@@ -380,11 +381,11 @@ static bool wait_for_agreement(struct lab *lab, uint64_t index, const char *comm
 
 uint64_t lab_one(struct lab *lab, const char *command, uint32_t servers, bool retry)
 {
-    uint32_t next = 0, patience = lab->backend->patience;
-    uint64_t end_ns = lab_now(lab) + ONE_NS * patience;
-    uint64_t agree_ns = retry ? AGREE_NS : AGREE_NS * patience;
+    uint32_t next = 0, timeout_factor = lab->backend->timeout_factor;
+    uint64_t end_ns = lab_now(lab) + ONE_TIMEOUT_NS * timeout_factor;
+    uint64_t agree_ns = retry ? AGREE_TIMEOUT_NS : AGREE_TIMEOUT_NS * timeout_factor;
     while (lab_now(lab) < end_ns) {
-        uint64_t index = start_somewhere(lab, command, &next);
+        uint64_t index = start_on_any_leader(lab, command, &next);
         if (index == 0) {
             lab_sleep(lab, 50);
             continue;
@@ -451,16 +452,16 @@ static void check_end(struct lab *lab)
 {
     memset(lab->applied, 0, sizeof(lab->applied));
     lab_read_applied(lab);
-    const char *unsafe = lab->backend->unsafe(lab);
-    if (unsafe != NULL) lab_fail(lab, "%s", unsafe);
-    if (lab_now(lab) - lab->began_ns > TEST_NS * lab->backend->patience)
+    const char *violation = lab->backend->get_violation(lab);
+    if (violation != NULL) lab_fail(lab, "%s", violation);
+    if (lab_now(lab) - lab->started_ns > TEST_TIMEOUT_NS * lab->backend->timeout_factor)
         lab_fail(lab, "test took longer than 120 seconds");
 }
 
 const char *lab_run(struct lab *lab, const struct lab_test *test)
 {
     if (setjmp(lab->on_failure) != 0) return lab->failure;
-    lab->began_ns = lab_now(lab);
+    lab->started_ns = lab_now(lab);
     test->run(lab);
     check_end(lab);
     return NULL;

@@ -44,7 +44,7 @@ struct lab_log {
 struct lab_backend {
     /* The factor by which the lab's time limits are multiplied: 1 in virtual time, more for real
      * processes, which are slow on a busy machine. */
-    uint32_t patience;
+    uint32_t timeout_factor;
     uint64_t (*now)(struct lab *lab); /* current time in ns */
     void (*sleep)(struct lab *lab, uint64_t ns);
     /* Cut all links of the server in both directions, or restore those to connected servers. */
@@ -66,12 +66,12 @@ struct lab_backend {
     /* Call Snapshot: at the server, `data` replaces the log up to and including `index`. Return
      * false if the server is too busy. */
     bool (*snapshot)(struct lab *lab, uint32_t server, uint64_t index, const char *data);
-    /* size of the log, without the snapshot */
+    /* Return the size of the server's log, excluding its snapshot. */
     long long (*log_bytes)(struct lab *lab, uint32_t server);
     long long (*rpcs)(struct lab *lab);
     long long (*bytes)(struct lab *lab);
     /* Return the violation that the cluster's own checker has found, or NULL. */
-    const char *(*unsafe)(struct lab *lab);
+    const char *(*get_violation)(struct lab *lab);
 };
 
 struct lab {
@@ -87,11 +87,11 @@ struct lab {
     bool takes_snapshots;
     uint64_t compacted[PEER_MAX]; /* last index for which Snapshot was called */
     struct rng rng;
-    uint64_t began_ns;
+    uint64_t started_ns;
     char value[32];     /* the last result of lab_random */
     jmp_buf on_failure; /* lab_fail jumps to this point */
     char failure[600];
-    char remark[96]; /* empty if there is no remark */
+    char remark[96]; /* a remark for the test's result, or "" if there is none */
 };
 
 struct lab_test { /* one of the lab's tests */
@@ -137,15 +137,16 @@ void lab_start_at_once(struct lab *lab, uint32_t server, const char *const *comm
                        struct started *results);
 long long lab_term(struct lab *lab, uint32_t server);
 
-/* These functions check what the servers report. They return NULL if it is correct, or else an
- * error that is valid until the next call. */
+/* What a server reports about itself. The lab_*_error functions below check such reports. They
+ * return NULL if the reports are correct, and otherwise an error that is valid until the next
+ * call. */
 struct lab_claim {
     uint32_t server;
     long long term;
     bool is_leader;
 };
-/* Check that no term has two leaders. *leader is the index of the leader with the highest term, or
- * `count`. */
+/* Check that no term has two leaders. Set *leader to the index of the leader with the highest term,
+ * or to `count` if there is none. */
 const char *lab_leaders_error(const struct lab_claim *claims, size_t count, size_t *leader);
 const char *lab_terms_error(const struct lab_claim *claims, size_t count);
 /* Check the entry that `server` applied after its first *applied entries, and add it to
@@ -156,7 +157,7 @@ void lab_log_clear(struct lab_log *log);
 /* Call lab_entry_error for the logs in `lab`. Only backends use this function. */
 const char *lab_add_applied(struct lab *lab, uint32_t server, const struct lab_entry *entry);
 
-/* Check the running cluster, and fail the test if there is an error. */
+/* Each of these functions checks the running cluster, and fails the test if it finds an error. */
 uint32_t lab_check_one_leader(struct lab *lab);
 long long lab_check_terms(struct lab *lab);
 void lab_check_no_leader(struct lab *lab);

@@ -1,4 +1,4 @@
-/* tests/harness/lab_2b.c - MIT 6.824 lab 2B, the log. */
+/* tests/harness/lab_2b.c - MIT 6.824 lab 2B, log replication. */
 #include "tests/harness/lab_tests.h"
 
 #include <stdio.h>
@@ -123,14 +123,15 @@ static bool start_five(struct lab *lab, uint32_t leader, long long term, uint64_
 {
     static const char *const commands[] = { "100", "101", "102", "103", "104" };
     struct started started[COUNT(commands)];
-    bool all = true;
+    bool is_same_term = true;
     lab_start_at_once(lab, leader, commands, COUNT(commands), started);
     for (size_t i = 0; i < COUNT(commands); i++) {
-        all &= started[i].is_leader && started[i].term == term;
+        is_same_term &= started[i].is_leader && started[i].term == term;
         indexes[i] = (uint64_t)started[i].index;
     }
-    for (uint32_t server = 0; server < lab->servers; server++) all &= lab_term(lab, server) == term;
-    return all;
+    for (uint32_t server = 0; server < lab->servers; server++)
+        is_same_term &= lab_term(lab, server) == term;
+    return is_same_term;
 }
 
 static bool try_concurrent_starts(struct lab *lab)
@@ -153,8 +154,8 @@ static bool try_concurrent_starts(struct lab *lab)
 
 static void repeat(struct lab *lab, bool (*once)(struct lab *))
 {
-    for (int try = 0; try < TRIES; try++) {
-        if (try > 0) lab_sleep(lab, SETTLE_MS);
+    for (int attempt = 0; attempt < TRIES; attempt++) {
+        if (attempt > 0) lab_sleep(lab, SETTLE_MS);
         if (once(lab)) return;
     }
     lab_fail(lab, "term changed too often");
@@ -170,7 +171,7 @@ static void rejoin(struct lab *lab)
     lab_one(lab, "101", 3, true);
     uint32_t leader1 = lab_check_one_leader(lab);
     lab_disconnect(lab, leader1);
-    /* this command will not be committed, because the leader is disconnected */
+    /* these commands will not be committed, because the leader is disconnected */
     lab_start(lab, leader1, "102");
     lab_start(lab, leader1, "103");
     lab_start(lab, leader1, "104");
@@ -185,7 +186,7 @@ static void rejoin(struct lab *lab)
 }
 
 /* Append entries that will not be committed. */
-static void start_doomed(struct lab *lab, uint32_t leader)
+static void start_uncommittable(struct lab *lab, uint32_t leader)
 {
     char texts[COMMANDS][TEXT_BYTES];
     const char *commands[COMMANDS];
@@ -198,7 +199,7 @@ static void start_doomed(struct lab *lab, uint32_t leader)
     lab_sleep(lab, ELECTION_TIMEOUT_MS / 2);
 }
 
-static void agree_often(struct lab *lab, uint32_t servers)
+static void agree_on_many(struct lab *lab, uint32_t servers)
 {
     for (int i = 0; i < COMMANDS; i++) lab_one(lab, lab_random(lab), servers, true);
 }
@@ -208,30 +209,30 @@ static void backup(struct lab *lab)
     lab_one(lab, lab_random(lab), 5, true);
     uint32_t leader1 = lab_check_one_leader(lab);
     for (uint32_t i = 2; i <= 4; i++) lab_disconnect(lab, (leader1 + i) % 5);
-    start_doomed(lab, leader1); /* only one follower receives these entries */
+    start_uncommittable(lab, leader1); /* only one follower receives these entries */
 
     lab_disconnect(lab, leader1);
     lab_disconnect(lab, (leader1 + 1) % 5);
     for (uint32_t i = 2; i <= 4; i++) lab_connect(lab, (leader1 + i) % 5);
-    agree_often(lab, 3); /* the connected majority commits many entries */
+    agree_on_many(lab, 3); /* the connected majority commits many entries */
 
     uint32_t leader2 = lab_check_one_leader(lab), other = (leader1 + 2) % 5;
     if (leader2 == other) other = (leader2 + 1) % 5;
     lab_disconnect(lab, other);
-    start_doomed(lab, leader2); /* only two of five servers receive these entries */
+    start_uncommittable(lab, leader2); /* only two of five servers receive these entries */
 
     for (uint32_t server = 0; server < 5; server++) lab_disconnect(lab, server);
     lab_connect(lab, leader1); /* reconnect the leader, its follower and the third server */
     lab_connect(lab, (leader1 + 1) % 5);
     lab_connect(lab, other);
-    agree_often(lab, 3);
+    agree_on_many(lab, 3);
 
     for (uint32_t server = 0; server < 5; server++) lab_connect(lab, server);
     lab_one(lab, lab_random(lab), 5, true);
 }
 
-/* Call Start once, and then 11 times in the same term. Return false if the term changed. Set *after
- * to the number of RPCs so far. */
+/* Call Start once to learn the term, and then 11 more times. Return false if the term has changed.
+ * Set *after to the number of RPCs so far. */
 static bool try_count(struct lab *lab, long long *after)
 {
     enum { BURST = 11, WAITED = 10 };
@@ -273,9 +274,9 @@ static void count(struct lab *lab)
     long long election = lab_rpcs(lab), after = 0;
     if (election > 30 || election < 1)
         lab_fail(lab, "too many or too few RPCs (%lld) to elect the first leader", election);
-    int try = 0;
+    int attempt = 0;
     while (!try_count(lab, &after)) {
-        if (++try == TRIES) lab_fail(lab, "term changed too often");
+        if (++attempt == TRIES) lab_fail(lab, "term changed too often");
         lab_sleep(lab, SETTLE_MS);
     }
     lab_sleep(lab, ELECTION_TIMEOUT_MS);

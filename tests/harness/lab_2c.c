@@ -8,7 +8,7 @@
 
 #define TEXT_BYTES 32
 #define FIGURE_8_ROUNDS 1000
-#define LONG_FROM 200
+#define LONG_DELAYS_FROM_ROUND 200
 
 /* ---- persistence ---- */
 
@@ -102,7 +102,7 @@ static uint32_t start_everywhere(struct lab *lab)
     return leader;
 }
 
-static void sleep_a_little(struct lab *lab)
+static void sleep_randomly(struct lab *lab)
 {
     if (rng_chance(&lab->rng, PPM / 10)) lab_sleep(lab, (uint32_t)rng_range(&lab->rng, 0, 499));
     else lab_sleep(lab, (uint32_t)rng_range(&lab->rng, 0, 12));
@@ -114,7 +114,7 @@ static void figure8(struct lab *lab)
     lab_one(lab, lab_random(lab), 1, true);
     for (int round = 0; round < FIGURE_8_ROUNDS; round++) {
         uint32_t leader = start_everywhere(lab);
-        sleep_a_little(lab);
+        sleep_randomly(lab);
         if (leader < lab->servers) {
             lab_crash(lab, leader);
             up--;
@@ -135,9 +135,9 @@ static void figure8_unreliable(struct lab *lab)
     lab_set_unreliable(lab, UNRELIABLE_ON);
     lab_one(lab, lab_random(lab), 1, true);
     for (int round = 0; round < FIGURE_8_ROUNDS; round++) {
-        if (round == LONG_FROM) lab_set_unreliable(lab, UNRELIABLE_LONG);
+        if (round == LONG_DELAYS_FROM_ROUND) lab_set_unreliable(lab, UNRELIABLE_LONG);
         uint32_t leader = start_everywhere(lab);
-        sleep_a_little(lab);
+        sleep_randomly(lab);
         if (leader < lab->servers && rng_chance(&lab->rng, PPM / 2)) {
             lab_disconnect(lab, leader);
             up--;
@@ -154,7 +154,7 @@ static void figure8_unreliable(struct lab *lab)
 
 /* ---- an unreliable network ---- */
 
-#define AT_ONCE 4
+#define CONCURRENT_CLIENTS 4
 struct agreement {
     char text[TEXT_BYTES];
     uint64_t index; /* 0 if no server has accepted the command yet */
@@ -163,22 +163,23 @@ struct agreement {
 
 /* Send the remaining commands to all servers. Servers that are not the leader reply with index
  * 0. */
-static void start_open(struct lab *lab, struct agreement *open)
+static void start_pending(struct lab *lab, struct agreement *pending)
 {
     for (uint32_t server = 0; server < lab->servers; server++)
-        for (size_t i = 0; i < AT_ONCE; i++)
-            if (!open[i].done && open[i].index == 0)
-                open[i].index = (uint64_t)lab_start(lab, server, open[i].text).index;
+        for (size_t i = 0; i < CONCURRENT_CLIENTS; i++)
+            if (!pending[i].done && pending[i].index == 0)
+                pending[i].index = (uint64_t)lab_start(lab, server, pending[i].text).index;
 }
 
-static size_t count_open(struct lab *lab, struct agreement *open)
+static size_t count_pending(struct lab *lab, struct agreement *pending)
 {
     size_t left = 0;
     lab_read_applied(lab);
-    for (size_t i = 0; i < AT_ONCE; i++) {
-        if (!open[i].done && open[i].index != 0 && lab_applied_count(lab, open[i].index) > 0)
-            open[i].done = strcmp(lab_command(lab, open[i].index), open[i].text) == 0;
-        left += !open[i].done;
+    for (size_t i = 0; i < CONCURRENT_CLIENTS; i++) {
+        if (!pending[i].done && pending[i].index != 0 &&
+            lab_applied_count(lab, pending[i].index) > 0)
+            pending[i].done = strcmp(lab_command(lab, pending[i].index), pending[i].text) == 0;
+        left += !pending[i].done;
     }
     return left;
 }
@@ -187,23 +188,25 @@ static size_t count_open(struct lab *lab, struct agreement *open)
  * another command. */
 static void agree_at_once(struct lab *lab, int round)
 {
-    struct agreement open[AT_ONCE] = { 0 };
+    struct agreement pending[CONCURRENT_CLIENTS] = { 0 };
     char text[TEXT_BYTES];
-    size_t left = AT_ONCE;
-    for (int i = 0; i < AT_ONCE; i++) snprintf(open[i].text, TEXT_BYTES, "%d", 100 * round + i);
-    uint64_t end_ns = lab_now(lab) + 10 * NS_PER_S * lab->backend->patience;
+    size_t left = CONCURRENT_CLIENTS;
+    for (int i = 0; i < CONCURRENT_CLIENTS; i++)
+        snprintf(pending[i].text, TEXT_BYTES, "%d", 100 * round + i);
+    uint64_t end_ns = lab_now(lab) + 10 * NS_PER_S * lab->backend->timeout_factor;
     while (left > 0) {
-        uint64_t again_ns = lab_now(lab) + 2 * NS_PER_S;
+        uint64_t retry_ns = lab_now(lab) + 2 * NS_PER_S;
         bool started = false;
-        for (size_t i = 0; i < AT_ONCE; i++) open[i].index = 0;
-        start_open(lab, open);
-        for (size_t i = 0; i < AT_ONCE; i++) started |= open[i].index != 0;
-        while (left > 0 && lab_now(lab) < again_ns) {
-            left = count_open(lab, open);
+        for (size_t i = 0; i < CONCURRENT_CLIENTS; i++) pending[i].index = 0;
+        start_pending(lab, pending);
+        for (size_t i = 0; i < CONCURRENT_CLIENTS; i++) started |= pending[i].index != 0;
+        while (left > 0 && lab_now(lab) < retry_ns) {
+            left = count_pending(lab, pending);
             if (left > 0) lab_sleep(lab, 20);
-            if (!started) break; /* no server leads */
+            if (!started) break; /* no server is the leader */
         }
-        if (left > 0 && lab_now(lab) >= end_ns) lab_fail(lab, "no agreement on '%s'", open[0].text);
+        if (left > 0 && lab_now(lab) >= end_ns)
+            lab_fail(lab, "no agreement on '%s'", pending[0].text);
     }
     snprintf(text, sizeof(text), "%d", round);
     lab_one(lab, text, 1, true);
@@ -271,7 +274,7 @@ static void client_turn(struct lab *lab, struct client *client)
     }
 }
 
-static void clients_work(struct lab *lab, struct client *clients, uint32_t ms)
+static void run_clients(struct lab *lab, struct client *clients, uint32_t ms)
 {
     for (uint64_t end_ns = lab_now(lab) + ms * NS_PER_MS; lab_now(lab) < end_ns;) {
         uint64_t next_ns = end_ns;
@@ -303,9 +306,9 @@ static void churn(struct lab *lab)
     for (uint32_t i = 0; i < CLIENTS; i++) clients[i].pause_ms = 79 + 17 * i;
     for (int round = 0; round < 20; round++) {
         churn_once(lab);
-        clients_work(lab, clients, 7 * ELECTION_TIMEOUT_MS / 10);
+        run_clients(lab, clients, 7 * ELECTION_TIMEOUT_MS / 10);
     }
-    clients_work(lab, clients, ELECTION_TIMEOUT_MS);
+    run_clients(lab, clients, ELECTION_TIMEOUT_MS);
     lab_set_unreliable(lab, UNRELIABLE_OFF);
     for (uint32_t server = 0; server < lab->servers; server++) {
         if (lab->dead[server]) lab_restart(lab, server);
@@ -316,10 +319,10 @@ static void churn(struct lab *lab)
     lab_forget_applied(lab);
     lab_wait(lab, last, lab->servers, ANY_TERM);
     for (size_t i = 0; i < applied_count; i++) {
-        bool there =
+        bool is_in_log =
             applied_values[i].index <= last &&
             strcmp(lab_command(lab, applied_values[i].index), applied_values[i].value) == 0;
-        if (!there)
+        if (!is_in_log)
             lab_fail(lab, "the value %s was applied, but is not in the final log",
                      applied_values[i].value);
     }

@@ -11,7 +11,7 @@
 
 enum { TESTS_MAX = 32, LOG_PRINTED = 16384, CLIENTS_MAX = 8 };
 
-struct live { /* one test */
+struct live { /* the state of one test on a live cluster */
     struct lab lab;
     struct ringside ringside;
     const struct lab_test *test;
@@ -130,14 +130,14 @@ static bool get_state(struct lab *lab, uint32_t server, long long *term)
     return leader;
 }
 
-/* ---- what was applied ---- */
+/* ---- applied entries ---- */
 
 /* Ask every server for new entries. Return true if there were any. */
 static bool read_applied_once(struct lab *lab)
 {
     char lines[64 * PEER_MAX];
     size_t used = 0, index;
-    bool news = false;
+    bool has_new_entries = false;
     for (uint32_t server = 0; server < lab->servers; server++) {
         if (lab->dead[server]) continue;
         used += (size_t)snprintf(lines + used, sizeof(lines) - used, "applied %u %llu\n",
@@ -152,13 +152,13 @@ static bool read_applied_once(struct lab *lab)
             struct lab_entry entry = { (uint64_t)json_number(item, "index"),
                                        (uint64_t)json_number(item, "term"), json_text(item, "kind"),
                                        json_text(item, "command") };
-            const char *wrong = lab_add_applied(lab, server, &entry);
-            if (wrong != NULL) lab_fail(lab, "%s", wrong);
-            news = true;
+            const char *error = lab_add_applied(lab, server, &entry);
+            if (error != NULL) lab_fail(lab, "%s", error);
+            has_new_entries = true;
         }
         json_decref(answer);
     }
-    return news;
+    return has_new_entries;
 }
 
 static void read_applied(struct lab *lab)
@@ -195,7 +195,7 @@ static long long bytes(struct lab *lab)
     return ringside_link_number(ringside(lab), 0, 0, "sent_bytes");
 }
 
-static const char *unsafe(struct lab *lab)
+static const char *get_violation(struct lab *lab)
 {
     json_t *status = control_ask_ok(control(lab), "status");
     bool safe = json_flag(status, "safe");
@@ -203,7 +203,7 @@ static const char *unsafe(struct lab *lab)
     return safe ? NULL : "safety was violated";
 }
 
-static const struct lab_backend backend = { .patience = 6,
+static const struct lab_backend backend = { .timeout_factor = 6,
                                             .now = now,
                                             .sleep = sleep_real,
                                             .disconnect = isolate,
@@ -218,7 +218,7 @@ static const struct lab_backend backend = { .patience = 6,
                                             .log_bytes = log_bytes,
                                             .rpcs = rpcs,
                                             .bytes = bytes,
-                                            .unsafe = unsafe };
+                                            .get_violation = get_violation };
 
 /* ---- one test ---- */
 
@@ -247,7 +247,7 @@ static void run_live(void **state)
     if (failure != NULL) fail_msg("%s", failure);
     if (lab->remark[0] != '\0') print_message("  %s\n", lab->remark);
     print_message("  ... Passed --  %4.1f  %u %5lld %8lld %4llu\n",
-                  (double)(real_now_ns() - lab->began_ns) / NS_PER_S, lab->servers, rpcs(lab),
+                  (double)(real_now_ns() - lab->started_ns) / NS_PER_S, lab->servers, rpcs(lab),
                   bytes(lab), (unsigned long long)lab->agreed.count);
     assert_int_equal(ringside_down(&live->ringside), 0);
 }
@@ -292,7 +292,7 @@ int lab_main(const char *group, const struct lab_test *tests, size_t count, int 
 {
     struct CMUnitTest rows[TESTS_MAX];
     struct rusage usage;
-    uint64_t began_ns = real_now_ns();
+    uint64_t started_ns = real_now_ns();
     CHECK(count <= TESTS_MAX);
     for (size_t i = 0; i < count; i++)
         rows[i] = (struct CMUnitTest){ .name = tests[i].name,
@@ -300,12 +300,12 @@ int lab_main(const char *group, const struct lab_test *tests, size_t count, int 
                                        .setup_func = open_live,
                                        .teardown_func = close_live,
                                        .initial_state = (void *)(uintptr_t)&tests[i] };
-    if (argc > 1) cmocka_set_test_filter(argv[1]); /* e.g. TestBackup2B, or *2B */
+    if (argc > 1) cmocka_set_test_filter(argv[1]); /* for example TestBackup2B or *2B */
     int failed = _cmocka_run_group_tests(group, rows, count, NULL, NULL);
     /* the CPU time of all supervisors and peers, which have already exited */
     getrusage(RUSAGE_CHILDREN, &usage);
     print_message("%s: real %.1f s, user %.2f s, sys %.2f s (all processes of all clusters)\n",
-                  group, (double)(real_now_ns() - began_ns) / NS_PER_S, seconds(usage.ru_utime),
+                  group, (double)(real_now_ns() - started_ns) / NS_PER_S, seconds(usage.ru_utime),
                   seconds(usage.ru_stime));
     return failed;
 }

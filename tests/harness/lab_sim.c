@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Limits for values that depend on the seed, because the lab does not define them: how long turns
- * and commits take, and how fast the clocks run. */
+/* Ranges for the parameters that the lab does not define, which are drawn from the seed: how long
+ * turns and disk writes take, and how fast the clocks run. */
 enum { LAG_MIN_US = 50, LAG_MAX_US = 500, DISK_MAX_US = 2000, SKEW_PPM = PPM / 100 };
-static const uint64_t ANSWER_NS = 2 * NS_PER_S;
+static const uint64_t REPLY_TIMEOUT_NS = 2 * NS_PER_S;
 
 static struct lab_sim *sim_of(struct lab *lab)
 {
@@ -25,7 +25,7 @@ static struct lab_sim *sim_of(struct lab *lab)
 static void check_safety(struct lab_sim *sim)
 {
     const struct oracle *oracle = &sim->world.oracle;
-    if (sim->wrong[0] != '\0') lab_fail(&sim->lab, "%s", sim->wrong);
+    if (sim->error[0] != '\0') lab_fail(&sim->lab, "%s", sim->error);
     if (oracle->violated != NULL) lab_fail(&sim->lab, "%s: %s", oracle->violated, oracle->text);
 }
 
@@ -91,21 +91,21 @@ static void receive_reply(void *context, const struct packet *packet)
     if (frame->kind == MESSAGE_TAKE_SNAPSHOT_REPLY) {
         sim->busy = frame->client.status == REPLY_BUSY;
         if (!sim->busy && frame->client.status != REPLY_OK)
-            snprintf(sim->wrong, sizeof(sim->wrong), "a server refuses a snapshot");
+            snprintf(sim->error, sizeof(sim->error), "a server rejected a snapshot request");
         return;
     }
     oracle_check_applied(&sim->world.oracle, frame->from, frame->client.index, packet->entries,
                          frame->count);
-    for (uint32_t i = 0; i < frame->count && sim->wrong[0] == '\0'; i++) {
+    for (uint32_t i = 0; i < frame->count && sim->error[0] == '\0'; i++) {
         const struct entry *source = &packet->entries[i];
         char *text = strndup((const char *)source->data, source->bytes);
         CHECK(text != NULL);
         struct lab_entry entry = { frame->client.index + i, source->term,
                                    entry_kind_name(source->kind), text };
-        const char *wrong = lab_add_applied(&sim->lab, frame->from - 1u, &entry);
-        if (wrong != NULL) snprintf(sim->wrong, sizeof(sim->wrong), "%s", wrong);
+        const char *error = lab_add_applied(&sim->lab, frame->from - 1u, &entry);
+        if (error != NULL) snprintf(sim->error, sizeof(sim->error), "%s", error);
         free(text);
-        sim->news = true;
+        sim->has_new_entries = true;
     }
 }
 
@@ -114,7 +114,7 @@ static void begin_requests(struct lab_sim *sim, struct started *results)
     sim->first_request += sim->request_count;
     sim->request_count = sim->answered = 0;
     sim->results = results;
-    sim->news = false;
+    sim->has_new_entries = false;
 }
 
 /* Send a request from client `client`, without waiting for the reply. */
@@ -131,7 +131,7 @@ static void send_request(struct lab_sim *sim, uint32_t client, uint32_t server, 
 static void await_answers(struct lab_sim *sim)
 {
     struct world *world = &sim->world;
-    uint64_t end_ns = world->now_ns + ANSWER_NS;
+    uint64_t end_ns = world->now_ns + REPLY_TIMEOUT_NS;
     while (sim->answered < sim->request_count) {
         uint64_t next_ns = world_next_ns(world);
         if (next_ns > end_ns) lab_fail(&sim->lab, "a server did not reply in time");
@@ -189,7 +189,7 @@ static void read_applied(struct lab *lab)
             send_request(sim, 0, server, (uint32_t)sim->request_count, &packet);
         }
         await_answers(sim);
-    } while (sim->news);
+    } while (sim->has_new_entries);
 }
 
 static bool snapshot(struct lab *lab, uint32_t server, uint64_t index, const char *data)
@@ -229,13 +229,13 @@ static long long bytes(struct lab *lab)
     return (long long)sum;
 }
 
-static const char *unsafe(struct lab *lab)
+static const char *get_violation(struct lab *lab)
 {
     check_safety(sim_of(lab));
     return NULL;
 }
 
-static const struct lab_backend backend = { .patience = 1,
+static const struct lab_backend backend = { .timeout_factor = 1,
                                             .now = now,
                                             .sleep = sleep_virtual,
                                             .disconnect = set_links_of,
@@ -250,7 +250,7 @@ static const struct lab_backend backend = { .patience = 1,
                                             .log_bytes = log_bytes,
                                             .rpcs = rpcs,
                                             .bytes = bytes,
-                                            .unsafe = unsafe };
+                                            .get_violation = get_violation };
 
 /* ---- one test ---- */
 
@@ -258,7 +258,8 @@ static struct lab *running; /* the test to abort if a CHECK fails */
 
 static void on_failed_check(const char *file, int line, const char *condition)
 {
-    check_set_handler(NULL); /* if another CHECK fails, abort, because the test itself is wrong */
+    /* a second failed CHECK means that the test itself is wrong, so let it abort */
+    check_set_handler(NULL);
     lab_fail(running, "%s:%d: CHECK failed: %s", file, line, condition);
 }
 

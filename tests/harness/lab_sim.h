@@ -15,15 +15,15 @@
 struct lab_sim {
     struct lab lab;
     struct world world;
-    const char *failure; /* NULL if the test passed */
+    const char *failure; /* the reason for the failure, or NULL if the test passed */
     /* the open requests, numbered from first_request */
     uint64_t first_request;
     size_t request_count, answered;
     /* the results of Start, or NULL if the requests are not calls to Start */
     struct started *results;
-    bool news;
+    bool has_new_entries;
     bool busy;       /* true if a server has rejected a snapshot */
-    char wrong[600]; /* empty until an error occurs */
+    char error[600]; /* an error found in a reply, or "" if there is none */
 };
 
 /* Run `test` with this seed. All peers have `bug`, unless it is NULL. The world can be inspected

@@ -6,7 +6,7 @@
 #include "tests/harness/lab.h"
 
 extern const struct lab_test lab_2a[3];  /* leader election */
-extern const struct lab_test lab_2b[10]; /* the log */
+extern const struct lab_test lab_2b[10]; /* log replication */
 extern const struct lab_test lab_2c[8];  /* persistence */
 extern const struct lab_test lab_2d[7];  /* log compaction */
 

@@ -37,7 +37,7 @@ static void fill_content(const struct model_entry *model, uint8_t *data)
     }
 }
 
-static uint32_t draw_bytes(struct rng *rng)
+static uint32_t random_size(struct rng *rng)
 {
     if (rng_chance(rng, 20000)) return (uint32_t)rng_range(rng, 0, BYTES_MAX);
     if (rng_chance(rng, 100000)) return (uint32_t)rng_range(rng, 0, 6000);
@@ -58,8 +58,9 @@ const struct disk_save *random_saves_next(struct random_saves *saves)
         save->voted_for = (uint32_t)rng_range(&rng, 0, 3);
     }
     if (saves->count > 0 && rng_chance(&rng, 150000)) {
-        uint64_t most = rng_chance(&rng, 20000) ? saves->count : TRUNCATION_MAX;
-        save->truncate_from = saves->count - rng_range(&rng, 0, MIN_OF(saves->count, most) - 1);
+        uint64_t max_deleted = rng_chance(&rng, 20000) ? saves->count : TRUNCATION_MAX;
+        save->truncate_from =
+            saves->count - rng_range(&rng, 0, MIN_OF(saves->count, max_deleted) - 1);
         save->truncate_from = MAX_OF(save->truncate_from, saves->released + 1);
     }
     uint64_t keep = save->truncate_from == 0 ? saves->count : save->truncate_from - 1;
@@ -70,7 +71,7 @@ const struct disk_save *random_saves_next(struct random_saves *saves)
         *model = (struct model_entry){ .term = save->term,
                                        .content = rng_next(&rng),
                                        .kind = (uint32_t)rng_range(&rng, 0, ENTRY_KIND_COUNT - 1),
-                                       .bytes = draw_bytes(&rng) };
+                                       .bytes = random_size(&rng) };
         uint8_t *data = saves->data + (size_t)i * (BYTES_MAX + 8);
         fill_content(model, data);
         saves->entries[i] = (struct entry){ model->term, model->kind, model->bytes, data };
@@ -111,21 +112,22 @@ struct comparison {
 
 static bool compare(void *context, uint64_t index, const struct entry *entry)
 {
-    struct comparison *c = context;
-    CHECK(index == c->next);
-    const struct model_entry *model = &c->saves->log[index - 1];
-    c->next++;
-    if (entry->term != model->term) c->difference = "an entry's term";
-    else if (entry->kind != model->kind) c->difference = "an entry's kind";
-    else if (entry->bytes != model->bytes) c->difference = "an entry's length";
+    struct comparison *comparison = context;
+    CHECK(index == comparison->next);
+    const struct model_entry *model = &comparison->saves->log[index - 1];
+    comparison->next++;
+    if (entry->term != model->term) comparison->difference = "an entry's term";
+    else if (entry->kind != model->kind) comparison->difference = "an entry's kind";
+    else if (entry->bytes != model->bytes) comparison->difference = "an entry's length";
     else {
-        fill_content(model, c->data);
-        if (memcmp(entry->data, c->data, entry->bytes) != 0) c->difference = "an entry's data";
+        fill_content(model, comparison->data);
+        if (memcmp(entry->data, comparison->data, entry->bytes) != 0)
+            comparison->difference = "an entry's data";
     }
-    return c->difference == NULL;
+    return comparison->difference == NULL;
 }
 
-static bool stop(void *context, uint64_t index, const struct entry *entry)
+static bool stop_reading(void *context, uint64_t index, const struct entry *entry)
 {
     UNUSED(context), UNUSED(index), UNUSED(entry);
     return false;
@@ -133,18 +135,19 @@ static bool stop(void *context, uint64_t index, const struct entry *entry)
 
 const char *random_saves_compare(const struct random_saves *saves, const struct disk *disk)
 {
-    struct comparison *c = calloc(1, sizeof(*c));
-    CHECK(c != NULL);
-    c->saves = saves;
-    c->next = saves->released + 1;
+    struct comparison *comparison = calloc(1, sizeof(*comparison));
+    CHECK(comparison != NULL);
+    comparison->saves = saves;
+    comparison->next = saves->released + 1;
     if (saves->count > saves->released &&
-        disk->read(disk->state, saves->released + 1, saves->count, compare, c) != ERR_OK)
-        c->difference = err_context();
-    else if (c->difference == NULL &&
-             disk->read(disk->state, saves->count + 1, saves->count + 1, stop, NULL) != ERR_CORRUPT)
-        c->difference = "the disk has an entry beyond the end of the log";
-    const char *difference = c->difference;
-    free(c);
+        disk->read(disk->state, saves->released + 1, saves->count, compare, comparison) != ERR_OK)
+        comparison->difference = err_context();
+    else if (comparison->difference == NULL &&
+             disk->read(disk->state, saves->count + 1, saves->count + 1, stop_reading, NULL) !=
+                 ERR_CORRUPT)
+        comparison->difference = "the disk has an entry beyond the end of the log";
+    const char *difference = comparison->difference;
+    free(comparison);
     return difference;
 }
 

@@ -14,7 +14,7 @@ struct random_saves {
     uint64_t seed, step;
     uint64_t term;
     uint32_t voted_for;
-    struct model_entry *log; /* index i is log[i - 1] */
+    struct model_entry *log; /* the entry with index i is log[i - 1] */
     uint64_t count, capacity;
     uint64_t released;     /* the test can set this index; entries up to it are not compared */
     struct disk_save next; /* the result of random_saves_next; owns its data and entries */

@@ -22,12 +22,13 @@ void simulate_plan(const struct runner_config *config, const char *text, struct 
 
 void execute_line(struct supervisor *supervisor, const char *text)
 {
-    char line[4096], done[256];
+    char line[4096], outcome_text[256];
     struct command command;
     struct parse_error error;
     snprintf(line, sizeof(line), "%s", text);
     if (command_parse_line(line, supervisor->cluster->config.peers, &command, &error) != ERR_OK)
         fail_msg("%s: %s", text, error.text);
-    if (live_execute_and_describe(supervisor, &command, done, sizeof(done)) != ERR_OK)
+    if (live_execute_and_describe(supervisor, &command, outcome_text, sizeof(outcome_text)) !=
+        ERR_OK)
         fail_msg("%s: %s", text, err_context());
 }

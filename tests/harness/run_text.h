@@ -1,4 +1,4 @@
-/* tests/harness/run_text.h - runs plans and commands that a test contains as strings. If one of
+/* tests/harness/run_text.h - runs plans and commands that tests provide as strings. If one of
  * them is invalid, the test fails. */
 #ifndef TESTS_HARNESS_RUN_TEXT_H
 #define TESTS_HARNESS_RUN_TEXT_H

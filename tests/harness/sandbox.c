@@ -22,10 +22,10 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { PATHS = 4, DYING_LOOKS = 200 };
-/* a long limit, because processes exit slowly on a busy machine */
-static const uint64_t LEAVING_NS = 10 * NS_PER_S;
-static const uint64_t LOOK_NS = 5 * NS_PER_MS;
+enum { PATHS = 4, KILL_POLLS = 200 };
+/* how long to wait for processes to exit; they can be slow on a busy machine */
+static const uint64_t EXIT_TIMEOUT_NS = 10 * NS_PER_S;
+static const uint64_t POLL_INTERVAL_NS = 5 * NS_PER_MS;
 
 static char root[64];
 
@@ -46,7 +46,7 @@ const char *sandbox_path(const char *name)
     return path;
 }
 
-static const int ending_signals[] = { SIGINT, SIGTERM, SIGHUP };
+static const int termination_signals[] = { SIGINT, SIGTERM, SIGHUP };
 
 void sandbox_open(void)
 {
@@ -55,14 +55,14 @@ void sandbox_open(void)
         sandbox_close_within(0);
     /* Use a directory in memory if possible, because a busy disk may delay writes for seconds, even
      * without fsync. */
-    const char *place = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp";
-    snprintf(root, sizeof(root), "%s/ringside-test-XXXXXX", place);
+    const char *parent_directory = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp";
+    snprintf(root, sizeof(root), "%s/ringside-test-XXXXXX", parent_directory);
     CHECK(mkdtemp(root) != NULL);
     CHECK(mkdir(sandbox_path("run"), 0700) == 0);
     CHECK(mkdir(sandbox_path("tmp"), 0700) == 0);
     /* Restore the default signal handling. If the tests run as a shell's background job, they
      * ignore some signals, and so would the programs that they start. */
-    for (size_t i = 0; i < COUNT(ending_signals); i++) signal(ending_signals[i], SIG_DFL);
+    for (size_t i = 0; i < COUNT(termination_signals); i++) signal(termination_signals[i], SIG_DFL);
     setenv("XDG_RUNTIME_DIR", sandbox_path("run"), 1);
     setenv("TMPDIR", sandbox_path("tmp"), 1);
     CHECK(prctl(PR_SET_CHILD_SUBREAPER, 1) == 0); /* adopt orphans so they can be found (SD1) */
@@ -70,7 +70,7 @@ void sandbox_open(void)
 
 /* Return true if ThreadSanitizer has created this file. It deletes the file a moment later, unless
  * the program is killed first. */
-static bool is_sanitizers(const char *name)
+static bool is_sanitizer_file(const char *name)
 {
     return strncmp(name, "tsan.rodata.", strlen("tsan.rodata.")) == 0;
 }
@@ -81,9 +81,9 @@ bool sandbox_is_empty(const char *folder)
     if (directory == NULL) return false;
     int entries = 0;
     for (struct dirent *entry; (entry = readdir(directory)) != NULL;)
-        if (!is_sanitizers(entry->d_name)) entries++;
+        if (!is_sanitizer_file(entry->d_name)) entries++;
     closedir(directory);
-    return entries == 2; /* . and .. */
+    return entries == 2; /* only "." and ".." */
 }
 
 static int files_left;
@@ -92,7 +92,7 @@ static int print_file(const char *path, const struct stat *status, int type, str
 {
     UNUSED(status);
     UNUSED(type);
-    if (at->level == 0 || is_sanitizers(path + at->base)) return 0;
+    if (at->level == 0 || is_sanitizer_file(path + at->base)) return 0;
     print_error("left behind: %s\n", path);
     files_left++;
     return 0;
@@ -131,14 +131,14 @@ static bool process_read(pid_t pid, pid_t *parent, char *name, size_t size)
     char *open_at = strchr(text, '('), *close_at = strrchr(text, ')');
     if (open_at == NULL || close_at == NULL) return false;
     snprintf(name, size, "%.*s", (int)(close_at - open_at - 1), open_at + 1);
-    int above;
-    if (sscanf(close_at + 1, " %*c %d", &above) != 1) return false;
-    *parent = above;
+    int parent_pid;
+    if (sscanf(close_at + 1, " %*c %d", &parent_pid) != 1) return false;
+    *parent = parent_pid;
     return true;
 }
 
-/* Return the number of child processes. If `end` is true, print and kill them. */
-static int visit_children(bool end)
+/* Return the number of child processes. If `should_kill` is true, print and kill them. */
+static int visit_children(bool should_kill)
 {
     int count = 0;
     DIR *directory = opendir("/proc");
@@ -149,7 +149,7 @@ static int visit_children(bool end)
         if (pid <= 0 || !process_read(pid, &parent, name, sizeof(name)) || parent != getpid())
             continue;
         count++;
-        if (!end) continue;
+        if (!should_kill) continue;
         print_error("left behind: process %d (%s)\n", (int)pid, name);
         kill(pid, SIGKILL);
     }
@@ -163,10 +163,11 @@ pid_t find_child_process(pid_t parent, const char *name)
     DIR *directory = opendir("/proc");
     CHECK(directory != NULL);
     for (struct dirent *entry; found == 0 && (entry = readdir(directory)) != NULL;) {
-        char its_name[64];
-        pid_t its_parent, pid = atoi(entry->d_name);
-        if (pid <= 0 || !process_read(pid, &its_parent, its_name, sizeof(its_name))) continue;
-        if (its_parent == parent && strcmp(its_name, name) == 0) found = pid;
+        char process_name[64];
+        pid_t process_parent, pid = atoi(entry->d_name);
+        if (pid <= 0 || !process_read(pid, &process_parent, process_name, sizeof(process_name)))
+            continue;
+        if (process_parent == parent && strcmp(process_name, name) == 0) found = pid;
     }
     closedir(directory);
     return found;
@@ -180,7 +181,7 @@ int sandbox_children(void)
 
 int sandbox_close(void)
 {
-    return sandbox_close_within(LEAVING_NS);
+    return sandbox_close_within(EXIT_TIMEOUT_NS);
 }
 
 int sandbox_setup(void **state)
@@ -196,17 +197,17 @@ int sandbox_teardown(void **state)
     return sandbox_close();
 }
 
-int sandbox_close_within(uint64_t patience_ns)
+int sandbox_close_within(uint64_t timeout_ns)
 {
     int left = 0;
-    uint64_t end_ns = real_now_ns() + patience_ns;
+    uint64_t end_ns = real_now_ns() + timeout_ns;
     if (root[0] == '\0') return 0;
-    while (reap_children() && real_now_ns() < end_ns) sleep_ns(LOOK_NS);
+    while (reap_children() && real_now_ns() < end_ns) sleep_ns(POLL_INTERVAL_NS);
     /* kill all children repeatedly, because this process adopts the children of each process that
      * it kills */
     while (reap_children()) {
         left += visit_children(true);
-        for (int i = 0; i < DYING_LOOKS && reap_children(); i++) sleep_ns(LOOK_NS);
+        for (int i = 0; i < KILL_POLLS && reap_children(); i++) sleep_ns(POLL_INTERVAL_NS);
     }
     files_left = 0;
     nftw(sandbox_path("run"), print_file, 16, FTW_PHYS);
@@ -272,8 +273,8 @@ void program_start(struct program *program, const char *const *words)
     if (program->pid > 0) return;
     prctl(PR_SET_PDEATHSIG, SIGKILL); /* die with the test process (SD3) */
     if (getppid() != parent) _exit(0);
-    int nothing = open("/dev/null", O_RDONLY);
-    if (nothing < 0 || dup2(nothing, 0) < 0 || dup2(program->out, 1) < 0 ||
+    int null_fd = open("/dev/null", O_RDONLY);
+    if (null_fd < 0 || dup2(null_fd, 0) < 0 || dup2(program->out, 1) < 0 ||
         dup2(program->err, 2) < 0)
         _exit(126);
     execv(argv[0], (char *const *)(uintptr_t)argv);
@@ -340,7 +341,7 @@ struct output program_finish(struct program *program)
     free(texts[i].err);
     output.out = texts[i].out = program_output(program->out);
     output.err = texts[i].err = program_output(program->err);
-    /* whether `sim` reports its progress depends on the speed of the machine */
+    /* skip the progress lines of `sim`, because they depend on the speed of the machine */
     while (strncmp(output.err, "sim: ", 5) == 0 && strchr(output.err, '\n') != NULL)
         output.err = strchr(output.err, '\n') + 1;
     program_close(program);
@@ -386,18 +387,19 @@ long long summary_number(const char *out, const char *key)
     return atoll(value_after(out, label));
 }
 
-/* ---- patience ---- */
+/* ---- waiting ---- */
 
 struct patience patience_begin(void)
 {
     return (struct patience){ real_now_ns() + PATIENCE_NS };
 }
 
-void patience_wait(const struct patience *patience, const char *what, const char *file, int line)
+void patience_wait(const struct patience *patience, const char *condition_text, const char *file,
+                   int line)
 {
     if (real_now_ns() >= patience->end_ns) {
-        print_error("timed out after %llu s: %s\n", PATIENCE_NS / NS_PER_S, what);
+        print_error("timed out after %llu s: %s\n", PATIENCE_NS / NS_PER_S, condition_text);
         _fail(file, line);
     }
-    sleep_ns(LOOK_NS);
+    sleep_ns(POLL_INTERVAL_NS);
 }

@@ -29,9 +29,9 @@ int sandbox_teardown_failed(void **state);
 #define IN_SANDBOX(test) cmocka_unit_test_setup_teardown(test, sandbox_setup, sandbox_teardown)
 #define IN_SANDBOX_FAILED(test)                                                                    \
     cmocka_unit_test_setup_teardown(test, sandbox_setup, sandbox_teardown_failed)
-/* Like sandbox_close, but wait at most `patience_ns` for processes to exit. Does nothing if no
+/* Like sandbox_close, but wait at most `timeout_ns` for processes to exit. Does nothing if no
  * sandbox is open. */
-int sandbox_close_within(uint64_t patience_ns);
+int sandbox_close_within(uint64_t timeout_ns);
 /* Return ROOT/NAME, a path for a test's own files. The string stays valid during the next three
  * calls. */
 const char *sandbox_path(const char *name);
@@ -46,7 +46,7 @@ pid_t find_child_process(pid_t parent, const char *name);
 bool sandbox_is_empty(const char *folder);
 
 #define WORDS_MAX 32
-struct program {  /* one run of ringside */
+struct program {  /* a running `ringside` process */
     pid_t pid;    /* the process ID; 0 after program_wait has returned */
     int out, err; /* unnamed files that receive the program's output */
 };
@@ -96,7 +96,8 @@ struct patience {
 };
 struct patience patience_begin(void);
 /* Sleep for 5 ms, or fail the test if the time limit has passed. */
-void patience_wait(const struct patience *patience, const char *what, const char *file, int line);
+void patience_wait(const struct patience *patience, const char *condition_text, const char *file,
+                   int line);
 /* Check the condition repeatedly until it is true, so that tests need no fixed sleeps. */
 #define WAIT_UNTIL(condition)                                                                      \
     for (struct patience patience = patience_begin(); !(condition);)                               \

@@ -90,10 +90,10 @@ static void add_trace_event(struct model *model, const struct trace_event *event
 static void add_event(struct model *model, uint64_t ms, uint32_t self, enum trace_kind kind,
                       uint32_t other, uint64_t term, uint64_t a, uint64_t b, uint64_t c, uint64_t d)
 {
-    struct trace_event one = {
+    struct trace_event event = {
         ms * NS_PER_MS, (uint16_t)kind, (uint8_t)self, (uint8_t)other, 0, term, a, b, c, d
     };
-    add_trace_event(model, &one);
+    add_trace_event(model, &event);
 }
 
 /* Make `leader` the leader of all peers. `terms` has one digit for each entry in its log. */
@@ -138,9 +138,10 @@ struct model *scene_split_vote(void)
     static const uint8_t votes[] = { 0, 1, 2, 1, 2, 5 };
     struct model *model = scene_fresh();
     for (uint32_t i = 1; i <= 5; i++) {
-        bool asks = votes[i] == i;
-        set_role(model, i, asks ? CANDIDATE : FOLLOWER, 1, votes[i], asks ? peer_bit(i) : 0);
-        if (asks) add_event(model, 230, i, TRACE_BECAME_CANDIDATE, 0, 1, 0, 0, 0, 0);
+        bool is_candidate = votes[i] == i;
+        set_role(model, i, is_candidate ? CANDIDATE : FOLLOWER, 1, votes[i],
+                 is_candidate ? peer_bit(i) : 0);
+        if (is_candidate) add_event(model, 230, i, TRACE_BECAME_CANDIDATE, 0, 1, 0, 0, 0, 0);
         else add_event(model, 240, i, TRACE_VOTE_GRANTED, votes[i], 1, 0, 0, 0, 0);
     }
     for (uint32_t i = 1; i <= 5; i++)
@@ -270,15 +271,15 @@ struct model *scene_timeline(void)
 {
     struct model *model = scene_steady();
     for (uint64_t ms = 0; ms <= 40000; ms += 50) {
-        bool led = ms >= 3000 && (ms < 15000 || ms >= 18000);
+        bool has_leader = ms >= 3000 && (ms < 15000 || ms >= 18000);
         bool stopped = ms >= 30000 && ms < 33000;
         uint64_t term = ms < 2500 ? 0 : ms < 16000 ? 1 : 3;
-        struct timeline_cell now = { .term = term, .position = ms, .has_leader = led };
+        struct timeline_cell now = { .term = term, .position = ms, .has_leader = has_leader };
         timeline_step(&model->timeline, ms * NS_PER_MS, stopped, &now);
         if (ms == 15000) timeline_event(&model->timeline, TRACE_KILLED);
         if (ms == 20000) timeline_event(&model->timeline, TRACE_RESTARTED);
         if (ms == 25000) timeline_event(&model->timeline, TRACE_PAUSED);
-        /* the timeline shows the pause instead, because both events are in the same column */
+        /* the timeline hides this event behind the pause, because both are in the same column */
         if (ms == 25050) timeline_event(&model->timeline, TRACE_RULE);
         if (ms == 35000) timeline_event(&model->timeline, TRACE_RULE);
         if (ms == 37000) /* the timeline does not mark this event, because no link has changed */
@@ -329,8 +330,8 @@ struct model *scene_manual(void)
     return model;
 }
 
-static void add_message(struct model *model, uint32_t what, uint8_t from, uint8_t to, uint8_t kind,
-                        uint16_t count, bool granted, uint64_t detail)
+static void add_message(struct model *model, uint32_t event_kind, uint8_t from, uint8_t to,
+                        uint8_t kind, uint16_t count, bool granted, uint64_t detail)
 {
     static uint64_t sequence;
     struct message_event message_event = { .time_ns = model->cluster.time_ns - 10 * NS_PER_MS,
@@ -347,8 +348,8 @@ static void add_message(struct model *model, uint32_t what, uint8_t from, uint8_
     message_event.event = TRACE_SENT;
     message_event_encode(&message_event, &trace);
     add_trace_event(model, &trace);
-    if (what == TRACE_SENT) return;
-    message_event.event = what;
+    if (event_kind == TRACE_SENT) return;
+    message_event.event = event_kind;
     message_event.detail = detail;
     message_event_encode(&message_event, &trace);
     add_trace_event(model, &trace);
@@ -416,7 +417,7 @@ struct model *scene_busy(void)
     return model;
 }
 
-/* A leader of term 2 is cut off but still accepts commands. The other peers have elected a new
+/* The leader of term 2 is cut off but still accepts commands. The other peers have elected a new
  * leader. */
 struct model *scene_lonely(void)
 {

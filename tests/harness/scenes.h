@@ -13,7 +13,7 @@ struct model *scene_steady(void);
 struct model *scene_figure_7(void); /* Figure 7 of the Raft paper */
 struct model *scene_faults(void);
 struct model *scene_isolated(void);
-struct model *scene_partition(void); /* 1 2 | 3 4 5 */
+struct model *scene_partition(void); /* the cluster is partitioned into 1 2 | 3 4 5 */
 struct model *scene_snapshots(void);
 struct model *scene_timeline(void);
 struct model *scene_flight(void);

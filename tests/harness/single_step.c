@@ -18,7 +18,7 @@
  * tested. */
 enum { STEPS_MAX = 40000 };
 
-enum phase { WAITING, BEGUN, ENDED };
+enum phase { WAITING, STARTED, ENDED };
 static _Atomic uint32_t *phase; /* this variable is shared with the child */
 
 static pid_t wait_for(pid_t pid, int *status)
@@ -28,44 +28,44 @@ static pid_t wait_for(pid_t pid, int *status)
     return got;
 }
 
-static _Noreturn void child(const struct single_step_case *c)
+static _Noreturn void child(const struct single_step_case *test_case)
 {
     if (ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0) _exit(1);
     syscall(SYS_tgkill, getpid(), syscall(SYS_gettid), SIGSTOP);
-    atomic_store(phase, BEGUN);
-    c->operate(c->context);
+    atomic_store(phase, STARTED);
+    test_case->operate(test_case->context);
     atomic_store(phase, ENDED);
     for (;;) pause();
 }
 
-static pid_t start_child(const struct single_step_case *c)
+static pid_t start_child(const struct single_step_case *test_case)
 {
     int status;
     atomic_store(phase, WAITING);
     pid_t pid = fork();
     CHECK(pid >= 0);
-    if (pid == 0) child(c);
+    if (pid == 0) child(test_case);
     wait_for(pid, &status);
     if (!WIFSTOPPED(status)) return -1;
     ptrace(PTRACE_SETOPTIONS, pid, NULL, PTRACE_O_EXITKILL);
     return pid;
 }
 
-/* Execute at most `most` instructions of the operation. Return the number of executed
+/* Execute at most `limit` instructions of the operation. Return the number of executed
  * instructions. */
-static uint64_t step(pid_t pid, uint64_t most)
+static uint64_t step(pid_t pid, uint64_t limit)
 {
-    uint64_t made = 0;
-    while (atomic_load(phase) == WAITING || (atomic_load(phase) == BEGUN && made < most)) {
+    uint64_t executed = 0;
+    while (atomic_load(phase) == WAITING || (atomic_load(phase) == STARTED && executed < limit)) {
         int status;
-        if (atomic_load(phase) == BEGUN) made++;
+        if (atomic_load(phase) == STARTED) executed++;
         long stepped = ptrace(PTRACE_SINGLESTEP, pid, NULL, NULL);
         CHECK(stepped == 0);
         wait_for(pid, &status);
         CHECK(WIFSTOPPED(status));
         CHECK(WSTOPSIG(status) == SIGTRAP);
     }
-    return made;
+    return executed;
 }
 
 static void kill_child(pid_t pid)
@@ -90,9 +90,9 @@ static void do_nothing(void *context)
 
 bool single_step_is_possible(void)
 {
-    struct single_step_case c = { .operate = do_nothing };
+    struct single_step_case test_case = { .operate = do_nothing };
     map_phase();
-    pid_t pid = start_child(&c);
+    pid_t pid = start_child(&test_case);
     if (pid < 0) {
         fprintf(stderr, "ptrace is not permitted here, so these tests are skipped\n");
         return false;
@@ -101,26 +101,26 @@ bool single_step_is_possible(void)
     return true;
 }
 
-static bool holds_at(const struct single_step_case *c, uint64_t at)
+static bool holds_at(const struct single_step_case *test_case, uint64_t at)
 {
-    if (c->prepare != NULL) c->prepare(c->context);
-    pid_t pid = start_child(c);
+    if (test_case->prepare != NULL) test_case->prepare(test_case->context);
+    pid_t pid = start_child(test_case);
     CHECK(pid >= 0);
     step(pid, at);
     kill_child(pid);
-    return c->check(c->context);
+    return test_case->check(test_case->context);
 }
 
-static bool holds_some_time(const struct single_step_case *c, uint64_t at)
+static bool holds_in_any_attempt(const struct single_step_case *test_case, uint64_t at)
 {
-    for (uint32_t try = 0; try < MAX_OF(c->tries, 1); try++)
-        if (holds_at(c, at)) return true;
+    for (uint32_t attempt = 0; attempt < MAX_OF(test_case->tries, 1); attempt++)
+        if (holds_at(test_case, at)) return true;
     return false;
 }
 
 /* Run this process and its child on the same CPU. This makes single-stepping several times faster,
  * because each step switches between the two processes. */
-static void share_processor(cpu_set_t *before)
+static void pin_to_current_cpu(cpu_set_t *before)
 {
     cpu_set_t one;
     CPU_ZERO(&one);
@@ -129,23 +129,23 @@ static void share_processor(cpu_set_t *before)
     sched_setaffinity(0, sizeof(one), &one);
 }
 
-struct single_step_report single_step_each(const struct single_step_case *c)
+struct single_step_report single_step_each(const struct single_step_case *test_case)
 {
     struct single_step_report report = { 0 };
     cpu_set_t before;
     map_phase();
-    share_processor(&before);
-    if (c->prepare != NULL) c->prepare(c->context);
-    pid_t pid = start_child(c);
+    pin_to_current_cpu(&before);
+    if (test_case->prepare != NULL) test_case->prepare(test_case->context);
+    pid_t pid = start_child(test_case);
     CHECK(pid >= 0);
     report.instructions = step(pid, UINT64_MAX);
     kill_child(pid);
-    report.violated = !c->check(c->context);
+    report.violated = !test_case->check(test_case->context);
     report.violated_at = report.instructions;
     uint64_t n = report.instructions, stride = n * n / 2 / STEPS_MAX + 1;
     for (uint64_t at = 0; at < n && !report.violated; at += stride) {
         report.kills++;
-        report.violated = !holds_some_time(c, at);
+        report.violated = !holds_in_any_attempt(test_case, at);
         report.violated_at = at;
     }
     sched_setaffinity(0, sizeof(before), &before);

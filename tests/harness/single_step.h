@@ -29,6 +29,6 @@ struct single_step_report {
 bool single_step_is_possible(void);
 /* Kill a child after each instruction until a violation is found. In long operations, for example
  * with sanitizers, only every n-th instruction is tested. */
-struct single_step_report single_step_each(const struct single_step_case *c);
+struct single_step_report single_step_each(const struct single_step_case *test_case);
 
 #endif

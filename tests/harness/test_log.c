@@ -30,11 +30,11 @@ void test_log_truncate(struct test_log *log, uint64_t from)
     if (from <= log->count) log->count = from - 1;
 }
 
-void test_log_copy(struct test_log *to, const struct test_log *of, uint64_t from)
+void test_log_copy(struct test_log *to, const struct test_log *source, uint64_t from)
 {
     test_log_truncate(to, from);
-    while (to->count < of->count)
-        test_log_append(to, of->entries[to->count].term, of->entries[to->count].id);
+    while (to->count < source->count)
+        test_log_append(to, source->entries[to->count].term, source->entries[to->count].id);
 }
 
 bool test_log_matches(const struct test_log *a, const struct test_log *b, uint64_t index)

@@ -10,7 +10,7 @@
 
 struct test_entry {
     uint64_t term;
-    /* stands for the entry's content; each new entry of a leader gets a different id */
+    /* a stand-in for the entry's content; every entry that a leader creates has a unique ID */
     uint64_t id;
     uint64_t prefix_hash; /* hash of this entry and all entries before it */
 };
@@ -23,9 +23,9 @@ void test_log_free(struct test_log *log);
 void test_log_append(struct test_log *log, uint64_t term, uint64_t id);
 /* Remove all entries from index `from` on. `from` may be past the end. */
 void test_log_truncate(struct test_log *log, uint64_t from);
-/* Copy the entries of `of` to `to`, starting with index `from`. The earlier entries must already be
- * equal. */
-void test_log_copy(struct test_log *to, const struct test_log *of, uint64_t from);
+/* Copy the entries of `source` to `to`, starting with index `from`. The earlier entries must
+ * already be equal. */
+void test_log_copy(struct test_log *to, const struct test_log *source, uint64_t from);
 /* Return true if both logs have an entry at `index` and are equal up to that entry. */
 bool test_log_matches(const struct test_log *a, const struct test_log *b, uint64_t index);
 

@@ -97,8 +97,8 @@ struct disk test_store_disk(const struct test_store *store, struct restart_state
 
 void test_store_save(const struct disk *disk, const struct disk_save *save)
 {
-    int why;
-    check_ok(disk->write(disk->write_state, save, &why));
+    int error;
+    check_ok(disk->write(disk->write_state, save, &error));
 }
 
 void test_store_fill(const struct disk *disk, uint64_t first, uint64_t last, uint64_t term,

@@ -37,7 +37,7 @@ void test_store_fill(const struct disk *disk, uint64_t first, uint64_t last, uin
     } while (0)
 /* Run `body` in a child process. Return NULL, the failed condition, or how the child died. */
 const char *child_run(const char *(*body)(void *context), void *context);
-/* Start `body` in a child process that will be killed, and don't wait for it. */
+/* Start `body` in a child process and return immediately. Stop the child with child_kill(). */
 pid_t child_begin(const char *(*body)(void *context), void *context);
 /* Send SIGKILL and wait for the child. Return false if it was already dead. */
 bool child_kill(pid_t pid);

@@ -12,18 +12,19 @@
 
 #define SEED 1
 #define TERMS_MAX 256
-#define STABLE_MAX 10000 /* `stabilize` fails after it has delivered this many messages */
+#define STABILIZE_DELIVERIES_MAX                                                                   \
+    10000 /* `stabilize` fails after it has delivered this many messages */
 
 struct script {
-    struct cores *cores; /* NULL before `cluster` */
+    struct cores *cores; /* NULL until the `cluster` command has run */
     FILE *out;
-    bool inside; /* true if the next events are printed below the message that caused them */
+    bool is_nested; /* true if the next events are printed below the message that caused them */
     char *error;
     size_t error_size;
 };
 struct filter { /* the messages that a command selects */
     peer_set from, to;
-    int kind; /* -1 matches any kind */
+    int kind; /* the kind of message, or -1 to match any kind */
     size_t count;
     bool newest;
 };
@@ -33,7 +34,7 @@ static void print_event(void *context, const struct trace_event *event)
     struct script *script = context;
     char text[200];
     trace_event_text(event, text, sizeof(text));
-    fprintf(script->out, "%s%u %s\n", script->inside ? "  " : "", event->self, text);
+    fprintf(script->out, "%s%u %s\n", script->is_nested ? "  " : "", event->self, text);
 }
 
 /* ---- arguments ---- */
@@ -41,10 +42,10 @@ static void print_event(void *context, const struct trace_event *event)
 __attribute__((format(printf, 2, 3))) static bool fail(struct script *script, const char *format,
                                                        ...)
 {
-    va_list list;
-    va_start(list, format);
-    vsnprintf(script->error, script->error_size, format, list);
-    va_end(list);
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(script->error, script->error_size, format, arguments);
+    va_end(arguments);
     return false;
 }
 
@@ -189,12 +190,12 @@ static bool run_propose(struct script *script, char **rest)
     char *text = next_word(rest);
     if (text != NULL && !parse_number(text, &times))
         return fail(script, "'%s' is not a number of entries", text);
-    bool taken = true;
-    for (; times > 0; times--) taken = cores_propose(script->cores, id).index != 0 && taken;
+    bool accepted = true;
+    for (; times > 0; times--) accepted = cores_propose(script->cores, id).index != 0 && accepted;
     uint32_t leader = script->cores->core[id].raft.leader;
-    if (!taken && leader != 0)
+    if (!accepted && leader != 0)
         fprintf(script->out, "%u rejects the entry: the leader is %u\n", id, leader);
-    else if (!taken) fprintf(script->out, "%u rejects the entry: it knows no leader\n", id);
+    else if (!accepted) fprintf(script->out, "%u rejects the entry: it knows no leader\n", id);
     cores_turn(script->cores, id);
     return true;
 }
@@ -209,9 +210,9 @@ static void deliver_one(struct script *script, size_t n)
     else if (peer_in(cores->cut[message.from], message.to))
         fprintf(script->out, ": lost, link is cut");
     fprintf(script->out, "\n");
-    script->inside = true;
+    script->is_nested = true;
     if (cores_deliver(cores, n)) cores_turn(cores, message.to);
-    script->inside = false;
+    script->is_nested = false;
 }
 
 static void drop_one(struct script *script, size_t n)
@@ -277,13 +278,14 @@ static bool run_stabilize(struct script *script, char **rest)
         CHECK(script->out != NULL);
     }
     size_t delivered = 0;
-    for (; script->cores->message_count > 0 && delivered < STABLE_MAX; delivered++)
+    for (; script->cores->message_count > 0 && delivered < STABILIZE_DELIVERIES_MAX; delivered++)
         deliver_one(script, 0);
     if (script->out != out) fclose(script->out);
     script->out = out;
     if (option != NULL) fprintf(out, "%zu messages\n", delivered);
-    if (delivered == STABLE_MAX)
-        return fail(script, "messages are still in flight after %d deliveries", STABLE_MAX);
+    if (delivered == STABILIZE_DELIVERIES_MAX)
+        return fail(script, "messages are still in flight after %d deliveries",
+                    STABILIZE_DELIVERIES_MAX);
     return true;
 }
 
@@ -495,9 +497,9 @@ static bool run_line(struct script *script, const char *line, size_t length)
         if (!commands[i].run(script, &rest)) return false;
         const char *extra = next_word(&rest);
         if (extra != NULL) return fail(script, "unexpected word '%s'", extra);
-        if (script->cores->checker.broken == NULL) return true;
+        if (script->cores->checker.violated == NULL) return true;
         snprintf(script->error, script->error_size, "SAFETY BROKEN (%s): %s",
-                 script->cores->checker.broken, script->cores->checker.text);
+                 script->cores->checker.violated, script->cores->checker.text);
         return false;
     }
     return fail(script, "unknown command '%s'", name == NULL ? "" : name);
@@ -520,7 +522,7 @@ static bool line_is(const char *line, const char *text)
     return line_length(line) == strlen(text) && strncmp(line, text, strlen(text)) == 0;
 }
 
-static void read_on(struct line_reader *reader)
+static void next_line(struct line_reader *reader)
 {
     reader->line += line_length(reader->line);
     if (*reader->line == '\n') reader->line++;
@@ -536,18 +538,18 @@ static bool in_block(const struct line_reader *reader)
 static bool run_block(struct script *script, struct line_reader *reader)
 {
     struct line_reader command = *reader;
-    for (; in_block(reader) && !line_is(reader->line, "----"); read_on(reader))
+    for (; in_block(reader) && !line_is(reader->line, "----"); next_line(reader))
         fprintf(script->out, "%.*s\n", (int)line_length(reader->line), reader->line);
     fprintf(script->out, "----\n");
     long before = ftell(script->out);
-    for (; command.number < reader->number; read_on(&command)) {
+    for (; command.number < reader->number; next_line(&command)) {
         if (run_line(script, command.line, line_length(command.line))) continue;
         size_t used = strlen(script->error);
         snprintf(script->error + used, script->error_size - used, " (line %ld)", command.number);
         return false;
     }
     if (ftell(script->out) == before) fprintf(script->out, "ok\n");
-    while (in_block(reader)) read_on(reader);
+    while (in_block(reader)) next_line(reader);
     return true;
 }
 
@@ -555,16 +557,16 @@ bool transcript_run(const char *text, FILE *out, char *error, size_t size)
 {
     struct script script = { .out = out, .error = error, .error_size = size };
     struct line_reader reader = { .line = text, .number = 1 };
-    bool well = true;
-    while (well && *reader.line != '\0') {
+    bool ok = true;
+    while (ok && *reader.line != '\0') {
         if (in_block(&reader) && *reader.line != '#') {
-            well = run_block(&script, &reader);
+            ok = run_block(&script, &reader);
         } else {
             fprintf(out, "%.*s\n", (int)line_length(reader.line), reader.line);
-            read_on(&reader);
+            next_line(&reader);
         }
     }
     if (script.cores != NULL) cores_close(script.cores);
     free(script.cores);
-    return well;
+    return ok;
 }

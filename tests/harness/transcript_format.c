@@ -18,35 +18,36 @@ static void print_entries(FILE *out, const struct sent_message *sent)
 
 static void print_append(FILE *out, const struct sent_message *sent)
 {
-    const struct message *m = &sent->message;
-    fprintf(out, " after %llu/%llu, %s", U(m->prev.term), U(m->prev.index),
-            m->count == 0 ? "empty" : "entries");
+    const struct message *message = &sent->message;
+    fprintf(out, " after %llu/%llu, %s", U(message->prev.term), U(message->prev.index),
+            message->count == 0 ? "empty" : "entries");
     print_entries(out, sent);
-    fprintf(out, ", commit %llu", U(m->commit_index));
+    fprintf(out, ", commit %llu", U(message->commit_index));
 }
 
-/* Entries and the ends of logs are written as TERM/INDEX. */
+/* The message shows entries and the ends of logs in the notation TERM/INDEX. */
 void transcript_format_message(FILE *out, const struct sent_message *sent)
 {
-    const struct message *m = &sent->message;
-    fprintf(out, "%u->%u %s term %llu", m->from, m->to, message_kind_name(m->kind), U(m->term));
-    switch (m->kind) {
+    const struct message *message = &sent->message;
+    fprintf(out, "%u->%u %s term %llu", message->from, message->to,
+            message_kind_name(message->kind), U(message->term));
+    switch (message->kind) {
     case MESSAGE_VOTE_REQUEST:
-        fprintf(out, " last %llu/%llu", U(m->last.term), U(m->last.index));
+        fprintf(out, " last %llu/%llu", U(message->last.term), U(message->last.index));
         break;
-    case MESSAGE_VOTE_REPLY: fprintf(out, m->granted ? " granted" : " rejected"); break;
+    case MESSAGE_VOTE_REPLY: fprintf(out, message->granted ? " granted" : " rejected"); break;
     case MESSAGE_APPEND_REQUEST: print_append(out, sent); break;
     case MESSAGE_APPEND_REPLY:
-        if (m->success) {
-            fprintf(out, " up to %llu", U(m->match_index));
+        if (message->success) {
+            fprintf(out, " up to %llu", U(message->match_index));
             break;
         }
-        fprintf(out, " rejected after %llu/%llu", U(m->prev.term), U(m->prev.index));
-        if (m->conflict.term != 0)
-            fprintf(out, ", conflicting term %llu starts at %llu", U(m->conflict.term),
-                    U(m->conflict.index));
-        else if (m->conflict.index != 0)
-            fprintf(out, ", log ends at %llu", U(m->conflict.index - 1));
+        fprintf(out, " rejected after %llu/%llu", U(message->prev.term), U(message->prev.index));
+        if (message->conflict.term != 0)
+            fprintf(out, ", conflicting term %llu starts at %llu", U(message->conflict.term),
+                    U(message->conflict.index));
+        else if (message->conflict.index != 0)
+            fprintf(out, ", log ends at %llu", U(message->conflict.index - 1));
         break;
     default: break;
     }
