@@ -36,6 +36,7 @@ enum topic topic_find(const char *name);
  *   {self} {other} {term} {a} {b} {c} {d}  the event's fields; also {extra}
  *   {a.ms}                                 nanoseconds, shown as milliseconds
  *   {a.x}                                  a rate in parts per million, shown as a factor
+ *   {a.skew}                               a clock rate, shown as a deviation in percent
  *   {a.hex}                                a hash
  *   {a.votes}                              "1 vote" or "2 votes"
  *   {a.invariant}                          an invariant

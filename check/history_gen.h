@@ -13,8 +13,9 @@
 struct history_options {
     const char *name;
     uint64_t seed, operations, clients, keys;
-    uint64_t values;      /* number of different values, or 0 if each write has a unique value */
-    uint32_t unknown_ppm; /* share of unknown operations; half of them take effect */
+    uint64_t values; /* number of different values, or 0 if each write has a unique value */
+    /* fraction of operations with an unknown outcome; half of those take effect */
+    uint32_t unknown_ppm;
     uint32_t gets, puts, appends, cas, dels; /* relative frequencies */
     bool stale; /* make one of the last gets return an old value; `values` must then be 0 */
     enum linearizable_verdict verdict; /* the expected verdict */

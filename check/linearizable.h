@@ -37,9 +37,11 @@ struct linearizable_limits {
 struct linearizable_result {
     enum linearizable_verdict verdict;
     const char *key; /* the key that caused the verdict NO or UNDECIDED, or NULL */
-    /* if the verdict is NO: the impossible answer, if one was found; points into the history */
+    /* For the verdict NO, the reason why an answer is impossible, if a simple one was found. It
+     * points into the history. */
     struct reason reason;
-    /* if the verdict is NO: the counterexample, as indexes sorted by call; the caller frees it */
+    /* For the verdict NO, the counterexample: indexes into the history, sorted by call time. The
+     * caller frees the array. */
     size_t *counterexample;
     size_t counterexample_count;
     size_t operations, keys; /* number of operations and of keys in the history */

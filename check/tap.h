@@ -24,7 +24,7 @@ void tap_plan(struct tap *tap);
 /* Write a YAML block after a test point: begin, any number of members, end. */
 void tap_yaml_begin(struct tap *tap);
 void tap_yaml_text(struct tap *tap, const char *key, const char *text);
-/* Write a list with one item for each line of `text`. */
+/* Write a YAML list with one item for each line in `lines`. */
 void tap_yaml_lines(struct tap *tap, const char *key, const char *lines);
 void tap_yaml_number(struct tap *tap, const char *key, uint64_t value);
 /* Write a counter. After a failure, omit zero counters on a terminal, so that the reason does not

@@ -137,10 +137,11 @@ static inline uint32_t load_processes(uint32_t clients)
 struct command {
     /* the verb; if a line sets several link faults, the one that comes first in VERB_LIST */
     enum verb verb;
-    /* Number of groups; 0 for verbs without peers. cut and commands on one message use two groups:
-     * group[0] sends and group[1] receives. partition uses all groups. Link faults and heal use two
-     * groups for PEERS > PEERS, or one group for all links from and to its peers. Other verbs use
-     * group[0]. If PEERS or LINKS are omitted, there is one group with the word `all`. */
+    /* Number of peer groups, or 0 if the verb takes no peers. `cut` and commands on one message use
+     * two groups: group[0] sends and group[1] receives. `partition` can use all groups. Link faults
+     * and `heal` use two groups for PEERS > PEERS, or one group for all links from and to its
+     * peers. Other verbs use group[0]. If PEERS or LINKS is omitted, there is one group with the
+     * word `all`. */
     uint32_t groups;
     struct selector group[GROUPS_MAX];
     uint32_t rule_fields; /* RULE_FIELD bits for the `rule` fields that the command sets */

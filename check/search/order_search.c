@@ -205,8 +205,7 @@ static bool continue_at_return(struct order_search *search, size_t at)
 }
 
 /* Add the situations that can follow search->current: one for each move that may take effect next,
- * before return `at`. The most promising moves are added last, so that they are on top of the
- * stack. */
+ * before return `at`. */
 static bool expand_situation(struct order_search *search, size_t at)
 {
     const struct schedule *schedule = &search->schedule;

@@ -23,8 +23,8 @@ int sandbox_close(void);
 /* Setup and teardown functions for cmocka. */
 int sandbox_setup(void **state);
 int sandbox_teardown(void **state);
-/* A teardown function for tests with failed runs. It first removes the files that these runs have
- * saved. */
+/* A teardown function for tests that expect a run to fail. It first removes the artifacts of such
+ * runs. */
 int sandbox_teardown_failed(void **state);
 #define IN_SANDBOX(test) cmocka_unit_test_setup_teardown(test, sandbox_setup, sandbox_teardown)
 #define IN_SANDBOX_FAILED(test)                                                                    \
