@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-enum command_result { COMMAND_OPEN, COMMAND_COMMITTED, COMMAND_REFUSED };
+enum command_result { COMMAND_PENDING, COMMAND_COMMITTED, COMMAND_REFUSED };
 struct command_outcome {
     struct command_id {
         uint64_t session, sequence;

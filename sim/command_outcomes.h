@@ -7,7 +7,7 @@
 #include "node/kv.h"
 
 struct command_outcome;
-struct command_outcomes { /* all zero: empty */
+struct command_outcomes { /* a zero-initialized table is empty */
     struct command_outcome *table;
 };
 

@@ -1,5 +1,5 @@
 /* sim/counts.h - the counters of a simulated run.
- * Owns   the list of counters. Each part of the simulator increases its own counters.
+ * Owns   the list of counters. Each part of the simulator increments its own counters.
  * Leaves the counters shared with live runs to fault/plan/run_summary.h, and printing to
  *        ctl/sim_run.c. */
 #ifndef SIM_COUNTS_H

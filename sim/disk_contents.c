@@ -1,5 +1,5 @@
 /* sim/disk_contents.c - the contents of a simulated disk. It keeps the data that each unsynced
- * write has replaced, and stores equal entries once. */
+ * write overwrote, and stores identical entries only once. */
 #include "sim/disk_contents.h"
 
 #include "base/hash_table.h"
@@ -15,7 +15,7 @@ struct entry_data {
     uint8_t data[];
 };
 
-struct unsynced_write { /* a write that is not synced yet, with the data that it has replaced */
+struct unsynced_write { /* an unsynced write and the data that it overwrote */
     struct unsynced_write *next;
     uint64_t term, from;
     uint32_t voted_for;

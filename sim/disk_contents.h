@@ -29,12 +29,12 @@ struct entry_pool {
 void disk_contents_init(struct disk_contents *disk);
 void disk_contents_free(struct disk_contents *disk);
 void entry_pool_free(struct entry_pool *pool);
-/* Return the term of an entry, or 0 if the log does not have it. */
+/* Return the term of an entry, or 0 if the log does not contain the entry. */
 uint64_t stored_term(const struct disk_contents *disk, uint64_t index);
 /* Append a copy of an entry. */
 void disk_contents_append(struct disk_contents *disk, struct entry_pool *pool,
                           const struct entry *entry);
-/* Remember the data that an unsynced write is going to replace. */
+/* Save the data that an unsynced write is about to overwrite, so that the write can be undone. */
 void disk_contents_save_undo(struct disk_contents *disk, const struct disk_save *save);
 /* Make all writes so far durable. */
 void disk_contents_sync(struct disk_contents *disk);

@@ -10,22 +10,22 @@
 #include <string.h>
 
 enum { HEALTHY_TIMEOUTS = 5 };
-/* pause between two turns if the first one left work to do */
+/* delay before the next turn if a turn leaves work unfinished */
 static const uint64_t NEXT_TURN_NS = 50 * NS_PER_US;
 
 /* ---- time ---- */
 
 static uint64_t peer_time_ns(const struct machine *machine, uint64_t ns)
 {
-    uint64_t passed_ns = ns - machine->clock_from_ns, rate = machine->rate_ppm;
-    return machine->clock_own_ns + passed_ns / PPM * rate + passed_ns % PPM * rate / PPM;
+    uint64_t elapsed_ns = ns - machine->clock_from_ns, rate = machine->rate_ppm;
+    return machine->clock_own_ns + elapsed_ns / PPM * rate + elapsed_ns % PPM * rate / PPM;
 }
 
-static uint64_t world_time_ns(const struct machine *machine, uint64_t own_ns)
+static uint64_t world_time_ns(const struct machine *machine, uint64_t local_ns)
 {
-    if (own_ns == TIME_NEVER) return TIME_NEVER;
-    if (own_ns <= machine->clock_own_ns) return machine->clock_from_ns;
-    uint64_t left_ns = own_ns - machine->clock_own_ns, rate = machine->rate_ppm;
+    if (local_ns == TIME_NEVER) return TIME_NEVER;
+    if (local_ns <= machine->clock_own_ns) return machine->clock_from_ns;
+    uint64_t left_ns = local_ns - machine->clock_own_ns, rate = machine->rate_ppm;
     return machine->clock_from_ns + left_ns / rate * PPM + left_ns % rate * PPM / rate + 1;
 }
 
@@ -68,7 +68,7 @@ static bool reach_kill_point(void *context, enum kill_point point)
     return true;
 }
 
-/* (MC1) If a write is in progress, complete it or discard it at random. */
+/* If a write is in progress, decide at random whether it completes or is lost (MC1). */
 static void interrupt_write(struct machine *machine)
 {
     struct world *world = machine->world;
@@ -112,9 +112,9 @@ void machine_kill(struct machine *machine)
 static void check_stable(struct machine *machine, const struct trace_event *event)
 {
     struct world *world = machine->world;
-    uint64_t since_ns = MAX_OF(world->healthy_since_ns, world->led_since_ns);
+    uint64_t since_ns = MAX_OF(world->healthy_since_ns, world->elected_at_ns);
     if (event->kind == TRACE_BECAME_LEADER) {
-        world->led_since_ns = world->now_ns;
+        world->elected_at_ns = world->now_ns;
         world->elected_peer = machine->id;
     }
     bool times_out = event->kind == TRACE_BECAME_CANDIDATE && event->waited_ns > 0;
@@ -129,7 +129,8 @@ static void check_stable(struct machine *machine, const struct trace_event *even
                   leader->id);
 }
 
-/* Let the oracle check the snapshot of a user's node, whose content is unknown. */
+/* Report to the oracle that a user's node has installed a snapshot. The content is opaque, so only
+ * the index and the term are checked. */
 static void check_installed(struct machine *machine, const struct trace_event *event)
 {
     struct oracle *oracle = &machine->world->oracle;
@@ -156,18 +157,18 @@ static void publish_event(struct machine *machine, struct trace_event event)
     world_publish_event(world, &event);
 }
 
-/* Publish the first `events` events of this turn, except those already published. As in a live
- * peer, a WRITING event comes first if the state in these events is not on disk yet (node/peer.h,
+/* Publish this turn's first `count` events, except those already published. As in a live peer, a
+ * WRITING event comes first if the state that these events report is not on disk yet (node/peer.h,
  * U4). */
-static void publish_events(struct machine *machine, uint32_t events)
+static void publish_events(struct machine *machine, uint32_t count)
 {
     const struct peer *peer = &machine->peer;
-    if (machine->events_published < events && peer_has_unsaved_state(peer))
+    if (machine->events_published < count && peer_has_unsaved_state(peer))
         publish_event(machine, (struct trace_event){ .time_ns = peer->raft.now_ns,
                                                      .kind = TRACE_WRITING,
                                                      .self = (uint8_t)machine->id,
                                                      .term = peer->raft.current_term });
-    for (; machine->events_published < events; machine->events_published++)
+    for (; machine->events_published < count; machine->events_published++)
         publish_event(machine, peer->update.trace[machine->events_published]);
 }
 
@@ -179,7 +180,7 @@ void machine_fail_disk(struct machine *machine, int error)
     snapshot_memory_set_error(machine->snapshots, error);
 }
 
-/* Let the oracle check the current snapshot, which has replaced the beginning of the log. */
+/* Report the peer's current snapshot to the oracle, which checks it against the committed log. */
 static void check_snapshot(struct machine *machine)
 {
     uint64_t content;
@@ -208,7 +209,8 @@ static err_t disk_write(void *state, const struct disk_save *save, int *error)
         if (!machine->has_crashed) world->counts[COUNT_WRITES_FAILED]++;
         return err_set(ERR_STORAGE, "errno %d", *error);
     }
-    /* publish a snapshot that a user's node has installed before this write */
+    /* if a user's node has installed a snapshot in this turn, the oracle must see it before this
+     * write */
     if (world->user_nodes != NULL && machine->up)
         publish_events(machine, machine->peer.update.trace_count);
     machine->has_saved = true;
@@ -227,25 +229,25 @@ static err_t disk_write(void *state, const struct disk_save *save, int *error)
     return ERR_OK;
 }
 
-/* Pass each entry in its own block of memory, which has the exact size and is freed immediately.
- * This way, the address sanitizer detects every invalid access. */
+/* Pass each entry to the callback in a buffer of exactly the right size, and free the buffer right
+ * away, so that AddressSanitizer catches any invalid access. */
 static err_t disk_read(void *state, uint64_t first, uint64_t last,
                        bool (*each)(void *, uint64_t, const struct entry *), void *context)
 {
     struct machine *machine = state;
     const struct disk_contents *disk = &machine->world->oracle.disks[machine->id];
-    int why = machine->disk_errno != 0 ? machine->disk_errno : machine->read_errno;
-    machine->world->counts[why != 0 ? COUNT_READ_FAILED : COUNT_READ]++;
-    if (why != 0) return err_set(ERR_STORAGE, "errno %d", why);
+    int error = machine->disk_errno != 0 ? machine->disk_errno : machine->read_errno;
+    machine->world->counts[error != 0 ? COUNT_READ_FAILED : COUNT_READ]++;
+    if (error != 0) return err_set(ERR_STORAGE, "errno %d", error);
     for (uint64_t i = first; i <= last; i++) {
         if (i > disk->count) return err_set(ERR_CORRUPT, "no entry");
         struct entry entry = disk->log[i - 1].entry;
         uint8_t *copy = xmalloc(MAX_OF(entry.bytes, 1));
         if (entry.bytes > 0) memcpy(copy, entry.data, entry.bytes);
         entry.data = copy;
-        bool taken = each(context, i, &entry);
+        bool wants_more = each(context, i, &entry);
         free(copy);
-        if (!taken) break;
+        if (!wants_more) break;
         machine->bytes_read += entry.bytes;
     }
     return ERR_OK;
@@ -276,7 +278,7 @@ static void publish_turn(struct machine *machine)
     machine_check_match(machine);
 }
 
-/* The slow write is done. Update the disk, and send the packets that had to wait for it. */
+/* Complete a slow write: update the disk, and send the packets that were waiting for the write. */
 static void finish_write(struct machine *machine)
 {
     struct disk_save *save = machine->pending_save;
@@ -287,14 +289,14 @@ static void finish_write(struct machine *machine)
     while (machine->outbox.count > 0) machine_send(machine, packet_list_take(&machine->outbox));
 }
 
-/* Run a turn. Return when the next one is due. */
-static uint64_t run_turn(struct machine *machine, uint64_t own_ns)
+/* Run a turn. Return the time at which the next turn is due. */
+static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
 {
     struct world *world = machine->world;
     uint64_t random = rng_next(&world->rng);
-    if (world->user_nodes == NULL) return peer_turn(&machine->peer, own_ns, random);
+    if (world->user_nodes == NULL) return peer_turn(&machine->peer, local_ns, random);
     bool was_leader = machine->peer.raft.role == LEADER;
-    uint64_t due_ns = virtual_nodes_turn(world->user_nodes, &machine->peer, own_ns);
+    uint64_t due_ns = virtual_nodes_turn(world->user_nodes, &machine->peer, local_ns);
     machine->depositions += was_leader && machine->peer.raft.role != LEADER;
     const char *problem = virtual_nodes_problem(world->user_nodes);
     if (problem != NULL) oracle_report(&world->oracle, FAILURE_NODE, "%s", problem);
@@ -305,27 +307,27 @@ static void take_turn(struct machine *machine)
 {
     struct world *world = machine->world;
     struct peer *peer = &machine->peer;
-    uint64_t own_ns = peer_time_ns(machine, world->now_ns);
+    uint64_t local_ns = peer_time_ns(machine, world->now_ns);
     bool failing = peer->disk_errno != 0;
-    size_t peers = (world->peers + 1u) * sizeof(machine->bytes_sent[0]);
+    size_t per_peer_bytes = (world->peers + 1u) * sizeof(machine->bytes_sent[0]);
     machine->has_saved = machine->has_received = machine->has_truncated = false;
     machine->events_published = 0;
     machine->bytes_read = 0;
-    memset(machine->bytes_sent, 0, peers);
-    memset(machine->last_sent_index, 0xff, peers);
+    memset(machine->bytes_sent, 0, per_peer_bytes);
+    memset(machine->last_sent_index, 0xff, per_peer_bytes);
     world->counts[COUNT_TURNS]++;
     world_hash_event(world, world->now_ns ^ machine->id);
-    uint64_t due_ns = run_turn(machine, own_ns);
+    uint64_t due_ns = run_turn(machine, local_ns);
     if (machine->has_crashed) {
         if (machine->pending_save != NULL) finish_write(machine);
         publish_events(machine, machine->events_before_crash);
-        /* Check the new commits, although no other peer knows of them yet: a snapshot may already
-         * contain the entries. */
+        /* Check the newly committed entries even though no other peer knows about them yet, because
+         * a snapshot may already contain them. */
         oracle_check_commits(&world->oracle, peer, machine->commit_seen);
         machine_kill(machine);
         return;
     }
-    if (world->user_nodes == NULL) machine_check_turn(machine, own_ns, due_ns, failing);
+    if (world->user_nodes == NULL) machine_check_turn(machine, local_ns, due_ns, failing);
     if (machine->pending_save == NULL) publish_turn(machine);
     machine->wake_ns = world->now_ns + NEXT_TURN_NS;
     /* a peer that cannot write receives nothing, so waiting packets must not wake it */
@@ -373,11 +375,11 @@ void machine_start(struct machine *machine)
                          disk_release, disk_close, machine };
     struct net net = machine_net(machine);
     machine->hooks = bug_install(world->bug, &machine->peer, &disk, &net, &config);
-    uint64_t own_ns = peer_time_ns(machine, world->now_ns), random = rng_next(&world->rng);
+    uint64_t local_ns = peer_time_ns(machine, world->now_ns), random = rng_next(&world->rng);
     err_t err = world->user_nodes == NULL
-                    ? peer_open(&machine->peer, &config, &disk, &net, own_ns, random)
+                    ? peer_open(&machine->peer, &config, &disk, &net, local_ns, random)
                     : virtual_nodes_start(world->user_nodes, &machine->peer, &config, &disk, &net,
-                                          own_ns, random);
+                                          local_ns, random);
     if (err != ERR_OK) {
         world->counts[COUNT_START_FAILED]++;
         bug_remove(machine->hooks);

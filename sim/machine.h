@@ -1,21 +1,21 @@
 /* sim/machine.h - one simulated machine: a peer, its disk, its network and its turns.
- * Owns   the disk and the network as the peer sees them, turns that a crash can end at any point,
+ * Owns   the disk and the network as the peer sees them, turns that a crash can interrupt anywhere,
  *        and additional checks after each turn.
  * Leaves the order of events to sim/world.h.
  * Always (MC1) if a disk is slow, the effects of a turn after its write become visible only when
- *              the write is done. After a crash during the write, the write is either done or not,
- *              and the turn has no other effect. */
+ *              the write is done. After a crash during the write, the write is either complete or
+ *              lost, and the turn has no other effect. */
 #ifndef SIM_MACHINE_H
 #define SIM_MACHINE_H
 
 #include "sim/machine_state.h"
 
-/* a point at which a peer can crash, in addition to those in enum kill_point */
+/* The simulator can also crash a peer between two sends, which enum kill_point does not cover. */
 enum { CRASH_AMONG_SENDS = KILL_OFF + 1, CRASH_POINTS };
 
 /* Start the peer from its disk, if it is down and the disk works. */
 void machine_start(struct machine *machine);
-/* Return true if the peer is running and will crash at a point that it has not reached yet. */
+/* Return true if the peer is running and has a kill point set that it has not reached yet. */
 bool machine_has_pending_kill(const struct machine *machine);
 /* Set the rate of the peer's clock. Return false if the clock already had this rate. */
 bool machine_set_clock_rate(struct machine *machine, uint32_t rate_ppm);
@@ -24,11 +24,11 @@ bool machine_set_clock_rate(struct machine *machine, uint32_t rate_ppm);
 void machine_fail_disk(struct machine *machine, int error);
 /* Kill the peer immediately. */
 void machine_kill(struct machine *machine);
-/* Deliver a packet, which the machine then owns. */
+/* Deliver a packet to the machine, which takes ownership of it. */
 void machine_deliver(struct machine *machine, struct encoded_packet *encoded);
 /* Return the time of the peer's next action. */
 uint64_t machine_due_ns(const struct machine *machine);
-/* Execute the next action: a turn, or the end of a slow write. */
+/* Execute the peer's next action: run a turn, or complete a slow write. */
 void machine_run(struct machine *machine);
 /* Decode a packet into `scratch`. Return false and count the packet if it is corrupt. */
 bool machine_decode(struct world *world, const struct encoded_packet *encoded,

@@ -6,12 +6,12 @@
 
 #include <string.h>
 
-/* Limits for one turn, so that it does not take too long: 2 MiB for each follower and 8 MiB of
- * applied entries. The last entry can exceed a limit. */
+/* To keep a turn short, a peer may send at most 2 MiB to each follower and apply at most 8 MiB of
+ * entries. The last entry may exceed the limit. */
 static const uint64_t SENT_MAX = (2u << 20) + ENTRY_BYTES_MAX + 4096;
 static const uint64_t APPLIED_MAX = (8u << 20) + ENTRY_BYTES_MAX;
 
-/* Check that no client waits for a peer that is not the leader. */
+/* Check that no client is waiting for a reply from a peer that is not the leader. */
 static void check_pending(struct machine *machine)
 {
     const struct peer *peer = &machine->peer;
@@ -22,18 +22,19 @@ static void check_pending(struct machine *machine)
                   peer->pending_replies.count);
 }
 
-/* Report a peer that does not sleep although it has nothing to do. */
-static void check_due(struct machine *machine, uint64_t own_ns, uint64_t due_ns)
+/* Report a peer that busy-loops instead of sleeping when it has nothing to do. */
+static void check_sleeps(struct machine *machine, uint64_t local_ns, uint64_t due_ns)
 {
     const struct peer *peer = &machine->peer;
-    bool past = due_ns < own_ns || (due_ns == own_ns && peer->disk_errno != 0);
+    bool past = due_ns < local_ns || (due_ns == local_ns && peer->disk_errno != 0);
     bool idle = !machine->has_saved && !machine->has_received && peer->update.trace_count == 0;
     if (due_ns == 0 ? idle : past)
         oracle_report(&machine->world->oracle, FAILURE_SP,
                       "peer %u has nothing to do, but does not sleep", machine->id);
 }
 
-/* Check that a leader has sent everything that it considers sent, and not more than the limit. */
+/* Check that a leader has really sent all entries before each follower's next_index, and has stayed
+ * within the limit for one turn. */
 static void check_sent(struct machine *machine)
 {
     const struct raft *raft = &machine->peer.raft;
@@ -89,10 +90,11 @@ void machine_check_match(struct machine *machine)
     }
 }
 
-void machine_check_turn(struct machine *machine, uint64_t own_ns, uint64_t due_ns, bool was_failing)
+void machine_check_turn(struct machine *machine, uint64_t local_ns, uint64_t due_ns,
+                        bool was_failing)
 {
     check_pending(machine);
-    check_due(machine, own_ns, due_ns);
+    check_sleeps(machine, local_ns, due_ns);
     check_limits(machine, was_failing);
     check_sent(machine);
 }

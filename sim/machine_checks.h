@@ -5,11 +5,12 @@
 
 #include "sim/machine_state.h"
 
-/* Check the turn that has just finished. It began at the peer's time `own_ns`, and the next one is
- * due at `due_ns`. `was_failing`: the peer could not write to its disk when the turn began. */
-void machine_check_turn(struct machine *machine, uint64_t own_ns, uint64_t due_ns,
+/* Check the turn that has just finished. The turn began at `local_ns` on the peer's clock, and the
+ * next one is due at `due_ns`. `was_failing` is true if the peer could not write to its disk when
+ * the turn began. */
+void machine_check_turn(struct machine *machine, uint64_t local_ns, uint64_t due_ns,
                         bool was_failing);
-/* Let the oracle check each match index that has changed. */
+/* Report each changed match index to the oracle. */
 void machine_check_match(struct machine *machine);
 
 #endif

@@ -1,5 +1,5 @@
-/* sim/machine_network.c - the network of a simulated peer. Reports every message to the oracle and
- * to observers. */
+/* sim/machine_network.c - implements the network of a simulated peer, and reports every message to
+ * the oracle and to observers. */
 #include "sim/machine_internal.h"
 
 #include <stdlib.h>
@@ -85,7 +85,7 @@ static void check_append(struct machine *machine, const struct packet *packet)
     const struct frame *frame = &packet->frame;
     uint64_t bytes = 0;
     if (frame->kind != MESSAGE_APPEND_REQUEST) return;
-    for (uint32_t i = 0; i <= frame->count; i++) { /* entry 0 is the one at prevLogIndex */
+    for (uint32_t i = 0; i <= frame->count; i++) { /* i == 0 checks prevLogIndex and prevLogTerm */
         uint64_t index = frame->raft.prev.index + i, own = log_term(&machine->peer.raft.log, index);
         uint64_t sent = i == 0 ? frame->raft.prev.term : packet->entries[i - 1].term;
         if (i > 0) bytes += packet->entries[i - 1].bytes;
@@ -142,7 +142,7 @@ static void net_send(void *state, struct packet *packet)
     struct encoded_packet *encoded =
         encode_packet(&machine->world->network, packet, machine->world->now_ns);
     if (machine->pending_save == NULL) machine_send(machine, encoded);
-    else packet_list_add(&machine->outbox, encoded); /* send it after the write (MC1) */
+    else packet_list_add(&machine->outbox, encoded); /* wait for the write (MC1) */
 }
 
 static bool net_receive(void *state, struct packet *packet)

@@ -1,5 +1,5 @@
-/* sim/machine_state.h - the state of one simulated machine. sim/machine.h changes it.
- * sim/sim_backend.c sets only its faults, and sim/world.c initializes it. */
+/* sim/machine_state.h - the state of one simulated machine. sim/world.c initializes the state,
+ * sim/machine.c updates it, and sim/sim_backend.c sets only the faults. */
 #ifndef SIM_MACHINE_STATE_H
 #define SIM_MACHINE_STATE_H
 
@@ -12,12 +12,12 @@ struct machine {
     uint32_t id;
     struct peer peer;
     struct snapshot_memory *snapshots; /* the peer's snapshots */
-    struct bug_hooks *hooks; /* the wrong functions of the peer's bug, or NULL if there is none */
+    struct bug_hooks *hooks;           /* the hooks that inject a bug, or NULL if there is none */
     bool up;
     bool has_crashed; /* true if the peer has crashed during the current turn */
     bool has_saved;   /* true if the current turn has saved its changes */
-    /* true if the current turn has truncated the log, and reads the deleted entries to update the
-     * log's hash */
+    /* true if the current turn has truncated the log, which requires reading the deleted entries to
+     * update the log's hash */
     bool has_truncated;
     bool has_received; /* true if the current turn has received packets */
     /* the point at which the peer will crash, or KILL_NOWHERE if there is none */
@@ -36,10 +36,10 @@ struct machine {
     uint64_t write_done_ns; /* end of the slow write in progress, or TIME_NEVER if there is none */
     struct disk_save *pending_save; /* the data of the slow write */
     struct packet_list outbox;      /* packets to send when the slow write is done */
-    /* the peer's clock showed clock_own_ns at time clock_from_ns */
+    /* the peer's clock read clock_own_ns at world time clock_from_ns */
     uint64_t clock_own_ns, clock_from_ns;
     uint32_t rate_ppm;    /* rate of the peer's clock since clock_from_ns */
-    uint64_t starts;      /* number of starts */
+    uint64_t starts;      /* number of times the peer has started */
     uint64_t depositions; /* number of times that a user's node lost its leadership */
     uint64_t commit_seen; /* commit index at the last check, in the current incarnation */
     uint64_t match_term;  /* the term in which match_seen was recorded */
@@ -48,7 +48,7 @@ struct machine {
     uint64_t last_sent_index[PEER_MAX + 1];
     struct packet_list inbox;
     struct encoded_packet *last_received;
-    uint64_t bytes_sent[PEER_MAX + 1], bytes_read; /* in this turn */
+    uint64_t bytes_sent[PEER_MAX + 1], bytes_read; /* during the current turn */
     struct wire_scratch *scratch;
 };
 

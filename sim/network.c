@@ -1,4 +1,4 @@
-/* sim/network.c - links and their rules, and the queue of messages in flight. */
+/* sim/network.c - applies the link rules to each packet, and queues the packets in flight. */
 #include "sim/network.h"
 
 #include "sim/counts.h"
@@ -39,7 +39,7 @@ struct encoded_packet *encode_packet(struct network *network, struct packet *pac
     return encoded;
 }
 
-static struct encoded_packet *copy_of(const struct encoded_packet *encoded)
+static struct encoded_packet *copy_packet(const struct encoded_packet *encoded)
 {
     struct encoded_packet *copy = xmalloc(sizeof(*copy) + encoded->length);
     memcpy(copy, encoded, sizeof(*copy) + encoded->length);
@@ -80,7 +80,7 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
         return outcome;
     }
     network->counts[COUNT_DELAYED] += outcome.deliver_at_ns[0] > now_ns;
-    struct encoded_packet *second = outcome.copies == 2 ? copy_of(encoded) : NULL;
+    struct encoded_packet *second = outcome.copies == 2 ? copy_packet(encoded) : NULL;
     if (outcome.corrupt) {
         uint64_t bit = rng_range(&network->rng, 0, 8 * encoded->length - 1);
         ((uint8_t *)encoded->bytes)[bit / 8] ^= (uint8_t)(1u << bit % 8);

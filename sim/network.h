@@ -1,6 +1,7 @@
-/* sim/network.h - the simulated network. It keeps packets in flight, as bytes, in the order in
- * which they arrive.
- * Owns   the packets in flight, and the rule and state of each link, including client links.
+/* sim/network.h - the simulated network. It holds the encoded packets in flight, ordered by arrival
+ * time.
+ * Owns   the packets in flight, and the fault settings and state of each link, including client
+ *        links.
  * Leaves sending and receiving to sim/world.h, and applying link rules to
  *        node/network/link_faults.h.
  * Always (NT1) packets are encoded as in node/network/wire.h and follow the link rules of
@@ -34,10 +35,10 @@ struct network {
     uint32_t endpoints; /* number of endpoints: the supervisor (0), the peers and the clients */
     uint32_t peers;
     struct link_latency latency; /* between peers */
-    struct rng rng;              /* random numbers that choose the bits to flip */
+    struct rng rng;              /* chooses which bit of a corrupted packet to flip */
     struct network_link *links;
     struct delay_queue queue;
-    uint64_t order;   /* the last number given to a message or a delivery */
+    uint64_t order;   /* last sequence number assigned to a packet or a delivery */
     uint64_t *counts; /* the world's counters, indexed by enum run_count */
 };
 
@@ -47,7 +48,8 @@ struct network_link *network_link(const struct network *network, uint32_t from, 
 /* Encode a packet. The caller owns the result. */
 struct encoded_packet *encode_packet(struct network *network, struct packet *packet,
                                      uint64_t now_ns);
-/* Send a packet, which the network then owns. Return what happens to it. */
+/* Send a packet, and return whether and when it will be delivered. The network takes ownership of
+ * the packet. */
 struct link_outcome network_send(struct network *network, struct encoded_packet *encoded,
                                  uint64_t now_ns);
 /* Remove the next packet from the network. The caller frees it. */

@@ -1,5 +1,5 @@
-/* sim/oracle.c - the simulator's safety checker. It checks each rule as soon as the necessary facts
- * are known. */
+/* sim/oracle.c - the simulator's safety checker. It checks each safety rule as soon as it has the
+ * necessary information. */
 #include "sim/oracle.h"
 
 #include "base/hash_table.h"
@@ -49,25 +49,25 @@ void oracle_close(struct oracle *oracle)
     memset(oracle, 0, sizeof(*oracle));
 }
 
-void oracle_report(struct oracle *oracle, const char *what, const char *format, ...)
+void oracle_report(struct oracle *oracle, const char *invariant, const char *format, ...)
 {
     if (oracle->violated != NULL) return;
     va_list arguments;
-    oracle->violated = what;
+    oracle->violated = invariant;
     va_start(arguments, format);
     vsnprintf(oracle->text, sizeof(oracle->text), format, arguments);
     va_end(arguments);
 }
 
-/* ---- entries in messages ---- */
+/* ---- descriptions of entries for error messages ---- */
 
 static struct description describe_index(const struct disk_contents *disk, uint64_t index)
 {
-    struct description shown;
+    struct description description;
     if (index >= 1 && index <= disk->count)
         return describe_entry(index, &disk->log[index - 1].entry);
-    snprintf(shown.text, sizeof(shown.text), "no index %llu", U(index));
-    return shown;
+    snprintf(description.text, sizeof(description.text), "no index %llu", U(index));
+    return description;
 }
 
 /* Return the first index at which two logs differ. If one log is a prefix of the other, this is the
@@ -84,24 +84,25 @@ static uint64_t first_difference(const struct disk_contents *a, const struct dis
 /* Return a string such as "index 7 term 3 (put color red) was committed in term 4". */
 static struct description describe_commit(const struct oracle *oracle, uint64_t index)
 {
-    struct description shown = describe_index(&oracle->committed, index);
-    size_t length = strlen(shown.text);
-    snprintf(shown.text + length, sizeof(shown.text) - length, " was committed in term %llu",
-             U(oracle->commits[index].term));
-    return shown;
+    struct description description = describe_index(&oracle->committed, index);
+    size_t length = strlen(description.text);
+    snprintf(description.text + length, sizeof(description.text) - length,
+             " was committed in term %llu", U(oracle->commits[index].term));
+    return description;
 }
 
 /* ---- disks ---- */
 
-/* Report the first difference between two logs. Peer `id` has stored an entry whose index and term
- * already belong to a different entry, or to the same entry in a log that differs before it. */
+/* Report a violation of Log Matching. Peer `id` has stored an entry with the same index and term as
+ * `known`, but either the two entries or the entries before them differ. */
 static void report_different_logs(struct oracle *oracle, uint32_t id,
                                   const struct known_entry *known)
 {
     const struct disk_contents *ours = &oracle->disks[id], *theirs = &oracle->disks[known->peer];
     uint64_t end = known->id.index, index = first_difference(ours, theirs);
-    bool there = end <= theirs->count && theirs->log[end - 1].prefix_hash == known->prefix_hash;
-    if (there && index < end)
+    bool still_stored =
+        end <= theirs->count && theirs->log[end - 1].prefix_hash == known->prefix_hash;
+    if (still_stored && index < end)
         oracle_report(oracle, "LM",
                       "peer %u has %s, and peer %u has %s, but both have index %llu term %llu", id,
                       describe_index(ours, index).text, known->peer,
@@ -110,7 +111,7 @@ static void report_different_logs(struct oracle *oracle, uint32_t id,
         oracle_report(oracle, "LM", "peer %u stores %s, but peer %u stored %s%s", id,
                       describe_index(ours, end).text, known->peer,
                       describe_entry(end, &known->entry).text,
-                      there ? "" : ", or had other entries before it");
+                      still_stored ? "" : ", or had other entries before it");
 }
 
 static void check_log_matching(struct oracle *oracle, uint32_t id, struct entry_id at,
@@ -148,11 +149,11 @@ static void write_vote(struct oracle *oracle, uint32_t id, const struct disk_sav
     disk->voted_for = save->voted_for;
 }
 
-/* Delete entries from a disk, and check that the deletion is allowed. `term` is the term of the
- * peer before this write. The peer may delete an entry that was committed in a later term, because
- * that commit did not depend on this peer, and the leader that it follows may not have the entry.
- * But the same write must store other entries in its place, because only a conflicting entry is a
- * reason to delete one (§5.3). */
+/* Truncate a peer's log, and check that the truncation is allowed. `term` is the peer's term before
+ * this write. A peer may delete an entry that was committed in a later term: that commit did not
+ * depend on this peer, and its current leader may not have the entry. However, the same write must
+ * store other entries in its place, because a conflict is the only reason to delete an entry [R
+ * §5.3]. */
 static void truncate_log(struct oracle *oracle, uint32_t id, const struct disk_save *save,
                          uint64_t term)
 {
@@ -165,9 +166,11 @@ static void truncate_log(struct oracle *oracle, uint32_t id, const struct disk_s
                       "peer %u deletes entries from index %llu, but its log ends at %llu", id,
                       U(from), U(disk->count));
     for (uint64_t i = from; i <= MIN_OF(committed->count, disk->count); i++) {
-        bool again = i - from < save->count && save->entries[i - from].term == stored_term(disk, i);
-        bool may_give_way = replaced && oracle->commits[i].term > term;
-        if (stored_term(committed, i) == stored_term(disk, i) && !again && !may_give_way)
+        bool is_rewritten =
+            i - from < save->count && save->entries[i - from].term == stored_term(disk, i);
+        bool may_be_overwritten = replaced && oracle->commits[i].term > term;
+        if (stored_term(committed, i) == stored_term(disk, i) && !is_rewritten &&
+            !may_be_overwritten)
             oracle_report(oracle, "CQ",
                           "peer %u deletes %s in term %llu, but it was committed in term %llu", id,
                           describe_index(disk, i).text, U(disk->term), U(oracle->commits[i].term));
@@ -310,7 +313,7 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
         oracle_report(oracle, violation.invariant, "%s", violation.text);
 }
 
-/* ---- what is committed ---- */
+/* ---- commits ---- */
 
 /* If the newest leader has a higher term, check that it also has the entry. */
 static void check_newest_leader(struct oracle *oracle, const struct raft *raft, uint64_t index,
@@ -319,8 +322,7 @@ static void check_newest_leader(struct oracle *oracle, const struct raft *raft, 
     uint64_t newest = oracle->newest_term;
     uint32_t leader = newest < oracle->leader_capacity ? oracle->leaders[newest] : 0;
     if (leader == 0 || newest <= raft->current_term) return;
-    /* the term on this leader's disk is already later, so an even newer leader may have changed its
-     * log */
+    /* this peer has moved on to a later term, so another leader may have changed its log */
     if (oracle->disks[leader].term != newest) return;
     if (stored_term(&oracle->disks[leader], index) == term) return;
     oracle_report(oracle, "LC", "peer %u commits %s, but peer %u leads term %llu and has %s",
@@ -328,27 +330,28 @@ static void check_newest_leader(struct oracle *oracle, const struct raft *raft, 
                   U(newest), describe_index(&oracle->disks[leader], index).text);
 }
 
-/* This peer is the first to consider `index` committed. Check that a majority has the entry on
- * disk, and apply it to the model. */
+/* Record that `index` is committed; `raft` is the first peer to consider it so. Check that a
+ * majority has the entry on disk, and apply the entry to the model. */
 static void commit_entry(struct oracle *oracle, const struct raft *raft, uint64_t index,
                          uint64_t term)
 {
     uint32_t id = raft->config.self, holder = id;
-    peer_set have = 0;
+    peer_set stored_on = 0;
     for (uint32_t i = 1; i <= oracle->peers; i++) {
         if (stored_term(&oracle->disks[i], index) != term) continue;
         if (index >= oracle->disks[i].unsynced_from) continue;
         holder = i;
-        have |= peer_bit(i);
+        stored_on |= peer_bit(i);
     }
-    if (peer_count(have) <= oracle->peers / 2) {
+    if (peer_count(stored_on) <= oracle->peers / 2) {
         struct description holders;
         struct out out = { .text = holders.text, .size = sizeof(holders.text) };
-        out_peers(&out, have);
+        out_peers(&out, stored_on);
         oracle_report(
             oracle, "CQ",
             "peer %u commits index %llu term %llu, but only %u of %u peers have it on disk: %s", id,
-            U(index), U(term), peer_count(have), oracle->peers, have != 0 ? holders.text : "none");
+            U(index), U(term), peer_count(stored_on), oracle->peers,
+            stored_on != 0 ? holders.text : "none");
         return;
     }
     struct disk_contents *committed = &oracle->committed, *disk = &oracle->disks[holder];
@@ -390,11 +393,11 @@ void oracle_check_commits(struct oracle *oracle, const struct peer *peer, uint64
             "peer %u leads term %llu, but commits index %llu of term %llu by counting replicas", id,
             U(raft->current_term), U(raft->commit_index), U(last));
     for (uint64_t i = before + 1; i <= raft->commit_index && oracle->violated == NULL; i++) {
-        /* a user's node may commit an entry and delete it in the same turn */
-        bool is_deleted = i < raft->log.first_index;
-        if (is_deleted && i <= oracle->committed.count)
-            continue; /* oracle_write_snapshot() checks deleted entries */
-        uint64_t term = is_deleted ? stored_term(&oracle->disks[id], i) : log_term(&raft->log, i);
+        /* a user's node may commit an entry and compact it away in the same turn */
+        bool is_compacted = i < raft->log.first_index;
+        if (is_compacted && i <= oracle->committed.count)
+            continue; /* oracle_write_snapshot() checks compacted entries */
+        uint64_t term = is_compacted ? stored_term(&oracle->disks[id], i) : log_term(&raft->log, i);
         if (i > oracle->committed.count) commit_entry(oracle, raft, i, term);
         else if (term != stored_term(&oracle->committed, i))
             oracle_report(oracle, "SM", "peer %u commits index %llu term %llu, but %s", id, U(i),

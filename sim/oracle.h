@@ -2,10 +2,10 @@
  * peers report.
  * Owns   the committed log and the verdict. The simulator reports every write, message, commit,
  *        applied entry and reply in the order in which they happen. Checks:
- *        LM entries with the same index and term are equal on all disks, and so are all entries
- *           before them
- *        CQ when an entry is committed, it is synced on a majority of disks, and its term is that
- *           of the leader; from that term on, no peer deletes it
+ *        LM entries with the same index and term are identical on all disks, and so are all
+ *           entries before them
+ *        CQ when an entry is committed, it is synced on a majority of disks, and it belongs to
+ *           the leader's term; from that term on, no peer deletes it
  *        LC a new leader has all committed entries
  *        SM all peers commit and apply the same entries, and reach the same state as a model
  *        PR when a message is sent, everything that it promises is synced on the sender's disk
@@ -13,8 +13,8 @@
  *           entries
  *        ES each term has at most one leader (checked for every message)
  *        V1 a peer votes at most once per term (checked for every message)
- *        SN a snapshot equals the committed entries that it replaces, and all snapshots at the same
- *           index are equal
+ *        SN a snapshot matches the committed entries that it replaces, and all snapshots at the
+ *           same index are equal
  *        AK a command that was reported as successful is committed
  *        X1 a command that was reported as failed is never committed
  *        and everything that check/safety.h checks.
@@ -35,14 +35,14 @@ struct votes { /* the votes of a peer, by term */
 struct commit {
     uint64_t term;       /* the term in which the entry was first committed */
     uint64_t state_hash; /* hash of the state after this entry */
-    /* hash of the records in a snapshot up to this entry, or 0 if there has been none yet */
+    /* hash of the snapshot that ends at this entry, or 0 if no peer has taken one yet */
     uint64_t snapshot_hash;
 };
 struct oracle {
     uint32_t peers;
     struct disk_contents *disks;    /* by peer */
     struct disk_contents committed; /* a log with all committed entries */
-    /* the commit of each index; commits[0] stands for the empty log */
+    /* how each entry was committed, by index; commits[0] represents the empty log */
     struct commit *commits;
     uint64_t commit_capacity;
     struct entry_pool entry_pool;
@@ -60,8 +60,9 @@ struct oracle {
 void oracle_open(struct oracle *oracle, uint32_t peers);
 void oracle_close(struct oracle *oracle);
 /* Report a violation. Only the first one is kept. */
-__attribute__((format(printf, 3, 4))) void oracle_report(struct oracle *oracle, const char *what,
-                                                         const char *format, ...);
+__attribute__((format(printf, 3, 4))) void oracle_report(struct oracle *oracle,
+                                                         const char *invariant, const char *format,
+                                                         ...);
 /* Record a write by peer `id`, and check it. */
 void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *save);
 /* Record that a peer's current snapshot includes all entries up to snapshot->last, even if its
@@ -80,9 +81,9 @@ void oracle_check_state(struct oracle *oracle, const struct peer *peer);
 /* Check a leader's match index for peer `id`. `before` is the previous value. */
 void oracle_check_match(struct oracle *oracle, const struct raft *leader, uint32_t id,
                         uint64_t before);
-/* Check a command after its client was told that it succeeded. */
+/* Check that a command that was reported as successful is committed. */
 void oracle_check_success(struct oracle *oracle, uint64_t session, uint64_t sequence);
-/* Check a command after its client was told that it failed. */
+/* Check that a command that was reported as failed is not committed, now or later. */
 void oracle_check_failure(struct oracle *oracle, uint64_t session, uint64_t sequence);
 /* Check the entries, starting at `index`, that peer `id` claims to have applied. */
 void oracle_check_applied(struct oracle *oracle, uint32_t id, uint64_t index,

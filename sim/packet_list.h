@@ -1,4 +1,4 @@
-/* sim/packet_list.h - packets in the order in which they were added. The list owns them. */
+/* sim/packet_list.h - a FIFO queue that owns its packets. */
 #ifndef SIM_PACKET_LIST_H
 #define SIM_PACKET_LIST_H
 

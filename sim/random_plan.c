@@ -37,23 +37,23 @@ struct plan_generator {
     uint32_t weight[ACTION_COUNT]; /* frequency of each action, or 0 if the plan does not use it */
     uint64_t at_ms, end_ms, gap_ms, stable_ms;
     bool uses_ranks;
-    /* the faults on all links, except those that an action has changed */
+    /* the default link faults; an action can override them on some links */
     uint32_t loss, dup, reorder, corrupt; /* percent */
     uint32_t delay_ms;
 };
 
-static uint32_t draw(struct plan_generator *plan, uint32_t low, uint32_t high)
+static uint32_t random_between(struct plan_generator *plan, uint32_t low, uint32_t high)
 {
     return (uint32_t)rng_range(&plan->rng, low, high);
 }
 
-/* Return a random element of an array. Like draw() and chance(), call this at most once in each
- * argument list: compilers evaluate arguments in different orders, but (RP1) must hold for all. */
-#define PICK(plan, array) ((array)[draw(plan, 0, COUNT(array) - 1)])
+/* Return a random element of an array. Use at most one PICK(), random_between() or chance() per
+ * argument list: the order of evaluation depends on the compiler, which would break (RP1). */
+#define PICK(plan, array) ((array)[random_between(plan, 0, COUNT(array) - 1)])
 
 static bool chance(struct plan_generator *plan, uint32_t percent)
 {
-    return draw(plan, 1, 100) <= percent;
+    return random_between(plan, 1, 100) <= percent;
 }
 
 /* ---- selectors ---- */
@@ -70,7 +70,7 @@ static const char *random_selector(struct plan_generator *plan)
 static void random_target(struct plan_generator *plan, char *text, size_t size)
 {
     if (chance(plan, 50)) snprintf(text, size, "%s", random_selector(plan));
-    else snprintf(text, size, "%u", draw(plan, 1, plan->peers));
+    else snprintf(text, size, "%u", random_between(plan, 1, plan->peers));
 }
 
 /* ---- the network ---- */
@@ -78,11 +78,11 @@ static void random_target(struct plan_generator *plan, char *text, size_t size)
 static void choose_network(struct plan_generator *plan)
 {
     static const uint32_t delays[] = { 0, 1, 5, 20, 60, 200, 1500 };
-    plan->delay_ms = delays[draw(plan, 0, chance(plan, 30) ? 6 : 3)];
-    plan->loss = chance(plan, 40) ? draw(plan, 1, 25) : 0;
-    plan->dup = chance(plan, 40) ? draw(plan, 1, 25) : 0;
-    plan->reorder = chance(plan, 50) ? draw(plan, 5, 60) : 0;
-    plan->corrupt = chance(plan, 15) ? draw(plan, 1, 5) : 0;
+    plan->delay_ms = delays[random_between(plan, 0, chance(plan, 30) ? 6 : 3)];
+    plan->loss = chance(plan, 40) ? random_between(plan, 1, 25) : 0;
+    plan->dup = chance(plan, 40) ? random_between(plan, 1, 25) : 0;
+    plan->reorder = chance(plan, 50) ? random_between(plan, 5, 60) : 0;
+    plan->corrupt = chance(plan, 15) ? random_between(plan, 1, 5) : 0;
 }
 
 __attribute__((format(printf, 2, 3))) static void print_line(struct plan_generator *plan,
@@ -96,24 +96,26 @@ __attribute__((format(printf, 2, 3))) static void print_line(struct plan_generat
     fputc('\n', plan->file);
 }
 
-/* Put the peers in a random order, and delay messages to later peers more. */
+/* Rank the peers at random. The later a peer comes in the ranking, the longer the delay of messages
+ * to it. */
 static void print_ranked_delays(struct plan_generator *plan)
 {
     uint32_t order[PEER_MAX + 1];
     for (uint32_t i = 0; i < plan->peers; i++) order[i] = i + 1;
     for (uint32_t i = plan->peers; i > 1; i--) {
-        uint32_t other = draw(plan, 0, i - 1), last = order[i - 1];
+        uint32_t other = random_between(plan, 0, i - 1), last = order[i - 1];
         order[i - 1] = order[other];
         order[other] = last;
     }
     for (uint32_t rank = 0; rank < plan->peers; rank++) {
-        uint32_t low = rank * draw(plan, 1, 15), high = low + draw(plan, 0, 20);
+        uint32_t low = rank * random_between(plan, 1, 15), high = low + random_between(plan, 0, 20);
         print_line(plan, "delay %ums..%ums on all > %u", low, high, order[rank]);
     }
 }
 
-/* Apply the current network faults to some links. If there are none, remove the delay. */
-static void print_rule(struct plan_generator *plan, const char *on)
+/* Apply the current network faults to the links that `links` selects. If there are no faults, reset
+ * the delay to 0. */
+static void print_link_rule(struct plan_generator *plan, const char *links)
 {
     char text[128];
     struct out out = { text, sizeof(text), 0 };
@@ -122,13 +124,13 @@ static void print_rule(struct plan_generator *plan, const char *on)
     if (plan->reorder > 0) out_add(&out, "reorder %u%% ", plan->reorder);
     if (plan->corrupt > 0) out_add(&out, "corrupt %u%% ", plan->corrupt);
     if (plan->delay_ms > 0 || out.length == 0) out_add(&out, "delay 0ms..%ums ", plan->delay_ms);
-    print_line(plan, "%son %s", text, on);
+    print_line(plan, "%son %s", text, links);
 }
 
 static void print_network(struct plan_generator *plan)
 {
     if (plan->loss + plan->delay_ms + plan->dup + plan->reorder + plan->corrupt > 0)
-        print_rule(plan, "all");
+        print_link_rule(plan, "all");
     if (plan->uses_ranks && plan->peers > 1) print_ranked_delays(plan);
 }
 
@@ -136,33 +138,37 @@ static void print_network(struct plan_generator *plan)
 static void print_link_faults(struct plan_generator *plan)
 {
     struct plan_generator other = *plan;
-    char on[64], name[16];
+    char links[64], name[16];
     random_target(&other, name, sizeof(name));
-    uint32_t way = draw(&other, 0, 2);
-    snprintf(on, sizeof(on), way == 0 ? "%s" : way == 1 ? "%s > rest" : "all > %s", name);
+    uint32_t direction = random_between(&other, 0, 2);
+    snprintf(links, sizeof(links),
+             direction == 0   ? "%s"
+             : direction == 1 ? "%s > rest"
+                              : "all > %s",
+             name);
     choose_network(&other);
-    print_rule(&other, on);
+    print_link_rule(&other, links);
     plan->rng = other.rng;
 }
 
-/* Delay all messages to one peer for longer than two elections take, and let it start elections
- * again and again. Then votes and acknowledgments arrive after their term has ended. If the delay
+/* Delay all messages to one peer for longer than two elections take, and make it start elections
+ * repeatedly, so that votes and acknowledgments arrive after their term has ended. If the delay
  * ends first, later messages overtake the delayed ones. */
 static void print_late_replies(struct plan_generator *plan)
 {
-    uint32_t to = draw(plan, 1, plan->peers), low_ms = draw(plan, 300, 1200);
+    uint32_t to = random_between(plan, 1, plan->peers), low_ms = random_between(plan, 300, 1200);
     char from[16] = "all";
-    if (chance(plan, 30)) snprintf(from, sizeof(from), "%u", draw(plan, 1, plan->peers));
-    print_line(plan, "delay %ums..%ums on %s > %u", low_ms, low_ms + draw(plan, 0, 2500), from, to);
-    uint64_t until_ms = MIN_OF(plan->at_ms + draw(plan, 500, 3000), plan->end_ms);
-    print_line(plan, "every %ums until %ums timeout %u", draw(plan, 200, 600), (unsigned)until_ms,
-               to);
+    if (chance(plan, 30)) snprintf(from, sizeof(from), "%u", random_between(plan, 1, plan->peers));
+    print_line(plan, "delay %ums..%ums on %s > %u", low_ms, low_ms + random_between(plan, 0, 2500),
+               from, to);
+    uint64_t until_ms = MIN_OF(plan->at_ms + random_between(plan, 500, 3000), plan->end_ms);
+    print_line(plan, "every %ums until %ums timeout %u", random_between(plan, 200, 600),
+               (unsigned)until_ms, to);
     if (chance(plan, 50)) plan->at_ms = until_ms;
     if (chance(plan, 50)) print_line(plan, "delay 0ms on %s > %u", from, to);
 }
 
-/* Make a peer start an election. This uses `every`, because the plan must continue if the peer is
- * dead. */
+/* Make a peer start an election. Use `every`, which does not fail the plan if the peer is dead. */
 static void print_election(struct plan_generator *plan, uint32_t id)
 {
     print_line(plan, "every 1s until %ums timeout %u", (unsigned)plan->at_ms + 1, id);
@@ -172,15 +178,15 @@ static void print_election(struct plan_generator *plan, uint32_t id)
  * then, the follower may have deleted the entries. The other peers must form a majority. */
 static void print_late_acknowledgments(struct plan_generator *plan)
 {
-    uint32_t leader = draw(plan, 1, plan->peers), follower = leader % plan->peers + 1;
+    uint32_t leader = random_between(plan, 1, plan->peers), follower = leader % plan->peers + 1;
     print_election(plan, leader);
-    plan->at_ms += draw(plan, 100, 400);
-    print_line(plan, "delay %ums on %u > %u", draw(plan, 800, 2500), follower, leader);
+    plan->at_ms += random_between(plan, 100, 400);
+    print_line(plan, "delay %ums on %u > %u", random_between(plan, 800, 2500), follower, leader);
     print_line(plan, "partition %u %u | rest", leader, follower);
-    plan->at_ms += draw(plan, 300, 800);
+    plan->at_ms += random_between(plan, 300, 800);
     print_line(plan, "heal cuts");
     print_line(plan, "cut all > %u", follower);
-    plan->at_ms += draw(plan, 50, 300);
+    plan->at_ms += random_between(plan, 50, 300);
     print_election(plan, leader);
 }
 
@@ -213,13 +219,13 @@ static void print_partition(struct plan_generator *plan)
     while (set == 0 || set == all) set = rng_next(&plan->rng) & all;
     out_peers(&out, set);
     print_line(plan, "partition %s | rest", group);
-    plan->at_ms += draw(plan, 0, (uint32_t)plan->stable_ms);
+    plan->at_ms += random_between(plan, 0, (uint32_t)plan->stable_ms);
 }
 
 static void print_power_cut(struct plan_generator *plan)
 {
     print_line(plan, "power-cut all");
-    plan->at_ms += draw(plan, 1, 300);
+    plan->at_ms += random_between(plan, 1, 300);
     print_line(plan, "restart all");
 }
 
@@ -228,14 +234,14 @@ static void print_isolate(struct plan_generator *plan)
     char name[16];
     random_target(plan, name, sizeof(name));
     print_line(plan, "isolate %s", name);
-    plan->at_ms += draw(plan, 0, (uint32_t)plan->stable_ms);
+    plan->at_ms += random_between(plan, 0, (uint32_t)plan->stable_ms);
 }
 
 static void print_disk_fault(struct plan_generator *plan, bool slow)
 {
     char name[16];
     random_target(plan, name, sizeof(name));
-    if (slow) print_line(plan, "slow-disk %ums on %s", draw(plan, 1, 200), name);
+    if (slow) print_line(plan, "slow-disk %ums on %s", random_between(plan, 1, 200), name);
     else print_line(plan, "fail-disk %s on %s", chance(plan, 50) ? "eio" : "enospc", name);
 }
 
@@ -243,7 +249,7 @@ static void print_skew(struct plan_generator *plan)
 {
     char name[16];
     random_target(plan, name, sizeof(name));
-    uint32_t percent = draw(plan, 1, 40);
+    uint32_t percent = random_between(plan, 1, 40);
     print_line(plan, "skew %c%u%% on %s", chance(plan, 50) ? '+' : '-', percent, name);
 }
 
@@ -284,16 +290,17 @@ static void choose_settings(struct plan_generator *plan)
     static const uint32_t gaps_ms[] = { 20, 60, 150, 400, 1200 };
     static const uint32_t stable_times_ms[] = { 0, 300, 1000, 4000 };
     plan->peers = PICK(plan, sizes);
-    plan->end_ms = draw(plan, 3000, 20000);
+    plan->end_ms = random_between(plan, 3000, 20000);
     plan->gap_ms = PICK(plan, gaps_ms);
     plan->stable_ms = PICK(plan, stable_times_ms);
-    if (chance(plan, 25)) plan->at_ms = draw(plan, 1000, 5000); /* begin without faults */
+    if (chance(plan, 25)) plan->at_ms = random_between(plan, 1000, 5000); /* begin without faults */
     plan->end_ms += plan->at_ms;
     plan->uses_ranks = chance(plan, 33);
     choose_network(plan);
     for (uint32_t i = 0; i < ACTION_COUNT; i++) {
         bool is_repair = i >= ACTION_RESTART;
-        plan->weight[i] = is_repair || chance(plan, 45) ? weights[i] * draw(plan, 1, 3) : 0;
+        plan->weight[i] =
+            is_repair || chance(plan, 45) ? weights[i] * random_between(plan, 1, 3) : 0;
     }
 }
 
@@ -302,12 +309,13 @@ static void print_load(struct plan_generator *plan)
     static const char *const ops[] = { "put+get", "put+get+append", "get+append",
                                        "put+get+del+append+cas", "put+get+cas" };
     static const uint32_t rates[] = { 10, 30, 80, 200 };
-    if (chance(plan, 3)) { /* use large values, so that not all entries fit into one frame */
+    if (chance(plan, 3)) { /* use values so large that the entries need several frames */
         fprintf(plan->file, "load put+get 20/s keys 2 clients 8 bytes %u\n",
-                draw(plan, 60000, 150000));
+                random_between(plan, 60000, 150000));
         return;
     }
-    uint32_t clients = 4 * draw(plan, 1, 2), keys = draw(plan, 1, 4), rate = PICK(plan, rates);
+    uint32_t clients = 4 * random_between(plan, 1, 2), keys = random_between(plan, 1, 4),
+             rate = PICK(plan, rates);
     fprintf(plan->file, "load %s %u/s keys %u clients %u\n", PICK(plan, ops), rate, keys, clients);
 }
 
@@ -317,9 +325,9 @@ static void print_faults(struct plan_generator *plan)
     for (uint32_t i = 0; i < ACTION_COUNT; i++) sum += plan->weight[i];
     print_network(plan);
     for (;;) {
-        plan->at_ms += draw(plan, 1, 2 * (uint32_t)plan->gap_ms);
+        plan->at_ms += random_between(plan, 1, 2 * (uint32_t)plan->gap_ms);
         if (plan->at_ms >= plan->end_ms) return;
-        uint32_t at = draw(plan, 0, sum - 1), action = 0;
+        uint32_t at = random_between(plan, 0, sum - 1), action = 0;
         while (at >= plan->weight[action]) at -= plan->weight[action++];
         print_action(plan, (enum action)action);
     }
@@ -329,13 +337,14 @@ static void print_faults(struct plan_generator *plan)
  * Return the number of disabled peers. */
 static uint32_t print_permanent_faults(struct plan_generator *plan)
 {
-    static const char *const ways[] = { "kill", "pause", "isolate", "fail-disk eio on" };
-    uint32_t most = (plan->peers - 1) / 2, lost = most == 0 ? 0 : draw(plan, 0, most);
+    static const char *const faults[] = { "kill", "pause", "isolate", "fail-disk eio on" };
+    uint32_t disabled_max = (plan->peers - 1) / 2,
+             disabled = disabled_max == 0 ? 0 : random_between(plan, 0, disabled_max);
     uint64_t set = 0;
-    while (peer_count(set) < lost) set |= peer_bit(draw(plan, 1, plan->peers));
+    while (peer_count(set) < disabled) set |= peer_bit(random_between(plan, 1, plan->peers));
     for (uint32_t id = 1; id <= plan->peers; id++)
-        if (peer_in(set, id)) fprintf(plan->file, "%s %u\n", PICK(plan, ways), id);
-    return lost;
+        if (peer_in(set, id)) fprintf(plan->file, "%s %u\n", PICK(plan, faults), id);
+    return disabled;
 }
 
 /* Cut off all messages to the leader, so that it is deposed but keeps sending. Then kill its
@@ -351,17 +360,17 @@ static void print_end(struct plan_generator *plan)
 {
     fprintf(plan->file, "at %ums heal\n", (unsigned)MAX_OF(plan->at_ms, plan->end_ms));
     /* a constant delay of up to an eighth of an election timeout is not a fault */
-    if (chance(plan, 40)) fprintf(plan->file, "delay %ums on all\n", draw(plan, 1, 18));
+    if (chance(plan, 40)) fprintf(plan->file, "delay %ums on all\n", random_between(plan, 1, 18));
     fputs("kill all off\nfail-disk off\nslow-disk 0ms\nresume all\nrestart all\n", plan->file);
-    uint32_t lost = print_permanent_faults(plan);
+    uint32_t disabled = print_permanent_faults(plan);
     fputs("expect leader within 15s\n"
           "load off\n"
           "put last word\n"
           "expect value last word within 10s\n",
           plan->file);
-    if (lost == 0 && plan->peers >= 5 && chance(plan, 30)) print_unreachable_leader(plan);
-    /* Write another value: a returning peer can depose the leader, and the next leader can commit
-     * older entries only together with an entry of its own. */
+    if (disabled == 0 && plan->peers >= 5 && chance(plan, 30)) print_unreachable_leader(plan);
+    /* Write another value. A returning peer can depose the leader, and the next leader cannot
+     * commit older entries until it commits one from its own term. */
     fputs("heal\nfail-disk off\nresume all\nrestart all\nwait 2s\n"
           "expect leader within 15s\n"
           "put last sentence\n"
@@ -375,7 +384,7 @@ static void print_plan(struct plan_generator *plan, uint64_t seed)
     choose_settings(plan);
     fprintf(plan->file, "cluster %u seed %llu preset %s", plan->peers, U(seed),
             chance(plan, 70) ? "fast" : "lab");
-    if (chance(plan, 60)) fprintf(plan->file, " log-limit %u", draw(plan, 100, 10000));
+    if (chance(plan, 60)) fprintf(plan->file, " log-limit %u", random_between(plan, 100, 10000));
     fputc('\n', plan->file);
     print_load(plan);
     print_faults(plan);
@@ -391,10 +400,10 @@ static void choose_node_settings(struct plan_generator *plan)
     static const enum action actions[] = { ACTION_KILL,    ACTION_PAUSE, ACTION_PARTITION,
                                            ACTION_ISOLATE, ACTION_CUT,   ACTION_LINKS };
     plan->peers = PICK(plan, sizes);
-    plan->at_ms = 600; /* the first election */
-    plan->end_ms = draw(plan, 2500, 4000);
+    plan->at_ms = 600; /* leave time for the first election */
+    plan->end_ms = random_between(plan, 2500, 4000);
     plan->gap_ms = PICK(plan, gaps_ms);
-    plan->stable_ms = draw(plan, 0, 500);
+    plan->stable_ms = random_between(plan, 0, 500);
     choose_network(plan);
     for (size_t i = 0; i < COUNT(actions); i++)
         if (chance(plan, 50)) plan->weight[actions[i]] = weights[actions[i]];
@@ -403,11 +412,11 @@ static void choose_node_settings(struct plan_generator *plan)
 
 static void print_node_end(struct plan_generator *plan)
 {
-    static const char *const ways[] = { "kill", "pause", "isolate" };
-    uint32_t lost = draw(plan, 1, plan->peers);
+    static const char *const faults[] = { "kill", "pause", "isolate" };
+    uint32_t disabled = random_between(plan, 1, plan->peers);
     fprintf(plan->file, "at %ums heal\nresume all\nrestart all\n",
             (unsigned)MAX_OF(plan->at_ms, plan->end_ms));
-    if (plan->peers > 2) fprintf(plan->file, "%s %u\n", PICK(plan, ways), lost);
+    if (plan->peers > 2) fprintf(plan->file, "%s %u\n", PICK(plan, faults), disabled);
     fputs("expect leader within 10s\n"
           "load off\n"
           "put last word\n"
@@ -422,7 +431,7 @@ static void print_node_end(struct plan_generator *plan)
 static void print_node_plan(struct plan_generator *plan, uint64_t seed)
 {
     choose_node_settings(plan);
-    uint32_t keys = draw(plan, 1, 3), rate = draw(plan, 10, 40);
+    uint32_t keys = random_between(plan, 1, 3), rate = random_between(plan, 10, 40);
     fprintf(plan->file,
             "cluster %u seed %llu preset fast\nload put+get+cas %u/s keys %u clients 4\n",
             plan->peers, U(seed), rate, keys);

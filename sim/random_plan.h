@@ -8,11 +8,11 @@
  *
  * Each kind of fault is either absent or frequent in a plan (swarm testing: Groce et al. 2012),
  * because some bugs appear only without a certain fault, and others only with it. Delays are either
- * the same on all links, or depend on random ranks of the peers, which change from time to time
- * (after Burckhardt et al. 2010). Some votes and acknowledgments arrive several elections later. In
- * the safety phase, anything can happen. In the liveness phase, a majority is healed, and all other
- * faults become permanent. The healed peers must then elect a leader, commit and agree within a
- * time limit. */
+ * the same on all links, or depend on a random ranking of the peers that changes from time to time
+ * (after Burckhardt et al. 2010). Some votes and acknowledgments arrive several elections later. A
+ * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, a majority
+ * of the peers is healed, and the faults of the others become permanent. The healed peers must then
+ * elect a leader, commit and agree within a time limit. */
 #ifndef SIM_RANDOM_PLAN_H
 #define SIM_RANDOM_PLAN_H
 

@@ -1,4 +1,5 @@
-/* sim/runner.c - runs a plan and collects the results. A failed CHECK jumps out of the run. */
+/* sim/runner.c - runs a plan and collects the results. A failed CHECK ends the run with
+ * longjmp(). */
 #include "sim/runner.h"
 
 #include "node/peer_config.h"
@@ -17,22 +18,22 @@ const char *count_label(uint32_t count)
     return labels[count];
 }
 
-/* ---- a CHECK that fails ---- */
+/* ---- failed CHECKs ---- */
 
 static struct {
-    jmp_buf back;
+    jmp_buf buffer;
     struct sim_outcome *outcome;
-} escape;
+} check_jump;
 
 static void handle_failed_check(const char *file, int line, const char *condition)
 {
     check_set_handler(NULL); /* if another CHECK fails, the simulator itself has a bug */
-    struct sim_outcome *outcome = escape.outcome;
+    struct sim_outcome *outcome = check_jump.outcome;
     outcome->end = PLAN_UNSAFE;
     snprintf(outcome->invariant, sizeof(outcome->invariant), "%s", FAILURE_CHECK);
     check_format(file, line, condition, outcome->failure, sizeof(outcome->failure));
     snprintf(outcome->subject, sizeof(outcome->subject), "%s:%d: %.200s", file, line, condition);
-    longjmp(escape.back, 1);
+    longjmp(check_jump.buffer, 1);
 }
 
 /* ---- results ---- */
@@ -81,7 +82,7 @@ static struct { /* static, because longjmp() makes local variables undefined */
 
 /* A CHECK in the core can fail before the oracle has had a chance to detect a violated invariant.
  * In that case, report the violation instead of the failed CHECK. */
-static void name_invariant(struct sim_outcome *outcome)
+static void prefer_violation_to_check(struct sim_outcome *outcome)
 {
     char check[512];
     struct oracle *oracle = &run.world.oracle;
@@ -141,9 +142,9 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
                 struct sim_outcome *outcome)
 {
     memset(outcome, 0, sizeof(*outcome));
-    escape.outcome = outcome;
+    check_jump.outcome = outcome;
     open_run(config, plan, tap);
-    if (setjmp(escape.back) == 0) {
+    if (setjmp(check_jump.buffer) == 0) {
         check_set_handler(handle_failed_check);
         bool has_ended = run_all_steps(config);
         check_set_handler(NULL);
@@ -152,7 +153,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
             if (tap != NULL) run_summary_latency(&outcome->summary, &run.backend.workload.history);
         }
     } else { /* a CHECK failed, which becomes the run's verdict (RN1) */
-        name_invariant(outcome);
+        prefer_violation_to_check(outcome);
         run.backend.backend.record_failure(&run.backend, outcome->invariant, 0, outcome->failure);
         copy_counts(&run.world, outcome);
         outcome->hash = run.world.hash;

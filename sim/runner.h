@@ -1,10 +1,10 @@
 /* sim/runner.h - runs one plan in virtual time, from its start to its verdict.
  * Owns   the world, the backend and the interpreter of the run.
  * Leaves the choice of plans to sim/random_plan.h and ctl/sim.c.
- * Always (RN1) if a CHECK fails during a run, that is the verdict of the run, because the simulated
- *              code is wrong
- *        (RN2) the same plan, seed and bug give exactly the same result: outcome.hash. This follows
- *              from W3 of sim/world.h. */
+ * Always (RN1) a CHECK that fails during a run becomes the run's verdict, because it reveals a bug
+ *              in the simulated code
+ *        (RN2) the same plan, seed and bug give exactly the same result, and so the same
+ *              outcome.hash. This follows from W3 in sim/world.h. */
 #ifndef SIM_RUNNER_H
 #define SIM_RUNNER_H
 
@@ -22,23 +22,23 @@ struct runner_config {
     struct virtual_nodes *user_nodes; /* see struct world */
     bool is_fresh;                    /* start new processes for the user's nodes */
     struct world_observer observer;
-    /* Called often. If it returns true, the run stops and its outcome stays PLAN_RUNNING. May be
-     * NULL. */
+    /* Polled during the run. If it returns true, the run stops and its outcome remains
+     * PLAN_RUNNING. May be NULL. */
     bool (*stopped)(void);
-    /* Called with observer.context and all operations before the run ends. The history is valid
+    /* Called at the end of the run with observer.context and the complete history, which is valid
      * only during the call. May be NULL. */
     void (*each_history)(void *context, const struct history *history);
 };
 struct sim_outcome {
     enum interpreter_end end;
-    /* the violated invariant, such as "ES"; "LZ": not linearizable; "LV": an expectation was not
-     * met; "CHECK": a CHECK failed */
+    /* the violated invariant, such as "ES"; or "LZ" if the history is not linearizable, "LV" if an
+     * expectation was not met, or "CHECK" if a CHECK failed */
     char invariant[16];
-    char failure[1024]; /* the message, or "" */
+    char failure[1024]; /* the failure message, or "" if the run passed */
     char subject[256];  /* what failed, without details: the plan's line or the CHECK */
     uint32_t line;      /* line number of the statement that failed, or 0 if there is none */
     enum linearizable_verdict linearizable;
-    bool checked; /* there was a history */
+    bool checked; /* true if a history was checked */
     uint64_t hash;
     uint64_t counts[COUNT_PRINTED];
     struct run_summary summary; /* set only if `tap` is not NULL */

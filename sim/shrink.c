@@ -66,8 +66,8 @@ static char *print_non_faults(const struct plan *plan, uint32_t end)
     return text;
 }
 
-/* Return true if correct Raft passes `step` more easily if there are fewer faults, because the step
- * waits for a leader, a commit or an answer. `step` is NULL if no leader was ever elected. */
+/* Return true if `step` waits for a leader, a commit or an answer. Removing faults can only make
+ * such a step easier to pass. `step` is NULL if no leader was ever elected. */
 static bool needs_progress(const struct step *step)
 {
     if (step == NULL) return true;
@@ -89,10 +89,10 @@ static bool waits_for_leader(const struct plan *plan)
     return false;
 }
 
-/* (SH2) `plan` fails like the original. Return true if a correct Raft implementation would pass
- * it. */
-static bool code_is_to_blame(struct shrink *shrink, const struct plan *plan,
-                             const struct sim_outcome *outcome)
+/* Return true if a correct Raft implementation would pass `plan`, which has failed in the same way
+ * as the original (SH2). */
+static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
+                            const struct sim_outcome *outcome)
 {
     if (shrink->correct != NULL) {
         struct sim_outcome correct;
@@ -124,7 +124,7 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan, 
     shrink->runs_left--;
     runner_run(&shrink->config, plan, NULL, &outcome);
     *hash = outcome.hash;
-    return same_failure(&outcome, shrink->failed) && code_is_to_blame(shrink, plan, &outcome);
+    return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);
 }
 
 static bool has_reached_limit(const struct shrink *shrink)
@@ -193,29 +193,30 @@ static bool try_without_both(struct shrink *shrink, size_t first, size_t second)
  * be removed at once. The first line is always kept. */
 static bool remove_chunks(struct shrink *shrink, size_t chunk)
 {
-    bool any = false;
+    bool removed = false;
     size_t lines = count_lines(shrink->text);
     for (size_t from = lines; from > 1 && !has_reached_limit(shrink);) {
         size_t count = MIN_OF(chunk, from - 1);
         from -= count;
-        any |= try_plan(shrink, text_without(shrink->text, from, count));
+        removed |= try_plan(shrink, text_without(shrink->text, from, count));
     }
-    return any;
+    return removed;
 }
 
-/* Try to remove two lines together, because a fault and its end often depend on each other. */
+/* Try to remove pairs of lines, because a fault and the command that ends it can often be removed
+ * only together. */
 static bool remove_pairs(struct shrink *shrink)
 {
-    bool any = false;
+    bool removed = false;
     if (count_lines(shrink->text) > PAIR_LINES) return false;
     for (size_t second = count_lines(shrink->text); second-- > 2;)
         for (size_t first = second; first-- > 1 && !has_reached_limit(shrink);) {
             if (!try_without_both(shrink, first, second)) continue;
-            any = true;
+            removed = true;
             second--;
             break;
         }
-    return any;
+    return removed;
 }
 
 static void remove_lines(struct shrink *shrink)
@@ -288,7 +289,7 @@ static bool move_earlier(struct plan *plan, size_t index)
 static bool weaken_step(struct plan *plan, size_t index, uint32_t change)
 {
     struct step *step = &plan->steps[index];
-    /* the plan owns its commands, so this function can change them */
+    /* casting away const is safe, because the plan owns its commands */
     if (step->command != NULL)
         return weaken_command((struct command *)(uintptr_t)step->command, change);
     if (change > 0) return false;
@@ -302,15 +303,15 @@ static bool weaken_step(struct plan *plan, size_t index, uint32_t change)
     return true;
 }
 
-/* Try to weaken step `index`; `change` selects how. Set *better if the plan still fails. Return
+/* Try to weaken step `index`; `change` selects how. Set *improved if the plan still fails. Return
  * false if there is no such change. */
-static bool weaken(struct shrink *shrink, size_t index, uint32_t change, bool *better)
+static bool weaken(struct shrink *shrink, size_t index, uint32_t change, bool *improved)
 {
     struct plan plan;
-    *better = false;
+    *improved = false;
     if (!parse_plan(shrink->text, &plan)) return false;
     bool changed = index < plan.count && weaken_step(&plan, index, change);
-    if (changed) *better = try_plan(shrink, print_plan(&plan));
+    if (changed) *improved = try_plan(shrink, print_plan(&plan));
     plan_free(&plan);
     return changed;
 }
@@ -322,11 +323,11 @@ static void weaken_lines(struct shrink *shrink)
     size_t steps = plan.count;
     plan_free(&plan);
     for (size_t index = 0; index < steps && !has_reached_limit(shrink); index++) {
-        bool better;
+        bool improved;
         for (uint32_t change = 0;
-             !has_reached_limit(shrink) && weaken(shrink, index, change, &better);)
-            /* after a change was applied, the next possible change has the same number */
-            change += !better;
+             !has_reached_limit(shrink) && weaken(shrink, index, change, &improved);)
+            /* a successful change leaves the next candidate at the same number, so don't advance */
+            change += !improved;
     }
 }
 
@@ -334,9 +335,9 @@ static void weaken_lines(struct shrink *shrink)
 static void simplify_cluster(struct shrink *shrink)
 {
     struct plan plan;
-    bool better = true;
-    while (better && parse_plan(shrink->text, &plan)) {
-        better = plan.peers-- > 1 && try_plan(shrink, print_plan(&plan));
+    bool improved = true;
+    while (improved && parse_plan(shrink->text, &plan)) {
+        improved = plan.peers-- > 1 && try_plan(shrink, print_plan(&plan));
         plan_free(&plan);
     }
     if (!parse_plan(shrink->text, &plan)) return;
@@ -347,7 +348,8 @@ static void simplify_cluster(struct shrink *shrink)
 
 static void shrink_all(struct shrink *shrink)
 {
-    /* first remove faults but keep their times, because correct Raft may need that time */
+    /* start by removing the faults but not their times, because correct Raft may need the time to
+     * make progress */
     if (shrink->correct == NULL) remove_commands(shrink);
     remove_lines(shrink);
     simplify_cluster(shrink);

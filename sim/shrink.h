@@ -2,10 +2,11 @@
  * Owns   the search: remove lines, then weaken the rest (fewer peers, clients and kinds of faults,
  *        shorter waits).
  * Leaves running the plans to sim/runner.h, and the decision to stop early to the caller.
- * Always (SH1) the result fails like the original: the same invariant, or the same line of the plan
+ * Always (SH1) the result fails in the same way as the original: it violates the same invariant, or
+ *              fails at the same step
  *        (SH2) correct Raft passes the result if it passes the original, because each step of the
- *              search also runs the plan on Ringside's own Raft. If that Raft has the bug itself,
- *              the search removes only faults, and lines that have no effect
+ *              search also runs the plan on Ringside's own Raft. If the bug is in Ringside's own
+ *              Raft, the search removes only faults and lines that have no effect
  *        (SH3) the search stops after `runs_max` runs, or soon after config->stopped returns
  *              true. */
 #ifndef SIM_SHRINK_H
@@ -13,9 +14,9 @@
 
 #include "sim/runner.h"
 
-/* Shrink the plan `text`, whose outcome under `config` was `failed`. `correct` is a configuration
- * with a correct Raft, or NULL if Ringside itself has the bug. Return the smallest plan as text;
- * the caller frees it. */
+/* Shrink the plan `text`, which ended with the outcome `failed` under `config`. `correct` is a
+ * configuration with a correct Raft, or NULL if Ringside itself has the bug. Return the smallest
+ * plan as text; the caller frees it. */
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
                   const char *text, const struct sim_outcome *failed, uint32_t runs_max);
 

@@ -1,5 +1,5 @@
-/* sim/sim_backend.c - runs plans on simulated peers, and defines the table of operations for
- * them. */
+/* sim/sim_backend.c - implements the plan backend and the cluster operations for simulated
+ * peers. */
 #include "sim/sim_backend.h"
 
 #include "base/trace_text.h"
@@ -176,8 +176,8 @@ static void publish_links(void *state)
 static err_t load(void *state, const struct command *command, bool *changed)
 {
     struct sim_backend *backend = state;
-    bool working = backend->workload.client_count > 0 && !backend->workload.ending;
-    *changed = command->load.ops != 0 || working;
+    bool is_running = backend->workload.client_count > 0 && !backend->workload.is_stopping;
+    *changed = command->load.ops != 0 || is_running;
     if (command->load.ops == 0) {
         workload_stop(&backend->workload);
         return ERR_OK;
@@ -231,7 +231,7 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
                                .unanswered = client->unanswered,
                                .found = operation->done,
                                .output = get && operation->done ? operation->output : NULL,
-                               .why = client->why };
+                               .why = client->failure_reason };
     return true;
 }
 
@@ -252,7 +252,7 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
                                                        LINEARIZABLE_TIMEOUT_NS };
     struct workload *workload = &backend->workload;
     struct history *history = &workload->history;
-    size_t closed = history->count, bytes;
+    size_t completed = history->count, bytes;
     for (size_t i = 0; i < workload->submitted_count; i++)
         add_pending(history, workload->submitted[i]);
     for (uint32_t i = 0; i < workload->client_count; i++)
@@ -261,14 +261,14 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
     CHECK(file != NULL);
     verdict->linearizable = verdict_write(file, history, &limits, &backend->answer_ns);
     CHECK(fclose(file) == 0);
-    history->count = closed;
+    history->count = completed;
 }
 
 static bool check_history(void *state, struct verdict *verdict)
 {
     struct sim_backend *backend = state;
     *verdict = (struct verdict){ .err = ERR_OK };
-    if (!backend->workload.ending) workload_stop(&backend->workload);
+    if (!backend->workload.is_stopping) workload_stop(&backend->workload);
     if (!workload_is_done(&backend->workload) && backend->rate_ppm != 0) return false;
     check_operations(backend, verdict);
     return true;
@@ -284,10 +284,11 @@ static const struct violation *get_violation(void *state)
     return &backend->violation;
 }
 
-static uint64_t record_failure(void *state, const char *invariant, uint32_t line, const char *how)
+static uint64_t record_failure(void *state, const char *invariant, uint32_t line,
+                               const char *reason)
 {
     struct sim_backend *backend = state;
-    struct trace_event event = plan_failed_event(line, how);
+    struct trace_event event = plan_failed_event(line, reason);
     if (strcmp(invariant, FAILURE_LV) != 0)
         event = (struct trace_event){ .kind = TRACE_UNSAFE,
                                       .a = invariant_encode(invariant),
@@ -348,7 +349,8 @@ static const struct cluster_operations operations = {
     .load = load,
 };
 
-/* Execute a command. Rule ST (sim/world.h) is checked only after the last fault. */
+/* Execute a command, and record whether the cluster is healthy afterwards. Stability (ST in
+ * sim/world.h) is checked only while there are no faults. */
 static err_t execute(void *state, const struct command *command, struct command_effect *effect)
 {
     struct sim_backend *backend = state;
@@ -366,7 +368,7 @@ static err_t execute(void *state, const struct command *command, struct command_
 void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t seed)
 {
     memset(backend, 0, sizeof(*backend));
-    /* the function get_crash is missing, because a failed CHECK aborts the whole run */
+    /* get_crash is not needed, because a failed CHECK ends the whole run */
     backend->backend = (struct backend){ .state = backend,
                                          .now = now,
                                          .execute = execute,

@@ -18,13 +18,13 @@ struct sim_backend {
     struct link_table table; /* rules for the links between peers */
     struct rng rng;          /* source of random numbers for selectors such as `random` */
     struct violation violation;
-    uint64_t answer_ns;        /* time of the wrong answer in the history, or 0 if there is none */
+    uint64_t answer_ns;        /* time of the non-linearizable answer, or 0 if there is none */
     uint64_t offset_ns;        /* difference between the plan's clock and the world's clock */
     uint64_t rate_ppm;         /* rate of the cluster clock; only 0 has an effect */
     uint64_t stopped_since_ns; /* time on the plan's clock at which the cluster clock stopped */
 };
 
-/* Open a backend on a world that is open and has endpoints for the plan's clients. */
+/* Open a backend for `world`, which must be open and have endpoints for the plan's clients. */
 void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t seed);
 void sim_backend_close(struct sim_backend *backend);
 /* Run the simulation until the plan's clock shows `plan_ns`. */

@@ -1,5 +1,5 @@
 /* sim/snapshot_memory.c - keeps a simulated peer's snapshots in memory. A snapshot is a sorted
- * array of records. To send it, all records are encoded as one stream of bytes. */
+ * array of records. It is sent as a single byte stream that contains all the records. */
 #include "sim/snapshot_memory.h"
 
 #include <stdlib.h>
@@ -154,7 +154,7 @@ static struct snapshot *stream_read(const struct snapshot_stream *stream)
     return snapshot;
 }
 
-/* ---- the interface ---- */
+/* ---- the snapshot interface ---- */
 
 static err_t memory_load(void *state, struct snapshot_id *id)
 {
@@ -279,7 +279,7 @@ static void memory_close(void *state)
     UNUSED(state);
 }
 
-/* ---- the peer ---- */
+/* ---- public functions ---- */
 
 struct snapshot_memory *snapshot_memory_new(void)
 {

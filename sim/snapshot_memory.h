@@ -2,7 +2,7 @@
  * Owns   the current snapshot, which survives crashes, and the work that is in progress.
  * Leaves time to the caller, which polls when work is due.
  * Always (SE1) storing a chunk takes `delay_ns`, and writing a snapshot takes ten times as long. A
- *              crash before the end either completes or undoes the work. */
+ *              crash in the meantime either completes or undoes the work. */
 #ifndef SIM_SNAPSHOT_MEMORY_H
 #define SIM_SNAPSHOT_MEMORY_H
 
@@ -13,12 +13,13 @@ struct snapshot_memory;
 
 struct snapshot_memory *snapshot_memory_new(void);
 void snapshot_memory_free(struct snapshot_memory *memory);
-/* Return the functions for a peer that starts now. `now_ns` and `has_crashed` must stay valid. No
- * new work begins once `has_crashed` is true, because the peer crashes at the end of its turn. Each
- * snapshot is sent in about `chunks` chunks. */
+/* Return the snapshot interface for a peer that is starting. `now_ns` and `has_crashed` must stay
+ * valid. No new work begins once `has_crashed` is true, because the peer crashes at the end of its
+ * turn. Each snapshot is sent in about `chunks` chunks. */
 struct snapshots snapshot_memory_open(struct snapshot_memory *memory, const uint64_t *now_ns,
                                       const bool *has_crashed, uint64_t delay_ns, uint32_t chunks);
-/* Return when the peer must poll the next result, or TIME_NEVER. */
+/* Return the time at which the next result will be ready, or TIME_NEVER if no work is in
+ * progress. */
 uint64_t snapshot_memory_due_ns(const struct snapshot_memory *memory);
 /* Make the work in progress and all later work fail with this errno value. Pass 0 to let later work
  * succeed. */

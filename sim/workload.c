@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* timeouts for the operations of a plan, as in the supervisor */
+/* timeouts for a plan's own operations; the supervisor uses the same values */
 static const uint64_t RETRY_NS = 300 * NS_PER_MS, GIVE_UP_NS = 8 * NS_PER_S;
 
 /* ---- the clients' network ---- */
@@ -59,7 +59,7 @@ static void schedule_wake(struct workload *workload)
     workload->world->clients.due_ns = due_ns;
 }
 
-/* ---- an operation begins ---- */
+/* ---- starting operations ---- */
 
 static void report_losses(struct client_endpoint *endpoint)
 {
@@ -106,19 +106,19 @@ static uint32_t draw_length(struct workload *workload, enum operation_kind opera
 }
 
 /* Return the history's copy of a value, without its padding unless `whole_values` is set. */
-static const char *short_text(struct workload *workload, const char *value, size_t bytes)
+static const char *intern_value(struct workload *workload, const char *value, size_t bytes)
 {
     char *text = xstrndup(value, bytes);
     if (!workload->whole_values) load_mix_shorten(text);
-    const char *kept = history_intern(&workload->history, text);
+    const char *interned = history_intern(&workload->history, text);
     free(text);
-    return kept;
+    return interned;
 }
 
 static void draw_operation(struct workload *workload, struct sim_client *client)
 {
     enum operation_kind kind = OPERATION_GET;
-    if (workload->ending) client->key = client->reads_left--;
+    if (workload->is_stopping) client->key = client->reads_left--;
     else kind = load_mix_draw(&workload->mix, &workload->rng, &client->key);
     client->operations++;
     client->operation = (struct operation){ .client = client->number,
@@ -127,7 +127,7 @@ static void draw_operation(struct workload *workload, struct sim_client *client)
     if (kind == OPERATION_GET || kind == OPERATION_DEL) return;
     client->value = load_mix_value(&workload->mix, client->number, client->operations,
                                    draw_length(workload, kind));
-    client->operation.value = short_text(workload, client->value, strlen(client->value));
+    client->operation.value = intern_value(workload, client->value, strlen(client->value));
 }
 
 static void begin_operation(struct workload *workload, struct sim_client *client)
@@ -140,16 +140,16 @@ static void begin_operation(struct workload *workload, struct sim_client *client
     const char *expect = NULL;
     if (client->operation.op == OPERATION_CAS) {
         expect = load_mix_expected(&workload->mix, client->key);
-        client->operation.expect = short_text(workload, expect, strlen(expect));
+        client->operation.expect = intern_value(workload, expect, strlen(expect));
     }
-    bool waits_forever = workload->ending || rng_chance(&workload->rng, shape->no_timeout_ppm);
+    bool waits_forever = workload->is_stopping || rng_chance(&workload->rng, shape->no_timeout_ppm);
     uint64_t give_up_ns = waits_forever ? TIME_NEVER : workload->world->now_ns + shape->give_up_ns;
     bool sent = submit(client, client->value, expect, 0, give_up_ns);
     CHECK(sent);
     client->due_ns = TIME_NEVER;
 }
 
-/* ---- an operation completes ---- */
+/* ---- completing operations ---- */
 
 static bool is_load_client(const struct sim_client *client)
 {
@@ -165,7 +165,7 @@ static void schedule_next_operation(struct workload *workload, struct sim_client
     } else {
         client->due_ns = now_ns + rng_range(&workload->rng, 0, workload->shape.think_ns);
     }
-    if (workload->ending && client->reads_left == 0) client->due_ns = TIME_NEVER;
+    if (workload->is_stopping && client->reads_left == 0) client->due_ns = TIME_NEVER;
 }
 
 static void end_operation(struct workload *workload, struct sim_client *client,
@@ -193,7 +193,7 @@ static void end_successful(struct workload *workload, struct sim_client *client,
     const char *value = (const char *)result->packet->body;
     size_t bytes = result->packet->frame.body_bytes;
     if (operation->op == OPERATION_GET && operation->done)
-        operation->output = short_text(workload, value, bytes);
+        operation->output = intern_value(workload, value, bytes);
     workload->world->counts[COUNT_CAS_REPLACED] +=
         operation->op == OPERATION_CAS && operation->done;
     if (client->value != NULL) {
@@ -203,15 +203,15 @@ static void end_successful(struct workload *workload, struct sim_client *client,
     if (is_load_client(client))
         load_mix_record_result(&workload->mix, operation->op, client->key, operation->done, value,
                                bytes);
-    /* skip reads, because the history contains their results, and users' nodes, because they encode
-     * commands differently */
+    /* Skip reads, whose results are checked in the history. Also skip users' nodes, which encode
+     * commands differently. */
     if (operation->op != OPERATION_GET && workload->world->user_nodes == NULL)
         oracle_check_success(&workload->world->oracle, client_session(client->endpoint->client),
                              result->sequence);
     end_operation(workload, client, HISTORY_OK);
 }
 
-/* The operation has failed. Let the oracle check that it is never committed (CL2 in
+/* Finish a failed operation. The oracle checks that it is never committed (CL2 in
  * node/client/client.h). */
 static void end_failed(struct workload *workload, struct sim_client *client,
                        const struct client_result *result)
@@ -228,7 +228,7 @@ static void handle_result(struct workload *workload, const struct client_result 
 {
     struct sim_client *client = result->tag;
     client->unanswered = result->unanswered;
-    client->why = client_result_reason(result);
+    client->failure_reason = client_result_reason(result);
     if (result->reply == REPLY_BAD || result->reply == REPLY_STALE)
         oracle_report(&workload->world->oracle, FAILURE_AN, "a peer answers client %u: %s",
                       client->endpoint->id, reply_text(result->reply));
@@ -283,7 +283,7 @@ static void wake_clients(void *clients)
     schedule_wake(workload);
 }
 
-/* ---- control of the load ---- */
+/* ---- controlling the load ---- */
 
 /* Replace the clients that generate the load. The outcome of their pending operations is
  * unknown. */
@@ -306,7 +306,7 @@ void workload_start(struct workload *workload, const struct load_shape *shape)
     CHECK(shape->sessions < workload->endpoint_count);
     replace_clients(workload, shape->retry_ns, shape->sessions);
     workload->shape = *shape;
-    workload->ending = false;
+    workload->is_stopping = false;
     workload->client_count = shape->clients;
     load_mix_close(&workload->mix);
     load_mix_open(&workload->mix, shape->ops, shape->keys);
@@ -326,7 +326,7 @@ void workload_start(struct workload *workload, const struct load_shape *shape)
 
 void workload_stop(struct workload *workload)
 {
-    workload->ending = true;
+    workload->is_stopping = true;
     for (uint32_t i = 0; i < workload->client_count; i++) {
         workload->clients[i].reads_left = 0;
         workload->clients[i].due_ns = TIME_NEVER;
@@ -336,7 +336,7 @@ void workload_stop(struct workload *workload)
 
 void workload_read_all(struct workload *workload)
 {
-    workload->ending = true;
+    workload->is_stopping = true;
     for (uint32_t i = 0; i < workload->client_count; i++) {
         struct sim_client *client = &workload->clients[i];
         client->reads_left = workload->shape.keys;
@@ -349,7 +349,7 @@ bool workload_is_done(const struct workload *workload)
 {
     for (uint32_t i = 0; i < workload->client_count; i++)
         if (workload->clients[i].is_pending || workload->clients[i].reads_left > 0) return false;
-    return workload->ending || workload->client_count == 0;
+    return workload->is_stopping || workload->client_count == 0;
 }
 
 err_t workload_submit(struct workload *workload, const struct command *command, uint32_t peer,

@@ -12,8 +12,8 @@
 #include "node/client/client.h"
 #include "sim/world.h"
 
-struct load_shape {   /* the operations of a load */
-    uint32_t clients; /* number of clients; each has one operation at a time */
+struct load_shape {   /* the parameters of a load */
+    uint32_t clients; /* number of clients; each runs one operation at a time */
     /* number of sessions, which the clients share; each session has its own endpoint */
     uint32_t sessions;
     uint32_t keys, bytes;
@@ -22,11 +22,11 @@ struct load_shape {   /* the operations of a load */
     uint64_t period_ns;
     uint64_t think_ns;       /* if there is no fixed period: the longest pause after an operation */
     uint64_t retry_ns;       /* how long a client waits for a reply before it asks another peer */
-    uint64_t give_up_ns;     /* time after which the outcome is unknown */
-    uint32_t no_timeout_ppm; /* share of operations that never time out */
-    uint32_t large_ppm;      /* share of values that are nearly as large as possible */
-    /* Client links do not duplicate messages, so a rejection proves that the command had no
-     * effect. */
+    uint64_t give_up_ns;     /* how long a client waits before it gives up */
+    uint32_t no_timeout_ppm; /* fraction of operations that never time out */
+    uint32_t large_ppm;      /* fraction of values that are close to a size limit */
+    /* true if a rejection proves that a command had no effect, which requires that client links
+     * never duplicate messages */
     bool trusts_rejections;
 };
 
@@ -36,12 +36,11 @@ struct sim_client { /* a simulated client, which executes one operation at a tim
     uint64_t operations;
     bool is_pending; /* true if the operation has no result yet */
     bool unanswered;
-    const char *why; /* why the last operation did not succeed */
+    const char *failure_reason; /* why the last operation did not succeed */
     /* start of the client's next operation, or TIME_NEVER if none is scheduled */
     uint64_t due_ns;
     struct operation operation; /* the operation, whose strings belong to the history */
-    char *value;                /* the value that the pending operation writes, with its padding; or
-                                 * NULL */
+    char *value;                /* the padded value that the pending operation writes, or NULL */
     uint32_t key;
     uint64_t next_ns;    /* time of the next operation, if operations are periodic */
     uint32_t reads_left; /* number of keys that the client still has to read before it stops */
@@ -62,7 +61,7 @@ struct workload {
     uint32_t endpoint_count;
     struct sim_client *clients; /* the clients that generate the load */
     uint32_t client_count;
-    bool ending;
+    bool is_stopping;
     struct load_mix mix;
     /* one client for each operation in the plan, kept until the end */
     struct sim_client **submitted;
@@ -79,14 +78,14 @@ struct workload {
 void workload_open(struct workload *workload, struct world *world, uint64_t seed);
 void workload_close(struct workload *workload);
 
-/* Start new clients in place of the previous ones, whose pending operations have an unknown
- * outcome. The world must have an endpoint for each session. */
+/* Replace the clients with new ones. The outcome of any pending operation becomes unknown. The
+ * world must have an endpoint for each session. */
 void workload_start(struct workload *workload, const struct load_shape *shape);
-/* Start no more operations. Pending ones continue. */
+/* Stop starting new operations. Pending operations continue. */
 void workload_stop(struct workload *workload);
 /* Let each client finish its operation without a timeout, read all keys, and stop. */
 void workload_read_all(struct workload *workload);
-/* Return true if no operation is pending, after workload_stop or workload_read_all. */
+/* Return true if all clients have finished after workload_stop() or workload_read_all(). */
 bool workload_is_done(const struct workload *workload);
 
 /* Start one put, get, del, append or cas in addition to the load. If `peer` is not 0, only that

@@ -124,9 +124,9 @@ uint32_t world_leader(const struct world *world)
 static bool link_is_healthy(struct world *world, uint32_t from, uint32_t to)
 {
     const struct link_rule *rule = &network_link(&world->network, from, to)->rule;
-    struct link_rule still = *rule;
-    still.delay_min_ns = still.delay_max_ns = 0;
-    return link_rule_is_faultless(&still) && rule->delay_min_ns == rule->delay_max_ns &&
+    struct link_rule without_delay = *rule;
+    without_delay.delay_min_ns = without_delay.delay_max_ns = 0;
+    return link_rule_is_faultless(&without_delay) && rule->delay_min_ns == rule->delay_max_ns &&
            rule->delay_max_ns <= world->config.raft.election_min_ns / 8;
 }
 
@@ -179,7 +179,7 @@ void world_start(struct world *world)
 
 void world_close(struct world *world)
 {
-    /* the observer must not see that the peers are killed at the end */
+    /* hide the final kills from the observer */
     world->observer.each_event = NULL;
     for (uint32_t id = 1; id <= world->peers; id++) {
         if (world->machines[id].up) machine_kill(&world->machines[id]);

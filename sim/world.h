@@ -3,22 +3,22 @@
  * Owns   the order of turns, and the faults that the caller requests.
  * Leaves the schedule of faults to the caller, the turn of one peer to sim/machine.h, packets in
  *        flight to sim/network.h, clients to sim/workload.h, and the verdict to sim/oracle.h.
- * Checks (ST) no follower's election timer expires if nothing is wrong: for several election
- *        timeouts, there has been no fault, and the leader has not changed. Raft does not promise
- *        more: a peer that was disconnected returns with a higher term (pre-vote [T §9.6] would
- *        change that).
+ * Checks (ST) no follower times out once the cluster has had no fault and the same leader
+ *        for several election timeouts. Raft guarantees no more than this, because a disconnected
+ *        peer rejoins with a higher term (pre-vote [T §9.6] would prevent that).
  * Always (W2) a peer that crashes, even during a turn or a slow write, keeps only its disk;
  *             messages that it had sent stay in flight, and nothing that it does later has an
  *             effect
- *        (W3) the same calls with the same seed give exactly the same run: world->hash. */
+ *        (W3) the same calls with the same seed give exactly the same run, and so the same
+ *             world->hash. */
 #ifndef SIM_WORLD_H
 #define SIM_WORLD_H
 
 #include "sim/machine.h"
 
 /* Open a world in which all peers are down and have empty disks. Their clocks run up to `skew_ppm`
- * too fast or too slow. config->raft needs no `self`. The endpoints of `clients` clients follow
- * those of the peers. */
+ * too fast or too slow. config->raft.self is ignored. `clients` is the number of client endpoints,
+ * which are numbered after the peers. */
 void world_open(struct world *world, const struct peer_config *config, uint32_t clients,
                 uint32_t skew_ppm, uint64_t seed);
 void world_close(struct world *world);
@@ -36,12 +36,12 @@ void world_timeout(struct world *world, uint32_t id);
 void world_kill(struct world *world, uint32_t id);
 /* Crash a peer, and undo some of its writes that were not synced, starting with the newest. */
 void world_power_cut(struct world *world, uint32_t id);
-/* Pause a peer until `until_ns`, which can be TIME_NEVER. A time that is not in the future resumes
- * the peer. */
+/* Pause a peer until `until_ns`, which can be TIME_NEVER. To resume the peer, pass a time in the
+ * past. */
 void world_pause(struct world *world, uint32_t id, uint64_t until_ns);
 
 /* Return a number that increases whenever messages between a client's endpoint and a peer may have
- * been lost, or the peer has lost its memory. */
+ * been lost, or the peer may have forgotten its pending requests. */
 uint64_t world_count_losses(const struct world *world, uint32_t endpoint, uint32_t id);
 /* Return a peer, or NULL if it is down. */
 const struct peer *world_peer(const struct world *world, uint32_t id);

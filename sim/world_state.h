@@ -11,16 +11,16 @@
 #include "sim/oracle.h"
 
 struct machine;
-struct world_clients { /* callbacks of the simulated clients: `wake` at `due_ns`, `receive` for each
-                        * packet that arrives */
+/* The world calls `wake` at `due_ns`, and `receive` for each packet that arrives for a client. */
+struct world_clients {
     uint64_t due_ns;
     void (*wake)(void *state);
     void (*receive)(void *state, const struct packet *packet);
     void *state;
 };
-struct world_observer { /* Functions called during a run. Each of them can be NULL. */
+struct world_observer { /* optional callbacks that observe a run */
     void (*each_event)(void *context, const struct trace_event *event);
-    void (*each_message)(void *context, const struct trace_event *event); /* between peers */
+    void (*each_message)(void *context, const struct trace_event *event); /* only between peers */
     void (*each_entry)(void *context, uint32_t peer, uint64_t index, const struct entry *entry);
     void *context;
 };
@@ -32,14 +32,14 @@ struct world {
     struct virtual_nodes *user_nodes;
     uint32_t peers;
     uint64_t now_ns;
-    uint64_t lag_ns; /* maximum time between the arrival of a packet and the turn that receives
-                      * it */
-    uint64_t hash;   /* hash of all events so far */
-    /* Time at which the last fault ended, according to the caller, or TIME_NEVER if a fault is
-     * still active. */
+    /* maximum time between the arrival of a packet and the turn that receives it */
+    uint64_t lag_ns;
+    uint64_t hash; /* hash of all events so far */
+    /* time at which the last fault ended, or TIME_NEVER if a fault is still active; set by the
+     * caller */
     uint64_t healthy_since_ns;
-    uint64_t led_since_ns; /* time of the last successful election */
-    uint32_t elected_peer; /* the winner of the last successful election, or 0 if there is none */
+    uint64_t elected_at_ns; /* time of the last successful election */
+    uint32_t elected_peer;  /* the winner of the last successful election, or 0 if there is none */
     struct rng rng;
     struct oracle oracle;
     struct network network;
@@ -57,9 +57,9 @@ static inline void world_publish_event(struct world *world, struct trace_event *
         world->observer.each_event(world->observer.context, event);
 }
 /* Add an event to the hash. */
-static inline void world_hash_event(struct world *world, uint64_t what)
+static inline void world_hash_event(struct world *world, uint64_t value)
 {
-    world->hash = (world->hash ^ what) * 0x9e3779b97f4a7c15ull;
+    world->hash = (world->hash ^ value) * 0x9e3779b97f4a7c15ull;
     world->hash ^= world->hash >> 29;
 }
 

@@ -12,7 +12,7 @@
 
 enum { BATCH = 100, BATCH_MORE = 128, ACTION_BYTES = sizeof(struct action) };
 _Static_assert(BATCH < BATCH_MORE,
-               "one byte must store both the number of children and another bit");
+               "one byte must store both the number of children and the BATCH_MORE flag");
 
 struct state_search {
     const struct explore_options *options;
@@ -22,11 +22,11 @@ struct state_search {
     struct visited visited;
     struct chunk_pool pool;
     struct byte_queue frontier, next, trace;
-    uint64_t expanded;     /* number of the state whose children are being computed */
+    uint64_t expanded;     /* sequence number of the state that is being expanded */
     struct action current; /* the current event */
     uint32_t depth;
-    uint64_t began_ns, reported_ns;
-    /* children of one state, which are collected until their fingerprints are looked up */
+    uint64_t started_ns, reported_ns;
+    /* a batch of one state's children whose fingerprints have not been looked up yet */
     struct state children[BATCH];
     uint64_t fingerprints[BATCH];
     struct action actions[BATCH];
@@ -35,29 +35,29 @@ struct state_search {
 
 /* ---- failed CHECKs in the core ---- */
 
-static jmp_buf *escape;
+static jmp_buf *check_jump;
 static struct executor *checked_executor;
 
 static void handle_failed_check(const char *file, int line, const char *condition)
 {
-    /* a failed CHECK outside the core is not a finding */
-    if (escape == NULL || strncmp(file, "node/core/", 10) != 0) return;
+    /* a failed CHECK outside the core is a bug in the search itself */
+    if (check_jump == NULL || strncmp(file, "node/core/", 10) != 0) return;
     report_failed_check(checked_executor, file, line, condition);
-    longjmp(*escape, 1);
+    longjmp(*check_jump, 1);
 }
 
-/* Call execute_action(). A failed CHECK in the core is also a finding. */
+/* Call execute_action(). A failed CHECK in the core counts as a violation. */
 static enum executed execute_checked(struct executor *exec, const struct state *before,
                                      struct action action, struct state *after)
 {
-    jmp_buf here;
+    jmp_buf buffer;
     volatile enum executed executed = EXECUTED_VIOLATION;
-    escape = &here;
+    check_jump = &buffer;
     checked_executor = exec;
     check_set_handler(handle_failed_check);
-    if (_setjmp(here) == 0) executed = execute_action(exec, before, action, after);
+    if (_setjmp(buffer) == 0) executed = execute_action(exec, before, action, after);
     check_set_handler(NULL);
-    escape = NULL;
+    check_jump = NULL;
     return executed;
 }
 
@@ -77,17 +77,17 @@ enum executed explore_execute(struct executor *exec, const struct state *before,
 /* Divide the memory between the set of visited states and the queues. */
 static void divide_memory(struct state_search *search)
 {
-    uint64_t all = search->options->memory_bytes;
-    search->pool.bytes_max = all > search->visited.bytes ? all - search->visited.bytes : 0;
-    search->visited.bytes_max = all > search->pool.bytes ? all - search->pool.bytes : 0;
+    uint64_t total = search->options->memory_bytes;
+    search->pool.bytes_max = total > search->visited.bytes ? total - search->visited.bytes : 0;
+    search->visited.bytes_max = total > search->pool.bytes ? total - search->pool.bytes : 0;
 }
 
 static bool add_state(struct state_search *search, const struct state *state)
 {
     divide_memory(search);
-    uint8_t *room = byte_queue_reserve(&search->pool, &search->next, STATE_BYTES_MAX + 8);
-    if (room == NULL) return false;
-    byte_queue_add(&search->next, state_pack(state, room));
+    uint8_t *space = byte_queue_reserve(&search->pool, &search->next, STATE_BYTES_MAX + 8);
+    if (space == NULL) return false;
+    byte_queue_add(&search->next, state_pack(state, space));
     return true;
 }
 
@@ -100,10 +100,11 @@ static void count_event(struct state_search *search, struct action action,
     result->events++;
     result->executed[action.kind]++;
     for (uint32_t i = 0; i < search->options->bounds.peers; i++) {
-        uint64_t was = before->peer[i], is = after->peer[i];
-        if (was == is) continue;
-        result->elections += FIELD_GET(is, ROLE) == LEADER && FIELD_GET(was, ROLE) != LEADER;
-        result->commits += FIELD_GET(is, COMMIT) > FIELD_GET(was, COMMIT);
+        uint64_t old_word = before->peer[i], new_word = after->peer[i];
+        if (old_word == new_word) continue;
+        result->elections +=
+            FIELD_GET(new_word, ROLE) == LEADER && FIELD_GET(old_word, ROLE) != LEADER;
+        result->commits += FIELD_GET(new_word, COMMIT) > FIELD_GET(old_word, COMMIT);
     }
 }
 
@@ -131,7 +132,7 @@ static bool add_new_children(struct state_search *search, bool more)
     return true;
 }
 
-/* Add the child at the end of the batch. Return false if the memory is full. */
+/* Append a child to the batch. Return false if memory runs out. */
 static bool add_child(struct state_search *search, struct action action)
 {
     uint32_t i = search->count++;
@@ -178,8 +179,8 @@ static enum expanded expand_state(struct state_search *search, const struct stat
 
 /* ---- the path to a state ---- */
 
-/* Return the parent of state `number`, which is not 0, and the event that led from it to this
- * state. */
+/* Return the parent of state `number`, which must not be 0. Store the event that led from the
+ * parent to the state in *action. */
 static uint64_t parent_of(const struct state_search *search, uint64_t number, struct action *action)
 {
     uint64_t parent = 0, child = 1; /* numbers of the first parent and the first child in `chunk` */
@@ -228,7 +229,7 @@ static void report_progress(struct state_search *search)
         .states = search->visited.count,
         .frontier = search->frontier.items + search->next.items,
         .bytes = search->visited.bytes + search->pool.bytes,
-        .elapsed_ns = now_ns - search->began_ns,
+        .elapsed_ns = now_ns - search->started_ns,
     };
     options->progress(&progress, options->context);
 }
@@ -298,12 +299,12 @@ err_t explore(const struct explore_options *options, struct explore_result *resu
     memset(result, 0, sizeof(*result));
     search->options = options;
     search->result = result;
-    search->began_ns = search->reported_ns = real_now_ns();
+    search->started_ns = search->reported_ns = real_now_ns();
     err = begin_search(search);
     if (err == ERR_OK) run_search(search);
     result->states = search->visited.count;
     result->bytes = search->visited.bytes + search->pool.bytes;
-    result->elapsed_ns = real_now_ns() - search->began_ns;
+    result->elapsed_ns = real_now_ns() - search->started_ns;
     byte_queue_free(&search->pool, &search->frontier);
     byte_queue_free(&search->pool, &search->next);
     byte_queue_free(&search->pool, &search->trace);

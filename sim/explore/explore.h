@@ -4,17 +4,16 @@
  *        them.
  * Leaves events to sim/explore/successors.h, invariants to sim/explore/invariants.h, and the
  *        description of results to sim/explore/explore_describe.h.
- * Always (E1) each depth is complete before the next one begins, so a finding has the smallest
- *             possible number of events, unless two fingerprints collide (FN2 in
- *             sim/explore/fingerprint.h)
+ * Always (E1) each depth is finished before the next one begins, so a counterexample has the fewest
+ *             possible events, unless two fingerprints collide (FN2 in sim/explore/fingerprint.h)
  *        (E2) the same options give exactly the same search
  *        (E3) the search uses at most memory_bytes, and stops if that is not enough.
  *
- * The frontier contains states in their short form of about 40 bytes. The peers in these states
- * keep their ids; only the fingerprints do not depend on ids. The paths need about 4 bytes for each
- * state. States are numbered in the order in which they are found. In the same order, the trace
- * contains the number of new children of each state, and the events that led to these children.
- * That is enough to find the parent of each state. */
+ * The frontier contains packed states of about 40 bytes each. The peers in these states keep their
+ * ids; only the fingerprints do not depend on ids. The paths need about 4 bytes for each state.
+ * States are numbered in the order in which they are found. For each state, in that order, the
+ * trace records the number of new children and the events that led to them. That is enough to find
+ * the parent of each state. */
 #ifndef SIM_EXPLORE_EXPLORE_H
 #define SIM_EXPLORE_EXPLORE_H
 
@@ -38,23 +37,22 @@ struct explore_options {
     void *context;
 };
 
-/* ALL: all states within the bounds were visited. DEPTH: all states up to the requested depth
- * were visited. VIOLATION: an invariant was violated. OUT_OF_MEMORY: there was not enough
- * memory. */
+/* The search ends when it has visited all states within the bounds (ALL), has reached the requested
+ * depth (DEPTH), has found a violation (VIOLATION), or has run out of memory. */
 enum explore_end { EXPLORED_ALL, EXPLORED_DEPTH, EXPLORED_VIOLATION, EXPLORED_OUT_OF_MEMORY };
 struct explore_result {
     enum explore_end end;
-    /* all sequences of up to this many events were tried; for VIOLATION, the number of events that
-     * lead to it */
+    /* depth up to which all event sequences were tried; for EXPLORED_VIOLATION, the number of
+     * events that lead to the violation */
     uint32_t depth;
-    /* number of different states that were found, and number of executed events */
+    /* number of distinct states found, and number of events executed */
     uint64_t states, events;
     uint64_t executed[ACTION_KINDS];
     uint64_t lost; /* number of messages lost because too many were in flight */
-    /* number of events after which a peer had become leader, or had a higher commit_index */
+    /* number of events that elected a leader, and number of events that advanced a commit index */
     uint64_t elections, commits;
     uint64_t bytes, elapsed_ns;
-    struct finding finding; /* VIOLATION */
+    struct finding finding; /* set for EXPLORED_VIOLATION */
     struct action actions[EXPLORE_DEPTH_MAX];
 };
 /* Run a search. Return ERR_INPUT if the options are invalid, and ERR_SYSTEM if out of memory. Only
@@ -62,7 +60,7 @@ struct explore_result {
 err_t explore(const struct explore_options *options, struct explore_result *result);
 
 /* Call execute_action(), and then remove the messages that action.loss selects. A failed CHECK in
- * the core is also a finding. */
+ * the core counts as a violation. */
 enum executed explore_execute(struct executor *exec, const struct state *before,
                               struct action action, struct state *after);
 

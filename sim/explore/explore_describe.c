@@ -1,5 +1,5 @@
-/* sim/explore/explore_describe.c - describes the result of a search. It executes the events again,
- * and describes them with the trace events of the core. */
+/* sim/explore/explore_describe.c - describes the result of a search. It replays the events, and
+ * prints the trace events that the core emits. */
 #include "sim/explore/explore_describe.h"
 #include "base/message_event.h"
 #include "base/trace_text.h"
@@ -17,7 +17,7 @@ static void describe_message(FILE *file, uint64_t word)
         .event = TRACE_SENT,
         .from = message.from,
         .kind = message.kind,
-        .granted = granted || message.kind == MESSAGE_SNAPSHOT_REQUEST, /* done */
+        .granted = granted || message.kind == MESSAGE_SNAPSHOT_REQUEST, /* the `done` flag */
         .count = (uint16_t)(is_reply ? stored : message.count),
         .term = message.term,
         .prev_index = message.prev.index,
@@ -45,15 +45,15 @@ static void describe_trace(FILE *file, const struct executor *exec)
 void action_describe(FILE *file, const struct executor *exec, const struct state *before,
                      struct action action)
 {
-    uint32_t id = action.which;
-    if (action.kind <= ACTION_DUPLICATE) describe_message(file, before->messages[action.which]);
+    uint32_t id = action.target;
+    if (action.kind <= ACTION_DUPLICATE) describe_message(file, before->messages[action.target]);
     switch (action.kind) {
     case ACTION_DROP: fprintf(file, " is lost"); return;
     case ACTION_DUPLICATE: fprintf(file, " is duplicated"); return;
     case ACTION_CRASH: fprintf(file, "peer %u crashes", id); return;
     case ACTION_RESTART: fprintf(file, "peer %u restarts", id); return;
     case ACTION_DELIVER:
-        fprintf(file, "; peer %u", (uint32_t)FIELD_GET(before->messages[action.which], TO));
+        fprintf(file, "; peer %u", (uint32_t)FIELD_GET(before->messages[action.target], TO));
         break;
     case ACTION_TIMEOUT: fprintf(file, "peer %u times out", id); break;
     case ACTION_HEARTBEAT: fprintf(file, "peer %u sends heartbeats", id); break;

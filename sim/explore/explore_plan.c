@@ -9,7 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* heartbeat intervals of the presets: lab if new leaders append no entry, otherwise fast */
+/* heartbeat intervals of the two presets; a plan uses `fast` if new leaders append a no-op entry,
+ * and `lab` otherwise */
 static const uint64_t LAB_HEARTBEAT_US = 100000, FAST_HEARTBEAT_US = 50000;
 enum {
     BEGIN_US = 100000,
@@ -17,11 +18,10 @@ enum {
     BEFORE_US = 2000, /* how long before an event the plan opens the links that it needs */
     /* how long after an event the plan closes these links again; turns may be a little late */
     AFTER_US = 2000,
-    SLOW = 100,
-    /* clock rates: slow clocks run at 1/100 of the normal speed, and fast ones at ten times the
-     * normal speed */
-    FAST = 10,
-    COPIES = 4,
+    SLOWDOWN = 100, /* a slow clock runs at 1/100 of the normal speed */
+    /* a fast clock runs at ten times the normal speed */
+    SPEEDUP = 10,
+    COPIES_MAX = 4,
     TRACKED_MAX = EXPLORE_DEPTH_MAX * (STATE_PEERS + 1),
 };
 
@@ -29,7 +29,7 @@ struct tracked_message { /* a message and all its copies */
     uint64_t message;
     /* number of the event that sends the message, starting at 0 */
     uint32_t sent;
-    uint32_t arrives[COPIES]; /* numbers of the events that deliver the copies */
+    uint32_t arrives[COPIES_MAX]; /* numbers of the events that deliver the copies */
     uint32_t arrivals;
     uint32_t in_flight; /* number of copies in flight */
 };
@@ -78,10 +78,10 @@ static void track_messages(struct plan_writer *writer, uint32_t event)
     const struct state *before = &writer->states[event], *after = before + 1;
     struct action action = writer->result->actions[event];
     if (action.kind <= ACTION_DUPLICATE) {
-        struct tracked_message *tracked = find_tracked(writer, before->messages[action.which]);
+        struct tracked_message *tracked = find_tracked(writer, before->messages[action.target]);
         if (action.kind == ACTION_DUPLICATE) tracked->in_flight++;
         else tracked->in_flight--;
-        if (action.kind == ACTION_DELIVER && tracked->arrivals < COPIES)
+        if (action.kind == ACTION_DELIVER && tracked->arrivals < COPIES_MAX)
             tracked->arrives[tracked->arrivals++] = event;
     }
     for (uint32_t i = 0; i < after->count; i++) {
@@ -109,7 +109,7 @@ static void set_times(struct plan_writer *writer)
 {
     uint64_t at_us = BEGIN_US;
     for (uint32_t i = 0; i < writer->result->depth; i++) {
-        if (is_heartbeat(writer, i)) at_us += heartbeat_us(writer) / FAST;
+        if (is_heartbeat(writer, i)) at_us += heartbeat_us(writer) / SPEEDUP;
         writer->at_us[i] = at_us;
         at_us += SLOT_US;
     }
@@ -171,9 +171,10 @@ static void close_links(struct plan_writer *writer, uint32_t event)
 static void speed_up(struct plan_writer *writer, uint32_t event, uint32_t id)
 {
     uint64_t at_us = writer->at_us[event], period_us = heartbeat_us(writer);
-    uint64_t passed_us = writer->since_heartbeat_us[id] + (at_us - writer->measured_us[id]) / SLOW;
-    uint64_t left_us = passed_us < period_us ? period_us - passed_us : 0;
-    write_at(writer, at_us - left_us / FAST);
+    uint64_t elapsed_us =
+        writer->since_heartbeat_us[id] + (at_us - writer->measured_us[id]) / SLOWDOWN;
+    uint64_t left_us = elapsed_us < period_us ? period_us - elapsed_us : 0;
+    write_at(writer, at_us - left_us / SPEEDUP);
     fprintf(writer->file, "skew +900%% on %u\n", id);
 }
 
@@ -181,7 +182,7 @@ static void slow_down(struct plan_writer *writer, uint32_t event, uint32_t id)
 {
     write_at(writer, writer->at_us[event] + AFTER_US);
     fprintf(writer->file, "skew -99%% on %u\n", id);
-    writer->since_heartbeat_us[id] = (uint64_t)AFTER_US * FAST;
+    writer->since_heartbeat_us[id] = (uint64_t)AFTER_US * SPEEDUP;
     writer->measured_us[id] = writer->at_us[event] + AFTER_US;
 }
 
@@ -202,12 +203,12 @@ static void write_action(struct plan_writer *writer, uint32_t event)
     switch (action.kind) {
     case ACTION_TIMEOUT:
         write_at(writer, at_us);
-        fprintf(writer->file, "timeout %u\n", action.which);
+        fprintf(writer->file, "timeout %u\n", action.target);
         break;
     case ACTION_PROPOSE:
-        if (!has_highest_term(before, writer->options->bounds.peers, action.which))
+        if (!has_highest_term(before, writer->options->bounds.peers, action.target))
             fprintf(writer->file, "# a plan cannot choose the leader of a lower term\n");
-        /* `every` runs `timeout` or `propose` once, and does not wait for the answer */
+        /* use `every` to send the write once without waiting for the answer */
         write_at(writer, at_us);
         fprintf(writer->file, "every 1s until ");
         write_time(writer, at_us + 1000);
@@ -216,13 +217,13 @@ static void write_action(struct plan_writer *writer, uint32_t event)
     case ACTION_SNAPSHOT:
         fprintf(writer->file, "# sending a snapshot takes several messages in a plan\n");
         write_at(writer, at_us);
-        fprintf(writer->file, "snapshot %u\n", action.which);
+        fprintf(writer->file, "snapshot %u\n", action.target);
         break;
     case ACTION_CRASH:
     case ACTION_RESTART:
         write_at(writer, at_us);
         fprintf(writer->file, "%s %u\n", action.kind == ACTION_CRASH ? "kill" : "restart",
-                action.which);
+                action.target);
         break;
     default: break; /* other events need no command, only changes to links or clocks */
     }
@@ -234,8 +235,9 @@ static void write_event(struct plan_writer *writer, uint32_t event)
     struct state after;
     const struct state *before = &writer->states[event];
     bool turn = action.kind != ACTION_DROP && action.kind != ACTION_DUPLICATE;
-    uint32_t id = action.which;
-    if (action.kind == ACTION_DELIVER) id = (uint32_t)FIELD_GET(before->messages[action.which], TO);
+    uint32_t id = action.target;
+    if (action.kind == ACTION_DELIVER)
+        id = (uint32_t)FIELD_GET(before->messages[action.target], TO);
     /* execute the event again, because action_describe() shows its trace events */
     enum executed executed = explore_execute(&writer->exec, before, action, &after);
     fprintf(writer->file, "\n# %u. ", event + 1);

@@ -1,19 +1,19 @@
 /* sim/explore/fingerprint.c - computes state fingerprints that do not depend on peer ids. It sorts
- * the peers by their properties, and then tries all permutations that keep this order. There is
- * rarely more than one. */
+ * the peers by their properties, and then tries all permutations that keep this order. Usually
+ * there is only one such permutation. */
 #define XXH_INLINE_ALL
 #include "sim/explore/fingerprint.h"
 
 #include <string.h>
 #include <xxhash.h>
 
-static void add_permutation(struct symmetry *symmetry, const uint8_t *old_of)
+static void add_permutation(struct symmetry *symmetry, const uint8_t *old_index)
 {
     uint32_t k = symmetry->permutations++, new_id[8] = { 0 };
     CHECK(k < PERMUTATIONS_MAX);
     for (uint32_t i = 0; i < symmetry->peers; i++) {
-        symmetry->old_of[k][i] = old_of[i];
-        new_id[old_of[i] + 1] = i + 1;
+        symmetry->old_index[k][i] = old_index[i];
+        new_id[old_index[i] + 1] = i + 1;
     }
     for (uint32_t ids = 0; ids < 512; ids++)
         symmetry->ids[k][ids] =
@@ -22,43 +22,43 @@ static void add_permutation(struct symmetry *symmetry, const uint8_t *old_of)
         symmetry->ends[k][ends] = (uint8_t)(new_id[ends & 7] | new_id[ends >> 3 & 7] << 3);
     for (uint32_t votes = 0; votes < 32; votes++) {
         uint32_t renamed = 0;
-        for (uint32_t i = 0; i < symmetry->peers; i++) renamed |= (votes >> old_of[i] & 1) << i;
+        for (uint32_t i = 0; i < symmetry->peers; i++) renamed |= (votes >> old_index[i] & 1) << i;
         symmetry->votes[k][votes] = (uint8_t)renamed;
     }
 }
 
 /* Add all permutations of the peers starting at position `at`. */
-static void permute(struct symmetry *symmetry, uint8_t *old_of, uint32_t at)
+static void permute(struct symmetry *symmetry, uint8_t *old_index, uint32_t at)
 {
     if (at == symmetry->peers) {
-        add_permutation(symmetry, old_of);
+        add_permutation(symmetry, old_index);
         return;
     }
     for (uint32_t i = at; i < symmetry->peers; i++) {
-        uint8_t first = old_of[at];
-        old_of[at] = old_of[i];
-        old_of[i] = first;
-        permute(symmetry, old_of, at + 1);
-        old_of[i] = old_of[at];
-        old_of[at] = first;
+        uint8_t first = old_index[at];
+        old_index[at] = old_index[i];
+        old_index[i] = first;
+        permute(symmetry, old_index, at + 1);
+        old_index[i] = old_index[at];
+        old_index[at] = first;
     }
 }
 
 void symmetry_init(struct symmetry *symmetry, uint32_t peers, bool use_symmetry)
 {
-    uint8_t old_of[STATE_PEERS] = { 0, 1, 2, 3, 4 };
+    uint8_t old_index[STATE_PEERS] = { 0, 1, 2, 3, 4 };
     symmetry->peers = peers;
     symmetry->permutations = 0;
-    if (use_symmetry) permute(symmetry, old_of, 0);
-    else add_permutation(symmetry, old_of);
+    if (use_symmetry) permute(symmetry, old_index, 0);
+    else add_permutation(symmetry, old_index);
     for (uint32_t self = 1; self <= peers; self++)
         for (uint32_t ids = 0; ids < 512; ids++) {
-            uint32_t about = 0;
+            uint32_t relation = 0;
             for (uint32_t shift = 0; shift < 9; shift += 3) {
                 uint32_t id = ids >> shift & 7;
-                about = about * 3 + (id == 0 ? 0u : id == self ? 1u : 2u);
+                relation = relation * 3 + (id == 0 ? 0u : id == self ? 1u : 2u);
             }
-            symmetry->about[self - 1][ids] = (uint8_t)about;
+            symmetry->relation[self - 1][ids] = (uint8_t)relation;
         }
 }
 
@@ -74,12 +74,12 @@ static void hash_peers(const struct symmetry *symmetry, const struct state *stat
                        uint64_t *peer_hash)
 {
     for (uint32_t i = 0; i < symmetry->peers; i++) {
-        uint64_t word = state->peer[i], lead = state->leadership[i];
-        uint64_t sum = mix((word & ~FIELD_MASK(IDS)) | symmetry->about[i][FIELD_GET(word, IDS)]);
-        if (lead != 0) {
-            sum += mix(peer_count(FIELD_GET(lead, VOTES)) | 64 * (lead >> i & 1)) >> 1;
-            for (lead >>= FOLLOWER_AT; lead != 0; lead >>= FOLLOWER_BITS)
-                sum += mix(lead & FIELD_MASK(FOLLOWER)) >> 2;
+        uint64_t word = state->peer[i], leadership = state->leadership[i];
+        uint64_t sum = mix((word & ~FIELD_MASK(IDS)) | symmetry->relation[i][FIELD_GET(word, IDS)]);
+        if (leadership != 0) {
+            sum += mix(peer_count(FIELD_GET(leadership, VOTES)) | 64 * (leadership >> i & 1)) >> 1;
+            for (leadership >>= FOLLOWER_AT; leadership != 0; leadership >>= FOLLOWER_BITS)
+                sum += mix(leadership & FIELD_MASK(FOLLOWER)) >> 2;
         }
         peer_hash[i] = sum;
     }
@@ -90,12 +90,12 @@ static void hash_peers(const struct symmetry *symmetry, const struct state *stat
     }
 }
 
-static uint64_t rename_followers(const struct symmetry *symmetry, uint32_t k, uint64_t lead)
+static uint64_t rename_followers(const struct symmetry *symmetry, uint32_t k, uint64_t leadership)
 {
     uint64_t renamed = 0;
     for (uint32_t i = 0; i < symmetry->peers; i++) {
-        uint64_t seen = lead >> (FOLLOWER_AT + FOLLOWER_BITS * symmetry->old_of[k][i]);
-        renamed |= (seen & FIELD_MASK(FOLLOWER)) << (FOLLOWER_AT + FOLLOWER_BITS * i);
+        uint64_t progress = leadership >> (FOLLOWER_AT + FOLLOWER_BITS * symmetry->old_index[k][i]);
+        renamed |= (progress & FIELD_MASK(FOLLOWER)) << (FOLLOWER_AT + FOLLOWER_BITS * i);
     }
     return renamed;
 }
@@ -105,14 +105,14 @@ static uint64_t hash_renamed(const struct symmetry *symmetry, uint32_t k, const 
     uint64_t words[STATE_WORDS_MAX];
     uint32_t n = 0;
     for (uint32_t i = 0; i < symmetry->peers; i++) {
-        uint64_t word = state->peer[symmetry->old_of[k][i]];
+        uint64_t word = state->peer[symmetry->old_index[k][i]];
         words[n++] = (word & ~FIELD_MASK(IDS)) | symmetry->ids[k][FIELD_GET(word, IDS)];
     }
     for (uint32_t i = 0; i < symmetry->peers; i++) {
-        uint64_t lead = state->leadership[symmetry->old_of[k][i]];
-        uint64_t renamed = symmetry->votes[k][FIELD_GET(lead, VOTES)];
-        if (lead >> FOLLOWER_AT != 0) renamed |= rename_followers(symmetry, k, lead);
-        renamed |= lead & FIELD_MASK(BASE) << BASE_AT;
+        uint64_t leadership = state->leadership[symmetry->old_index[k][i]];
+        uint64_t renamed = symmetry->votes[k][FIELD_GET(leadership, VOTES)];
+        if (leadership >> FOLLOWER_AT != 0) renamed |= rename_followers(symmetry, k, leadership);
+        renamed |= leadership & FIELD_MASK(BASE) << BASE_AT;
         words[n++] = renamed;
     }
     uint64_t leaders = 0;
@@ -136,7 +136,8 @@ static uint64_t hash_renamed(const struct symmetry *symmetry, uint32_t k, const 
 static bool keeps_order(const struct symmetry *symmetry, uint32_t k, const uint64_t *peer_hash)
 {
     for (uint32_t i = 0; i + 1 < symmetry->peers; i++)
-        if (peer_hash[symmetry->old_of[k][i]] > peer_hash[symmetry->old_of[k][i + 1]]) return false;
+        if (peer_hash[symmetry->old_index[k][i]] > peer_hash[symmetry->old_index[k][i + 1]])
+            return false;
     return true;
 }
 
@@ -144,12 +145,12 @@ uint64_t state_fingerprint(const struct symmetry *symmetry, const struct state *
 {
     CHECK(state->count <= STATE_MESSAGES);
     if (symmetry->permutations == 1) return hash_renamed(symmetry, 0, state);
-    uint64_t peer_hash[STATE_PEERS], least = UINT64_MAX;
+    uint64_t peer_hash[STATE_PEERS], lowest = UINT64_MAX;
     hash_peers(symmetry, state, peer_hash);
     for (uint32_t k = 0; k < symmetry->permutations; k++) {
         if (!keeps_order(symmetry, k, peer_hash)) continue;
         uint64_t hash = hash_renamed(symmetry, k, state);
-        least = MIN_OF(least, hash);
+        lowest = MIN_OF(lowest, hash);
     }
-    return least;
+    return lowest;
 }

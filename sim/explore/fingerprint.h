@@ -17,15 +17,15 @@ enum { PERMUTATIONS_MAX = 120 }; /* the number of permutations of STATE_PEERS pe
 struct symmetry {
     uint32_t peers, permutations; /* number of permutations; if it is 1, peers are not renamed */
     /* the old index of each peer, for each permutation */
-    uint8_t old_of[PERMUTATIONS_MAX][STATE_PEERS];
+    uint8_t old_index[PERMUTATIONS_MAX][STATE_PEERS];
     /* for each permutation: maps three packed 3-bit ids to their new values */
     uint16_t ids[PERMUTATIONS_MAX][512];
     uint8_t votes[PERMUTATIONS_MAX][32];
     /* for each permutation: maps the sender and the receiver of a message to their new ids */
     uint8_t ends[PERMUTATIONS_MAX][64];
-    /* one table per peer, which classifies three packed ids: each is none, this peer or another
-     * peer */
-    uint8_t about[STATE_PEERS][512];
+    /* for each peer: maps three packed ids to a code that says whether each id is 0, this peer or
+     * another peer */
+    uint8_t relation[STATE_PEERS][512];
 };
 /* Prepare the permutations. If `use_symmetry` is false, peers are not renamed. */
 void symmetry_init(struct symmetry *symmetry, uint32_t peers, bool use_symmetry);

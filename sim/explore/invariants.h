@@ -28,7 +28,7 @@ struct finding {
 /* Check invariant V1 for a message that a peer sends. The message is encoded as a word
  * (sim/explore/state.h). Return false if the invariant is violated. */
 bool check_send(struct state *after, uint64_t message, struct finding *finding);
-/* Check invariant ES after peer `id` has become leader of `term`. Return false if it is
+/* Check invariant ES after peer `id` has become leader of `term`. Return false if the invariant is
  * violated. */
 bool check_one_leader(struct state *after, uint32_t id, uint32_t term, struct finding *finding);
 /* Check all other invariants after a turn of peer `id`, and update the history. Return false if

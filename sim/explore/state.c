@@ -46,7 +46,7 @@ uint64_t whole_log(const struct state *state, uint32_t id, const struct log *log
 
 void state_load(const struct state *state, uint32_t id, struct raft *raft)
 {
-    uint64_t word = state->peer[id - 1], lead = state->leadership[id - 1];
+    uint64_t word = state->peer[id - 1], leadership = state->leadership[id - 1];
     raft->config.self = id;
     raft->current_term = FIELD_GET(word, TERM);
     raft->voted_for = (uint32_t)FIELD_GET(word, VOTED);
@@ -57,7 +57,7 @@ void state_load(const struct state *state, uint32_t id, struct raft *raft)
     raft->commit_index = FIELD_GET(word, COMMIT);
     raft->last_applied = FIELD_GET(word, APPLIED);
     raft->durable_index = raft->log.last_index; /* the whole log is on disk (SA3) */
-    raft->votes = FIELD_GET(lead, VOTES) << 1;
+    raft->votes = FIELD_GET(leadership, VOTES) << 1;
     raft->now_ns = raft->random = raft->timer_started_ns = 0;
     raft->election_deadline_ns = raft->role == LEADER ? TIME_NEVER : NS_PER_S;
     raft->heartbeat_deadline_ns = raft->role == LEADER ? 1 : TIME_NEVER;
@@ -65,19 +65,19 @@ void state_load(const struct state *state, uint32_t id, struct raft *raft)
     raft->proposed_from = 0;
     if (raft->role != LEADER) return;
     for (uint32_t to = 1; to <= raft->config.peers; to++) {
-        uint64_t seen = lead >> (FOLLOWER_AT + FOLLOWER_BITS * (to - 1));
+        uint64_t progress = leadership >> (FOLLOWER_AT + FOLLOWER_BITS * (to - 1));
         raft->followers[to] = (struct follower){
-            .next_index = to == id ? 1 : FIELD_GET(seen, NEXT),
-            .match_index = to == id ? 0 : FIELD_GET(seen, MATCH),
-            .probing = FIELD_GET(seen, PROBING),
-            .waiting = FIELD_GET(seen, WAITING),
+            .next_index = to == id ? 1 : FIELD_GET(progress, NEXT),
+            .match_index = to == id ? 0 : FIELD_GET(progress, MATCH),
+            .probing = FIELD_GET(progress, PROBING),
+            .waiting = FIELD_GET(progress, WAITING),
         };
     }
 }
 
 void state_store(struct state *state, uint32_t id, const struct raft *raft)
 {
-    uint64_t word = state->peer[id - 1], lead = raft->votes >> 1;
+    uint64_t word = state->peer[id - 1], leadership = raft->votes >> 1;
     CHECK(raft->current_term <= STATE_TERMS);
     CHECK(raft->durable_index == raft->log.last_index); /* the whole log is on disk (SA3) */
     word &= FIELD_MASK(PROMISED) << PROMISED_AT | FIELD_MASK(KNOWN) << KNOWN_AT;
@@ -90,20 +90,21 @@ void state_store(struct state *state, uint32_t id, const struct raft *raft)
             const struct follower *follower = &raft->followers[to];
             if (to == id) continue;
             CHECK(follower->next_index <= STATE_ENTRIES + 1);
-            uint64_t seen =
+            uint64_t progress =
                 FIELD_PUT(NEXT, follower->next_index) | FIELD_PUT(MATCH, follower->match_index) |
                 FIELD_PUT(PROBING, follower->probing) | FIELD_PUT(WAITING, follower->waiting);
-            lead |= seen << (FOLLOWER_AT + FOLLOWER_BITS * (to - 1));
+            leadership |= progress << (FOLLOWER_AT + FOLLOWER_BITS * (to - 1));
         }
     }
     state->peer[id - 1] = word;
-    state->leadership[id - 1] = lead | FIELD_PUT(BASE, raft->log.first_index - 1);
+    state->leadership[id - 1] = leadership | FIELD_PUT(BASE, raft->log.first_index - 1);
 }
 
 /* ---- messages ---- */
 
-/* Return the kind in two bits. Snapshots are sent as appends with special values. */
-static uint32_t short_kind(uint32_t kind)
+/* Encode a message kind in two bits. Snapshot messages are encoded as append messages with special
+ * field values. */
+static uint32_t encode_kind(uint32_t kind)
 {
     if (kind == MESSAGE_SNAPSHOT_REQUEST) return MESSAGE_APPEND_REQUEST;
     if (kind == MESSAGE_SNAPSHOT_REPLY) return MESSAGE_APPEND_REPLY;
@@ -115,7 +116,7 @@ uint64_t message_encode(const struct message *message, uint64_t log)
 {
     uint64_t word =
         FIELD_PUT(FROM, message->from) | FIELD_PUT(TO, message->to) |
-        FIELD_PUT(KIND, short_kind(message->kind)) | FIELD_PUT(SENT_TERM, message->term) |
+        FIELD_PUT(KIND, encode_kind(message->kind)) | FIELD_PUT(SENT_TERM, message->term) |
         FIELD_PUT(PREV_INDEX, message->prev.index) | FIELD_PUT(PREV_TERM, message->prev.term);
     if (message->kind == MESSAGE_APPEND_REQUEST) {
         word |= FIELD_PUT(SENT_COMMIT, message->commit_index) | FIELD_PUT(ENTRIES, message->count) |
@@ -167,16 +168,16 @@ void state_add_message(struct state *state, uint64_t message)
     state->messages[at] = message;
 }
 
-void state_remove_message(struct state *state, uint32_t which)
+void state_remove_message(struct state *state, uint32_t index)
 {
-    CHECK(which < state->count);
+    CHECK(index < state->count);
     state->count--;
-    for (uint32_t i = which; i < state->count; i++) state->messages[i] = state->messages[i + 1];
+    for (uint32_t i = index; i < state->count; i++) state->messages[i] = state->messages[i + 1];
 }
 
-/* ---- the short form: number of messages, size of each word, bytes of all words ---- */
+/* ---- packed states: the message count, the size of each word, then the words ---- */
 
-static uint32_t bytes_of(uint64_t word)
+static uint32_t significant_bytes(uint64_t word)
 {
     return word == 0 ? 0 : (71 - (uint32_t)__builtin_clzll(word)) / 8;
 }
@@ -191,7 +192,7 @@ uint32_t state_pack(const struct state *state, uint8_t *bytes)
     uint8_t *sizes = bytes, *to = bytes + 1 + (n + 1) / 2;
     *sizes++ = (uint8_t)state->count;
     for (uint32_t i = 0; i < n; i += 2) {
-        uint32_t low = bytes_of(words[i]), high = bytes_of(words[i + 1]);
+        uint32_t low = significant_bytes(words[i]), high = significant_bytes(words[i + 1]);
         *sizes++ = (uint8_t)(low | high << 4);
         memcpy(to, &words[i], 8); /* little-endian: the low bytes come first */
         memcpy(to + low, &words[i + 1], 8);
@@ -230,4 +231,4 @@ uint32_t state_unpack(const uint8_t *bytes, struct state *state)
 
 _Static_assert(offsetof(struct state, messages) == STATE_WORDS * sizeof(uint64_t), "no padding");
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__,
-               "the short form omits the high bytes of each word");
+               "a packed state omits the high bytes of each word");

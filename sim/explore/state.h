@@ -1,6 +1,6 @@
 /* sim/explore/state.h - the complete state of an exploration at one moment, in a few 64-bit words.
  * Owns   the encoding of peers (struct raft), messages in flight and history as bits, and the
- *        shorter encoding as bytes that the frontier stores.
+ *        packed byte encoding that the frontier stores.
  * Leaves events to sim/explore/successors.h, and the comparison of states to
  *        sim/explore/fingerprint.h.
  * Always (SA1) equal sequences of events give equal bits: messages are sorted, and unused bits are
@@ -18,7 +18,7 @@
 
 enum { STATE_PEERS = 5, STATE_ENTRIES = 9, STATE_TERMS = 15, STATE_MESSAGES = 10 };
 
-/* The budgets: how many more events of each kind may happen. The maximum is 15. */
+/* A budget is the number of events of one kind that may still happen. The maximum is 15. */
 #define BUDGET_LIST(X)                                                                             \
     X(TIMEOUTS, "timeouts", "election timeouts")                                                   \
     X(HEARTBEATS, "heartbeats", "heartbeats sent by leaders")                                      \
@@ -31,8 +31,8 @@ enum { STATE_PEERS = 5, STATE_ENTRIES = 9, STATE_TERMS = 15, STATE_MESSAGES = 10
 enum budget { BUDGET_LIST(BUDGET_ENUM) BUDGET_COUNT };
 #undef BUDGET_ENUM
 
-/* The fields of a word: name, position of the lowest bit, number of bits. FIELD_GET(word, TERM)
- * reads one. */
+/* Define a bit field by its name, its lowest bit and its width. FIELD_GET(word, TERM) reads a
+ * field. */
 #define FIELD(name, at, bits) name##_AT = (at), name##_BITS = (bits)
 enum {
     /* words in `peer` */
@@ -45,7 +45,7 @@ enum {
     FIELD(TERM, 12, 4),
     FIELD(COMMIT, 16, 4),
     FIELD(APPLIED, 20, 4),
-    FIELD(KNOWN, 24, 4), /* the highest commit index of all incarnations */
+    FIELD(KNOWN, 24, 4), /* the highest commit index that the peer has ever had */
     /* the entries' terms; entry i's term is at LOG_AT + 4 * (i - 1), and is 0 if there is no such
      * entry */
     FIELD(LOG, 28, 36),
@@ -140,11 +140,11 @@ void state_init(struct state *state, uint32_t peers, const uint32_t budgets[BUDG
  * must have memory for STATE_ENTRIES + 1 runs. A leader's heartbeats are due when now_ns is at
  * least 1. No other timer expires by itself. */
 void state_load(const struct state *state, uint32_t id, struct raft *raft);
-/* Copy `raft` back to the state, except for PROMISED and KNOWN. CHECKs that all values fit. */
+/* Copy `raft` back to the state, except for PROMISED and KNOWN. Abort if a value does not fit. */
 void state_store(struct state *state, uint32_t id, const struct raft *raft);
 
-/* Return the log of peer `id` as a word: the entries that its snapshot in `state` includes, and
- * then `log`. */
+/* Return the whole log of peer `id` as a word: the entries that its snapshot in `state` covers,
+ * followed by those in `log`. */
 uint64_t whole_log(const struct state *state, uint32_t id, const struct log *log);
 
 /* Encode a message as a word. `log` is the whole log of the sender. */
@@ -152,10 +152,10 @@ uint64_t message_encode(const struct message *message, uint64_t log);
 /* Decode a message. `terms` must have room for STATE_ENTRIES terms. */
 void message_decode(uint64_t word, struct message *message, uint64_t *terms);
 void state_add_message(struct state *state, uint64_t message);
-void state_remove_message(struct state *state, uint32_t which);
+void state_remove_message(struct state *state, uint32_t index);
 
-/* Convert a state to its short form of at most STATE_BYTES_MAX bytes, and back. Both functions
- * return the number of bytes. They may access 8 more bytes, but ignore their contents. */
+/* Pack a state into at most STATE_BYTES_MAX bytes, or unpack it. Both functions return the packed
+ * size. They may access up to 8 bytes past the end, but ignore their contents. */
 enum { STATE_WORDS = 2 * STATE_PEERS + 3, STATE_WORDS_MAX = STATE_WORDS + STATE_MESSAGES };
 enum { STATE_BYTES_MAX = 1 + STATE_WORDS_MAX / 2 + 1 + 8 * STATE_WORDS_MAX };
 uint32_t state_pack(const struct state *state, uint8_t *bytes);

@@ -26,7 +26,7 @@ void executor_init(struct executor *exec, const struct bounds *bounds, const str
         .election_min_ns = NS_PER_S,
         .election_max_ns = NS_PER_S,
         .heartbeat_ns = NS_PER_S,
-        .notify_ns = NS_PER_S, /* A4: never during a turn */
+        .notify_ns = NS_PER_S, /* this timer never expires during a turn (A4) */
         .window = STATE_ENTRIES,
         .noop_on_election = bounds->noop,
         .rules = &exec->rules,
@@ -36,11 +36,11 @@ void executor_init(struct executor *exec, const struct bounds *bounds, const str
 
 /* ---- possible events ---- */
 
-static void add_action(struct action *actions, uint32_t *n, enum action_kind kind, uint32_t which,
+static void add_action(struct action *actions, uint32_t *n, enum action_kind kind, uint32_t target,
                        bool torn)
 {
     CHECK(*n < ACTIONS_MAX);
-    actions[(*n)++] = (struct action){ .kind = kind & 15, .which = which & 15, .torn = torn };
+    actions[(*n)++] = (struct action){ .kind = kind & 15, .target = target & 15, .torn = torn };
 }
 
 uint32_t possible_actions(const struct executor *exec, const struct state *state,
@@ -86,13 +86,13 @@ uint32_t possible_actions(const struct executor *exec, const struct state *state
 
 /* ---- execution of events ---- */
 
-/* Crash a peer. It keeps the state on its disk. The history of its votes is also kept. */
+/* Crash a peer. Only the state on its disk and the history for the invariants survive. */
 static void crash_peer(const struct state *before, uint32_t id, struct state *after)
 {
-    uint64_t keeps = FIELD_MASK(VOTED) << VOTED_AT | FIELD_MASK(PROMISED) << PROMISED_AT |
-                     FIELD_MASK(TERM) << TERM_AT | FIELD_MASK(KNOWN) << KNOWN_AT |
-                     FIELD_MASK(LOG) << LOG_AT;
-    after->peer[id - 1] = before->peer[id - 1] & keeps;
+    uint64_t kept_fields = FIELD_MASK(VOTED) << VOTED_AT | FIELD_MASK(PROMISED) << PROMISED_AT |
+                           FIELD_MASK(TERM) << TERM_AT | FIELD_MASK(KNOWN) << KNOWN_AT |
+                           FIELD_MASK(LOG) << LOG_AT;
+    after->peer[id - 1] = before->peer[id - 1] & kept_fields;
     after->leadership[id - 1] = before->leadership[id - 1] & FIELD_MASK(BASE) << BASE_AT;
     budget_spend(after, BUDGET_CRASHES);
 }
@@ -125,7 +125,7 @@ static void save_changes(struct executor *exec, struct input *input)
     }
 }
 
-/* (A6) Install the snapshot that the peer has just received. */
+/* Install the snapshot that the peer has just received (A6). */
 static void install_snapshot(struct executor *exec, const struct input *input, uint64_t snapshot,
                              uint32_t id, struct state *after)
 {
@@ -146,7 +146,7 @@ static enum executed take_turn(struct executor *exec, const struct state *before
     update_reset(update);
     step_raft(exec, input, input->kind);
     if (action.kind == ACTION_DELIVER)
-        install_snapshot(exec, input, before->messages[action.which] >> SENT_LOG_AT, id, after);
+        install_snapshot(exec, input, before->messages[action.target] >> SENT_LOG_AT, id, after);
     step_raft(exec, input, INPUT_FLUSH);
     if (action.torn && update->before_write_count == 0) return EXECUTED_NOTHING;
     for (uint32_t i = 0; i < update->before_write_count; i++)
@@ -181,8 +181,8 @@ static enum executed deliver(struct executor *exec, const struct state *before,
 {
     uint64_t terms[STATE_ENTRIES];
     struct message message;
-    message_decode(before->messages[action.which], &message, terms);
-    state_remove_message(after, action.which);
+    message_decode(before->messages[action.target], &message, terms);
+    state_remove_message(after, action.target);
     struct input input = { .kind = INPUT_MESSAGE, .message = &message };
     return take_turn(exec, before, action, message.to, &input, after);
 }
@@ -195,11 +195,11 @@ enum executed execute_action(struct executor *exec, const struct state *before,
     switch (action.kind) {
     case ACTION_DELIVER: return deliver(exec, before, action, after);
     case ACTION_DROP:
-        state_remove_message(after, action.which);
+        state_remove_message(after, action.target);
         budget_spend(after, BUDGET_DROPS);
         return EXECUTED;
     case ACTION_DUPLICATE:
-        state_add_message(after, before->messages[action.which]);
+        state_add_message(after, before->messages[action.target]);
         budget_spend(after, BUDGET_DUPLICATES);
         return EXECUTED;
     case ACTION_TIMEOUT: budget_spend(after, BUDGET_TIMEOUTS); break;
@@ -214,15 +214,15 @@ enum executed execute_action(struct executor *exec, const struct state *before,
     case ACTION_SNAPSHOT:
         budget_spend(after, BUDGET_SNAPSHOTS);
         input = (struct input){ .kind = INPUT_COMPACT,
-                                .index = FIELD_GET(before->peer[action.which - 1], APPLIED) };
+                                .index = FIELD_GET(before->peer[action.target - 1], APPLIED) };
         break;
-    case ACTION_CRASH: crash_peer(before, action.which, after); return EXECUTED;
+    case ACTION_CRASH: crash_peer(before, action.target, after); return EXECUTED;
     default:
         CHECK(action.kind == ACTION_RESTART);
-        restart_peer(exec, action.which, after);
+        restart_peer(exec, action.target, after);
         return EXECUTED;
     }
-    return take_turn(exec, before, action, action.which, &input, after);
+    return take_turn(exec, before, action, action.target, &input, after);
 }
 
 void report_failed_check(struct executor *exec, const char *file, int line, const char *condition)
@@ -230,24 +230,24 @@ void report_failed_check(struct executor *exec, const char *file, int line, cons
     const struct raft *raft = &exec->raft;
     struct finding *finding = &exec->finding;
     uint32_t id = raft->config.self;
-    uint64_t was = FIELD_GET(exec->before->peer[id - 1], COMMIT);
+    uint64_t old_commit = FIELD_GET(exec->before->peer[id - 1], COMMIT);
     snprintf(finding->first, sizeof(finding->first), "CHECK failed: %s", condition);
     snprintf(finding->second, sizeof(finding->second), "at peer %u (%s:%d)", id, file, line);
     finding->invariant = FAILURE_CHECK;
-    if (raft->commit_index >= was) return;
+    if (raft->commit_index >= old_commit) return;
     finding->invariant = "CM";
     snprintf(finding->first, sizeof(finding->first), "commit_index of peer %u was %u", id,
-             (uint32_t)was);
+             (uint32_t)old_commit);
     snprintf(finding->second, sizeof(finding->second), "commit_index of peer %u is %u (%s:%d)", id,
              (uint32_t)raft->commit_index, file, line);
 }
 
-/* ---- too many messages: all subsets of the right size, in the order of their masks ---- */
+/* ---- enumerating the sets of lost messages ---- */
 
 uint32_t losses_first(const struct executor *exec, const struct state *after)
 {
-    uint32_t most = exec->bounds.messages;
-    return after->count > most ? (1u << (after->count - most)) - 1 : 0;
+    uint32_t limit = exec->bounds.messages;
+    return after->count > limit ? (1u << (after->count - limit)) - 1 : 0;
 }
 
 uint32_t losses_next(const struct state *after, uint32_t lost)

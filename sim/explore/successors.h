@@ -14,8 +14,8 @@
  *        (A4) there is no event that only announces a new commit_index, because heartbeats
  *             contain it
  *        (A5) the number of messages in flight is limited. If a turn exceeds the limit, the
- *             exploration tries all ways to lose as many messages as necessary, old or new. So the
- *             limit applies to messages that are in flight and will arrive
+ *             exploration tries all ways to lose as many messages as necessary, old or new. The
+ *             limit therefore counts only the messages that will be delivered
  *        (A6) a snapshot is sent in one message, and installed in the turn that receives it. */
 #ifndef SIM_EXPLORE_SUCCESSORS_H
 #define SIM_EXPLORE_SUCCESSORS_H
@@ -24,7 +24,7 @@
 #include "node/core/rules.h"
 #include "sim/explore/invariants.h"
 
-/* ACTION(name, label in a summary) */
+/* X(name, label in the summary) */
 #define ACTION_LIST(X)                                                                             \
     X(DELIVER, "messages delivered")                                                               \
     X(DROP, "dropped")                                                                             \
@@ -40,15 +40,15 @@ enum action_kind { ACTION_LIST(ACTION_ENUM) ACTION_KINDS };
 #undef ACTION_ENUM
 
 struct action {
-    uint32_t kind : 4;  /* enum action_kind */
-    uint32_t torn : 1;  /* A2: true if the peer crashes before the save */
-    uint32_t which : 4; /* index of the message in the state, or id of the peer */
-    uint32_t loss : 15; /* A5: which set of messages is lost */
+    uint32_t kind : 4;   /* enum action_kind */
+    uint32_t torn : 1;   /* true if the peer crashes before the save (A2) */
+    uint32_t target : 4; /* index of the message in the state, or id of the peer */
+    uint32_t loss : 15;  /* selects the set of lost messages (A5) */
 } __attribute__((packed));
 _Static_assert(sizeof(struct action) == 3,
                "actions must be small, because a search stores many of them");
 _Static_assert(ACTION_KINDS <= 16, "kind has 4 bits");
-_Static_assert(STATE_MESSAGES <= 16, "which has 4 bits");
+_Static_assert(STATE_MESSAGES <= 16, "target has 4 bits");
 enum { ACTIONS_MAX = 4 * STATE_MESSAGES + 6 * STATE_PEERS };
 
 struct bounds {
@@ -61,7 +61,7 @@ struct bounds {
 /* Check that all states within the bounds fit into struct state. Return ERR_INPUT if not. */
 err_t bounds_check(const struct bounds *bounds);
 
-struct executor { /* The memory in which a peer takes its turn. Each thread needs its own. */
+struct executor { /* working memory for a peer's turn; each thread needs its own */
     struct bounds bounds;
     struct rules rules;
     struct raft raft;
@@ -72,25 +72,25 @@ struct executor { /* The memory in which a peer takes its turn. Each thread need
 };
 void executor_init(struct executor *exec, const struct bounds *bounds, const struct rules *rules);
 
-/* Get the possible events, in an order that depends only on the state. Return their number. */
+/* List the possible events in an order that depends only on the state, and return their number. */
 uint32_t possible_actions(const struct executor *exec, const struct state *state,
                           struct action actions[ACTIONS_MAX]);
 
 enum executed { EXECUTED, EXECUTED_NOTHING, EXECUTED_VIOLATION };
-/* Execute one event. The caller limits the messages in flight (A5). EXECUTED_NOTHING: a torn turn
- * sent nothing, so it is the same as a crash, and *after is undefined. EXECUTED_VIOLATION:
- * exec->finding describes the violated invariant, and *after is the state that violates it. If a
- * CHECK in the core fails, the function does not return. To handle that, use check_set_handler()
- * and report_failed_check(). */
+/* Execute one event. The caller limits the messages in flight (A5). Return EXECUTED_NOTHING if a
+ * torn turn sent nothing and is therefore the same as a crash; *after is then undefined. Return
+ * EXECUTED_VIOLATION if an invariant is violated; exec->finding then describes it, and *after is
+ * the state that violates it. If a CHECK in the core fails, the function does not return. To handle
+ * that, use check_set_handler() and report_failed_check(). */
 enum executed execute_action(struct executor *exec, const struct state *before,
                              struct action action, struct state *after);
 
-/* Fill exec->finding after a CHECK in the core has failed during a turn. If commit_index has gone
- * back, report CM instead of the CHECK. */
+/* Fill exec->finding after a CHECK in the core has failed during a turn. If commit_index has
+ * decreased, report CM instead of the CHECK. */
 void report_failed_check(struct executor *exec, const char *file, int line, const char *condition);
 
-/* A5: if too many messages are in flight, choose which ones to lose. `lost` is a bit mask of the
- * messages in `after`. losses_first() returns the first mask, or 0 if nothing has to be lost.
+/* Enumerate the sets of messages to lose if too many are in flight (A5). `lost` is a bit mask of
+ * the messages in `after`. losses_first() returns the first mask, or 0 if nothing has to be lost.
  * losses_next() returns the next mask, or 0 after the last one. state_remove_messages() removes the
  * messages. */
 uint32_t losses_first(const struct executor *exec, const struct state *after);

@@ -5,20 +5,20 @@
 #include "base/base.h"
 #include <stdlib.h>
 
-enum { SLOTS_FIRST = 1024 };
+enum { INITIAL_SLOTS = 1024 };
 
 err_t visited_init(struct visited *visited, uint64_t bytes_max)
 {
     *visited = (struct visited){ .bytes_max = bytes_max };
     for (uint32_t i = 0; i < VISITED_TABLES; i++) {
         struct table *table = &visited->tables[i];
-        table->slots = calloc(SLOTS_FIRST, sizeof(*table->slots));
+        table->slots = calloc(INITIAL_SLOTS, sizeof(*table->slots));
         if (table->slots == NULL) {
             visited_free(visited);
             return ERR_SYSTEM;
         }
-        table->capacity = SLOTS_FIRST;
-        visited->bytes += SLOTS_FIRST * sizeof(*table->slots);
+        table->capacity = INITIAL_SLOTS;
+        visited->bytes += INITIAL_SLOTS * sizeof(*table->slots);
     }
     return ERR_OK;
 }

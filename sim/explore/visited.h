@@ -27,7 +27,7 @@ struct visited {
 /* Initialize an empty set. Return ERR_SYSTEM if out of memory. */
 err_t visited_init(struct visited *visited, uint64_t bytes_max);
 void visited_free(struct visited *visited);
-/* Load the fingerprint's slot into the cache, because visited_add() will need it soon. */
+/* Prefetch the fingerprint's slot for a later call to visited_add(). */
 void visited_prefetch(const struct visited *visited, uint64_t fingerprint);
 /* Add a fingerprint. *added is false if the set already contains it. Return ERR_FULL and change
  * nothing if the set would need more than bytes_max. */
