@@ -18,8 +18,8 @@ struct job {
     const struct linearizable_limits *limits;
 };
 
-/* Write the checker's report, followed by the time of the wrong answer. Return the verdict, which
- * becomes the exit code. */
+/* Write the checker's report, followed by the time of the non-linearizable answer. Return the
+ * verdict, which becomes the exit code. */
 static int run_check(void *context)
 {
     const struct job *job = context;

@@ -1,8 +1,10 @@
 /* cluster/checker_process.h - uses a child process to check whether a history is linearizable.
  * Owns   the child process.
- * Leaves the verdict and its description to check/verdict.h. The search can take a minute, and the
- * supervisor must keep reading traces during that time. Otherwise, peers overwrite events that it
- * has not read, and the safety verdict is incomplete. */
+ * Leaves the verdict and its description to check/verdict.h.
+ *
+ * The check runs in its own process because it can take a minute, during which the supervisor must
+ * keep reading traces. Otherwise, peers would overwrite unread events, and the safety verdict would
+ * be incomplete. */
 #ifndef CLUSTER_CHECKER_PROCESS_H
 #define CLUSTER_CHECKER_PROCESS_H
 
@@ -12,10 +14,10 @@
 struct checker_process {
     pid_t pid; /* 0 if no check is running */
     int report_fd;
-    uint64_t answer_ns; /* time of the wrong answer that the last check found (verdict_write) */
+    uint64_t answer_ns; /* time of the non-linearizable answer that the last check found */
 };
 
-/* Start checking `history`. The caller may change it afterwards. */
+/* Start checking `history`. The caller may modify the history while the check runs. */
 err_t checker_process_start(struct checker_process *checker, const struct history *history,
                             const struct linearizable_limits *limits);
 /* Get the verdict and its description, which the caller must free. Return ERR_EMPTY if the check is

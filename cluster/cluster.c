@@ -1,5 +1,5 @@
 /* cluster/cluster.c - starts and stops a cluster, reads the state of its peers, and publishes the
- * supervisor's pages. cluster/cluster_processes.c controls the processes. */
+ * supervisor's state in shared memory. cluster/cluster_processes.c controls the processes. */
 #include "cluster/cluster_internal.h"
 
 #include "bugs/bug.h"
@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 /* Report an error if a starting peer makes no progress for this long. */
-static const uint64_t START_NS = 60 * NS_PER_S;
+static const uint64_t START_TIMEOUT_NS = 60 * NS_PER_S;
 
 /* ---- publishing ---- */
 
@@ -110,8 +110,8 @@ bool cluster_peer_waits_for_disk(const struct cluster *cluster, uint32_t peer)
 uint64_t cluster_now_ns(const struct cluster *cluster)
 {
     struct clock_state state;
-    bool whole = clock_read(region_clock(cluster->region), &state);
-    CHECK(whole);
+    bool is_consistent = clock_read(region_clock(cluster->region), &state);
+    CHECK(is_consistent);
     return clock_time_at(&state, real_now_ns());
 }
 
@@ -181,14 +181,15 @@ static err_t create_region(struct cluster *cluster)
         snprintf(region.node_files, sizeof(region.node_files), "%s", cluster->node_files.root);
     err_t err = region_create(&region, &cluster->region);
     if (err != ERR_OK) return err;
-    /* The clock is stopped until all peers have started. */
+    /* Keep the clock stopped until all peers have started. */
     clock_start(region_clock(cluster->region), real_now_ns(), 0);
     return ERR_OK;
 }
 
-/* Give a starting peer more time while it is still reading its data. Report each GiB on stderr. */
-static void extend_start_time(const struct cluster *cluster, uint32_t peer, uint64_t *read_bytes,
-                              uint64_t *end_ns)
+/* Give a starting peer more time while it is still reading its data. Print a progress message for
+ * each GiB. */
+static void extend_start_deadline(const struct cluster *cluster, uint32_t peer,
+                                  uint64_t *read_bytes, uint64_t *end_ns)
 {
     struct status_page page = { 0 };
     cluster_read_status(cluster, peer, &page);
@@ -197,13 +198,13 @@ static void extend_start_time(const struct cluster *cluster, uint32_t peer, uint
         fprintf(stderr, "ringside: peer %u is starting: it has read %llu GiB of its data\n", peer,
                 (unsigned long long)(page.start_bytes >> 30));
     *read_bytes = page.start_bytes;
-    *end_ns = real_now_ns() + START_NS;
+    *end_ns = real_now_ns() + START_TIMEOUT_NS;
 }
 
 /* Wait until all peers have started. If a peer exits, return the reason as an error. */
-static err_t await_start(struct cluster *cluster)
+static err_t wait_for_start(struct cluster *cluster)
 {
-    uint64_t end_ns = real_now_ns() + START_NS, read_bytes = 0;
+    uint64_t end_ns = real_now_ns() + START_TIMEOUT_NS, read_bytes = 0;
     for (uint32_t id = 1; id <= cluster->config.peers;) {
         char reason[512];
         if (cluster_peer_has_started(cluster, id)) {
@@ -211,9 +212,9 @@ static err_t await_start(struct cluster *cluster)
             read_bytes = 0;
             continue;
         }
-        extend_start_time(cluster, id, &read_bytes, &end_ns);
-        struct pollfd death = { .fd = cluster->children[id].pidfd, .events = POLLIN };
-        poll(&death, 1, 1);
+        extend_start_deadline(cluster, id, &read_bytes, &end_ns);
+        struct pollfd pidfd = { .fd = cluster->children[id].pidfd, .events = POLLIN };
+        poll(&pidfd, 1, 1);
         siginfo_t info = { 0 };
         waitid(P_PID, (id_t)cluster->children[id].pid, &info, WEXITED | WNOHANG);
         if (info.si_pid == 0 && real_now_ns() < end_ns) continue;
@@ -223,7 +224,8 @@ static err_t await_start(struct cluster *cluster)
         cluster->children[id].pid = 0;
         exit_reason_describe(cluster->stderr_fd, 0, id, &info, reason, sizeof(reason));
         cluster->stderr_copied = lseek(cluster->stderr_fd, 0, SEEK_END);
-        if (node_files_has_long_log(&cluster->node_files, id)) { /* `reason` has only one line */
+        /* `reason` holds only the last line of stderr */
+        if (node_files_has_long_log(&cluster->node_files, id)) {
             char logs[PATH_MAX];
             node_files_keep(&cluster->node_files, logs, sizeof(logs));
             return err_set(ERR_STORAGE, "peer %u: %s; stderr of the nodes: %s", id, reason, logs);
@@ -236,7 +238,7 @@ static err_t await_start(struct cluster *cluster)
     return ERR_OK;
 }
 
-err_t cluster_start(const struct cluster_config *config, struct cluster **made)
+err_t cluster_start(const struct cluster_config *config, struct cluster **started)
 {
     if (config->node_command != NULL && config->bug != NULL)
         return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
@@ -257,7 +259,7 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **made)
     if (err == ERR_OK) err = create_region(cluster);
     for (uint32_t id = 1; err == ERR_OK && id <= config->peers; id++)
         err = cluster_fork_peer(cluster, id);
-    if (err == ERR_OK) err = await_start(cluster);
+    if (err == ERR_OK) err = wait_for_start(cluster);
     if (err != ERR_OK) {
         cluster_stop(cluster);
         return err;
@@ -267,7 +269,7 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **made)
         clock_stop_at(region_clock(cluster->region), cluster->clock_started_ns, 1);
     clock_set_rate(region_clock(cluster->region), cluster->clock_started_ns, PPM);
     cluster_wake_all(cluster);
-    *made = cluster;
+    *started = cluster;
     return ERR_OK;
 }
 

@@ -1,6 +1,6 @@
 /* cluster/cluster.h - starts, watches, kills, pauses, restarts and stops the processes of a
  * cluster.
- * Owns   the shared region, the peers' pids, pidfds and files, and the pages that the
+ * Owns   the shared region, the peers' pids, pidfds and files, and the shared memory pages that the
  *        supervisor publishes.
  * Leaves verbs to fault/execute.c, and the event loop to cluster/supervisor.h.
  * Always (CU1) if the process that called cluster_start exits for any reason, all peers are killed
@@ -8,7 +8,7 @@
  *        (CU2) without a data directory, all files of a cluster are unnamed, so nothing is left
  *              behind
  *        (CU3) a peer is restarted only after its previous process was reaped, so that its files
- *              have one writer. */
+ *              never have two writers. */
 #ifndef CLUSTER_CLUSTER_H
 #define CLUSTER_CLUSTER_H
 
@@ -33,12 +33,12 @@ struct cluster_config {
     const struct preset *preset;
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint64_t log_limit;
-    bool has_stopped_clock; /* the clock is stopped until the caller starts it (clock_stop_at) */
-    /* show the peers' stderr only at the end, because a dashboard uses the terminal */
+    bool has_stopped_clock; /* start with the cluster clock stopped; see clock_stop_at */
+    /* print the peers' stderr only at the end, because a dashboard is using the terminal */
     bool defers_stderr;
     /* range of the election timeouts, or 0 to use the preset's values */
     uint64_t election_min_ns, election_max_ns;
-    const struct bug *bug; /* a bug that all peers have (bugs/bug.h), or NULL */
+    const struct bug *bug; /* the bug to inject into all peers (bugs/bug.h), or NULL */
     /* command that runs the user's own node, or NULL for Ringside's node */
     const char *node_command;
 };
@@ -49,8 +49,8 @@ struct child {
     bool paused;
     bool killed; /* a command has sent SIGKILL; the process may still be waiting for its disk */
     uint64_t incarnation;
-    /* Real time at which the process was started. Older status pages are from the peer's previous
-     * process. */
+    /* real time at which the process was started; a status page published earlier belongs to the
+     * previous process */
     uint64_t started_ns;
     off_t stderr_offset;      /* size of stderr_fd when the peer was started */
     char died_of[DEATH_TEXT]; /* why the process died; see struct process_page */
@@ -65,7 +65,7 @@ struct cluster {
     int stderr_fd; /* unnamed file that receives the peers' stderr */
     off_t stderr_copied;
     struct child children[PEER_MAX + 1];
-    struct store_config stores[PEER_MAX + 1]; /* the peers' data */
+    struct store_config stores[PEER_MAX + 1]; /* each peer's storage */
     struct child clients[CLIENT_MAX];         /* processes that cluster_fork_client has started */
     struct link_table links;
     struct control_page control_page[PEER_MAX + 1];
@@ -76,15 +76,15 @@ struct cluster {
     uint64_t waited_ns;        /* total time spent waiting for signals to take effect */
 };
 
-/* Create the region, fork all peers, and wait until each has opened its log. Clean up if
- * there is an error. */
+/* Create the region, fork all peers, and wait until each has opened its log. On error, undo
+ * everything. */
 err_t cluster_start(const struct cluster_config *config, struct cluster **cluster);
 /* Kill and reap all processes and free everything. */
 void cluster_stop(struct cluster *cluster);
 
-/* Send a signal to a peer, or restart it. ERR_DOWN if the peer's state does not allow that; the
- * context says why. These functions wait up to two seconds for the signal to take effect. A process
- * that is waiting for a disk reacts later. */
+/* Send a signal to a peer, or restart it. Return ERR_DOWN if the peer is in the wrong state, with
+ * the reason in err_context(). These functions wait up to two seconds for the signal to take
+ * effect. A process that is blocked on disk I/O can take longer. */
 err_t cluster_kill_peer(struct cluster *cluster, uint32_t peer);
 err_t cluster_pause_peer(struct cluster *cluster, uint32_t peer);
 err_t cluster_resume_peer(struct cluster *cluster, uint32_t peer);
@@ -103,9 +103,9 @@ static inline uint32_t cluster_client_endpoint(const struct cluster *cluster, ui
     return 1 + cluster->config.peers + client;
 }
 
-/* Read the peer's status page. If the current process has not published one yet, return the values
- * that the previous process saved to disk, with the role of a follower. Return false if the peer
- * has never published anything. */
+/* Read the peer's status page. If the current process has not published one yet, report a follower
+ * with the state that the previous process saved to disk. Return false if the peer has never
+ * published anything. */
 bool cluster_read_status(const struct cluster *cluster, uint32_t peer, struct status_page *page);
 bool cluster_peer_is_alive(const struct cluster *cluster, uint32_t peer);
 /* Return true if the peer is running and has published its status since it started. If so, its
@@ -113,18 +113,19 @@ bool cluster_peer_is_alive(const struct cluster *cluster, uint32_t peer);
 bool cluster_peer_has_started(const struct cluster *cluster, uint32_t peer);
 /* Return true if the peer has published nothing for a second because it is waiting for its disk. */
 bool cluster_peer_waits_for_disk(const struct cluster *cluster, uint32_t peer);
-/* Return the leader, the candidates and the running peers, for selectors. The leader is the
- * running leader with the highest term. */
+/* Fill `view` with the peers' roles and process states, which selectors such as `leader` need. The
+ * leader is the running leader with the highest term. */
 void cluster_get_view(const struct cluster *cluster, struct cluster_view *view);
 /* Open the log of a dead or paused peer for reading. The caller must close it. Return ERR_INPUT for
  * a user's node, which stores its log in its own format. */
 err_t cluster_open_disk(const struct cluster *cluster, uint32_t peer, struct disk *disk);
 uint64_t cluster_now_ns(const struct cluster *cluster);
-/* Return the speed of the cluster's clock in millionths of real time, or 0 if it is stopped. */
+/* Return the speed of the cluster's clock relative to real time, in parts per million, or 0 if the
+ * clock is stopped. */
 uint64_t cluster_clock_rate(const struct cluster *cluster);
 void cluster_set_clock_rate(struct cluster *cluster, uint64_t rate_ppm);
-/* Publish a change to shared memory. Call these functions after changing cluster->links,
- * cluster->control_page or cluster->page. */
+/* Copy cluster->links, cluster->control_page or cluster->page to shared memory. Call the matching
+ * function after each change. */
 void cluster_publish_links(struct cluster *cluster);
 void cluster_publish_control_page(struct cluster *cluster, uint32_t peer);
 void cluster_publish_page(struct cluster *cluster);

@@ -22,7 +22,7 @@
 #include <unistd.h>
 
 /* A signal takes effect within milliseconds, unless the process is waiting for a slow disk. */
-static const uint64_t SIGNAL_NS = 2 * NS_PER_S;
+static const uint64_t SIGNAL_TIMEOUT_NS = 2 * NS_PER_S;
 static const uint64_t SIGNAL_POLL_NS = 100 * NS_PER_US;
 
 static void publish_process_page(struct cluster *cluster, uint32_t peer)
@@ -36,14 +36,14 @@ static void publish_process_page(struct cluster *cluster, uint32_t peer)
     latch_write(region_process_page(cluster->region, peer), &page, PROCESS_PAGE_WORDS);
 }
 
-/* Wait until a child has exited. Return false if it is still running at `until_ns`. `options` are
- * those of waitid: with WSTOPPED, also return when the child stops; with WNOWAIT, the next call
- * returns the same event again. */
-static bool await_child(struct cluster *cluster, pid_t pid, int options, uint64_t until_ns,
-                        siginfo_t *info)
+/* Wait for a child to exit. Return false if it is still running at `until_ns`. `options` are passed
+ * to waitid(): WSTOPPED also waits for the child to stop, and WNOWAIT leaves the event for the next
+ * call. */
+static bool wait_for_child(struct cluster *cluster, pid_t pid, int options, uint64_t until_ns,
+                           siginfo_t *info)
 {
     static const struct timespec pause = { .tv_nsec = (long)SIGNAL_POLL_NS };
-    uint64_t begun_ns = real_now_ns(), now_ns = begun_ns;
+    uint64_t started_ns = real_now_ns(), now_ns = started_ns;
     bool has_changed;
     for (;; now_ns = real_now_ns()) {
         *info = (siginfo_t){ 0 };
@@ -52,21 +52,21 @@ static bool await_child(struct cluster *cluster, pid_t pid, int options, uint64_
         if (has_changed || now_ns >= until_ns) break;
         nanosleep(&pause, NULL);
     }
-    cluster->waited_ns += now_ns - begun_ns;
+    cluster->waited_ns += now_ns - started_ns;
     return has_changed;
 }
 
-/* ---- start a peer ---- */
+/* ---- starting a peer ---- */
 
-/* Add a bug to the peer. The memory for the bug is never freed, because the process exits when the
- * peer stops. */
-static void add_bug(const void *bug, const struct peer *peer, struct disk *disk, struct net *net,
-                    struct peer_config *config)
+/* Inject a bug into the peer. The hooks are never freed, because they are needed until the process
+ * exits. */
+static void inject_bug(const void *bug, const struct peer *peer, struct disk *disk, struct net *net,
+                       struct peer_config *config)
 {
     bug_install(bug, peer, disk, net, config);
 }
 
-static int run_external_node(const struct cluster *cluster, uint32_t peer)
+static int run_user_node(const struct cluster *cluster, uint32_t peer)
 {
     struct bridge_config bridge = {
         .region = cluster->region,
@@ -95,7 +95,7 @@ static int run_peer(struct cluster *cluster, uint32_t peer)
     prctl(PR_SET_NAME, title);
     snprintf(prefix, sizeof(prefix), "peer %u: ", peer);
     check_set_context(prefix, config->bug != NULL ? config->bug->name : NULL);
-    if (config->node_command != NULL) return run_external_node(cluster, peer);
+    if (config->node_command != NULL) return run_user_node(cluster, peer);
     struct rng rng;
     rng_seed(&rng, config->seed, peer, cluster->children[peer].incarnation);
     struct main_loop_config live = {
@@ -103,7 +103,7 @@ static int run_peer(struct cluster *cluster, uint32_t peer)
         .self = peer,
         .incarnation = cluster->children[peer].incarnation,
         .supervisor_eventfd = cluster->eventfd,
-        .wrap = add_bug,
+        .wrap = inject_bug,
         .wrap_context = config->bug,
         .random = rng_next(&rng),
         .store = *store,
@@ -134,7 +134,7 @@ err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer)
         siginfo_t info;
         err_t err = err_set(ERR_SYSTEM, "cannot watch peer %u: %s", peer, strerror(errno));
         kill(pid, SIGKILL);
-        child->killed = !await_child(cluster, pid, 0, real_now_ns() + SIGNAL_NS, &info);
+        child->killed = !wait_for_child(cluster, pid, 0, real_now_ns() + SIGNAL_TIMEOUT_NS, &info);
         if (!child->killed) child->pid = 0;
         return err;
     }
@@ -142,7 +142,7 @@ err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer)
     return ERR_OK;
 }
 
-/* ---- notice that a process has stopped or exited ---- */
+/* ---- processes that have stopped or exited ---- */
 
 void cluster_copy_stderr(struct cluster *cluster)
 {
@@ -158,7 +158,7 @@ static void handle_exit(struct cluster *cluster, uint32_t peer, const siginfo_t 
     child->pidfd = -1;
     child->pid = 0;
     child->paused = child->killed = false;
-    /* the kill point was meant for the process that has died */
+    /* clear the kill point, so that it does not apply to the peer's next process */
     if (cluster->control_page[peer].kill_point != KILL_NOWHERE) {
         cluster->control_page[peer].kill_point = KILL_NOWHERE;
         cluster_publish_control_page(cluster, peer);
@@ -182,7 +182,7 @@ static void set_paused(struct cluster *cluster, uint32_t peer, bool is_paused)
     cluster_add_event(cluster, is_paused ? TRACE_PAUSED : TRACE_RESUMED, peer, 0, 0);
 }
 
-/* If the client failed by itself, remember why. */
+/* Record why a client exited, unless it succeeded or was told to stop. */
 static void handle_client_exit(struct child *client, const siginfo_t *info)
 {
     bool stopped =
@@ -219,12 +219,12 @@ void cluster_reap(struct cluster *cluster)
 
 /* Send a signal to a peer and, if it is a user's node, to the processes that it has started. Each
  * peer has its own process group. */
-static void signal_peer(const struct child *child, int number)
+static void signal_peer(const struct child *child, int signal_number)
 {
-    kill(-child->pid, number);
+    kill(-child->pid, signal_number);
 }
 
-static err_t ending_error(uint32_t peer)
+static err_t still_exiting_error(uint32_t peer)
 {
     return err_set(ERR_DOWN, "peer %u was killed, but is still waiting for its disk", peer);
 }
@@ -235,12 +235,12 @@ err_t cluster_kill_peer(struct cluster *cluster, uint32_t peer)
     siginfo_t info;
     if (!cluster_peer_is_alive(cluster, peer))
         return err_set(ERR_DOWN, "peer %u is already dead", peer);
-    if (child->killed) return ending_error(peer);
+    if (child->killed) return still_exiting_error(peer);
     signal_peer(child, SIGKILL);
     cluster_add_event(cluster, TRACE_KILLED, peer, 0, 0);
     child->killed = true;
-    if (!await_child(cluster, child->pid, 0, real_now_ns() + SIGNAL_NS, &info))
-        return ending_error(peer);
+    if (!wait_for_child(cluster, child->pid, 0, real_now_ns() + SIGNAL_TIMEOUT_NS, &info))
+        return still_exiting_error(peer);
     handle_exit(cluster, peer, &info);
     return ERR_OK;
 }
@@ -250,11 +250,12 @@ err_t cluster_pause_peer(struct cluster *cluster, uint32_t peer)
     struct child *child = &cluster->children[peer];
     if (!cluster_peer_is_alive(cluster, peer))
         return err_set(ERR_DOWN, "peer %u is dead and cannot be paused", peer);
-    if (child->killed) return ending_error(peer);
+    if (child->killed) return still_exiting_error(peer);
     if (child->paused) return err_set(ERR_DOWN, "peer %u is already paused", peer);
     siginfo_t info; /* SIGSTOP may take a while: wait until the process has stopped or died */
     signal_peer(child, SIGSTOP);
-    if (!await_child(cluster, child->pid, WSTOPPED | WNOWAIT, real_now_ns() + SIGNAL_NS, &info)) {
+    if (!wait_for_child(cluster, child->pid, WSTOPPED | WNOWAIT, real_now_ns() + SIGNAL_TIMEOUT_NS,
+                        &info)) {
         signal_peer(child, SIGCONT);
         return err_set(ERR_DOWN, "peer %u cannot be paused: it is waiting for its disk", peer);
     }
@@ -280,7 +281,7 @@ err_t cluster_resume_peer(struct cluster *cluster, uint32_t peer)
 
 err_t cluster_restart_peer(struct cluster *cluster, uint32_t peer)
 {
-    if (cluster->children[peer].killed) return ending_error(peer);
+    if (cluster->children[peer].killed) return still_exiting_error(peer);
     if (cluster_peer_is_alive(cluster, peer))
         return err_set(ERR_DOWN, "peer %u is running; kill it first", peer);
     err_t err = cluster_fork_peer(cluster, peer);
@@ -317,11 +318,11 @@ void cluster_kill_client(struct cluster *cluster, uint32_t client)
     if (child->pid == 0) return;
     siginfo_t info;
     kill(child->pid, SIGKILL);
-    if (await_child(cluster, child->pid, 0, real_now_ns() + SIGNAL_NS, &info))
+    if (wait_for_child(cluster, child->pid, 0, real_now_ns() + SIGNAL_TIMEOUT_NS, &info))
         handle_client_exit(child, &info);
 }
 
-/* ---- the end of a cluster ---- */
+/* ---- shutdown ---- */
 
 void cluster_kill_all(struct cluster *cluster)
 {
@@ -331,11 +332,11 @@ void cluster_kill_all(struct cluster *cluster)
         struct child *child = &cluster->children[id];
         if (child->pid != 0) signal_peer(child, SIGKILL);
     }
-    uint64_t until_ns = real_now_ns() + SIGNAL_NS;
+    uint64_t until_ns = real_now_ns() + SIGNAL_TIMEOUT_NS;
     for (uint32_t id = 1; id <= cluster->config.peers; id++) {
         struct child *child = &cluster->children[id];
         siginfo_t info;
-        if (child->pid != 0 && !await_child(cluster, child->pid, 0, until_ns, &info))
+        if (child->pid != 0 && !wait_for_child(cluster, child->pid, 0, until_ns, &info))
             fprintf(stderr, "ringside: peer %u (pid %d) will exit when its disk responds\n", id,
                     (int)child->pid);
         if (child->pidfd >= 0) close(child->pidfd);

@@ -1,5 +1,5 @@
-/* cluster/control_request.c - executes one line from a connection, and writes its reply (CR1, CR2).
- */
+/* cluster/control_request.c - executes one line from a connection, and builds the reply (CR1,
+ * CR2). */
 #include "cluster/control_request.h"
 
 #include "cluster/control_json.h"
@@ -57,8 +57,8 @@ static void reply_unexpected_text(struct control_request *request, const char *r
     reply_error(request, NULL, "expected the end of the line, found '%.64s'", rest);
 }
 
-/* Add to an error message the running peers that cannot reply, with the reasons. */
-static void add_silent_peers(const struct cluster *cluster, struct out *error)
+/* Append a list of the running peers that cannot reply, grouped by reason, to an error message. */
+static void add_unresponsive_peers(const struct cluster *cluster, struct out *error)
 {
     enum { PAUSED, HANGING, FAILING, CUT_OFF, REASONS };
     static const char *const reasons[REASONS] = { "paused peers",
@@ -69,19 +69,20 @@ static void add_silent_peers(const struct cluster *cluster, struct out *error)
     cluster_get_view(cluster, &view);
     struct expect_view links = { .peers = view.peers, .live = view.alive & ~view.paused };
     expect_view_connect(&links, &cluster->links);
-    peer_set silent[REASONS] = { [PAUSED] = view.paused };
+    peer_set unresponsive[REASONS] = { [PAUSED] = view.paused };
     for (uint32_t id = 1; id <= view.peers; id++) {
         struct status_page page;
         if (!peer_in(links.live, id)) continue;
-        if (cluster_peer_waits_for_disk(cluster, id)) silent[HANGING] |= peer_bit(id);
+        if (cluster_peer_waits_for_disk(cluster, id)) unresponsive[HANGING] |= peer_bit(id);
         else if (cluster_read_status(cluster, id, &page) && page.disk_errno != 0)
-            silent[FAILING] |= peer_bit(id);
-        else if (peer_count(links.reaches[id]) <= view.peers / 2) silent[CUT_OFF] |= peer_bit(id);
+            unresponsive[FAILING] |= peer_bit(id);
+        else if (peer_count(links.reaches[id]) <= view.peers / 2)
+            unresponsive[CUT_OFF] |= peer_bit(id);
     }
     for (size_t i = 0; i < REASONS; i++) {
-        if (silent[i] == 0) continue;
+        if (unresponsive[i] == 0) continue;
         out_add(error, "; %s: ", reasons[i]);
-        out_peers(error, silent[i]);
+        out_peers(error, unresponsive[i]);
     }
 }
 
@@ -92,7 +93,8 @@ static void reply_to_failure(struct control_request *request, const struct clien
     char text[512];
     struct out error = { text, sizeof(text), 0 };
     out_add(&error, "%s", client_result_reason(result));
-    if (result->unanswered && result->packet == NULL) add_silent_peers(supervisor->cluster, &error);
+    if (result->unanswered && result->packet == NULL)
+        add_unresponsive_peers(supervisor->cluster, &error);
     reply_error(request, outcome_names[result->status], "%s", text);
 }
 
@@ -124,7 +126,7 @@ static void reply_to_start(struct control_request *request, const struct client_
                              "term", (json_int_t)frame->term, "isLeader", (int)frame->flag));
 }
 
-/* Reply with one page of applied entries. frame->flag is true if there are more pages. */
+/* Reply with one batch of applied entries. frame->flag is true if more entries follow. */
 static void reply_to_applied(struct control_request *request, const struct client_result *result)
 {
     const struct frame *frame = &result->packet->frame;
@@ -153,15 +155,16 @@ static void reply_to_snapshot(struct control_request *request, const struct clie
 
 /* Reply that the peer did not answer. It may still execute the request, unless the request only
  * reads the log (CR2). */
-static void reply_without_answer(struct control_request *request, const char *why)
+static void reply_without_answer(struct control_request *request, const char *reason)
 {
     bool is_unknown = request->kind != MESSAGE_APPLIED_QUERY;
     reply_error(request, is_unknown ? "unknown" : NULL, "peer %u did not answer: it %s%s",
-                request->peer, why, is_unknown ? "; the command may or may not take effect" : "");
+                request->peer, reason,
+                is_unknown ? "; the command may or may not take effect" : "");
 }
 
 /* Return the reason why a running peer does not answer. */
-static const char *silence_reason(const struct control_request *request)
+static const char *unresponsive_reason(const struct control_request *request)
 {
     const struct cluster *cluster = ((struct supervisor *)request->peer_request.context)->cluster;
     const struct child *child = &cluster->children[request->peer];
@@ -178,7 +181,8 @@ static void on_result(struct peer_request *peer_request, const struct client_res
                        result);
     if (request->reply != NULL) return; /* the peer died, so the client already has a reply */
     if (request->peer == 0) reply_to_operation(request, result);
-    else if (result->status != RESULT_OK) reply_without_answer(request, silence_reason(request));
+    else if (result->status != RESULT_OK)
+        reply_without_answer(request, unresponsive_reason(request));
     else if (request->kind == MESSAGE_START_REQUEST) reply_to_start(request, result);
     else if (request->kind == MESSAGE_TAKE_SNAPSHOT_REQUEST) reply_to_snapshot(request, result);
     else reply_to_applied(request, result);
@@ -219,7 +223,7 @@ static void send_peer_request(struct supervisor *supervisor, struct control_requ
     }
 }
 
-/* Reply with the path of the history file. Other processes that this user runs can open it. */
+/* Reply with the path of the history file. Any process of the same user can open that path. */
 static void send_history(struct supervisor *supervisor, struct control_request *request)
 {
     int fd;
@@ -258,8 +262,8 @@ void control_request_check_peer(struct supervisor *supervisor, struct control_re
 
 /* ---- commands ---- */
 
-/* Parse a peer's number and set *rest to what follows it. Return 0 after replying with an
- * error. */
+/* Parse a peer id, and advance *rest past it. If the id is invalid, reply with an error and return
+ * 0. */
 static uint32_t parse_peer(struct supervisor *supervisor, struct control_request *request,
                            char **rest)
 {
@@ -422,15 +426,15 @@ const struct control_command control_commands[] = {
       on_state },
     { "start", "PEER COMMAND", "append COMMAND to the log if PEER leads (the course's Start)",
       on_start },
-    { "applied", "PEER FROM",
-      "list the entries that PEER has applied, from index FROM, one page at a time", on_applied },
+    { "applied", "PEER FROM", "list the entries that PEER has applied, from index FROM, in batches",
+      on_applied },
     { "compact", "PEER INDEX DATA",
       "replace PEER's log up to INDEX with DATA (the course's Snapshot)", on_compact },
     { "subscribe", "", "send every event as a JSON line until the connection is closed",
       on_subscribe },
     { "history", "", "write the history of all loads to a file and report its path", on_history },
-    { "next", "[back]", "continue a lesson that waits for its reader (ringside learn)", on_next },
-    { "down", "", "end the cluster", on_down },
+    { "next", "[back]", "continue a lesson that is waiting for you (ringside learn)", on_next },
+    { "down", "", "stop the cluster", on_down },
     { "help", "", "list all commands", on_help },
 };
 const size_t control_command_count = COUNT(control_commands);
@@ -496,9 +500,9 @@ struct control_request *control_request_new(struct supervisor *supervisor, const
 
 size_t control_request_bytes(const struct control_request *request)
 {
-    bool page = request->reply == NULL && request->kind == MESSAGE_APPLIED_QUERY;
+    bool awaits_entries = request->reply == NULL && request->kind == MESSAGE_APPLIED_QUERY;
     return sizeof(*request) + request->line_bytes + request->reply_bytes +
-           (page ? WIRE_BYTES_SOFT : 0);
+           (awaits_entries ? WIRE_BYTES_SOFT : 0);
 }
 
 void control_request_free(struct control_request *request)

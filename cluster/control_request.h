@@ -1,7 +1,7 @@
 /* cluster/control_request.h - one command from the control socket, and its reply.
  * Owns   the execution of control_commands, and the JSON form of replies.
  * Leaves connections and the order of replies to cluster/control_server.h, verbs to
- *        cluster/live_execute.h, and the members of status to cluster/status_json.h.
+ *        cluster/live_execute.h, and the reply to `status` to cluster/status_json.h.
  * Always (CR1) each request gets exactly one reply: if a peer does not reply in time, the reply is
  *              an error
  *        (CR2) a request that may have taken effect is reported as unknown, never as failed. */
@@ -25,12 +25,13 @@ struct control_request {
     struct control_request *next; /* next request on the connection */
     char *reply; /* the reply without its newline, or NULL if there is no reply yet */
     size_t reply_bytes;
-    bool sent;       /* supervisor->client uses the request, and will call peer_request.done */
-    bool subscribes; /* after this reply, the connection also gets events */
+    bool sent; /* true while supervisor->client holds the request; it will call peer_request.done */
+    bool subscribes; /* true if the connection receives events after this reply */
     char *line;      /* a copy of the line; the strings in `command` point into it */
     size_t line_bytes;
-    struct command command; /* command of a key-value operation */
-    /* A request to one peer. `peer` is 0 for a key-value operation, which any peer may answer. */
+    struct command command; /* the parsed command, if the request is a key-value operation */
+    /* The next members describe a request to a single peer. `peer` is 0 for a key-value operation,
+     * which any peer may answer. */
     uint32_t peer;
     enum message_kind kind;
     const char *body;
@@ -43,17 +44,17 @@ struct control_request {
     size_t history_number; /* number of the operation in the history, or 0 if there is none */
 };
 
-/* Execute a line, which has no newline but may contain any other byte. If the request has no
- * reply afterwards, it must be sent to peers: call control_request_send. */
+/* Create a request from a line, and execute it. The line may contain any byte except a newline. If
+ * the new request has no reply yet, the caller must send it with control_request_send(). */
 struct control_request *control_request_new(struct supervisor *supervisor, const char *line,
                                             size_t length);
 /* Return a request whose reply is `error`. */
 struct control_request *control_request_new_error(const char *error);
-/* Send the request to the peers. If that is not possible yet, nothing happens: call this again
- * later. */
+/* Try to send the request to the peers. If that is not possible yet, do nothing; the caller must
+ * try again later. */
 void control_request_send(struct supervisor *supervisor, struct control_request *request);
-/* Reply with an error if the peer has died since the request was sent. Call this after the
- * client has received all messages that the peer sent before. */
+/* Reply with an error if the peer has died since the request was sent. Call this after the client
+ * has received all messages that the peer sent before it died. */
 void control_request_check_peer(struct supervisor *supervisor, struct control_request *request);
 /* Return the memory that the request uses, or may use when its reply arrives. */
 size_t control_request_bytes(const struct control_request *request);

@@ -21,7 +21,7 @@ enum { SENT_MAX = 64 };
 /* Descriptors reserved for recordings, traces and refusing a connection. Each peer's pidfd and each
  * load client's file are counted separately. */
 enum { SPARE_DESCRIPTORS = 16 };
-static const uint64_t ACCEPT_AGAIN_NS = 100 * NS_PER_MS;
+static const uint64_t ACCEPT_RETRY_NS = 100 * NS_PER_MS;
 
 struct connection {
     int fd;                /* -1 if the slot is free */
@@ -30,7 +30,7 @@ struct connection {
     bool input_ended; /* the client has shut down its sending side, but still gets replies (CS5) */
     bool hung_up;     /* the client has closed the connection and will not read any more data */
     bool must_close;  /* close the connection now (CS2) */
-    /* input[input_start .. input_end) has not been executed yet; it has no newline before
+    /* input[input_start .. input_end) has not been executed yet, and contains no newline before
      * `searched` */
     char *input;
     size_t input_start, searched, input_end, input_size;
@@ -50,7 +50,7 @@ struct control_server {
     struct control_request *discarded;
     uint32_t next_turn; /* index of the connection whose turn is next */
     bool is_busy;
-    uint64_t accept_ns; /* real time before which the listener is not polled */
+    uint64_t accept_after_ns; /* don't poll the listening socket before this real time */
 };
 
 /* ---- replies ---- */
@@ -118,7 +118,7 @@ static void send_requests(struct control_server *server, struct connection *conn
         if (unanswered && !request->sent && !peer_in(waiting, request->peer) &&
             unread < CONTROL_REPLIES_BYTES && sent < SENT_MAX) {
             control_request_send(server->supervisor, request);
-            /* the client sends the request during the next poll */
+            /* supervisor->client sends the request during the next poll */
             server->is_busy |= request->sent;
         }
         sent += request->sent;
@@ -195,7 +195,7 @@ static void execute_lines(struct control_server *server)
     }
 }
 
-/* Make room for READ_BYTES after the received bytes. */
+/* Make room for READ_BYTES more bytes of input. */
 static void reserve_input(struct connection *connection)
 {
     size_t left = connection->input_end - connection->input_start;
@@ -222,15 +222,15 @@ static void end_input(struct connection *connection)
         connection->input[connection->input_end++] = '\n';
 }
 
-/* Receive once, so that other connections get their turn (CS6). */
+/* Call recv() only once, so that other connections get their turn (CS6). */
 static void receive_input(struct connection *connection)
 {
     reserve_input(connection);
-    ssize_t got =
+    ssize_t received =
         recv(connection->fd, connection->input + connection->input_end, READ_BYTES, MSG_DONTWAIT);
-    if (got < 0 && (errno == EINTR || errno == EAGAIN || errno == EWOULDBLOCK)) return;
-    if (got > 0) connection->input_end += (size_t)got;
-    else if (got == 0) end_input(connection);
+    if (received < 0 && (errno == EINTR || errno == EAGAIN || errno == EWOULDBLOCK)) return;
+    if (received > 0) connection->input_end += (size_t)received;
+    else if (received == 0) end_input(connection);
     else connection->input_ended = connection->hung_up = true;
     if (connection->input_end - connection->input_start < CONTROL_LINE_BYTES) return;
     if (line_end(connection) != NULL) return;
@@ -256,9 +256,9 @@ static void close_connection(struct control_server *server, struct connection *c
     *connection = (struct connection){ .fd = -1 };
 }
 
-/* Return true if enough descriptors are left for the cluster (CS7). The system assigns the lowest
- * free number, so only those above `fd` are left. */
-static bool leaves_descriptors(const struct control_server *server, int fd)
+/* Return true if enough descriptors are left for the cluster (CS7). The kernel assigns the lowest
+ * free number, so only the numbers above `fd` are free. */
+static bool has_spare_descriptors(const struct control_server *server, int fd)
 {
     struct rlimit limit;
     const struct cluster_config *cluster = &server->supervisor->config.cluster;
@@ -283,16 +283,16 @@ static bool accept_connection(struct control_server *server)
 {
     int fd = accept4(server->socket.listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
     if (fd < 0) {
-        /* if no descriptor is left, wait a while, because poll() would report the listener again
-         * and again */
-        if (errno != EAGAIN) server->accept_ns = real_now_ns() + ACCEPT_AGAIN_NS;
+        /* if the process is out of descriptors, back off, because poll() would keep reporting the
+         * listening socket as ready */
+        if (errno != EAGAIN) server->accept_after_ns = real_now_ns() + ACCEPT_RETRY_NS;
         return false;
     }
     struct connection *connection = server->connections;
     while (connection < server->connections + CONTROL_CONNECTIONS_MAX && connection->fd >= 0)
         connection++;
     if (server->connection_count == CONTROL_CONNECTIONS_MAX ||
-        (server->connection_count > 0 && !leaves_descriptors(server, fd))) {
+        (server->connection_count > 0 && !has_spare_descriptors(server, fd))) {
         refuse_connection(server, fd);
         return true;
     }
@@ -338,7 +338,7 @@ size_t control_server_fds(struct control_server *server, struct pollfd *fds, siz
 {
     size_t count = 0;
     if (max == 0) return 0;
-    bool listens = real_now_ns() >= server->accept_ns;
+    bool listens = real_now_ns() >= server->accept_after_ns;
     fds[count++] =
         (struct pollfd){ .fd = listens ? server->socket.listen_fd : -1, .events = POLLIN };
     for (size_t i = 0; i < CONTROL_CONNECTIONS_MAX && count < max; i++) {
@@ -402,7 +402,7 @@ void control_server_poll(struct control_server *server, const struct pollfd *fds
         else server->is_busy |= has_line(connection);
     }
     free_discarded(server, false);
-    /* accept new connections last, because closed connections have made room */
+    /* accept new connections last, so that they can use the slots that were just freed */
     bool more = count > 0 && fds[0].revents != 0;
     for (int i = 0; i < ACCEPTS_MAX && more; i++) more = accept_connection(server);
 }

@@ -3,7 +3,7 @@
  * Owns   connections, their buffers, the order of replies, subscriptions and the limits below.
  * Leaves the execution of a line to cluster/control_request.h, and the socket's directory to
  *        cluster/control_socket.h.
- * Always (CS1) replies have the same order as the commands
+ * Always (CS1) replies are sent in the order of the commands
  *        (CS2) a connection uses a bounded amount of memory: nothing is read from it while it has
  *              too many pending commands or unread replies, and a subscriber that does not read its
  *              events is disconnected
@@ -13,8 +13,8 @@
  *        (CS5) if a client shuts down its sending side, it still gets all replies and the events
  *              that it subscribed to; if it closes the connection, its remaining requests are not
  *              sent
- *        (CS6) no connection keeps the supervisor busy: connections take turns, one line each, and
- *              a poll ends after CONTROL_TURN_NS
+ *        (CS6) no connection can monopolize the supervisor: connections take turns, one line each,
+ *              and a poll ends after CONTROL_TURN_NS
  *        (CS7) connections leave enough file descriptors for the cluster. */
 #ifndef CLUSTER_CONTROL_SERVER_H
 #define CLUSTER_CONTROL_SERVER_H
@@ -27,7 +27,7 @@
 #define CONTROL_REQUESTS_MAX 1024u /* maximum number of pending commands from one connection */
 /* maximum size of the pending commands from one connection, and of its unread replies */
 #define CONTROL_REPLIES_BYTES (1u << 20)
-/* maximum size of all unread events; subscribers have equal shares */
+/* maximum total size of unread events, divided equally among the subscribers */
 #define CONTROL_EVENTS_BYTES (64u << 20)
 #define CONTROL_LINE_BYTES (8u << 20) /* longest line */
 #define CONTROL_TURN_NS (2 * NS_PER_MS)

@@ -22,19 +22,19 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-enum { PATH_SIZE = 512, BACKLOG = 1024, LOCK_AGAIN_MS = 2, FAILURES_MAX = 5 };
+enum { PATH_SIZE = 512, BACKLOG = 1024, LOCK_RETRY_MS = 2, FAILURES_MAX = 5 };
 #define SOCKET_NAME "control"
-static const uint64_t LOCK_NS = 5 * NS_PER_S;
+static const uint64_t LOCK_TIMEOUT_NS = 5 * NS_PER_S;
 /* timeout for connecting, because a stopped supervisor accepts no connections */
-static const struct timeval connect_time = { .tv_sec = 2 };
+static const struct timeval connect_timeout = { .tv_sec = 2 };
 
 err_t cluster_name_check(const char *name)
 {
     size_t length = strlen(name);
-    bool good = length >= 1 && length <= NAME_LENGTH_MAX;
-    for (size_t i = 0; i < length && good; i++)
-        good = isalnum((unsigned char)name[i]) || name[i] == '-' || name[i] == '_';
-    if (good) return ERR_OK;
+    bool is_valid = length >= 1 && length <= NAME_LENGTH_MAX;
+    for (size_t i = 0; i < length && is_valid; i++)
+        is_valid = isalnum((unsigned char)name[i]) || name[i] == '-' || name[i] == '_';
+    if (is_valid) return ERR_OK;
     return err_set(ERR_INPUT,
                    "invalid cluster name '%.64s' (expected 1 to %d letters, digits, - or _)", name,
                    NAME_LENGTH_MAX);
@@ -49,15 +49,15 @@ static bool is_own_directory(const char *path)
 }
 
 /* Write the path of the directory for all of this user's clusters (CC3). If another user owns
- * /tmp/ringside-UID, this is ~/.ringside. It stays in use until its last cluster has stopped, even
- * if the other directory disappears. */
+ * /tmp/ringside-UID, use ~/.ringside instead, and keep using it until its last cluster has stopped,
+ * even if the directory in /tmp disappears. */
 static void base_path(char *path, size_t size)
 {
-    const char *control = getenv("XDG_RUNTIME_DIR"), *home = getenv("HOME");
+    const char *runtime_dir = getenv("XDG_RUNTIME_DIR"), *home = getenv("HOME");
     char in_home[PATH_SIZE];
     struct stat status;
-    if (control != NULL && control[0] == '/') {
-        snprintf(path, size, "%s/ringside", control);
+    if (runtime_dir != NULL && runtime_dir[0] == '/') {
+        snprintf(path, size, "%s/ringside", runtime_dir);
         return;
     }
     snprintf(path, size, "/tmp/ringside-%u", (unsigned)getuid());
@@ -88,16 +88,16 @@ static err_t directory_path(const char *name, char *path, size_t size)
     return ERR_OK;
 }
 
-/* Write the path of the control socket to `path`. ERR_INPUT if it is too long for a socket
- * address. */
+/* Write the path of the control socket to `path`. Return ERR_INPUT if the path is too long for a
+ * socket address. */
 static err_t socket_path(const char *name, char *path, size_t size)
 {
     char directory[PATH_SIZE];
     err_t err = directory_path(name, directory, sizeof(directory));
     if (err != ERR_OK) return err;
     int length = snprintf(path, size, "%s/" SOCKET_NAME, directory);
-    size_t most = MIN_OF(size, sizeof(((struct sockaddr_un *)0)->sun_path));
-    if (length < 0 || (size_t)length >= most)
+    size_t limit = MIN_OF(size, sizeof(((struct sockaddr_un *)0)->sun_path));
+    if (length < 0 || (size_t)length >= limit)
         return err_set(ERR_INPUT,
                        "%s: path is too long for a socket; set XDG_RUNTIME_DIR to a shorter one",
                        path);
@@ -117,7 +117,7 @@ static err_t check_listener(int fd, const char *path)
 }
 
 /* Connect to the cluster `name` if it is running and belongs to this user (CC3). */
-static err_t connect_name(const char *name, int *fd)
+static err_t connect_by_name(const char *name, int *fd)
 {
     struct sockaddr_un address = { .sun_family = AF_UNIX };
     char directory[PATH_SIZE], base[PATH_SIZE];
@@ -130,7 +130,7 @@ static err_t connect_name(const char *name, int *fd)
     if ((err = check_directory(directory)) != ERR_OK) return err;
     *fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (*fd < 0) return err_set(ERR_SYSTEM, "socket: %s", strerror(errno));
-    setsockopt(*fd, SOL_SOCKET, SO_SNDTIMEO, &connect_time, sizeof(connect_time));
+    setsockopt(*fd, SOL_SOCKET, SO_SNDTIMEO, &connect_timeout, sizeof(connect_timeout));
     if (connect(*fd, (struct sockaddr *)&address, sizeof(address)) == 0)
         err = check_listener(*fd, address.sun_path);
     else if (errno == EAGAIN) /* the queue of connections is full */
@@ -153,10 +153,10 @@ void control_socket_list(char *text, size_t size)
     if (directory == NULL) return;
     for (struct dirent *entry; (entry = readdir(directory)) != NULL;) {
         int fd;
-        if (connect_name(entry->d_name, &fd) != ERR_OK) continue;
+        if (connect_by_name(entry->d_name, &fd) != ERR_OK) continue;
         close(fd);
-        int more = snprintf(text + used, size - used, " %s", entry->d_name);
-        if (more > 0 && used + (size_t)more < size) used += (size_t)more;
+        int length = snprintf(text + used, size - used, " %s", entry->d_name);
+        if (length > 0 && used + (size_t)length < size) used += (size_t)length;
     }
     closedir(directory);
 }
@@ -166,7 +166,7 @@ err_t control_socket_connect(const char *name, int *fd)
     char path[PATH_SIZE], running[PATH_SIZE];
     err_t err = socket_path(name, path, sizeof(path));
     if (err != ERR_OK) return err;
-    err = connect_name(name, fd);
+    err = connect_by_name(name, fd);
     if (err != ERR_INPUT) return err; /* only ERR_INPUT means that the cluster is not running */
     control_socket_list(running, sizeof(running));
     if (running[0] == '\0')
@@ -183,8 +183,8 @@ static err_t make_directory(const char *path)
     return err;
 }
 
-/* Return true if `path` still names the directory that is open as `fd`. */
-static bool names_directory(const char *path, int fd)
+/* Return true if `path` still refers to the directory that is open as `fd`. */
+static bool is_same_directory(const char *path, int fd)
 {
     struct stat by_path, by_fd;
     if (stat(path, &by_path) != 0 || fstat(fd, &by_fd) != 0) return false;
@@ -198,29 +198,29 @@ static void remove_directory(const char *name, int directory_fd)
     char path[PATH_SIZE], base[PATH_SIZE];
     unlinkat(directory_fd, SOCKET_NAME, 0);
     if (directory_path(name, path, sizeof(path)) != ERR_OK) return;
-    if (names_directory(path, directory_fd)) rmdir(path);
+    if (is_same_directory(path, directory_fd)) rmdir(path);
     base_path(base, sizeof(base));
     rmdir(base); /* rmdir fails if another cluster still uses the directory */
 }
 
 /* Return true if a running cluster has this name. After a cluster has been killed, its socket still
- * accepts connections until the last child is dead, and then closes them without a reply. A stopped
- * cluster does not reply either, but keeps the connection open. */
+ * accepts connections until its last child has died, and then closes them without a reply. A
+ * stopped cluster does not reply either, but keeps the connection open. */
 static bool is_running(const char *name)
 {
-    static const struct timeval timeout = { .tv_sec = LOCK_NS / NS_PER_S };
+    static const struct timeval timeout = { .tv_sec = LOCK_TIMEOUT_NS / NS_PER_S };
     static const char command[] = "state 1\n";
     char byte;
     int fd;
-    err_t err = connect_name(name, &fd);
+    err_t err = connect_by_name(name, &fd);
     /* ERR_TIMEOUT means that the supervisor is stopped */
     if (err != ERR_OK) return err == ERR_TIMEOUT;
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
     send(fd, command, sizeof(command) - 1, MSG_NOSIGNAL);
-    ssize_t got = recv(fd, &byte, 1, 0);
-    bool runs = got > 0 || (got < 0 && errno == EAGAIN);
+    ssize_t received = recv(fd, &byte, 1, 0);
+    bool is_alive = received > 0 || (received < 0 && errno == EAGAIN);
     close(fd);
-    return runs;
+    return is_alive;
 }
 
 /* Create the directory and lock it (CC1). If it is already locked, either a running cluster has
@@ -229,7 +229,7 @@ static err_t lock_directory(const char *name, int *lock_fd)
 {
     char base[PATH_SIZE], path[PATH_SIZE];
     int failures = 0;
-    uint64_t end_ns = real_now_ns() + LOCK_NS;
+    uint64_t end_ns = real_now_ns() + LOCK_TIMEOUT_NS;
     err_t err = directory_path(name, path, sizeof(path));
     if (err != ERR_OK) return err;
     base_path(base, sizeof(base));
@@ -239,11 +239,11 @@ static err_t lock_directory(const char *name, int *lock_fd)
         if (err != ERR_OK && ++failures == FAILURES_MAX) return err;
         *lock_fd = err == ERR_OK ? open(path, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : -1;
         if (*lock_fd >= 0 && flock(*lock_fd, LOCK_EX | LOCK_NB) == 0 &&
-            names_directory(path, *lock_fd))
+            is_same_directory(path, *lock_fd))
             return ERR_OK;
         if (*lock_fd >= 0) close(*lock_fd);
         if (is_running(name)) break;
-        poll(NULL, 0, LOCK_AGAIN_MS);
+        poll(NULL, 0, LOCK_RETRY_MS);
     } while (real_now_ns() < end_ns);
     return err_set(
         ERR_INPUT,
@@ -252,12 +252,12 @@ static err_t lock_directory(const char *name, int *lock_fd)
 }
 
 /* Start a process that waits until the supervisor has exited for any reason, and then removes the
- * directory. It shares the supervisor's lock, so that no other cluster takes over the directory
- * before that. */
+ * directory. It shares the supervisor's lock, so that no other cluster can take over the directory
+ * in the meantime. */
 static void start_janitor(const char *name, struct control_socket *control)
 {
-    int ends[2];
-    if (pipe2(ends, O_CLOEXEC) != 0) return;
+    int pipe_fds[2];
+    if (pipe2(pipe_fds, O_CLOEXEC) != 0) return;
     fflush(NULL);
     pid_t pid = fork();
     if (pid == 0) {
@@ -267,16 +267,16 @@ static void start_janitor(const char *name, struct control_socket *control)
         char byte;
         /* move the lock out of the way of descriptors 0 and 1, which are replaced next */
         int lock_fd = fcntl(control->lock_fd, F_DUPFD, 10);
-        dup2(ends[0], 0);
+        dup2(pipe_fds[0], 0);
         dup2(lock_fd, 1);
         close_range(2, ~0u, 0);
         while (read(0, &byte, 1) < 0 && errno == EINTR) continue;
         remove_directory(name, 1);
         _exit(0);
     }
-    close(ends[0]);
-    /* also closed when this process exits, which wakes the janitor */
-    control->janitor_fd = ends[1];
+    close(pipe_fds[0]);
+    /* the kernel closes this end when the supervisor exits, which wakes the janitor */
+    control->janitor_fd = pipe_fds[1];
     control->janitor = MAX_OF(pid, 0);
 }
 
@@ -308,6 +308,6 @@ void control_socket_close(const char *name, struct control_socket *control)
     process_kill(&control->janitor);
     if (control->janitor_fd >= 0) close(control->janitor_fd);
     remove_directory(name, control->lock_fd);
-    /* release the lock last, because another cluster can then take the name */
+    /* release the lock last, because that lets another cluster take the name */
     close(control->lock_fd);
 }

@@ -27,16 +27,16 @@ struct control_socket {
     int janitor_fd; /* the janitor waits until this pipe is closed */
     pid_t janitor;  /* 0 if there is no janitor */
 };
-/* Create the directory and listen on the socket. ERR_INPUT if a cluster with that name is already
- * running. This may wait a few seconds for the janitor of a cluster that has just died. */
+/* Create the directory and listen on the socket. Return ERR_INPUT if a cluster with that name is
+ * already running. This may wait a few seconds for the janitor of a cluster that has just died. */
 err_t control_socket_listen(const char *name, struct control_socket *control);
 /* Remove the socket and the directory and stop the janitor. */
 void control_socket_close(const char *name, struct control_socket *control);
-/* Write the names of this user's running clusters to `text`, each after a space. */
+/* Write the names of this user's running clusters to `text`, with a space before each name. */
 void control_socket_list(char *text, size_t size);
-/* Connect to one of this user's running clusters. ERR_INPUT if none has that name; err_context()
- * lists the running clusters. ERR_SYSTEM if the directory or the process belongs to another
- * user. */
+/* Connect to one of this user's running clusters. Return ERR_INPUT if none has that name;
+ * err_context() then lists the running clusters. Return ERR_SYSTEM if the directory or the process
+ * belongs to another user. */
 err_t control_socket_connect(const char *name, int *fd);
 
 #endif

@@ -20,12 +20,13 @@
 struct event_log {
     const char *path;
     FILE *file;
-    /* a live cluster writes lines through `buffer` to `fd` (EL2), a simulated one to `file` */
+    /* if true, lines go through `buffer` to `fd` without blocking (EL2); if false, they go to
+     * `file` */
     bool live;
     int fd;
     struct output_buffer buffer;
     uint64_t gap_lines;     /* number of lines dropped since the last line was written */
-    uint64_t dropped_lines; /* in total */
+    uint64_t dropped_lines; /* total number of dropped lines */
     int write_errno;        /* errno of the first write that failed */
 };
 enum { BUFFER_MAX = 4 << 20, GAP_LINE_BYTES = 128 };
@@ -33,18 +34,19 @@ static const uint64_t CLOSE_TIMEOUT_NS = NS_PER_S;
 
 /* ---- pipes and terminals ---- */
 
-/* Open the same pipe or terminal again, so that O_NONBLOCK does not affect other processes that
- * use it. If it cannot be opened again, as with a socket, poll before each write. */
+/* Open the same pipe or terminal again, so that O_NONBLOCK does not affect other processes that use
+ * it. If that is not possible, as with a socket, duplicate the descriptor; write_lines() polls
+ * before each write. */
 static int reopen(int fd)
 {
     char path[32];
     snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-    int again = open(path, O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
-    return again >= 0 ? again : fcntl(fd, F_DUPFD_CLOEXEC, 0);
+    int new_fd = open(path, O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+    return new_fd >= 0 ? new_fd : fcntl(fd, F_DUPFD_CLOEXEC, 0);
 }
 
-/* A write of this size to a pipe is atomic. Write whole lines, so that other output does not
- * split them. */
+/* Write as many whole lines as fit into PIPE_BUF bytes. Such a write to a pipe is atomic, so other
+ * output cannot split a line. */
 static ssize_t write_lines(int fd, const char *bytes, size_t length)
 {
     struct pollfd writable = { fd, POLLOUT, 0 };
@@ -92,10 +94,10 @@ static void flush_remaining(struct event_log *log)
 
 /* ---- the log ---- */
 
-err_t event_log_open(const char *path, bool live, struct event_log **made)
+err_t event_log_open(const char *path, bool live, struct event_log **opened)
 {
     struct stat status;
-    *made = NULL;
+    *opened = NULL;
     if (path == NULL) return ERR_OK;
     FILE *file = strcmp(path, "-") == 0 ? stdout : fopen(path, "we");
     if (file == NULL) return err_set(ERR_INPUT, "--log %s: %s", path, strerror(errno));
@@ -104,7 +106,7 @@ err_t event_log_open(const char *path, bool live, struct event_log **made)
     log->file = file;
     log->live = live && fstat(fileno(file), &status) == 0 && !S_ISREG(status.st_mode);
     if (log->live) log->fd = reopen(fileno(file));
-    *made = log;
+    *opened = log;
     return ERR_OK;
 }
 

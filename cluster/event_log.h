@@ -1,9 +1,9 @@
 /* cluster/event_log.h - the file for the --log option of up, run and sim.
- * Owns   the file, and the message about missing lines at the end.
+ * Owns   the file, and the final warning about missing lines.
  * Leaves the format of lines to base/trace_line.h.
- * Always (EL1) a file on disk contains every line, or the message at the end says why not
+ * Always (EL1) a regular file contains every line, or the final warning says why not
  *        (EL2) a live cluster never waits for the reader of a pipe or a terminal. If too many lines
- *              are unread, new lines are dropped. A line in their place and the message at the end
+ *              are unread, new lines are dropped. A marker line in the log and the final warning
  *              say how many. */
 #ifndef CLUSTER_EVENT_LOG_H
 #define CLUSTER_EVENT_LOG_H
@@ -15,8 +15,8 @@
 
 struct event_log;
 /* Open `path` ("-" is standard output), which must stay valid until event_log_close. If `path` is
- * NULL, set *log to NULL. `live` says that the log belongs to a live cluster (EL2). ERR_INPUT if
- * the file cannot be written. */
+ * NULL, set *log to NULL. `live` is true if the log belongs to a live cluster (EL2). Return
+ * ERR_INPUT if the file cannot be written. */
 err_t event_log_open(const char *path, bool live, struct event_log **log);
 /* Write complete lines, each shorter than 4096 bytes, with their newlines. */
 void event_log_write(struct event_log *log, const char *line, size_t length);
@@ -24,9 +24,9 @@ void event_log_write(struct event_log *log, const char *line, size_t length);
 void event_log_flush(struct event_log *log);
 /* Return the descriptor to poll for POLLOUT, or -1 if no line is waiting. */
 int event_log_fd(const struct event_log *log);
-/* Close the log, which may be NULL. A slow reader has a second to read the remaining lines. If
- * lines are missing, print one line to stderr that names `command`. Return `code`, or EXIT_INPUT if
- * a write failed and `code` is not worse. */
+/* Close the log, which may be NULL. A slow reader gets one second to read the remaining lines. If
+ * lines are missing, print one line to stderr that names `command`. Return `code`, raised to at
+ * least EXIT_INPUT if a write failed. */
 int event_log_close(struct event_log *log, const char *command, int code);
 
 #endif

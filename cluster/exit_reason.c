@@ -38,5 +38,5 @@ void exit_reason_describe(int stderr_fd, off_t offset, uint32_t peer, const sigi
                           char *text, size_t size)
 {
     if (!last_message(stderr_fd, offset, peer, text, size)) exit_status_describe(info, text, size);
-    protocol_clean_text(text); /* it can contain a line that the user's node has written */
+    protocol_clean_text(text); /* the text may come from a user's node */
 }

@@ -1,6 +1,6 @@
-/* cluster/exit_reason.h - explains why a peer has exited: its own last message, or its signal or
- * exit code.
- * The peers' stderr goes to an unnamed file, because a dashboard may use the terminal. */
+/* cluster/exit_reason.h - explains why a peer has exited, using its last message, its signal or its
+ * exit code. The peers' stderr goes to an unnamed file, because a dashboard may use the
+ * terminal. */
 #ifndef CLUSTER_EXIT_REASON_H
 #define CLUSTER_EXIT_REASON_H
 

@@ -15,7 +15,7 @@
 /* Return true if load clients use this key (load_key_name in cluster/load_process.h). */
 static bool is_load_key(const struct history_file *file, const char *key)
 {
-    if (!file->has_number_keys && *key++ != 'k') return false;
+    if (!file->has_numeric_keys && *key++ != 'k') return false;
     return key[0] != '\0' && key[strspn(key, "0123456789")] == '\0';
 }
 

@@ -1,8 +1,8 @@
 /* cluster/history_file.h - writes the history of all load clients to a file that other programs can
  * read.
  * Owns   the operations that clients send through the control socket, the unnamed file, and the
- *        child process that writes it. A long history takes seconds, and the supervisor must not
- *        wait.
+ *        child process that writes it. Writing a long history takes seconds, and the supervisor
+ *        must not block.
  * Leaves the operations of load clients to cluster/load_generator.h, and the format to
  *        check/history.h. */
 #ifndef CLUSTER_HISTORY_FILE_H
@@ -18,20 +18,20 @@ struct history_file {         /* initialize with zeros */
     /* Operations by other clients on the keys that a load uses. Without them, a correct history
      * could look wrong. */
     struct history others;
-    bool has_number_keys; /* load clients use the keys 1, 2, ... instead of k1, k2, ... */
-    /* while a plan runs, all keys and any number of operations are recorded */
+    bool has_numeric_keys; /* load clients use the keys 1, 2, ... instead of k1, k2, ... */
+    /* true while a plan runs: record all keys, with no limit on the number of operations */
     bool records_all_keys;
     bool is_incomplete; /* some operations were not recorded, because there were too many */
 };
 
-/* Record that another client has called an operation, if the history can contain the key. Return
- * the operation's number, or 0 if it was not recorded. */
+/* Record the start of an operation by a client other than the load's, unless its key is irrelevant
+ * to the history. Return the operation's number, or 0 if it was not recorded. */
 size_t history_file_add_call(struct history_file *file, const struct operation *operation);
 /* Record the result of operation `number`. */
 void history_file_add_return(struct history_file *file, size_t number,
                              const struct operation *result);
-/* Add the operations of other clients to `history`. The outcome is unknown if there is no reply
- * yet. */
+/* Add the operations of other clients to `history`. An operation that has no reply yet gets an
+ * unknown outcome. */
 err_t history_file_read_others(const struct history_file *file, struct history *history);
 
 /* Return the version of the history, which increases with each change. `load` can be NULL. */

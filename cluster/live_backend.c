@@ -18,10 +18,10 @@ static uint64_t now(void *state)
 {
     struct live_backend *live = state;
     uint64_t real_ns = real_now_ns(), cluster_ns = cluster_now_ns(live->supervisor->cluster);
-    uint64_t passed_ns = cluster_ns - live->cluster_ns;
+    uint64_t elapsed_ns = cluster_ns - live->cluster_ns;
     if (cluster_clock_rate(live->supervisor->cluster) == 0)
-        passed_ns = MAX_OF(passed_ns, real_ns - live->real_ns);
-    live->plan_ns += passed_ns;
+        elapsed_ns = MAX_OF(elapsed_ns, real_ns - live->real_ns);
+    live->plan_ns += elapsed_ns;
     live->cluster_ns = cluster_ns;
     live->real_ns = real_ns;
     return live->plan_ns;
@@ -50,10 +50,10 @@ struct pending_operation {
     struct peer_request peer_request;
     struct command command;
     struct supervisor *supervisor;
-    size_t history_number; /* in supervisor->history */
+    size_t history_number; /* the operation's number in supervisor->history */
     bool has_result, unanswered;
-    uint64_t index;  /* index of the log entry if the operation succeeded, or 0 if it has none */
-    const char *why; /* why the operation did not succeed */
+    uint64_t index; /* index of the log entry if the operation succeeded, or 0 if it has none */
+    const char *failure_reason; /* why the operation did not succeed */
     struct pending_operation *next;
 };
 
@@ -63,7 +63,7 @@ static void on_result(struct peer_request *peer_request, const struct client_res
     live_record_result(pending->supervisor, &pending->command, pending->history_number, result);
     pending->has_result = true;
     pending->unanswered = result->unanswered;
-    pending->why = client_result_reason(result);
+    pending->failure_reason = client_result_reason(result);
     if (result->status == RESULT_OK) pending->index = result->packet->frame.client.index;
 }
 
@@ -97,7 +97,7 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
                                .found = operation->done,
                                .unanswered = pending->unanswered,
                                .output = operation->output,
-                               .why = pending->why };
+                               .why = pending->failure_reason };
     /* the leader replies just before it publishes its new commit index, so count the commit here */
     live->counts.commits = MAX_OF(live->counts.commits, pending->index);
     return true;
@@ -140,7 +140,7 @@ static void observe(void *state, struct expect_view *view)
     const struct cluster *cluster = live->supervisor->cluster;
     memset(view, 0, sizeof(*view));
     /* Count events before reading the peers' status pages, so that the counts include all events
-     * that the pages show. */
+     * that the status pages reflect. */
     trace_monitor_poll(live->supervisor->monitor);
     view->peers = cluster->config.peers;
     view->is_unreported = cluster->config.node_command != NULL;
@@ -182,7 +182,7 @@ static err_t start_check(struct live_backend *live)
     history_init(&history);
     history.shorten = load_mix_shorten;
     err_t err = live_backend_history(live, &history);
-    /* reports can show the cluster's time only if its rate never changed, because operations are
+    /* reports can show cluster time only if the clock rate never changed, because operations are
      * recorded in real time */
     history.has_origin = trace_monitor_count(live->supervisor->monitor, TRACE_CLOCK_RATE) == 0;
     history.origin_ns = live->supervisor->cluster->clock_started_ns;
@@ -240,7 +240,8 @@ static void trace_step(void *state, struct trace_event *event)
     trace_write(region_trace(cluster->region, SUPERVISOR), event);
 }
 
-static uint64_t record_failure(void *state, const char *invariant, uint32_t line, const char *how)
+static uint64_t record_failure(void *state, const char *invariant, uint32_t line,
+                               const char *reason)
 {
     const struct live_backend *live = state;
     struct cluster *cluster = live->supervisor->cluster;
@@ -249,12 +250,12 @@ static uint64_t record_failure(void *state, const char *invariant, uint32_t line
     if (live->supervisor->violated) return live->supervisor->violated_ns;
     cluster->page.violations += unsafe;
     snprintf(cluster->page.first_violation, sizeof(cluster->page.first_violation), "%s: %.240s",
-             invariant, how);
+             invariant, reason);
     cluster_publish_page(cluster);
     if (unsafe)
         return cluster_add_event(cluster, TRACE_UNSAFE, 0, invariant_encode(invariant),
                                  live->checker.answer_ns);
-    struct trace_event event = plan_failed_event(line, how);
+    struct trace_event event = plan_failed_event(line, reason);
     trace_step(state, &event);
     return event.time_ns;
 }

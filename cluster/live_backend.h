@@ -15,7 +15,7 @@
 struct live_backend {
     struct backend backend;
     struct supervisor *supervisor;
-    /* what the plan's clock, the cluster's clock and the system's clock showed when last read */
+    /* the most recent readings of the plan's clock, the cluster clock and the system clock */
     uint64_t plan_ns, cluster_ns, real_ns;
     struct pending_operation *operations; /* all operations of the plan */
     enum { CHECK_IDLE, CHECK_DRAINING, CHECK_WORKING } check_state;

@@ -6,7 +6,7 @@
 #include <time.h>
 
 /* Interval at which to check the clock and look for lost messages while operations are pending. */
-static const uint64_t CHECK_NS = 5 * NS_PER_MS;
+static const uint64_t CHECK_INTERVAL_NS = 5 * NS_PER_MS;
 
 struct live_client {
     struct region *region;
@@ -22,20 +22,21 @@ struct live_client {
 
 /* ---- losses ---- */
 
-/* Count events that may have lost messages to or from a peer: full rings, deaths and starts. Each
- * start counts twice: when the process begins, and when it publishes its first status. It loses
- * all messages that arrive in between. */
-static uint64_t losses(const struct live_client *live, uint32_t peer)
+/* Count the events that may have caused messages to or from a peer to be lost: full rings, deaths
+ * and starts. Each start counts twice, when the process begins and when it publishes its first
+ * status, because the peer loses all messages that arrive in between. */
+static uint64_t count_losses(const struct live_client *live, uint32_t peer)
 {
     struct ring to = region_ring(live->region, live->self, peer);
     struct ring from = region_ring(live->region, peer, live->self);
     struct status_page page;
     uint64_t refused = counter_read(&to.producer->refused) + counter_read(&from.producer->refused);
     struct process_page process;
-    bool whole = latch_read(region_status_page(live->region, peer), &page, STATUS_PAGE_WORDS, NULL);
-    whole = whole &&
-            latch_read(region_process_page(live->region, peer), &process, PROCESS_PAGE_WORDS, NULL);
-    if (!whole) return 0;
+    bool is_consistent =
+        latch_read(region_status_page(live->region, peer), &page, STATUS_PAGE_WORDS, NULL);
+    is_consistent = is_consistent && latch_read(region_process_page(live->region, peer), &process,
+                                                PROCESS_PAGE_WORDS, NULL);
+    if (!is_consistent) return 0;
     uint64_t deaths = process.starts - process.alive;
     return refused + deaths + process.starts + page.incarnation;
 }
@@ -43,14 +44,14 @@ static uint64_t losses(const struct live_client *live, uint32_t peer)
 static void report_losses(struct live_client *live)
 {
     for (uint32_t peer = 1; peer <= live->peers; peer++) {
-        uint64_t now = losses(live, peer);
-        if (now <= live->loss_counts[peer]) continue;
-        live->loss_counts[peer] = now;
+        uint64_t losses = count_losses(live, peer);
+        if (losses <= live->loss_counts[peer]) continue;
+        live->loss_counts[peer] = losses;
         client_messages_lost(live->client, peer);
     }
 }
 
-/* When a node starts, it reports whether it recognizes repeated commands. */
+/* Allow retries if a node has reported at startup that it detects duplicate commands. */
 static void check_repeat_support(struct live_client *live)
 {
     struct status_page page;
@@ -66,7 +67,7 @@ static void check_repeat_support(struct live_client *live)
 uint64_t live_client_new_session(void)
 {
     static uint64_t last;
-    struct timespec now; /* real time, because the monotonic clock restarts at each boot */
+    struct timespec now; /* use the wall clock, because the monotonic clock restarts at each boot */
     clock_gettime(CLOCK_REALTIME, &now);
     last = MAX_OF(last + 1, (uint64_t)now.tv_sec * NS_PER_S + (uint64_t)now.tv_nsec);
     return last;
@@ -125,16 +126,16 @@ void live_client_sleep(struct live_client *live, uint64_t until_ns)
 
 /* ---- operations ---- */
 
-/* Call this before sending a request. Return the time on the client's clock. Lost messages are
- * counted only while requests are pending. If there are none, count those lost since then, so that
- * they do not affect the new request. */
+/* Prepare to send a request, and return the time on the client's clock. Losses are polled only
+ * while requests are pending, so an idle client catches up here. Otherwise, old losses would affect
+ * the new request. */
 static uint64_t prepare_request(struct live_client *live)
 {
     uint64_t real_ns = real_now_ns();
     if (client_outstanding(live->client) == 0) {
         report_losses(live);
         check_repeat_support(live);
-        live->next_check_ns = real_ns + CHECK_NS;
+        live->next_check_ns = real_ns + CHECK_INTERVAL_NS;
     }
     return client_now(live, real_ns);
 }
@@ -170,7 +171,7 @@ bool live_client_poll(struct live_client *live, struct client_result *result)
     ring_net_begin_turn(live->net, real_ns);
     if (real_ns >= live->next_check_ns) {
         if (client_outstanding(live->client) > 0) report_losses(live);
-        live->next_check_ns = real_ns + CHECK_NS;
+        live->next_check_ns = real_ns + CHECK_INTERVAL_NS;
     }
     return client_poll(live->client, now_ns, result);
 }

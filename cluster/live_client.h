@@ -12,14 +12,14 @@ struct client_timeouts {
     uint64_t retry_ns;   /* how long the client waits for a reply before it asks another peer */
     uint64_t give_up_ns; /* time after which an operation times out */
     /* True if a person is waiting for the results. Both timeouts are then measured in real time,
-     * and the operation times out within a second if the cluster's clock is stopped. For programs,
-     * both times are cluster time. */
+     * and the operation times out within a second if the cluster's clock is stopped. If false, both
+     * timeouts are measured in cluster time. */
     bool is_interactive;
 };
 struct live_client;
 
-/* Return a session for a new client. Sessions increase with time, as node/kv.h requires. Call this
- * only in the supervisor. Otherwise, two processes could get the same session. */
+/* Return a session number for a new client. The numbers increase over time, as node/kv.h requires.
+ * Call this only in the supervisor, or two processes could get the same number. */
 uint64_t live_client_new_session(void);
 /* Open a client at endpoint `self` of the region. `session` must be higher than those of all
  * clients that have ever used this cluster's data. */
@@ -28,15 +28,16 @@ struct live_client *live_client_open(struct region *region, uint32_t self, uint6
 void live_client_close(struct live_client *live);
 
 /* Send a command to the leader, or only to `peer` if that is not 0. Its session and sequence number
- * are set automatically. Return false if too many operations are pending: poll first. */
+ * are set automatically. Return false if too many operations are pending; the caller must then poll
+ * and try again. */
 bool live_client_submit(struct live_client *live, const struct kv_command *command, uint32_t peer,
                         void *tag);
-/* Choose the peer that gets new commands first; see client_set_leader. */
+/* Set the peer to which new commands are sent first; see client_set_leader. */
 void live_client_set_leader(struct live_client *live, uint32_t leader);
-/* Send a request to one peer, once; see client_send_query. `query->give_up_ns` is relative to the
- * current time. */
+/* Send a request to one peer, without retries; see client_send_query. `query->give_up_ns` is
+ * relative to the current time. */
 bool live_client_ask(struct live_client *live, const struct client_query *query);
-/* See client_poll. */
+/* Get the next result, or return false if there is none; see client_poll. */
 bool live_client_poll(struct live_client *live, struct client_result *result);
 uint32_t live_client_outstanding(const struct live_client *live);
 /* Return the real time by which live_client_poll must be called, even if nothing arrives. */

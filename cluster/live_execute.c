@@ -1,4 +1,4 @@
-/* cluster/live_execute.c - the table of operations for real processes. It calls
+/* cluster/live_execute.c - implements the cluster operations for real processes. It calls
  * cluster/cluster_processes.c to kill, pause, resume or restart a peer. */
 #include "cluster/live_execute.h"
 
@@ -32,7 +32,7 @@ static err_t change_process(void *state, enum process_change change, uint32_t pe
     case PROCESS_PAUSE: return cluster_pause_peer(cluster, peer);
     case PROCESS_RESUME: return cluster_resume_peer(cluster, peer);
     case PROCESS_KILL:
-    /* real processes are only killed: the operating system keeps what they have written */
+    /* on real processes, a power cut is just a kill: the kernel keeps all their writes */
     case PROCESS_POWER_CUT: break;
     }
     return cluster_kill_peer(cluster, peer);
@@ -42,20 +42,20 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_
 {
     struct cluster *cluster = ((struct supervisor *)state)->cluster;
     struct control_page *page = &cluster->control_page[peer];
-    uint64_t *member = NULL, without_fault = 0; /* the value without this fault; 0 means the same */
+    uint64_t *member = NULL, no_fault = 0; /* 0 in the control page also means "no fault" */
     switch (fault) {
     case FAULT_KILL_POINT:
         member = &page->kill_point;
-        without_fault = KILL_OFF;
+        no_fault = KILL_OFF;
         break;
     case FAULT_SLOW_DISK: member = &page->slow_disk_ns; break;
     case FAULT_FAIL_DISK: member = &page->fail_disk; break;
     case FAULT_CLOCK_RATE:
         member = &page->skew_ppm;
-        without_fault = PPM;
+        no_fault = PPM;
         break;
     }
-    uint64_t before = *member != 0 ? *member : without_fault;
+    uint64_t before = *member != 0 ? *member : no_fault;
     *member = value;
     cluster_publish_control_page(cluster, peer);
     return value != before;
@@ -104,7 +104,8 @@ static uint64_t next_deadline(const struct cluster *cluster)
     uint64_t next = TIME_NEVER;
     for (uint32_t id = 1; id <= cluster->config.peers; id++) {
         struct status_page page;
-        /* until a restarted peer publishes its status, the pages describe its previous process */
+        /* until a restarted peer publishes its status, shared memory describes its previous
+         * process */
         if (!cluster_peer_has_started(cluster, id) || cluster->children[id].paused) continue;
         if (cluster_read_status(cluster, id, &page))
             next = MIN_OF(next, MIN_OF(page.timer_deadline_ns, page.heartbeat_deadline_ns));

@@ -12,8 +12,8 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
 /* Call live_execute and describe the effect in one line. */
 err_t live_execute_and_describe(struct supervisor *supervisor, const struct command *command,
                                 char *text, size_t size);
-/* Submit put, get, del, append or cas, and record the call. *number becomes its number in the
- * history, or 0 if it was not recorded. peer_request->done is called with the result. */
+/* Submit put, get, del, append or cas, and record the call. Set *number to the operation's number
+ * in the history, or to 0 if it was not recorded. peer_request->done is called with the result. */
 err_t live_submit_operation(struct supervisor *supervisor, const struct command *command,
                             struct peer_request *peer_request, size_t *number);
 /* Record the result of an operation that was submitted. */

@@ -17,13 +17,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Time for clients to exit after load_finish. Clients that are still running then are killed. */
+/* Clients that are still running this long after load_finish() are killed. */
 static const uint64_t KILL_AFTER_NS = 3 * NS_PER_S;
 
 /* The part of an endpoint's file that one process wrote. Only the last record can be incomplete. */
 struct section {
     uint32_t process, first_client;
-    bool has_numbers; /* keys are 1, 2, ... instead of k1, k2, ... */
+    bool has_numeric_keys; /* keys are 1, 2, ... instead of k1, k2, ... */
     uint64_t offset;
 };
 
@@ -40,7 +40,7 @@ struct load {
     uint32_t start_count;  /* number of loads so far */
     /* Real time at which the clients are killed, or TIME_NEVER if load_finish was not called. */
     uint64_t kill_at_ns;
-    uint64_t published_count; /* number of operations that was last published in cluster->page */
+    uint64_t published_count; /* the operation count last published in cluster->page */
 };
 
 /* ---- starting ---- */
@@ -67,14 +67,15 @@ static err_t record_file_size(const struct load *load, uint32_t index, uint64_t 
     return ERR_OK;
 }
 
-/* Start load process `index` of `process_count`. They share the clients and the rate evenly. */
+/* Start load process `index` of `process_count`. The clients and the rate are divided evenly among
+ * the processes. */
 static err_t start_process(struct load *load, uint32_t index, uint32_t process_count,
                            const struct command *command)
 {
     uint32_t client_count = (command->load.clients + process_count - 1 - index) / process_count;
     struct section section = { .process = index,
                                .first_client = load->client_count + 1,
-                               .has_numbers = load->cluster->config.node_command != NULL };
+                               .has_numeric_keys = load->cluster->config.node_command != NULL };
     if (load->record_fds[index] < 0) load->record_fds[index] = unnamed_file_open(NULL, O_APPEND);
     if (load->record_fds[index] < 0)
         return err_set(ERR_SYSTEM, "cannot create a file for a load client: %s", strerror(errno));
@@ -130,7 +131,7 @@ err_t load_start(struct cluster *cluster, const struct command *command, struct 
     return ERR_OK;
 }
 
-/* ---- while it runs ---- */
+/* ---- a running load ---- */
 
 void load_finish(struct load *load)
 {
@@ -172,11 +173,11 @@ uint64_t load_success_count(const struct load *load)
 void load_poll(struct load *load)
 {
     struct cluster_page *page = &load->cluster->page;
-    uint64_t operations = load_success_count(load), on = load_is_running(load);
+    uint64_t operations = load_success_count(load), is_running = load_is_running(load);
     if (real_now_ns() >= load->kill_at_ns) kill_processes(load);
-    if (operations == load->published_count && on == page->load_on) return;
+    if (operations == load->published_count && is_running == page->load_on) return;
     page->operations += operations - load->published_count;
-    page->load_on = on;
+    page->load_on = is_running;
     load->published_count = operations;
     cluster_publish_page(load->cluster);
 }
@@ -189,7 +190,7 @@ struct pending_call { /* a client's pending operation */
     const char *texts; /* the operation's strings, in the mapped file */
 };
 
-/* Add one operation to the history: its call, and its return, which is NULL if there was none. */
+/* Add an operation to the history. `end` is its return record, or NULL if it never returned. */
 static err_t add_operation(struct history *history, const struct section *section,
                            const struct pending_call *call, const struct load_record *end,
                            const char *output)
@@ -199,7 +200,7 @@ static err_t add_operation(struct history *history, const struct section *sectio
     bool ok = end != NULL && end->status == HISTORY_OK;
     bool writes = record->op == OPERATION_PUT || record->op == OPERATION_APPEND ||
                   record->op == OPERATION_CAS;
-    load_key_name(record->key, section->has_numbers, key);
+    load_key_name(record->key, section->has_numeric_keys, key);
     struct operation operation = {
         .client = section->first_client + record->client,
         .call_ns = record->time_ns,
@@ -279,10 +280,10 @@ err_t load_read_history(struct load *load, struct history *history)
     CHECK(!load_is_running(load));
     for (uint32_t index = 0; index < CLIENT_MAX; index++) {
         if (load->record_fds[index] < 0) continue;
-        int problem = (int)atomic_load(&load->counts[index].record_errno);
-        if (problem != 0)
+        int error = (int)atomic_load(&load->counts[index].record_errno);
+        if (error != 0)
             return err_set(ERR_STORAGE, "load process %u could not write its record: %s", index + 1,
-                           strerror(problem));
+                           strerror(error));
         const char *died_of = load->cluster->clients[index].died_of;
         if (died_of[0] != '\0')
             return err_set(ERR_SYSTEM, "load process %u died: %s", index + 1, died_of);

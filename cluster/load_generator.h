@@ -24,14 +24,14 @@ bool load_is_running(const struct load *load);
 /* Return true if load_finish was called for the current load. */
 bool load_is_finishing(const struct load *load);
 uint32_t load_start_count(const struct load *load);
-/* Reap clients that have exited, and update the counters. Call this at each poll of the
- * supervisor. */
+/* Reap clients that have exited, and update the counters. The supervisor calls this each time it
+ * polls. */
 void load_poll(struct load *load);
 uint64_t load_success_count(const struct load *load);
 /* Add all operations since the first load_start to `history`; pending operations have an unknown
- * outcome. Call this only after the load has stopped. Otherwise, one client's record could show the
+ * outcome. Call this only after the load has stopped. Otherwise, one client's file could show the
  * effect of an operation that another client has not recorded yet. Return ERR_STORAGE if a client
- * could not write its record and exited early, or ERR_SYSTEM if a client has crashed. */
+ * could not record an operation and exited early, or ERR_SYSTEM if a client has crashed. */
 err_t load_read_history(struct load *load, struct history *history);
 /* Kill the clients and free everything. */
 void load_close(struct load *load);

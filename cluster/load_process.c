@@ -45,12 +45,12 @@ static void on_sigterm(int number)
     stopping = 1;
 }
 
-void load_key_name(uint32_t number, bool is_number, char text[16])
+void load_key_name(uint32_t number, bool is_numeric, char text[16])
 {
-    snprintf(text, 16, is_number ? "%u" : "k%u", number);
+    snprintf(text, 16, is_numeric ? "%u" : "k%u", number);
 }
 
-/* ---- the record ---- */
+/* ---- the record file ---- */
 
 static bool write_record(struct load_process *process, const struct load_record *record,
                          const char *value, const char *expected)
@@ -71,7 +71,7 @@ static bool write_record(struct load_process *process, const struct load_record 
     return false;
 }
 
-/* ---- calling ---- */
+/* ---- starting operations ---- */
 
 static void choose_operation(struct load_process *process, struct load_client *client)
 {
@@ -83,8 +83,7 @@ static void choose_operation(struct load_process *process, struct load_client *c
         load_mix_value(&process->mix, number, client->operations, process->config->bytes);
 }
 
-/* Record that a client calls an operation, then send the operation (LE1 of
- * cluster/load_generator.h). */
+/* Record the start of a client's operation, and then send it (LE1 in cluster/load_generator.h). */
 static bool start_operation(struct load_process *process, struct load_client *client)
 {
     char key[16];
@@ -109,7 +108,7 @@ static bool start_operation(struct load_process *process, struct load_client *cl
     return true;
 }
 
-/* ---- returning ---- */
+/* ---- finishing operations ---- */
 
 static bool finish_operation(struct load_process *process, struct load_client *client,
                              const struct client_result *result)
@@ -137,7 +136,8 @@ static bool finish_operation(struct load_process *process, struct load_client *c
     client->value = NULL;
     client->is_pending = false;
     if (!write_record(process, &record, text, "")) return false;
-    /* count only what is recorded, because this process can be killed at any moment */
+    /* count the operation only after it is recorded, because this process can be killed at any
+     * moment */
     process->config->counts->ok += result->status == RESULT_OK;
     return true;
 }

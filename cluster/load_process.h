@@ -1,8 +1,9 @@
 /* cluster/load_process.h - the main function of one load process, which simulates several clients.
  * Each client has one pending operation at a time.
- * Owns   the pace, and the format of recorded operations.
+ * Owns   the rate of operations, and the format of recorded operations.
  * Leaves the choice of operations to fault/load_mix.h, retries to node/client/client.h, and forking
  *        and reading the records to cluster/load_generator.c.
+ *
  * A call and its return are separate records. The call is recorded before the command is sent, so
  * that the history contains it even if this process is killed. The reader ignores an incomplete
  * last record. */
@@ -34,7 +35,7 @@ _Static_assert(sizeof(struct load_record) == 32,
 /* These counters are shared with the supervisor. Each has one writer. */
 struct load_counts {
     _Atomic uint64_t ok; /* successful operations */
-    /* errno of a failed write to the record, or 0 if there is none */
+    /* errno of a failed write to the record file, or 0 if there is none */
     _Atomic uint64_t record_errno;
     uint64_t unused[6];
 };
@@ -53,8 +54,8 @@ struct load_process_config {
     struct load_counts *counts;
 };
 /* Write the name of key `number` to `text`: "k7", or "7" for users' nodes, which need numbers. */
-void load_key_name(uint32_t number, bool is_number, char text[16]);
-/* Run until SIGTERM, and up to a second longer for pending operations. `config` is a struct
+void load_key_name(uint32_t number, bool is_numeric, char text[16]);
+/* Run until SIGTERM, then wait up to a second for pending operations. `config` is a struct
  * load_process_config. Return the exit code. */
 int load_process_run(void *config);
 

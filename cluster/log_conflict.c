@@ -17,7 +17,7 @@ struct comparison {
     struct description entry;
 };
 
-static uint64_t hash_of(const struct entry *entry)
+static uint64_t hash_entry(const struct entry *entry)
 {
     return XXH3_64bits_withSeed(entry->data, entry->bytes, entry->term << 8 | entry->kind);
 }
@@ -25,14 +25,14 @@ static uint64_t hash_of(const struct entry *entry)
 static bool store_hash(void *context, uint64_t index, const struct entry *entry)
 {
     struct comparison *comparison = context;
-    comparison->hashes[index - comparison->first] = hash_of(entry);
+    comparison->hashes[index - comparison->first] = hash_entry(entry);
     return true;
 }
 
 static bool compare_entry(void *context, uint64_t index, const struct entry *entry)
 {
     struct comparison *comparison = context;
-    if (comparison->hashes[index - comparison->first] == hash_of(entry)) return true;
+    if (comparison->hashes[index - comparison->first] == hash_entry(entry)) return true;
     comparison->index = index;
     comparison->entry = describe_entry(index, entry);
     return false;
@@ -40,8 +40,8 @@ static bool compare_entry(void *context, uint64_t index, const struct entry *ent
 
 static bool store_text(void *context, uint64_t index, const struct entry *entry)
 {
-    struct description *shown = context;
-    *shown = describe_entry(index, entry);
+    struct description *description = context;
+    *description = describe_entry(index, entry);
     return true;
 }
 

@@ -10,13 +10,13 @@
 bool output_buffer_append(struct output_buffer *buffer, const char *bytes, size_t length,
                           size_t max)
 {
-    size_t waits = output_buffer_pending(buffer);
-    if (waits + length > max) return false;
-    if (buffer->used + length > buffer->size && buffer->sent > waits) {
-        /* move the unsent bytes only if they are fewer than the free bytes before them */
-        memmove(buffer->bytes, buffer->bytes + buffer->sent, waits);
+    size_t pending = output_buffer_pending(buffer);
+    if (pending + length > max) return false;
+    if (buffer->used + length > buffer->size && buffer->sent > pending) {
+        /* compact the buffer only if that frees more bytes than it moves */
+        memmove(buffer->bytes, buffer->bytes + buffer->sent, pending);
         buffer->sent = 0;
-        buffer->used = waits;
+        buffer->used = pending;
     }
     if (buffer->used + length > buffer->size) {
         size_t size = MAX_OF(2 * buffer->size, buffer->used + length);
@@ -34,10 +34,11 @@ bool output_buffer_flush(struct output_buffer *buffer, int fd,
                          ssize_t (*write_some)(int fd, const char *, size_t))
 {
     while (output_buffer_pending(buffer) > 0) {
-        ssize_t given = write_some(fd, buffer->bytes + buffer->sent, output_buffer_pending(buffer));
-        if (given < 0 && errno == EINTR) continue;
-        if (given < 0) return errno == EAGAIN || errno == EWOULDBLOCK;
-        buffer->sent += (size_t)given;
+        ssize_t written =
+            write_some(fd, buffer->bytes + buffer->sent, output_buffer_pending(buffer));
+        if (written < 0 && errno == EINTR) continue;
+        if (written < 0) return errno == EAGAIN || errno == EWOULDBLOCK;
+        buffer->sent += (size_t)written;
     }
     buffer->sent = buffer->used = 0;
     return true;

@@ -1,6 +1,6 @@
 /* cluster/output_buffer.h - a buffer for a slow reader, so that the writer never waits.
  * Owns   the buffer, which never contains more than its caller allows.
- * Leaves writing, and bytes that do not fit, to its caller. */
+ * Leaves the system call that writes, and the handling of overflow, to its caller. */
 #ifndef CLUSTER_OUTPUT_BUFFER_H
 #define CLUSTER_OUTPUT_BUFFER_H
 
@@ -16,9 +16,8 @@ struct output_buffer { /* initialize with zeros */
  * waiting, or if memory runs out. */
 bool output_buffer_append(struct output_buffer *buffer, const char *bytes, size_t length,
                           size_t max);
-/* Send as many bytes as possible without waiting. `write_some` writes bytes to `fd` and returns
- * their number, or -1 and errno; EAGAIN means to try again later. Return false and set errno if
- * writing failed. */
+/* Send as many bytes as possible without waiting. `write_some` must behave like a non-blocking
+ * write(2). Return false and set errno if writing failed. */
 bool output_buffer_flush(struct output_buffer *buffer, int fd,
                          ssize_t (*write_some)(int fd, const char *, size_t));
 static inline size_t output_buffer_pending(const struct output_buffer *buffer)

@@ -1,4 +1,5 @@
-/* cluster/peer_stores.c - compares the peers' stored data, or creates it. */
+/* cluster/peer_stores.c - creates the peers' storage, or checks that existing storage belongs to
+ * one cluster. */
 #include "cluster/peer_stores.h"
 
 #include "cluster/temporary_files.h"

@@ -9,13 +9,13 @@
 #include <sys/types.h>
 
 /* Fork. The child has default signal handlers and its own process group, because Ctrl-C in the
- * terminal is meant only for its parent. Return 0 in the child, and -1 with errno if fork
- * fails. */
+ * terminal is meant only for its parent. Return 0 in the child, and the child's pid in the parent.
+ * If fork() fails, return -1 and set errno. */
 pid_t process_fork(void);
 /* Close all inherited descriptors except stdio and those in `keep`. */
 void process_close_other_fds(const int *keep, size_t count);
-/* Start a process that calls run(context) and exits with its result. `name` is shown by ps. If no
- * process can be created, set *pid to 0 and return ERR_SYSTEM. */
+/* Start a process that calls run(context) and exits with its result. `name` is the process name
+ * that ps shows. If no process can be created, set *pid to 0 and return ERR_SYSTEM. */
 err_t process_start(const char *name, int (*run)(void *context), void *context, pid_t *pid);
 /* Kill the process, wait until it has exited, and set *pid to 0. If *pid is already 0, do
  * nothing. */

@@ -56,16 +56,16 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
     json_object_set_new(peer, "commit_index", number(page.commit_index));
     json_object_set_new(peer, "last_applied", number(page.last_applied));
     json_object_set_new(peer, "durable_index", number(page.durable_index));
-    bool timer =
+    bool has_timer =
         child->pid != 0 && page.timer_deadline_ns != TIME_NEVER && page.timer_deadline_ns > now_ns;
-    double left = timer ? (double)(page.timer_deadline_ns - now_ns) / 1e6 : 0;
-    bool leads = page.timer_deadline_ns == TIME_NEVER;
-    json_object_set_new(peer, "election_in_ms", leads ? json_null() : json_real(left));
+    double left_ms = has_timer ? (double)(page.timer_deadline_ns - now_ns) / 1e6 : 0;
+    bool is_leader = page.timer_deadline_ns == TIME_NEVER;
+    json_object_set_new(peer, "election_in_ms", is_leader ? json_null() : json_real(left_ms));
     json_object_set_new(peer, "next_index", followers_json(cluster, &page, id, true));
     json_object_set_new(peer, "match_index", followers_json(cluster, &page, id, false));
     json_object_set_new(peer, "incarnation", number(page.incarnation));
     json_object_set_new(peer, "start_bytes", number(page.start_bytes));
-    /* name of `incarnation` before version 0.4 */
+    /* deprecated: `incarnation` was called `life` before version 0.4 */
     json_object_set_new(peer, "life", number(page.incarnation));
     json_object_set_new(peer, "disk_hangs", json_boolean(cluster_peer_waits_for_disk(cluster, id)));
     json_object_set_new(peer, "disk_errno", number(page.disk_errno));
@@ -79,15 +79,15 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
         json_object_set_new(peer, "protocol_errors", number(page.node_problems));
     }
     uint64_t real_ns = real_now_ns();
-    double age = page.published_ns != 0 && real_ns > page.published_ns
-                     ? (double)(real_ns - page.published_ns) / 1e6
-                     : 0;
-    json_object_set_new(peer, "age_ms", json_real(age));
+    double age_ms = page.published_ns != 0 && real_ns > page.published_ns
+                        ? (double)(real_ns - page.published_ns) / 1e6
+                        : 0;
+    json_object_set_new(peer, "age_ms", json_real(age_ms));
     return peer;
 }
 
-/* Return how many messages from `from` wait at `to`, either in its ring or held. Messages to a dead
- * peer are lost. */
+/* Return the number of messages from `from` that are queued in the ring to `to` or held there.
+ * Messages to a dead peer are lost. */
 static uint64_t count_queued(const struct cluster *cluster, uint32_t from, uint32_t to)
 {
     struct ring ring = region_ring(cluster->region, from, to);
@@ -196,7 +196,7 @@ json_t *status_json(const struct supervisor *supervisor)
         json_object_set_new(status, "lesson", lesson_json(supervisor));
     json_object_set_new(status, "events_checked", number(cluster->page.checked));
     json_object_set_new(status, "events_missed", number(cluster->page.missed));
-    /* old names of events_checked and events_missed, which this release still prints */
+    /* deprecated names of events_checked and events_missed */
     json_object_set_new(status, "notes_checked", number(cluster->page.checked));
     json_object_set_new(status, "notes_missed", number(cluster->page.missed));
     return status;

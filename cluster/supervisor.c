@@ -50,18 +50,18 @@ static void on_trace_event(void *context, const struct trace_event *event)
     if (supervisor->each_event != NULL) supervisor->each_event(supervisor->context, event);
 }
 
-/* Use a descriptor to receive the signals that stop the cluster. Signals that were ignored when the
- * program started (nohup, a script's background job) stay ignored. Don't block them, because the
- * descriptor would then receive them although they are ignored. */
+/* Open a signalfd for the signals that stop the cluster. Signals that were ignored when the program
+ * started, as with nohup or a script's background job, stay ignored. They must not be blocked, or
+ * the signalfd would receive them anyway. */
 static err_t open_signal_fd(void)
 {
-    static const int ending[] = { SIGINT, SIGTERM, SIGHUP };
+    static const int stop_signals[] = { SIGINT, SIGTERM, SIGHUP };
     sigset_t set;
     sigemptyset(&set);
-    for (size_t i = 0; i < COUNT(ending); i++) {
+    for (size_t i = 0; i < COUNT(stop_signals); i++) {
         struct sigaction action;
-        if (sigaction(ending[i], NULL, &action) == 0 && action.sa_handler != SIG_IGN)
-            sigaddset(&set, ending[i]);
+        if (sigaction(stop_signals[i], NULL, &action) == 0 && action.sa_handler != SIG_IGN)
+            sigaddset(&set, stop_signals[i]);
     }
     signal(SIGPIPE, SIG_IGN);
     if (signal_fd < 0) signal_fd = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
@@ -74,7 +74,7 @@ err_t supervisor_open(const struct supervisor_config *config, struct supervisor 
 {
     memset(supervisor, 0, sizeof(*supervisor));
     supervisor->config = *config;
-    supervisor->history.has_number_keys = config->cluster.node_command != NULL;
+    supervisor->history.has_numeric_keys = config->cluster.node_command != NULL;
     err_t err = open_signal_fd();
     if (err == ERR_OK && config->listen)
         err = control_server_open(supervisor, config->cluster.name, &supervisor->control);
@@ -141,16 +141,18 @@ static void pause_all_peers(struct supervisor *supervisor)
 }
 
 /* Measure how long this process was ready to run but got no CPU between two wake-ups. `sleep_ns` is
- * how long it intended to sleep. It may also have waited for signals to take effect (SU1). */
+ * how long it intended to sleep. Time spent waiting for signals to take effect (SU1) does not
+ * count. */
 static void measure_stall(struct supervisor *supervisor, uint64_t sleep_ns)
 {
     uint64_t real_ns = real_now_ns(), cpu_ns = cpu_now_ns();
-    uint64_t passed_ns = real_ns - supervisor->awake_real_ns;
+    uint64_t elapsed_ns = real_ns - supervisor->awake_real_ns;
     uint64_t waited_ns = supervisor->cluster->waited_ns;
-    uint64_t wanted_ns =
+    uint64_t expected_ns =
         sleep_ns + cpu_ns - supervisor->awake_cpu_ns + waited_ns - supervisor->awake_waited_ns;
-    if (supervisor->awake_real_ns != 0 && passed_ns > wanted_ns)
-        supervisor->longest_stall_ns = MAX_OF(supervisor->longest_stall_ns, passed_ns - wanted_ns);
+    if (supervisor->awake_real_ns != 0 && elapsed_ns > expected_ns)
+        supervisor->longest_stall_ns =
+            MAX_OF(supervisor->longest_stall_ns, elapsed_ns - expected_ns);
     supervisor->awake_real_ns = real_ns;
     supervisor->awake_cpu_ns = cpu_ns;
     supervisor->awake_waited_ns = waited_ns;
@@ -164,17 +166,18 @@ void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns)
     uint64_t now_ns = real_now_ns();
     until_ns = MIN_OF(until_ns, now_ns + TRACE_INTERVAL_NS);
     until_ns = MIN_OF(until_ns, live_client_deadline(supervisor->client));
-    bool quiet = doorbell_begin_sleep(doorbell, DOORBELL_POLLING);
-    if (supervisor->control != NULL && control_server_is_busy(supervisor->control)) quiet = false;
-    uint64_t wait_ns = quiet && until_ns > now_ns ? until_ns - now_ns : 0;
+    bool can_sleep = doorbell_begin_sleep(doorbell, DOORBELL_POLLING);
+    if (supervisor->control != NULL && control_server_is_busy(supervisor->control))
+        can_sleep = false;
+    uint64_t wait_ns = can_sleep && until_ns > now_ns ? until_ns - now_ns : 0;
     struct timespec timeout = { (time_t)(wait_ns / NS_PER_S), (long)(wait_ns % NS_PER_S) };
     int ready = ppoll(fds, count, &timeout, NULL);
     measure_stall(supervisor, wait_ns);
     doorbell_end_sleep(doorbell);
     if (ready > 0) {
-        uint64_t rung;
-        ssize_t got = read(supervisor->cluster->eventfd, &rung, sizeof(rung));
-        UNUSED(got); /* the eventfd may not be the descriptor that is ready */
+        uint64_t wakeups;
+        ssize_t bytes = read(supervisor->cluster->eventfd, &wakeups, sizeof(wakeups));
+        UNUSED(bytes); /* the eventfd may not be the descriptor that is ready */
     }
     /* handle signals even after a failed poll, because they must always stop the cluster */
     read_signals(supervisor);

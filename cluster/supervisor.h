@@ -1,19 +1,20 @@
 /* cluster/supervisor.h - the event loop of a running cluster.
- * Owns   the poll for child processes, sockets, signals and trace events.
+ * Owns   polling for child processes, sockets, signals and trace events.
  * Leaves processes to cluster/cluster.h, verbs to fault/execute.h, the control socket to
  *        cluster/control_server.h, and plans to ctl/run_plan.h.
  * Always (SU1) the loop never waits for a peer's reply. After it has killed or paused a process, it
  *              waits at most two seconds for the signal to take effect
- *        (SU2) the first safety violation stops all peers (SIGSTOP), once. */
+ *        (SU2) the first safety violation pauses all peers (SIGSTOP); later ones do not. */
 #ifndef CLUSTER_SUPERVISOR_H
 #define CLUSTER_SUPERVISOR_H
 
 #include "cluster/supervisor_state.h"
 
-/* Handle SIGINT, SIGTERM and SIGHUP, start the cluster, and open the socket. Clean up if there
- * is an error. Signals that were ignored before stay ignored. */
+/* Handle SIGINT, SIGTERM and SIGHUP, start the cluster, and open the socket. On error, undo
+ * everything. Signals that were ignored before stay ignored. */
 err_t supervisor_open(const struct supervisor_config *config, struct supervisor *supervisor);
-/* Handle all events. If there is none, wait for one until `until_ns` (CLOCK_MONOTONIC) at most. */
+/* Handle all pending events. If there are none, wait for one, but not past `until_ns`
+ * (CLOCK_MONOTONIC). */
 void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns);
 /* Stop the cluster, finish its recording, and free everything else. */
 void supervisor_close(struct supervisor *supervisor);

@@ -13,7 +13,7 @@
 struct control_server;
 struct load;
 
-/* What the reader of a lesson has requested with the `next` command. */
+/* The navigation requests that the user of a lesson has made with the `next` command. */
 struct lesson_reader {
     uint64_t continued; /* number of times that the reader has continued (`next`) */
     bool has_left_part; /* the reader has asked for the previous part of the lesson (`next back`) */

@@ -35,9 +35,9 @@ off_t file_copy(int fd, off_t offset, FILE *to)
     return offset;
 }
 
-FILE *artifact_open(const char *what, const char *suffix, char path[ARTIFACT_PATH])
+FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PATH])
 {
-    snprintf(path, ARTIFACT_PATH, "%s/ringside-%s-XXXXXX%s", temporary_directory(), what, suffix);
+    snprintf(path, ARTIFACT_PATH, "%s/ringside-%s-XXXXXX%s", temporary_directory(), kind, suffix);
     int fd = mkostemps(path, (int)strlen(suffix), O_CLOEXEC);
     FILE *file = fd >= 0 ? fdopen(fd, "w") : NULL;
     if (file != NULL) return file;
@@ -49,10 +49,10 @@ FILE *artifact_open(const char *what, const char *suffix, char path[ARTIFACT_PAT
 
 void artifact_close(FILE *file, char path[ARTIFACT_PATH])
 {
-    bool whole = ferror(file) == 0;
-    whole &= fclose(file) == 0;
+    bool is_complete = ferror(file) == 0;
+    is_complete &= fclose(file) == 0;
     size_t length = strlen(path);
-    if (!whole)
+    if (!is_complete)
         snprintf(path + length, ARTIFACT_PATH - length, " (incomplete: %s)", strerror(errno));
 }
 

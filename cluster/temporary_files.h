@@ -1,6 +1,6 @@
-/* cluster/temporary_files.h - files in $TMPDIR or /tmp: files that are kept so that you can examine
- * a failure, and unnamed files.
- * Owns   the names of files that are kept: ringside-WHAT-XXXXXX.SUFFIX. */
+/* cluster/temporary_files.h - creates files in $TMPDIR or /tmp: artifacts, which are kept for
+ * examining a failure, and unnamed files.
+ * Owns   the names of artifacts: ringside-KIND-XXXXXX.SUFFIX. */
 #ifndef CLUSTER_TEMPORARY_FILES_H
 #define CLUSTER_TEMPORARY_FILES_H
 
@@ -16,17 +16,18 @@ struct artifacts {
     char logs[ARTIFACT_PATH]; /* stderr of a user's nodes */
 };
 
-/* Create a file with a unique name and write its name to `path`. `what` is a word such as "trace",
+/* Create a file with a unique name and write its name to `path`. `kind` is a word such as "trace",
  * and `suffix` is a file extension such as ".log". If that fails, return NULL and write the reason
  * to `path`. */
-FILE *artifact_open(const char *what, const char *suffix, char path[ARTIFACT_PATH]);
+FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PATH]);
 /* Close the file. If it could not be written completely, add the reason to `path`. */
 void artifact_close(FILE *file, char path[ARTIFACT_PATH]);
 /* Open a file without a name for reading and writing. It disappears when its last descriptor is
- * closed, even if the machine stops. `flags` are additional flags for open. `directory` is NULL for
- * $TMPDIR or /tmp. Return -1 and set errno if that fails. */
+ * closed, even if the machine crashes. `flags` are additional flags for open. `directory` is NULL
+ * for $TMPDIR or /tmp. Return -1 and set errno if that fails. */
 int unnamed_file_open(const char *directory, int flags);
-/* Append an open file, starting at `offset`, to another file. Return the offset of its end. */
+/* Copy the contents of `fd` from `offset` onward to the stream `to`. Return the offset of the end
+ * of `fd`. */
 off_t file_copy(int fd, off_t offset, FILE *to);
 /* Print the paths as TAP comments. */
 void artifacts_print(const struct artifacts *artifacts, struct tap *tap);

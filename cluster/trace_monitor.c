@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { EVENTS_A_POLL = 131072 };
+enum { EVENTS_PER_POLL = 131072 };
 
 struct trace_monitor {
     struct cluster *cluster;
@@ -99,7 +99,7 @@ void trace_monitor_poll(struct trace_monitor *monitor)
 {
     struct cluster_page before = monitor->cluster->page;
     struct trace_event event;
-    for (int i = 0; i < EVENTS_A_POLL && trace_merge_next(&monitor->traces, &event); i++) {
+    for (int i = 0; i < EVENTS_PER_POLL && trace_merge_next(&monitor->traces, &event); i++) {
         if (!trace_is_message(event.kind)) handle_event(monitor, &event);
         else if (monitor->logs_messages) write_event(monitor, &event);
     }

@@ -33,7 +33,7 @@ void trace_monitor_poll(struct trace_monitor *monitor);
 void trace_monitor_close(struct trace_monitor *monitor);
 /* Return how many events of this kind have been seen. */
 uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kind kind);
-/* Print the events that a monitor of `peers` peers has written to `trace`, one per line. */
+/* Print a binary trace file as text, one event per line. `peers` is the size of the cluster. */
 void trace_monitor_print(FILE *trace, uint32_t peers, FILE *file);
 
 #endif
