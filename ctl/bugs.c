@@ -12,7 +12,7 @@
 
 /* ---- the table ---- */
 
-/* Explain the names, such as ES, of all rules that these bugs break. */
+/* Explain the abbreviations, such as ES, of the safety rules that these bugs violate. */
 static void print_legend(const struct bug *first, size_t count)
 {
 #define LEGEND_ROW(name, text) { #name, text },
@@ -25,7 +25,7 @@ static void print_legend(const struct bug *first, size_t count)
     }
 }
 
-static void list(void)
+static void print_table(void)
 {
     char number[16];
     for (uint32_t group = 0; group < BUG_GROUP_COUNT; group++) {
@@ -37,8 +37,8 @@ static void list(void)
                    bug->breaks);
         }
     }
-    printf(
-        "\nThe last column names the rules that a bug breaks, or the failures that it causes:\n");
+    printf("\nThe last column names the safety rules that a bug breaks, or the failures that it "
+           "causes:\n");
     print_legend(bugs, bug_count);
     printf("\nTo read about a bug: ringside bugs NAME\nTo run all peers with it: ringside up --bug "
            "NAME\n");
@@ -101,7 +101,7 @@ static err_t print_plan(const struct bug *bug, bool is_json)
     return ERR_OK;
 }
 
-/* ---- for programs ---- */
+/* ---- JSON output ---- */
 
 static json_t *span_json(struct span span)
 {
@@ -166,6 +166,6 @@ int bugs_main(int argc, char **argv)
         if (bug == NULL || bug == &bugs[i]) print_json(&bugs[i]);
     if (is_json) return EXIT_OK;
     if (bug != NULL) print_bug(bug);
-    else list();
+    else print_table();
     return EXIT_OK;
 }

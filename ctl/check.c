@@ -3,7 +3,7 @@
 #include "ctl/options.h"
 #include "ctl/subcommands.h"
 
-static const char about[] =
+static const char description[] =
     "Check whether a history is linearizable: whether all results can be explained by executing "
     "the operations one after another, each at some time between its call and its return.\n"
     "\v"
@@ -25,7 +25,7 @@ int check_main(int argc, char **argv)
                                  [LINEARIZABLE_NO] = EXIT_UNSAFE,
                                  [LINEARIZABLE_EMPTY] = EXIT_UNMET,
                                  [LINEARIZABLE_UNDECIDED] = EXIT_UNMET };
-    static const struct syntax syntax = { "HISTORY.jsonl", about, 1, 1 };
+    static const struct syntax syntax = { "HISTORY.jsonl", description, 1, 1 };
     struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES, LINEARIZABLE_TIMEOUT_NS };
     const struct option_row rows[] = {
         { "memory", 0, "SIZE",

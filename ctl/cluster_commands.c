@@ -51,9 +51,9 @@ static bool parse_options(struct cli *cli, const struct syntax *syntax, int argc
 }
 
 /* Parse the command line of a subcommand whose only argument is the name of a cluster. */
-static bool parse_cluster_name(struct cli *cli, const char *about, int argc, char **argv)
+static bool parse_cluster_name(struct cli *cli, const char *description, int argc, char **argv)
 {
-    const struct syntax syntax = { "[NAME]", about, 0, 1 };
+    const struct syntax syntax = { "[NAME]", description, 0, 1 };
     if (!parse_options(cli, &syntax, argc, argv)) return false;
     if (cli->count == 1) cli->name = cli->arguments[0];
     return true;
@@ -87,7 +87,7 @@ int down_main(int argc, char **argv)
     if (!parse_cluster_name(&cli, "Stop a running cluster.", argc, argv)) return EXIT_INPUT;
     err_t err = send_command(&client, &cli, "down", &reply);
     json_decref(reply);
-    /* the socket is closed when all processes in the cluster have exited */
+    /* wait for the supervisor to close the socket, which it does after all processes have exited */
     while (err == ERR_OK && (err = control_client_wait(&client, POLLIN)) == ERR_OK)
         if (recv(client.fd, &rest, 1, 0) <= 0) break;
     control_client_close(&client);
@@ -124,7 +124,7 @@ int history_main(int argc, char **argv)
     return err == ERR_OK ? EXIT_OK : subcommand_fail(argv[0]);
 }
 
-/* ---- the subcommands that print any reply ---- */
+/* ---- the subcommands that print the cluster's reply ---- */
 
 static void print_output(const struct cli *cli, json_t *reply)
 {
@@ -157,7 +157,7 @@ static int print_result(const struct cli *cli, json_t *reply)
  * a list on its own line. */
 static void print_members(json_t *object)
 {
-    const char *key, *comma = "";
+    const char *key, *separator = "";
     json_t *member, *element;
     size_t index;
     json_object_foreach (object, key, member)
@@ -166,9 +166,10 @@ static void print_members(json_t *object)
     json_object_foreach (object, key, member) {
         if (json_is_array(member) || strcmp(key, "ok") == 0) continue;
         char *value = json_dumps(member, JSON_ENCODE_ANY | JSON_COMPACT);
-        printf("%s%s %s", comma, key, json_is_string(member) ? json_string_value(member) : value);
+        printf("%s%s %s", separator, key,
+               json_is_string(member) ? json_string_value(member) : value);
         free(value);
-        comma = ", ";
+        separator = ", ";
     }
     printf("\n");
 }
@@ -199,10 +200,10 @@ static int print_events(const struct cli *cli)
     err_t err = send_command(&client, cli, "subscribe", &reply);
     json_decref(reply);
     fwrite(client.buffer, 1, client.used, stdout);
-    for (ssize_t got = 1; err == ERR_OK && got > 0;) {
+    for (ssize_t received = 1; err == ERR_OK && received > 0;) {
         fflush(stdout);
-        got = recv(client.fd, client.buffer, client.size, 0);
-        if (got > 0) fwrite(client.buffer, 1, (size_t)got, stdout);
+        received = recv(client.fd, client.buffer, client.size, 0);
+        if (received > 0) fwrite(client.buffer, 1, (size_t)received, stdout);
     }
     control_client_close(&client);
     return err == ERR_OK ? EXIT_OK : subcommand_fail(cli->command);
@@ -222,8 +223,8 @@ static int run_command(const struct cli *cli, const char *line)
     return code;
 }
 
-/* Execute the words as one line. The first `quoted` words are always quoted. The others are quoted
- * only if they contain special characters, such as spaces or quotes. */
+/* Join the words into one command line, and execute it. The first `quoted` words are always quoted.
+ * The others are quoted only if they contain special characters, such as spaces or quotes. */
 static int run_words(const struct cli *cli, const char *verb, int count, char **words, int quoted)
 {
     size_t size = strlen(verb) + 1;
@@ -288,8 +289,8 @@ int key_main(int argc, char **argv)
     };
     struct cli cli = { 0 };
     if (!parse_options(&cli, &syntax, argc, argv)) return EXIT_INPUT;
-    bool only = cli.count == count + 2 && strcmp(cli.arguments[count], "on") == 0;
-    if (cli.count != count && !only) {
+    bool has_peer = cli.count == count + 2 && strcmp(cli.arguments[count], "on") == 0;
+    if (cli.count != count && !has_peer) {
         err_set(ERR_INPUT, "usage: ringside %s %s", argv[0], syntax.arguments);
         return subcommand_fail(argv[0]);
     }

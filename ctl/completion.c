@@ -44,8 +44,8 @@ static void offer(const struct prefix *prefix, const char *word, const char *hel
     printf("%s%s\t%s\n", prefix->option, word, help);
 }
 
-/* Offer the keywords in a help text such as "PEERS [before-write|off]", which are typed
- * literally. */
+/* Offer the literal keywords in a usage string. For "PEERS [before-write|off]", these are
+ * "before-write" and "off". */
 static void offer_literals(const struct prefix *prefix, const char *text)
 {
     char copy[512], *save = NULL;
@@ -68,7 +68,7 @@ static void offer_lessons(const struct prefix *prefix)
     }
 }
 
-/* Return true if `word` is in `list`, whose words have spaces around them. */
+/* Return true if `word` is in `list`, in which each word is surrounded by spaces. */
 static bool is_one_of(const char *word, const char *list)
 {
     char spaced[64];
@@ -76,8 +76,8 @@ static bool is_one_of(const char *word, const char *list)
     return strstr(list, spaced) != NULL;
 }
 
-/* Offer the values for an option or a subcommand. `arguments` is the name of these values in the
- * help text. */
+/* Offer the values that the option or subcommand `word` accepts. `arguments` is the placeholder for
+ * these values in the help text, such as "FILE". */
 static void offer_values(const struct prefix *prefix, const char *word, const char *arguments)
 {
 #define OFFER_ROWS(rows, count, help)                                                              \

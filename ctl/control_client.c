@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 /* The cluster replies to every command except `history` within 8 s. */
-enum { READ_BYTES = 65536, ANSWER_S = 15 };
+enum { READ_BYTES = 65536, REPLY_TIMEOUT_S = 15 };
 
 err_t control_client_open(struct control_client *client, const char *name)
 {
@@ -43,18 +43,19 @@ err_t control_client_check(const struct control_client *client)
 
 err_t control_client_wait(const struct control_client *client, short events)
 {
-    for (int second = 0; second < ANSWER_S || client->waits_forever; second++) {
+    for (int second = 0; second < REPLY_TIMEOUT_S || client->waits_forever; second++) {
         struct pollfd ready = { .fd = client->fd, .events = events };
         if (poll(&ready, 1, 1000) > 0) return ERR_OK;
         err_t err = control_client_check(client);
         if (err != ERR_OK) return err;
     }
     pid_t pid = supervisor_pid(client);
-    bool disk = process_state(pid) == 'D';
+    bool is_blocked_on_disk = process_state(pid) == 'D';
     return err_set(ERR_TIMEOUT,
                    "the cluster's supervisor (pid %d) has not replied for %d s%s; it may still "
                    "execute the command",
-                   (int)pid, ANSWER_S, disk ? ": it is waiting for a disk" : "");
+                   (int)pid, REPLY_TIMEOUT_S,
+                   is_blocked_on_disk ? ": it is waiting for a disk" : "");
 }
 
 static err_t send_all(const struct control_client *client, const char *text, size_t length)
@@ -80,38 +81,39 @@ err_t control_client_send(struct control_client *client, const char *line)
     return err == ERR_OK ? send_all(client, "\n", 1) : err;
 }
 
-err_t control_client_receive(struct control_client *client, bool wait, json_t **answer)
+err_t control_client_receive(struct control_client *client, bool wait, json_t **reply)
 {
     char *end;
-    *answer = NULL;
+    *reply = NULL;
     while (client->used == 0 || (end = memchr(client->buffer, '\n', client->used)) == NULL) {
         if (client->size - client->used < READ_BYTES) {
             client->size += 2 * READ_BYTES;
             client->buffer = xrealloc(client->buffer, client->size);
         }
-        ssize_t got = recv(client->fd, client->buffer + client->used, READ_BYTES, MSG_DONTWAIT);
-        if (got < 0 && errno == EINTR) continue;
-        if (got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) {
+        ssize_t received =
+            recv(client->fd, client->buffer + client->used, READ_BYTES, MSG_DONTWAIT);
+        if (received < 0 && errno == EINTR) continue;
+        if (received < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) {
             err_t err = wait ? control_client_wait(client, POLLIN) : ERR_OK;
             if (!wait || err != ERR_OK) return err;
             continue;
         }
-        if (got <= 0) return err_set(ERR_SYSTEM, "the cluster stopped before it replied");
-        client->used += (size_t)got;
+        if (received <= 0) return err_set(ERR_SYSTEM, "the cluster stopped before it replied");
+        client->used += (size_t)received;
     }
-    *answer = json_loadb(client->buffer, (size_t)(end - client->buffer), JSON_ALLOW_NUL, NULL);
-    size_t taken = (size_t)(end + 1 - client->buffer);
-    memmove(client->buffer, end + 1, client->used - taken);
-    client->used -= taken;
-    return *answer != NULL ? ERR_OK : err_set(ERR_CORRUPT, "the reply is not JSON");
+    *reply = json_loadb(client->buffer, (size_t)(end - client->buffer), JSON_ALLOW_NUL, NULL);
+    size_t consumed = (size_t)(end + 1 - client->buffer);
+    memmove(client->buffer, end + 1, client->used - consumed);
+    client->used -= consumed;
+    return *reply != NULL ? ERR_OK : err_set(ERR_CORRUPT, "the reply is not JSON");
 }
 
-err_t control_client_request(struct control_client *client, const char *line, json_t **answer)
+err_t control_client_request(struct control_client *client, const char *line, json_t **reply)
 {
     err_t err = control_client_send(client, line);
     /* read the reply even if sending fails, because a cluster that refuses a connection says why
      * before it closes the connection */
-    if (err == ERR_OK || err == ERR_SYSTEM) err = control_client_receive(client, true, answer);
+    if (err == ERR_OK || err == ERR_SYSTEM) err = control_client_receive(client, true, reply);
     return err;
 }
 
@@ -122,10 +124,10 @@ void control_client_close(struct control_client *client)
     *client = (struct control_client){ .fd = -1 };
 }
 
-bool reply_is_ok(json_t *answer, const char **error)
+bool reply_is_ok(json_t *reply, const char **error)
 {
-    if (json_is_true(json_object_get(answer, "ok"))) return true;
-    *error = json_string_value(json_object_get(answer, "error"));
+    if (json_is_true(json_object_get(reply, "ok"))) return true;
+    *error = json_string_value(json_object_get(reply, "error"));
     if (*error == NULL) *error = "the cluster reported an error without a message";
     return false;
 }

@@ -16,23 +16,23 @@ struct control_client {
     size_t used, size;
 };
 
-/* Connect to the cluster `name`. ERR_INPUT if it is not running. */
+/* Connect to the cluster `name`. Return ERR_INPUT if it is not running. */
 err_t control_client_open(struct control_client *client, const char *name);
 /* Send `line`. Replies arrive in the order of the lines. */
 err_t control_client_send(struct control_client *client, const char *line);
-/* Receive the next reply. If it has not arrived, wait for it if `wait` is true. Otherwise, set
- * *reply to NULL. */
+/* Receive the next reply. If none has arrived yet, block if `wait` is true, and set *reply to NULL
+ * otherwise. */
 err_t control_client_receive(struct control_client *client, bool wait, json_t **reply);
-/* Send `line` and receive its reply, which the caller must decref. ERR_SYSTEM if the cluster has
- * stopped. */
+/* Send `line` and receive its reply, which the caller must decref. Return ERR_SYSTEM if the cluster
+ * has stopped. */
 err_t control_client_request(struct control_client *client, const char *line, json_t **reply);
-/* Wait until the socket is ready for `events` of poll(). */
+/* Wait until poll() reports `events` on the socket. */
 err_t control_client_wait(const struct control_client *client, short events);
-/* Return ERR_TIMEOUT if the cluster's supervisor is stopped and cannot reply. */
+/* Return ERR_TIMEOUT if the supervisor process is stopped (SIGSTOP) and cannot reply. */
 err_t control_client_check(const struct control_client *client);
 void control_client_close(struct control_client *client);
 /* Return true if `reply` is {"ok":true,...}. If not, set *error to its error message, which is
- * valid as long as `reply`. */
+ * valid until `reply` is freed. */
 bool reply_is_ok(json_t *reply, const char **error);
 
 #endif

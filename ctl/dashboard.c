@@ -27,7 +27,7 @@ static struct saved_terminal saved = { .fd = -1 };
  * its own connection, so that a write to a peer that is cut off does not delay writes to other
  * peers. */
 struct operation_connection {
-    struct control_client client; /* fd -1: unused */
+    struct control_client client; /* its fd is -1 if the slot is free */
     char line[48];                /* the command that was sent, possibly shortened */
 };
 enum { OPERATIONS_MAX = 16 };
@@ -36,9 +36,9 @@ struct connection {
     const char *name;
     struct control_client client; /* connection for all verbs that are not key-value operations */
     struct operation_connection operations[OPERATIONS_MAX];
-    int replies;      /* an epoll descriptor that becomes readable when a reply arrives */
+    int epoll_fd;     /* an epoll descriptor that becomes readable when a reply arrives */
     uint64_t sent_ns; /* real time of the last verb */
-    /* number of late replies to skip, because an error was shown in their place */
+    /* number of replies to discard when they arrive, because a timeout error was already shown */
     uint32_t late_replies;
 };
 static const uint64_t REPLY_TIMEOUT_NS = NS_PER_S;
@@ -47,7 +47,7 @@ static err_t open_client(struct connection *connection, struct control_client *c
 {
     struct epoll_event event = { .events = EPOLLIN };
     err_t err = control_client_open(client, connection->name);
-    if (err == ERR_OK) epoll_ctl(connection->replies, EPOLL_CTL_ADD, client->fd, &event);
+    if (err == ERR_OK) epoll_ctl(connection->epoll_fd, EPOLL_CTL_ADD, client->fd, &event);
     return err;
 }
 
@@ -100,7 +100,7 @@ static bool describe_reply(json_t *object, char *answer, size_t size)
         snprintf(answer, size, json_is_true(output) ? "true" : "false");
     else snprintf(answer, size, "%s", text != NULL ? text : leader != NULL ? "committed" : "ok");
     size_t length = strlen(answer);
-    bool has_index = json_integer_value(index) != 0;  /* a user's node does not report it */
+    bool has_index = json_integer_value(index) != 0;  /* users' nodes report no index */
     if (done && has_index && !json_is_string(output)) /* for a get, print only the value */
         snprintf(answer + length, size - length,
                  " (leader %" JSON_INTEGER_FORMAT ", entry %" JSON_INTEGER_FORMAT ")",
@@ -109,7 +109,8 @@ static bool describe_reply(json_t *object, char *answer, size_t size)
     return done;
 }
 
-/* Get the reply to any operation, in the form "put color red: committed (leader 5, entry 6)". */
+/* Get the next reply to a pending operation, and format it like "put color red: committed (leader
+ * 5, entry 6)". */
 static bool receive_operation(struct connection *connection, bool *done, char *answer, size_t size)
 {
     for (size_t i = 0; i < OPERATIONS_MAX; i++) {
@@ -186,7 +187,7 @@ static err_t draw(const struct dashboard_options *options, struct viz_options *v
 static err_t show_cluster(const struct dashboard_options *options, struct viz_options *viz)
 {
     struct connection connection = { .name = options->name,
-                                     .replies = epoll_create1(EPOLL_CLOEXEC) };
+                                     .epoll_fd = epoll_create1(EPOLL_CLOEXEC) };
     json_t *status = NULL;
     const char *error;
     for (size_t i = 0; i < OPERATIONS_MAX; i++) connection.operations[i].client.fd = -1;
@@ -198,7 +199,7 @@ static err_t show_cluster(const struct dashboard_options *options, struct viz_op
     json_decref(status);
     viz->send = send_verb;
     viz->receive = receive_reply;
-    viz->reply_fd = connection.replies;
+    viz->reply_fd = connection.epoll_fd;
     viz->has_ended = has_ended;
     viz->context = &connection;
     if (err == ERR_OK) err = draw(options, viz);
@@ -207,7 +208,7 @@ static err_t show_cluster(const struct dashboard_options *options, struct viz_op
     for (size_t i = 0; i < OPERATIONS_MAX; i++)
         control_client_close(&connection.operations[i].client);
     control_client_close(&connection.client);
-    close(connection.replies);
+    close(connection.epoll_fd);
     return err;
 }
 
@@ -371,8 +372,7 @@ struct option_rows dashboard_live_option_rows(struct dashboard_options *options)
         { "record-minutes", 0, "N",
           "keep the last N minutes so that you can go back in time, 1 to 1440 (default: 10)",
           .number = &options->record_minutes, .low = 1, .high = 1440 },
-        { "record-mib", 0, "M",
-          "memory limit for the recorded minutes in MiB, 1 to 65536 (default: 64)",
+        { "record-mib", 0, "M", "memory limit for the recording in MiB, 1 to 65536 (default: 64)",
           .number = &options->record_mib, .low = 1, .high = 65536 },
     } };
 }

@@ -24,19 +24,20 @@ struct dashboard_options {
     bool *is_large; /* see struct viz_options */
 };
 struct dashboard_options dashboard_defaults(const char *command);
-/* Groups of options: for all subcommands with a dashboard, for live clusters, and for printing one
- * frame instead. */
+/* Return the options for every subcommand with a dashboard, the options for live clusters only, and
+ * the options that print a single frame. */
 struct option_rows dashboard_option_rows(struct dashboard_options *options);
 struct option_rows dashboard_live_option_rows(struct dashboard_options *options);
 struct option_rows dashboard_dump_option_rows(struct dashboard_options *options);
-/* Fork a dashboard for the cluster `options->name`. This process restores the terminal if the
- * dashboard crashes. Return -1 if fork fails. */
+/* Fork a dashboard for the cluster `options->name`. If the dashboard crashes, the parent restores
+ * the terminal. Return -1 if fork fails. */
 pid_t dashboard_fork(const struct dashboard_options *options);
 /* Print one frame if options->dump is set. Otherwise, fork a dashboard and wait until it exits.
  * Return the exit code. */
 int dashboard_run(const struct dashboard_options *options);
-/* Set the frame's view if --dump or --svg was given and one of the arguments names a view. Store
- * the other argument in *rest. ERR_INPUT if there are more than two arguments. */
+/* Parse the positional arguments. If --dump or --svg was given and an argument names a view, select
+ * that view. Store the other argument in *rest. Return ERR_INPUT if there are too many
+ * arguments. */
 err_t dashboard_parse_view(struct dashboard_options *options, int count, char **arguments,
                            const char **rest);
 /* After the dashboard has closed, tell the user where the recording is and how to open it. */

@@ -22,7 +22,7 @@ struct command_line {
     const char *plan; /* path of the plan to write, "-" for standard output, or NULL for no plan */
 };
 
-static const char about[] =
+static const char description[] =
     "Try every order of events in a small cluster, breadth first. Messages are delivered in any "
     "order, dropped and duplicated, timers expire, clients propose entries, and peers crash and "
     "restart. After each event, Raft's invariants are checked over the whole history.\n"
@@ -34,8 +34,8 @@ static const char about[] =
     "States that differ only in the peers' numbers count as one. The search stores a 64-bit "
     "fingerprint of each state. The probability that two of n states have the same fingerprint is "
     "below n*n/2^65, which is 0.03% for 10^8 states.\n\n"
-    "If an invariant is violated, the shortest sequence of events that leads there is printed. If "
-    "memory is full, the search stops and prints the depth up to which it is complete.\n\n"
+    "If an invariant is violated, the shortest sequence of events that causes this is printed. If "
+    "memory runs out, the search stops and prints the last depth that it completed.\n\n"
     "Exit codes: 0 no violation was found, 1 bad input, 3 an invariant was violated.";
 
 /* Find the bug. Reject bugs outside the Raft core, because explore runs only the core. */
@@ -59,14 +59,15 @@ static double millions_per_minute(uint64_t states, uint64_t elapsed_ns)
     return elapsed_ns == 0 ? 0 : (double)states * 60e3 / (double)elapsed_ns;
 }
 
-static void print_progress(const struct explore_progress *now, void *context)
+static void print_progress(const struct explore_progress *progress, void *context)
 {
     bool terminal = *(bool *)context;
     fprintf(stderr,
             "%sdepth %u: %.1f M states, frontier %.1f M, %.1f M states per minute, %llu MiB%s",
-            terminal ? "\r\033[K" : "", now->depth, (double)now->states / 1e6,
-            (double)now->frontier / 1e6, millions_per_minute(now->states, now->elapsed_ns),
-            U(now->bytes) / MIB, terminal ? "" : "\n");
+            terminal ? "\r\033[K" : "", progress->depth, (double)progress->states / 1e6,
+            (double)progress->frontier / 1e6,
+            millions_per_minute(progress->states, progress->elapsed_ns), U(progress->bytes) / MIB,
+            terminal ? "" : "\n");
     fflush(stderr);
 }
 
@@ -119,7 +120,7 @@ static void print_statistics(const struct explore_result *result)
         "\n%llu elections won, %llu commits, %llu messages lost because too many were in flight\n",
         U(result->elections), U(result->commits), U(result->lost));
     printf("%.2f s, %.1f M states per minute on one core; %.1f MiB, %.0f bytes per state; "
-           "probability of equal fingerprints: %.1g\n",
+           "probability of a fingerprint collision: %.1g\n",
            (double)result->elapsed_ns / 1e9,
            millions_per_minute(result->states, result->elapsed_ns), (double)result->bytes / MIB,
            (double)result->bytes / states, states * states / ldexp(1, 65));
@@ -135,7 +136,7 @@ static err_t write_plan(const struct command_line *line, const struct explore_re
     return err;
 }
 
-static uint64_t memory_default(void)
+static uint64_t default_memory_limit(void)
 {
     long pages = sysconf(_SC_PHYS_PAGES), size = sysconf(_SC_PAGESIZE);
     if (pages <= 0 || size <= 0) return MEMORY_MAX;
@@ -166,7 +167,7 @@ static int run(struct command_line *line, bool is_terminal)
 
 int explore_main(int argc, char **argv)
 {
-    static const struct syntax syntax = { NULL, about, 0, 0 };
+    static const struct syntax syntax = { NULL, description, 0, 0 };
     bool is_terminal = isatty(STDERR_FILENO);
     struct command_line line = { .options = { .bounds = { .peers = 3,
                                                           .messages = 2,
@@ -177,7 +178,7 @@ int explore_main(int argc, char **argv)
                                                                        [BUDGET_DUPLICATES] = 1,
                                                                        [BUDGET_CRASHES] = 1 } },
                                               .depth = EXPLORE_DEPTH_MAX,
-                                              .memory_bytes = memory_default(),
+                                              .memory_bytes = default_memory_limit(),
                                               .progress_ns =
                                                   is_terminal ? PROGRESS_TERMINAL_NS : PROGRESS_NS,
                                               .progress = print_progress,

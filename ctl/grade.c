@@ -86,7 +86,7 @@ int grade_main(int argc, char **argv)
         return subcommand_fail("grade");
     }
     struct plan_files files = { .paths = argv + first, .count = (size_t)(argc - first) };
-    FILE *details = fopen("/dev/null", "we"); /* what `run` prints */
+    FILE *details = fopen("/dev/null", "we"); /* discards the TAP output */
     if (details == NULL) perror("ringside grade: /dev/null");
     else if (plan_files_load(&files, NULL) != ERR_OK) subcommand_fail("grade");
     else code = grade_plans(&grade, &files, details);

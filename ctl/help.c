@@ -7,14 +7,14 @@
 
 #include <string.h>
 
-enum { LEFT = 40 };
+enum { LEFT_COLUMN_WIDTH = 40 };
 
 /* Print "word arguments" as the left column. If it is too long, the help text starts a new line. */
 static void print_left_column(FILE *file, const char *word, const char *arguments)
 {
     int length = fprintf(file, "%s%s%s", word, arguments[0] != '\0' ? " " : "", arguments);
-    if (length >= LEFT) fprintf(file, "\n%*s", LEFT, "");
-    else fprintf(file, "%*s", LEFT - length, "");
+    if (length >= LEFT_COLUMN_WIDTH) fprintf(file, "\n%*s", LEFT_COLUMN_WIDTH, "");
+    else fprintf(file, "%*s", LEFT_COLUMN_WIDTH - length, "");
 }
 
 void help_verbs(FILE *file)

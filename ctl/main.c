@@ -41,10 +41,10 @@ static int run(int argc, char **argv)
     return EXIT_INPUT;
 }
 
-/* Open /dev/null in place of closed standard files. Otherwise, the next file that is opened would
- * get the number of a closed one, and receive the program's output. Return true if standard output
- * was open. */
-static bool check_standard_files(void)
+/* Open /dev/null on any of stdin, stdout and stderr that is closed. Otherwise, the next file that
+ * the program opens would get that descriptor, and receive the program's output. Return true if
+ * stdout was open. */
+static bool open_standard_fds(void)
 {
     bool has_output = fcntl(STDOUT_FILENO, F_GETFD) >= 0;
     int fd;
@@ -55,11 +55,11 @@ static bool check_standard_files(void)
 
 int main(int argc, char **argv)
 {
-    if (!check_standard_files()) {
+    if (!open_standard_fds()) {
         fprintf(stderr, "ringside: standard output is closed; to discard it, use >/dev/null\n");
         return EXIT_INPUT;
     }
-    /* if a file reaches `ulimit -f`, report an error, as for a full disk */
+    /* make a write past `ulimit -f` fail with an error, like a write to a full disk */
     signal(SIGXFSZ, SIG_IGN);
     return output_finish(run(argc, argv));
 }

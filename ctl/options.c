@@ -1,5 +1,5 @@
-/* ctl/options.c - parses a subcommand's options. It converts the table of options for argp and
- * reports each error in one line. */
+/* ctl/options.c - parses a subcommand's options. It converts the table of options to argp's format,
+ * and reports each error in one line. */
 #include "ctl/options.h"
 
 #include "base/base.h"
@@ -17,12 +17,13 @@
 
 enum { OPTIONS_MAX = 40, KEY_FIRST = 1000 };
 
-/* The options of the current subcommand, and the same in argp's format. An option without a letter
- * has the key KEY_FIRST plus its index. */
+/* The options of the current subcommand, both as table rows and in argp's format. An option without
+ * a letter has the key KEY_FIRST plus its index. */
 static const struct option_row *options[OPTIONS_MAX];
-static struct argp_option listed[OPTIONS_MAX + 1];
+static struct argp_option argp_options[OPTIONS_MAX + 1];
 static size_t option_count;
-static bool only_lists; /* if true, options_parse fills these tables and returns without parsing */
+/* if true, options_parse fills these tables and returns without parsing */
+static bool is_listing_only;
 
 static void list_options(const struct option_row *row)
 {
@@ -35,27 +36,27 @@ static void list_options(const struct option_row *row)
         int key = row->letter != 0 ? row->letter : KEY_FIRST + (int)option_count;
         int flags = row->is_value_optional ? OPTION_ARG_OPTIONAL : 0;
         options[option_count] = row;
-        listed[option_count++] =
+        argp_options[option_count++] =
             (struct argp_option){ row->name, key, row->value, flags, row->help, 0 };
     }
-    listed[option_count] = (struct argp_option){ 0 };
+    argp_options[option_count] = (struct argp_option){ 0 };
 }
 
 const struct argp_option *options_list(int (*run)(int argc, char **argv), const char *name)
 {
     char copy[32], *argv[] = { copy, NULL };
     snprintf(copy, sizeof(copy), "%s", name);
-    only_lists = true;
+    is_listing_only = true;
     run(1, argv);
-    only_lists = false;
-    return listed;
+    is_listing_only = false;
+    return argp_options;
 }
 
 /* ---- values that look like options: "skew -5%", "put balance -5" ---- */
 
-enum { MASK = '\001' }; /* replaces a value's minus sign, which argp would take for an option */
-/* The arguments in which MASK replaces a minus sign. Don't search for MASK instead, because users
- * can also type it. */
+enum { MASK = '\001' }; /* replaces a value's minus sign, so that argp does not see an option */
+/* The arguments whose minus sign was replaced with MASK. Searching for MASK would not work, because
+ * an argument can also contain it. */
 static char **masked;
 static int masked_count;
 
@@ -96,7 +97,7 @@ static err_t check_output(const char *name, const char *path)
 
 int output_finish(int code)
 {
-    errno = 0; /* errno stays 0 if an earlier write failed, because the reason is no longer known */
+    errno = 0; /* if only an earlier write failed, errno stays 0 and the reason is unknown */
     if (fflush(stdout) == 0 && !ferror(stdout)) return code;
     fprintf(stderr, "ringside: cannot write to standard output: %s\n",
             errno != 0 ? strerror(errno) : "some of the output is missing");
@@ -145,7 +146,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     if (key == ARGP_KEY_INIT) state->err_stream = NULL; /* suppress argp's second error line */
     if (argument != NULL) unmask(argument);
     for (size_t i = 0; i < option_count; i++)
-        if (listed[i].key == key) return set_option(options[i], argument) == ERR_OK ? 0 : EINVAL;
+        if (argp_options[i].key == key)
+            return set_option(options[i], argument) == ERR_OK ? 0 : EINVAL;
     if (key != ARGP_KEY_ARGS) return ARGP_ERR_UNKNOWN;
     *first = state->next;
     for (int i = state->next; i < state->argc; i++) unmask(state->argv[i]);
@@ -155,20 +157,22 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 static bool check_count(const struct syntax *syntax, const char *name, int count, char **arguments)
 {
     const char *expected = syntax->arguments != NULL ? syntax->arguments : "[OPTION...]";
-    if (count > syntax->most)
+    if (count > syntax->max_arguments)
         err_set(ERR_INPUT, "unexpected argument '%.64s' (usage: ringside %s %s)",
-                arguments[syntax->most], name, expected);
-    else if (count < syntax->least) err_set(ERR_INPUT, "usage: ringside %s %s", name, expected);
+                arguments[syntax->max_arguments], name, expected);
+    else if (count < syntax->min_arguments)
+        err_set(ERR_INPUT, "usage: ringside %s %s", name, expected);
     else return true;
     return false;
 }
 
 int options_parse(const struct syntax *syntax, const struct option_row *rows, int argc, char **argv)
 {
-    const struct argp argp = { listed, parse, syntax->arguments, syntax->about, NULL, NULL, NULL };
+    const struct argp argp = { argp_options, parse, syntax->arguments, syntax->description, NULL,
+                               NULL,         NULL };
     option_count = 0;
     list_options(rows);
-    if (only_lists) return -1;
+    if (is_listing_only) return -1;
     /* omit argp's note about the arguments of short options */
     setenv("ARGP_HELP_FMT", "no-dup-args-note", 0);
     err_set(ERR_OK, "%s", "");
@@ -199,7 +203,7 @@ int options_parse(const struct syntax *syntax, const struct option_row *rows, in
 
 /* ---- numbers ---- */
 
-err_t number_parse(const char *what, const char *text, uint64_t low, uint64_t high,
+err_t number_parse(const char *name, const char *text, uint64_t low, uint64_t high,
                    uint64_t *number)
 {
     char *end;
@@ -209,7 +213,7 @@ err_t number_parse(const char *what, const char *text, uint64_t low, uint64_t hi
         *number <= high)
         return ERR_OK;
     return err_set(ERR_INPUT, "invalid %s '%.64s' (expected a whole number from %llu to %llu)",
-                   what, text, U(low), U(high));
+                   name, text, U(low), U(high));
 }
 
 err_t size_parse(const char *text, uint64_t *bytes)

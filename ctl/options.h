@@ -16,16 +16,16 @@ struct option_row {
     const char *value; /* name of the option's value in the help, or NULL if it has no value */
     const char *help;
     /* Pointers to the variables that the option sets, or NULL. */
-    bool *flag;        /* becomes true */
-    const char **text; /* becomes the value */
-    /* the value must be the path of a writable file, or - for standard output */
+    bool *flag;        /* set to true if the option is given */
+    const char **text; /* set to the option's value */
+    /* set to the value, which must be a writable path, or - for standard output */
     const char **output;
     uint64_t *time_ns; /* a time such as 300ms */
     uint64_t *bytes;   /* a size such as 512M */
     uint64_t *number;  /* a whole number from `low` to `high` */
     uint32_t *number32;
     uint64_t low, high;
-    /* Function that parses other values. It returns an error after err_set. */
+    /* custom parser for the value; on failure, it calls err_set() and returns the error */
     err_t (*parse)(const char *value, void *context);
     void *context;
     /* the option can be given without a value, and `parse` then gets NULL */
@@ -40,8 +40,8 @@ struct option_rows {
 struct syntax {
     /* the arguments as shown in the help, such as "[NAME]", or NULL if there are none */
     const char *arguments;
-    const char *about; /* a description; the text after \v appears at the end of the help */
-    int least, most;   /* number of arguments */
+    const char *description; /* text after \v appears at the end of the help */
+    int min_arguments, max_arguments;
 };
 
 /* Parse argv[1..]; argv[0] is the subcommand's name. `rows` is NULL if there are no options. Set
@@ -53,17 +53,18 @@ int options_parse(const struct syntax *syntax, const struct option_row *rows, in
 /* Return the options of a subcommand, without running it. The next call overwrites them. */
 const struct argp_option *options_list(int (*run)(int argc, char **argv), const char *name);
 
-/* Write text to the file at `path`, which was the value of `option`; - is standard output.
- * ERR_SYSTEM if that fails. */
+/* Write `text` to `path`, or to standard output if `path` is "-". Return ERR_SYSTEM on failure,
+ * with a message that names `option`. */
 err_t output_write(const char *option, const char *path, const char *text);
-/* Flush standard output. Return `code`, which is an exit code. If some of the output could not be
+/* Flush standard output, and return the exit code `code`. If some of the output could not be
  * written, for example because a disk is full, print an error and return EXIT_INPUT. */
 int output_finish(int code);
-/* Parse a whole number from `low` to `high`. ERR_INPUT names `what` and the range. */
-err_t number_parse(const char *what, const char *text, uint64_t low, uint64_t high,
+/* Parse a whole number from `low` to `high`. On failure, return ERR_INPUT with a message that
+ * contains `name` and the range. */
+err_t number_parse(const char *name, const char *text, uint64_t low, uint64_t high,
                    uint64_t *number);
-/* Parse a size in bytes, such as 512M, 4GiB, 100k or 1000000. Units are powers of 1024. ERR_INPUT
- * if `text` is not a size or if the size is 0. */
+/* Parse a size in bytes, such as 512M, 4GiB, 100k or 1000000. Units are powers of 1024. Return
+ * ERR_INPUT if `text` is not a size or if the size is 0. */
 err_t size_parse(const char *text, uint64_t *bytes);
 
 #endif

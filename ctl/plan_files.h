@@ -11,8 +11,8 @@ struct plan_files {
     struct plan *plans;
 };
 
-/* Load all plans. If `seed` is not NULL, it replaces the plans' own seeds. ERR_INPUT or
- * ERR_SYSTEM: the context contains the complete error message. */
+/* Load all plans. If `seed` is not NULL, it replaces the plans' own seeds. On failure, return
+ * ERR_INPUT or ERR_SYSTEM, with the complete message in err_context(). */
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed);
 void plan_files_free(struct plan_files *files);
 

@@ -14,10 +14,10 @@ struct play {
 
 static err_t load_recording(struct play *play)
 {
-    bool cut;
+    bool is_truncated;
     if (play->path == NULL) return err_set(ERR_INPUT, "usage: ringside play FILE");
     struct recording **recording = &play->dashboard.replay;
-    err_t err = recording_load(play->path, recording, &cut);
+    err_t err = recording_load(play->path, recording, &is_truncated);
     if (err != ERR_OK) return err;
     if (recording_end(*recording) == recording_first(*recording))
         return err_set(ERR_INPUT, "%s: the recording is empty", play->path);
@@ -26,7 +26,7 @@ static err_t load_recording(struct play *play)
     if (play->at != NULL)
         err = past_parse(*recording, play->at, &play->dashboard.start_position,
                          &play->dashboard.start_ns);
-    if (cut && err == ERR_OK)
+    if (is_truncated && err == ERR_OK)
         fprintf(stderr, "ringside play: %s: the end of the file is missing; the rest is shown\n",
                 play->path);
     return err;

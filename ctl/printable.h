@@ -11,8 +11,8 @@
 /* Replace control characters with \xHH in all strings of `value`, at any depth. */
 void make_printable(json_t *value);
 /* Print a value from the key-value store. Text is printed as is, including newlines and tabs.
- * Binary values, and text that begins with a double quote, are printed in double quotes, as the
- * verbs accept them. */
+ * Binary values, and text that begins with a double quote, are quoted and escaped in the syntax
+ * that verbs accept. */
 void print_value(FILE *file, const char *bytes, size_t length);
 
 #endif

@@ -1,5 +1,4 @@
-/* ctl/run.c - `ringside run`: parse the command line, load all plans, and run one after another.
- */
+/* ctl/run.c - `ringside run`: parse the command line, load all plans, and run them in order. */
 #include "ctl/plan_files.h"
 #include "ctl/run_plan.h"
 #include "ctl/subcommands.h"

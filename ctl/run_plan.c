@@ -22,7 +22,7 @@ struct summary {
     struct artifacts artifacts;
 };
 
-/* ---- gathering ---- */
+/* ---- collecting results ---- */
 
 static void sum_links(const struct cluster *cluster, uint64_t *counts)
 {
@@ -101,8 +101,8 @@ static const char *verdict_name(const struct interpreter_result *result)
     return result->checked ? linearizable_verdict_name(result->linearizable) : "no operations";
 }
 
-/* Print the summary. `expected` is true if the run ended as config->expected_code says, even if
- * that is a failure. */
+/* Print the summary. `expected` is true if the result matches config->expected_code, which may be a
+ * failure. */
 static void print_summary(const struct plan *plan, const struct bug *bug, bool safe, bool expected,
                           const struct summary *summary, struct tap *tap)
 {
@@ -125,11 +125,11 @@ static void print_summary(const struct plan *plan, const struct bug *bug, bool s
     run_summary_yaml(&fields, tap);
     if (expected && failure[0] != '\0') {
         tap_yaml_text(tap, "expected_failure", failure);
-        /* old name of expected_failure, which this release still prints */
+        /* deprecated name of expected_failure */
         tap_yaml_text(tap, "fails_as_it_has_to", failure);
     }
     tap_yaml_number(tap, "events_missed", summary->missed);
-    /* old name of events_missed, which this release still prints */
+    /* deprecated name of events_missed */
     tap_yaml_number(tap, "notes_missed", summary->missed);
     tap_yaml_number(tap, "longest_stall_ms", summary->stall_ms);
     tap_yaml_end(tap);
@@ -165,9 +165,10 @@ static void run_steps(struct live_backend *live, struct interpreter *interpreter
     }
 }
 
-/* Return EXIT_OK if the run ended as expected. If a failure was expected, return EXIT_UNMET after a
- * success, and also if something other than an expectation failed, such as starting a load. */
-static int compare_end(const struct interpreter_result *result, int expected)
+/* Compare the result with the expected exit code, and return EXIT_OK if they match. A run that
+ * passes although it should fail gives EXIT_UNMET. So does a run in which a step other than an
+ * expectation fails, such as starting a load. */
+static int exit_code_for(const struct interpreter_result *result, int expected)
 {
     int code = interpreter_exit_code(result->end);
     bool expectation_failed = result->failed != NULL && result->failed->kind == STEP_EXPECT;
@@ -191,7 +192,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     if (supervisor->stop && supervisor->stop_signal != 0)
         err = err_set(ERR_INPUT, "interrupted by SIG%s", sigabbrev_np(supervisor->stop_signal));
     else if (supervisor->stop) err = err_set(ERR_INPUT, "stopped by `down`");
-    if (compare_end(&summary->result, config->expected_code) != EXIT_OK)
+    if (exit_code_for(&summary->result, config->expected_code) != EXIT_OK)
         node_files_keep(&supervisor->cluster->node_files, summary->artifacts.logs, ARTIFACT_PATH);
     supervisor_close(supervisor);
     interpreter_close(interpreter);
@@ -199,7 +200,8 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     return err;
 }
 
-static struct supervisor_config configure(const struct run_config *config, const struct plan *plan)
+static struct supervisor_config make_supervisor_config(const struct run_config *config,
+                                                       const struct plan *plan)
 {
     /* a cluster with a name can be used by other programs, which may also start a load */
     bool has_name = config->name != NULL;
@@ -221,11 +223,11 @@ static struct supervisor_config configure(const struct run_config *config, const
 bool run_plan(const struct run_config *config, const char *title, const struct plan *plan,
               struct tap *tap, int *code)
 {
-    struct supervisor_config supervisor_config = configure(config, plan);
+    struct supervisor_config supervisor_config = make_supervisor_config(config, plan);
     struct supervisor supervisor;
     struct summary summary = { 0 };
     struct recorder recorder = { 0 };
-    struct tap inside = { .file = tap->file, .indent = tap->indent + 4 };
+    struct tap subtest = { .file = tap->file, .indent = tap->indent + 4 };
     *code = EXIT_INPUT;
     /* the file has no name, so it disappears even after SIGKILL */
     supervisor_config.trace = tmpfile();
@@ -233,8 +235,9 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
         err_set(ERR_SYSTEM, "cannot create a file for the trace: %s", strerror(errno));
         return false;
     }
-    /* omit the plan's own test points, because they would contradict the final one */
-    struct tap *points = config->expected_code == EXIT_OK ? &inside : NULL;
+    /* if the plan is expected to fail, omit its own test points, which would contradict the final
+     * one */
+    struct tap *points = config->expected_code == EXIT_OK ? &subtest : NULL;
     if (points != NULL) tap_comment(tap, "Subtest: %s", title);
     fflush(NULL);
     err_t err = supervisor_open(&supervisor_config, &supervisor);
@@ -244,7 +247,7 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
         else supervisor_close(&supervisor);
     }
     if (err == ERR_OK) {
-        *code = compare_end(&summary.result, config->expected_code);
+        *code = exit_code_for(&summary.result, config->expected_code);
         if (points != NULL) tap_plan(points);
         if (*code != EXIT_OK) {
             save_trace(supervisor_config.trace, plan->peers, summary.artifacts.trace);
@@ -266,7 +269,7 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
                     U(missed));
     fclose(supervisor_config.trace);
     if (err == ERR_OK) err = recorder_err;
-    /* An error does not replace a worse verdict. */
+    /* An error must not hide a worse verdict. */
     if (err != ERR_OK) *code = MAX_OF(*code, EXIT_INPUT);
     return err == ERR_OK;
 }

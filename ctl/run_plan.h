@@ -20,11 +20,12 @@ struct run_config {
     /* If no path for a recording is set, a recording is saved only if the plan fails. */
     struct shared_options shared;
     struct run_outcome *outcome; /* also receives the result of each run; may be NULL */
-    int expected_code; /* the exit code that the run must have; a plan for a bug has to fail */
+    /* the expected exit code; a plan that demonstrates a bug is expected to fail */
+    int expected_code;
 };
-/* Run `plan` and print the result as the next test point of `tap`. *code becomes an exit code:
- * EXIT_OK if the run ended as config->expected_code says. Return false if no further plan can be
- * run, because the user interrupted the run or no cluster could be started. The context then says
+/* Run `plan` and print the result as the next test point of `tap`. Set *code to an exit code, which
+ * is EXIT_OK if the result matches config->expected_code. Return false if no further plan can be
+ * run, because the user interrupted the run or no cluster could be started. err_context() then says
  * why. */
 bool run_plan(const struct run_config *config, const char *title, const struct plan *plan,
               struct tap *tap, int *code);

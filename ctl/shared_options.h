@@ -9,7 +9,8 @@
 #include "ctl/options.h"
 #include "ctl/recorder.h"
 
-/* Options of `up`, `run` and `sim`: the files to write, and a bug that all peers have. */
+/* Options of `up`, `run` and `sim`: the output files, and the Raft implementation that the peers
+ * run. */
 struct shared_options {
     const char *log_path;
     struct event_log *log; /* the open log; NULL until event_log_open is called */
@@ -18,18 +19,20 @@ struct shared_options {
     const char *record_path;  /* file for a recording, or NULL */
     struct export_options exports;
     const struct bug *bug; /* NULL for correct Raft */
-    const char *node;      /* command of a user's program that replaces the peers' Raft, or NULL */
+    const char *node;      /* command that runs a user's node instead of Ringside's own, or NULL */
 };
 struct option_rows shared_option_rows(struct shared_options *options);
-/* Return an option that was given and requires a single plan, or NULL. */
+/* Return the name of a given option that works only with a single plan, or NULL if there is
+ * none. */
 const char *single_plan_option(const struct shared_options *options);
 
 struct option_row node_option_row(const char **node);
 struct option_row html_option_row(struct export_options *exports);
 struct option_row cast_option_row(struct export_options *exports);
-/* Options that write a run to files for other programs. Call export_options_check after parsing. */
+/* Return the options that export a run to files for other programs. Call export_options_check after
+ * parsing. */
 struct option_rows export_option_rows(struct export_options *exports);
-/* ERR_INPUT if the options cannot be combined. */
+/* Return ERR_INPUT if the options cannot be combined. */
 err_t export_options_check(const struct export_options *exports);
 
 #define NAME_HELP "name of the cluster (default: " NAME_DEFAULT ")"

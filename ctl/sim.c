@@ -14,7 +14,7 @@
 struct command_line {
     struct sim_options options;
     const char *shard; /* value of --shard, or NULL */
-    bool has_seed, merges, shows;
+    bool has_seed, should_merge, should_show;
     struct plan_files files;
 };
 
@@ -44,7 +44,7 @@ static err_t parse_seeds(const char *text, void *context)
     return err_set(ERR_INPUT, "invalid --seeds '%.64s' (expected a range such as 1..1000)", text);
 }
 
-/* ---- which shard ---- */
+/* ---- shards ---- */
 
 static bool read_environment(const char *name, uint64_t *number)
 {
@@ -52,7 +52,8 @@ static bool read_environment(const char *name, uint64_t *number)
     return text != NULL && parse_leading_number(text, number, &rest) && *rest == '\0';
 }
 
-/* Return the index in an array job, starting at 1, or 0 if this is not an array job. */
+/* Return this task's index in a Slurm or Kubernetes array job, starting at 1, or 0 if this is not
+ * an array job. */
 static uint64_t array_job_index(void)
 {
     uint64_t index, first, step = 1;
@@ -99,10 +100,10 @@ static err_t check_command_line(struct command_line *line)
     const struct shared_options *shared = &options->shared;
     const char *single = single_plan_option(shared);
     size_t plans = line->files.count;
-    if (line->merges && plans == 0)
+    if (line->should_merge && plans == 0)
         return err_set(ERR_INPUT,
                        "--merge expects files, for example: ringside sim --merge result-*.json");
-    if (line->merges) return ERR_OK;
+    if (line->should_merge) return ERR_OK;
     if (plans == 0 && !options->has_seeds)
         return err_set(ERR_INPUT,
                        "expected a plan or --seeds, for example: ringside sim --seeds 1..1000");
@@ -118,7 +119,7 @@ static err_t check_command_line(struct command_line *line)
         return err_set(ERR_INPUT, "--shard requires --seeds");
     if (options->range.runs_twice && !options->has_seeds)
         return err_set(ERR_INPUT, "--twice requires --seeds, for example --seeds 1..1");
-    if (line->shows && (!options->has_seeds || plans > 0))
+    if (line->should_show && (!options->has_seeds || plans > 0))
         return err_set(ERR_INPUT, "--show requires --seeds and takes no plan");
     err_t err = export_options_check(&shared->exports);
     return err == ERR_OK ? find_shard(line) : err;
@@ -140,15 +141,15 @@ static int run_all(struct command_line *line)
 {
     struct tap tap = { .file = stdout };
     const struct sim_options *options = &line->options;
-    size_t points = line->merges || line->files.count == 0 ? 1 : line->files.count;
+    size_t points = line->should_merge || line->files.count == 0 ? 1 : line->files.count;
     int worst = EXIT_OK;
-    if (line->shows) return print_plans(&options->range);
+    if (line->should_show) return print_plans(&options->range);
     printf("TAP version 14\n1..%zu\n", points);
     for (size_t i = 0; i < points; i++) {
         int code;
         bool can_continue;
         char *path = line->files.count > 0 ? line->files.paths[i] : NULL;
-        if (line->merges)
+        if (line->should_merge)
             can_continue = sim_merge_results(line->files.paths, line->files.count,
                                              options->json_path, &tap, &code);
         else if (path == NULL)
@@ -172,7 +173,7 @@ static int run(struct command_line *line, const uint64_t *seed)
     struct shared_options *shared = &line->options.shared;
     struct virtual_nodes **nodes = &line->options.range.user_nodes;
     if (check_command_line(line) != ERR_OK) return subcommand_fail("sim");
-    if ((!line->merges && plan_files_load(&line->files, seed) != ERR_OK) ||
+    if ((!line->should_merge && plan_files_load(&line->files, seed) != ERR_OK) ||
         event_log_open(shared->log_path, false, &shared->log) != ERR_OK ||
         (shared->node != NULL && virtual_nodes_open(shared->node, nodes) != ERR_OK))
         subcommand_fail("sim");
@@ -223,7 +224,7 @@ int sim_main(int argc, char **argv)
         { "twice", 0, NULL, "run each seed twice, and fail if the two runs differ",
           .flag = &range->runs_twice },
         { "show", 0, NULL, "print the plans of the seeds without running them",
-          .flag = &line.shows },
+          .flag = &line.should_show },
         { "shrink", 0, NULL,
           "if a plan fails, print a smaller plan that fails for the same reason (--seeds always "
           "does)",
@@ -238,7 +239,7 @@ int sim_main(int argc, char **argv)
           "write the result of --seeds or --merge to FILE as JSON; - is standard output",
           .output = &options->json_path },
         { "merge", 0, NULL, "combine the JSON results of all shards: ringside sim --merge FILE...",
-          .flag = &line.merges },
+          .flag = &line.should_merge },
         { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
           .output = &options->shared.history_path },
         { .table = shared.row },

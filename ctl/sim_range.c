@@ -19,11 +19,11 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-/* A seed normally takes milliseconds, but a user's nodes need longer to start. If a node hangs, the
- * worker reports it long before this limit. */
+/* A worker counts as hung if one seed takes this long. A seed normally takes milliseconds, but
+ * users' nodes are much slower. The worker itself detects a hung node long before this limit. */
 static const uint64_t HANG_NS = 60 * NS_PER_S, HANG_USER_NODES_NS = 3600 * NS_PER_S;
 /* interval between progress lines if there is no terminal */
-static const uint64_t LINE_NS = 5 * NS_PER_S;
+static const uint64_t PROGRESS_INTERVAL_NS = 5 * NS_PER_S;
 
 /* The results of one worker. Only the worker writes to its slot, but the parent resets `started_ns`
  * after the worker's death. */
@@ -35,7 +35,7 @@ struct worker_slot {
     _Atomic uint64_t counts[COUNT_PRINTED];
 };
 struct shared {
-    _Atomic uint64_t next; /* number of the next seed */
+    _Atomic uint64_t next; /* position of the next seed within this shard, from 0 */
     _Atomic bool stop;
     struct worker_slot slots[];
 };
@@ -46,10 +46,10 @@ struct range_run {
     size_t shared_bytes;
     pid_t *pids;
     int pipe[2];
-    uint64_t total, began_ns, printed_ns;
+    uint64_t total, run_started_ns, printed_ns;
 };
 
-static void increase(_Atomic uint64_t *word, uint64_t value)
+static void counter_increase(_Atomic uint64_t *word, uint64_t value)
 {
     atomic_store_explicit(word, atomic_load_explicit(word, memory_order_relaxed) + value,
                           memory_order_relaxed);
@@ -92,13 +92,14 @@ static void report_failure(int fd, uint64_t seed, const struct sim_outcome *outc
     struct sim_failure failure = { .seed = seed, .end = outcome->end };
     memcpy(failure.invariant, outcome->invariant, sizeof(failure.invariant));
     memcpy(failure.failure, outcome->failure, sizeof(failure.failure));
-    /* smaller than PIPE_BUF, so that a write is atomic */
+    /* the struct is smaller than PIPE_BUF, so the write is atomic */
     ssize_t written = write(fd, &failure, sizeof(failure));
     CHECK(written == sizeof(failure));
 }
 
-/* Return the worker's CPU time, because a seed can take minutes on a busy machine. A user's nodes
- * are other processes, so return real time if there are any. */
+/* Return the time by which a worker's progress is measured. This is its CPU time, because on a busy
+ * machine a seed can take minutes of real time. With users' nodes, which run in other processes, it
+ * is real time. */
 static uint64_t worker_time_ns(const struct sim_range *range, pid_t pid)
 {
     return range->user_nodes != NULL ? real_now_ns() : process_cpu_ns(pid);
@@ -121,15 +122,17 @@ static int run_seeds(void *context)
     while (!atomic_load(&run->shared->stop)) {
         struct sim_outcome outcome;
         uint64_t number = atomic_fetch_add(&run->shared->next, 1);
-        if (number >= run->total || real_now_ns() - run->began_ns >= range->time_limit_ns) return 0;
+        if (number >= run->total || real_now_ns() - run->run_started_ns >= range->time_limit_ns)
+            return 0;
         uint64_t seed = range->from + range->shard - 1 + number * range->shards;
         atomic_store(&slot->seed, seed);
         atomic_store(&slot->started_ns, worker_time_ns(range, getpid()));
         run_seed(range, seed, &outcome);
         atomic_store(&slot->started_ns, 0);
-        increase(&slot->seeds, 1);
-        increase(&slot->hash, outcome.hash);
-        for (uint32_t i = 0; i < COUNT_PRINTED; i++) increase(&slot->counts[i], outcome.counts[i]);
+        counter_increase(&slot->seeds, 1);
+        counter_increase(&slot->hash, outcome.hash);
+        for (uint32_t i = 0; i < COUNT_PRINTED; i++)
+            counter_increase(&slot->counts[i], outcome.counts[i]);
         if (outcome.end == PLAN_DONE) continue;
         report_failure(run->pipe[1], seed, &outcome);
         if (!range->continues_after_failure) atomic_store(&run->shared->stop, true);
@@ -154,22 +157,24 @@ static uint64_t seeds_done(const struct range_run *run)
     return done;
 }
 
-static void print_progress(struct range_run *run, bool last)
+static void print_progress(struct range_run *run, bool is_final)
 {
     if (run->range->hides_progress) return;
     bool terminal = isatty(STDERR_FILENO) != 0;
     uint64_t now_ns = real_now_ns(), done = seeds_done(run);
-    if (!last && now_ns - run->printed_ns < (terminal ? NS_PER_S / 5 : LINE_NS)) return;
+    if (!is_final && now_ns - run->printed_ns < (terminal ? NS_PER_S / 5 : PROGRESS_INTERVAL_NS))
+        return;
     run->printed_ns = now_ns;
-    if (last && !terminal) return;
-    double passed_s = (double)(now_ns - run->began_ns) / 1e9, per_s = (double)done / passed_s;
+    if (is_final && !terminal) return;
+    double elapsed_s = (double)(now_ns - run->run_started_ns) / 1e9,
+           per_s = (double)done / elapsed_s;
     double left_s = per_s > 0 ? (double)(run->total - done) / per_s : 0;
     if (run->range->time_limit_ns != TIME_NEVER)
-        left_s = MIN_OF(left_s, MAX_OF((double)run->range->time_limit_ns / 1e9 - passed_s, 0.0));
+        left_s = MIN_OF(left_s, MAX_OF((double)run->range->time_limit_ns / 1e9 - elapsed_s, 0.0));
     fprintf(stderr, "%ssim: %llu of %llu seeds, %.*f/s, %u:%02u:%02u left, %zu failed%s",
             terminal ? "\r\033[K" : "", U(done), U(run->total), per_s < 10, per_s,
             (unsigned)left_s / 3600, (unsigned)left_s / 60 % 60, (unsigned)left_s % 60,
-            run->result->failure_count, terminal && !last ? "" : "\n");
+            run->result->failure_count, terminal && !is_final ? "" : "\n");
     fflush(stderr);
 }
 
@@ -200,7 +205,7 @@ static void handle_exit(struct range_run *run, uint32_t job, int status)
                  strsignal(WTERMSIG(status)));
     else snprintf(failure.failure, sizeof(failure.failure), "the simulator exited unexpectedly");
     sim_result_add_failure(run->result, &failure);
-    increase(&slot->seeds, 1);
+    counter_increase(&slot->seeds, 1);
     atomic_store(&slot->started_ns, 0);
     if (!run->range->continues_after_failure) atomic_store(&run->shared->stop, true);
     /* if no process can be forked, the other workers run the remaining seeds */
@@ -210,7 +215,7 @@ static void handle_exit(struct range_run *run, uint32_t job, int status)
 /* Kill workers that hang, and replace dead ones. Return true if any worker is still running. */
 static bool check_workers(struct range_run *run)
 {
-    bool any = false;
+    bool is_any_running = false;
     uint64_t limit_ns = run->range->user_nodes != NULL ? HANG_USER_NODES_NS : HANG_NS;
     for (uint32_t job = 0; job < run->range->jobs; job++) {
         int status;
@@ -220,9 +225,9 @@ static bool check_workers(struct range_run *run)
             kill(run->pids[job], SIGALRM);
         if (waitpid(run->pids[job], &status, WNOHANG) == run->pids[job])
             handle_exit(run, job, status);
-        any |= run->pids[job] != 0;
+        is_any_running |= run->pids[job] != 0;
     }
-    return any;
+    return is_any_running;
 }
 
 static void add_results(struct range_run *run)
@@ -235,7 +240,7 @@ static void add_results(struct range_run *run)
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             result->counts[i] += atomic_load(&slot->counts[i]);
     }
-    result->seconds = (double)(real_now_ns() - run->began_ns) / 1e9;
+    result->seconds = (double)(real_now_ns() - run->run_started_ns) / 1e9;
 }
 
 static err_t run_workers(struct range_run *run)
@@ -264,14 +269,14 @@ static void hash_plan(const struct plan *plan, char *text, size_t size)
 
 err_t sim_range_run(const struct sim_range *range, struct sim_result *result)
 {
-    struct range_run run = { .range = range, .result = result, .began_ns = real_now_ns() };
+    struct range_run run = { .range = range, .result = result, .run_started_ns = real_now_ns() };
     *result = (struct sim_result){
         .from = range->from, .to = range->to, .shard = range->shard, .shards = range->shards
     };
     if (range->bug != NULL) snprintf(result->bug, sizeof(result->bug), "%s", range->bug->name);
     if (range->plan != NULL) hash_plan(range->plan, result->plan, sizeof(result->plan));
     run.total = sim_result_total(result);
-    run.printed_ns = run.began_ns;
+    run.printed_ns = run.run_started_ns;
     run.shared_bytes = sizeof(*run.shared) + range->jobs * sizeof(struct worker_slot);
     run.shared =
         mmap(NULL, run.shared_bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);

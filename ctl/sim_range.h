@@ -1,6 +1,6 @@
 /* ctl/sim_range.h - runs a range of seeds on all CPUs and shows the progress.
- * Owns   the worker processes, which take seeds from a shared counter. If a seed crashes or blocks
- *        its worker, that is a failure (CRASH, HANG).
+ * Owns   the worker processes, which take seeds from a shared counter. A seed that crashes or hangs
+ *        its worker counts as a failure (CRASH, HANG).
  * Leaves a single run to sim/random_plan.h and sim/runner.h, and the sums to ctl/sim_result.h.
  * Always (SR1) the result of a seed does not depend on the worker that runs it
  *        (SR2) workers never outlive their parent. */
@@ -17,14 +17,14 @@ struct sim_range {
     uint32_t shard, shards;  /* run only seeds with (seed - from) % shards == shard - 1 */
     uint32_t jobs;           /* number of processes */
     uint64_t time_limit_ns;  /* start no new seeds after this time; TIME_NEVER means no limit */
-    bool runs_twice; /* run each seed twice; different hashes are a failure (W3 of sim/world.h) */
+    bool runs_twice; /* run each seed twice, and fail if the hashes differ (W3 in sim/world.h) */
     bool continues_after_failure;
     bool hides_progress;
 };
 /* Return the random plan that a seed runs if `range->plan` is NULL. The caller frees it. */
 char *sim_range_plan(const struct sim_range *range, uint64_t seed);
-/* Run the range. It can stop early: compare result->seeds with sim_result_total(). Return
- * ERR_SYSTEM if a process could not be created. */
+/* Run the seeds in the range. The run may stop early, in which case result->seeds is less than
+ * sim_result_total(). Return ERR_SYSTEM if a process could not be created. */
 err_t sim_range_run(const struct sim_range *range, struct sim_result *result);
 
 #endif

@@ -17,7 +17,7 @@ void sim_result_free(struct sim_result *result)
     *result = (struct sim_result){ 0 };
 }
 
-static int by_seed(const void *left, const void *right)
+static int compare_seeds(const void *left, const void *right)
 {
     const struct sim_failure *a = left, *b = right;
     return a->seed < b->seed ? -1 : a->seed > b->seed;
@@ -28,7 +28,7 @@ void sim_result_add_failure(struct sim_result *result, const struct sim_failure 
     result->failures =
         xreallocarray(result->failures, result->failure_count + 1, sizeof(*result->failures));
     result->failures[result->failure_count++] = *failure;
-    qsort(result->failures, result->failure_count, sizeof(*result->failures), by_seed);
+    qsort(result->failures, result->failure_count, sizeof(*result->failures), compare_seeds);
 }
 
 uint64_t sim_result_total(const struct sim_result *result)

@@ -35,8 +35,8 @@ void sim_result_print(const struct sim_result *result, struct tap *tap);
 
 /* Write the result as a JSON object. Return ERR_SYSTEM if the file cannot be written. */
 err_t sim_result_write(const struct sim_result *result, const char *path);
-/* Read a result. Return ERR_INPUT if the file does not exist or has a different format; the context
- * contains the complete error message. */
+/* Read a result. Return ERR_INPUT if the file does not exist or has the wrong format, with the
+ * complete message in err_context(). */
 err_t sim_result_read(struct sim_result *result, const char *path);
 /* Add another shard of the same range. Return ERR_INPUT if the shard belongs to a different range,
  * or was already added. */

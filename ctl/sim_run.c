@@ -79,7 +79,8 @@ static const char *violated_invariant(const struct sim_outcome *outcome)
     return outcome->end != PLAN_DONE ? outcome->invariant : NULL;
 }
 
-/* If the peers are a user's nodes, open the log for their messages. */
+/* If the peers run a user's node, start logging their messages to a new file. Otherwise, return
+ * NULL. */
 static FILE *open_messages(struct virtual_nodes *nodes, struct artifacts *artifacts)
 {
     if (nodes == NULL) return NULL;
@@ -163,7 +164,7 @@ static void print_outcome(const struct sim_options *options, const struct plan *
 }
 
 /* Return the real time at which a run that starts now reaches the --for limit. */
-static uint64_t end_of_time_limit(const struct sim_options *options)
+static uint64_t time_limit_deadline(const struct sim_options *options)
 {
     uint64_t now_ns = real_now_ns();
     return now_ns + MIN_OF(options->range.time_limit_ns, TIME_NEVER - now_ns);
@@ -174,15 +175,15 @@ static void shrink_and_record(const struct sim_options *options, const char *tex
                               const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap)
 {
     /* omit --record, because its file contains the original run */
-    const struct sim_options again = { .range = options->range };
-    struct runner_config config = { .bug = again.range.bug, .user_nodes = again.range.user_nodes };
+    const struct sim_options rerun = { .range = options->range };
+    struct runner_config config = { .bug = rerun.range.bug, .user_nodes = rerun.range.user_nodes };
     struct artifacts artifacts = { 0 };
     struct sim_outcome outcome;
     struct parse_error error;
     struct plan plan;
     char *smallest = sim_shrink(&config, text, failed, until_ns, tap);
     CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
-    save_artifacts(&again, &plan, &artifacts, &outcome);
+    save_artifacts(&rerun, &plan, &artifacts, &outcome);
     if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
     else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
     artifacts_print(&artifacts, tap);
@@ -204,19 +205,19 @@ static void finish_recorder(struct output *output, const struct sim_options *opt
 bool sim_run_plan(const struct sim_options *options, const char *title, const struct plan *plan,
                   struct tap *tap, int *code)
 {
-    struct tap inside = { .file = tap->file, .indent = tap->indent + 4 };
+    struct tap subtest = { .file = tap->file, .indent = tap->indent + 4 };
     struct output output = { .lines = { .peers = plan->peers },
                              .log = options->shared.log,
                              .topics = options->shared.topics,
                              .history_path = options->shared.history_path,
                              .is_recording = options->shared.record_path != NULL ||
                                              export_option_name(&options->shared.exports) != NULL };
-    bool listens = options->shared.log != NULL || output.is_recording;
+    bool is_observed = options->shared.log != NULL || output.is_recording;
     struct runner_config config = {
         .bug = options->range.bug,
         .user_nodes = options->range.user_nodes,
-        .observer.each_event = listens ? write_event : NULL,
-        .observer.each_message = listens ? write_event : NULL,
+        .observer.each_event = is_observed ? write_event : NULL,
+        .observer.each_message = is_observed ? write_event : NULL,
         .observer.each_entry = output.is_recording ? record_entry : NULL,
         .observer.context = &output,
         .each_history = options->shared.history_path != NULL ? write_operations : NULL
@@ -224,20 +225,20 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     struct record_head head = recording_head_of(plan, options->range.bug);
     struct sim_outcome outcome;
     struct artifacts artifacts = { 0 };
-    uint64_t until_ns = end_of_time_limit(options);
-    /* a copy of the error, because printing the result may overwrite the context */
+    uint64_t until_ns = time_limit_deadline(options);
+    /* a copy of err_context(), which printing the result may overwrite */
     char error[1024];
     *code = EXIT_INPUT;
     if (output.is_recording &&
         recorder_open(&output.recorder, &head, &options->shared.exports) != ERR_OK)
         return false;
     tap_comment(tap, "Subtest: %s", title);
-    runner_run(&config, plan, &inside, &outcome);
+    runner_run(&config, plan, &subtest, &outcome);
     if (output.is_recording) finish_recorder(&output, options, &outcome);
     snprintf(error, sizeof(error), "%s", err_context());
-    tap_plan(&inside);
-    struct sim_outcome again;
-    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, &artifacts, &again);
+    tap_plan(&subtest);
+    struct sim_outcome rerun;
+    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, &artifacts, &rerun);
     tap_point(tap, outcome.end == PLAN_DONE, "%s", title);
     print_outcome(options, plan, &outcome, &artifacts, tap);
     if (outcome.end != PLAN_DONE && options->shrink && !failed_at_start(&outcome)) {
@@ -255,31 +256,32 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
 
 /* ---- a range of seeds ---- */
 
-/* Repeat the first failed seed to write its trace and to find a smaller plan. If the seed killed
- * its worker, it would also kill this process: print only its plan. */
+/* Rerun the first failed seed to write its trace and find a smaller plan. A seed that killed its
+ * worker would also kill this process, so in that case only print the plan. */
 static void print_first_failure(const struct sim_options *options, const struct plan *plan,
                                 const struct sim_failure *failure, uint64_t until_ns,
                                 struct tap *tap)
 {
-    bool runs = strcmp(failure->invariant, FAILURE_CRASH) != 0 &&
-                strcmp(failure->invariant, FAILURE_HANG) != 0;
+    bool can_rerun = strcmp(failure->invariant, FAILURE_CRASH) != 0 &&
+                     strcmp(failure->invariant, FAILURE_HANG) != 0;
     tap_comment(tap, "seed %llu: %s: %s", (unsigned long long)failure->seed, failure->invariant,
                 failure->failure);
-    /* W3 means that the seed was already run twice */
+    /* a nondeterministic seed (W3) cannot be reproduced, and has already run twice */
     if (strcmp(failure->invariant, FAILURE_W3) == 0) return;
     struct parse_error error;
     struct sim_outcome outcome;
-    struct plan own = { 0 };
+    struct plan seeded = { 0 };
     struct artifacts artifacts = { 0 };
-    if (plan != NULL) own = *plan;
-    own.seed = failure->seed;
-    char *text = plan != NULL ? plan_print(&own) : sim_range_plan(&options->range, failure->seed);
+    if (plan != NULL) seeded = *plan;
+    seeded.seed = failure->seed;
+    char *text =
+        plan != NULL ? plan_print(&seeded) : sim_range_plan(&options->range, failure->seed);
     CHECK(text != NULL);
-    if (runs) {
-        struct plan again;
-        CHECK(plan_parse(text, strlen(text), &again, &error) == ERR_OK);
-        save_artifacts(options, &again, &artifacts, &outcome);
-        plan_free(&again);
+    if (can_rerun) {
+        struct plan rerun;
+        CHECK(plan_parse(text, strlen(text), &rerun, &error) == ERR_OK);
+        save_artifacts(options, &rerun, &artifacts, &outcome);
+        plan_free(&rerun);
         artifacts_print(&artifacts, tap);
         if (outcome.end == PLAN_DONE && options->range.user_nodes != NULL)
             tap_comment(tap, "the seed passes with new processes. Either the node keeps state when "
@@ -294,7 +296,8 @@ static void print_first_failure(const struct sim_options *options, const struct 
     free(text);
 }
 
-/* A failure stops the range early, and so does --for: do not claim that all seeds have passed. */
+/* Print the test point for a range. If --for stopped the range early, say how many seeds ran, so as
+ * not to claim that all of them passed. */
 static void print_range(const struct sim_result *result, const char *title, struct tap *tap)
 {
     bool passed = result->failure_count == 0;
@@ -310,7 +313,7 @@ bool sim_run_seeds(const struct sim_options *options, const char *title, const s
 {
     struct sim_range range = options->range;
     struct sim_result result;
-    uint64_t until_ns = end_of_time_limit(options);
+    uint64_t until_ns = time_limit_deadline(options);
     range.plan = plan;
     *code = EXIT_INPUT;
     if (sim_range_run(&range, &result) != ERR_OK) return false;
@@ -319,7 +322,7 @@ bool sim_run_seeds(const struct sim_options *options, const char *title, const s
         return false;
     }
     *code = sim_result_exit_code(&result);
-    /* write the JSON file first, because the search for a smaller plan may take long or be
+    /* write the JSON file first, because the search for a smaller plan may take a long time or be
      * interrupted */
     err_t err = options->json_path != NULL ? sim_result_write(&result, options->json_path) : ERR_OK;
     print_range(&result, title, tap);

@@ -17,9 +17,9 @@ struct sim_options {
 };
 
 /* The functions below print the next test point of `tap` and set *code to an exit code. They return
- * false if nothing was run or a file could not be written. The context then says why, and *code is
- * EXIT_INPUT or a worse verdict. */
-/* Run `plan`. */
+ * false if nothing was run or a file could not be written. err_context() then says why, and *code
+ * is EXIT_INPUT or a worse verdict. */
+/* Run `plan` once, with its own seed. */
 bool sim_run_plan(const struct sim_options *options, const char *title, const struct plan *plan,
                   struct tap *tap, int *code);
 /* Run `plan` with each seed of the range. If `plan` is NULL, run a random plan for each seed. */

@@ -18,42 +18,42 @@ bool sim_shrink_was_interrupted(void)
     return interrupted != 0;
 }
 
-static void interrupt(int number)
+static void on_stop_signal(int number)
 {
     UNUSED(number);
     interrupted = 1;
 }
 
-static bool is_over(void)
+static bool should_stop(void)
 {
     return interrupted != 0 || real_now_ns() >= limit_ns;
 }
 
 /* Stop the search at the first SIGINT or SIGTERM. A second one kills the program. Signals that
  * are ignored stay ignored. */
-static void catch_signal(int number, struct sigaction *before)
+static void catch_signal(int number, struct sigaction *old_action)
 {
-    struct sigaction action = { .sa_handler = interrupt, .sa_flags = (int)SA_RESETHAND };
-    sigaction(number, NULL, before);
-    if (before->sa_handler != SIG_IGN) sigaction(number, &action, NULL);
+    struct sigaction action = { .sa_handler = on_stop_signal, .sa_flags = (int)SA_RESETHAND };
+    sigaction(number, NULL, old_action);
+    if (old_action->sa_handler != SIG_IGN) sigaction(number, &action, NULL);
 }
 
-static char *search(const struct runner_config *peers, const char *text,
+static char *search(const struct runner_config *original, const char *text,
                     const struct sim_outcome *failed, struct tap *tap)
 {
-    const struct runner_config config = { .bug = peers->bug,
-                                          .user_nodes = peers->user_nodes,
-                                          .stopped = is_over };
-    const struct runner_config correct = { .stopped = is_over };
-    struct sigaction on_interrupt, on_end;
-    catch_signal(SIGINT, &on_interrupt);
-    catch_signal(SIGTERM, &on_end);
+    const struct runner_config config = { .bug = original->bug,
+                                          .user_nodes = original->user_nodes,
+                                          .stopped = should_stop };
+    const struct runner_config correct = { .stopped = should_stop };
+    struct sigaction old_sigint, old_sigterm;
+    catch_signal(SIGINT, &old_sigint);
+    catch_signal(SIGTERM, &old_sigterm);
     tap_comment(tap, "shrinking the plan; Ctrl-C prints the smallest plan found so far");
     fflush(tap->file);
-    bool is_own_bug = peers->bug == NULL && peers->user_nodes == NULL;
+    bool is_own_bug = original->bug == NULL && original->user_nodes == NULL;
     char *smallest = shrink_plan(&config, is_own_bug ? NULL : &correct, text, failed, RUNS_MAX);
-    sigaction(SIGINT, &on_interrupt, NULL);
-    sigaction(SIGTERM, &on_end, NULL);
+    sigaction(SIGINT, &old_sigint, NULL);
+    sigaction(SIGTERM, &old_sigterm, NULL);
     return smallest;
 }
 
@@ -79,7 +79,7 @@ char *sim_shrink(const struct runner_config *config, const char *text,
                 failed->failure);
         artifact_close(file, path);
     }
-    if (is_over())
+    if (should_stop())
         tap_comment(tap, "shrinking stopped %s: a longer search may find a smaller plan",
                     interrupted ? "by a signal" : "at the --for limit");
     const char *node =

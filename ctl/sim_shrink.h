@@ -7,9 +7,9 @@
 
 #include "sim/runner.h"
 
-/* Shrink the plan `text`, whose outcome under `config` was `failed`.
- * `until_ns` is the real time at which the search stops, or TIME_NEVER. Return the smallest plan,
- * which the caller frees. */
+/* Shrink the plan `text`, which ended with the outcome `failed` under `config`. `until_ns` is the
+ * real time at which the search stops, or TIME_NEVER. Return the smallest plan, which the caller
+ * frees. */
 char *sim_shrink(const struct runner_config *config, const char *text,
                  const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap);
 /* Return true if a signal has stopped a search. The program should then exit soon. */

@@ -5,7 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SHOWN = 200 }; /* number of characters to show from each line of the nodes' messages */
+enum {
+    SHOWN_CHARS_MAX = 200
+}; /* number of characters to show from each line of the nodes' messages */
 
 /* Run the plan. Return the nodes' messages, one per line, or an empty string if the peers are
  * Ringside's own. */
@@ -23,8 +25,8 @@ static char *run_logged(const struct runner_config *config, const struct plan *p
     return text;
 }
 
-/* Write the first lines that differ. If they are long, omit the beginning that they have in
- * common. */
+/* Describe the first line at which the two logs differ. If the line is long, omit the common
+ * prefix. */
 static void describe_difference(const char *first_log, const char *second_log, char *text,
                                 size_t size)
 {
@@ -32,7 +34,7 @@ static void describe_difference(const char *first_log, const char *second_log, c
     for (; first_log[at] == second_log[at] && first_log[at] != '\0'; at++)
         if (first_log[at] == '\n') line = at + 1;
     if (first_log[at] == second_log[at]) return;
-    size_t shared = at - line > SHOWN / 2 ? at - SHOWN / 4 : line;
+    size_t shared = at - line > SHOWN_CHARS_MAX / 2 ? at - SHOWN_CHARS_MAX / 4 : line;
     const char *gap = shared > line ? "... " : "";
     /* the first line that differs, such as "at 12 ms, n1 writes {...}" */
     const char *start = first_log + line;
@@ -40,8 +42,8 @@ static void describe_difference(const char *first_log, const char *second_log, c
     int rest[] = { (int)strcspn(first_log + shared, "\n"),
                    (int)strcspn(second_log + shared, "\n") };
     snprintf(text, size, "%.*s%s%.*s, but in the second run %s%.*s", head, start, gap,
-             MIN_OF(rest[0], SHOWN), first_log + shared, gap, MIN_OF(rest[1], SHOWN),
-             second_log + shared);
+             MIN_OF(rest[0], SHOWN_CHARS_MAX), first_log + shared, gap,
+             MIN_OF(rest[1], SHOWN_CHARS_MAX), second_log + shared);
 }
 
 void sim_twice(const struct runner_config *config, const struct plan *plan,

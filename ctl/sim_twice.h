@@ -1,13 +1,13 @@
 /* ctl/sim_twice.h - runs a plan twice and checks that both runs give the same result (W3 of
- * sim/world.h). A user's node can break this rule if it uses its own clock, random numbers or
- * threads. */
+ * sim/world.h). A user's node can violate this invariant if it uses its own clock, random numbers
+ * or threads. */
 #ifndef CTL_SIM_TWICE_H
 #define CTL_SIM_TWICE_H
 
 #include "sim/runner.h"
 
-/* Run the plan twice. If the runs differ, `outcome` is a violation of "W3" that names the first
- * difference. Otherwise, it is the outcome of the second run. */
+/* Run the plan twice. If the runs differ, `outcome` reports the failure "W3" and describes the
+ * first difference. Otherwise, it is the outcome of the second run. */
 void sim_twice(const struct runner_config *config, const struct plan *plan,
                struct sim_outcome *outcome);
 

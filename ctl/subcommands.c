@@ -52,6 +52,6 @@ int subcommand_bail_out(const char *name, int worst)
 {
     printf("Bail out! %s\n", err_context());
     fflush(stdout);
-    int code = subcommand_fail(name); /* outside MAX_OF, because it evaluates its arguments twice */
+    int code = subcommand_fail(name); /* not inside MAX_OF(), which evaluates its arguments twice */
     return MAX_OF(worst, code);
 }

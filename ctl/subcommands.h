@@ -20,10 +20,10 @@ struct subcommand {
 };
 extern const struct subcommand subcommands[];
 extern const size_t subcommand_count;
-/* Print the error context to stderr, after the subcommand's name. Return EXIT_INPUT. */
+/* Print err_context() to stderr, prefixed with the subcommand's name. Return EXIT_INPUT. */
 int subcommand_fail(const char *name);
-/* End the TAP output on stdout with the error context, then call subcommand_fail. Return `worst`,
- * the worst exit code so far, unless EXIT_INPUT is worse. */
+/* Print a TAP "Bail out!" line with err_context(), then call subcommand_fail(). Return the worse of
+ * EXIT_INPUT and `worst`, the worst exit code so far. */
 int subcommand_bail_out(const char *name, int worst);
 
 int up_main(int argc, char **argv);         /* ctl/up.c */

@@ -16,7 +16,7 @@ struct up {
     struct supervisor_config config;
     struct dashboard_options dashboard;
     struct shared_options shared;
-    uint64_t for_ns;
+    uint64_t duration_ns;
     struct recorder recorder; /* records the run, if there is a path for a recording or a diagram */
     bool is_headless;
 };
@@ -64,8 +64,7 @@ static err_t open_recorder(struct up *up, struct supervisor *supervisor)
     return err;
 }
 
-/* Save the recording. Return `code`, or EXIT_INPUT if there is an error and `code` is not
- * worse. */
+/* Save the recording. Return `code`, raised to at least EXIT_INPUT if there is an error. */
 static int close_recorder(struct up *up, int code)
 {
     if (recorder_missed(&up->recorder) > 0)
@@ -114,7 +113,7 @@ static int supervise(struct up *up, struct supervisor *supervisor)
 {
     int code = EXIT_OK;
     pid_t dashboard = 0;
-    uint64_t end_ns = up->for_ns != TIME_NEVER ? real_now_ns() + up->for_ns : TIME_NEVER;
+    uint64_t end_ns = up->duration_ns != TIME_NEVER ? real_now_ns() + up->duration_ns : TIME_NEVER;
     if (!up->is_headless && (dashboard = dashboard_fork(&up->dashboard)) < 0) {
         err_set(ERR_SYSTEM, "fork: %s", strerror(errno));
         return subcommand_fail("up");
@@ -183,7 +182,7 @@ int up_main(int argc, char **argv)
                                  .listen = true },
                      .shared.topics = TOPICS_DEFAULT,
                      .dashboard = dashboard_defaults("up"),
-                     .for_ns = TIME_NEVER };
+                     .duration_ns = TIME_NEVER };
     struct cluster_config *cluster = &up.config.cluster;
     const struct option_rows shared = shared_option_rows(&up.shared),
                              exports = export_option_rows(&up.shared.exports),
@@ -206,7 +205,7 @@ int up_main(int argc, char **argv)
         { "headless", 0, NULL,
           "start without a dashboard; stop the cluster with Ctrl-C or: ringside down",
           .flag = &up.is_headless },
-        { "for", 0, "TIME", "stop the cluster after TIME", .time_ns = &up.for_ns },
+        { "for", 0, "TIME", "stop the cluster after TIME", .time_ns = &up.duration_ns },
         { "seed", 0, "S", "seed for random timeouts and link faults (default: the current time)",
           .number = &cluster->seed, .high = UINT64_MAX },
         { .table = shared.row },

@@ -72,7 +72,7 @@ const size_t bench_count = COUNT(benches);
 
 /* ---- measuring ---- */
 
-void *bench_shared(size_t bytes)
+void *bench_alloc_shared(size_t bytes)
 {
     void *memory = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     CHECK(memory != MAP_FAILED);
@@ -81,7 +81,7 @@ void *bench_shared(size_t bytes)
 
 struct samples *samples_new(void)
 {
-    return bench_shared(sizeof(struct samples));
+    return bench_alloc_shared(sizeof(struct samples));
 }
 
 void samples_free(struct samples *samples)
@@ -96,7 +96,7 @@ void samples_add(struct samples *samples, uint64_t ns)
     samples->count++;
 }
 
-static int by_value(const void *left, const void *right)
+static int compare_samples(const void *left, const void *right)
 {
     uint32_t a = *(const uint32_t *)left, b = *(const uint32_t *)right;
     return a < b ? -1 : a > b;
@@ -106,7 +106,7 @@ double samples_percentile(struct samples *samples, double percent)
 {
     size_t count = MIN_OF(samples->count, SAMPLES_MAX);
     if (count == 0) return 0;
-    qsort(samples->ns, count, sizeof(samples->ns[0]), by_value);
+    qsort(samples->ns, count, sizeof(samples->ns[0]), compare_samples);
     return (double)samples->ns[MIN_OF((size_t)((double)count * percent / 100), count - 1)] / 1e3;
 }
 
@@ -138,7 +138,7 @@ static err_t select_bench(const char *name, bool *wanted)
     return err_set(ERR_INPUT, "unknown benchmark '%.32s' (expected one of:%s)", name, names);
 }
 
-static int by_size(const void *left, const void *right)
+static int compare_doubles(const void *left, const void *right)
 {
     double a = *(const double *)left, b = *(const double *)right;
     return a < b ? -1 : a > b;
@@ -146,7 +146,7 @@ static int by_size(const void *left, const void *right)
 
 double bench_median(double *values, size_t count)
 {
-    qsort(values, count, sizeof(*values), by_size);
+    qsort(values, count, sizeof(*values), compare_doubles);
     return values[count / 2];
 }
 

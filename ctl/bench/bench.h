@@ -1,8 +1,8 @@
 /* ctl/bench/bench.h - the table of benchmarks. Most are compared with a lower bound: the best that
  * this machine can do.
  * Owns   the table, the figures and the samples that the benchmarks share. bench.c runs each
- *        benchmark several times and prints the medians, bench_cluster.c starts clusters, and each
- *        of the other files measures what its name says. */
+ *        benchmark several times and prints the medians, bench_cluster.c starts clusters, and the
+ *        other files contain the benchmarks themselves. */
 #ifndef CTL_BENCH_BENCH_H
 #define CTL_BENCH_BENCH_H
 
@@ -13,22 +13,22 @@ struct figures { /* a figure is 0 if it was not measured */
     double ops_per_s, p50_us, p99_us;
     double cpu_s;       /* CPU time of all processes in the cluster */
     double cpu_percent; /* CPU use of one peer, as a percentage of one CPU */
-    double rss_kib;     /* memory of one peer; for `check`, its maximum */
+    double rss_kib;     /* memory of one peer; for `check`, the peak memory of the process */
     double ratio;       /* ratio to the lower bound or to the theoretical value */
     double bytes_per_frame;
 };
 struct bench {
     const char *name, *help;
     uint32_t peers, bytes, outstanding;
-    /* "process": data survives the death of a peer; "disk": it also survives a power failure; or
-     * NULL */
+    /* "process" if data survives a peer's crash, "disk" if it also survives a power failure, or
+     * NULL if no data is stored */
     const char *durability;
     const char *lower_bound; /* the benchmark that measures the lower bound, or NULL */
     const char *goal;        /* the goal, as shown in the table; it is not checked */
     err_t (*run)(const struct bench *bench, struct figures *figures);
 };
 /* The node for the `pipe` and `node` benchmarks. It claims to be the leader, and replies to each
- * write immediately. Only GNU sed has -u, which flushes its output. */
+ * write immediately. It requires GNU sed, whose -u option flushes each line of output. */
 #define BENCH_NODE                                                                                 \
     "LC_ALL=C exec sed -uE "                                                                       \
     "'s/.*\"init\".*/{\"src\":\"n1\",\"dest\":\"c0\",\"body\":{\"type\":\"init_ok\"}}\\n"          \
@@ -57,14 +57,14 @@ err_t bench_failover(const struct bench *bench, struct figures *figures);
 err_t bench_many_peers(const struct bench *bench, struct figures *figures);
 /* Measure `ringside check` (bench_check.c). The benchmark's name selects the history. */
 err_t bench_check(const struct bench *bench, struct figures *figures);
-/* Measure simulated runs of one virtual minute: their number per second, and the ratio to real time
- * (bench_sim.c). */
+/* Measure how many one-minute runs the simulator completes per second, and how much faster than
+ * real time that is (bench_sim.c). */
 err_t bench_sim(const struct bench *bench, struct figures *figures);
 /* bench_dashboard.c */
 err_t bench_dashboard(const struct bench *bench, struct figures *figures);
 
 /* Return zeroed memory that child processes share. Free it with munmap. */
-void *bench_shared(size_t bytes);
+void *bench_alloc_shared(size_t bytes);
 /* Sort the values and return their median. */
 double bench_median(double *values, size_t count);
 /* Samples from one run, in memory that forked processes share. */
@@ -76,7 +76,7 @@ struct samples {
 struct samples *samples_new(void);
 void samples_free(struct samples *samples);
 void samples_add(struct samples *samples, uint64_t ns);
-/* Sort the samples and return a percentile in microseconds. `percent` 50 is the median. */
+/* Sort the samples and return a percentile in microseconds. Pass 50 for the median. */
 double samples_percentile(struct samples *samples, double percent);
 uint64_t process_rss_kib(int pid);
 

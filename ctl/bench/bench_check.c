@@ -24,12 +24,13 @@ static const struct history_options histories[] = {
 };
 
 struct measured {
-    uint64_t took_ns, cpu_ns;
+    uint64_t elapsed_ns, cpu_ns;
     double rss_kib;
     int code;
 };
 
-/* Use a new process, because a child's peak memory includes that of its parent. */
+/* Generate the history. This runs in a process of its own, because the measured children would
+ * inherit the memory that it uses. */
 _Noreturn static void run_write(const struct history_options *options, const char *path)
 {
     struct history history;
@@ -46,8 +47,8 @@ _Noreturn static void run_check(const struct history_options *options, const cha
     UNUSED(options);
     static char check[] = "check", name[] = "ringside";
     char *argv[] = { name, check, (char *)(uintptr_t)path, NULL };
-    int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
-    if (nowhere >= 0) dup2(nowhere, STDOUT_FILENO);
+    int null_fd = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    if (null_fd >= 0) dup2(null_fd, STDOUT_FILENO);
     execv("/proc/self/exe", argv);
     _exit(EXIT_INPUT);
 }
@@ -66,14 +67,14 @@ static err_t measure(void (*run)(const struct history_options *options, const ch
 {
     struct rusage usage;
     int status;
-    uint64_t begun_ns = real_now_ns();
+    uint64_t started_ns = real_now_ns();
     fflush(NULL);
     pid_t pid = fork();
     if (pid < 0) return err_set(ERR_SYSTEM, "fork: %s", strerror(errno));
     if (pid == 0) run(options, path);
     while (wait4(pid, &status, 0, &usage) < 0)
         if (errno != EINTR) return err_set(ERR_SYSTEM, "wait4: %s", strerror(errno));
-    measured->took_ns = real_now_ns() - begun_ns;
+    measured->elapsed_ns = real_now_ns() - started_ns;
     measured->cpu_ns = (uint64_t)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * NS_PER_S +
                        (uint64_t)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) * NS_PER_US;
     measured->rss_kib = (double)usage.ru_maxrss;
@@ -99,10 +100,10 @@ err_t bench_check(const struct bench *bench, struct figures *figures)
     if (read.code != EXIT_OK) return err_set(ERR_SYSTEM, "the history could not be read");
     if (check.code != (options->stale ? EXIT_UNSAFE : EXIT_OK))
         return err_set(ERR_SYSTEM, "ringside check exited with code %d", check.code);
-    figures->ops_per_s = (double)options->operations * 1e9 / (double)check.took_ns;
-    figures->p50_us = (double)check.took_ns / 1e3;
+    figures->ops_per_s = (double)options->operations * 1e9 / (double)check.elapsed_ns;
+    figures->p50_us = (double)check.elapsed_ns / 1e3;
     figures->cpu_s = (double)check.cpu_ns / 1e9;
     figures->rss_kib = check.rss_kib;
-    figures->ratio = (double)check.took_ns / (double)read.took_ns;
+    figures->ratio = (double)check.elapsed_ns / (double)read.elapsed_ns;
     return ERR_OK;
 }

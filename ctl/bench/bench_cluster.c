@@ -16,30 +16,30 @@ static int run_load(void *context)
     struct bench_load *load = context;
     const struct bench *bench = load->bench;
     char value[1024] = "";
-    uint64_t began[CLIENT_OUTSTANDING_MAX], slots[CLIENT_OUTSTANDING_MAX], sequence = 0;
-    uint32_t spare = 0;
+    uint64_t sent_ns[CLIENT_OUTSTANDING_MAX], slots[CLIENT_OUTSTANDING_MAX], sequence = 0;
+    uint32_t free_slots = 0;
     struct client_timeouts timeouts = { .retry_ns = NS_PER_S / 2, .give_up_ns = 5 * NS_PER_S };
     struct live_client *client =
         live_client_open(load->cluster->region, cluster_client_endpoint(load->cluster, 0),
                          real_now_ns() | 1, &timeouts);
     memset(value, 'v', MIN_OF(bench->bytes, sizeof(value) - 1));
-    for (uint32_t i = 0; i < bench->outstanding; i++) slots[spare++] = i;
+    for (uint32_t i = 0; i < bench->outstanding; i++) slots[free_slots++] = i;
     uint64_t start_ns = real_now_ns(), end_ns = start_ns + load->duration_ns;
-    for (uint64_t begun_ns = start_ns; begun_ns < end_ns; begun_ns = real_now_ns()) {
+    for (uint64_t round_ns = start_ns; round_ns < end_ns; round_ns = real_now_ns()) {
         struct client_result result;
-        while (spare > 0) {
+        while (free_slots > 0) {
             char key[16];
             snprintf(key, sizeof(key), "k%llu", U(++sequence % KEYS));
             struct kv_command command = kv_command_of(OPERATION_PUT, key, value, NULL);
-            uint64_t slot = slots[spare - 1];
-            began[slot] = begun_ns;
+            uint64_t slot = slots[free_slots - 1];
+            sent_ns[slot] = round_ns;
             if (!live_client_submit(client, &command, 0, (void *)(uintptr_t)(slot + 1))) break;
-            spare--;
+            free_slots--;
         }
         while (live_client_poll(client, &result)) {
             uint64_t slot = (uint64_t)(uintptr_t)result.tag - 1, now_ns = real_now_ns();
-            slots[spare++] = slot;
-            if (now_ns - start_ns < WARM_NS) continue;
+            slots[free_slots++] = slot;
+            if (now_ns - start_ns < WARM_UP_NS) continue;
             if (atomic_load(&load->measured_from_ns) == 0)
                 atomic_store(&load->measured_from_ns, now_ns);
             if (result.status != RESULT_OK) {
@@ -47,9 +47,9 @@ static int run_load(void *context)
                 continue;
             }
             atomic_fetch_add_explicit(&load->success_count, 1, memory_order_relaxed);
-            samples_add(load->samples, now_ns - began[slot]);
+            samples_add(load->samples, now_ns - sent_ns[slot]);
         }
-        if (spare == 0) live_client_sleep(client, end_ns);
+        if (free_slots == 0) live_client_sleep(client, end_ns);
     }
     atomic_store(&load->finished_ns, real_now_ns());
     live_client_close(client);
@@ -58,8 +58,7 @@ static int run_load(void *context)
 
 /* ---- clusters for benchmarks ---- */
 
-/* Wait until there is a leader that all others follow. */
-err_t bench_await_leader(struct supervisor *supervisor, uint32_t *leader)
+err_t bench_wait_for_leader(struct supervisor *supervisor, uint32_t *leader)
 {
     uint64_t end_ns = real_now_ns() + 30 * NS_PER_S;
     while (real_now_ns() < end_ns) {
@@ -105,12 +104,12 @@ err_t bench_cluster_open(const struct bench *bench, const char *preset, uint64_t
     err_t err = supervisor_open(&config, &cluster->supervisor);
     if (err != ERR_OK) return err;
     unblock_signals();
-    cluster->load = bench_shared(sizeof(*cluster->load));
+    cluster->load = bench_alloc_shared(sizeof(*cluster->load));
     cluster->load->cluster = cluster->supervisor.cluster;
     cluster->load->bench = bench;
     cluster->load->duration_ns = load_ns;
     cluster->load->samples = samples_new();
-    err = bench_await_leader(&cluster->supervisor, &cluster->leader);
+    err = bench_wait_for_leader(&cluster->supervisor, &cluster->leader);
     if (err == ERR_OK && load_ns > 0)
         err = cluster_fork_client(cluster->supervisor.cluster, 0, run_load, cluster->load, NULL, 0);
     if (err != ERR_OK) bench_cluster_close(cluster);

@@ -5,12 +5,12 @@
 #include "cluster/supervisor.h"
 #include "ctl/bench/bench.h"
 
-#define WARM_NS (NS_PER_S / 2) /* time to wait after the start of a load before measuring */
+#define WARM_UP_NS (NS_PER_S / 2) /* time to wait after the start of a load before measuring */
 
 struct bench_load { /* memory shared with the client process */
     struct cluster *cluster;
     const struct bench *bench;
-    uint64_t duration_ns; /* duration of the load, including WARM_NS */
+    uint64_t duration_ns; /* duration of the load, including WARM_UP_NS */
     /* real time at which the measurement started; 0 before that */
     _Atomic uint64_t measured_from_ns;
     _Atomic uint64_t success_count; /* number of successful operations during the measurement */
@@ -30,6 +30,6 @@ err_t bench_cluster_open(const struct bench *bench, const char *preset, uint64_t
                          struct bench_cluster *cluster);
 void bench_cluster_close(struct bench_cluster *cluster);
 /* Wait until there is a leader that all running peers follow. */
-err_t bench_await_leader(struct supervisor *supervisor, uint32_t *leader);
+err_t bench_wait_for_leader(struct supervisor *supervisor, uint32_t *leader);
 
 #endif

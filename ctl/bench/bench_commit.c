@@ -1,5 +1,4 @@
-/* ctl/bench/bench_commit.c - measures commits, an idle cluster, failover, and the largest cluster.
- */
+/* ctl/bench/bench_commit.c - measures commits, failover, idle clusters and the largest cluster. */
 #include "ctl/bench/bench_cluster.h"
 
 #include "cluster/process.h"
@@ -20,7 +19,7 @@ static uint64_t peers_cpu_ns(const struct cluster *cluster)
 err_t bench_commit(const struct bench *bench, struct figures *figures)
 {
     struct bench_cluster run;
-    err_t err = bench_cluster_open(bench, "fast", WARM_NS + RUN_NS, &run);
+    err_t err = bench_cluster_open(bench, "fast", WARM_UP_NS + RUN_NS, &run);
     if (err != ERR_OK) return err;
     struct supervisor *supervisor = &run.supervisor;
     uint64_t cpu_ns = peers_cpu_ns(supervisor->cluster);
@@ -44,15 +43,15 @@ err_t bench_commit(const struct bench *bench, struct figures *figures)
 err_t bench_idle(const struct bench *bench, struct figures *figures)
 {
     struct bench_cluster run;
-    uint64_t before[PEER_MAX + 1], begun;
+    uint64_t before[PEER_MAX + 1], started_ns;
     err_t err = bench_cluster_open(bench, "lab", 0, &run);
     if (err != ERR_OK) return err;
     const struct child *peers = run.supervisor.cluster->children;
     for (uint32_t id = 1; id <= bench->peers; id++) before[id] = process_cpu_ns(peers[id].pid);
-    begun = real_now_ns();
-    while (real_now_ns() - begun < IDLE_NS && !run.supervisor.stop)
-        supervisor_poll(&run.supervisor, begun + IDLE_NS);
-    double ns = (double)(real_now_ns() - begun);
+    started_ns = real_now_ns();
+    while (real_now_ns() - started_ns < IDLE_NS && !run.supervisor.stop)
+        supervisor_poll(&run.supervisor, started_ns + IDLE_NS);
+    double ns = (double)(real_now_ns() - started_ns);
     for (uint32_t id = 1; id <= bench->peers; id++) {
         double percent = (double)(process_cpu_ns(peers[id].pid) - before[id]) * 100 / ns;
         figures->cpu_percent = MAX_OF(figures->cpu_percent, percent);
@@ -83,14 +82,14 @@ static double theory_us(const struct preset *preset, uint32_t survivors, struct 
 
 static err_t measure_failover(struct supervisor *supervisor, struct samples *samples)
 {
-    uint32_t leader, former;
-    err_t err = bench_await_leader(supervisor, &former);
+    uint32_t leader, old_leader;
+    err_t err = bench_wait_for_leader(supervisor, &old_leader);
     if (err != ERR_OK) return err;
     uint64_t until = real_now_ns() + rng_range(&supervisor->cluster->rng, 100, 300) * NS_PER_MS;
     while (real_now_ns() < until) supervisor_poll(supervisor, until);
     uint64_t killed_ns = real_now_ns();
-    if ((err = cluster_kill_peer(supervisor->cluster, former)) != ERR_OK) return err;
-    for (leader = former; leader == 0 || leader == former;) {
+    if ((err = cluster_kill_peer(supervisor->cluster, old_leader)) != ERR_OK) return err;
+    for (leader = old_leader; leader == 0 || leader == old_leader;) {
         struct cluster_view view;
         if (real_now_ns() - killed_ns > 30 * NS_PER_S)
             return err_set(ERR_TIMEOUT, "no leader within 30 s");
@@ -99,7 +98,7 @@ static err_t measure_failover(struct supervisor *supervisor, struct samples *sam
         leader = view.leader;
     }
     samples_add(samples, real_now_ns() - killed_ns);
-    return cluster_restart_peer(supervisor->cluster, former);
+    return cluster_restart_peer(supervisor->cluster, old_leader);
 }
 
 err_t bench_failover(const struct bench *bench, struct figures *figures)
@@ -122,7 +121,7 @@ err_t bench_failover(const struct bench *bench, struct figures *figures)
 err_t bench_many_peers(const struct bench *bench, struct figures *figures)
 {
     struct bench_cluster run;
-    uint64_t begun = real_now_ns();
+    uint64_t started_ns = real_now_ns();
     err_t err = bench_cluster_open(bench, "lab", 0, &run);
     if (err != ERR_OK) return err;
     struct cluster *cluster = run.supervisor.cluster;
@@ -135,7 +134,7 @@ err_t bench_many_peers(const struct bench *bench, struct figures *figures)
     while (!live_client_poll(client, &result)) live_client_sleep(client, real_now_ns() + NS_PER_MS);
     if (result.status != RESULT_OK) err = err_set(ERR_TIMEOUT, "no commit");
     live_client_close(client);
-    figures->p50_us = (double)(real_now_ns() - begun) / 1e3;
+    figures->p50_us = (double)(real_now_ns() - started_ns) / 1e3;
     figures->rss_kib = (double)process_rss_kib(cluster->children[run.leader].pid);
     bench_cluster_close(&run);
     return err;

@@ -80,15 +80,15 @@ err_t bench_core(const struct bench *bench, struct figures *figures)
     }
     step(world, 1, INPUT_TIMEOUT_NOW, NULL);
     for (int i = 0; i < 8; i++) turn(world);
-    uint64_t begun = real_now_ns(), before = world->raft[1].commit_index;
-    while (real_now_ns() - begun < RUN_NS) {
+    uint64_t started_ns = real_now_ns(), before = world->raft[1].commit_index;
+    while (real_now_ns() - started_ns < RUN_NS) {
         world->now_ns += NS_PER_US;
         for (int i = 0; i < ROUND; i++) step(world, 1, INPUT_PROPOSE, NULL);
         turn(world);
     }
-    double seconds = (double)(real_now_ns() - begun) / 1e9;
-    bool led = world->raft[1].role == LEADER;
+    double seconds = (double)(real_now_ns() - started_ns) / 1e9;
+    bool is_leader = world->raft[1].role == LEADER;
     figures->ops_per_s = (double)(world->raft[1].commit_index - before) / seconds;
     free(world);
-    return led ? ERR_OK : err_set(ERR_SYSTEM, "the leader was deposed");
+    return is_leader ? ERR_OK : err_set(ERR_SYSTEM, "the leader was deposed");
 }

@@ -18,12 +18,12 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-enum { COLUMNS_WIDE = 120, ROWS_HIGH = 40, PAIRS = 40, FPS = 20 };
+enum { SCREEN_COLUMNS = 120, SCREEN_ROWS = 40, PAIRS = 40, FPS = 20 };
 static const uint64_t PHASE_NS = NS_PER_S / 4;
 
-static pid_t fork_view(const struct supervisor *supervisor, int *terminal)
+static pid_t fork_dashboard(const struct supervisor *supervisor, int *terminal)
 {
-    struct winsize size = { .ws_row = ROWS_HIGH, .ws_col = COLUMNS_WIDE };
+    struct winsize size = { .ws_row = SCREEN_ROWS, .ws_col = SCREEN_COLUMNS };
     pid_t parent = getpid(), pid = forkpty(terminal, NULL, NULL, &size);
     if (pid != 0) return pid;
     prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -56,43 +56,43 @@ struct phases {
 };
 
 /* Run one phase and return the commits per second. */
-static double run_phase(struct supervisor *supervisor, uint32_t leader, int terminal, pid_t view,
-                        bool with, struct phases *phases)
+static double run_phase(struct supervisor *supervisor, uint32_t leader, int terminal,
+                        pid_t dashboard, bool with, struct phases *phases)
 {
     struct status_page before = { 0 }, after = { 0 };
-    kill(view, with ? SIGCONT : SIGSTOP);
+    kill(dashboard, with ? SIGCONT : SIGSTOP);
     cluster_read_status(supervisor->cluster, leader, &before);
-    uint64_t begun = real_now_ns(), cpu_ns = process_cpu_ns(view);
-    while (real_now_ns() - begun < PHASE_NS) {
+    uint64_t started_ns = real_now_ns(), cpu_ns = process_cpu_ns(dashboard);
+    while (real_now_ns() - started_ns < PHASE_NS) {
         supervisor_poll(supervisor, real_now_ns() + 10 * NS_PER_MS);
         phases->bytes += drain(terminal);
     }
     cluster_read_status(supervisor->cluster, leader, &after);
-    uint64_t commits = after.commit_index - before.commit_index, ns = real_now_ns() - begun;
+    uint64_t commits = after.commit_index - before.commit_index, ns = real_now_ns() - started_ns;
     phases->commits[with] += commits;
     phases->ns[with] += ns;
-    phases->cpu_ns += process_cpu_ns(view) - cpu_ns;
+    phases->cpu_ns += process_cpu_ns(dashboard) - cpu_ns;
     return (double)commits * 1e9 / (double)ns;
 }
 
 /* Alternate the order within pairs, so that slow changes in the machine's speed cancel out. */
-static void run_pairs(struct supervisor *supervisor, uint32_t leader, int terminal, pid_t view,
+static void run_pairs(struct supervisor *supervisor, uint32_t leader, int terminal, pid_t dashboard,
                       struct phases *phases)
 {
     for (int i = 0; i < PAIRS; i++) {
         double speed[2];
         for (int half = 0; half < 2; half++) {
             bool with = (i + half) % 2 == 1;
-            speed[with] = run_phase(supervisor, leader, terminal, view, with, phases);
+            speed[with] = run_phase(supervisor, leader, terminal, dashboard, with, phases);
         }
-        /* the speed can be 0, because the cluster sometimes stops while the system writes to its
-         * disks */
+        /* the speed can be 0, because the cluster sometimes stalls while the kernel writes back
+         * dirty pages */
         phases->ratio[i] = speed[0] > 0 ? speed[1] / speed[0] : HUGE_VAL;
     }
 }
 
-/* `ratio` compares commits with and without a dashboard (median of all pairs). `cpu_percent` is the
- * dashboard's CPU use. */
+/* Measure the dashboard's cost. `ratio` is the commit rate with a dashboard divided by the rate
+ * without one (median of all pairs). `cpu_percent` is the dashboard's CPU use. */
 err_t bench_dashboard(const struct bench *bench, struct figures *figures)
 {
     struct bench_cluster cluster;
@@ -100,8 +100,8 @@ err_t bench_dashboard(const struct bench *bench, struct figures *figures)
     int terminal = -1;
     err_t err = bench_cluster_open(bench, "fast", 2 * PAIRS * PHASE_NS + 4 * NS_PER_S, &cluster);
     if (err != ERR_OK) return err;
-    pid_t view = fork_view(&cluster.supervisor, &terminal);
-    if (view <= 0) {
+    pid_t dashboard = fork_dashboard(&cluster.supervisor, &terminal);
+    if (dashboard <= 0) {
         err = err_set(ERR_SYSTEM, "cannot open a pseudo-terminal: %s", strerror(errno));
     } else {
         fcntl(terminal, F_SETFL, O_NONBLOCK);
@@ -110,8 +110,8 @@ err_t bench_dashboard(const struct bench *bench, struct figures *figures)
             supervisor_poll(&cluster.supervisor, warm_ns);
             drain(terminal);
         }
-        run_pairs(&cluster.supervisor, cluster.leader, terminal, view, &phases);
-        process_kill(&view);
+        run_pairs(&cluster.supervisor, cluster.leader, terminal, dashboard, &phases);
+        process_kill(&dashboard);
         close(terminal);
     }
     double with = (double)phases.commits[1] / (double)phases.ns[1];

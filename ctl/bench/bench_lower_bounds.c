@@ -25,15 +25,15 @@ static err_t measure(err_t (*step)(void *context), void *context, uint64_t durat
                      struct figures *figures)
 {
     struct samples *samples = samples_new();
-    uint64_t begun = real_now_ns(), last = begun;
+    uint64_t started_ns = real_now_ns(), last = started_ns;
     err_t err = ERR_OK;
-    while (last - begun < duration_ns && err == ERR_OK) {
+    while (last - started_ns < duration_ns && err == ERR_OK) {
         err = step(context);
         uint64_t now = real_now_ns();
         samples_add(samples, now - last);
         last = now;
     }
-    figures->ops_per_s = (double)samples->count / ((double)(last - begun) / 1e9);
+    figures->ops_per_s = (double)samples->count / ((double)(last - started_ns) / 1e9);
     figures->p50_us = samples_percentile(samples, 50);
     figures->p99_us = samples_percentile(samples, 99);
     samples_free(samples);
@@ -67,7 +67,7 @@ static err_t take_even_turn(void *turn)
 err_t bench_futex(const struct bench *bench, struct figures *figures)
 {
     UNUSED(bench);
-    _Atomic uint32_t *turn = bench_shared(sizeof(*turn));
+    _Atomic uint32_t *turn = bench_alloc_shared(sizeof(*turn));
     pid_t pid;
     err_t err = process_start("ringside-bench", take_odd_turns, turn, &pid);
     if (err == ERR_OK) err = measure(take_even_turn, turn, RUN_NS, figures);
@@ -117,7 +117,8 @@ err_t bench_pipe(const struct bench *bench, struct figures *figures)
     struct node_pipes pipes;
     pid_t pid;
     if (pipe2(pipes.to, O_CLOEXEC) != 0 || pipe2(pipes.from, O_CLOEXEC) != 0)
-        return err_set(ERR_SYSTEM, "pipe: %s", strerror(errno)); /* the program exits */
+        /* no need to close the first pipe, because the program exits */
+        return err_set(ERR_SYSTEM, "pipe: %s", strerror(errno));
     err_t err = process_start("ringside-bench", run_node, &pipes, &pid);
     close(pipes.to[0]);
     close(pipes.from[1]);
@@ -141,8 +142,9 @@ static err_t open_region(uint32_t peers, uint64_t ring_bytes, struct region **re
     return region_create(&config, region);
 }
 
-/* A process that polls a ring in a tight loop keeps taking its cache lines away from the other
- * process. Peers don't do this: they read all messages and then do other work. */
+/* Spin for 5 us without touching the ring. Polling it in a tight loop would keep stealing its cache
+ * lines from the other process. Real peers don't do that: they read all messages and then do other
+ * work. */
 static void pause_polling(void)
 {
     uint64_t end_ns = real_now_ns() + 5000;
@@ -183,8 +185,8 @@ err_t bench_ring(const struct bench *bench, struct figures *figures)
     pid_t pid;
     if ((err = process_start("ringside-bench", write_forever, &test, &pid)) != ERR_OK) goto close;
     while (!ring_pending(&reader)) continue;
-    uint64_t begun = real_now_ns(), taken = 0, expected = 0, now = begun;
-    while (now - begun < RUN_NS) {
+    uint64_t started_ns = real_now_ns(), taken = 0, expected = 0, now = started_ns;
+    while (now - started_ns < RUN_NS) {
         for (int i = 0; i < 1024; i++) {
             if (ring_read(&reader, record, sizeof(record), &length) != ERR_OK) {
                 pause_polling();
@@ -198,15 +200,16 @@ err_t bench_ring(const struct bench *bench, struct figures *figures)
         now = real_now_ns();
     }
     process_kill(&pid);
-    figures->ops_per_s = (double)taken / ((double)(now - begun) / 1e9);
+    figures->ops_per_s = (double)taken / ((double)(now - started_ns) / 1e9);
 close:
     region_close(test.region);
     return err;
 }
 
-/* ---- a request without Raft: a client asks a leader, which waits for a majority of all peers. All
- * processes sleep until they are woken, like those of a cluster ---- */
+/* ---- a request without Raft ---- */
 
+/* A client sends a request to a leader, which waits for a majority of the peers. All processes
+ * sleep until they are woken, as in a real cluster. */
 enum { LEADER_ID = 1 };
 
 struct participant { /* one of the processes that exchange messages */
@@ -228,8 +231,8 @@ static void send_record(struct participant *participant, uint32_t to, const uint
 
 /* Sleep until `count` records that equal `wanted` have arrived from participants `first` to `last`.
  * If `wanted` is NULL, count all records. */
-static void await_records(struct participant *participant, uint32_t first, uint32_t last,
-                          uint32_t count, const uint8_t *wanted, uint8_t *record)
+static void wait_for_records(struct participant *participant, uint32_t first, uint32_t last,
+                             uint32_t count, const uint8_t *wanted, uint8_t *record)
 {
     struct doorbell *doorbell = region_doorbell(participant->region, participant->self);
     size_t length;
@@ -265,9 +268,10 @@ static int lead_forever(void *context)
     uint8_t request[1024], reply[1024];
     participant_open(participant, LEADER_ID);
     for (;;) {
-        await_records(participant, client, client, 1, NULL, request);
+        wait_for_records(participant, client, client, 1, NULL, request);
         for (uint32_t id = 2; id <= participant->peers; id++) send_record(participant, id, request);
-        await_records(participant, 2, participant->peers, participant->peers / 2, request, reply);
+        wait_for_records(participant, 2, participant->peers, participant->peers / 2, request,
+                         reply);
         send_record(participant, client, request);
     }
     return 0;
@@ -279,7 +283,7 @@ static int follow_forever(void *context)
     uint8_t record[1024];
     participant_open(participant, participant->self);
     for (;;) {
-        await_records(participant, LEADER_ID, LEADER_ID, 1, NULL, record);
+        wait_for_records(participant, LEADER_ID, LEADER_ID, 1, NULL, record);
         send_record(participant, LEADER_ID, record);
     }
     return 0;
@@ -292,7 +296,7 @@ static err_t ask_leader(void *context)
     uint64_t now_ns = real_now_ns();
     memcpy(request, &now_ns, sizeof(now_ns));
     send_record(participant, LEADER_ID, request);
-    await_records(participant, LEADER_ID, LEADER_ID, 1, request, reply);
+    wait_for_records(participant, LEADER_ID, LEADER_ID, 1, request, reply);
     return ERR_OK;
 }
 
@@ -357,7 +361,7 @@ static err_t open_file(struct file_test *test)
 
 err_t bench_sync_write(const struct bench *bench, struct figures *figures)
 {
-    struct file_test *tests = bench_shared(bench->peers * sizeof(*tests));
+    struct file_test *tests = bench_alloc_shared(bench->peers * sizeof(*tests));
     pid_t pids[PEER_MAX] = { 0 };
     err_t err = ERR_OK;
     for (uint32_t i = 0; i < bench->peers && err == ERR_OK; i++) err = open_file(&tests[i]);
