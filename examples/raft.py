@@ -15,12 +15,12 @@ import time
 
 HEARTBEAT_MS = 100
 ELECTION_MS = 300, 600                          # random, so that votes rarely split [R §5.2]
-ENTRIES_MAX = 1000                              # in one message
+ENTRIES_MAX = 1000                              # maximum per message
 FOLLOWER, CANDIDATE, LEADER = "follower", "candidate", "leader"
 
 
 class Raft:
-    """The algorithm. It reads no clock and no file, and main() sends its messages."""
+    """The algorithm. It does no I/O: main() supplies the time and sends the messages."""
 
     def __init__(self, name, nodes, journal, now, seed):
         self.name, self.now, self.random = name, now, random.Random(seed)
@@ -32,7 +32,7 @@ class Raft:
         # so log[0] is only a placeholder.
         self.current_term, self.voted_for = journal.vote
         self.log = journal.log
-        self.changed_from = 1                   # the first entry that main() has not seen
+        self.changed_from = 1                   # the first entry that is not saved yet
 
         # Volatile state
         self.role, self.leader, self.votes = FOLLOWER, None, set()
@@ -73,7 +73,7 @@ class Raft:
         self.timeout = self.now + self.random.randint(*ELECTION_MS)
 
     def become_follower(self, leader):
-        if self.role == LEADER:                 # its timer was for heartbeats
+        if self.role == LEADER:                 # a leader uses the timer for heartbeats
             self.restart_timer()
         self.role, self.leader = FOLLOWER, leader
 
@@ -115,7 +115,7 @@ class Raft:
             self.send(node, "append_entries", term=self.current_term, prev_log_index=first - 1,
                       prev_log_term=self.log[first - 1][0], leader_commit=self.commit_index,
                       entries=entries)
-            self.next_index[node] += len(entries)   # if they get lost, the next message fails
+            self.next_index[node] += len(entries)   # if lost, the next append is rejected
 
     def on_append_entries(self, src, term, prev_log_index, prev_log_term, leader_commit, entries):
         if term < self.current_term:            # the sender is no longer the leader
@@ -149,7 +149,7 @@ class Raft:
         self.changed_from = min(self.changed_from, index)
 
     def commit_majority(self):
-        """Commit what a majority has, but only together with an entry of this term [R §5.4.2]."""
+        """Commit the entries that a majority has, if the last is from this term [R §5.4.2]."""
         stored = sorted([len(self.log) - 1, *self.match_index.values()], reverse=True)
         index = stored[self.majority - 1]
         if index > self.commit_index and self.log[index][0] == self.current_term:
@@ -188,7 +188,7 @@ class Raft:
 
 
 class Journal:
-    """A file with a line for each change of the persistent state. It survives a process crash."""
+    """An append-only file of changes to the persistent state. It survives a process crash."""
 
     def __init__(self, path):
         self.vote, self.log = [0, None], [[0, None]]
@@ -226,7 +226,7 @@ def write_message(src, dest, body):
 
 
 def report(node, reported):
-    """Describe the node for Ringside's dashboard and its safety checker, if it has changed."""
+    """Report the node's state to Ringside's dashboard and safety checker if it has changed."""
     state = {"type": "state", "term": node.current_term, "role": node.role, "leader": node.leader,
              "voted_for": node.voted_for, "commit": node.commit_index, "applied": node.last_applied,
              "last": len(node.log) - 1}
@@ -255,7 +255,7 @@ def main():
                 "ringside": {"clock": "virtual", "reset": True, "retries": True}})
         else:
             node.turn(now, src, **body)
-            journal.save(node)                  # before any message leaves [R Figure 2]
+            journal.save(node)                  # before sending any message [R Figure 2]
         reported = report(node, reported)
         for dest, body in node.messages:
             write_message(name, dest, body)

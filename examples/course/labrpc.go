@@ -35,7 +35,7 @@ var (
 	save     func()
 	output   = os.Stdout
 	writing  sync.Mutex
-	waiting  sync.Map                       // from the number of a call to the channel for its reply
+	waiting  sync.Map                       // maps a call's number to the channel for its reply
 	lastCall = time.Now().UnixNano() / 1000 // a restarted node must not get replies to old calls
 )
 
@@ -137,7 +137,7 @@ func termOf(value interface{}) int64 {
 	return 0
 }
 
-// The course's tester is part of the package raft, so it must compile. A node never calls it.
+// The stubs below exist only so that the course's tester, which is part of package raft, compiles.
 
 type (
 	Network struct{}

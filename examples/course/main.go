@@ -77,7 +77,7 @@ func main() {
 
 // A disk keeps the contents of Raft's persister in a file, which survives if the process is killed.
 type disk struct {
-	path      string // "": the node has no directory
+	path      string // empty if the node has no directory
 	persister *tester.Persister
 	saved     [2][]byte // the state of Raft and the snapshot
 }
@@ -116,7 +116,7 @@ func copyOf(persister interface{}) *tester.Persister {
 
 // save writes what Raft has persisted since the last call.
 func (d *disk) save() {
-	copied := copyOf(d.persister) // the state and the snapshot belong together
+	copied := copyOf(d.persister) // copy, so that the state and the snapshot are consistent
 	now := [2][]byte{copied.ReadRaftState(), copied.ReadSnapshot()}
 	if d.path == "" || bytes.Equal(now[0], d.saved[0]) && bytes.Equal(now[1], d.saved[1]) {
 		return
@@ -133,7 +133,7 @@ func (d *disk) save() {
 	d.saved = now
 }
 
-// A store executes the commands that Raft has committed. A command is a client's request as text.
+// A store executes the commands that Raft has committed. A command is a client's request, encoded as JSON.
 type store struct {
 	raft interface {
 		Start(command interface{}) (int, int, bool)
@@ -146,7 +146,7 @@ type store struct {
 }
 
 type contents struct { // this is also the format of snapshots
-	Index  int64 // of the last command that was executed
+	Index  int64 // index of the last executed command
 	Values map[string]interface{}
 }
 
@@ -160,7 +160,7 @@ func (s *store) start(request labrpc.Message) {
 	}
 }
 
-// refuseReads lets clients ask again after the term has changed. Otherwise, their reads could wait forever: without
+// refuseReads fails all pending reads after a term change, so that clients retry. Otherwise, their reads could wait forever: without
 // new commands, a new leader does not commit entries from earlier terms [R §5.4.2].
 func (s *store) refuseReads() {
 	s.waiting.Range(func(command, _ interface{}) bool {
