@@ -1,6 +1,6 @@
 #!/bin/sh
-# docs/benchmarks.sh PROGRAM PAGE - run all benchmarks, which takes a few minutes, and write the results to the table in
-# PAGE. Run by `make benchmarks`.
+# docs/benchmarks.sh PROGRAM DOCUMENT - run all benchmarks, which takes a few minutes, and write the results to the table in
+# DOCUMENT. Run by `make benchmarks`.
 set -e
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

@@ -1,7 +1,7 @@
 #!/bin/sh
 # docs/pictures.sh PROGRAM FOLDER - draw the README's pictures with Ringside itself.
 set -e
-export LC_ALL=C.UTF-8 # without it the program draws in ASCII
+export LC_ALL=C.UTF-8 # otherwise, Ringside draws in ASCII
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 plans=$(dirname "$0")
@@ -14,7 +14,7 @@ count=$(echo "$moments" | wc -w)
 show() { "$1" play "$work/run.rec" --at "$2" --svg cluster --size 120x40 >"$work/frame.svg"; }
 {
     show "$1" 0
-    head -n 3 "$work/frame.svg" # the element svg, its style and the background
+    head -n 3 "$work/frame.svg" # the <svg> element, its style and the background
     echo "<style>@keyframes turn{0%{visibility:visible}$((100 / count))%,100%{visibility:hidden}}"
     echo "g{visibility:hidden;animation:turn $((3 * count))s step-end infinite}"
     echo "@media(prefers-reduced-motion){g{animation:none}g:last-of-type{visibility:visible}}</style>"

@@ -65,7 +65,7 @@ static void control_socket_is_documented(void **state)
         { CONTROL_EVENTS_BYTES == 64 << 20, "| unread events of all subscribers | 64 MiB |" },
         { CONTROL_LINE_BYTES == 8 << 20, "| length of a line | 8 MiB |" },
         { ENTRY_BYTES_MAX == (1 << 20) + 4096, "| length of a value, or of COMMAND | 1 MiB |" },
-        { WIRE_ENTRIES_MAX == 4096, "A page has at most 4,096 entries and\n256 KiB" },
+        { WIRE_ENTRIES_MAX == 4096, "A batch has at most 4,096 entries and\n256 KiB" },
         { WIRE_BYTES_SOFT == 256 << 10, "256 KiB of commands" },
     };
     char *page = file_read_text("docs/control-socket.md"), *readme = file_read_text("README.md");
