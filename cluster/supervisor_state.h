@@ -16,7 +16,7 @@ struct load;
 /* The navigation requests that the user of a lesson has made with the `next` command. */
 struct lesson_reader {
     uint64_t continued; /* number of times that the reader has continued (`next`) */
-    bool has_left_part; /* the reader has asked for the previous part of the lesson (`next back`) */
+    bool has_left_part; /* true after `next back` */
 };
 
 struct supervisor_config {

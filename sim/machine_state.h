@@ -36,7 +36,7 @@ struct machine {
     uint64_t write_done_ns; /* end of the slow write in progress, or TIME_NEVER if there is none */
     struct disk_save *pending_save; /* the data of the slow write */
     struct packet_list outbox;      /* packets to send when the slow write is done */
-    /* the peer's clock read clock_own_ns at world time clock_from_ns */
+    /* a reading of the peer's clock, and the world time at which it was taken */
     uint64_t clock_own_ns, clock_from_ns;
     uint32_t rate_ppm;    /* rate of the peer's clock since clock_from_ns */
     uint64_t starts;      /* number of times the peer has started */
