@@ -172,6 +172,42 @@ static struct reason explain_append(const struct operation *const *operations, s
     return reason;
 }
 
+/* Return true if `part` can begin inside `value`, even if it ends in a value that is appended
+ * later. */
+static bool can_begin_in(const char *part, const char *value)
+{
+    size_t part_bytes = strlen(part);
+    for (size_t left = strlen(value); left > 0; left--, value++)
+        if (memcmp(value, part, MIN_OF(left, part_bytes)) == 0) return true;
+    return false;
+}
+
+/* Find an append that occurs twice in the `value` that `subject` saw, although no other write can
+ * have produced a copy. */
+static struct reason explain_repetition(const struct operation *const *operations, size_t count,
+                                        const struct operation *subject, const char *value)
+{
+    struct reason reason = { .subject = subject };
+    const struct operation *repeated = NULL;
+    for (size_t i = 0; i < count && repeated == NULL; i++) {
+        const struct operation *append = operations[i];
+        if (append->op != OPERATION_APPEND || append->value[0] == '\0') continue;
+        const char *first = operation_may_write(append) ? strstr(value, append->value) : NULL;
+        if (first != NULL && strstr(first + strlen(append->value), append->value) != NULL)
+            repeated = append;
+    }
+    if (repeated == NULL) return reason;
+    for (size_t i = 0; i < count; i++) {
+        const struct operation *write = operations[i];
+        if (write == repeated || write->op == OPERATION_DEL || !operation_may_write(write))
+            continue;
+        if (can_begin_in(repeated->value, write->value)) return reason;
+    }
+    reason.kind = REASON_APPEND_REPEATED;
+    reason.other = repeated;
+    return reason;
+}
+
 struct reason reason_find(const struct operation *const *operations, size_t count,
                           const struct operation *subject)
 {
@@ -179,7 +215,9 @@ struct reason reason_find(const struct operation *const *operations, size_t coun
     bool is_equal;
     if (!read_answer(subject, &value, &is_equal)) return (struct reason){ 0 };
     if (!is_equal) return explain_different(operations, count, subject, value);
-    struct reason reason = explain_equal(operations, count, subject, value);
-    if (reason.kind != REASON_NONE || value == NULL) return reason;
-    return explain_append(operations, count, subject, value);
+    if (value == NULL) return explain_equal(operations, count, subject, value);
+    /* try this first, because a value with a repeated append can also look like an old value */
+    struct reason reason = explain_repetition(operations, count, subject, value);
+    if (reason.kind == REASON_NONE) reason = explain_equal(operations, count, subject, value);
+    return reason.kind != REASON_NONE ? reason : explain_append(operations, count, subject, value);
 }

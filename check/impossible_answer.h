@@ -17,7 +17,8 @@ enum reason_kind {
     REASON_OVERWRITTEN,   /* `subject` saw an old state that `other` had already changed */
     /* `subject` did not see what `other` had written, although nothing had changed it */
     REASON_STILL_THERE,
-    REASON_APPEND_LOST, /* `subject` saw a value that lacks what `other` had appended */
+    REASON_APPEND_LOST,     /* `subject` saw a value that lacks what `other` had appended */
+    REASON_APPEND_REPEATED, /* `subject` saw a value that contains twice what `other` appended */
 };
 struct reason {
     enum reason_kind kind;

@@ -193,6 +193,12 @@ static void write_reason(const struct report *report, const struct reason *reaso
         write_change(report, other, was_absent);
         write_peer(report, other);
         break;
+    case REASON_APPEND_REPEATED:
+        write_number(report, other);
+        fprintf(file, " appended");
+        write_text(file, other->value);
+        fprintf(file, " only once, and the value contains it twice");
+        break;
     case REASON_STILL_THERE:
         if (was_absent)
             fprintf(file, other != NULL ? " the key had been absent since" : " the key was absent");

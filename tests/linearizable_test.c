@@ -276,6 +276,13 @@ static const struct report_row {
       "not linearizable: key k: operation 1 found a value, but the key was absent\n" },
     { "report: lost append", "append a @1-2; append b @3-4; append c @5-6; get ac @7-8",
       "not linearizable: key k: operation 4 read ac, but operation 2 had already appended b\n" },
+    { "report: an append that was applied twice", "append a @1-2; append b @3-4; get aba @5-6",
+      "not linearizable: key k: operation 3 read aba, but operation 1 appended a only once, and "
+      "the value contains it twice\n" },
+    { "report: an append is not blamed if other writes can form a copy of it",
+      "append ab @1-2; append a @3-4; append b @5-6; put 1 @7-8; get abab @9-10",
+      "not linearizable: key k: operation 5 read abab, but operation 4 had already replaced it "
+      "with 1\n" },
     { "report: a read that is stale because of another read",
       "put 1 @1-2; put 2 @3-9; get 2 @4-5; get 1 @6-7",
       "not linearizable: key k: operation 4 read 1, but operation 3 had already read 2\n" },
