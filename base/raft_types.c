@@ -22,7 +22,7 @@ const char *entry_kind_name(uint32_t kind)
     return kind < COUNT(names) ? names[kind] : "?";
 }
 
-#define FAILURE_DEFINITION(name, text) const char FAILURE_##name[] = #name;
+#define FAILURE_DEFINITION(name, title, text) const char FAILURE_##name[] = #name;
 FAILURE_LIST(FAILURE_DEFINITION)
 #undef FAILURE_DEFINITION
 
@@ -33,22 +33,26 @@ uint64_t invariant_encode(const char *name)
     return packed;
 }
 
-size_t invariant_text(uint64_t packed, char *text, size_t size)
+const struct failure_kind *failure_find(const char *name)
 {
-    static const struct {
-        const char *name, *text;
-    } invariants[] = {
-#define INVARIANT_ROW(name, text) { #name, text },
-        INVARIANT_LIST(INVARIANT_ROW)
-#undef INVARIANT_ROW
-    };
-    char name[sizeof(packed) + 1] = "";
-    memcpy(name, &packed, sizeof(packed));
-    for (char *c = name; *c != '\0'; c++)
-        /* if shared memory is damaged, a name may contain any byte */
-        if (*c <= ' ' || *c > '~') *c = '?';
-    for (size_t i = 0; i < COUNT(invariants); i++)
-        if (strcmp(name, invariants[i].name) == 0)
-            return (size_t)snprintf(text, size, "%s: %s", name, invariants[i].text);
-    return (size_t)snprintf(text, size, "%s", name);
+#define FAILURE_ROW(name, title, text) { #name, title, text },
+    static const struct failure_kind kinds[] = { INVARIANT_LIST(FAILURE_ROW)
+                                                     FAILURE_LIST(FAILURE_ROW) };
+#undef FAILURE_ROW
+    static const struct failure_kind unknown = { "?", "rule broken", "unknown" };
+    size_t length = strcspn(name, ":");
+    for (size_t i = 0; i < COUNT(kinds); i++)
+        if (strlen(kinds[i].name) == length && strncmp(name, kinds[i].name, length) == 0)
+            return &kinds[i];
+    return &unknown;
+}
+
+const char *failure_print(const char *name, const char *how, char *text, size_t size)
+{
+    const struct failure_kind *kind = failure_find(name);
+    /* for these two kinds, `how` already says which check failed */
+    if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, "LZ") == 0)
+        snprintf(text, size, "%s", how);
+    else snprintf(text, size, "%s: %s: %s", kind->name, kind->title, how);
+    return text;
 }

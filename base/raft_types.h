@@ -68,48 +68,62 @@ struct term_run { /* consecutive log entries with the same term */
     uint64_t first_index, term;
 };
 
-/* The invariants that the checkers verify. Verdicts contain their names. */
+/* X(name, title, text): the invariants that the checkers verify. `title` says in a few words what
+ * went wrong, and `text` states the rule. Users never see a name without one of them. */
 #define INVARIANT_LIST(X)                                                                          \
-    X(ES, "each term has at most one leader, elected by a majority")                               \
-    X(V1, "a peer votes at most once in a term, even if it restarts")                              \
-    X(TM, "a peer's term never decreases")                                                         \
-    X(LA, "a leader never changes or deletes entries of its own log")                              \
-    X(LM, "if two logs have the same entry, they are equal up to that entry")                      \
-    X(LC, "a new leader has every entry that was committed before")                                \
-    X(SM, "all peers apply the same entries in the same order, each entry once")                   \
-    X(SN, "a snapshot is equal to the entries it replaces, and never moves a peer back")           \
-    X(CM, "the commit index never decreases, and committed entries are never deleted")             \
-    X(CQ, "a leader commits an entry of its own term once a majority has stored it")               \
-    X(MI, "a leader's match index for a follower is correct and never decreases")                  \
-    X(PR, "a peer stores its term, vote and entries before it sends messages that rely on them")   \
-    X(LZ, "the history of client operations is linearizable")                                      \
-    X(X1, "a command that failed never takes effect")                                              \
-    X(ST, "no peer starts an election while the leader works and can be reached")                  \
-    X(NR, "a node's state reports do not contradict each other")
+    X(ES, "invalid leader", "each term has at most one leader, elected by a majority")             \
+    X(V1, "vote changed", "a peer votes at most once in a term, even if it restarts")              \
+    X(TM, "term decreased", "a peer's term never decreases")                                       \
+    X(LA, "leader lost entries", "a leader never changes or deletes entries of its own log")       \
+    X(LM, "logs do not match", "if two logs have the same entry, they are equal up to that entry") \
+    X(LC, "leader lacks an entry", "a new leader has every entry that was committed before")       \
+    X(SM, "wrong entry applied",                                                                   \
+      "all peers apply the same entries in the same order, each entry once")                       \
+    X(SN, "wrong snapshot",                                                                        \
+      "a snapshot is equal to the entries it replaces, and never moves a peer back")               \
+    X(CM, "commit undone",                                                                         \
+      "the commit index never decreases, and committed entries are never deleted")                 \
+    X(CQ, "unsafe commit",                                                                         \
+      "a leader commits an entry of its own term once a majority has stored it")                   \
+    X(MI, "wrong match index",                                                                     \
+      "a leader's match index for a follower is correct and never decreases")                      \
+    X(PR, "sent before stored",                                                                    \
+      "a peer stores its term, vote and entries before it sends messages that rely on them")       \
+    X(LZ, "not linearizable", "the history of client operations is linearizable")                  \
+    X(X1, "failed command ran", "a command that failed never takes effect")                        \
+    X(ST, "needless election",                                                                     \
+      "no peer starts an election while the leader works and can be reached")                      \
+    X(NR, "reports conflict", "a node's state reports do not contradict each other")
 /* The other failures that a verdict can name. FAILURE_LV is the string "LV". */
 #define FAILURE_LIST(X)                                                                            \
-    X(LV, "an expectation of the plan was not met")                                                \
-    X(AK, "a command that was reported as successful is not committed")                            \
-    X(AN, "a peer rejected a valid request as invalid or stale")                                   \
-    X(PE, "clients wait for a peer that is not the leader")                                        \
-    X(SE, "a leader has not sent entries that it counts as sent")                                  \
-    X(SP, "a peer has nothing to do, but does not sleep")                                          \
-    X(U3, "a peer receives messages while it cannot write to its disk")                            \
-    X(BO, "a peer sent or read too many bytes in one turn")                                        \
-    X(FR, "a peer sent too many bytes in one message")                                             \
-    X(ME, "a peer keeps too many bytes of entries in memory")                                      \
-    X(NODE, "your own node broke the protocol")                                                    \
-    X(W3, "two runs with the same seed differ")                                                    \
-    X(CHECK, "an internal check of Ringside failed")                                               \
-    X(CRASH, "the simulator crashed")                                                              \
-    X(HANG, "the simulator made no progress")
-#define FAILURE_DECLARATION(name, text) extern const char FAILURE_##name[];
+    X(LV, "unmet expectation", "an expectation of the plan was not met")                           \
+    X(AK, "write lost", "a command that was reported as successful is not committed")              \
+    X(AN, "request rejected", "a peer rejected a valid request as invalid or stale")               \
+    X(PE, "clients left waiting", "clients wait for a peer that is not the leader")                \
+    X(SE, "entries not sent", "a leader has not sent entries that it counts as sent")              \
+    X(SP, "busy loop", "a peer has nothing to do, but does not sleep")                             \
+    X(U3, "failed disk ignored", "a peer receives messages while it cannot write to its disk")     \
+    X(BO, "turn too large", "a peer sent or read too many bytes in one turn")                      \
+    X(FR, "message too large", "a peer sent too many bytes in one message")                        \
+    X(ME, "too much memory", "a peer keeps too many bytes of entries in memory")                   \
+    X(NODE, "protocol error", "your own node broke the protocol")                                  \
+    X(W3, "not deterministic", "two runs with the same seed differ")                               \
+    X(CHECK, "internal error", "an internal check of Ringside failed")                             \
+    X(CRASH, "simulator crashed", "the simulator crashed")                                         \
+    X(HANG, "simulator hung", "the simulator made no progress")
+#define FAILURE_DECLARATION(name, title, text) extern const char FAILURE_##name[];
 FAILURE_LIST(FAILURE_DECLARATION)
 #undef FAILURE_DECLARATION
 
 /* Encode an invariant's name (at most 8 characters) as a number, for a field of a trace event. */
 uint64_t invariant_encode(const char *name);
-/* Write the name and the description of an encoded invariant: "CQ: a leader commits ...". */
-size_t invariant_text(uint64_t packed, char *text, size_t size);
+/* Return the row for the invariant or failure whose name is `name`, or precedes a colon in it. If
+ * there is none, return a row for an unknown failure. */
+struct failure_kind {
+    const char *name, *title, *text;
+};
+const struct failure_kind *failure_find(const char *name);
+/* Describe a failure: "CQ: unsafe commit: `how`". Return `text`. */
+const char *failure_print(const char *name, const char *how, char *text, size_t size);
 
 #endif

@@ -100,7 +100,6 @@ static bool out_number_placeholder(struct out *out, const struct trace_event *ev
         { "term", event->term }, { "a", event->a },         { "b", event->b },
         { "c", event->c },       { "d", event->d },
     };
-    char text[128];
     size_t length = strcspn(name, "."), i = 0;
     while (i < COUNT(fields) &&
            (strlen(fields[i].name) != length || strncmp(fields[i].name, name, length) != 0))
@@ -109,8 +108,10 @@ static bool out_number_placeholder(struct out *out, const struct trace_event *ev
     uint64_t value = fields[i].value;
     const char *unit = name + length;
     if (strcmp(unit, ".invariant") == 0) {
-        invariant_text(value, text, sizeof(text));
-        out_add(out, "%s", text);
+        char rule[sizeof(value) + 1] = "";
+        memcpy(rule, &value, sizeof(value));
+        const struct failure_kind *kind = failure_find(rule);
+        out_add(out, "%s (%s: %s)", kind->title, kind->name, kind->text);
     } else if (strcmp(unit, ".ms") == 0) out_add(out, "%.1f", (double)value / 1e6);
     else if (strcmp(unit, ".x") == 0) out_add(out, "%gx", (double)value / PPM);
     else if (strcmp(unit, ".skew") == 0) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);

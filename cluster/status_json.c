@@ -242,8 +242,9 @@ void status_print(json_t *status, FILE *file)
             bug != NULL ? ", with the bug " : "", bug != NULL ? bug : "",
             json_number_value(json_object_get(json_object_get(status, "clock"), "rate")),
             integer(status, "pid"));
-    if (json_is_object(violation))
-        fprintf(file, "%s: %s\n", json_string_value(json_object_get(violation, "invariant")),
+    const char *rule = json_string_value(json_object_get(violation, "invariant"));
+    if (rule != NULL)
+        fprintf(file, "%s: %s: %s\n", rule, failure_find(rule)->title,
                 json_string_value(json_object_get(violation, "text")));
     fprintf(file, "peer  pid      state      term  vote  leader  last  durable  commit  applied\n");
     json_array_foreach (json_object_get(status, "peers"), index, peer) {

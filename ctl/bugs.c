@@ -15,7 +15,7 @@
 /* Explain the names, such as ES, of all rules that these bugs break. */
 static void print_legend(const struct bug *first, size_t count)
 {
-#define LEGEND_ROW(name, text) { #name, text },
+#define LEGEND_ROW(name, title, text) { #name, text },
     static const char *const rows[][2] = { INVARIANT_LIST(LEGEND_ROW) FAILURE_LIST(LEGEND_ROW) };
 #undef LEGEND_ROW
     for (size_t row = 0; row < COUNT(rows); row++) {

@@ -257,8 +257,8 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
     if (err == ERR_OK) {
         if (config->outcome != NULL) copy_outcome(&summary, config->outcome);
         tap_point(tap, *code == EXIT_OK, "%s", title);
-        print_summary(plan, config->shared.bug, !supervisor.violated, *code == EXIT_OK, &summary,
-                      tap);
+        bool is_safe = !supervisor.violated && summary.result.end != PLAN_UNSAFE;
+        print_summary(plan, config->shared.bug, is_safe, *code == EXIT_OK, &summary, tap);
     }
     if (missed > 0)
         tap_comment(tap,

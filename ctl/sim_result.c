@@ -52,8 +52,8 @@ void sim_result_print(const struct sim_result *result, struct tap *tap)
     tap_yaml_begin(tap);
     for (size_t i = 0; i < MIN_OF(result->failure_count, SHOWN_MAX); i++) {
         const struct sim_failure *failure = &result->failures[i];
-        snprintf(text, sizeof(text), "seed %llu: %s: %s", U(failure->seed), failure->invariant,
-                 failure->failure);
+        snprintf(text, sizeof(text), "seed %llu: %s: %s: %s", U(failure->seed), failure->invariant,
+                 failure_find(failure->invariant)->title, failure->failure);
         tap_yaml_text(tap, i == 0 ? "failure" : "also", text);
     }
     if (result->bug[0] != '\0') tap_yaml_text(tap, "bug", result->bug);

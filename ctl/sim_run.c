@@ -128,7 +128,9 @@ static bool failed_at_start(const struct sim_outcome *outcome)
 
 static void print_failure(const struct sim_outcome *outcome, struct tap *tap)
 {
-    tap_comment(tap, "failed: %s: %s", outcome->invariant, outcome->failure);
+    char text[1100];
+    tap_comment(tap, "failed: %s",
+                failure_print(outcome->invariant, outcome->failure, text, sizeof(text)));
 }
 
 static void print_outcome(const struct sim_options *options, const struct plan *plan,
@@ -151,7 +153,10 @@ static void print_outcome(const struct sim_options *options, const struct plan *
     };
     tap_yaml_begin(tap);
     run_summary_yaml(&fields, tap);
-    if (outcome->failure[0] != '\0') tap_yaml_text(tap, "invariant", outcome->invariant);
+    if (outcome->failure[0] != '\0') {
+        tap_yaml_text(tap, "invariant", outcome->invariant);
+        tap_yaml_text(tap, "invariant_text", failure_find(outcome->invariant)->text);
+    }
     snprintf(hash, sizeof(hash), "%016llx", U(outcome->hash));
     tap_yaml_text(tap, "hash", hash);
     for (uint32_t i = RUN_COUNT_COUNT; i < COUNT_PRINTED; i++)
@@ -263,8 +268,9 @@ static void print_first_failure(const struct sim_options *options, const struct 
 {
     bool runs = strcmp(failure->invariant, FAILURE_CRASH) != 0 &&
                 strcmp(failure->invariant, FAILURE_HANG) != 0;
-    tap_comment(tap, "seed %llu: %s: %s", (unsigned long long)failure->seed, failure->invariant,
-                failure->failure);
+    char how[1100];
+    tap_comment(tap, "seed %llu: %s", U(failure->seed),
+                failure_print(failure->invariant, failure->failure, how, sizeof(how)));
     /* W3 means that the seed was already run twice */
     if (strcmp(failure->invariant, FAILURE_W3) == 0) return;
     struct parse_error error;

@@ -75,8 +75,7 @@ char *sim_shrink(const struct runner_config *config, const char *text,
     FILE *file = artifact_open("smallest", ".plan", path);
     if (file != NULL) {
         /* the comment comes last, so that the file has the same line numbers as the recording */
-        fprintf(file, "%s# before shrinking: %s: %s\n", smallest, failed->invariant,
-                failed->failure);
+        fprintf(file, "%s# before shrinking: %s\n", smallest, failed->failure);
         artifact_close(file, path);
     }
     if (is_over())
@@ -84,10 +83,10 @@ char *sim_shrink(const struct runner_config *config, const char *text,
                     interrupted ? "by a signal" : "at the --for limit");
     const char *node =
         config->user_nodes != NULL ? virtual_nodes_command(config->user_nodes) : NULL;
-    tap_comment(tap, "the smallest plan that still breaks %s, for `ringside sim%s%s%s%s%s %s`:",
-                failed->invariant, bug != NULL ? " --bug " : "", bug != NULL ? bug->name : "",
-                node != NULL ? " --node '" : "", node != NULL ? node : "", node != NULL ? "'" : "",
-                path);
+    tap_comment(
+        tap, "the smallest plan that fails in the same way, for `ringside sim%s%s%s%s%s %s`:",
+        bug != NULL ? " --bug " : "", bug != NULL ? bug->name : "", node != NULL ? " --node '" : "",
+        node != NULL ? node : "", node != NULL ? "'" : "", path);
     print_plan(smallest, tap);
     return smallest;
 }

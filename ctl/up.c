@@ -127,8 +127,9 @@ static int supervise(struct up *up, struct supervisor *supervisor)
     /* the dashboard restores the terminal before it exits */
     if (dashboard > 0) dashboard_stop(dashboard);
     if (supervisor->violated) {
-        fprintf(stderr, "ringside up: safety was violated: %s: %s\n",
-                supervisor->violation.invariant, supervisor->violation.text);
+        const struct violation *violation = &supervisor->violation;
+        fprintf(stderr, "ringside up: safety was violated: %s: %s: %s\n", violation->invariant,
+                failure_find(violation->invariant)->title, violation->text);
         code = EXIT_UNSAFE;
     }
     return code;

@@ -140,9 +140,9 @@ static void documents_list_every_invariant_and_failure(void **state)
 {
     UNUSED(state);
     char *verdicts = file_read_text("docs/verdicts.md");
-#define INVARIANT_CHECK(name, text)                                                                \
-    if (strstr(verdicts, "| " #name " | " text " |") == NULL)                                      \
-        fail_msg("docs/verdicts.md lacks this row: | %s | %s |", #name, text);
+#define INVARIANT_CHECK(name, title, text)                                                         \
+    if (strstr(verdicts, "| " #name " | " title " | " text " |") == NULL)                          \
+        fail_msg("docs/verdicts.md lacks this row: | %s | %s | %s |", #name, title, text);
     INVARIANT_LIST(INVARIANT_CHECK)
     FAILURE_LIST(INVARIANT_CHECK)
 #undef INVARIANT_CHECK

@@ -283,7 +283,7 @@ static const struct command_row {
     { "no elections", "--timeouts 0", EXIT_INPUT, "nothing was tested: no leader can be elected" },
     { "a depth without elections", "--depth 2", EXIT_INPUT, "nothing was tested" },
     { "a bug", "--bug 6 --drops 0", EXIT_UNSAFE,
-      "Shortest violation of ES (7 events):\n"
+      "Shortest violation of ES (7 events): invalid leader\n"
       "  peer 1 became leader of term 2\n"
       "  peer 2 also becomes leader of term 2\n\n"
       "  1. peer 1 times out: becomes candidate in term 1" },

@@ -114,7 +114,7 @@ static void violation_pauses_all_peers(void **state)
     reports("TM", part);
     struct output status = RUN("status", "--name", cluster.name);
     assert_contains(status.out, "SAFETY BROKEN");
-    assert_contains(status.out, "TM: the term of peer ");
+    assert_contains(status.out, "TM: term decreased: the term of peer ");
     assert_contains(RUN("watch", "--dump", "--name", cluster.name).out, "UNSAFE");
     /* the peers continue, but the violation stays in the status */
     control_do(&cluster.control, "resume all");
@@ -124,7 +124,7 @@ static void violation_pauses_all_peers(void **state)
     reports("TM", part);
     assert_int_equal(ringside_down(&cluster), 3);
     assert_true(
-        program_has_printed(cluster.program.err, "safety was violated: TM: the term of peer "));
+        program_has_printed(cluster.program.err, "safety was violated: TM: term decreased: "));
 }
 
 int main(void)

@@ -343,7 +343,7 @@ static void failure_is_reported_completely(void **state)
     struct output right = RUN("sim", path);
     assert_int_equal(again.code, EXIT_UNSAFE);
     assert_memory_equal(value_after(again.out, "  invariant: \""),
-                        value_after(output.out, "still breaks "), 2);
+                        value_after(output.out, "\n# failed: "), 2);
     if (right.code != EXIT_OK) fail_msg("correct Raft fails: %s", right.out);
     free(path);
 }

@@ -75,13 +75,13 @@ static const struct failure_row {
       "run",
       "vote-not-stored",
       KILLS_DURING_WRITES,
-      "SAFETY BROKEN, ",
+      "SAFETY BROKEN: ",
       { NULL } },
     { "sim: a recording opens at a violation",
       "sim",
       "vote-not-stored",
       KILLS_DURING_WRITES,
-      "SAFETY BROKEN, ",
+      "SAFETY BROKEN: ",
       { NULL } },
     { "sim: a recording opens at a failed check",
       "sim",
@@ -186,13 +186,16 @@ static void recording_opens_at_the_wrong_answer(void **state)
             RUN(commands[i], "--bug", "read-without-quorum", "plans/bugs/read-without-quorum.plan");
         if (i > 0 && failed.code != 3) skip(); /* on real processes, the bug depends on timing */
         const char *peer = value_after(failed.out, " on peer ");
-        snprintf(time, sizeof(time), " 00:%06.3f SAFETY BROKEN, LZ",
+        snprintf(time, sizeof(time), " 00:%06.3f SAFETY BROKEN: not linearizable",
                  atof(value_after(peer, " at ")));
         const char *frame =
             RUN("play", value_after(failed.out, "ringside play "), "--dump", "--size", "250x40")
                 .out;
         assert_contains(frame, time);
         assert_contains(frame, ";\" on peer ");
+        /* the summary and the screen agree */
+        assert_contains(failed.out, "\n  safe: \"no\"\n  linearizable: \"no\"\n");
+        assert_contains(frame, " UNSAFE: not linearizable ");
     }
 }
 
@@ -221,7 +224,7 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_int_equal(terminal_close(&terminal), 2);
     assert_contains(terminal.output, "put_ok: 1");
     assert_null(strstr(terminal.output, "kills: 0"));
-    assert_contains(terminal.output, "\n# failed: LV: line 5: ");
+    assert_contains(terminal.output, "\n# failed: line 5: ");
     words[0] = "run";
     run(words);
     assert_contains(out, "\n  kills: 0\n"); /* programs get all counters */
@@ -233,13 +236,13 @@ static void last_line_offers_the_smallest_plans_recording(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nskew 1% on 2\nwait leader\n");
     const char *rest =
-        strstr(RUN("sim", "--shrink", "--bug", "vote-not-stored", plan).out, "still breaks PR");
+        strstr(RUN("sim", "--shrink", "--bug", "vote-not-stored", plan).out, "the same way");
     assert_non_null(rest);
-    assert_contains(rest, "\n# failed: PR: ");
+    assert_contains(rest, "\n# failed: PR: sent before stored: ");
     const char *recording = value_after(rest, "\n# recording: ringside play ");
     assert_string_equal(strstr(rest, recording) + strlen(recording), "\n");
     const char *frame = RUN("play", recording, "--dump").out;
-    assert_contains(frame, "SAFETY BROKEN, PR");
+    assert_contains(frame, " UNSAFE: sent before stored ");
     assert_null(strstr(frame, "skew"));
 }
 
@@ -266,7 +269,7 @@ static const struct message_row {
     { "sim: a forgotten vote is not called a vote for 0",
       "sim",
       "vote-forgotten",
-      { "V1: peer ", " had stored a vote for ", ", but now erases it" } },
+      { "V1: vote changed: peer ", " had stored a vote for ", ", but now erases it" } },
     { "sim: a violation shows the entries of both peers",
       "sim",
       "skip-large-entry",

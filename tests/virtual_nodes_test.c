@@ -38,7 +38,7 @@ static void seeds_find_the_bug(void **state)
     snprintf(sed, sizeof(sed), "-f %s", (const char *)*state);
     const char *node = changed_template(sed);
     struct output found = RUN("sim", "--node", node, "--seeds", "1..500");
-    assert_int_equal(sscanf(value_after(found.out, "\n# seed "), "%*u: %15[A-Z0-9]", invariant), 1);
+    assert_int_equal(sscanf(value_after(found.out, "\"seed "), "%*u: %15[A-Z0-9]", invariant), 1);
     if (strcmp(invariant, "NODE") == 0 || found.code < EXIT_UNMET) fail_msg("%s", found.out);
     const char *recording = value_after(found.out, "# recording: ringside play ");
     struct output frame = RUN("play", "--dump", "--size", "120x40", recording);
@@ -164,7 +164,8 @@ static void first_difference_is_named(void **state)
     const char *node = changed_template("'s/random.Random(seed)$/random.Random()/'");
     struct output output = RUN("sim", "--node", node, "--seeds", "1..1", "--twice");
     assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out, "W3: two runs of the seed differ: at 0 ms, n1 writes ");
+    assert_contains(output.out,
+                    "W3: not deterministic: two runs of the seed differ: at 0 ms, n1 writes ");
     assert_contains(output.out, ", but in the second run at 0 ms, n1 writes ");
 }
 

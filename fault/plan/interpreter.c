@@ -476,8 +476,9 @@ static void comment_event(struct interpreter *run, const char *which,
 /* Report a safety violation and end the run immediately (IN2). */
 static void end_unsafe(struct interpreter *run, const struct violation *violation)
 {
-    char what[32];
-    snprintf(what, sizeof(what), "safety %s", violation->invariant);
+    char what[64];
+    snprintf(what, sizeof(what), "safety %s: %s", violation->invariant,
+             failure_find(violation->invariant)->title);
     interpreter_fail(run, PLAN_UNSAFE, violation->invariant, what, violation->text);
     if (run->tap != NULL && violation->second.self != 0) {
         comment_event(run, "first", &violation->first);

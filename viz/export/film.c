@@ -77,12 +77,12 @@ static void paint_row(struct film *film, uint64_t back)
     film->frame.mark = mark_of(&row->event);
     film->frame.row = film->rows.rows - back;
     write_caption(row, film->frame.caption, sizeof(film->frame.caption));
-    const char *broken = recording_head(film->recording)->broken;
-    if (film->frame.mark == FILM_FAILURE && broken[0] != '\0') {
+    const char *broken = recording_head(film->recording)->broken, *how = strstr(broken, ": ");
+    if (film->frame.mark == FILM_FAILURE && how != NULL) {
         char *caption = film->frame.caption;
         if (strncmp(broken, "LV: ", 4) == 0)
-            text_plan_failure(broken + 4, caption, sizeof(film->frame.caption));
-        else snprintf(caption, sizeof(film->frame.caption), "SAFETY BROKEN, %.200s", broken);
+            text_plan_failure(how + 2, caption, sizeof(film->frame.caption));
+        else snprintf(caption, sizeof(film->frame.caption), "SAFETY BROKEN: %.200s", how + 2);
     }
     paint(film, row->event.time_ns);
     film->hold_ms = hold_ms[detail_of(&row->event)];

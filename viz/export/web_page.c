@@ -157,10 +157,11 @@ static void put_about(FILE *file, const struct page *page)
     const struct record_head *head = page->head;
     put_escaped(file, head->name);
     fprintf(file, " · %u peers · seed %llu", head->peers, (unsigned long long)head->seed);
-    if (head->broken[0] == '\0') return;
+    const char *how = strstr(head->broken, ": ");
+    if (how == NULL) return;
     bool is_unmet = strncmp(head->broken, "LV: ", 4) == 0;
     fprintf(file, " · <strong>%s: ", is_unmet ? "the plan failed" : "safety was violated");
-    put_escaped(file, head->broken + (is_unmet ? 4 : 0));
+    put_escaped(file, how + 2);
     fputs("</strong>", file);
 }
 

@@ -91,12 +91,6 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
     struct out out = { .text = text, .size = size };
     struct message_event message;
     char words[256];
-    if (row->event.kind == TRACE_UNSAFE) { /* the rule alone would read as if it were true */
-        trace_event_text(&row->event, words, sizeof(words));
-        int name = (int)strcspn(words, ":");
-        out_add(&out, "%.*s does not hold%s", name, words, words + name);
-        return;
-    }
     if (!message_event_decode(&row->event, &message)) {
         if (peer_in(row->peers, 0)) out_add(&out, "%s", feed_label(row->event.kind));
         feed_list_peers(&out, row->peers);

@@ -105,17 +105,17 @@ static const char *death_of(const struct trace_event *event, const struct model 
 }
 
 /* Replace the description of a failure with what happened, followed by the rule that was broken. */
-static void put_failure(struct out *out, const char *how)
+static void put_failure(struct out *out, const char *name, const char *how)
 {
-    char rule[SENTENCE_MAX], failure[SENTENCE_MAX];
-    snprintf(rule, sizeof(rule), "%s", out->text);
-    text_plan_failure(how, failure, sizeof(failure));
-    const char *text = strstr(rule, ": "), *history = strstr(how, "not linearizable: ");
-    if (history != NULL)
-        how = history; /* omit the line of the plan, because it is not the cause of the violation */
+    const struct failure_kind *kind = failure_find(name);
+    const char *history = strstr(how, "not linearizable: ");
     out->length = 0;
-    if (text == NULL || strncmp(rule, "PLAN", 4) == 0) out_add(out, "%s", failure);
-    else out_add(out, "%.*s: %s. The rule: %s", (int)(text - rule), rule, how, text + 2);
+    /* omit the line of the plan, because it is not the cause of the violation */
+    if (history != NULL) out_add(out, "SAFETY BROKEN: %s", history);
+    else if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) {
+        text_plan_failure(how, out->text, out->size);
+        out->length = strlen(out->text);
+    } else out_add(out, "SAFETY BROKEN: %s. Rule %s: %s", how, kind->name, kind->text);
 }
 
 /* Change "vote request from 4" to "vote requests from 1 3 4". */
@@ -195,7 +195,7 @@ static void make_sentence(struct sentence *sentence, const struct feed_line *lin
     uint32_t reports = peer_count(line->peers) * peer_count(line->others);
     name_others(&out, line->others);
     explain_election(&out, &model->feed, event);
-    if (how != NULL) put_failure(&out, how);
+    if (how != NULL) put_failure(&out, model->cluster.page.first_violation, how);
     if (death != NULL) out_add(&out, "; %s", death);
     /* in routine events, the indexes already show how much has happened */
     if (line->count > reports && !feed_is_routine(event->kind))
@@ -504,7 +504,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         shorten(sentence.text, line->event.kind, (size_t)(area->columns - x));
     else if (area->rows > 1) { /* for a failure, show the whole reason */
         const char *rest = sentence.text;
-        char *rule = strstr(sentence.text, ". The rule: ");
+        char *rule = strstr(sentence.text, ". Rule ");
         if (rule != NULL && rows_of(rest, (size_t)(area->columns - x)) > area->rows) *rule = '\0';
         for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
             const char *row = text_row(&rest, (size_t)(area->columns - x), &length);

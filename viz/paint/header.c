@@ -71,10 +71,9 @@ static void add_speed(struct header *header, const struct model *model, const st
 static void add_safety(struct header *header, const struct cluster_page *cluster_page)
 {
     char count[32];
-    int name = (int)strcspn(cluster_page->first_violation, ":");
     if (cluster_page->violations > 0)
-        add(header, 0, INK_BAR_BAD, " UNSAFE: %.*s ", name > 0 ? name : 32,
-            name > 0 ? cluster_page->first_violation : text_count(cluster_page->violations, count));
+        add(header, 0, INK_BAR_BAD, " UNSAFE: %s ",
+            failure_find(cluster_page->first_violation)->title);
     else if (cluster_page->missed > 0)
         add(header, 0, INK_BAR_WARN, "unverified: %s missed",
             text_count(cluster_page->missed, count));
