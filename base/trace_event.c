@@ -39,7 +39,8 @@ enum topic trace_topic(uint32_t kind)
 bool trace_is_hidden(uint32_t kind)
 {
     return kind == TRACE_WRITING || kind == TRACE_STORED || kind == TRACE_PROMISED ||
-           kind == TRACE_LOADED || kind == TRACE_RULE || kind == TRACE_TIMER_RESET;
+           kind == TRACE_ON_DISK || kind == TRACE_LOADED || kind == TRACE_RULE ||
+           kind == TRACE_TIMER_RESET;
 }
 
 bool trace_confirms_kill(const struct trace_event *event)

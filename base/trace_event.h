@@ -43,6 +43,7 @@ enum topic topic_find(const char *name);
  *                                          election was requested
  *   {sender}                               " (message from peer 2)", or "" if that is unknown
  *   {vote}                                 "its own vote" or "vote from 2"
+ *   {stored_vote}                          "a vote for 2" or "no vote"
  *   {votes}                                ": 3 of 5 votes suffice", or "" if that is unknown
  *   {death}                                "signal 9", or "exit code 1" if there was no signal
  *   {line}                                 " at line 7", or "" if the plan's line is unknown
@@ -101,6 +102,7 @@ enum topic topic_find(const char *name);
     X(WRITING, DISK, "starts writing to disk: a kill before the end can undo the next events")     \
     X(STORED, DISK,                                                                                \
       "has stored term {term}, vote for {other}, log up to {b} of term {c} ({d.hex})")             \
+    X(ON_DISK, DISK, "has term {term} and {stored_vote} on its disk")                              \
     X(PROMISED, DISK, "sends promises for term {term}: vote for {other}, log up to {a}")           \
     X(DROPPED_LOSS, DROP, "loses a message from {other} (rule: loss)")                             \
     X(DROPPED_CUT, DROP, "loses a message from {other} (rule: cut)")                               \
@@ -146,6 +148,8 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *                  the first index that was written (0 if none); log_hash: hash of the log up to
  *                  last_index (0 if unknown); extra: duration in microseconds of real time (0 if
  *                  simulated)
+ *   ON_DISK        what the disk really holds. A bug can make this differ from STORED, which is
+ *                  what the peer believes. Users' nodes do not have this event
  *   PROMISED       precedes votes and acknowledgments. It shows what must be on the sender's disk:
  *                  the vote, and the log up to index a. It is omitted if nothing new was promised
  *   BECAME_CANDIDATE  waited_ns: how long it has waited for a leader (0 if the election was

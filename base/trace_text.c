@@ -65,6 +65,8 @@ static bool out_text_placeholder(struct out *out, const struct trace_event *even
         /* users' nodes do not report how many votes they have */
     } else if (strcmp(name, "votes") == 0) {
         if (event->a > 0) out_add(out, ": %llu of %llu votes suffice", U(event->a), U(event->b));
+    } else if (strcmp(name, "stored_vote") == 0) {
+        out_add(out, event->other != PEER_NONE ? "a vote for %u" : "no vote", event->other);
     } else if (strcmp(name, "problem") == 0) {
         out_add(out, "%s", node_problem_text(event->extra));
     } else if (strcmp(name, "characters") == 0) {

@@ -152,6 +152,20 @@ static void publish_start(void *context, uint64_t bytes)
     latch_write(latch, page, STATUS_PAGE_WORDS);
 }
 
+/* Report what the journal holds. The peer cannot do this, because a bug may change its writes. */
+static void report_disk(struct main_loop *loop, uint64_t term, uint32_t vote)
+{
+    loop->page.knows_disk = 1;
+    loop->page.disk_term = term;
+    loop->page.disk_vote = vote;
+    trace_write(region_trace(loop->region, loop->config->self),
+                &(struct trace_event){ .time_ns = loop->turn_ns,
+                                       .kind = TRACE_ON_DISK,
+                                       .self = (uint8_t)loop->config->self,
+                                       .other = (uint8_t)vote,
+                                       .term = term });
+}
+
 /* Write to the journal, but more slowly or with an error if the control page requests that. */
 static err_t write_to_disk(void *state, const struct disk_save *save, int *error)
 {
@@ -171,6 +185,7 @@ static err_t write_to_disk(void *state, const struct disk_save *save, int *error
     }
     err_t err = loop->journal.write(loop->journal.state, save, error);
     loop->peer.disk_ns += real_now_ns() - begun;
+    if (err == ERR_OK && save->has_term_and_vote) report_disk(loop, save->term, save->voted_for);
     return err;
 }
 
@@ -227,6 +242,7 @@ static err_t main_loop_open(struct main_loop *loop)
     loop->peer.context = loop;
     preview_open(&loop->previewer, &loop->peer);
     publish_events(loop);
+    report_disk(loop, loop->peer.disk_term, loop->peer.disk_vote);
     publish(loop, real_now_ns());
     return ERR_OK;
 }

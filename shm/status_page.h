@@ -23,7 +23,9 @@ struct status_page {
     uint64_t role;        /* enum role */
     uint64_t term;        /* current_term */
     uint64_t voted_for;   /* the candidate that this peer voted for in the current term, or 0 */
-    uint64_t leader;      /* 0 if unknown */
+    /* The term and the vote on the disk. `knows_disk` is 0 for a user's node. */
+    uint64_t knows_disk, disk_term, disk_vote;
+    uint64_t leader; /* 0 if unknown */
     /* the peers whose votes a candidate or leader has received in this term */
     peer_set votes;
     uint64_t first_index, last_index, last_term;

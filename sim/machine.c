@@ -47,6 +47,24 @@ void machine_schedule_turn(struct machine *machine, uint64_t at_ns)
     machine->wake_ns = MIN_OF(machine->wake_ns, at_ns);
 }
 
+/* Report what the disk holds. The peer cannot do this, because a bug may change its writes. */
+static void report_disk(struct machine *machine)
+{
+    struct world *world = machine->world;
+    const struct disk_contents *disk = &world->oracle.disks[machine->id];
+    if (world->user_nodes != NULL) return;
+    world_publish_event(world, &(struct trace_event){ .kind = TRACE_ON_DISK,
+                                                      .self = (uint8_t)machine->id,
+                                                      .other = (uint8_t)disk->voted_for,
+                                                      .term = disk->term });
+}
+
+static void write_now(struct machine *machine, const struct disk_save *save)
+{
+    oracle_write(&machine->world->oracle, machine->id, save);
+    if (save->has_term_and_vote) report_disk(machine);
+}
+
 /* ---- crashes ---- */
 
 void machine_crash_in_turn(struct machine *machine)
@@ -74,8 +92,7 @@ static void interrupt_write(struct machine *machine)
     struct world *world = machine->world;
     if (machine->write_done_ns == TIME_NEVER) return;
     world->counts[COUNT_KILLS_IN_WRITE]++;
-    if (rng_chance(&world->rng, PPM / 2))
-        oracle_write(&world->oracle, machine->id, machine->pending_save);
+    if (rng_chance(&world->rng, PPM / 2)) write_now(machine, machine->pending_save);
     else world->counts[COUNT_WRITES_UNDONE]++;
 }
 
@@ -222,7 +239,7 @@ static err_t disk_write(void *state, const struct disk_save *save, int *error)
         machine->pending_save = disk_save_copy(save);
         machine->write_done_ns = world->now_ns + machine->write_delay_ns;
     } else {
-        oracle_write(&world->oracle, machine->id, save);
+        write_now(machine, save);
     }
     return ERR_OK;
 }
@@ -282,7 +299,7 @@ static void finish_write(struct machine *machine)
     struct disk_save *save = machine->pending_save;
     machine->pending_save = NULL;
     machine->write_done_ns = TIME_NEVER;
-    oracle_write(&machine->world->oracle, machine->id, save);
+    write_now(machine, save);
     free(save);
     while (machine->outbox.count > 0) machine_send(machine, packet_list_take(&machine->outbox));
 }
@@ -395,4 +412,5 @@ void machine_start(struct machine *machine)
     machine->write_done_ns = TIME_NEVER;
     machine->wake_ns = world->now_ns;
     publish_events(machine, machine->peer.update.trace_count);
+    report_disk(machine);
 }

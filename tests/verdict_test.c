@@ -214,6 +214,24 @@ static void recording_shows_the_bug_and_the_entry(void **state)
     assert_contains(frame, entry);
 }
 
+/* The peer believes that it has stored its vote. The peer pane shows what its disk really holds. */
+static void peer_pane_shows_that_a_vote_is_not_on_disk(void **state)
+{
+    UNUSED(state);
+    static const char *const commands[] = { "sim", "run" };
+    const char *path = sandbox_path("a.rec");
+    const char *plan = sandbox_file("a.plan", "cluster 1 seed 1\nwait leader\nput x 1\n");
+    for (size_t i = 0; i < COUNT(commands); i++) {
+        RUN(commands[i], "--bug", "vote-not-stored", "--record", path, plan);
+        const char *frame = RUN("play", path, "--dump", "peer").out;
+        assert_contains(frame, "on disk     currentTerm 1  votedFor none  (differs from memory)");
+        assert_contains(frame, "in memory   currentTerm 1  votedFor 1 ");
+        RUN(commands[i], "--record", path, plan);
+        assert_contains(RUN("play", path, "--dump", "peer").out,
+                        "on disk     currentTerm 1  votedFor 1\n");
+    }
+}
+
 static void counters_do_not_hide_the_reason(void **state)
 {
     UNUSED(state);
@@ -355,6 +373,7 @@ int main(void)
         IN_SANDBOX_FAILED(operations_are_shown_on_the_clusters_clock),
         IN_SANDBOX_FAILED(recording_opens_at_the_wrong_answer),
         IN_SANDBOX_FAILED(recording_shows_the_bug_and_the_entry),
+        IN_SANDBOX_FAILED(peer_pane_shows_that_a_vote_is_not_on_disk),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
         IN_SANDBOX_FAILED(last_line_offers_the_smallest_plans_recording),
         IN_SANDBOX_FAILED(long_smallest_plan_is_only_saved),

@@ -241,6 +241,11 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         page->disk_writes++;
         page->disk_ns += event->extra * NS_PER_US;
         break;
+    case TRACE_ON_DISK:
+        page->knows_disk = 1;
+        page->disk_term = event->term;
+        page->disk_vote = event->other;
+        break;
     case TRACE_DISK_FAILED: page->disk_errno = event->error; break;
     case TRACE_DISK_RESUMED: page->disk_errno = 0; break;
     case TRACE_BACKED_OFF:

@@ -46,13 +46,24 @@ static void paint_output(struct rows *rows, const struct model *model, uint32_t 
     }
 }
 
+static void paint_term_and_vote(struct rows *rows, enum ink ink, uint64_t term, uint64_t vote)
+{
+    row_add(rows, ink, "currentTerm %" PRIu64 "  votedFor ", term);
+    if (vote == 0) row_add(rows, ink, "none");
+    else row_add(rows, ink, "%" PRIu64, vote);
+}
+
 /* Draw the state that Figure 2 from the paper defines for all servers, with the paper's names. */
 static void paint_figure_2(struct rows *rows, const struct status_page *page)
 {
+    if (page->knows_disk) {
+        bool differs = page->disk_term != page->term || page->disk_vote != page->voted_for;
+        row_begin(rows, "on disk");
+        paint_term_and_vote(rows, differs ? INK_WARN : INK_PLAIN, page->disk_term, page->disk_vote);
+        if (differs) row_add(rows, INK_WARN, "  (differs from memory)");
+    }
     row_begin(rows, "in memory");
-    row_add(rows, INK_PLAIN, "currentTerm %" PRIu64 "  votedFor ", page->term);
-    if (page->voted_for == 0) row_add(rows, INK_PLAIN, "none");
-    else row_add(rows, INK_PLAIN, "%" PRIu64, page->voted_for);
+    paint_term_and_vote(rows, INK_PLAIN, page->term, page->voted_for);
     if (page->last_index < page->first_index) row_add(rows, INK_PLAIN, "  log[] empty");
     else
         row_add(rows, INK_PLAIN, "  log[] %" PRIu64 "..%" PRIu64, page->first_index,
@@ -172,7 +183,7 @@ static void paint_link(struct rows *rows, const struct model *model, uint32_t fr
 void paint_peer(const struct area *area, const struct model *model, const struct view *view)
 {
     uint32_t id = view->selected;
-    int lines = 10 + 3 * ((int)model->cluster.peers - 1) + (int)model->output[id].count;
+    int lines = 11 + 3 * ((int)model->cluster.peers - 1) + (int)model->output[id].count;
     struct rows rows = { area, LABEL, -1 - (int)MIN_OF(view->pane_back, (uint32_t)lines), 0 };
     if (!model->cluster.peer[id].published) {
         put_text(area, 0, 1, INK_QUIET, "the peer has not published its state yet");
