@@ -36,11 +36,16 @@ enum topic trace_topic(uint32_t kind)
     return kind < COUNT(events) ? events[kind].topic : TOPIC_COUNT;
 }
 
+bool trace_is_operation(uint32_t kind)
+{
+    return kind == TRACE_CALLED || kind == TRACE_ANSWERED || kind == TRACE_EVIDENCE;
+}
+
 bool trace_is_hidden(uint32_t kind)
 {
     return kind == TRACE_WRITING || kind == TRACE_STORED || kind == TRACE_PROMISED ||
            kind == TRACE_ON_DISK || kind == TRACE_LOADED || kind == TRACE_RULE ||
-           kind == TRACE_TIMER_RESET;
+           kind == TRACE_TIMER_RESET || kind == TRACE_CALLED || kind == TRACE_ANSWERED;
 }
 
 bool trace_confirms_kill(const struct trace_event *event)

@@ -122,6 +122,9 @@ enum topic topic_find(const char *name);
     X(UNSAFE, FAULT, "SAFETY BROKEN: {a.invariant}")                                               \
     X(PLAN_STEP, PLAN, "line {extra}: {command}")                                                  \
     X(PLAN_FAILED, FAULT, "PLAN FAILED{line}: {command}")                                          \
+    X(CALLED, PLAN, "client calls {command} (operation {extra})")                                  \
+    X(ANSWERED, PLAN, "answers {command} (operation {extra})")                                     \
+    X(EVIDENCE, PLAN, "answers {command} (operation {extra})")                                     \
     X(RULE, LINK, "sets the rule of link {other} > {a}")                                           \
     X(TIMER_RESET, RESET, "resets its election timer: next timeout at {a.ms} ms")                  \
     X(SENT, MESSAGE, "sends to {other}: {message}")                                                \
@@ -164,7 +167,10 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   LINKS_CHANGED  other: the peer that `leader` or another word stands for, or 0
  *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a
  *                  command killed it with this signal
- *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ, or 0 if unknown
+ *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ, or 0 if unknown.
+ *                  c, d: the numbers of up to four operations that prove it, 32 bits each
+ *   CALLED, ANSWERED  only in recordings, which get them from the history (ctl/recorder.h)
+ *   EVIDENCE       replaces ANSWERED if the operation proves that the history is not linearizable
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 #define UNREPORTED UINT64_MAX
 struct trace_event {
@@ -244,6 +250,8 @@ _Static_assert(sizeof(struct trace_event) == 56,
 
 const char *trace_kind_name(uint32_t kind); /* such as "VOTE_GRANTED", or "?" if unknown */
 enum topic trace_topic(uint32_t kind);
+/* Return true for the call or the answer of a client operation. */
+bool trace_is_operation(uint32_t kind);
 /* Return true if the event is only for checkers and recordings, not for users. */
 bool trace_is_hidden(uint32_t kind);
 /* Return true if the event only confirms the death of a peer that a command has killed. */

@@ -2,6 +2,7 @@
  * times that begin at 0. */
 #include "check/verdict.h"
 
+#include "base/raft_types.h"
 #include "base/text.h"
 
 #include <stdlib.h>
@@ -248,25 +249,28 @@ static void write_empty(FILE *file, const struct history *history)
                 history->count - failed, failed);
 }
 
-/* Return the cluster time of the wrong answer, or 0. If there is no simple reason, the last answer
- * in the counterexample counts as wrong. */
-static uint64_t wrong_answer_ns(const struct history *history,
-                                const struct linearizable_result *result)
+/* Return the event for a history that is not linearizable. If there is no simple reason, the last
+ * answer in the counterexample counts as wrong. */
+static struct trace_event violation_of(const struct history *history,
+                                       const struct linearizable_result *result)
 {
+    struct trace_event event = { .kind = TRACE_UNSAFE, .a = invariant_encode("LZ") };
     uint64_t last_ns = history->origin_ns;
-    if (result->verdict != LINEARIZABLE_NO || !history->has_origin) return 0;
-    if (result->reason.kind != REASON_NONE)
-        return result->reason.subject->return_ns - history->origin_ns;
+    if (result->verdict != LINEARIZABLE_NO || !history->has_origin) return event;
     for (size_t i = 0; i < result->counterexample_count; i++) {
         const struct operation *operation = &history->operations[result->counterexample[i]];
         if (operation->status == HISTORY_OK) last_ns = MAX_OF(last_ns, operation->return_ns);
+        event.d = event.d << 32 | event.c >> 32; /* keep the last four numbers */
+        event.c = event.c << 32 | (uint32_t)(result->counterexample[i] + 1);
     }
-    return last_ns - history->origin_ns;
+    if (result->reason.kind != REASON_NONE) last_ns = result->reason.subject->return_ns;
+    event.answer_ns = last_ns - history->origin_ns;
+    return event;
 }
 
 enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
                                         const struct linearizable_limits *limits,
-                                        uint64_t *answer_ns)
+                                        struct trace_event *violation)
 {
     struct linearizable_result result;
     linearizable_check(history, limits, &result);
@@ -277,7 +281,7 @@ enum linearizable_verdict verdict_write(FILE *file, const struct history *histor
     if (result.verdict == LINEARIZABLE_EMPTY) write_empty(file, history);
     if (result.verdict == LINEARIZABLE_UNDECIDED) write_undecided(file, &result);
     if (result.verdict == LINEARIZABLE_NO) write_contradiction(file, history, &result);
-    if (answer_ns != NULL) *answer_ns = wrong_answer_ns(history, &result);
+    if (violation != NULL) *violation = violation_of(history, &result);
     free(result.counterexample);
     return result.verdict;
 }

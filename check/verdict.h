@@ -4,13 +4,14 @@
 #ifndef CHECK_VERDICT_H
 #define CHECK_VERDICT_H
 
+#include "base/trace_event.h"
 #include "check/linearizable.h"
 
 /* Check the history and write the verdict, for example "120 operations on 4 keys are linearizable".
- * Return the verdict. Unless `answer_ns` is NULL, set it to the cluster time at which the wrong
- * answer arrived, or to 0 if there is none or the history has no origin. */
+ * Return the verdict. Unless `violation` is NULL, set it to the UNSAFE event that reports the
+ * wrong answer, if there is one. */
 enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
                                         const struct linearizable_limits *limits,
-                                        uint64_t *answer_ns);
+                                        struct trace_event *violation);
 
 #endif

@@ -18,16 +18,16 @@ struct job {
     const struct linearizable_limits *limits;
 };
 
-/* Write the checker's report, followed by the time of the wrong answer. Return the verdict, which
+/* Write the checker's report, followed by the event for a violation. Return the verdict, which
  * becomes the exit code. */
 static int run_check(void *context)
 {
     const struct job *job = context;
-    uint64_t answer_ns;
+    struct trace_event violation;
     FILE *file = fdopen(job->report_fd, "w");
     if (file == NULL) return LINEARIZABLE_UNDECIDED;
-    enum linearizable_verdict verdict = verdict_write(file, job->history, job->limits, &answer_ns);
-    fwrite(&answer_ns, sizeof(answer_ns), 1, file);
+    enum linearizable_verdict verdict = verdict_write(file, job->history, job->limits, &violation);
+    fwrite(&violation, sizeof(violation), 1, file);
     return fclose(file) == 0 ? (int)verdict : LINEARIZABLE_UNDECIDED;
 }
 
@@ -43,10 +43,11 @@ err_t checker_process_start(struct checker_process *checker, const struct histor
     return err;
 }
 
-static char *read_report(int fd, uint64_t *answer_ns)
+static char *read_report(int fd, struct trace_event *violation)
 {
-    off_t length = lseek(fd, -(off_t)sizeof(*answer_ns), SEEK_END);
-    if (read(fd, answer_ns, sizeof(*answer_ns)) != sizeof(*answer_ns)) *answer_ns = 0;
+    off_t length = lseek(fd, -(off_t)sizeof(*violation), SEEK_END);
+    if (read(fd, violation, sizeof(*violation)) != sizeof(*violation))
+        *violation = (struct trace_event){ 0 };
     char *report = xcalloc(1, (size_t)MAX_OF(length, 0) + 1);
     if (length > 0 && pread(fd, report, (size_t)length, 0) != length) report[0] = '\0';
     return report;
@@ -59,7 +60,7 @@ err_t checker_process_poll(struct checker_process *checker, enum linearizable_ve
     CHECK(checker->pid > 0);
     if (waitpid(checker->pid, &status, WNOHANG) != checker->pid) return ERR_EMPTY;
     checker->pid = 0;
-    char *text = read_report(checker->report_fd, &checker->answer_ns);
+    char *text = read_report(checker->report_fd, &checker->violation);
     close(checker->report_fd);
     if (!WIFEXITED(status) || WEXITSTATUS(status) > LINEARIZABLE_UNDECIDED || text[0] == '\0') {
         free(text);

@@ -6,13 +6,14 @@
 #ifndef CLUSTER_CHECKER_PROCESS_H
 #define CLUSTER_CHECKER_PROCESS_H
 
+#include "base/trace_event.h"
 #include "check/linearizable.h"
 #include <sys/types.h>
 
 struct checker_process {
     pid_t pid; /* 0 if no check is running */
     int report_fd;
-    uint64_t answer_ns; /* time of the wrong answer that the last check found (verdict_write) */
+    struct trace_event violation; /* the wrong answer that the last check found (verdict_write) */
 };
 
 /* Start checking `history`. The caller may change it afterwards. */

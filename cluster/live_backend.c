@@ -170,6 +170,10 @@ static void observe(void *state, struct expect_view *view)
 err_t live_backend_history(const struct live_backend *live, struct history *history)
 {
     const struct supervisor *supervisor = live->supervisor;
+    /* reports can show the cluster's time only if its rate never changed, because operations are
+     * recorded in real time */
+    history->has_origin = trace_monitor_count(supervisor->monitor, TRACE_CLOCK_RATE) == 0;
+    history->origin_ns = supervisor->cluster->clock_started_ns;
     err_t err = supervisor->load != NULL ? load_read_history(supervisor->load, history) : ERR_OK;
     return err == ERR_OK ? history_file_read_others(&supervisor->history, history) : err;
 }
@@ -182,10 +186,6 @@ static err_t start_check(struct live_backend *live)
     history_init(&history);
     history.shorten = load_mix_shorten;
     err_t err = live_backend_history(live, &history);
-    /* reports can show the cluster's time only if its rate never changed, because operations are
-     * recorded in real time */
-    history.has_origin = trace_monitor_count(live->supervisor->monitor, TRACE_CLOCK_RATE) == 0;
-    history.origin_ns = live->supervisor->cluster->clock_started_ns;
     if (err == ERR_OK) err = checker_process_start(&live->checker, &history, &limits);
     history_free(&history);
     return err;
@@ -251,10 +251,7 @@ static uint64_t record_failure(void *state, const char *invariant, uint32_t line
     snprintf(cluster->page.first_violation, sizeof(cluster->page.first_violation), "%s: %.240s",
              invariant, how);
     cluster_publish_page(cluster);
-    if (unsafe)
-        return cluster_add_event(cluster, TRACE_UNSAFE, 0, invariant_encode(invariant),
-                                 live->checker.answer_ns);
-    struct trace_event event = plan_failed_event(line, how);
+    struct trace_event event = unsafe ? live->checker.violation : plan_failed_event(line, how);
     trace_step(state, &event);
     return event.time_ns;
 }

@@ -266,7 +266,7 @@ enum lesson_end lesson_run(const struct lesson_config *config, int *code,
     enum lesson_end end = LESSON_END_FAILED;
     if (open_lesson(&lesson, &plan) == ERR_OK) {
         if (recording != NULL)
-            CHECK(recorder_open_live(&lesson.recorder, &lesson.supervisor, NULL) == ERR_OK);
+            CHECK(recorder_open_live(&lesson.recorder, &lesson.supervisor, NULL, false) == ERR_OK);
         end = run_plan_with_reader(&lesson, &plan);
         if (lesson.dashboard > 0) dashboard_stop(lesson.dashboard);
         *code = lesson.code;

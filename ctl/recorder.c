@@ -2,6 +2,8 @@
  */
 #include "ctl/recorder.h"
 
+#include "base/text.h"
+#include "base/trace_text.h"
 #include "node/entry_text.h"
 #include "viz/model/entries.h"
 
@@ -10,24 +12,30 @@
 
 #define POLL_NS (20 * NS_PER_MS)
 
-err_t recorder_open(struct recorder *recorder, const struct record_head *head,
-                    const struct export_options *exports)
+static err_t open_recorder(struct recorder *recorder, const struct record_head *head,
+                           const struct export_options *exports, bool is_streamed)
 {
-    *recorder = (struct recorder){ .exports = exports };
+    *recorder = (struct recorder){ .exports = exports, .is_streamed = is_streamed };
     err_t err = exports != NULL ? export_open_chart(exports, head, &recorder->chart) : ERR_OK;
     if (err != ERR_OK) return err;
-    recorder->recording = recording_new(head, (uint64_t)RECORD_MIB << 20, 0);
+    /* a diagram that is drawn at the end needs all events */
+    bool keeps_all = recorder->chart != NULL && !is_streamed;
+    recorder->recording = recording_new(head, keeps_all ? 0 : (uint64_t)RECORD_MIB << 20, 0);
     return ERR_OK;
 }
 
 /* ---- simulated ---- */
 
+err_t recorder_open(struct recorder *recorder, const struct record_head *head,
+                    const struct export_options *exports)
+{
+    return open_recorder(recorder, head, exports, false);
+}
+
 static void add_batch(struct recorder *recorder)
 {
-    for (size_t i = 0; i < recorder->count; i++) {
+    for (size_t i = 0; i < recorder->count; i++)
         recording_add(recorder->recording, &recorder->batch[i], recorder->batch[i].time_ns);
-        if (recorder->chart != NULL) chart_event(recorder->chart, &recorder->batch[i]);
-    }
     recorder->count = 0;
 }
 
@@ -59,7 +67,7 @@ void recorder_read(struct recorder *recorder, uint64_t now_ns)
     struct trace_event event;
     reader_read(recorder->reader, now_ns);
     recorder->polled_ns = now_ns;
-    if (recorder->chart == NULL) return;
+    if (recorder->chart == NULL || !recorder->is_streamed) return;
     for (; recorder->chart_position < recording_end(recorder->recording);
          recorder->chart_position++)
         if (recording_event(recorder->recording, recorder->chart_position, &event))
@@ -78,11 +86,11 @@ static void end_live(void *state)
 }
 
 err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
-                         const struct export_options *exports)
+                         const struct export_options *exports, bool is_streamed)
 {
     const struct region *region = supervisor->cluster->region;
     struct record_head head = record_head_of(region);
-    err_t err = recorder_open(recorder, &head, exports);
+    err_t err = open_recorder(recorder, &head, exports, is_streamed);
     if (err != ERR_OK) return err;
     recorder->reader = reader_new(region);
     recorder->reader->model->recording = recorder->recording;
@@ -92,6 +100,91 @@ err_t recorder_open_live(struct recorder *recorder, struct supervisor *superviso
     supervisor->recorder.poll = poll_live;
     supervisor->recorder.end = end_live;
     return ERR_OK;
+}
+
+/* ---- client operations ---- */
+
+/* Add a value as one word. Of a long value, add the end, which shows the newest appends. */
+static void add_value(struct out *out, const char *value, size_t bytes_max)
+{
+    size_t bytes = strlen(value), skipped = bytes > bytes_max ? bytes - bytes_max + 3 : 0;
+    const char *quote = bytes == 0 || strpbrk(value, " ;,:") != NULL ? "\"" : "";
+    out_add(out, " %s%s%s%s", quote, skipped > 0 ? "..." : "", value + skipped, quote);
+}
+
+static void add_operation(struct recorder *recorder, const struct history *history, size_t index)
+{
+    const struct operation *operation = &history->operations[index];
+    struct trace_event event = { .time_ns = operation->call_ns - history->origin_ns,
+                                 .kind = TRACE_CALLED,
+                                 .extra = (uint32_t)index + 1 };
+    char text[128];
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, "%s", operation_name(operation->op));
+    add_value(&out, operation->key, 12);
+    if (operation->expect != NULL) add_value(&out, operation->expect, 10);
+    if (operation->value != NULL) add_value(&out, operation->value, 10);
+    trace_event_set_command(&event, text);
+    recorder->operations[recorder->operation_count++] = event;
+    if (operation->status == HISTORY_UNKNOWN) return;
+    out_add(&out, " with");
+    if (operation->status == HISTORY_FAIL) out_add(&out, " an error");
+    else if (operation->op == OPERATION_GET && operation->output == NULL)
+        out_add(&out, " no value");
+    else if (operation->op == OPERATION_GET) add_value(&out, operation->output, 18);
+    else if (operation->op == OPERATION_CAS || operation->done_known)
+        out_add(&out, operation->done ? " true" : " false");
+    else out_add(&out, " ok");
+    event.time_ns = operation->return_ns - history->origin_ns;
+    event.kind = TRACE_ANSWERED;
+    event.self = operation->peer;
+    trace_event_set_command(&event, text);
+    recorder->operations[recorder->operation_count++] = event;
+}
+
+void recorder_add_history(struct recorder *recorder, const struct history *history)
+{
+    struct trace_event first = { 0 };
+    if (!history->has_origin) return;
+    recording_event(recorder->recording, recording_first(recorder->recording), &first);
+    recorder->operations = xcalloc(2 * history->count + 1, sizeof(first));
+    for (size_t i = 0; i < history->count; i++)
+        if (history->operations[i].call_ns >= history->origin_ns + first.time_ns)
+            add_operation(recorder, history, i);
+}
+
+/* At the same time, answers come first, then the violation, then calls. */
+static int by_time(const void *left, const void *right)
+{
+    const struct trace_event *a = left, *b = right;
+    int a_rank = a->kind == TRACE_CALLED ? 2 : a->kind == TRACE_UNSAFE;
+    int b_rank = b->kind == TRACE_CALLED ? 2 : b->kind == TRACE_UNSAFE;
+    if (a->time_ns != b->time_ns) return a->time_ns < b->time_ns ? -1 : 1;
+    return a_rank != b_rank ? a_rank - b_rank : (a->extra > b->extra) - (a->extra < b->extra);
+}
+
+/* Insert the operations into the recording. A history is checked long after the wrong answer, so
+ * move its violation to the time of this answer, if the recording contains that time. */
+static void insert_operations(struct recorder *recorder)
+{
+    struct recording *recording = recorder->recording;
+    struct trace_event *events = recorder->operations, first = { 0 }, unsafe = { 0 };
+    size_t count = recorder->operation_count;
+    if (events == NULL) events = recorder->operations = xcalloc(1, sizeof(*events));
+    uint64_t at = recording_find(recording, recording_first(recording), false, STOP_UNSAFE);
+    recording_event(recording, recording_first(recording), &first);
+    recording_event(recording, at, &unsafe);
+    for (size_t i = 0; i < count; i++) {
+        uint32_t number = events[i].extra;
+        bool is_named = number == (uint32_t)unsafe.c || number == unsafe.c >> 32 ||
+                        number == (uint32_t)unsafe.d || number == unsafe.d >> 32;
+        if (is_named && events[i].kind == TRACE_ANSWERED) events[i].kind = TRACE_EVIDENCE;
+    }
+    unsafe.time_ns = unsafe.answer_ns;
+    if (unsafe.time_ns > first.time_ns) events[count++] = unsafe;
+    else at = recording_end(recording);
+    qsort(events, count, sizeof(*events), by_time);
+    recording_insert(recording, events, count, at);
 }
 
 /* ---- the end ---- */
@@ -105,7 +198,7 @@ void recorder_end(struct recorder *recorder, const char *invariant, const char *
         recording_set_violation(recorder->recording,
                                 recorder->reader->model->cluster.page.first_violation);
     }
-    recording_backdate_violation(recorder->recording);
+    insert_operations(recorder);
     if (invariant == NULL) return;
     snprintf(sentence, sizeof(sentence), "%s: %s", invariant, how);
     recording_set_violation(recorder->recording, sentence);
@@ -133,6 +226,7 @@ struct recording *recorder_take_recording(struct recorder *recorder)
     struct recording *recording = recorder->recording;
     reader_free(recorder->reader);
     free(recorder->batch);
+    free(recorder->operations);
     *recorder = (struct recorder){ 0 };
     return recording;
 }
@@ -141,6 +235,8 @@ err_t recorder_close(struct recorder *recorder, const char *path)
 {
     if (recorder->recording == NULL) return ERR_OK;
     err_t err = path != NULL ? recording_save(recorder->recording, path) : ERR_OK;
+    if (recorder->chart != NULL && !recorder->is_streamed)
+        chart_recording(recorder->chart, recorder->recording);
     err_t chart_err = recorder->chart != NULL ? chart_close(recorder->chart) : ERR_OK;
     if (err == ERR_OK) err = chart_err;
     if (err == ERR_OK && recorder->exports != NULL)

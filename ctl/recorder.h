@@ -4,6 +4,7 @@
 #ifndef CTL_RECORDER_H
 #define CTL_RECORDER_H
 
+#include "check/history.h"
 #include "cluster/supervisor_state.h"
 #include "cluster/temporary_files.h"
 #include "viz/export/export.h"
@@ -12,7 +13,10 @@
 struct recorder {
     struct recording *recording;
     const struct export_options *exports; /* the files to write at the end, or NULL. Not owned */
-    struct chart *chart; /* a diagram that is written while the cluster runs, or NULL */
+    struct chart *chart;                  /* a diagram that is not a drawing, or NULL */
+    bool is_streamed; /* the diagram is written while the cluster runs, without operations */
+    struct trace_event *operations; /* calls and answers, which recorder_end inserts */
+    size_t operation_count;
     /* used only for simulated clusters: the events with the current time, in causal order */
     struct trace_event *batch;
     size_t count, capacity;
@@ -27,7 +31,7 @@ err_t recorder_open(struct recorder *recorder, const struct record_head *head,
                     const struct export_options *exports);
 /* Open a recorder for a live cluster. The supervisor polls it from now on. */
 err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
-                         const struct export_options *exports);
+                         const struct export_options *exports, bool is_streamed);
 /* Record the new events of a live cluster at once. `now_ns` is the real time. */
 void recorder_read(struct recorder *recorder, uint64_t now_ns);
 /* Add an event or a message of a simulated cluster. Events with the same time may be added in any
@@ -36,6 +40,9 @@ void recorder_add_event(struct recorder *recorder, const struct trace_event *eve
 /* Add a log entry that a simulated peer has stored. */
 void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index,
                         const struct entry *entry);
+/* Add the calls and answers of all client operations, if their cluster times are known. Call this
+ * at most once, before recorder_end. */
+void recorder_add_history(struct recorder *recorder, const struct history *history);
 /* Finish the recording. For a live cluster, supervisor_close does this. `invariant` and `how` say
  * why a simulated run failed. Both are NULL if it did not fail, and for a live cluster, which
  * publishes its own violation. */

@@ -81,6 +81,8 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
         if (err != ERR_OK) err_prefix(err, "--history");
     }
     run_summary_latency(&summary->result.summary, &history);
+    if (summary->result.end != PLAN_DONE || single_plan_option(&config->shared) != NULL)
+        recorder_add_history(supervisor->recorder.state, &history);
     history_free(&history);
     return err;
 }
@@ -239,7 +241,7 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
     fflush(NULL);
     err_t err = supervisor_open(&supervisor_config, &supervisor);
     if (err == ERR_OK) {
-        err = recorder_open_live(&recorder, &supervisor, &config->shared.exports);
+        err = recorder_open_live(&recorder, &supervisor, &config->shared.exports, false);
         if (err == ERR_OK) err = run_cluster(config, plan, &supervisor, points, &summary);
         else supervisor_close(&supervisor);
     }

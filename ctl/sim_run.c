@@ -69,6 +69,8 @@ static void write_event(void *context, const struct trace_event *event)
 static void write_operations(void *context, const struct history *history)
 {
     struct output *output = context;
+    if (output->is_recording) recorder_add_history(&output->recorder, history);
+    if (output->history_path == NULL) return;
     output->err = history_save(history, output->history_path);
     if (output->err != ERR_OK) err_prefix(output->err, "--history");
 }
@@ -104,7 +106,8 @@ static void save_artifacts(const struct sim_options *options, const struct plan 
                                     .observer.each_event = write_event,
                                     .observer.each_message = record_event,
                                     .observer.each_entry = record_entry,
-                                    .observer.context = &output };
+                                    .observer.context = &output,
+                                    .each_history = write_operations };
     FILE *messages = open_messages(config.user_nodes, artifacts);
     runner_run(&config, plan, NULL, outcome);
     if (output.trace != NULL) artifact_close(output.trace, artifacts->trace);
@@ -217,15 +220,15 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
                              .is_recording = options->shared.record_path != NULL ||
                                              export_option_name(&options->shared.exports) != NULL };
     bool listens = options->shared.log != NULL || output.is_recording;
-    struct runner_config config = {
-        .bug = options->range.bug,
-        .user_nodes = options->range.user_nodes,
-        .observer.each_event = listens ? write_event : NULL,
-        .observer.each_message = listens ? write_event : NULL,
-        .observer.each_entry = output.is_recording ? record_entry : NULL,
-        .observer.context = &output,
-        .each_history = options->shared.history_path != NULL ? write_operations : NULL
-    };
+    struct runner_config config = { .bug = options->range.bug,
+                                    .user_nodes = options->range.user_nodes,
+                                    .observer.each_event = listens ? write_event : NULL,
+                                    .observer.each_message = listens ? write_event : NULL,
+                                    .observer.each_entry =
+                                        output.is_recording ? record_entry : NULL,
+                                    .observer.context = &output,
+                                    .each_history = write_operations,
+                                    .whole_values = options->shared.history_path != NULL };
     struct record_head head = recording_head_of(plan, options->range.bug);
     struct sim_outcome outcome;
     struct artifacts artifacts = { 0 };

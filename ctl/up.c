@@ -59,7 +59,7 @@ static err_t open_recorder(struct up *up, struct supervisor *supervisor)
 {
     if (up->shared.record_path == NULL && export_option_name(&up->shared.exports) == NULL)
         return ERR_OK;
-    err_t err = recorder_open_live(&up->recorder, supervisor, &up->shared.exports);
+    err_t err = recorder_open_live(&up->recorder, supervisor, &up->shared.exports, true);
     if (err != ERR_OK) supervisor_close(supervisor);
     return err;
 }

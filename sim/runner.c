@@ -112,7 +112,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.observer = config->observer;
     world_start(&run.world);
     sim_backend_open(&run.backend, &run.world, plan->seed);
-    run.backend.workload.whole_values = config->each_history != NULL;
+    run.backend.workload.whole_values = config->whole_values;
     run.interpreter = interpreter_open(&run.backend.backend, plan, tap);
 }
 

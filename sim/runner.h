@@ -28,6 +28,7 @@ struct runner_config {
     /* Called with observer.context and all operations before the run ends. The history is valid
      * only during the call. May be NULL. */
     void (*each_history)(void *context, const struct history *history);
+    bool whole_values; /* keep the padding of values in the history */
 };
 struct sim_outcome {
     enum interpreter_end end;

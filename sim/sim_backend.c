@@ -259,7 +259,7 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
         add_pending(history, &workload->clients[i]);
     FILE *file = open_memstream(&verdict->report, &bytes);
     CHECK(file != NULL);
-    verdict->linearizable = verdict_write(file, history, &limits, &backend->answer_ns);
+    verdict->linearizable = verdict_write(file, history, &limits, &backend->wrong_answer);
     CHECK(fclose(file) == 0);
     history->count = closed;
 }
@@ -288,10 +288,9 @@ static uint64_t record_failure(void *state, const char *invariant, uint32_t line
 {
     struct sim_backend *backend = state;
     struct trace_event event = plan_failed_event(line, how);
-    if (strcmp(invariant, FAILURE_LV) != 0)
-        event = (struct trace_event){ .kind = TRACE_UNSAFE,
-                                      .a = invariant_encode(invariant),
-                                      .answer_ns = backend->answer_ns };
+    if (strcmp(invariant, "LZ") == 0) event = backend->wrong_answer;
+    else if (strcmp(invariant, FAILURE_LV) != 0)
+        event = (struct trace_event){ .kind = TRACE_UNSAFE, .a = invariant_encode(invariant) };
     trace(backend, &event);
     return backend->world->now_ns;
 }

@@ -18,9 +18,9 @@ struct sim_backend {
     struct link_table table; /* rules for the links between peers */
     struct rng rng;          /* source of random numbers for selectors such as `random` */
     struct violation violation;
-    uint64_t answer_ns;        /* time of the wrong answer in the history, or 0 if there is none */
-    uint64_t offset_ns;        /* difference between the plan's clock and the world's clock */
-    uint64_t rate_ppm;         /* rate of the cluster clock; only 0 has an effect */
+    struct trace_event wrong_answer; /* from the last check of the history (verdict_write) */
+    uint64_t offset_ns;              /* difference between the plan's clock and the world's clock */
+    uint64_t rate_ppm;               /* rate of the cluster clock; only 0 has an effect */
     uint64_t stopped_since_ns; /* time on the plan's clock at which the cluster clock stopped */
 };
 

@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "cluster/status_json.h"
 #include "tests/harness/control.h"
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/tap.h"
@@ -199,6 +200,39 @@ static void recording_opens_at_the_wrong_answer(void **state)
     }
 }
 
+/* The lanes show every call and answer. The event list shows only the answers that contradict each
+ * other. */
+static void recording_shows_a_stale_read(void **state)
+{
+    UNUSED(state);
+    static const char *const commands[] = { "sim", "run" };
+    const char *path = sandbox_path("a.rec"), *lanes = sandbox_path("a.txt");
+    const char *plan = sandbox_file(
+        "a.plan", "cluster 3 seed 1\nwait leader\nrepeat 4\ntimeout 1\nwait 200ms\nend\n"
+                  "put other 0\nput x 1 on 1\nisolate 1\nwait 1s\nput x 2 on leader\nget x on 1\n");
+    for (size_t i = 0; i < COUNT(commands); i++) {
+        int code = RUN(commands[i], "--bug", "read-without-quorum", "--record", path, "--lanes",
+                       lanes, plan)
+                       .code;
+        if (i > 0 && code != 3) skip(); /* on a busy machine, another peer can become the leader */
+        char *text = file_read_text(lanes);
+        assert_contains(text, " client calls put other 0 (operation 1)\n");
+        assert_contains(text, " ◀────○ ");
+        assert_contains(text, " 1 answers get x with 1 (operation 4)\n");
+        free(text);
+        assert_contains(RUN("play", path, "--dump", "lanes").out, " 1 answers get x with 1");
+        const char *frame = RUN("play", path, "--dump", "events", "--size", "200x60").out;
+        assert_contains(frame, " 1 answers put x 1 with ok (operation 2)");
+        assert_contains(frame, " answers put x 2 with ok (operation 3)");
+        assert_null(strstr(frame, " answers put other"));
+        if (i == 0) assert_contains(strstr(frame, "─ timeline"), " term 3 ");
+        RUN("play", path, "--lanes", sandbox_path("a.svg"));
+        text = file_read_text(sandbox_path("a.svg"));
+        assert_contains(text, ">1 answers get x with 1 (operation 4)<");
+        free(text);
+    }
+}
+
 static void recording_shows_the_bug_and_the_entry(void **state)
 {
     UNUSED(state);
@@ -372,6 +406,7 @@ int main(void)
         IN_SANDBOX_FAILED(play_says_how_to_return_to_an_event),
         IN_SANDBOX_FAILED(operations_are_shown_on_the_clusters_clock),
         IN_SANDBOX_FAILED(recording_opens_at_the_wrong_answer),
+        IN_SANDBOX_FAILED(recording_shows_a_stale_read),
         IN_SANDBOX_FAILED(recording_shows_the_bug_and_the_entry),
         IN_SANDBOX_FAILED(peer_pane_shows_that_a_vote_is_not_on_disk),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),

@@ -119,10 +119,15 @@ static void event(struct chart *chart, const struct trace_event *event, bool new
         return;
     }
     uint32_t peer = event->self != 0 ? event->self : event->other;
-    if (peer != 0)
+    unsigned long long y = row_y(chart->space_time.rows);
+    if (event->kind == TRACE_CALLED) /* the clients are at the left edge */
+        fprintf(chart->body, "<circle cx=\"%d\" cy=\"%llu\" r=\"3\"/>\n", LEFT, y);
+    else if (trace_is_operation(event->kind) && peer != 0)
+        fprintf(chart->body, "<path class=\"m %s\" d=\"M%d %lluH%d\" marker-end=\"url(#a)\"/>\n",
+                class_of(space_time_ink(chart_row(chart, 0))), lane_x(chart, peer), y, LEFT);
+    else if (peer != 0)
         fprintf(chart->body, "<circle class=\"e %s\" cx=\"%d\" cy=\"%llu\" r=\"4\"/>\n",
-                class_of(space_time_ink(chart_row(chart, 0))), lane_x(chart, peer),
-                (unsigned long long)row_y(chart->space_time.rows));
+                class_of(space_time_ink(chart_row(chart, 0))), lane_x(chart, peer), y);
 }
 
 /* ---- header ---- */

@@ -7,8 +7,10 @@ enum detail detail_of(const struct trace_event *event)
 {
     struct message_event message;
     if (record_stop_matches(STOP_ELECTION, event) || record_stop_matches(STOP_FAULT, event) ||
-        event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED)
+        event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED ||
+        event->kind == TRACE_EVIDENCE)
         return DETAIL_MARKS;
+    if (trace_is_operation(event->kind)) return DETAIL_ENTRIES;
     if (!message_event_decode(event, &message))
         return feed_is_routine(event->kind) ? DETAIL_ENTRIES : DETAIL_CHANGES;
     bool is_append = message.kind == MESSAGE_APPEND_REQUEST || message.kind == MESSAGE_APPEND_REPLY;

@@ -46,7 +46,7 @@ static bool is_repetition(const struct feed_line *line, const struct trace_event
 {
     uint64_t low = MIN_OF(line->event.time_ns, event->time_ns);
     if (line->event.kind != event->kind || line->event.other != event->other) return false;
-    if (!has_equal_values(&line->event, event)) return false;
+    if (!has_equal_values(&line->event, event) || event->kind == TRACE_EVIDENCE) return false;
     if (peer_count(line->others) > 1) return false;
     if (MAX_OF(line->event.time_ns, event->time_ns) - low > TOGETHER_NS) return false; /* FD1 */
     return !feed_is_milestone(event->kind) || !peer_in(line->peers, event->self);
@@ -298,6 +298,7 @@ void feed_list_peers(struct out *out, peer_set peers)
 const char *feed_label(uint32_t kind)
 {
     if (kind == TRACE_PLAN_STEP) return "plan";
+    if (kind == TRACE_ANSWERED || kind == TRACE_EVIDENCE) return "cluster";
     return verb_of(kind) != NULL || kind == TRACE_LINKS_CHANGED || kind == TRACE_INJECTED
                ? "action:"
                : "";

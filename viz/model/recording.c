@@ -287,16 +287,21 @@ void recording_resume(struct recording *recording, const struct cluster_state *n
     recording->blocks[recording->count - 1]->keyframe->gap = 1;
 }
 
-void recording_backdate_violation(struct recording *recording)
+/* Return true if an inserted event belongs before a recorded one. At the same time, an answer
+ * precedes the step of the plan that has waited for it. */
+static bool goes_before(const struct trace_event *inserted, const struct trace_event *recorded)
 {
-    struct trace_event violation;
+    if (inserted->time_ns != recorded->time_ns) return inserted->time_ns < recorded->time_ns;
+    return inserted->kind != TRACE_CALLED && recorded->self == 0;
+}
+
+void recording_insert(struct recording *recording, const struct trace_event *events, size_t left,
+                      uint64_t removed)
+{
     struct block **blocks = recording->blocks;
     uint32_t count = recording->count;
-    uint64_t from = recording_find(recording, recording->first, false, STOP_UNSAFE);
-    if (!recording_event(recording, from, &violation)) return;
-    if (violation.answer_ns <= blocks[0]->events[0].time_ns) return;
-    violation.time_ns = violation.answer_ns;
-    uint64_t to = MIN_OF(recording_find_time(recording, violation.time_ns) + 1, from);
+    if (left == 0) return;
+    recording->max_bytes = 0; /* the inserted events must not push out others */
     /* add all events again, because the keyframes depend on them */
     recording->blocks = NULL;
     recording->bytes = recording->count = recording->capacity = 0;
@@ -304,13 +309,14 @@ void recording_backdate_violation(struct recording *recording)
     for (uint32_t at = 0; at < count; at++) {
         struct block *block = blocks[at];
         if (at == 0 || block->keyframe->gap) {
-            if (block->first > to) block->keyframe->violations = 1;
+            if (at > 0) block->keyframe->violations |= recording->end_state.page.violations;
             keyframe_restore(block->keyframe, &recording->end_state);
             append_block(recording, block->keyframe, block->real_ns);
         } else free(block->keyframe);
         for (uint32_t i = 0; i < block->count; i++) {
-            if (block->first + i == to) recording_add(recording, &violation, block->real_ns);
-            if (block->first + i != from)
+            for (; left > 0 && goes_before(events, &block->events[i]); left--)
+                recording_add(recording, events++, block->real_ns);
+            if (block->first + i != removed)
                 recording_add(recording, &block->events[i], block->real_ns);
         }
         free(block);

@@ -49,9 +49,11 @@ struct entry_texts *recording_texts(const struct recording *recording);
 void recording_set_violation(struct recording *recording, const char *sentence);
 /* Append an event. `real_ns` must not decrease. */
 void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns);
-/* A history is checked long after the wrong answer. Move its violation to the time of this answer,
- * if the recording contains that time. The events in between get new numbers. */
-void recording_backdate_violation(struct recording *recording);
+/* Insert `left` events, which are sorted by time, into a finished recording, and remove the event
+ * at position `removed` if there is one. Events that are later than all recorded ones are
+ * ignored. */
+void recording_insert(struct recording *recording, const struct trace_event *events, size_t left,
+                      uint64_t removed);
 /* Return the state of the cluster after the last event. */
 const struct cluster_state *recording_end_state(const struct recording *recording);
 /* Continue from the state `now`, because events are missing at this point in the recording. */

@@ -19,6 +19,7 @@ static enum lane lane_of(const struct model_peer *peer)
 
 bool space_time_has_row(uint32_t kind)
 {
+    if (trace_is_operation(kind)) return true;
     return !trace_is_hidden(kind) && kind != TRACE_PLAN_STEP && kind != TRACE_HELD &&
            kind != TRACE_DROPPED_LOSS && kind != TRACE_DROPPED_CUT && kind != TRACE_DROPPED_FULL &&
            kind != TRACE_DROPPED_CORRUPT && kind != TRACE_DUPLICATED;
@@ -29,7 +30,8 @@ bool space_time_has_row(uint32_t kind)
 static bool same_row(const struct space_time_row *row, const struct trace_event *event)
 {
     const struct trace_event *last = &row->event;
-    if (last->kind != event->kind || last->term != event->term) return false;
+    if (last->kind != event->kind || last->term != event->term || trace_is_operation(event->kind))
+        return false;
     if (event->kind == TRACE_SENT)
         return last->self == event->self && last->extra == event->extra && last->b == event->b &&
                last->time_ns == event->time_ns && !peer_in(row->peers, event->other);
@@ -78,6 +80,7 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
 bool space_time_is_routine(const struct space_time_row *row)
 {
     struct message_event message;
+    if (row->event.kind == TRACE_CALLED || row->event.kind == TRACE_ANSWERED) return true;
     if (!message_event_decode(&row->event, &message)) return feed_is_routine(row->event.kind);
     if (row->event.kind != TRACE_SENT && row->event.kind != TRACE_RECEIVED) return false;
     return message.kind == MESSAGE_APPEND_REQUEST ||

@@ -63,7 +63,8 @@ static void paint_row(const struct area *area, int y, const struct model *model,
     space_time_text(row, text, sizeof(text));
     int x = TIME_WIDTH + columns + 1, room = area->columns - x;
     text_shorten(text, (size_t)MAX_OF(room, 0));
-    enum ink ink = space_time_is_routine(row) ? INK_QUIET : space_time_ink(row);
+    bool is_quiet = space_time_is_routine(row) && !trace_is_operation(row->event.kind);
+    enum ink ink = is_quiet ? INK_QUIET : space_time_ink(row);
     if ((int)strlen(text) > room && room > 1) {
         put_glyph(area, y, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
         text[room - 1] = '\0';
@@ -94,6 +95,8 @@ void paint_space_time(const struct area *area, const struct model *model, const 
     for (uint32_t i = 0; i < count; i++) {
         const struct space_time_row *row = shown[count - 1 - i];
         uint64_t before_ns = i == 0 ? UINT64_MAX : shown[count - i]->first_ns;
+        if (trace_is_operation(row->event.kind) && in.count == model->cluster.peers)
+            put_text(area, 0, TIME_WIDTH + 1 - (int)strlen("clients"), INK_QUIET, "clients");
         paint_row(area, 1 + (int)i, model, row, before_ns, &in);
     }
 }

@@ -27,13 +27,12 @@ static struct lane_cell lane_cell(enum lane lane)
     return cells[MIN_OF(lane, COUNT(cells) - 1u)];
 }
 
-/* Draw an arrow from lane to lane. The arrow of a lost message ends just before the receiver. */
-static void draw_arrow(const struct message_event *message, int width, enum ink ink,
+/* Draw an arrow from column to column. The arrow of a lost message ends just before the
+ * receiver. */
+static void draw_arrow(int from, int to, bool received, int width, enum ink ink,
                        struct lane_cell *cells)
 {
-    int from = lane_column(message->from, width), to = lane_column(message->to, width);
     int step = from < to ? 1 : -1;
-    bool received = message->event == TRACE_RECEIVED;
     int end = received || width < 2 ? to : to - step;
     for (int x = from + step; x != end; x += step)
         cells[x] =
@@ -74,7 +73,19 @@ void space_time_cells(const struct space_time_row *row, uint32_t peers, int widt
         bool inside = message.from <= peers && message.to <= peers && message.from != message.to;
         if (message.event == TRACE_SENT && message.from <= peers)
             cells[lane_column(message.from, width)] = (struct lane_cell){ GLYPH_LANE_FROM, ink };
-        else if (inside) draw_arrow(&message, width, ink, cells);
+        else if (inside)
+            draw_arrow(lane_column(message.from, width), lane_column(message.to, width),
+                       message.event == TRACE_RECEIVED, width, ink, cells);
+        return;
+    }
+    if (trace_is_operation(row->event.kind) && width >= 2) { /* the clients are in column 0 */
+        uint32_t peer = row->event.self;
+        if (peer >= 1 && peer <= peers)
+            draw_arrow(lane_column(peer, width), 0, true, width, ink, cells);
+        else
+            cells[0] = (struct lane_cell){ row->event.kind == TRACE_CALLED ? GLYPH_LANE_FROM
+                                                                           : GLYPH_LANE_LEFT,
+                                           ink };
         return;
     }
     peer_set marked = row->peers & ~peer_bit(0);

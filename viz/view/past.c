@@ -125,7 +125,7 @@ void past_timeline(const struct recording *recording, uint64_t shortest_ns,
                                         .term = leadership.term,
                                         .position = position,
                                         .has_leader = leadership.leader != 0 };
-        if (trace_is_message(event.kind)) continue;
+        if (trace_is_message(event.kind) || trace_is_operation(event.kind)) continue;
         if (event.kind == TRACE_PROPOSED && entries_are_reads(recording_texts(recording), &event))
             continue;
         track_leader(&leadership, &event);
