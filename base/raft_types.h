@@ -77,8 +77,7 @@ struct term_run { /* consecutive log entries with the same term */
     X(LA, "leader lost entries", "a leader never changes or deletes entries of its own log")       \
     X(LM, "logs do not match", "if two logs have the same entry, they are equal up to that entry") \
     X(LC, "leader lacks an entry", "a new leader has every entry that was committed before")       \
-    X(SM, "wrong entry applied",                                                                   \
-      "all peers apply the same entries in the same order, each entry once")                       \
+    X(SM, "peers diverge", "all peers apply the same entries in the same order, each entry once")  \
     X(SN, "wrong snapshot",                                                                        \
       "a snapshot is equal to the entries it replaces, and never moves a peer back")               \
     X(CM, "commit undone",                                                                         \

@@ -92,17 +92,19 @@ static FILE *open_messages(struct virtual_nodes *nodes, struct artifacts *artifa
 
 /* Repeat a failed run with new processes to write its trace and its recording. */
 static void save_artifacts(const struct sim_options *options, const struct plan *plan,
-                           struct artifacts *artifacts, struct sim_outcome *outcome)
+                           bool reports_only_harm, struct artifacts *artifacts,
+                           struct sim_outcome *outcome)
 {
     struct output output = { .lines = { .peers = plan->peers },
                              .topics = TOPICS_DEFAULT,
                              .is_recording = true };
     struct record_head head = recording_head_of(plan, options->range.bug);
     recorder_open(&output.recorder, &head, NULL);
-    output.trace = artifact_open("trace", ".log", artifacts->trace);
+    if (!reports_only_harm) output.trace = artifact_open("trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
                                     .user_nodes = options->range.user_nodes,
                                     .is_fresh = true,
+                                    .reports_only_harm = reports_only_harm,
                                     .observer.each_event = write_event,
                                     .observer.each_message = record_event,
                                     .observer.each_entry = record_entry,
@@ -170,6 +172,25 @@ static void print_outcome(const struct sim_options *options, const struct plan *
     artifacts_print(artifacts, tap);
 }
 
+/* A bug of the museum has broken a rule. Show why the rule matters: repeat the run, but continue
+ * until there is harm. This never changes the verdict. */
+static void print_harm(const struct sim_options *options, const struct plan *plan,
+                       const struct sim_outcome *failed, struct tap *tap)
+{
+    const struct sim_options again = { .range = options->range }; /* without --record */
+    const struct runner_config config = { .bug = again.range.bug, .reports_only_harm = true };
+    struct artifacts artifacts = { 0 };
+    struct sim_outcome harm;
+    char text[1100];
+    runner_run(&config, plan, NULL, &harm);
+    if (harm.end == PLAN_DONE || strcmp(harm.failure, failed->failure) == 0) return;
+    if (strcmp(harm.invariant, FAILURE_CHECK) == 0) return;
+    save_artifacts(&again, plan, true, &artifacts, &harm);
+    tap_comment(tap, "harm, if the run continues: %s",
+                failure_print(harm.invariant, harm.failure, text, sizeof(text)));
+    tap_comment(tap, "recording of the harm: ringside play %s", artifacts.recording);
+}
+
 /* Return the real time at which a run that starts now reaches the --for limit. */
 static uint64_t end_of_time_limit(const struct sim_options *options)
 {
@@ -190,7 +211,7 @@ static void shrink_and_record(const struct sim_options *options, const char *tex
     struct plan plan;
     char *smallest = sim_shrink(&config, text, failed, until_ns, tap);
     CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
-    save_artifacts(&again, &plan, &artifacts, &outcome);
+    save_artifacts(&again, &plan, false, &artifacts, &outcome);
     if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
     else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
     artifacts_print(&artifacts, tap);
@@ -245,9 +266,11 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     snprintf(error, sizeof(error), "%s", err_context());
     tap_plan(&inside);
     struct sim_outcome again;
-    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, &artifacts, &again);
+    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, false, &artifacts, &again);
     tap_point(tap, outcome.end == PLAN_DONE, "%s", title);
     print_outcome(options, plan, &outcome, &artifacts, tap);
+    if (outcome.end == PLAN_UNSAFE && options->range.bug != NULL && !options->shrink)
+        print_harm(options, plan, &outcome, tap);
     if (outcome.end != PLAN_DONE && options->shrink && !failed_at_start(&outcome)) {
         char *text = plan_print(plan);
         CHECK(text != NULL);
@@ -287,7 +310,7 @@ static void print_first_failure(const struct sim_options *options, const struct 
     if (runs) {
         struct plan again;
         CHECK(plan_parse(text, strlen(text), &again, &error) == ERR_OK);
-        save_artifacts(options, &again, &artifacts, &outcome);
+        save_artifacts(options, &again, false, &artifacts, &outcome);
         plan_free(&again);
         artifacts_print(&artifacts, tap);
         if (outcome.end == PLAN_DONE && options->range.user_nodes != NULL)

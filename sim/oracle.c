@@ -49,9 +49,15 @@ void oracle_close(struct oracle *oracle)
     memset(oracle, 0, sizeof(*oracle));
 }
 
+static bool is_harm(const char *what)
+{
+    return strcmp(what, "ES") == 0 || strcmp(what, "SM") == 0 || strcmp(what, "X1") == 0 ||
+           strcmp(what, FAILURE_AK) == 0;
+}
+
 void oracle_report(struct oracle *oracle, const char *what, const char *format, ...)
 {
-    if (oracle->violated != NULL) return;
+    if (oracle->violated != NULL || (oracle->reports_only_harm && !is_harm(what))) return;
     va_list arguments;
     oracle->violated = what;
     va_start(arguments, format);
@@ -306,7 +312,7 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
 {
     struct violation violation;
     check_leader_completeness(oracle, event);
-    if (safety_check_event(oracle->safety, event, &violation))
+    if (!oracle->reports_only_harm && safety_check_event(oracle->safety, event, &violation))
         oracle_report(oracle, violation.invariant, "%s", violation.text);
 }
 
@@ -341,7 +347,9 @@ static void commit_entry(struct oracle *oracle, const struct raft *raft, uint64_
         holder = i;
         have |= peer_bit(i);
     }
-    if (peer_count(have) <= oracle->peers / 2) {
+    /* if no disk has the entry, the run cannot continue */
+    if (have == 0) oracle->reports_only_harm = false;
+    if (peer_count(have) <= oracle->peers / 2 && !oracle->reports_only_harm) {
         struct description holders;
         struct out out = { .text = holders.text, .size = sizeof(holders.text) };
         out_peers(&out, have);

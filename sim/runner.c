@@ -106,6 +106,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.network.latency =
         (struct link_latency){ preset->latency_min_ns, preset->latency_max_ns };
     run.world.bug = config->bug;
+    run.world.oracle.reports_only_harm = config->reports_only_harm;
     run.world.user_nodes = config->user_nodes;
     if (config->user_nodes != NULL) virtual_nodes_begin(config->user_nodes, config->is_fresh);
     run.world.lag_ns = LAG_US * NS_PER_US;

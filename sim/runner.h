@@ -21,6 +21,7 @@ struct runner_config {
     const struct bug *bug;            /* NULL if Raft runs without a bug */
     struct virtual_nodes *user_nodes; /* see struct world */
     bool is_fresh;                    /* start new processes for the user's nodes */
+    bool reports_only_harm;           /* see struct oracle */
     struct world_observer observer;
     /* Called often. If it returns true, the run stops and its outcome stays PLAN_RUNNING. May be
      * NULL. */

@@ -65,6 +65,31 @@ static void printed_plans_reproduce_their_bugs(void **state)
     }
 }
 
+/* A run stops at the first broken rule. The simulator also shows what this rule prevents. */
+static void plans_show_the_harm_of_their_bugs(void **state)
+{
+    UNUSED(state);
+    static const char *const rows[][3] = {
+        { "vote-not-stored", "PR", "peer 1 and peer 2 both lead term 2" },
+        { "term-not-stored", "PR", "peer 1 and peer 2 both lead term 2" },
+        { "vote-forgotten", "V1", "peer 1 and peer 2 both lead term 2" },
+        { "commit-by-counting", "CQ", "(\"from peer 1\") was committed in term 4" },
+        { "sync-rpc", "ST", "no leader: " },
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        const char *plan = sandbox_file("a.plan", RUN("bugs", rows[i][0], "--plan").out);
+        struct output output = RUN("sim", "--bug", rows[i][0], plan);
+        assert_int_equal(output.code, 3);
+        assert_memory_equal(value_after(output.out, "\n  invariant: \""), rows[i][1], 2);
+        assert_contains(value_after(output.out, "\n# harm, if the run continues: "), rows[i][2]);
+        const char *recording = value_after(output.out, " of the harm: ringside play ");
+        assert_contains(RUN("play", recording, "--dump", "--size", "250x40").out, rows[i][2]);
+    }
+    /* if the first failure is already the harm, it is not repeated */
+    assert_null(strstr(
+        RUN("sim", "--bug", "stale-vote-reply", "plans/bugs/stale-vote-reply.plan").out, "# harm"));
+}
+
 static void json_contains_every_bug(void **state)
 {
     UNUSED(state);

@@ -313,19 +313,24 @@ static void long_smallest_plan_is_only_saved(void **state)
 static const struct message_row {
     const char *name, *command, *bug;
     const char *says[3]; /* expected parts of the output, including the entries of both peers */
+    const char *plan;    /* NULL for the bug's own plan */
 } message_rows[] = {
     { "run: a violation shows the entries of both peers",
       "run",
       "skip-large-entry",
-      { "the entries up to index ", " has index ", "), peer " } },
+      { "the entries up to index ", " has index ", "), peer " },
+      NULL },
     { "sim: a forgotten vote is not called a vote for 0",
       "sim",
       "vote-forgotten",
-      { "V1: vote changed: peer ", " had stored a vote for ", ", but now erases it" } },
+      { "V1: vote changed: peer ", " had stored a vote for ", ", but now erases it" },
+      "cluster 3 seed 1 preset lab\nwait leader\ndelay 50ms on 1 > 2\ndelay 50ms on 2 > 1\n"
+      "delay 300ms on 2 > 3\ntimeout 1 2\nwait 800ms\n" },
     { "sim: a violation shows the entries of both peers",
       "sim",
       "skip-large-entry",
-      { " stores index ", " term 1 (put k", ", but peer " } },
+      { " stores index ", " term 1 (put k", ", but peer " },
+      NULL },
 };
 
 static void message_shows_both_sides(void **state)
@@ -333,7 +338,8 @@ static void message_shows_both_sides(void **state)
     const struct message_row *row = *state;
     char plan[128];
     snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
-    assert_int_equal(run((const char *const[]){ row->command, "--bug", row->bug, plan, NULL }), 3);
+    const char *path = row->plan != NULL ? sandbox_file("a.plan", row->plan) : plan;
+    assert_int_equal(run((const char *const[]){ row->command, "--bug", row->bug, path, NULL }), 3);
     for (size_t i = 0; i < COUNT(row->says); i++) assert_contains(out, row->says[i]);
 }
 
