@@ -38,7 +38,7 @@ enum topic trace_topic(uint32_t kind)
 
 bool trace_is_operation(uint32_t kind)
 {
-    return kind == TRACE_CALLED || kind == TRACE_ANSWERED || kind == TRACE_EVIDENCE;
+    return kind == TRACE_CALLED || kind == TRACE_ANSWERED || kind == TRACE_CONFLICTING;
 }
 
 bool trace_is_hidden(uint32_t kind)

@@ -100,10 +100,9 @@ enum topic topic_find(const char *name);
     X(DISK_RESUMED, DISK, "writes to disk again after {a.ms} ms")                                  \
     X(LOADED, DISK, "loads {entries} of term {c} from disk")                                       \
     X(WRITING, DISK, "starts writing to disk: a kill before the end can undo the next events")     \
-    X(STORED, DISK,                                                                                \
-      "has stored term {term}, vote for {other}, log up to {b} of term {c} ({d.hex})")             \
+    X(STORED, DISK, "has stored term {term}, {stored_vote}, log up to {b} of term {c} ({d.hex})")  \
     X(ON_DISK, DISK, "has term {term} and {stored_vote} on its disk")                              \
-    X(PROMISED, DISK, "sends promises for term {term}: vote for {other}, log up to {a}")           \
+    X(PROMISED, DISK, "sends promises for term {term}: {stored_vote}, log up to {a}")              \
     X(DROPPED_LOSS, DROP, "loses a message from {other} (rule: loss)")                             \
     X(DROPPED_CUT, DROP, "loses a message from {other} (rule: cut)")                               \
     X(DROPPED_CORRUPT, DROP, "loses a message from {other}: wrong checksum")                       \
@@ -124,7 +123,7 @@ enum topic topic_find(const char *name);
     X(PLAN_FAILED, FAULT, "PLAN FAILED{line}: {command}")                                          \
     X(CALLED, PLAN, "client calls {command} (operation {extra})")                                  \
     X(ANSWERED, PLAN, "answers {command} (operation {extra})")                                     \
-    X(EVIDENCE, PLAN, "answers {command} (operation {extra})")                                     \
+    X(CONFLICTING, PLAN, "answers {command} (operation {extra})")                                  \
     X(RULE, LINK, "sets the rule of link {other} > {a}")                                           \
     X(TIMER_RESET, RESET, "resets its election timer: next timeout at {a.ms} ms")                  \
     X(SENT, MESSAGE, "sends to {other}: {message}")                                                \
@@ -170,7 +169,7 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ, or 0 if unknown.
  *                  c, d: the numbers of up to four operations that prove it, 32 bits each
  *   CALLED, ANSWERED  only in recordings, which get them from the history (ctl/recorder.h)
- *   EVIDENCE       replaces ANSWERED if the operation proves that the history is not linearizable
+ *   CONFLICTING    replaces ANSWERED if the operation proves that the history is not linearizable
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 #define UNREPORTED UINT64_MAX
 struct trace_event {

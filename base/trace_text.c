@@ -113,7 +113,7 @@ static bool out_number_placeholder(struct out *out, const struct trace_event *ev
         char rule[sizeof(value) + 1] = "";
         memcpy(rule, &value, sizeof(value));
         const struct failure_kind *kind = failure_find(rule);
-        out_add(out, "%s (%s: %s)", kind->title, kind->name, kind->text);
+        out_add(out, "%s (rule %s: %s)", kind->title, kind->name, kind->text);
     } else if (strcmp(unit, ".ms") == 0) out_add(out, "%.1f", (double)value / 1e6);
     else if (strcmp(unit, ".x") == 0) out_add(out, "%gx", (double)value / PPM);
     else if (strcmp(unit, ".skew") == 0) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);

@@ -178,7 +178,7 @@ static void insert_operations(struct recorder *recorder)
         uint32_t number = events[i].extra;
         bool is_named = number == (uint32_t)unsafe.c || number == unsafe.c >> 32 ||
                         number == (uint32_t)unsafe.d || number == unsafe.d >> 32;
-        if (is_named && events[i].kind == TRACE_ANSWERED) events[i].kind = TRACE_EVIDENCE;
+        if (is_named && events[i].kind == TRACE_ANSWERED) events[i].kind = TRACE_CONFLICTING;
     }
     unsafe.time_ns = unsafe.answer_ns;
     if (unsafe.time_ns > first.time_ns) events[count++] = unsafe;

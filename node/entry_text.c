@@ -25,6 +25,10 @@ static void out_bytes(struct out *out, const uint8_t *bytes, size_t count, bool 
 static void out_value(struct out *out, const uint8_t *bytes, size_t count, bool quoted)
 {
     quoted = quoted || count == 0 || memchr(bytes, ' ', MIN_OF(count, out->size)) != NULL;
+    size_t shown = MIN_OF(count, out->size), end = shown;
+    while (end > 0 && bytes[end - 1] == '~') end--;
+    /* omit the padding of the load's values, as verdicts do (fault/load_mix.h) */
+    if (shown == count && end > 0 && bytes[end - 1] == ';') count = end;
     if (quoted) out_add(out, "\"");
     out_bytes(out, bytes, count, false);
     if (quoted) out_add(out, "\"");

@@ -23,6 +23,8 @@ static struct text_row {
     { "text of a get", OPERATION_GET, "k", "", "", 99, "get k" },
     { "text of a del", OPERATION_DEL, "k", "", "", 99, "del k" },
     { "text of an append", OPERATION_APPEND, "k", "more", "", 99, "append k more" },
+    { "the load's padding is omitted", OPERATION_PUT, "k", "c1-2;~~~", "", 99, "put k c1-2;" },
+    { "other tildes are kept", OPERATION_PUT, "~", "a~~", "", 99, "put ~ a~~" },
     { "text of a cas", OPERATION_CAS, "k", "new", "old", 99, "cas k old new" },
     { "special bytes are escaped", OPERATION_PUT, "\x01\n", "\xff\"\\", "", 99,
       "put \\x01\\x0a \\xff\\x22\\x5c" },

@@ -84,6 +84,12 @@ static const struct failure_row {
       KILLS_DURING_WRITES,
       "SAFETY BROKEN: ",
       { NULL } },
+    { "sim: an operation without an answer names the missing majority",
+      "sim",
+      NULL,
+      "cluster 3 seed 1\nwait leader\nkill 1 2\nput a b\n",
+      "peers 1 2 are dead or paused (put a b)",
+      { "plan line 3: kill 1 2" } },
     { "sim: a recording opens at a failed check",
       "sim",
       "apply-all",
@@ -266,6 +272,32 @@ static void peer_pane_shows_that_a_vote_is_not_on_disk(void **state)
     }
 }
 
+/* Return the first screen of a plan's last recording, at 80x24. */
+static const char *small_screen(const char *bug, const char *plan)
+{
+    const char *last = RUN("sim", plan, bug != NULL ? "--bug" : NULL, bug).out;
+    for (const char *next; (next = strstr(last + 1, "ringside play ")) != NULL;) last = next;
+    return RUN("play", value_after(last, "ringside play "), "--dump", "--size", "80x24").out;
+}
+
+static void small_screen_shows_the_cause(void **state)
+{
+    UNUSED(state);
+    assert_contains(small_screen("vote-not-stored", "plans/bugs/vote-not-stored.plan"),
+                    " 3 starts in term 2, with no vote\n");
+    assert_contains(small_screen("stale-vote-reply", "plans/bugs/stale-vote-reply.plan"),
+                    " 1 receives vote from 2 ");
+    assert_contains(small_screen("read-without-quorum", "plans/bugs/read-without-quorum.plan"),
+                    "F7 shows the calls and answers");
+    const char *plan = "cluster 3 seed 1\nwait leader\nload put 100/s\ndrop 30% on all\nwait 5s\n"
+                       "expect no leader\n";
+    assert_contains(small_screen(NULL, sandbox_file("a.plan", plan)), "line 4: drop 30% on all");
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--record", path, sandbox_file("a.plan", plan));
+    assert_contains(RUN("play", path, "--dump", "lanes", "--size", "80x200").out,
+                    "press f to show them");
+}
+
 static void counters_do_not_hide_the_reason(void **state)
 {
     UNUSED(state);
@@ -415,6 +447,7 @@ int main(void)
         IN_SANDBOX_FAILED(recording_shows_a_stale_read),
         IN_SANDBOX_FAILED(recording_shows_the_bug_and_the_entry),
         IN_SANDBOX_FAILED(peer_pane_shows_that_a_vote_is_not_on_disk),
+        IN_SANDBOX_FAILED(small_screen_shows_the_cause),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
         IN_SANDBOX_FAILED(last_line_offers_the_smallest_plans_recording),
         IN_SANDBOX_FAILED(long_smallest_plan_is_only_saved),

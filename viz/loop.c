@@ -142,11 +142,15 @@ static struct model *shown(struct scene *scene, const struct view *view)
 }
 
 /* Return a message that tells the user how to find the cause of a failure. */
-static const char *failure_hint(const struct trace_event *event)
+static const char *failure_hint(const struct trace_event *event, const struct view *view)
 {
     if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("LZ") &&
         event->answer_ns != event->time_ns)
         return "the history was checked here; to see an operation, type its time, as in :1.5s";
+    if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("LZ"))
+        return "this is the failure; F7 shows the calls and answers, Left goes back";
+    if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("PR") && view->entry == 0)
+        return "this is the failure; F6 shows the term and vote on disk, Left goes back";
     return "this is the failure; Left goes back by one event, { by one fault";
 }
 
@@ -168,7 +172,7 @@ static void open_past(struct view *view, const struct scene *scene,
     view_show_pane(view, PANE_EVENTS);
     /* a failed plan has often polled with many reads: skip them */
     view->hide_routine = event.kind == TRACE_PLAN_FAILED;
-    view_show_message(view, false, failure_hint(&event));
+    view_show_message(view, false, failure_hint(&event, view));
 }
 
 static void read_cluster(struct scene *scene, struct view *view)

@@ -92,5 +92,7 @@ void interpreter_answer_text(const struct command *command, const struct answer 
 /* Append the cause to the answer of a peer that is not the leader: name the leader, or explain how
  * to wait for one. */
 void interpreter_add_leader(struct interpreter *run, char *text, size_t size);
+/* If no leader has a majority, append the state of the peers to `text`. */
+void interpreter_add_missing_leader(struct interpreter *run, char *text, size_t size);
 
 #endif

@@ -177,3 +177,14 @@ void interpreter_add_leader(struct interpreter *run, char *text, size_t size)
     if (step.number <= view.peers) out_add(&out, "; the leader is peer %llu", U(step.number));
     else out_add(&out, "; no leader has a majority yet (add `wait leader` before this line)");
 }
+
+void interpreter_add_missing_leader(struct interpreter *run, char *text, size_t size)
+{
+    struct step step = { .kind = STEP_WAIT, .expect = EXPECT_LEADER };
+    struct out out = { text, size, strlen(text) };
+    struct expect_view view;
+    char seen[256];
+    run->backend->observe(run->backend->state, &view);
+    if (!view.is_unreported && !expect_holds(&view, &step, &view.counts, seen, sizeof(seen)))
+        out_add(&out, "; %s", seen);
+}

@@ -8,7 +8,7 @@ enum detail detail_of(const struct trace_event *event)
     struct message_event message;
     if (record_stop_matches(STOP_ELECTION, event) || record_stop_matches(STOP_FAULT, event) ||
         event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED ||
-        event->kind == TRACE_EVIDENCE)
+        event->kind == TRACE_CONFLICTING)
         return DETAIL_MARKS;
     if (trace_is_operation(event->kind)) return DETAIL_ENTRIES;
     if (!message_event_decode(event, &message))

@@ -46,7 +46,7 @@ static bool is_repetition(const struct feed_line *line, const struct trace_event
 {
     uint64_t low = MIN_OF(line->event.time_ns, event->time_ns);
     if (line->event.kind != event->kind || line->event.other != event->other) return false;
-    if (!has_equal_values(&line->event, event) || event->kind == TRACE_EVIDENCE) return false;
+    if (!has_equal_values(&line->event, event) || event->kind == TRACE_CONFLICTING) return false;
     if (peer_count(line->others) > 1) return false;
     if (MAX_OF(line->event.time_ns, event->time_ns) - low > TOGETHER_NS) return false; /* FD1 */
     return !feed_is_milestone(event->kind) || !peer_in(line->peers, event->self);
@@ -265,6 +265,8 @@ static void describe(struct out *out, const struct trace_event *event)
     case TRACE_STARTED:
         out_add(out, "starts in term %llu", U(event->term));
         if (event->last_index > 0) out_add(out, " with entries up to %llu", U(event->last_index));
+        if (event->other != PEER_NONE) out_add(out, ", with a vote for %u", event->other);
+        else if (event->term > 0) out_add(out, ", with no vote");
         break;
     case TRACE_TIMEOUT_FORCED: out_add(out, "times out early because of a command"); break;
     case TRACE_APPLIED: out_add(out, "applies entries up to %llu", U(event->applied_index)); break;
@@ -298,7 +300,7 @@ void feed_list_peers(struct out *out, peer_set peers)
 const char *feed_label(uint32_t kind)
 {
     if (kind == TRACE_PLAN_STEP) return "plan";
-    if (kind == TRACE_ANSWERED || kind == TRACE_EVIDENCE) return "cluster";
+    if (kind == TRACE_ANSWERED || kind == TRACE_CONFLICTING) return "cluster";
     return verb_of(kind) != NULL || kind == TRACE_LINKS_CHANGED || kind == TRACE_INJECTED
                ? "action:"
                : "";

@@ -355,17 +355,25 @@ static bool is_major(uint32_t kind)
            kind == TRACE_VOTE_REJECTION_RECEIVED || kind == TRACE_TRUNCATED;
 }
 
-/* Return true if this kind of event should stay visible after a plan has failed. Without a leader,
- * there can be so many candidates that they would push out the fault that caused them. */
-static bool explains_failure(uint32_t kind)
+/* Return true if this event should stay visible after a failure. Without a leader, there can be so
+ * many candidates that they would push out the fault that caused them. The same is true for the
+ * writes of a load, so only the newest of them stay. */
+static bool explains_failure(const struct feed_line *line, const struct model *model)
 {
-    return (is_major(kind) && kind != TRACE_LEADER_KNOWN && kind != TRACE_BECAME_CANDIDATE) ||
-           kind == TRACE_PROPOSED;
+    const char *rule = failure_find(model->cluster.page.first_violation)->name;
+    uint32_t kind = line->event.kind;
+    if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
+        return strcmp(rule, "ES") == 0 || strcmp(rule, "V1") == 0;
+    if (kind == TRACE_PROPOSED) {
+        const struct feed_line *next = line + 1, *end = model->feed.lines + model->feed.count;
+        while (next < end && next->event.kind != TRACE_PROPOSED) next++;
+        return line->count == 1 || next == end;
+    }
+    return is_major(kind) && kind != TRACE_LEADER_KNOWN && kind != TRACE_BECAME_CANDIDATE;
 }
 
 /* Return how many rows minor events may use. If a plan has just failed, leave room for the faults
- * that led to the failure. After a safety violation, do so only in small panes, because votes often
- * explain it. */
+ * that led to the failure. After a safety violation, do so only in small panes. */
 static int room_for_minor(const struct model *model, const struct view *view, int rows)
 {
     const struct feed *feed = &model->feed;
@@ -373,7 +381,7 @@ static int room_for_minor(const struct model *model, const struct view *view, in
     uint32_t last = feed->count > 0 ? feed->lines[feed->count - 1].event.kind : TRACE_KIND_COUNT;
     if (last != TRACE_PLAN_FAILED && (last != TRACE_UNSAFE || rows >= ROOMY_ROWS)) return rows;
     if (view->filter[0] != L'\0') return rows;
-    for (uint32_t i = 0; i < feed->count; i++) major += explains_failure(feed->lines[i].event.kind);
+    for (uint32_t i = 0; i < feed->count; i++) major += explains_failure(&feed->lines[i], model);
     return MAX_OF(rows - 2 * major, rows / 5); /* most major events need two rows */
 }
 
@@ -394,7 +402,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
         const struct feed_line *line = &model->feed.lines[i - 1];
         bool frequent = can_be_left_out(line->event.kind), filtered = view->filter[0] != L'\0';
         combined = 1;
-        bool minor = !explains_failure(line->event.kind);
+        bool minor = !explains_failure(line, model);
         if ((frequent && frequent_rows <= 0) || (minor && minor_rows <= 0)) continue;
         /* An isolated peer becomes a candidate again and again. Keep the fault that isolated it. */
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];

@@ -92,6 +92,9 @@ void paint_space_time(const struct area *area, const struct model *model, const 
         put_text(area, 1, 1, INK_QUIET, "%s",
                  diagram->rows == 0 ? "nothing has happened yet"
                                     : "only routine events; press f to show them");
+    else if (view->hide_routine && oldest > 0 && (int)count < rows)
+        put_text(area, 1 + (int)count, 1, INK_QUIET,
+                 "routine events are hidden; press f to show them");
     for (uint32_t i = 0; i < count; i++) {
         const struct space_time_row *row = shown[count - 1 - i];
         uint64_t before_ns = i == 0 ? UINT64_MAX : shown[count - i]->first_ns;
