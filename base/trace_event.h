@@ -45,6 +45,7 @@ enum topic topic_find(const char *name);
  *                                          election was requested
  *   {sender}                               " (message from peer 2)", or "" if that is unknown
  *   {vote}                                 "its own vote" or "vote from 2"
+ *   {stored_vote}                          "a vote for 2" or "no vote"
  *   {votes}                                ": 3 of 5 votes suffice", or "" if that is unknown
  *   {death}                                "signal 9", or "exit code 1" if there was no signal
  *   {line}                                 " at line 7", or "" if the plan's line is unknown
@@ -101,9 +102,9 @@ enum topic topic_find(const char *name);
     X(DISK_RESUMED, DISK, "writes to disk again after {a.ms} ms")                                  \
     X(LOADED, DISK, "loads {entries} of term {c} from disk")                                       \
     X(WRITING, DISK, "starts writing to disk: a kill before the end can undo the next events")     \
-    X(STORED, DISK,                                                                                \
-      "has stored term {term}, vote for {other}, log up to {b} of term {c} ({d.hex})")             \
-    X(PROMISED, DISK, "sends promises for term {term}: vote for {other}, log up to {a}")           \
+    X(STORED, DISK, "has stored term {term}, {stored_vote}, log up to {b} of term {c} ({d.hex})")  \
+    X(ON_DISK, DISK, "has term {term} and {stored_vote} on its disk")                              \
+    X(PROMISED, DISK, "sends promises for term {term}: {stored_vote}, log up to {a}")              \
     X(DROPPED_LOSS, DROP, "loses a message from {other} (lossy link)")                             \
     X(DROPPED_CUT, DROP, "loses a message from {other} (link is cut)")                             \
     X(DROPPED_CORRUPT, DROP, "loses a message from {other}: wrong checksum")                       \
@@ -119,9 +120,12 @@ enum topic topic_find(const char *name);
     X(CLOCK_RATE, FAULT, "sets the cluster clock to {a.x}")                                        \
     X(SLOW_DISK, FAULT, "slow-disk {a.ms}ms on {other}")                                           \
     X(SKEWED, FAULT, "skew {a.skew} on {other}")                                                   \
-    X(UNSAFE, FAULT, "SAFETY BROKEN, {a.invariant}")                                               \
+    X(UNSAFE, FAULT, "SAFETY BROKEN: {a.invariant}")                                               \
     X(PLAN_STEP, PLAN, "line {extra}: {command}")                                                  \
     X(PLAN_FAILED, FAULT, "PLAN FAILED{line}: {command}")                                          \
+    X(CALLED, PLAN, "client calls {command} (operation {extra})")                                  \
+    X(ANSWERED, PLAN, "answers {command} (operation {extra})")                                     \
+    X(CONFLICTING, PLAN, "answers {command} (operation {extra})")                                  \
     X(RULE, LINK, "sets the rule of link {other} > {a}")                                           \
     X(TIMER_RESET, RESET, "resets its election timer: next timeout at {a.ms} ms")                  \
     X(SENT, MESSAGE, "sends to {other}: {message}")                                                \
@@ -148,6 +152,8 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *                  the first index that was written (0 if none); log_hash: hash of the log up to
  *                  last_index (0 if unknown); extra: duration in microseconds of real time (0 if
  *                  simulated)
+ *   ON_DISK        what the disk really holds. A bug can make this differ from STORED, which is
+ *                  what the peer believes. Users' nodes do not have this event
  *   PROMISED       precedes votes and acknowledgments. It shows what must be on the sender's disk:
  *                  the vote, and the log up to index a. It is omitted if nothing new was promised
  *   BECAME_CANDIDATE  waited_ns: how long it has waited for a leader (0 if the election was
@@ -162,7 +168,10 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   LINKS_CHANGED  other: the peer that `leader` or another word stands for, or 0
  *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a
  *                  command killed it with this signal
- *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ, or 0 if unknown
+ *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ, or 0 if unknown.
+ *                  c, d: the numbers of up to four operations that prove it, 32 bits each
+ *   CALLED, ANSWERED  only in recordings, which get them from the history (ctl/recorder.h)
+ *   CONFLICTING    replaces ANSWERED if the operation proves that the history is not linearizable
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 #define UNREPORTED UINT64_MAX
 struct trace_event {
@@ -244,6 +253,8 @@ _Static_assert(sizeof(struct trace_event) == 56,
 /* returns "VOTE_GRANTED", for example, or "?" for an unknown kind */
 const char *trace_kind_name(uint32_t kind);
 enum topic trace_topic(uint32_t kind);
+/* Return true for the call or the answer of a client operation. */
+bool trace_is_operation(uint32_t kind);
 /* Return true if the event is only for checkers and recordings, not for users. */
 bool trace_is_hidden(uint32_t kind);
 /* Return true if the event only confirms the death of a peer that a command has killed. */

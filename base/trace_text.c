@@ -65,6 +65,8 @@ static bool out_text_placeholder(struct out *out, const struct trace_event *even
         /* users' nodes do not report how many votes they have */
     } else if (strcmp(name, "votes") == 0) {
         if (event->a > 0) out_add(out, ": %llu of %llu votes suffice", U(event->a), U(event->b));
+    } else if (strcmp(name, "stored_vote") == 0) {
+        out_add(out, event->other != PEER_NONE ? "a vote for %u" : "no vote", event->other);
     } else if (strcmp(name, "problem") == 0) {
         out_add(out, "%s", node_problem_text(event->extra));
     } else if (strcmp(name, "characters") == 0) {
@@ -100,7 +102,6 @@ static bool out_number_placeholder(struct out *out, const struct trace_event *ev
         { "term", event->term }, { "a", event->a },         { "b", event->b },
         { "c", event->c },       { "d", event->d },
     };
-    char text[128];
     size_t length = strcspn(name, "."), i = 0;
     while (i < COUNT(fields) &&
            (strlen(fields[i].name) != length || strncmp(fields[i].name, name, length) != 0))
@@ -109,8 +110,10 @@ static bool out_number_placeholder(struct out *out, const struct trace_event *ev
     uint64_t value = fields[i].value;
     const char *unit = name + length;
     if (strcmp(unit, ".invariant") == 0) {
-        invariant_text(value, text, sizeof(text));
-        out_add(out, "%s", text);
+        char rule[sizeof(value) + 1] = "";
+        memcpy(rule, &value, sizeof(value));
+        const struct failure_kind *kind = failure_find(rule);
+        out_add(out, "%s (rule %s: %s)", kind->title, kind->name, kind->text);
     } else if (strcmp(unit, ".ms") == 0) out_add(out, "%.1f", (double)value / 1e6);
     else if (strcmp(unit, ".x") == 0) out_add(out, "%gx", (double)value / PPM);
     else if (strcmp(unit, ".skew") == 0) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);

@@ -69,6 +69,8 @@ static void write_event(void *context, const struct trace_event *event)
 static void write_operations(void *context, const struct history *history)
 {
     struct output *output = context;
+    if (output->is_recording) recorder_add_history(&output->recorder, history);
+    if (output->history_path == NULL) return;
     output->err = history_save(history, output->history_path);
     if (output->err != ERR_OK) err_prefix(output->err, "--history");
 }
@@ -91,21 +93,24 @@ static FILE *open_messages(struct virtual_nodes *nodes, struct artifacts *artifa
 
 /* Repeat a failed run with new processes to write its trace and its recording. */
 static void save_artifacts(const struct sim_options *options, const struct plan *plan,
-                           struct artifacts *artifacts, struct sim_outcome *outcome)
+                           bool reports_only_harm, struct artifacts *artifacts,
+                           struct sim_outcome *outcome)
 {
     struct output output = { .lines = { .peers = plan->peers },
                              .topics = TOPICS_DEFAULT,
                              .is_recording = true };
     struct record_head head = recording_head_of(plan, options->range.bug);
     recorder_open(&output.recorder, &head, NULL);
-    output.trace = artifact_open("trace", ".log", artifacts->trace);
+    if (!reports_only_harm) output.trace = artifact_open("trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
                                     .user_nodes = options->range.user_nodes,
                                     .is_fresh = true,
+                                    .reports_only_harm = reports_only_harm,
                                     .observer.each_event = write_event,
                                     .observer.each_message = record_event,
                                     .observer.each_entry = record_entry,
-                                    .observer.context = &output };
+                                    .observer.context = &output,
+                                    .each_history = write_operations };
     FILE *messages = open_messages(config.user_nodes, artifacts);
     runner_run(&config, plan, NULL, outcome);
     if (output.trace != NULL) artifact_close(output.trace, artifacts->trace);
@@ -129,7 +134,9 @@ static bool failed_at_start(const struct sim_outcome *outcome)
 
 static void print_failure(const struct sim_outcome *outcome, struct tap *tap)
 {
-    tap_comment(tap, "failed: %s: %s", outcome->invariant, outcome->failure);
+    char text[1100];
+    tap_comment(tap, "failed: %s",
+                failure_print(outcome->invariant, outcome->failure, text, sizeof(text)));
 }
 
 static void print_outcome(const struct sim_options *options, const struct plan *plan,
@@ -152,7 +159,10 @@ static void print_outcome(const struct sim_options *options, const struct plan *
     };
     tap_yaml_begin(tap);
     run_summary_yaml(&fields, tap);
-    if (outcome->failure[0] != '\0') tap_yaml_text(tap, "invariant", outcome->invariant);
+    if (outcome->failure[0] != '\0') {
+        tap_yaml_text(tap, "invariant", outcome->invariant);
+        tap_yaml_text(tap, "invariant_text", failure_find(outcome->invariant)->text);
+    }
     snprintf(hash, sizeof(hash), "%016llx", U(outcome->hash));
     tap_yaml_text(tap, "hash", hash);
     for (uint32_t i = RUN_COUNT_COUNT; i < COUNT_PRINTED; i++)
@@ -161,6 +171,25 @@ static void print_outcome(const struct sim_options *options, const struct plan *
     run_summary_comment(&outcome->summary, tap);
     if (outcome->end != PLAN_DONE) print_failure(outcome, tap);
     artifacts_print(artifacts, tap);
+}
+
+/* A bug of the museum has broken a rule. Show why the rule matters: repeat the run, but continue
+ * until there is harm. This never changes the verdict. */
+static void print_harm(const struct sim_options *options, const struct plan *plan,
+                       const struct sim_outcome *failed, struct tap *tap)
+{
+    const struct sim_options rerun = { .range = options->range }; /* without --record */
+    const struct runner_config config = { .bug = rerun.range.bug, .reports_only_harm = true };
+    struct artifacts artifacts = { 0 };
+    struct sim_outcome harm;
+    char text[1100];
+    runner_run(&config, plan, NULL, &harm);
+    if (harm.end == PLAN_DONE || strcmp(harm.failure, failed->failure) == 0) return;
+    if (strcmp(harm.invariant, FAILURE_CHECK) == 0) return;
+    save_artifacts(&rerun, plan, true, &artifacts, &harm);
+    tap_comment(tap, "harm, if the run continues: %s",
+                failure_print(harm.invariant, harm.failure, text, sizeof(text)));
+    tap_comment(tap, "recording of the harm: ringside play %s", artifacts.recording);
 }
 
 /* Return the real time at which a run that starts now reaches the --for limit. */
@@ -183,7 +212,7 @@ static void shrink_and_record(const struct sim_options *options, const char *tex
     struct plan plan;
     char *smallest = sim_shrink(&config, text, failed, until_ns, tap);
     CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
-    save_artifacts(&rerun, &plan, &artifacts, &outcome);
+    save_artifacts(&rerun, &plan, false, &artifacts, &outcome);
     if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
     else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
     artifacts_print(&artifacts, tap);
@@ -213,15 +242,15 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
                              .is_recording = options->shared.record_path != NULL ||
                                              export_option_name(&options->shared.exports) != NULL };
     bool is_observed = options->shared.log != NULL || output.is_recording;
-    struct runner_config config = {
-        .bug = options->range.bug,
-        .user_nodes = options->range.user_nodes,
-        .observer.each_event = is_observed ? write_event : NULL,
-        .observer.each_message = is_observed ? write_event : NULL,
-        .observer.each_entry = output.is_recording ? record_entry : NULL,
-        .observer.context = &output,
-        .each_history = options->shared.history_path != NULL ? write_operations : NULL
-    };
+    struct runner_config config = { .bug = options->range.bug,
+                                    .user_nodes = options->range.user_nodes,
+                                    .observer.each_event = is_observed ? write_event : NULL,
+                                    .observer.each_message = is_observed ? write_event : NULL,
+                                    .observer.each_entry =
+                                        output.is_recording ? record_entry : NULL,
+                                    .observer.context = &output,
+                                    .each_history = write_operations,
+                                    .whole_values = options->shared.history_path != NULL };
     struct record_head head = recording_head_of(plan, options->range.bug);
     struct sim_outcome outcome;
     struct artifacts artifacts = { 0 };
@@ -238,9 +267,11 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     snprintf(error, sizeof(error), "%s", err_context());
     tap_plan(&subtest);
     struct sim_outcome rerun;
-    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, &artifacts, &rerun);
+    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, false, &artifacts, &rerun);
     tap_point(tap, outcome.end == PLAN_DONE, "%s", title);
     print_outcome(options, plan, &outcome, &artifacts, tap);
+    if (outcome.end == PLAN_UNSAFE && options->range.bug != NULL && !options->shrink)
+        print_harm(options, plan, &outcome, tap);
     if (outcome.end != PLAN_DONE && options->shrink && !failed_at_start(&outcome)) {
         char *text = plan_print(plan);
         CHECK(text != NULL);
@@ -264,8 +295,9 @@ static void print_first_failure(const struct sim_options *options, const struct 
 {
     bool can_rerun = strcmp(failure->invariant, FAILURE_CRASH) != 0 &&
                      strcmp(failure->invariant, FAILURE_HANG) != 0;
-    tap_comment(tap, "seed %llu: %s: %s", (unsigned long long)failure->seed, failure->invariant,
-                failure->failure);
+    char reason[1100];
+    tap_comment(tap, "seed %llu: %s", U(failure->seed),
+                failure_print(failure->invariant, failure->failure, reason, sizeof(reason)));
     /* a nondeterministic seed (W3) cannot be reproduced, and has already run twice */
     if (strcmp(failure->invariant, FAILURE_W3) == 0) return;
     struct parse_error error;
@@ -280,7 +312,7 @@ static void print_first_failure(const struct sim_options *options, const struct 
     if (can_rerun) {
         struct plan rerun;
         CHECK(plan_parse(text, strlen(text), &rerun, &error) == ERR_OK);
-        save_artifacts(options, &rerun, &artifacts, &outcome);
+        save_artifacts(options, &rerun, false, &artifacts, &outcome);
         plan_free(&rerun);
         artifacts_print(&artifacts, tap);
         if (outcome.end == PLAN_DONE && options->range.user_nodes != NULL)

@@ -59,7 +59,7 @@ static err_t open_recorder(struct up *up, struct supervisor *supervisor)
 {
     if (up->shared.record_path == NULL && export_option_name(&up->shared.exports) == NULL)
         return ERR_OK;
-    err_t err = recorder_open_live(&up->recorder, supervisor, &up->shared.exports);
+    err_t err = recorder_open_live(&up->recorder, supervisor, &up->shared.exports, true);
     if (err != ERR_OK) supervisor_close(supervisor);
     return err;
 }
@@ -126,8 +126,9 @@ static int supervise(struct up *up, struct supervisor *supervisor)
     /* the dashboard restores the terminal before it exits */
     if (dashboard > 0) dashboard_stop(dashboard);
     if (supervisor->violated) {
-        fprintf(stderr, "ringside up: safety was violated: %s: %s\n",
-                supervisor->violation.invariant, supervisor->violation.text);
+        const struct violation *violation = &supervisor->violation;
+        fprintf(stderr, "ringside up: safety was violated: %s: %s: %s\n", violation->invariant,
+                failure_find(violation->invariant)->title, violation->text);
         code = EXIT_UNSAFE;
     }
     return code;

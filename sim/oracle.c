@@ -49,9 +49,15 @@ void oracle_close(struct oracle *oracle)
     memset(oracle, 0, sizeof(*oracle));
 }
 
+static bool is_harm(const char *invariant)
+{
+    return strcmp(invariant, "ES") == 0 || strcmp(invariant, "SM") == 0 ||
+           strcmp(invariant, "X1") == 0 || strcmp(invariant, FAILURE_AK) == 0;
+}
+
 void oracle_report(struct oracle *oracle, const char *invariant, const char *format, ...)
 {
-    if (oracle->violated != NULL) return;
+    if (oracle->violated != NULL || (oracle->reports_only_harm && !is_harm(invariant))) return;
     va_list arguments;
     oracle->violated = invariant;
     va_start(arguments, format);
@@ -309,7 +315,7 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
 {
     struct violation violation;
     check_leader_completeness(oracle, event);
-    if (safety_check_event(oracle->safety, event, &violation))
+    if (!oracle->reports_only_harm && safety_check_event(oracle->safety, event, &violation))
         oracle_report(oracle, violation.invariant, "%s", violation.text);
 }
 
@@ -343,7 +349,9 @@ static void commit_entry(struct oracle *oracle, const struct raft *raft, uint64_
         holder = i;
         stored_on |= peer_bit(i);
     }
-    if (peer_count(stored_on) <= oracle->peers / 2) {
+    /* if no disk has the entry, the run cannot continue */
+    if (stored_on == 0) oracle->reports_only_harm = false;
+    if (peer_count(stored_on) <= oracle->peers / 2 && !oracle->reports_only_harm) {
         struct description holders;
         struct out out = { .text = holders.text, .size = sizeof(holders.text) };
         out_peers(&out, stored_on);

@@ -21,6 +21,7 @@ struct runner_config {
     const struct bug *bug;            /* NULL if Raft runs without a bug */
     struct virtual_nodes *user_nodes; /* see struct world */
     bool is_fresh;                    /* start new processes for the user's nodes */
+    bool reports_only_harm;           /* see struct oracle */
     struct world_observer observer;
     /* Polled during the run. If it returns true, the run stops and its outcome remains
      * PLAN_RUNNING. May be NULL. */
@@ -28,6 +29,7 @@ struct runner_config {
     /* Called at the end of the run with observer.context and the complete history, which is valid
      * only during the call. May be NULL. */
     void (*each_history)(void *context, const struct history *history);
+    bool whole_values; /* keep the padding of values in the history */
 };
 struct sim_outcome {
     enum interpreter_end end;

@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "cluster/status_json.h"
 #include "tests/harness/control.h"
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/tap.h"
@@ -75,14 +76,20 @@ static const struct failure_row {
       "run",
       "vote-not-stored",
       KILLS_DURING_WRITES,
-      "SAFETY BROKEN, ",
+      "SAFETY BROKEN: ",
       { NULL } },
     { "sim: a recording opens at a violation",
       "sim",
       "vote-not-stored",
       KILLS_DURING_WRITES,
-      "SAFETY BROKEN, ",
+      "SAFETY BROKEN: ",
       { NULL } },
+    { "sim: an operation without an answer names the missing majority",
+      "sim",
+      NULL,
+      "cluster 3 seed 1\nwait leader\nkill 1 2\nput a b\n",
+      "peers 1 2 are dead or paused (put a b)",
+      { "plan line 3: kill 1 2" } },
     { "sim: a recording opens at a failed check",
       "sim",
       "apply-all",
@@ -186,13 +193,49 @@ static void recording_opens_at_the_wrong_answer(void **state)
             RUN(commands[i], "--bug", "read-without-quorum", "plans/bugs/read-without-quorum.plan");
         if (i > 0 && failed.code != 3) skip(); /* on real processes, the bug depends on timing */
         const char *peer = value_after(failed.out, " on peer ");
-        snprintf(time, sizeof(time), " 00:%06.3f SAFETY BROKEN, LZ",
+        snprintf(time, sizeof(time), " 00:%06.3f SAFETY BROKEN: not linearizable",
                  atof(value_after(peer, " at ")));
         const char *frame =
             RUN("play", value_after(failed.out, "ringside play "), "--dump", "--size", "250x40")
                 .out;
         assert_contains(frame, time);
         assert_contains(frame, ";\" on peer ");
+        /* the summary and the screen agree */
+        assert_contains(failed.out, "\n  safe: \"no\"\n  linearizable: \"no\"\n");
+        assert_contains(frame, " UNSAFE: not linearizable ");
+    }
+}
+
+/* The lanes show every call and answer. The event list shows only the answers that contradict each
+ * other. */
+static void recording_shows_a_stale_read(void **state)
+{
+    UNUSED(state);
+    static const char *const commands[] = { "sim", "run" };
+    const char *path = sandbox_path("a.rec"), *lanes = sandbox_path("a.txt");
+    const char *plan = sandbox_file(
+        "a.plan", "cluster 3 seed 1\nwait leader\nrepeat 4\ntimeout 1\nwait 200ms\nend\n"
+                  "put other 0\nput x 1 on 1\nisolate 1\nwait 1s\nput x 2 on leader\nget x on 1\n");
+    for (size_t i = 0; i < COUNT(commands); i++) {
+        int code = RUN(commands[i], "--bug", "read-without-quorum", "--record", path, "--lanes",
+                       lanes, plan)
+                       .code;
+        if (i > 0 && code != 3) skip(); /* on a busy machine, another peer can become the leader */
+        char *text = file_read_text(lanes);
+        assert_contains(text, " client calls put other 0 (operation 1)\n");
+        assert_contains(text, " ◀────○ ");
+        assert_contains(text, " 1 answers get x with 1 (operation 4)\n");
+        free(text);
+        assert_contains(RUN("play", path, "--dump", "lanes").out, " 1 answers get x with 1");
+        const char *frame = RUN("play", path, "--dump", "events", "--size", "200x60").out;
+        assert_contains(frame, " 1 answers put x 1 with ok (operation 2)");
+        assert_contains(frame, " answers put x 2 with ok (operation 3)");
+        assert_null(strstr(frame, " answers put other"));
+        if (i == 0) assert_contains(strstr(frame, "─ timeline"), " term 3 ");
+        RUN("play", path, "--lanes", sandbox_path("a.svg"));
+        text = file_read_text(sandbox_path("a.svg"));
+        assert_contains(text, ">1 answers get x with 1 (operation 4)<");
+        free(text);
     }
 }
 
@@ -211,6 +254,50 @@ static void recording_shows_the_bug_and_the_entry(void **state)
     assert_contains(frame, entry);
 }
 
+/* The peer believes that it has stored its vote. The peer pane shows what its disk really holds. */
+static void peer_pane_shows_that_a_vote_is_not_on_disk(void **state)
+{
+    UNUSED(state);
+    static const char *const commands[] = { "sim", "run" };
+    const char *path = sandbox_path("a.rec");
+    const char *plan = sandbox_file("a.plan", "cluster 1 seed 1\nwait leader\nput x 1\n");
+    for (size_t i = 0; i < COUNT(commands); i++) {
+        RUN(commands[i], "--bug", "vote-not-stored", "--record", path, plan);
+        const char *frame = RUN("play", path, "--dump", "peer").out;
+        assert_contains(frame, "on disk     currentTerm 1  votedFor none  (differs from memory)");
+        assert_contains(frame, "in memory   currentTerm 1  votedFor 1 ");
+        RUN(commands[i], "--record", path, plan);
+        assert_contains(RUN("play", path, "--dump", "peer").out,
+                        "on disk     currentTerm 1  votedFor 1\n");
+    }
+}
+
+/* Return the first screen of a plan's last recording, at 80x24. */
+static const char *small_screen(const char *bug, const char *plan)
+{
+    const char *last = RUN("sim", plan, bug != NULL ? "--bug" : NULL, bug).out;
+    for (const char *next; (next = strstr(last + 1, "ringside play ")) != NULL;) last = next;
+    return RUN("play", value_after(last, "ringside play "), "--dump", "--size", "80x24").out;
+}
+
+static void small_screen_shows_the_cause(void **state)
+{
+    UNUSED(state);
+    assert_contains(small_screen("vote-not-stored", "plans/bugs/vote-not-stored.plan"),
+                    " 3 starts in term 2, with no vote\n");
+    assert_contains(small_screen("stale-vote-reply", "plans/bugs/stale-vote-reply.plan"),
+                    " 1 receives vote from 2 ");
+    assert_contains(small_screen("read-without-quorum", "plans/bugs/read-without-quorum.plan"),
+                    "F7 shows the calls and answers");
+    const char *plan = "cluster 3 seed 1\nwait leader\nload put 100/s\ndrop 30% on all\nwait 5s\n"
+                       "expect no leader\n";
+    assert_contains(small_screen(NULL, sandbox_file("a.plan", plan)), "line 4: drop 30% on all");
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--record", path, sandbox_file("a.plan", plan));
+    assert_contains(RUN("play", path, "--dump", "lanes", "--size", "80x200").out,
+                    "press f to show them");
+}
+
 static void counters_do_not_hide_the_reason(void **state)
 {
     UNUSED(state);
@@ -221,7 +308,7 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_int_equal(terminal_close(&terminal), 2);
     assert_contains(terminal.output, "put_ok: 1");
     assert_null(strstr(terminal.output, "kills: 0"));
-    assert_contains(terminal.output, "\n# failed: LV: line 5: ");
+    assert_contains(terminal.output, "\n# failed: line 5: ");
     words[0] = "run";
     run(words);
     assert_contains(out, "\n  kills: 0\n"); /* programs get all counters */
@@ -233,13 +320,13 @@ static void last_line_offers_the_smallest_plans_recording(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nskew 1% on 2\nwait leader\n");
     const char *rest =
-        strstr(RUN("sim", "--shrink", "--bug", "vote-not-stored", plan).out, "still breaks PR");
+        strstr(RUN("sim", "--shrink", "--bug", "vote-not-stored", plan).out, "the same way");
     assert_non_null(rest);
-    assert_contains(rest, "\n# failed: PR: ");
+    assert_contains(rest, "\n# failed: PR: sent before stored: ");
     const char *recording = value_after(rest, "\n# recording: ringside play ");
     assert_string_equal(strstr(rest, recording) + strlen(recording), "\n");
     const char *frame = RUN("play", recording, "--dump").out;
-    assert_contains(frame, "SAFETY BROKEN, PR");
+    assert_contains(frame, " UNSAFE: sent before stored ");
     assert_null(strstr(frame, "skew"));
 }
 
@@ -258,19 +345,24 @@ static void long_smallest_plan_is_only_saved(void **state)
 static const struct message_row {
     const char *name, *command, *bug;
     const char *says[3]; /* expected parts of the output, including the entries of both peers */
+    const char *plan;    /* NULL for the bug's own plan */
 } message_rows[] = {
     { "run: a violation shows the entries of both peers",
       "run",
       "skip-large-entry",
-      { "the entries up to index ", " has index ", "), peer " } },
+      { "the entries up to index ", " has index ", "), peer " },
+      NULL },
     { "sim: a forgotten vote is not called a vote for 0",
       "sim",
       "vote-forgotten",
-      { "V1: peer ", " had stored a vote for ", ", but now erases it" } },
+      { "V1: vote changed: peer ", " had stored a vote for ", ", but now erases it" },
+      "cluster 3 seed 1 preset lab\nwait leader\ndelay 50ms on 1 > 2\ndelay 50ms on 2 > 1\n"
+      "delay 300ms on 2 > 3\ntimeout 1 2\nwait 800ms\n" },
     { "sim: a violation shows the entries of both peers",
       "sim",
       "skip-large-entry",
-      { " stores index ", " term 1 (put k", ", but peer " } },
+      { " stores index ", " term 1 (put k", ", but peer " },
+      NULL },
 };
 
 static void message_shows_both_sides(void **state)
@@ -278,7 +370,8 @@ static void message_shows_both_sides(void **state)
     const struct message_row *row = *state;
     char plan[128];
     snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
-    assert_int_equal(run((const char *const[]){ row->command, "--bug", row->bug, plan, NULL }), 3);
+    const char *path = row->plan != NULL ? sandbox_file("a.plan", row->plan) : plan;
+    assert_int_equal(run((const char *const[]){ row->command, "--bug", row->bug, path, NULL }), 3);
     for (size_t i = 0; i < COUNT(row->says); i++) assert_contains(out, row->says[i]);
 }
 
@@ -351,7 +444,10 @@ int main(void)
         IN_SANDBOX_FAILED(play_says_how_to_return_to_an_event),
         IN_SANDBOX_FAILED(operations_are_shown_on_the_clusters_clock),
         IN_SANDBOX_FAILED(recording_opens_at_the_wrong_answer),
+        IN_SANDBOX_FAILED(recording_shows_a_stale_read),
         IN_SANDBOX_FAILED(recording_shows_the_bug_and_the_entry),
+        IN_SANDBOX_FAILED(peer_pane_shows_that_a_vote_is_not_on_disk),
+        IN_SANDBOX_FAILED(small_screen_shows_the_cause),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
         IN_SANDBOX_FAILED(last_line_offers_the_smallest_plans_recording),
         IN_SANDBOX_FAILED(long_smallest_plan_is_only_saved),

@@ -127,6 +127,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     if (answer.status != HISTORY_OK) {
         if (answer.status == HISTORY_FAIL && answer.unanswered && step->command->groups > 0)
             interpreter_add_leader(run, text, sizeof(text));
+        else if (answer.unanswered) interpreter_add_missing_leader(run, text, sizeof(text));
         interpreter_fail_step(run, step, text);
         return true;
     }
@@ -477,8 +478,9 @@ static void comment_event(struct interpreter *run, const char *label,
 /* Report a safety violation and end the run immediately (IN2). */
 static void end_unsafe(struct interpreter *run, const struct violation *violation)
 {
-    char name[32];
-    snprintf(name, sizeof(name), "safety %s", violation->invariant);
+    char name[64];
+    snprintf(name, sizeof(name), "safety %s: %s", violation->invariant,
+             failure_find(violation->invariant)->title);
     interpreter_fail(run, PLAN_UNSAFE, violation->invariant, name, violation->text);
     if (run->tap != NULL && violation->second.self != 0) {
         comment_event(run, "first", &violation->first);

@@ -105,17 +105,17 @@ static const char *death_of(const struct trace_event *event, const struct model 
 }
 
 /* Replace the description of a failure with what happened, followed by the rule that was broken. */
-static void put_failure(struct out *out, const char *how)
+static void put_failure(struct out *out, const char *name, const char *how)
 {
-    char rule[SENTENCE_MAX], failure[SENTENCE_MAX];
-    snprintf(rule, sizeof(rule), "%s", out->text);
-    text_plan_failure(how, failure, sizeof(failure));
-    const char *text = strstr(rule, ": "), *history = strstr(how, "not linearizable: ");
-    if (history != NULL)
-        how = history; /* omit the line of the plan, because it is not the cause of the violation */
+    const struct failure_kind *kind = failure_find(name);
+    const char *history = strstr(how, "not linearizable: ");
     out->length = 0;
-    if (text == NULL || strncmp(rule, "PLAN", 4) == 0) out_add(out, "%s", failure);
-    else out_add(out, "%.*s: %s. The rule: %s", (int)(text - rule), rule, how, text + 2);
+    /* omit the line of the plan, because it is not the cause of the violation */
+    if (history != NULL) out_add(out, "SAFETY BROKEN: %s", history);
+    else if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) {
+        text_plan_failure(how, out->text, out->size);
+        out->length = strlen(out->text);
+    } else out_add(out, "SAFETY BROKEN: %s. Rule %s: %s", how, kind->name, kind->text);
 }
 
 /* Change "vote request from 4" to "vote requests from 1 3 4". */
@@ -195,7 +195,7 @@ static void make_sentence(struct sentence *sentence, const struct feed_line *lin
     uint32_t reports = peer_count(line->peers) * peer_count(line->others);
     name_others(&out, line->others);
     explain_election(&out, &model->feed, event);
-    if (how != NULL) put_failure(&out, how);
+    if (how != NULL) put_failure(&out, model->cluster.page.first_violation, how);
     if (death != NULL) out_add(&out, "; %s", death);
     /* in routine events, the indexes already show how much has happened */
     if (line->count > reports && !feed_is_routine(event->kind))
@@ -357,17 +357,25 @@ static bool is_major(uint32_t kind)
            kind == TRACE_VOTE_REJECTION_RECEIVED || kind == TRACE_TRUNCATED;
 }
 
-/* Return true if this kind of event should stay visible after a plan has failed. Without a leader,
- * there can be so many candidates that they would push out the fault that caused them. */
-static bool explains_failure(uint32_t kind)
+/* Return true if this event should stay visible after a failure. Without a leader, there can be so
+ * many candidates that they would push out the fault that caused them. The same is true for the
+ * writes of a load, so only the newest of them stay. */
+static bool explains_failure(const struct feed_line *line, const struct model *model)
 {
-    return (is_major(kind) && kind != TRACE_LEADER_KNOWN && kind != TRACE_BECAME_CANDIDATE) ||
-           kind == TRACE_PROPOSED;
+    const char *rule = failure_find(model->cluster.page.first_violation)->name;
+    uint32_t kind = line->event.kind;
+    if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
+        return strcmp(rule, "ES") == 0 || strcmp(rule, "V1") == 0;
+    if (kind == TRACE_PROPOSED) {
+        const struct feed_line *next = line + 1, *end = model->feed.lines + model->feed.count;
+        while (next < end && next->event.kind != TRACE_PROPOSED) next++;
+        return line->count == 1 || next == end;
+    }
+    return is_major(kind) && kind != TRACE_LEADER_KNOWN && kind != TRACE_BECAME_CANDIDATE;
 }
 
 /* Return how many rows minor events may use. If a plan has just failed, leave room for the faults
- * that led to the failure. After a safety violation, do so only in small panes, because votes often
- * explain it. */
+ * that led to the failure. After a safety violation, do so only in small panes. */
 static int room_for_minor(const struct model *model, const struct view *view, int rows)
 {
     const struct feed *feed = &model->feed;
@@ -375,7 +383,7 @@ static int room_for_minor(const struct model *model, const struct view *view, in
     uint32_t last = feed->count > 0 ? feed->lines[feed->count - 1].event.kind : TRACE_KIND_COUNT;
     if (last != TRACE_PLAN_FAILED && (last != TRACE_UNSAFE || rows >= ROOMY_ROWS)) return rows;
     if (view->filter[0] != L'\0') return rows;
-    for (uint32_t i = 0; i < feed->count; i++) major += explains_failure(feed->lines[i].event.kind);
+    for (uint32_t i = 0; i < feed->count; i++) major += explains_failure(&feed->lines[i], model);
     return MAX_OF(rows - 2 * major, rows / 5); /* most major events need two rows */
 }
 
@@ -404,7 +412,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
         const struct feed_line *line = &model->feed.lines[i - 1];
         bool frequent = can_be_left_out(line->event.kind), filtered = view->filter[0] != L'\0';
         combined = 1;
-        bool minor = !explains_failure(line->event.kind);
+        bool minor = !explains_failure(line, model);
         if ((frequent && frequent_rows <= 0) || (minor && minor_rows <= 0)) continue;
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
@@ -512,7 +520,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         shorten(sentence.text, line->event.kind, (size_t)(area->columns - x));
     else if (area->rows > 1) { /* for a failure, show the whole reason */
         const char *rest = sentence.text;
-        char *rule = strstr(sentence.text, ". The rule: ");
+        char *rule = strstr(sentence.text, ". Rule ");
         if (rule != NULL && rows_of(rest, (size_t)(area->columns - x)) > area->rows) *rule = '\0';
         for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
             const char *row = text_row(&rest, (size_t)(area->columns - x), &length);
