@@ -2,9 +2,9 @@
  * Owns   the file, and the final warning about missing lines.
  * Leaves the format of lines to base/trace_line.h.
  * Always (EL1) a regular file contains every line, or the final warning says why not
- *        (EL2) a live cluster never waits for the reader of a pipe or a terminal. If too many lines
- *              are unread, new lines are dropped. A marker line in the log and the final warning
- *              say how many. */
+ *        (EL2) the cluster of `up` never waits for the reader of a pipe or a terminal. If too many
+ *              lines are unread, new lines are dropped. A marker line in the log and the final
+ *              warning say how many. */
 #ifndef CLUSTER_EVENT_LOG_H
 #define CLUSTER_EVENT_LOG_H
 
@@ -15,7 +15,7 @@
 
 struct event_log;
 /* Open `path` ("-" is standard output), which must stay valid until event_log_close. If `path` is
- * NULL, set *log to NULL. `live` is true if the log belongs to a live cluster (EL2). Return
+ * NULL, set *log to NULL. If `live` is true, writing never blocks (EL2). Return
  * ERR_INPUT if the file cannot be written. */
 err_t event_log_open(const char *path, bool live, struct event_log **log);
 /* Write complete lines, each shorter than 4096 bytes, with their newlines. */

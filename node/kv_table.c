@@ -62,7 +62,7 @@ static void item_free(struct item *item)
 static void free_discarded(struct kv_table *table, uint32_t limit)
 {
     for (uint32_t kind = 0; kind < RECORD_KINDS; kind++) {
-        while (table->discarded[kind] != NULL && limit-- > 0) {
+        for (; table->discarded[kind] != NULL && limit > 0; limit--) {
             struct item *next = table->discarded[kind]->hh.next;
             item_free(table->discarded[kind]);
             table->discarded[kind] = next;

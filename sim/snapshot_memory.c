@@ -265,6 +265,7 @@ static err_t memory_read_chunk(void *state, uint32_t follower, uint64_t offset,
     if (offset == 0) stream_write(stream, memory->current);
     if (stream->bytes == NULL || offset > stream->length) return ERR_EMPTY;
     uint64_t length = MIN_OF(stream->length / memory->chunks + 1, stream->length - offset);
+    length = MIN_OF(length, SNAPSHOT_CHUNK_BYTES);
     *chunk = (struct snapshot_chunk){ .id = stream->id,
                                       .offset = offset,
                                       .total = stream->length,
