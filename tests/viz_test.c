@@ -128,7 +128,29 @@ static void make_views(void)
         }
 }
 
-/* The text of a frame is the same in all color schemes. */
+static void colors_are_as_recorded(void **state)
+{
+    static const int sizes[][2] = { { 80, 24 }, { 120, 40 }, { 160, 50 }, { 200, 60 } };
+    static const char *const schemes[] = { [VIZ_256] = "256", [VIZ_8] = "8", [VIZ_MONO] = "mono" };
+    UNUSED(state);
+    struct model *model = scene_timeline();
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    for (enum viz_scheme scheme = VIZ_256; scheme <= VIZ_MONO; scheme++) {
+        view->theme = theme_choose(scheme, false);
+        for (size_t i = 0; i < COUNT(sizes); i++) {
+            char name[48], *text = frame_colors(model, view, sizes[i][0], sizes[i][1]);
+            snprintf(name, sizeof(name), "colors-%s-%dx%d", schemes[scheme], sizes[i][0],
+                     sizes[i][1]);
+            assert_screen(name, text);
+            free(text);
+        }
+    }
+    free(view);
+    free(model);
+}
+
+/* Except for the timeline, the text of a frame is the same in all color schemes. */
 static void all_color_schemes_show_the_same_text(void **state)
 {
     UNUSED(state);
@@ -498,7 +520,8 @@ static void dump_works_without_a_terminal(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest others[] = { cmocka_unit_test(all_color_schemes_show_the_same_text),
+    const struct CMUnitTest others[] = { cmocka_unit_test(colors_are_as_recorded),
+                                         cmocka_unit_test(all_color_schemes_show_the_same_text),
                                          cmocka_unit_test(empty_lanes_are_explained),
                                          cmocka_unit_test(filter_is_visible),
                                          cmocka_unit_test(

@@ -7,6 +7,8 @@
 #include "tests/harness/files.h"
 #include "tests/harness/frames.h"
 
+enum { STYLE_MAX = 64 };
+
 static FILE *null_file;
 static SCREEN *terminal;
 
@@ -41,6 +43,49 @@ char *frame_text(const struct model *model, const struct view *view, int columns
     return text;
 }
 
+/* Describe the colors and attributes of a cell as the terminal gets them, such as "231 on 28
+ * bold". */
+static void describe_cell(WINDOW *window, int y, int x, char text[STYLE_MAX])
+{
+    cchar_t cell;
+    wchar_t characters[CCHARW_MAX + 1];
+    attr_t attributes;
+    short pair, foreground = -1, background = -1;
+    mvwin_wch(window, y, x, &cell);
+    getcchar(&cell, characters, &attributes, &pair, NULL);
+    if (pair != 0) pair_content(pair, &foreground, &background);
+    snprintf(text, STYLE_MAX, "%d on %d%s%s%s%s", foreground, background,
+             attributes & A_BOLD ? " bold" : "", attributes & A_DIM ? " dim" : "",
+             attributes & A_UNDERLINE ? " underlined" : "",
+             attributes & A_REVERSE ? " reversed" : "");
+}
+
+char *frame_colors(const struct model *model, const struct view *view, int columns, int rows)
+{
+    static const char letters[] = ".abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    char styles[COUNT(letters)][STYLE_MAX] = { "-1 on -1" }, *text = NULL;
+    size_t size, count = 1;
+    FILE *file = open_memstream(&text, &size);
+    WINDOW *window = newpad(rows, columns);
+    assert_non_null(window);
+    paint_frame(window, model, view, NULL);
+    for (int y = 0; y < rows; y++) {
+        for (int x = 0; x < columns; x++) {
+            size_t style = 0;
+            describe_cell(window, y, x, styles[count]);
+            while (strcmp(styles[style], styles[count]) != 0) style++;
+            count += style == count;
+            assert_true(count < COUNT(letters));
+            fputc(letters[style], file);
+        }
+        fputc('\n', file);
+    }
+    for (size_t i = 0; i < count; i++) fprintf(file, "%c: %s\n", letters[i], styles[i]);
+    delwin(window);
+    fclose(file);
+    return text;
+}
+
 /* Draw the screen in ASCII or with line-drawing characters. The caller frees the string. */
 static char *screen_text(const struct screen *screen, bool ascii)
 {
@@ -54,11 +99,10 @@ static char *screen_text(const struct screen *screen, bool ascii)
     return text;
 }
 
-static void screen_is_as_recorded(void **state)
+void assert_screen(const char *name, const char *text)
 {
-    const struct screen *screen = *state;
-    char path[128], *text = screen_text(screen, screen->ascii);
-    snprintf(path, sizeof(path), "tests/screens/%s.txt", screen->name);
+    char path[128];
+    snprintf(path, sizeof(path), "tests/screens/%s.txt", name);
     if (getenv("REWRITE") != NULL) file_write_text(path, text);
     char *expected = file_read_text(path);
     const char *actual_line = text, *expected_line = expected;
@@ -71,6 +115,13 @@ static void screen_is_as_recorded(void **state)
         expected_line += recorded + (expected_line[recorded] == '\n');
     }
     free(expected);
+}
+
+static void screen_is_as_recorded(void **state)
+{
+    const struct screen *screen = *state;
+    char *text = screen_text(screen, screen->ascii);
+    assert_screen(screen->name, text);
     free(text);
     text = screen_text(screen, true);
     for (const char *c = text; *c != '\0'; c++)

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-enum { CELL_WIDTH = 8, CELL_HEIGHT = 17, BASELINE = 13, MARGIN = 8, BRAILLE = 0x2800 };
+enum { CELL_WIDTH = 8, CELL_HEIGHT = 16, BASELINE = 12, MARGIN = 8, BRAILLE = 0x2800 };
 enum { FOREGROUND = 0xd0d0d0, BACKGROUND = 0x1c1c1c };
 
 struct colors {
@@ -104,7 +104,8 @@ void frame_svg(WINDOW *window, FILE *file)
             "<svg xmlns=\"http://www.w3.org/2000/svg\" xml:space=\"preserve\" width=\"%d\" "
             "height=\"%d\" viewBox=\"0 0 %d %d\">\n"
             "<style>rect{shape-rendering:crispEdges}"
-            "text{font:13.3px ui-monospace,Menlo,Consolas,'DejaVu Sans Mono',monospace;"
+            "text{font-size:13.3px;font-family:ui-monospace,Menlo,Consolas,'DejaVu Sans "
+            "Mono',monospace;"
             "white-space:pre}</style>\n"
             "<rect width=\"100%%\" height=\"100%%\" rx=\"6\" fill=\"#%06x\"/>\n",
             width, height, width, height, BACKGROUND);

@@ -14,7 +14,7 @@ struct header_field {
     enum ink ink;
     char text[SUMMARY_BYTES];
 };
-enum { FIELDS_MAX = SUMMARY_SENTENCES + 6, FIELD_GAP = 3, RANK_MAX = 12 };
+enum { FIELDS_MAX = SUMMARY_SENTENCES + 7, FIELD_GAP = 3, RANK_MAX = 12 };
 struct header {
     /* number of fields; the first `sentences` fields are on the left, and all others on the
      * right */
@@ -107,6 +107,7 @@ static int fit(struct header *header, int columns)
 
 void paint_header(const struct area *area, const struct model *model, const struct view *view)
 {
+    const struct cluster_page *page = &model->cluster.page;
     struct header header = { 0 };
     char text[32];
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
@@ -118,7 +119,10 @@ void paint_header(const struct area *area, const struct model *model, const stru
         add(&header, 11, INK_BAR_QUIET, "%s commits/s",
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
     add_speed(&header, model, view);
-    add_safety(&header, &model->cluster.page);
+    add_safety(&header, page);
+    /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
+    if (page->violations == 0 && page->first_violation[0] != '\0' && view->strip.count == 0)
+        add(&header, 0, INK_BAR_BAD, " PLAN FAILED ");
     /* In a recording, the time must stay visible. */
     add(&header, view->past ? 0 : 10, INK_BAR_QUIET, "%s", text_time(model->cluster.time_ns, text));
     int right = area->columns - fit(&header, area->columns), x = 1;
