@@ -23,6 +23,8 @@ bool process_stat_read(const char *directory, struct process_stat *stat)
         sscanf(name_end, ") %c %d %d %*d %*d %*d %*u %*u %*u %*u %*u %lu %lu", &stat->state,
                &stat->parent, &stat->group, &user, &system) != 5)
         return false;
+    const char *name = line + strcspn(line, "(") + 1;
+    snprintf(stat->name, sizeof(stat->name), "%.*s", (int)(name_end - name), name);
     stat->cpu_ns = (user + system) * (NS_PER_S / (uint64_t)sysconf(_SC_CLK_TCK));
     return true;
 }

@@ -8,6 +8,7 @@
 
 struct process_stat {
     pid_t pid, parent, group;
+    char name[16]; /* the kernel limits the name of a user process to 15 bytes */
     /* state of the process, as shown by ps: R running, S sleeping, D waiting for a disk, T
      * stopped */
     char state;

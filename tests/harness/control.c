@@ -1,5 +1,6 @@
 /* tests/harness/control.c - connects to a control socket, sends lines and parses replies. */
 #include "tests/harness/control.h"
+#include "base/process_stat.h"
 #include "tests/harness/cmocka.h"
 
 #include <errno.h>
@@ -325,18 +326,11 @@ void ringside_check_and_stop(struct ringside *ringside)
 
 long ringside_cpu_ms(struct ringside *ringside)
 {
-    char path[64], line[512];
-    unsigned long user, system;
-    snprintf(path, sizeof(path), "/proc/%d/stat", (int)ringside->program.pid);
-    FILE *file = fopen(path, "re");
-    assert_non_null(file);
-    assert_non_null(fgets(line, sizeof(line), file));
-    fclose(file);
-    assert_int_equal(sscanf(strrchr(line, ')'),
-                            ") %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %lu %lu", &user,
-                            &system),
-                     2);
-    return (long)(user + system) * 1000 / sysconf(_SC_CLK_TCK);
+    char path[64];
+    struct process_stat stat;
+    snprintf(path, sizeof(path), "/proc/%d", (int)ringside->program.pid);
+    assert_true(process_stat_read(path, &stat));
+    return (long)(stat.cpu_ns / NS_PER_MS);
 }
 
 void ringside_limit_descriptors(struct ringside *ringside, unsigned long limit)

@@ -1,5 +1,6 @@
 /* tests/harness/sandbox.c - directories, child processes and adopted orphans (SD1..SD3). */
 #include "tests/harness/sandbox.h"
+#include "base/process_stat.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
 
@@ -117,60 +118,38 @@ static int reap_children(void)
     return pid == 0 || errno != ECHILD;
 }
 
-/* Read the parent and the name of process `pid`. Return false if there is no such process. */
-static bool process_read(pid_t pid, pid_t *parent, char *name, size_t size)
+struct child_search {
+    pid_t parent;
+    const char *name; /* NULL matches any name */
+    bool should_kill;
+    int count;   /* number of matching processes */
+    pid_t first; /* the first matching process, or 0 */
+};
+
+static void visit_process(void *context, const struct process_stat *process)
 {
-    char path[64], text[512];
-    snprintf(path, sizeof(path), "/proc/%d/stat", (int)pid);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) return false;
-    ssize_t got = read(fd, text, sizeof(text) - 1);
-    close(fd);
-    if (got <= 0) return false;
-    text[got] = '\0';
-    char *open_at = strchr(text, '('), *close_at = strrchr(text, ')');
-    if (open_at == NULL || close_at == NULL) return false;
-    snprintf(name, size, "%.*s", (int)(close_at - open_at - 1), open_at + 1);
-    int parent_pid;
-    if (sscanf(close_at + 1, " %*c %d", &parent_pid) != 1) return false;
-    *parent = parent_pid;
-    return true;
+    struct child_search *search = context;
+    if (process->parent != search->parent) return;
+    if (search->name != NULL && strcmp(process->name, search->name) != 0) return;
+    if (search->count++ == 0) search->first = process->pid;
+    if (!search->should_kill) return;
+    print_error("left behind: process %d (%s)\n", (int)process->pid, process->name);
+    kill(process->pid, SIGKILL);
 }
 
 /* Return the number of child processes. If `should_kill` is true, print and kill them. */
 static int visit_children(bool should_kill)
 {
-    int count = 0;
-    DIR *directory = opendir("/proc");
-    if (directory == NULL) return 0;
-    for (struct dirent *entry; (entry = readdir(directory)) != NULL;) {
-        char name[64];
-        pid_t parent, pid = atoi(entry->d_name);
-        if (pid <= 0 || !process_read(pid, &parent, name, sizeof(name)) || parent != getpid())
-            continue;
-        count++;
-        if (!should_kill) continue;
-        print_error("left behind: process %d (%s)\n", (int)pid, name);
-        kill(pid, SIGKILL);
-    }
-    closedir(directory);
-    return count;
+    struct child_search search = { .parent = getpid(), .should_kill = should_kill };
+    process_stat_each("/proc", visit_process, &search);
+    return search.count;
 }
 
 pid_t find_child_process(pid_t parent, const char *name)
 {
-    pid_t found = 0;
-    DIR *directory = opendir("/proc");
-    CHECK(directory != NULL);
-    for (struct dirent *entry; found == 0 && (entry = readdir(directory)) != NULL;) {
-        char process_name[64];
-        pid_t process_parent, pid = atoi(entry->d_name);
-        if (pid <= 0 || !process_read(pid, &process_parent, process_name, sizeof(process_name)))
-            continue;
-        if (process_parent == parent && strcmp(process_name, name) == 0) found = pid;
-    }
-    closedir(directory);
-    return found;
+    struct child_search search = { .parent = parent, .name = name };
+    process_stat_each("/proc", visit_process, &search);
+    return search.first;
 }
 
 int sandbox_children(void)
