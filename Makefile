@@ -9,7 +9,7 @@ PREFIX  ?= /usr/local
 DESTDIR ?=
 CC      ?= gcc
 
-# Use all CPUs, unless the user chooses -j. `make clean all` and `make format lint` need a fixed order.
+# Use all CPUs, unless the user chooses -j. `make clean all` and `make format lint` must run serially.
 ifeq ($(MAKELEVEL)$(filter clean format,$(MAKECMDGOALS)),0)
 MAKEFLAGS += -j$(shell nproc)
 endif
@@ -27,12 +27,12 @@ endif
 CFLAGS  += -std=gnu11 -D_GNU_SOURCE -I. $(WARNINGS) $(FLAGS.$(VARIANT))
 LDLIBS  := -llmdb -lncursesw -ljansson -lxxhash -lz -lm
 
-# Each item is a Debian package and a file that it installs.
+# Required packages. Each item names a Debian package and a file that shows whether it is installed.
 NEEDS := liblmdb-dev:/usr/include/lmdb.h libcmocka-dev:/usr/include/cmocka.h \
          libncurses-dev:/usr/include/ncursesw/curses.h libjansson-dev:/usr/include/jansson.h \
          libxxhash-dev:/usr/include/xxhash.h uthash-dev:/usr/include/uthash.h \
          zlib1g-dev:/usr/include/zlib.h
-ifneq ($(filter test,$(MAKECMDGOALS)),) # some tests run shards with parallel, or nodes in Python
+ifneq ($(filter test,$(MAKECMDGOALS)),) # some tests need GNU parallel or Python
 NEEDS += parallel:/usr/bin/parallel python3:/usr/bin/python3
 endif
 MISSING := $(strip $(foreach n,$(NEEDS),$(if $(wildcard $(lastword $(subst :, ,$(n)))),,$(firstword $(subst :, ,$(n))))))
@@ -90,7 +90,7 @@ REWRITES := transcript viz viz_sliders viz_in_flight viz_play
 rewrite: all $(REWRITES:%=$(OUT)/tests/%_test)
 	@for t in $(REWRITES); do REWRITE=1 $(OUT)/tests/$${t}_test; done
 
-# Draw the README's pictures with Ringside itself.
+# Regenerate the README's pictures by running Ringside.
 pictures: all
 	@docs/pictures.sh $(PROGRAM) docs/pictures
 
@@ -127,7 +127,7 @@ $(OUT)/%.o: %.c Makefile | deps $(OUT)
 	@mkdir -p $(@D)
 	@$(CC) $(CFLAGS) -I$(OUT) -MMD -MP -c $< -o $@
 
-# The text of these files is built into the program.
+# The contents of these files are embedded in the program.
 $(OUT)/ctl/lessons.o: $(wildcard plans/lessons/*.plan)
 $(OUT)/viz/export/page.o: $(wildcard viz/export/web_page.*)
 $(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)

@@ -24,7 +24,7 @@ static void is_refused(const char *line, const char *why)
 
 /* After SIGKILL, a process that is being traced by a debugger remains until the debugger calls
  * waitpid(). A process that is waiting for a disk may also survive SIGKILL for a while. */
-static void command_reports_a_peer_that_does_not_end(void **unused)
+static void command_reports_a_peer_that_does_not_exit(void **unused)
 {
     UNUSED(unused);
     static const char ending[] = "peer 2 was killed, but is still waiting for its disk";
@@ -95,7 +95,7 @@ int main(void)
 {
 #define TEST(function) CLUSTER_TEST(function, cluster)
     const struct CMUnitTest tests[] = {
-        TEST(command_reports_a_peer_that_does_not_end),
+        TEST(command_reports_a_peer_that_does_not_exit),
         TEST(peer_that_cannot_be_watched_is_not_started),
         TEST(commands_say_that_the_supervisor_is_stopped),
     };

@@ -1,5 +1,5 @@
-/* tests/bug_event_loop_test.c - each wrong event-loop function in the museum of bugs behaves as its
- * story (bugs/bug_story.h) says. For wrong rules, see tests/bug_test.c. */
+/* tests/bug_event_loop_test.c - each event-loop bug in the museum behaves as its story
+ * (bugs/bug_story.h) describes. For wrong rules, see tests/bug_test.c. */
 #include "bugs/bug.h"
 #include "tests/harness/group.h"
 
@@ -333,7 +333,7 @@ static void replies_are_sent_before_the_write(void **state)
     assert_int_equal(save(ENTRY), ERR_OK);
     send_to(2, MESSAGE_VOTE_REPLY);
     assert_calls("send 2;");
-    bench.net.receive(bench.net.state, &packet); /* the next turn */
+    bench.net.receive(bench.net.state, &packet); /* begin the next turn */
     assert_calls("write entry;");
     assert_int_equal(save(ENTRY), ERR_OK);
     /* the delayed first write fails now */
@@ -391,7 +391,7 @@ static void call_waits_for_its_reply(void **state)
     for (uint32_t id = 2; id <= 4; id++) send_to(id, MESSAGE_VOTE_REQUEST);
     bench.net.flush(bench.net.state);
     assert_calls("send 2;");
-    receive_from(3, MESSAGE_VOTE_REPLY);   /* from a different peer */
+    receive_from(3, MESSAGE_VOTE_REPLY);   /* this reply is from a different peer */
     receive_from(2, MESSAGE_APPEND_REPLY); /* this is a reply to a different request */
     bench.net.flush(bench.net.state);
     assert_calls("");

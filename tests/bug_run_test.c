@@ -65,7 +65,7 @@ static void printed_plans_reproduce_their_bugs(void **state)
     }
 }
 
-/* A run stops at the first broken rule. The simulator also shows what this rule prevents. */
+/* A run stops at the first safety violation. The simulator also shows the harm that follows. */
 static void plans_show_the_harm_of_their_bugs(void **state)
 {
     UNUSED(state);
@@ -85,7 +85,7 @@ static void plans_show_the_harm_of_their_bugs(void **state)
         const char *recording = value_after(output.out, " of the harm: ringside play ");
         assert_contains(RUN("play", recording, "--dump", "--size", "250x40").out, rows[i][2]);
     }
-    /* if the first failure is already the harm, it is not repeated */
+    /* no separate harm is reported if the first violation already shows it */
     assert_null(strstr(
         RUN("sim", "--bug", "stale-vote-reply", "plans/bugs/stale-vote-reply.plan").out, "# harm"));
 }

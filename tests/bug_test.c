@@ -489,7 +489,7 @@ static void every_wrong_rule_has_a_row(void **state)
         bool differs = strstr(bugs[i].wrong, "bugs/wrong_rules.c") == NULL;
         for (size_t r = 0; r < COUNT(rows); r++)
             differs |= strcmp(rows[r].name, bugs[i].name) == 0 && rows[r].right != rows[r].wrong;
-        if (!differs) fail_msg("no row detects %s", bugs[i].name);
+        if (!differs) fail_msg("no test case detects the bug %s", bugs[i].name);
     }
 }
 

@@ -4,7 +4,7 @@
 # campaign`. Prints each failure with its seed and a shrunk plan, and exits with 1 if there was any.
 ringside=$1
 seconds=$2
-first=${FIRST:-$(($(date +%s) * 1000))} # new seeds each time; set FIRST to repeat a campaign
+first=${FIRST:-$(($(date +%s) * 1000))} # each campaign uses new seeds; set FIRST to repeat a campaign
 verdict=0
 [ "$seconds" -ge 20 ] || { echo "campaign: at least 20 seconds are needed"; exit 1; }
 share() { echo $((seconds * $1 / 100)); }

@@ -36,7 +36,7 @@ static const struct size_row {
     { "5 M", 0 },
 };
 
-static void size_holds(void **state)
+static void size_is_parsed(void **state)
 {
     const struct size_row *row = *state;
     uint64_t bytes = 0;
@@ -96,14 +96,14 @@ static const struct check_row {
           OP("get", "\"output\":null,\"call\":5,\"return\":6"),
       NULL, EXIT_UNSAFE, "line 3 found no value, but line 2 had already read v\n" },
     { "undecided", PUT, "--memory=1", EXIT_UNMET, "undecided" },
-    { "a bad line", PUT "{}\n", NULL, EXIT_INPUT, ":2: \"op\" is missing" },
+    { "an invalid line", PUT "{}\n", NULL, EXIT_INPUT, ":2: \"op\" is missing" },
     { "no such file", NULL, NULL, EXIT_INPUT, "/nowhere: No such file or directory" },
-    { "a bad size", PUT, "--memory=much", EXIT_INPUT, "--memory: invalid size 'much'" },
-    { "a bad time", PUT, "--timeout=soon", EXIT_INPUT, "invalid --timeout 'soon'" },
+    { "an invalid size", PUT, "--memory=much", EXIT_INPUT, "--memory: invalid size 'much'" },
+    { "an invalid time", PUT, "--timeout=soon", EXIT_INPUT, "invalid --timeout 'soon'" },
     { "two histories", PUT, "another", EXIT_INPUT, "unexpected argument 'another'" },
 };
 
-static void check_holds(void **state)
+static void check_gives_the_expected_result(void **state)
 {
     const struct check_row *row = *state;
     char path[64] = "/nowhere", name[] = "check", option[32] = "", output[4096];
@@ -137,7 +137,7 @@ static void dash_is_standard_input(void **unused)
 int main(void)
 {
     GROUP_TEST(dash_is_standard_input);
-    GROUP_ROWS(size_rows, text, size_holds);
-    GROUP_ROWS(check_rows, name, check_holds);
+    GROUP_ROWS(size_rows, text, size_is_parsed);
+    GROUP_ROWS(check_rows, name, check_gives_the_expected_result);
     return group_run("check");
 }

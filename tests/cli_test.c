@@ -216,7 +216,7 @@ static void check_words(const struct words_row *row)
     struct output output = program_run(words);
     const char *err = output.err;
     if (expected[0] == '\0' || strchr(expected, '\n') != NULL) assert_string_equal(err, expected);
-    else assert_memory_equal(err, expected, strlen(expected)); /* compare the beginning */
+    else assert_memory_equal(err, expected, strlen(expected)); /* compare only a prefix */
     if (row->out != NULL) assert_string_equal(output.out, row->out);
     assert_int_equal(output.code, row->code);
     size_t length = strlen(err); /* an error message has only one line */

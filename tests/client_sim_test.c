@@ -16,7 +16,7 @@ static void run(const char *text, struct sim_outcome *outcome)
 
 /* ---- the majority ---- */
 
-static struct fault { /* a command: `before`, then the numbers of the peers, then `after` */
+static struct fault { /* the command consists of `before`, the peer numbers and `after` */
     const char *test, *before, *after;
 } faults[] = {
     { "a client finds the majority side of a partition", "partition ", " | rest" },

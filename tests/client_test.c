@@ -14,7 +14,7 @@ static struct control *control = &cluster.control;
 static const struct row {
     const char *name, *preset, *before[4];
     const char *error; /* the expected error, or NULL if the write succeeds */
-    /* The peer that leads when the write arrives. It must have the entry afterwards. NULL stands
+    /* The leader when the write arrives. Its log must contain the entry afterwards. NULL stands
      * for the first leader. */
     const char *leader;
 } rows[] = {

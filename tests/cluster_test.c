@@ -141,7 +141,7 @@ static struct ending {
 
 /* Stop the cluster while clients send operations, one peer is paused, one is dead and a message is
  * delayed. */
-static void nothing_is_left(void **state)
+static void cluster_leaves_nothing_behind(void **state)
 {
     const struct ending *ending = *state;
     static const char *const words[] = { "--preset", "lab", NULL };
@@ -165,7 +165,7 @@ static int forget(void **state)
     return 0;
 }
 
-/* Signals that were ignored at the start, for example by nohup, stay ignored. */
+/* Signals that are ignored when Ringside starts, for example under nohup, stay ignored. */
 static void ignored_signals_stay_ignored(void **unused)
 {
     UNUSED(unused);
@@ -180,8 +180,8 @@ static void ignored_signals_stay_ignored(void **unused)
     end_by_termination();
 }
 
-/* Check that sandbox_close finds remaining processes and files. */
-static void remaining_processes_are_found(void **unused)
+/* Check that sandbox_close detects leftover processes and files. */
+static void leftover_processes_are_detected(void **unused)
 {
     UNUSED(unused);
     char path[256];
@@ -237,7 +237,7 @@ static const struct size {
               { "a cluster of 4", 4 },
               { "a cluster of 63", 63 } };
 
-static void cluster_of_any_size(void **state)
+static void cluster_of_any_size_works(void **state)
 {
     static const char *const words[] = { "--preset", "lab", NULL };
     const struct size *size = *state;
@@ -297,7 +297,7 @@ static void refused(const char *const *words, const char *line)
     assert_int_equal(output.code, 1);
 }
 
-/* Copy `text` to `to`, replacing %s with `by`. */
+/* Copy `text` into the buffer `to`, and substitute the string `by` for %s. */
 static void replace(char *to, size_t size, const char *text, const char *by)
 {
     const char *at = strstr(text, "%s");
@@ -419,7 +419,7 @@ static void unusable_directory_is_refused(void **unused)
     UNUSED(unused);
     static const char *const words[] = { "up", "--headless", "-n", "1", NULL };
     static const struct {
-        const char *runtime, *line; /* %s: the sandbox's directory */
+        const char *runtime, *line; /* %s stands for the sandbox's directory */
     } rows[] = {
         { "%s/missing",
           "ringside up: %s/missing/ringside: cannot create the directory: No such file "
@@ -489,7 +489,7 @@ static int count_folders(const char *path)
     return count;
 }
 
-static void data_of_another_size_is_refused(void **unused)
+static void data_for_another_size_is_refused(void **unused)
 {
     UNUSED(unused);
     const char *data = sandbox_path("data");
@@ -582,17 +582,17 @@ static void changed_data_is_refused(void **unused)
 int main(int argc, char **argv)
 {
     const struct CMUnitTest others[] = {
-        TEST(remaining_processes_are_found),        TEST(failed_start_leaves_nothing),
+        TEST(leftover_processes_are_detected),      TEST(failed_start_leaves_nothing),
         TEST(ignored_signals_stay_ignored),         TEST(cluster_ends_by_itself),
         TEST(watch_reports_the_end_of_its_cluster), TEST(two_clusters_run_at_the_same_time),
         TEST(cluster_name_can_be_used_only_once),   TEST(one_of_many_clusters_gets_the_name),
         TEST(stale_name_can_be_used_again),         TEST(stale_socket_is_replaced),
         TEST(unusable_directory_is_refused),        TEST(data_outlives_the_cluster),
-        TEST(data_of_another_size_is_refused),      TEST(changed_data_is_refused),
+        TEST(data_for_another_size_is_refused),     TEST(changed_data_is_refused),
     };
     if (argc > 1) cmocka_set_test_filter(argv[1]);
-    GROUP_ROWS_WITH(endings, name, nothing_is_left, forget, close_arena);
-    GROUP_ROWS_WITH(sizes, name, cluster_of_any_size, forget, close_arena);
+    GROUP_ROWS_WITH(endings, name, cluster_leaves_nothing_behind, forget, close_arena);
+    GROUP_ROWS_WITH(sizes, name, cluster_of_any_size_works, forget, close_arena);
     GROUP_TESTS(others);
     return group_run("cluster");
 }

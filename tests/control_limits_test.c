@@ -40,8 +40,8 @@ static long peak_kib(void)
     return kib;
 }
 
-/* Without the padding, tens of thousands of lines would fit into a buffer, and the test would have
- * to read a reply to each of them. */
+/* Pad a request with spaces. Otherwise, tens of thousands of requests would fit into a buffer, and
+ * the test would have to read a reply to each of them. */
 #define PADDED(word) "                                                                " word "\n"
 
 /* Send `line` repeatedly until the supervisor accepts no more, even after it has served another
@@ -90,8 +90,7 @@ static void client_that_does_not_read_is_delayed(void **unused)
     assert_true(control_open(&greedy, cluster.name));
     long lines = flood(&greedy, PADDED("status"), &rest);
     assert_in_range(peak_kib() - before, 0, BOUND_KIB);
-    /* a child sends the rest, because the supervisor accepts it only while this process reads
-     * replies */
+    /* a child sends the rest, because the supervisor reads more only while we read its replies */
     pid_t sender = fork();
     if (sender == 0) _exit(!control_send(&greedy, rest, strlen(rest)));
     all_are_answered(&greedy, lines);
@@ -167,7 +166,7 @@ static void slow_subscriber_gets_events_in_order(void **unused)
 /* ---- many requests ---- */
 
 /* Send more requests than the supervisor can process at the same time. It must not refuse any. */
-static void many_requests_at_once_wait_for_their_turn(void **unused)
+static void excess_requests_are_queued(void **unused)
 {
     UNUSED(unused);
     char *lines = malloc(MANY * 32), *at = lines;
@@ -298,7 +297,7 @@ static void cluster_reserves_file_descriptors(void **unused)
 
 /* If accept() fails, the client stays in the queue. The supervisor must not retry in a busy
  * loop. */
-static void failed_accept_does_not_use_the_cpu(void **unused)
+static void failed_accept_causes_no_busy_loop(void **unused)
 {
     UNUSED(unused);
     struct control waiting;
@@ -332,11 +331,11 @@ int main(int argc, char **argv)
         TEST(pending_requests_do_not_block_new_ones),
         TEST(large_replies_are_limited),
         TEST(slow_subscriber_gets_events_in_order),
-        TEST(many_requests_at_once_wait_for_their_turn),
+        TEST(excess_requests_are_queued),
         TEST(stream_of_requests_does_not_delay_other_clients),
         TEST(idle_connections_do_not_block_new_ones),
         TEST(cluster_reserves_file_descriptors),
-        TEST(failed_accept_does_not_use_the_cpu),
+        TEST(failed_accept_causes_no_busy_loop),
     };
     if (argc > 1) cmocka_set_test_filter(argv[1]);
     return cmocka_run_group_tests_name("control limits", tests, NULL, NULL);

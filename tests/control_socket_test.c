@@ -149,7 +149,7 @@ static void another_user_cannot_impersonate_or_block_a_cluster(void **unused)
     assert_true(sandbox_is_empty(sandbox_path("home")));
 }
 
-/* Nothing that another user creates at /tmp/ringside-UID keeps a cluster from starting. */
+/* Another user cannot keep a cluster from starting by creating /tmp/ringside-UID. */
 static void another_users_link_does_not_block_a_cluster(void **unused)
 {
     UNUSED(unused);
@@ -260,7 +260,7 @@ static void cluster_killed_at_its_start_frees_the_name(void **unused)
         program_start(&first, five);
         usleep(kills * 8000); /* kill the cluster at a different moment in each round */
         kill(first.pid, SIGKILL);
-        program_start(&second, up); /* start immediately */
+        program_start(&second, up); /* don't wait for the first cluster to exit */
         end_by_signal(&first, SIGKILL);
         WAIT_UNTIL(has_started(&second));
         char *err = program_output(second.err);

@@ -197,7 +197,7 @@ static void result_is_unknown_if_the_peer_was_killed(void **unused)
 }
 
 /* A paused peer receives the command when it resumes. `kill -STOP` also pauses a peer. */
-static void request_without_a_reply_is_unknown(void **unused)
+static void request_without_a_reply_has_an_unknown_outcome(void **unused)
 {
     UNUSED(unused);
     json_t *status = control_ask_ok(control, "status");
@@ -219,7 +219,7 @@ static void request_without_a_reply_is_unknown(void **unused)
     ringside_check_and_stop(&cluster);
 }
 
-/* The client gives up sooner while the cluster's clock is stopped. */
+/* The test stops the cluster clock, so that the client gives up without a long timeout. */
 static void operation_without_an_answer_names_the_peers_that_cannot_reply(void **unused)
 {
     UNUSED(unused);
@@ -312,7 +312,7 @@ static void replies_keep_the_order_of_requests(void **unused)
     ringside_check_and_stop(&cluster);
 }
 
-static void too_long_lines_are_refused(void **unused)
+static void overlong_lines_are_refused(void **unused)
 {
     UNUSED(unused);
     char *line = malloc(HUGE_LINE);
@@ -394,7 +394,7 @@ static void half_closed_connection_gets_all_replies(void **unused)
     for (size_t i = 0; i < MANY; i++) memcpy(lines + i * 7, "status\n", 7);
     assert_true(control_send(control, lines, sizeof(lines)));
     assert_int_equal(shutdown(control->fd, SHUT_WR), 0);
-    /* after this check, the supervisor knows that the client will send no more requests */
+    /* this round trip ensures that the supervisor has seen the client's shutdown() */
     ringside_check(&cluster);
     for (size_t i = 0; i < MANY; i++) {
         json_t *answer = control_receive(control);
@@ -563,12 +563,12 @@ int main(int argc, char **argv)
         TEST(last_line_needs_no_newline),
         TEST(snapshot_is_a_verb_if_all_arguments_are_peers),
         TEST(result_is_unknown_if_the_peer_was_killed),
-        TEST(request_without_a_reply_is_unknown),
+        TEST(request_without_a_reply_has_an_unknown_outcome),
         TEST(operation_without_an_answer_names_the_peers_that_cannot_reply),
         TEST(applied_entries_come_in_pages),
         TEST(large_snapshot_has_its_own_page),
         TEST(replies_keep_the_order_of_requests),
-        TEST(too_long_lines_are_refused),
+        TEST(overlong_lines_are_refused),
         TEST(random_bytes_affect_no_other_client),
         TEST(many_clients_are_served),
         TEST(client_may_leave_before_the_reply),

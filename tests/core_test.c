@@ -60,7 +60,7 @@ static void log_behaves_like_the_model(void **state)
         } else if (count < MODEL_MAX) {
             uint64_t term = count == 0 ? 1 : terms[count - 1];
             if (rng_chance(&rng, 300000)) term += rng_range(&rng, 1, 3);
-            if (log_free_runs(&log) == 0) { /* the log is full, so provide more memory */
+            if (log_free_runs(&log) == 0) { /* the log is full, so give it more memory */
                 half = 1 - half;
                 log_set_memory(&log, memory[half], MIN_OF(MODEL_MAX, 2 * log.capacity));
             }
@@ -154,7 +154,7 @@ static void peers_choose_different_timeouts(void **state)
     assert_true(one.election_deadline_ns != three.election_deadline_ns);
 }
 
-static void a_fixed_timeout_is_possible(void **state)
+static void timeout_can_be_fixed(void **state)
 {
     UNUSED(state);
     struct raft raft;
@@ -248,7 +248,7 @@ static void step_it(void *raft)
     turn_input(raft, INPUT_FLUSH, 0);
 }
 
-static void corrupt_state_stops(void **state)
+static void corrupt_state_fails_a_check(void **state)
 {
     const struct corrupt_row *row = *state;
     struct raft raft;
@@ -305,7 +305,7 @@ static const struct misuse_row {
     { "a CHECK fails if the log is truncated past its end", truncate_past_end },
 };
 
-static void misuse_stops(void **state)
+static void misuse_fails_a_check(void **state)
 {
     const struct misuse_row *row = *state;
     struct raft raft;
@@ -353,7 +353,8 @@ static void invalid_messages_do_not_stop_a_peer(void **state)
             if (raft.role == LEADER) leaders++;
         }
     }
-    assert_true(leaders > 1000); /* the random events must also test leaders */
+    assert_true(leaders >
+                1000); /* the peer must have been the leader for some of the random events */
 }
 
 /* ---- all tests ---- */
@@ -363,9 +364,9 @@ int main(void)
     GROUP_TEST(log_behaves_like_the_model);
     GROUP_TEST(each_timeout_is_random);
     GROUP_TEST(peers_choose_different_timeouts);
-    GROUP_TEST(a_fixed_timeout_is_possible);
-    GROUP_ROWS(corrupt_rows, name, corrupt_state_stops);
-    GROUP_ROWS(misuse_rows, name, misuse_stops);
+    GROUP_TEST(timeout_can_be_fixed);
+    GROUP_ROWS(corrupt_rows, name, corrupt_state_fails_a_check);
+    GROUP_ROWS(misuse_rows, name, misuse_fails_a_check);
     GROUP_TEST(invalid_messages_do_not_stop_a_peer);
     return group_run("core");
 }

@@ -1,5 +1,6 @@
 /* tests/docs_test.c - checks that the documents match the program: verbs, the plan language,
- * presets, topics and pictures. A test fails if a table has changed but its documents have not. */
+ * presets, topics and pictures. These tests fail if a table in the code changes and the documents
+ * are not updated. */
 #include "base/preset.h"
 #include "base/raft_types.h"
 #include "base/trace_event.h"
@@ -51,7 +52,7 @@ static void documents_describe_the_plan_language(void **state)
     free(text);
 }
 
-/* docs/control-socket.md must contain everything that authors of clients need. */
+/* docs/control-socket.md must contain everything that is needed to write a client. */
 static void control_socket_is_documented(void **state)
 {
     UNUSED(state);

@@ -27,7 +27,7 @@ static int shell(const char *command, char *err, size_t size)
 
 #define UP "$R up --headless --name e -n 3 --preset fast --for 100ms"
 static const struct row {
-    /* `says` is NULL if the command succeeds and prints nothing */
+    /* `says` is part of the expected error, or NULL if the command must succeed silently */
     const char *name, *command, *says;
 } rows[] = {
     { "standard output is closed", UP " >&-", "ringside: standard output is closed; " },
@@ -71,7 +71,7 @@ static const struct row {
       "--plan none/p: No such file" },
 };
 
-static void row_holds(void **state)
+static void command_succeeds_or_prints_one_error(void **state)
 {
     const struct row *row = *state;
     char err[4096];
@@ -82,10 +82,10 @@ static void row_holds(void **state)
         return;
     }
     assert_contains(err, row->says);
-    assert_ptr_equal(strchr(err, '\n'), err + strlen(err) - 1); /* one line */
+    assert_ptr_equal(strchr(err, '\n'), err + strlen(err) - 1);
 }
 
-/* Whatever the file contains, the cluster starts or prints a one-line error. */
+/* Whatever a peer's log file contains, the cluster either starts or prints a one-line error. */
 static void damaged_log_causes_a_one_line_error(void **state)
 {
     UNUSED(state);
@@ -128,6 +128,7 @@ int main(void)
         IN_SANDBOX(version_matches_the_changelog),
     };
     GROUP_TESTS(fixed);
-    GROUP_ROWS_WITH(rows, name, row_holds, sandbox_setup, sandbox_teardown);
+    GROUP_ROWS_WITH(rows, name, command_succeeds_or_prints_one_error, sandbox_setup,
+                    sandbox_teardown);
     return group_run("environment");
 }

@@ -37,7 +37,7 @@ static const struct topics_row {
     { ",", 0 },
 };
 
-static void topics_are_read(void **state)
+static void topics_are_parsed(void **state)
 {
     const struct topics_row *row = *state;
     uint32_t topics;
@@ -217,7 +217,7 @@ int main(int argc, char **argv)
     if (argc > 1) cmocka_set_test_filter(argv[1]);
     GROUP_ROWS_WITH(end_rows, name, last_message_gives_the_reason, sandbox_setup,
                     sandbox_teardown_failed);
-    GROUP_ROWS(topics_rows, text, topics_are_read);
+    GROUP_ROWS(topics_rows, text, topics_are_parsed);
     const struct CMUnitTest others[] = {
         IN_SANDBOX(slow_log_reader_does_not_delay_the_cluster),
         cmocka_unit_test(log_counts_missing_lines),

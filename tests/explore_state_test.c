@@ -32,21 +32,21 @@ static const struct invariant_row {
     const char *invariant; /* the violated invariant, or NULL */
     const char *committed, *since;
 } invariant_rows[] = {
-    { "a term goes back",
+    { "a term decreases",
       { FOLLOWER, 3, "" },
       { FOLLOWER, 2, "" },
       { FOLLOWER, 3, "" },
       "TM",
       "",
       "" },
-    { "a leader deletes",
+    { "a leader deletes entries",
       { LEADER, 2, "12" },
       { LEADER, 2, "1" },
       { FOLLOWER, 2, "" },
       "LA",
       "",
       "" },
-    { "a former leader deletes",
+    { "a former leader deletes entries",
       { LEADER, 2, "12" },
       { FOLLOWER, 3, "1" },
       { FOLLOWER, 3, "" },
@@ -97,7 +97,7 @@ static const struct invariant_row {
       "13" },
 };
 
-static void invariant_holds(void **state)
+static void violations_are_detected(void **state)
 {
     const struct invariant_row *row = *state;
     struct finding finding;
@@ -264,6 +264,6 @@ int main(void)
     GROUP_TEST(random_states_are_consistent);
     GROUP_TEST(every_combination_of_losses_is_tried);
     GROUP_TEST(visited_states_are_recognized);
-    GROUP_ROWS(invariant_rows, name, invariant_holds);
+    GROUP_ROWS(invariant_rows, name, violations_are_detected);
     return group_run("explore_state");
 }

@@ -90,7 +90,7 @@ static const struct depth_row {
     { "snapshot-deletes-tail", "1 1 2 0 0 0 1", 3, 3, "CM", 18 },
 };
 
-static void depth_holds(void **state)
+static void bug_is_found_at_the_expected_depth(void **state)
 {
     const struct depth_row *row = *state;
     struct explore_options options = options_of(row->peers, row->budgets);
@@ -188,7 +188,7 @@ static const struct wrong_row {
       4 },
 };
 
-static void wrong_holds(void **state)
+static void wrong_rule_is_detected(void **state)
 {
     const struct wrong_row *row = *state;
     struct explore_options options = options_of(3, row->budgets);
@@ -221,7 +221,7 @@ static const struct right_row {
 
 /* Visit all states within the bounds twice. Then visit them again, but count symmetric states
  * separately. */
-static void right_holds(void **state)
+static void correct_rules_pass(void **state)
 {
     const struct right_row *row = *state;
     struct explore_options options = options_of(row->peers, row->budgets);
@@ -275,27 +275,28 @@ static const struct command_row {
     int code;
     const char *says; /* expected part of stdout or stderr */
 } command_rows[] = {
-    { "nothing found", "-n 2 --timeouts 1 --crashes 0", EXIT_OK,
+    { "the search finds no violation", "-n 2 --timeouts 1 --crashes 0", EXIT_OK,
       "all states within the bounds were checked" },
-    { "up to a depth", "--depth 6", EXIT_OK,
+    { "the search stops at the depth limit", "--depth 6", EXIT_OK,
       "no violation found in any sequence of up to 6 events" },
     { "memory is full", "--memory 1M", EXIT_OK, "incomplete: memory is full (1 MiB" },
     { "no elections", "--timeouts 0", EXIT_INPUT, "nothing was tested: no leader can be elected" },
-    { "a depth without elections", "--depth 2", EXIT_INPUT, "nothing was tested" },
-    { "a bug", "--bug 6 --drops 0", EXIT_UNSAFE,
+    { "the depth limit allows no election", "--depth 2", EXIT_INPUT, "nothing was tested" },
+    { "the search finds a bug", "--bug 6 --drops 0", EXIT_UNSAFE,
       "Shortest violation of ES (7 events): invalid leader\n"
       "  peer 1 became leader of term 2\n"
       "  peer 2 also becomes leader of term 2\n\n"
       "  1. peer 1 times out: becomes candidate in term 1" },
-    { "a plan", "--bug stale-vote-reply --plan -", EXIT_UNSAFE, "\ncluster 3 seed 1 preset lab\n" },
+    { "the counterexample is written as a plan", "--bug stale-vote-reply --plan -", EXIT_UNSAFE,
+      "\ncluster 3 seed 1 preset lab\n" },
     { "a bug in a search with no-op entries", "--bug commit-by-counting --noop --proposals 0",
       EXIT_UNSAFE, "Shortest violation of CQ" },
     { "an unknown bug", "--bug nothing", EXIT_INPUT, "unknown bug 'nothing'" },
     { "a bug outside the core", "--bug sync-rpc", EXIT_INPUT, "outside the Raft core" },
     { "too many peers", "-n 6", EXIT_INPUT,
       "invalid --peers '6' (expected a whole number from 1 to 5)" },
-    { "a bad budget", "--crashes many", EXIT_INPUT, "invalid --crashes 'many'" },
-    { "a bad size", "--memory much", EXIT_INPUT, "--memory: invalid size 'much'" },
+    { "an invalid budget", "--crashes many", EXIT_INPUT, "invalid --crashes 'many'" },
+    { "an invalid size", "--memory much", EXIT_INPUT, "--memory: invalid size 'much'" },
     { "too little memory to start", "--memory 1", EXIT_INPUT, "not enough to start the search" },
     { "too many entries", "--noop --timeouts 9", EXIT_INPUT, "10 entries" },
     { "an unexpected argument", "leader", EXIT_INPUT, "unexpected argument 'leader'" },
@@ -314,7 +315,7 @@ static int run_command(const char *arguments, char *output, size_t size)
     return run_captured(explore_main, argc, argv, output, size);
 }
 
-static void command_holds(void **state)
+static void command_gives_the_expected_result(void **state)
 {
     const struct command_row *row = *state;
     static char output[65536];
@@ -328,9 +329,9 @@ static void command_holds(void **state)
 int main(void)
 {
     GROUP_TEST(memory_is_bounded);
-    GROUP_ROWS(depth_rows, bug, depth_holds);
-    GROUP_ROWS(wrong_rows, name, wrong_holds);
-    GROUP_ROWS(right_rows, name, right_holds);
-    GROUP_ROWS(command_rows, name, command_holds);
+    GROUP_ROWS(depth_rows, bug, bug_is_found_at_the_expected_depth);
+    GROUP_ROWS(wrong_rows, name, wrong_rule_is_detected);
+    GROUP_ROWS(right_rows, name, correct_rules_pass);
+    GROUP_ROWS(command_rows, name, command_gives_the_expected_result);
     return group_run("explore");
 }

@@ -298,7 +298,7 @@ static const struct good_row {
       { .verb = VERB_RESTART, .groups = 1, .group = { ALL } } },
 };
 
-static void good_row_holds(void **state)
+static void valid_command_is_parsed(void **state)
 {
     const struct good_row *row = *state;
     struct command command, again;
@@ -473,7 +473,7 @@ static const struct bad_row {
       PEER_EXPECTED ", found 'aaaaaaaaaabbbbbbbbbbccccccccccdddddddddd...'" },
 };
 
-static void bad_row_holds(void **state)
+static void invalid_command_is_rejected(void **state)
 {
     const struct bad_row *row = *state;
     struct command command, before;
@@ -582,8 +582,8 @@ static void invalid_times_are_refused(void **unused)
 
 int main(void)
 {
-    GROUP_ROWS(good_rows, line, good_row_holds);
-    GROUP_ROWS(bad_rows, text, bad_row_holds);
+    GROUP_ROWS(good_rows, line, valid_command_is_parsed);
+    GROUP_ROWS(bad_rows, text, invalid_command_is_rejected);
     GROUP_TEST(every_verb_has_a_row);
     GROUP_TEST(lines_sent_by_keys_can_be_parsed);
     GROUP_TEST(any_peer_is_accepted_if_the_cluster_size_is_unknown);

@@ -66,7 +66,7 @@ static const struct row {
     { "drop 5%", { .changed = 6, .cut = 2 }, "6 links changed, 2 cut now" },
 };
 
-static void row_is_described(void **state)
+static void reply_describes_the_effect(void **state)
 {
     const struct row *row = *state;
     char line[64], reply_text[128], cut[8];
@@ -78,11 +78,11 @@ static void row_is_described(void **state)
     assert_string_equal(reply_text, row->reply_text);
     command_describe(&command, &row->effect, cut, sizeof(cut));
     assert_int_equal(strncmp(cut, reply_text, sizeof(cut) - 1), 0);
-    command_describe(&command, &row->effect, NULL, 0); /* without a buffer */
+    command_describe(&command, &row->effect, NULL, 0); /* a NULL buffer is allowed */
 }
 
 int main(void)
 {
-    GROUP_ROWS(rows, reply_text, row_is_described);
+    GROUP_ROWS(rows, reply_text, reply_describes_the_effect);
     return group_run("fault describe");
 }

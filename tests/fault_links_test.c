@@ -74,7 +74,7 @@ static const struct apply_row {
     { "slow-disk 5ms", "..... ..... ..... ..... .....", 0 },
 };
 
-static void apply_row_holds(void **state)
+static void commands_change_the_expected_links(void **state)
 {
     const struct apply_row *row = *state;
     static struct link_table table;
@@ -224,7 +224,7 @@ static void same_random_bits_select_the_same_peers(void **unused)
 
 int main(void)
 {
-    GROUP_ROWS(apply_rows, lines, apply_row_holds);
+    GROUP_ROWS(apply_rows, lines, commands_change_the_expected_links);
     GROUP_TEST(link_fields_are_set_independently);
     GROUP_TEST(other_selectors_use_no_random_numbers);
     GROUP_TEST(random_selectors_choose_all_matching_peers);

@@ -1,5 +1,5 @@
-/* tests/fault_live_test.c - faults that need an operating system, on real processes: acknowledged
- * writes are kept, commits continue while a majority runs, and all logs are equal at the end. */
+/* tests/fault_live_test.c - injects faults into real processes. Acknowledged writes are kept,
+ * commits continue while a majority is running, and all logs are equal at the end. */
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
 
@@ -69,8 +69,8 @@ static void check_puts(struct scene *scene)
 
 /* ---- after the faults: all logs are equal ---- */
 
-/* Return true if all peers run, follow one leader in one term, and have applied and stored the same
- * log. */
+/* Return true if all peers are running, follow one leader in one term, and have applied and stored
+ * the same log. */
 static bool settled(struct scene *scene)
 {
     json_t *status = control_ask_ok(scene->control, "status"), *first = status_peer(status, 1);
@@ -321,7 +321,7 @@ static void all_killed_at_once(struct scene *scene)
 
 /* ---- links ---- */
 
-/* Write until the value of this counter, summed over all links, is at least `least`. */
+/* Keep writing until the given link counter, summed over all links, reaches `least`. */
 static void put_until_counted(struct scene *scene, const char *counter, long long least)
 {
     WAIT_UNTIL((put_one(scene), ringside_link_number(&scene->ringside, 0, 0, counter) >= least));
@@ -500,16 +500,18 @@ static const struct row rows[] = {
     { "a leader is paused and becomes a follower", 3, leader_paused_and_resumed, NULL, NULL },
     { "kill -9 under load", 5, killed_under_load, NULL, NULL },
     { "all peers are killed at once", 3, all_killed_at_once, NULL, NULL },
-    { "leader killed before-send", 3, killed_at_point, "leader", "before-send" },
-    { "leader killed before-write", 3, killed_at_point, "leader", "before-write" },
-    { "leader killed after-write", 3, killed_at_point, "leader", "after-write" },
-    { "leader killed after-send", 3, killed_at_point, "leader", "after-send" },
-    { "leader killed after-raft-commit", 3, killed_at_point, "leader", "after-raft-commit" },
-    { "follower killed after-raft-commit", 3, killed_at_point, "follower", "after-raft-commit" },
-    { "follower killed before-send", 3, killed_at_point, "follower", "before-send" },
-    { "follower killed before-write", 3, killed_at_point, "follower", "before-write" },
-    { "follower killed after-write", 3, killed_at_point, "follower", "after-write" },
-    { "follower killed after-send", 3, killed_at_point, "follower", "after-send" },
+    { "the leader is killed at before-send", 3, killed_at_point, "leader", "before-send" },
+    { "the leader is killed at before-write", 3, killed_at_point, "leader", "before-write" },
+    { "the leader is killed at after-write", 3, killed_at_point, "leader", "after-write" },
+    { "the leader is killed at after-send", 3, killed_at_point, "leader", "after-send" },
+    { "the leader is killed at after-raft-commit", 3, killed_at_point, "leader",
+      "after-raft-commit" },
+    { "a follower is killed at after-raft-commit", 3, killed_at_point, "follower",
+      "after-raft-commit" },
+    { "a follower is killed at before-send", 3, killed_at_point, "follower", "before-send" },
+    { "a follower is killed at before-write", 3, killed_at_point, "follower", "before-write" },
+    { "a follower is killed at after-write", 3, killed_at_point, "follower", "after-write" },
+    { "a follower is killed at after-send", 3, killed_at_point, "follower", "after-send" },
     { "messages are lost, delayed, duplicated and reordered", 5, bad_network, NULL, NULL },
     { "the lab's unreliable network", 5, unreliable_network, NULL, NULL },
     { "corrupted messages are dropped", 3, corrupted_messages, NULL, NULL },
@@ -541,7 +543,7 @@ static int scene_close(void **state)
     return sandbox_close();
 }
 
-static void scene_run(void **state)
+static void cluster_survives_the_fault(void **state)
 {
     UNUSED(state);
     scene.row->run(&scene);
@@ -551,6 +553,6 @@ static void scene_run(void **state)
 int main(int argc, char **argv)
 {
     if (argc > 1) cmocka_set_test_filter(argv[1]);
-    GROUP_ROWS_WITH(rows, name, scene_run, scene_open, scene_close);
+    GROUP_ROWS_WITH(rows, name, cluster_survives_the_fault, scene_open, scene_close);
     return group_run("fault live");
 }

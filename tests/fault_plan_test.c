@@ -117,7 +117,7 @@ static void assert_prints_and_parses(const struct plan *plan, const char *wanted
     free(printed);
 }
 
-static void good_row_holds(void **state)
+static void valid_plan_is_parsed(void **state)
 {
     const struct good_row *row = *state;
     struct plan plan = parse(row->text, strlen(row->text));
@@ -151,7 +151,7 @@ static void example_parses_to_its_steps(void **unused)
     UNUSED(unused);
 }
 
-static void repeat_finds_its_end(void **unused)
+static void repeat_is_matched_with_its_end(void **unused)
 {
     static const char text[] = "repeat 2\nrepeat 3\nkill 1\nend\nend\nrepeat 4\nend";
     static const uint32_t matches[] = { 4, 3, 0, 1, 0, 6, 5 };
@@ -306,7 +306,7 @@ static void assert_refused(const char *text, size_t length, uint32_t line, uint3
     assert_int_equal(plan.count, 0);
 }
 
-static void bad_row_holds(void **state)
+static void invalid_plan_is_rejected(void **state)
 {
     const struct bad_row *row = *state;
     assert_refused(row->text, strlen(row->text), row->line, row->column, row->error);
@@ -363,7 +363,7 @@ static void endless_plans_are_refused(void **unused)
     struct parse_error error;
     memset(text, ' ', length);
     assert_refused(text, length, 1, 1, "the plan is too long (at most 67108864 bytes are allowed)");
-    assert_int_equal(plan_parse(text, length - 1, &plan, &error), ERR_OK); /* one long line */
+    assert_int_equal(plan_parse(text, length - 1, &plan, &error), ERR_OK);
     plan_free(&plan);
     memset(text, 'x', length);
     assert_int_equal(plan_parse(text, length - 1, &plan, &error), ERR_INPUT);
@@ -435,10 +435,10 @@ static void load_error_names_the_problem(void **unused)
 
 int main(void)
 {
-    GROUP_ROWS(good_rows, name, good_row_holds);
-    GROUP_ROWS(bad_rows, error, bad_row_holds);
+    GROUP_ROWS(good_rows, name, valid_plan_is_parsed);
+    GROUP_ROWS(bad_rows, error, invalid_plan_is_rejected);
     GROUP_TEST(example_parses_to_its_steps);
-    GROUP_TEST(repeat_finds_its_end);
+    GROUP_TEST(repeat_is_matched_with_its_end);
     GROUP_TEST(each_step_can_be_printed);
     GROUP_TEST(zero_byte_is_an_error);
     GROUP_TEST(deep_nesting_is_refused);

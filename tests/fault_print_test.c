@@ -1,5 +1,5 @@
-/* tests/fault_print_test.c - random commands and plans don't change if they are printed and
- * parsed again. tests/fuzz/plan.c checks the same for mutated bytes. */
+/* tests/fault_print_test.c - random commands and plans are unchanged after they are printed and
+ * parsed again. tests/fuzz/plan.c checks this property for mutated input. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -104,7 +104,7 @@ static struct command random_command(struct rng *rng, uint32_t peers, char space
     case VERB_DROP:
     case VERB_DUP:
     case VERB_CORRUPT:
-        if (below(rng, 4) == 0) { /* a single message */
+        if (below(rng, 4) == 0) { /* apply the fault to a single message */
             command.sequence = number(rng, 1, UINT64_MAX);
             command.groups = 2;
             for (size_t i = 0; i < 2; i++)
@@ -210,7 +210,7 @@ static struct plan random_plan(struct rng *rng)
             step->command = &plan.commands[i];
         }
         switch (step->kind) {
-        case STEP_CLUSTER: break; /* not a step */
+        case STEP_CLUSTER: break; /* the `cluster` line is not a step */
         case STEP_COMMAND:
             step->no_answer = verb_is_operation(step->command->verb) && below(rng, 2);
             if (step->no_answer) step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);

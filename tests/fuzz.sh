@@ -8,7 +8,7 @@ shift 3
 export folder seconds
 rm -f "$folder"/*.failed
 # Collect a target's keywords from the source code, for libFuzzer's dictionary.
-words() { # NAME FILE...
+words() { # arguments: the target's name, then its source files
     name=$1
     shift
     grep -ho '"[a-z][a-z. <|_-]*"' "$@" | sort -u >"$folder/$name.dict"

@@ -41,7 +41,7 @@ static err_t load_text(struct history *history, const char *bytes, size_t length
 
 /* ---- invalid histories ---- */
 
-/* In the following rows, the character ' stands for ". */
+/* In the following rows, single quotes stand for double quotes. */
 #define PUT "{'op':'put','key':'k','value':'v','call':1,'return':2,'status':'ok'}"
 
 static const struct error_row {
@@ -116,7 +116,7 @@ static const struct error_row {
       1, "'output' is 'maybe' (expected true (the key existed), false (it did not) or missing)" },
 };
 
-static void error_holds(void **state)
+static void invalid_line_is_rejected(void **state)
 {
     const struct error_row *row = *state;
     struct history history;
@@ -258,7 +258,7 @@ static const struct line_row {
 };
 
 /* A history stays the same if it is written and read again. */
-static void line_holds(void **state)
+static void valid_line_is_parsed(void **state)
 {
     const struct line_row *row = *state;
     struct history history;
@@ -368,7 +368,7 @@ static void random_bytes_cause_no_crash(void **state)
     assert_true(good < rounds - rounds / 10);
 }
 
-/* The history shortens long values. Without this, the values in this test would take 40 MB. */
+/* The history shortens long values. Otherwise, the values in this test would take 40 MB. */
 static void shortened_values_take_little_memory(void **state)
 {
     struct load_mix mix;
@@ -405,7 +405,7 @@ int main(void)
         cmocka_unit_test(shortened_values_take_little_memory),
     };
     GROUP_TESTS(fixed);
-    GROUP_ROWS(error_rows, name, error_holds);
-    GROUP_ROWS(line_rows, name, line_holds);
+    GROUP_ROWS(error_rows, name, invalid_line_is_rejected);
+    GROUP_ROWS(line_rows, name, valid_line_is_parsed);
     return group_run("history");
 }

@@ -30,7 +30,7 @@ static struct fake {
     /* times at which a violation and a crash happen, or 0 for never */
     uint64_t violated_ns, crashed_ns;
     const char *violated_by; /* the operation that causes the violation, or NULL */
-    char calls[4096];        /* "0.250 kill 1;" */
+    char calls[4096];        /* recorded calls, such as "0.250 kill 1;" */
     char steps[1024];        /* the descriptions of the executed steps, one per line */
 } fake;
 
@@ -211,7 +211,7 @@ static void plan_wakes_at_the_exact_time(void **state)
     assert_false(played.checked);
 }
 
-static void every_runs_at_exact_times(void **state)
+static void periodic_command_runs_at_exact_times(void **state)
 {
     UNUSED(state);
     fake.only_time = true;
@@ -245,7 +245,7 @@ static void wait_succeeds_if_the_candidate_has_already_won(void **state)
     assert_int_equal(played.end, PLAN_UNMET);
 }
 
-static void unmet_expectation_ends_the_plan_after_its_time(void **state)
+static void unmet_expectation_fails_at_its_time_limit(void **state)
 {
     UNUSED(state);
     fake.leader_ns = TIME_NEVER;
@@ -453,10 +453,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         WITH_FAKE(plan_wakes_at_the_exact_time),
-        WITH_FAKE(every_runs_at_exact_times),
+        WITH_FAKE(periodic_command_runs_at_exact_times),
         WITH_FAKE(expectation_can_be_met_later),
         WITH_FAKE(wait_succeeds_if_the_candidate_has_already_won),
-        WITH_FAKE(unmet_expectation_ends_the_plan_after_its_time),
+        WITH_FAKE(unmet_expectation_fails_at_its_time_limit),
         WITH_FAKE(time_limits_start_at_their_own_line),
         WITH_FAKE(expected_value_is_read_until_it_matches),
         WITH_FAKE(history_determines_the_verdict),

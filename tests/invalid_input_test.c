@@ -91,13 +91,14 @@ static void write_history_for_ever(FILE *file)
 
 static const struct row {
     const char *name, *command, *option, *path;
-    void (*write)(FILE *file); /* writes the program's input if `path` is NULL */
+    void (*write)(FILE *file); /* generates the program's input if `path` is NULL */
     bool pipe;
     int code;
     const char *says; /* expected part of stdout or stderr */
 } rows[] = {
-    { "check: nothing", "check", NULL, NULL, write_nothing, false, EXIT_UNMET, "nothing to check" },
-    { "run: nothing", "run", NULL, NULL, write_nothing, false, EXIT_UNMET, "no commands" },
+    { "check: empty input", "check", NULL, NULL, write_nothing, false, EXIT_UNMET,
+      "nothing to check" },
+    { "run: empty input", "run", NULL, NULL, write_nothing, false, EXIT_UNMET, "no commands" },
     { "check: a directory", "check", NULL, "/", NULL, false, EXIT_INPUT, "/: Is a directory" },
     { "run: a directory", "run", NULL, "/", NULL, false, EXIT_INPUT, "/: Is a directory" },
     { "check: endless zeros", "check", NULL, "/dev/zero", NULL, false, EXIT_INPUT,
@@ -167,7 +168,7 @@ _Noreturn static void run_program(const struct row *row, const char *path, int o
     _exit(127);
 }
 
-static void row_holds(void **state)
+static void input_causes_a_result_or_one_error(void **state)
 {
     const struct row *row = *state;
     char path[64], text[4096];
@@ -195,6 +196,6 @@ static void row_holds(void **state)
 
 int main(void)
 {
-    GROUP_ROWS(rows, name, row_holds);
+    GROUP_ROWS(rows, name, input_causes_a_result_or_one_error);
     return group_run("garbage");
 }

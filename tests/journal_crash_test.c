@@ -1,5 +1,5 @@
-/* tests/journal_crash_test.c - the journal when its process is killed, its disk is full or a write
- * fails. Acknowledged entries are kept (S2), and refused ones are not (S3). This program defines
+/* tests/journal_crash_test.c - tests the journal with killed processes, full disks and failed
+ * writes. Acknowledged entries are kept (S2), and refused ones are not (S3). This program defines
  * its own pwritev2, so that writes can fail. */
 #include "base/rng.h"
 #include "tests/harness/group.h"
@@ -23,9 +23,9 @@
 
 enum failure {
     FAIL_NOT,
-    FAIL_BEFORE, /* nothing is written */
-    FAIL_SHORT,  /* half is written */
-    FAIL_AFTER   /* all is written */
+    FAIL_BEFORE, /* the call writes nothing */
+    FAIL_SHORT,  /* the call writes half of the data */
+    FAIL_AFTER   /* the call writes all data, but reports an error */
 };
 static struct {
     enum failure how;
@@ -79,8 +79,8 @@ static struct failure_row {
     { "one write and all later ones are complete, but report errors", FAIL_AFTER, 1000000 },
 };
 
-/* Repeat a save. The first time, its first write fails, the second time its second write, and so
- * on, until no write fails. */
+/* Repeat a save, and make its n-th write fail in the n-th attempt. Stop when an attempt completes
+ * without a failed write. */
 static const char *failures_leave_nothing(const struct test_store_mode *mode,
                                           const struct failure_row *row)
 {
@@ -122,7 +122,7 @@ static const char *failures_leave_nothing(const struct test_store_mode *mode,
     return NULL;
 }
 
-static void failure_row_holds(void **state)
+static void failed_write_keeps_the_journal_consistent(void **state)
 {
     for (size_t i = 0; i < TEST_STORE_MODES; i++) {
         const char *failure = failures_leave_nothing(&test_store_modes[i], *state);
@@ -397,7 +397,7 @@ static void store_works_after_the_disk_was_full(void **state)
 
 int main(void)
 {
-    GROUP_ROWS(failure_rows, name, failure_row_holds);
+    GROUP_ROWS(failure_rows, name, failed_write_keeps_the_journal_consistent);
     group_add_in_modes("a failed save is complete or missing after a crash",
                        failed_save_is_complete_or_missing_after_a_crash);
     group_add("an open store continues to work after its file is deleted",

@@ -1,4 +1,4 @@
-/* tests/journal_damage_test.c - the journal after power cuts, and with damaged bytes. An
+/* tests/journal_damage_test.c - tests the journal with power cuts and damaged bytes. An
  * interrupted write is discarded. Damage to completed writes is always detected. */
 #include "base/rng.h"
 #include "tests/harness/group.h"

@@ -1,4 +1,4 @@
-/* tests/journal_refusal_test.c - directories and files that the store refuses, with the reason. */
+/* tests/journal_refusal_test.c - the store rejects unusable directories and files, and says why. */
 #include "cluster/cluster.h"
 #include "tests/harness/group.h"
 #include "tests/harness/test_store.h"
@@ -121,7 +121,7 @@ static struct refusal_row {
       "damaged: transaction * is unreadable, but it was complete" },
 };
 
-static void refusal_row_holds(void **state)
+static void invalid_log_is_refused(void **state)
 {
     const struct refusal_row *row = *state;
     struct test_store place;
@@ -166,7 +166,7 @@ static void foreign_log_is_refused(void **state)
 
 /* If a log is damaged while a peer uses it, the peer detects this when it reads the damaged
  * entry. */
-static void damaged_entry_is_found_by_reading(void **state)
+static void damaged_entry_is_detected_when_read(void **state)
 {
     UNUSED(state);
     struct test_store place;
@@ -275,7 +275,7 @@ static struct permission_row {
       "/inner: cannot create the directory: Permission denied" },
 };
 
-static void permission_row_holds(void **state)
+static void missing_permission_is_reported(void **state)
 {
     const struct permission_row *row = *state;
     struct test_store place;
@@ -346,15 +346,15 @@ static void second_process_is_refused(void **state)
 
 int main(void)
 {
-    GROUP_ROWS(refusal_rows, name, refusal_row_holds);
+    GROUP_ROWS(refusal_rows, name, invalid_log_is_refused);
     group_add("the log of another peer or cluster is refused", foreign_log_is_refused, NULL);
-    group_add("a damaged entry is detected when it is read", damaged_entry_is_found_by_reading,
+    group_add("a damaged entry is detected when it is read", damaged_entry_is_detected_when_read,
               NULL);
     group_add("the error contains the path that cannot be used", error_names_the_unusable_path,
               NULL);
     group_add("the log of a user's node cannot be opened", log_of_a_users_node_cannot_be_opened,
               NULL);
-    GROUP_ROWS(permission_rows, name, permission_row_holds);
+    GROUP_ROWS(permission_rows, name, missing_permission_is_reported);
     group_add_in_modes("a second process cannot open the log", second_process_is_refused);
     return group_run("journal refusals");
 }

@@ -106,7 +106,7 @@ static struct cut_row {
     { "append to an empty log", 0, 0, 2, 2 },
     { "append", 5, 0, 2, 7 },
     { "truncate the tail", 5, 4, 0, 3 },
-    { "truncate all", 5, 1, 0, 0 },
+    { "truncate the whole log", 5, 1, 0, 0 },
     { "truncate the log, then append fewer entries", 5, 3, 1, 3 },
     { "truncate the log, then append more entries", 5, 3, 9, 11 },
     { "truncate the whole log, then append entries", 5, 1, 3, 3 },
@@ -123,7 +123,7 @@ static bool check_term(void *context, uint64_t index, const struct entry *entry)
     return entry->term == (old ? 3 : 4) && entry->bytes == 5 && entry->data[4] == 'x';
 }
 
-static void cut_row_holds(void **state)
+static void save_truncates_and_appends(void **state)
 {
     struct cut_row *row = *state;
     open_store(&test_store_modes[0]);
@@ -155,7 +155,7 @@ static bool count_to_three(void *context, uint64_t index, const struct entry *en
     return index < 3;
 }
 
-static void failed_read_is_not_called_damage(void **state)
+static void failed_read_is_not_reported_as_damage(void **state)
 {
     UNUSED(state);
     uint64_t last = 0;
@@ -248,7 +248,7 @@ static const char *little_address_space(void *context)
     return NULL;
 }
 
-static void little_address_space_is_enough(void **state)
+static void store_needs_little_address_space(void **state)
 {
     UNUSED(state);
     /* the limit would be too low for a sanitizer, which reserves terabytes of address space */
@@ -262,7 +262,7 @@ static void little_address_space_is_enough(void **state)
 
 /* ---- the file's name ---- */
 
-static void missing_directories_are_made(void **state)
+static void missing_directories_are_created(void **state)
 {
     char deep[128];
     test_store_open(&place, *state);
@@ -322,8 +322,8 @@ static void add_bytes(void *context, uint64_t bytes)
     *(uint64_t *)context += bytes;
 }
 
-/* A starting peer reports its progress. Otherwise, the supervisor would stop waiting for a peer
- * with a long log. */
+/* A peer reports its progress while it starts. Otherwise, the supervisor would stop waiting for a
+ * peer with a long log. */
 static void starting_store_reports_its_progress(void **state)
 {
     uint64_t read_bytes = 0;
@@ -338,7 +338,7 @@ static void starting_store_reports_its_progress(void **state)
 
 /* Repeatedly release all entries except the newest ones. The file must not grow without limit, and
  * a restart must find the entries that were not released. */
-static void released_space_is_used_again(void **state)
+static void released_space_is_reused(void **state)
 {
     enum { STEP = 3000, KEPT = 1000, STEPS = 60 };
     uint64_t early = 0;
@@ -375,7 +375,7 @@ static struct base_row {
     { "the log is dropped if the snapshot has an older term", { 3, 12 }, 12 },
 };
 
-static void base_row_holds(void **state)
+static void log_is_kept_only_if_it_matches_the_snapshot(void **state)
 {
     const struct base_row *row = *state;
     uint64_t sum = 0;
@@ -396,7 +396,7 @@ static void base_row_holds(void **state)
 
 /* After a peer has installed a snapshot, its log continues with the next entry, even if the old log
  * was shorter. */
-static void gap_replaces_the_log(void **state)
+static void save_past_the_end_replaces_the_log(void **state)
 {
     struct entry entry = { 5, ENTRY_OPAQUE, 1, (const uint8_t *)"a" };
     uint64_t sum = 0;
@@ -437,21 +437,23 @@ int main(void)
 {
     group_add_in_modes("a reopened store contains all saved entries",
                        reopening_finds_what_was_saved);
-    group_add_in_modes("missing directories are created", missing_directories_are_made);
+    group_add_in_modes("missing directories are created", missing_directories_are_created);
     group_add("comparison finds a difference", comparison_detects_a_difference, NULL);
-    GROUP_ROWS(cut_rows, name, cut_row_holds);
+    GROUP_ROWS(cut_rows, name, save_truncates_and_appends);
     group_add("a read returns a range of entries", read_returns_a_range_of_entries, NULL);
-    group_add("a failed read is not reported as damage", failed_read_is_not_called_damage, NULL);
+    group_add("a failed read is not reported as damage", failed_read_is_not_reported_as_damage,
+              NULL);
     group_add_in_modes("largest entries fit", largest_entries_fit);
     group_add("a long part of the log is truncated in one step", long_tail_is_truncated_at_once,
               NULL);
-    group_add("a store works with little address space", little_address_space_is_enough, NULL);
+    group_add("a store works with little address space", store_needs_little_address_space, NULL);
     group_add("the creation of a log can be repeated after a kill",
               interrupted_creation_is_repeated, NULL);
     group_add_in_modes("a starting peer reports its progress", starting_store_reports_its_progress);
-    group_add_in_modes("the space of released entries is reused", released_space_is_used_again);
-    GROUP_ROWS(base_rows, name, base_row_holds);
-    group_add_in_modes("the log continues after an installed snapshot", gap_replaces_the_log);
+    group_add_in_modes("the space of released entries is reused", released_space_is_reused);
+    GROUP_ROWS(base_rows, name, log_is_kept_only_if_it_matches_the_snapshot);
+    group_add_in_modes("the log continues after an installed snapshot",
+                       save_past_the_end_replaces_the_log);
     group_add_in_modes("an installed snapshot replaces a longer log",
                        installed_snapshot_replaces_a_longer_log);
     return group_run("journal");

@@ -156,7 +156,7 @@ static struct row {
         { 0, 0, OPERATION_GET, "a", NULL, NULL, "no" } } },
 };
 
-static void row_holds(void **state)
+static void commands_return_the_expected_results(void **state)
 {
     const struct row *row = *state;
     struct kv *kv = kv_new(NULL);
@@ -261,7 +261,7 @@ static const char *append_once(struct stored_kv *store, uint64_t client)
 
 /* Two stores apply the same log, and one of them often restarts. The number of sessions stays
  * limited, and both stores forget the same ones. */
-static void sessions_expire_by_the_log_alone(void **state)
+static void session_expiry_depends_only_on_the_log(void **state)
 {
     UNUSED(state);
     struct stored_kv stores[2];
@@ -405,7 +405,7 @@ static size_t random_entry(struct rng *rng, uint8_t bytes[BYTES_MAX])
                                   .expected_bytes = (uint32_t)rng_range(rng, 0, 2) };
     size_t length = kv_encode(&command, bytes, BYTES_MAX);
     if (rng_chance(rng, 300000)) bytes[rng_range(rng, 0, length - 1)] ^= (uint8_t)rng_next(rng);
-    /* invalid lengths */
+    /* sometimes make the lengths invalid */
     if (rng_chance(rng, 100000)) memset(bytes + 20, 0xff, rng_range(rng, 1, 12));
     if (rng_chance(rng, 100000)) length = rng_range(rng, 0, length);
     return length;
@@ -453,7 +453,7 @@ static void random_bytes_cause_no_crash(void **state)
     kv_free(lossy);
 }
 
-static void decode_gives_what_was_encoded(void **state)
+static void decoding_returns_the_encoded_command(void **state)
 {
     UNUSED(state);
     struct kv_command command = { 1,
@@ -481,14 +481,15 @@ static void decode_gives_what_was_encoded(void **state)
 
 int main(void)
 {
-    for (size_t i = 0; i < COUNT(rows); i++) group_add(rows[i].name, row_holds, &rows[i]);
+    for (size_t i = 0; i < COUNT(rows); i++)
+        group_add(rows[i].name, commands_return_the_expected_results, &rows[i]);
     group_add("a value cannot exceed the size limit", value_stays_within_its_limit, NULL);
     group_add("a copy of a refused command is also refused", copy_of_a_refused_command_is_refused,
               NULL);
-    group_add("the expiry of sessions depends only on the log", sessions_expire_by_the_log_alone,
-              NULL);
+    group_add("the expiry of sessions depends only on the log",
+              session_expiry_depends_only_on_the_log, NULL);
     group_add("the store behaves like the model", store_behaves_like_the_model, NULL);
     group_add("random bytes cause no crash", random_bytes_cause_no_crash, NULL);
-    group_add("decoding returns the encoded command", decode_gives_what_was_encoded, NULL);
+    group_add("decoding returns the encoded command", decoding_returns_the_encoded_command, NULL);
     return group_run("kv");
 }

@@ -122,7 +122,7 @@ static struct bug_row {
     const char *bug, *test, *says;
 } bug_rows[] = {
     { "sync-rpc", "TestReElection2A", "expected one leader, got none" },
-    { "both-must-be-newer", "TestBackup2B", "one(" }, /* the servers disagree */
+    { "both-must-be-newer", "TestBackup2B", "one(" }, /* no agreement is reached */
     { "longer-log-wins", "TestRejoin2B", "LC: " },
     { "truncation-not-synced", "TestPersist22C", "PR: " },
     { "commit-by-counting", "TestFigure82C", "CQ: " },

@@ -153,15 +153,18 @@ static const struct limit_row {
       { 3000000, LINEARIZABLE_TIMEOUT_NS },
       false,
       LINEARIZABLE_UNDECIDED },
-    { "no time", { LINEARIZABLE_MEMORY_BYTES, 0 }, false, LINEARIZABLE_UNDECIDED },
-    { "little time", { LINEARIZABLE_MEMORY_BYTES, 50 * NS_PER_MS }, false, LINEARIZABLE_UNDECIDED },
+    { "the time limit is zero", { LINEARIZABLE_MEMORY_BYTES, 0 }, false, LINEARIZABLE_UNDECIDED },
+    { "the time limit is too short",
+      { LINEARIZABLE_MEMORY_BYTES, 50 * NS_PER_MS },
+      false,
+      LINEARIZABLE_UNDECIDED },
     { "one key is undecided, another is not linearizable",
       { 100000, LINEARIZABLE_TIMEOUT_NS },
       true,
       LINEARIZABLE_NO },
 };
 
-static void limit_holds(void **state)
+static void checker_respects_its_limits(void **state)
 {
     static const struct history_options hard = {
         .seed = 10, .operations = 10000, .clients = 40, .keys = 1, .gets = 1, .puts = 1
@@ -183,6 +186,6 @@ int main(void)
 {
     GROUP_ROWS(histories, name, verdict_is_correct);
     GROUP_TEST(late_writes_are_explained);
-    GROUP_ROWS(limit_rows, name, limit_holds);
+    GROUP_ROWS(limit_rows, name, checker_respects_its_limits);
     return group_run("linearizable_large");
 }

@@ -100,9 +100,10 @@ static const struct verdict_row {
       LINEARIZABLE_YES, NULL },
     { "a read during a write returns the new value", "put 1 @1-2; put 2 @3-9; get 2 @4-5",
       LINEARIZABLE_YES, NULL },
-    { "new, then old", "put 1 @1-2; put 2 @3-9; get 2 @4-5; get 1 @6-7", LINEARIZABLE_NO,
-      "1 2 3 4" },
-    { "old, then new", "put 1 @1-2; put 2 @3-9; get 1 @4-5; get 2 @6-7", LINEARIZABLE_YES, NULL },
+    { "during a write, reads return the new value and then the old one",
+      "put 1 @1-2; put 2 @3-9; get 2 @4-5; get 1 @6-7", LINEARIZABLE_NO, "1 2 3 4" },
+    { "during a write, reads return the old value and then the new one",
+      "put 1 @1-2; put 2 @3-9; get 1 @4-5; get 2 @6-7", LINEARIZABLE_YES, NULL },
     { "concurrent reads can return different values",
       "put 1 @1-2; put 2 @3-9; get 2 @4-7; get 1 @5-8", LINEARIZABLE_YES, NULL },
     { "operations that end and start at the same time are concurrent", "put 1 @1-3; get - @3-4",
@@ -210,7 +211,7 @@ static bool is_in_counterexample(const char *numbers, size_t number)
     return numbers == NULL;
 }
 
-static void verdict_holds(void **state)
+static void history_gets_the_expected_verdict(void **state)
 {
     const struct verdict_row *row = *state;
     struct history history;
@@ -316,7 +317,7 @@ static char *report_of(const char *text, bool has_origin)
     return report;
 }
 
-static void report_holds(void **state)
+static void report_explains_the_violation(void **state)
 {
     const struct report_row *row = *state;
     char *report = report_of(row->history, false);
@@ -499,7 +500,7 @@ int main(void)
     GROUP_TEST(tiny_histories_agree_with_brute_force);
     GROUP_TEST(report_says_when_the_impossible_answer_arrived);
     GROUP_TEST(long_report_shows_the_last_operations);
-    GROUP_ROWS(verdict_rows, name, verdict_holds);
-    GROUP_ROWS(report_rows, name, report_holds);
+    GROUP_ROWS(verdict_rows, name, history_gets_the_expected_verdict);
+    GROUP_ROWS(report_rows, name, report_explains_the_violation);
     return group_run("linear");
 }

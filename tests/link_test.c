@@ -156,7 +156,7 @@ static void delays_are_uniform(void **unused)
         link_decide(&state, &rule, true, 0, &outcome);
         buckets[(outcome.deliver_at_ns[0] - 1000) / (1000 / BUCKETS)]++;
     }
-    for (size_t i = 0; i < BUCKETS; i++) /* 475: five standard deviations */
+    for (size_t i = 0; i < BUCKETS; i++) /* five standard deviations are 475 */
         assert_in_range(buckets[i], MESSAGES / BUCKETS - 475, MESSAGES / BUCKETS + 475);
     UNUSED(unused);
 }
@@ -228,7 +228,7 @@ static struct delays measure_delays(enum unreliable_mode network, bool is_reques
 
 /* The lab's unreliable network loses and delays as many messages as the network in the lab's own
  * tester. */
-static void lab_network_has_its_published_faults(void **unused)
+static void lab_network_matches_the_labs_fault_rates(void **unused)
 {
     struct delays request = measure_delays(UNRELIABLE_LONG, true);
     assert_in_range(request.lost, MESSAGES * 97 / 1000, MESSAGES * 103 / 1000);
@@ -268,7 +268,7 @@ static const struct sent_row {
     { "a reply from a user's node", MESSAGE_NODE, 1, true },
 };
 
-static void only_replies_are_delayed_for_long(void **state)
+static void only_replies_have_long_delays(void **state)
 {
     const struct sent_row *row = *state;
     struct network network;
@@ -331,7 +331,7 @@ static void invalid_rules_are_detected(void **unused)
 
 int main(void)
 {
-    GROUP_ROWS(sent_rows, name, only_replies_are_delayed_for_long);
+    GROUP_ROWS(sent_rows, name, only_replies_have_long_delays);
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(link_without_faults_delivers_immediately),
         cmocka_unit_test(without_reorder_messages_keep_their_order),
@@ -343,7 +343,7 @@ int main(void)
         cmocka_unit_test(delays_are_uniform),
         cmocka_unit_test(cut_link_delivers_nothing),
         cmocka_unit_test(heal_takes_effect_immediately),
-        cmocka_unit_test(lab_network_has_its_published_faults),
+        cmocka_unit_test(lab_network_matches_the_labs_fault_rates),
         cmocka_unit_test(invalid_rules_cause_no_crash),
         cmocka_unit_test(invalid_rules_are_detected),
     };

@@ -80,7 +80,8 @@ static void safety_violation_stops_all_peers(void **state)
     assert_non_null(strstr(tap_text, "not ok "));
     assert_non_null(strstr(tap_text, "# first: at "));
     assert_non_null(strstr(tap_text, "# second: at "));
-    assert_true(count_matches(tap_text, "leader of term ") >= 2); /* both events */
+    /* the report shows both conflicting events */
+    assert_true(count_matches(tap_text, "leader of term ") >= 2);
     free(tap_text);
 }
 

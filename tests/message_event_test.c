@@ -93,7 +93,7 @@ static const struct sentence_row {
     { "receives from 2: no vote, term 2", { .event = TRACE_RECEIVED, .kind = MESSAGE_VOTE_REPLY } },
 };
 
-static void sentences_describe_the_state(void **state)
+static void event_text_describes_the_message(void **state)
 {
     const struct sentence_row *row = *state;
     struct message_event message_event = row->message_event;
@@ -337,6 +337,6 @@ int main(void)
                                         close_seen),
     };
     GROUP_TESTS(tests);
-    GROUP_ROWS(sentence_rows, text, sentences_describe_the_state);
+    GROUP_ROWS(sentence_rows, text, event_text_describes_the_message);
     return group_run("message event");
 }

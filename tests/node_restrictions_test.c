@@ -8,7 +8,7 @@ static const struct row {
     const char *line;
     /* text in the error message if the nodes use real time, or NULL if the command works */
     const char *real;
-    /* the same for nodes in virtual time */
+    /* text in the error message if the nodes use virtual time, or NULL if the command works */
     const char *virtual;
 } rows[] = {
     { "kill 1", NULL, NULL },
@@ -42,7 +42,7 @@ static void check(const struct command *command, bool is_virtual, const char *re
     if (reason != NULL) assert_non_null(strstr(err_context(), reason));
 }
 
-static void command_is_checked(void **state)
+static void only_supported_commands_are_accepted(void **state)
 {
     const struct row *row = *state;
     char line[100];
@@ -56,6 +56,6 @@ static void command_is_checked(void **state)
 
 int main(void)
 {
-    GROUP_ROWS(rows, line, command_is_checked);
+    GROUP_ROWS(rows, line, only_supported_commands_are_accepted);
     return group_run("node_restrictions");
 }

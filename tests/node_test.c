@@ -337,8 +337,9 @@ static void wait_sleeps_if_stderr_is_closed(void **state)
     child_stop(child);
 }
 
-/* The error contains only one line of stderr. The rest must not be lost. */
-static void crash_at_the_start_keeps_the_log(void **state)
+/* If a node crashes at startup, the error quotes only one line of its stderr, so the complete
+ * output must be saved. */
+static void crash_at_startup_keeps_the_log(void **state)
 {
     UNUSED(state);
     char command[600];
@@ -349,7 +350,8 @@ static void crash_at_the_start_keeps_the_log(void **state)
     assert_int_equal(system(command), 0);
 }
 
-/* A node can report a new term although it has not read a message. */
+/* A node can report a new term without having received a message. The event then names no
+ * sender. */
 static void unknown_sender_is_not_named(void **state)
 {
     UNUSED(state);
@@ -397,7 +399,7 @@ static void death_of_a_node_is_explained(void **state)
     assert_true(count_events("detects that 2 has died: its program failed") > 0);
 }
 
-static void truncated_character_is_deleted(void **state)
+static void incomplete_utf8_character_is_removed(void **state)
 {
     UNUSED(state);
     char text[] = "\x1b[1mcaf\xc3\xa9 \xe2\x82";
@@ -414,7 +416,7 @@ static void node_that_ignores_sigterm_is_stopped(void **state)
 
 /* When a cluster stops, it also kills child processes that have left their node's process group.
  * close_sandbox detects any that remain. */
-static void child_processes_of_nodes_are_ended(void **state)
+static void child_processes_of_nodes_are_killed(void **state)
 {
     UNUSED(state);
     up("tests/nodes/bad.py forks");
@@ -435,19 +437,19 @@ int main(void)
         NODE_TEST(reads_are_repeated_at_the_same_node),
         NODE_TEST(nodes_need_not_report_their_log),
         NODE_TEST(history_contains_writes_of_other_clients),
-        NODE_TEST(truncated_character_is_deleted),
+        NODE_TEST(incomplete_utf8_character_is_removed),
         NODE_TEST(grade_reports_each_plan),
         NODE_TEST(plan_that_cannot_run_keeps_the_worst_verdict),
         NODE_TEST(missing_program_is_reported),
         NODE_TEST(wait_sleeps_if_stderr_is_closed),
-        NODE_TEST(crash_at_the_start_keeps_the_log),
+        NODE_TEST(crash_at_startup_keeps_the_log),
         NODE_TEST(course_plan_survives_a_lost_first_request),
         NODE_TEST(unknown_sender_is_not_named),
         NODE_TEST(missing_init_ok_is_explained),
         NODE_TEST(false_report_is_a_violation),
         NODE_TEST(silence_is_not_reported_after_another_problem),
         NODE_TEST(node_that_ignores_sigterm_is_stopped),
-        NODE_TEST(child_processes_of_nodes_are_ended),
+        NODE_TEST(child_processes_of_nodes_are_killed),
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(bad_nodes, mode, misbehaving_node_is_reported_once, open_sandbox,

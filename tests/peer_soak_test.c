@@ -1,7 +1,7 @@
-/* tests/peer_soak_test.c - random schedules for whole peers: safety holds and clients get correct
- * replies. After the faults end, all peers agree. Unlike plans and their seeds, it also covers
- * disks that fail only reads, crashes between two sends, faults on the clients' links, floods of
- * proposals, and small replication windows.
+/* tests/peer_soak_test.c - runs complete peers under random faults. Safety holds, clients get
+ * correct replies, and all peers agree after the faults end. Unlike random plans, this test also
+ * covers disks on which only reads fail, crashes between two sends, faults on the clients' links,
+ * floods of proposals, and small replication windows.
  *   peer_soak_test            runs the whole test
  *   peer_soak_test SEED [N]   runs N seeds starting with SEED, until one fails
  */
@@ -412,7 +412,7 @@ static void run_seeds(uint64_t first, uint64_t count, struct sum *sum)
     }
 }
 
-/* Return true if this counter's event occurs only in plans, not in this test. */
+/* Return true if only plans can increment this counter, so that it stays 0 in this test. */
 static bool needs_plan(uint32_t count)
 {
     return count == COUNT_COMMITS || count == COUNT_VIRTUAL_MS || count == COUNT_LINK_CHANGES ||

@@ -16,7 +16,7 @@ struct world {
     char trace[256];
     int fail; /* the error number with which commits fail, or 0 if they succeed */
     struct restart_state found;
-    struct entry log[LOG_MAX]; /* by index */
+    struct entry log[LOG_MAX]; /* indexed by log index */
     struct packet inbox[INBOX_MAX];
     size_t arrived, taken;
     /* number of replies to clients, and how many of them report an error */
@@ -432,7 +432,7 @@ static void leader_with_a_long_log_accepts_the_first_command(void **state)
 
 /* A leader sends large amounts of data in several turns. If it sent everything at once, it would be
  * silent for so long that the followers would elect another leader. */
-static void slow_follower_receives_a_part_each_turn(void **state)
+static void lagging_follower_catches_up_over_several_turns(void **state)
 {
     UNUSED(state);
     static uint8_t large[1u << 20];
@@ -468,7 +468,7 @@ int main(void)
         cmocka_unit_test(vote_is_reported_as_stored_before_it_is_sent),
         cmocka_unit_test(log_hash_matches_the_log),
         cmocka_unit_test(leader_with_a_long_log_accepts_the_first_command),
-        cmocka_unit_test(slow_follower_receives_a_part_each_turn),
+        cmocka_unit_test(lagging_follower_catches_up_over_several_turns),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

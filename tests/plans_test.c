@@ -79,7 +79,7 @@ static bool is_minimum_of(const struct minimum *minimum, const char *path)
     return strstr(path, name) != NULL;
 }
 
-static void plan_holds(void **state)
+static void plan_passes(void **state)
 {
     struct run *run = *state;
     uint64_t end_ns = real_now_ns() + PATIENCE_NS;
@@ -125,7 +125,7 @@ int main(void)
     }
     for (; run_count < found.gl_pathc; run_count++) {
         runs[run_count].path = found.gl_pathv[run_count];
-        group_add(runs[run_count].path, plan_holds, &runs[run_count]);
+        group_add(runs[run_count].path, plan_passes, &runs[run_count]);
     }
     GROUP_TEST(every_documented_behavior_has_a_plan);
     int failed = group_run_with("plans", sandbox_setup, sandbox_teardown);

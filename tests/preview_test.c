@@ -63,7 +63,7 @@ static void entry_free(struct entry *entry)
     free((void *)(uintptr_t)entry->data);
 }
 
-static void text_row_holds(void **state)
+static void command_is_formatted(void **state)
 {
     const struct text_row *row = *state;
     struct entry entry = entry_of(1, row->op, row->key, row->value, row->expected);
@@ -75,7 +75,7 @@ static void text_row_holds(void **state)
     entry_free(&entry);
 }
 
-static void text_of_other_kinds(void **state)
+static void entries_without_a_command_are_formatted(void **state)
 {
     static const struct {
         struct entry entry;
@@ -84,7 +84,7 @@ static void text_of_other_kinds(void **state)
         { { 1, ENTRY_NOOP, 0, NULL }, "noop" },
         { { 1, ENTRY_COMMAND, 5, (const uint8_t *)"hello" }, "5 bytes that are not a command" },
         { { 1, ENTRY_OPAQUE, 5, (const uint8_t *)"hello" }, "\"hello\"" },
-        { { 1, ENTRY_OPAQUE, 7, (const uint8_t *)"put a b" }, "\"put a b\"" }, /* not a command */
+        { { 1, ENTRY_OPAQUE, 7, (const uint8_t *)"put a b" }, "\"put a b\"" },
         { { 1, ENTRY_OPAQUE, 0, NULL }, "\"\"" },
         { { 1, 77, 0, NULL }, "?" },
     };
@@ -96,7 +96,7 @@ static void text_of_other_kinds(void **state)
     }
 }
 
-static void text_of_a_key(void **state)
+static void key_is_formatted(void **state)
 {
     static const struct kv_item item = { 5, 0, (const uint8_t *)"color", NULL },
                                 odd = { 1, 3, (const uint8_t *)"\n", (const uint8_t *)"a b" };
@@ -141,7 +141,7 @@ static void only_the_start_of_a_large_value_is_read(void **state)
 struct shown {
     struct peer peer;
     struct term_run runs[16];
-    struct entry disk[256]; /* by index */
+    struct entry disk[256]; /* indexed by log index */
     uint32_t reads;
     struct previewer previewer;
     struct latch *latch;
@@ -286,7 +286,8 @@ static void a_replaced_entry_loses_its_text(void **state)
     teardown(shown);
 }
 
-/* The page is written only after a change, and after a burst once per PREVIEW_NS (PV2). */
+/* The preview page is written only after a change. After an initial burst of updates, it is written
+ * at most once per PREVIEW_NS (PV2). */
 static void page_is_written_after_changes_but_not_too_often(void **state)
 {
     UNUSED(state);
@@ -340,9 +341,10 @@ static void restarted_peer_shows_entries_on_disk(void **state)
 int main(void)
 {
     for (size_t i = 0; i < COUNT(text_rows); i++)
-        group_add(text_rows[i].name, text_row_holds, &text_rows[i]);
-    group_add("text of entries that are not commands", text_of_other_kinds, NULL);
-    group_add("text of a key", text_of_a_key, NULL);
+        group_add(text_rows[i].name, command_is_formatted, &text_rows[i]);
+    group_add("text of entries that are not commands", entries_without_a_command_are_formatted,
+              NULL);
+    group_add("text of a key", key_is_formatted, NULL);
     group_add("only the beginning of a large value is read",
               only_the_start_of_a_large_value_is_read, NULL);
     group_add("the newest entries are shown", newest_entries_are_shown, NULL);

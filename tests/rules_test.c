@@ -48,7 +48,7 @@ static const struct contact_row {
       false, false },
 };
 
-static void contact_holds(void **state)
+static void election_timer_is_reset_correctly(void **state)
 {
     const struct contact_row *row = *state;
     struct raft raft = { .current_term = 5 };
@@ -81,7 +81,7 @@ static const struct vote_kept_row {
     { "a peer that has not voted still has no vote in the same term", 3, 3, PEER_NONE, PEER_NONE },
 };
 
-static void vote_kept_holds(void **state)
+static void vote_is_kept_only_within_its_term(void **state)
 {
     const struct vote_kept_row *row = *state;
     struct raft raft = { .current_term = row->current_term, .voted_for = row->voted_for };
@@ -108,7 +108,7 @@ static const struct may_vote_row {
     { "vote rejected: the candidate's log is empty", 5, PEER_NONE, "1", { 0, 0 }, VOTE_REJECT_LOG },
 };
 
-static void may_vote_holds(void **state)
+static void vote_is_granted_or_rejected(void **state)
 {
     const struct may_vote_row *row = *state;
     struct raft raft = { .current_term = 5,
@@ -138,7 +138,7 @@ static const struct up_to_date_row {
     { "two empty logs", { 0, 0 }, { 0, 0 }, true },
 };
 
-static void up_to_date_holds(void **state)
+static void logs_are_compared_correctly(void **state)
 {
     const struct up_to_date_row *row = *state;
     assert_int_equal(rules_raft.is_log_up_to_date(row->theirs, row->ours), row->granted);
@@ -156,7 +156,7 @@ static const struct vote_counts_row {
     { "a vote does not count for a leader", LEADER, 5, false },
 };
 
-static void vote_counts_holds(void **state)
+static void only_valid_votes_count(void **state)
 {
     const struct vote_counts_row *row = *state;
     struct raft raft = { .current_term = 5, .role = row->role };
@@ -197,7 +197,7 @@ static const struct prev_row {
     { "a missing previous entry does not match, even with term 0", "1", { 0, 2 }, false },
 };
 
-static void prev_holds(void **state)
+static void previous_entry_is_checked(void **state)
 {
     const struct prev_row *row = *state;
     struct log log = make_log(row->log);
@@ -223,7 +223,7 @@ static const struct truncate_row {
     { "an empty log has nothing to delete", "", 0, "1 2", 0 },
 };
 
-static void truncate_holds(void **state)
+static void only_conflicts_truncate_the_log(void **state)
 {
     const struct truncate_row *row = *state;
     uint64_t terms[ENTRIES_MAX];
@@ -245,7 +245,7 @@ static const struct acknowledged_row {
     { "an empty append after index 0 acknowledges nothing", "1 1 1", 0, 0, 0 },
 };
 
-static void acknowledged_holds(void **state)
+static void only_verified_entries_are_acknowledged(void **state)
 {
     const struct acknowledged_row *row = *state;
     struct raft raft = { .log = make_log(row->log) };
@@ -264,7 +264,7 @@ static const struct match_row {
     { "a reply that matches no entry changes nothing", 0, 0, 0 },
 };
 
-static void match_holds(void **state)
+static void match_index_never_decreases(void **state)
 {
     const struct match_row *row = *state;
     struct follower follower = { .match_index = row->before };
@@ -295,7 +295,7 @@ static const struct next_row {
     { "the next index moves back by one after an impossible hint", "1 1 2 2 2", 0, 3, { 2, 3 }, 3 },
 };
 
-static void next_holds(void **state)
+static void next_index_moves_back_correctly(void **state)
 {
     const struct next_row *row = *state;
     struct raft raft = { .log = make_log(row->log) };
@@ -349,12 +349,12 @@ static const struct commit_row {
       0 }, /* [T §10.2.1] */
     { "two followers commit without the leader's disk", "4 4 4", 3, 0, 0, { 3, 3 }, 3 },
     { "the leader has stored only some of its entries", "4 4 4", 3, 0, 1, { 3, 0 }, 1 },
-    { "five peers, median", "4 4 4 4 4", 5, 0, 5, { 4, 3, 2, 1 }, 3 },
+    { "median of five match indexes", "4 4 4 4 4", 5, 0, 5, { 4, 3, 2, 1 }, 3 },
     { "four of six peers are a majority", "4 4 4 4 4", 6, 0, 5, { 4, 3, 2, 1, 0 }, 2 },
-    { "seven peers, median", "4 4 4 4 4 4", 7, 0, 6, { 6, 5, 4, 3, 2, 1 }, 4 },
+    { "median of seven match indexes", "4 4 4 4 4 4", 7, 0, 6, { 6, 5, 4, 3, 2, 1 }, 4 },
 };
 
-static void commit_holds(void **state)
+static void leader_computes_its_commit_index(void **state)
 {
     const struct commit_row *row = *state;
     struct raft raft = { .current_term = 4, .role = LEADER, .log = make_log(row->log) };
@@ -383,7 +383,7 @@ static const struct learn_row {
     { "a message with fewer entries does not lower the commit index", "1 1 1", 3, 3, 1, 1, 3 },
 };
 
-static void learn_holds(void **state)
+static void follower_computes_its_commit_index(void **state)
 {
     const struct learn_row *row = *state;
     struct raft raft = { .commit_index = row->commit, .log = make_log(row->log) };
@@ -431,20 +431,20 @@ static void reads_go_through_the_log(void **state)
 
 int main(void)
 {
-    GROUP_ROWS(contact_rows, name, contact_holds);
+    GROUP_ROWS(contact_rows, name, election_timer_is_reset_correctly);
     GROUP_TEST(timeouts_differ_within_their_range);
-    GROUP_ROWS(vote_kept_rows, name, vote_kept_holds);
-    GROUP_ROWS(may_vote_rows, name, may_vote_holds);
-    GROUP_ROWS(up_to_date_rows, name, up_to_date_holds);
-    GROUP_ROWS(vote_counts_rows, name, vote_counts_holds);
+    GROUP_ROWS(vote_kept_rows, name, vote_is_kept_only_within_its_term);
+    GROUP_ROWS(may_vote_rows, name, vote_is_granted_or_rejected);
+    GROUP_ROWS(up_to_date_rows, name, logs_are_compared_correctly);
+    GROUP_ROWS(vote_counts_rows, name, only_valid_votes_count);
     GROUP_TEST(quorums_are_majorities);
-    GROUP_ROWS(prev_rows, name, prev_holds);
-    GROUP_ROWS(truncate_rows, name, truncate_holds);
-    GROUP_ROWS(acknowledged_rows, name, acknowledged_holds);
-    GROUP_ROWS(match_rows, name, match_holds);
-    GROUP_ROWS(next_rows, name, next_holds);
-    GROUP_ROWS(commit_rows, name, commit_holds);
-    GROUP_ROWS(learn_rows, name, learn_holds);
+    GROUP_ROWS(prev_rows, name, previous_entry_is_checked);
+    GROUP_ROWS(truncate_rows, name, only_conflicts_truncate_the_log);
+    GROUP_ROWS(acknowledged_rows, name, only_verified_entries_are_acknowledged);
+    GROUP_ROWS(match_rows, name, match_index_never_decreases);
+    GROUP_ROWS(next_rows, name, next_index_moves_back_correctly);
+    GROUP_ROWS(commit_rows, name, leader_computes_its_commit_index);
+    GROUP_ROWS(learn_rows, name, follower_computes_its_commit_index);
     GROUP_TEST(limits_match_the_documentation);
     GROUP_TEST(append_reply_has_the_current_term);
     GROUP_TEST(reads_go_through_the_log);

@@ -13,7 +13,7 @@ static const struct plan_row {
     int code;
     const char *says[4]; /* expected parts of the output, in any order */
 } plan_rows[] = {
-    { "a plan that holds",
+    { "a plan that passes",
       "cluster 3 seed 5\n"
       "wait leader\n"
       "load put+get+cas+del+append 200/s keys 4 clients 2\n"
@@ -150,7 +150,7 @@ static const struct plan_row {
       { "# say: one\n    # two # three\n", "line 5: expect value a\\#b x" } },
 };
 
-static void plan_row_holds(void **state)
+static void plan_gives_the_expected_result(void **state)
 {
     const struct plan_row *row = *state;
     sandbox_open();
@@ -162,7 +162,8 @@ static void plan_row_holds(void **state)
     assert_int_equal(sandbox_teardown_failed(state), 0);
 }
 
-/* A lesson about a bug is expected to fail, but not because a command cannot be executed. */
+/* A lesson that demonstrates a bug is expected to fail, but a failed command does not count as that
+ * failure. */
 static void failed_command_is_not_the_expected_failure(void **state)
 {
     static const char text[] = "cluster 1\nwait leader\nkill 1\nkill 1\n";
@@ -185,6 +186,7 @@ int main(void)
     group_add_test(
         &(struct CMUnitTest)IN_SANDBOX_FAILED(failed_command_is_not_the_expected_failure));
     for (size_t i = 0; i < COUNT(plan_rows); i++)
-        group_add(plan_rows[i].name, plan_row_holds, (void *)(uintptr_t)&plan_rows[i]);
+        group_add(plan_rows[i].name, plan_gives_the_expected_result,
+                  (void *)(uintptr_t)&plan_rows[i]);
     return group_run("run plan");
 }

@@ -58,7 +58,7 @@ static void summary_without_replies_has_no_latency(void **state)
     free(text);
 }
 
-/* Run a plan. The summary's measurements are made only if the run has TAP output. */
+/* Run a plan. The simulator takes the measurements for the summary only if `has_output` is true. */
 static void run_text(const char *text, bool has_output, struct sim_outcome *outcome)
 {
     char *out = NULL;

@@ -67,12 +67,12 @@ static const struct input_row {
       { "--log", "/no/such/folder/log" },
       "/no/such/folder" },
     { "no such topic", "wait leader\n", { "--topics", "votes" }, "unknown topic 'votes'" },
-    { "a bad seed", "wait leader\n", { "--seed", "x" }, "invalid --seed 'x'" },
+    { "an invalid seed", "wait leader\n", { "--seed", "x" }, "invalid --seed 'x'" },
     { "no such option", "wait leader\n", { "--sed" }, "unrecognized option '--sed'" },
     { "one history for two plans", "wait leader\n", { "--history", "/dev/null" }, "single plan" },
 };
 
-static void input_row_holds(void **state)
+static void invalid_input_is_rejected(void **state)
 {
     const struct input_row *row = *state;
     const char *good = sandbox_file("a.plan", "cluster 3\nwait leader\n");
@@ -96,7 +96,7 @@ static void runs_well(const char *plan)
     assert_tap(out);
 }
 
-static void repeats_nest(void **state)
+static void repeat_blocks_can_be_nested(void **state)
 {
     UNUSED(state);
     runs_well("cluster 1\nwait leader\n"
@@ -108,7 +108,7 @@ static void repeats_nest(void **state)
     assert_int_equal(summary_number(out, "operations_ok"), 6);
 }
 
-static void every_ends_at_its_time(void **state)
+static void periodic_command_stops_at_its_end_time(void **state)
 {
     UNUSED(state);
     runs_well("cluster 3\nwait leader\nkill 2\n"
@@ -123,7 +123,7 @@ static void every_ends_at_its_time(void **state)
     assert_true(strstr(out, "until 900ms delay") < strstr(out, "# say: later"));
 }
 
-static void every_ends_with_its_round(void **state)
+static void periodic_command_stops_with_its_round(void **state)
 {
     UNUSED(state);
     runs_well("cluster 1\nwait leader\nrepeat 2\n every 10ms skew +1% on all\n wait 100ms\nend\n"
@@ -143,7 +143,7 @@ static long when(const char *line)
     return (long)(atof(at) * 1000 + 0.5);
 }
 
-static void at_is_relative_to_the_round(void **state)
+static void at_statement_is_relative_to_its_round(void **state)
 {
     UNUSED(state);
     runs_well("cluster 1\nwait leader\nat 400ms put a 1\nrepeat 2\n at 200ms put a 2\nend\n");
@@ -184,7 +184,7 @@ static void log_contains_the_selected_topics(void **state)
     free(log);
 }
 
-static void log_on_standard_output(void **state)
+static void log_can_go_to_standard_output(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3\nwait leader\n");
@@ -241,7 +241,7 @@ static void history_can_be_checked(void **state)
     assert_int_equal(run(check), 0);
 }
 
-static void seed_from_the_command_line(void **state)
+static void seed_can_be_set_on_the_command_line(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 1 seed 3\nwait leader\n");
@@ -360,16 +360,16 @@ int main(void)
 {
     static const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(a_refused_write_fails_the_plan),
-        IN_SANDBOX(repeats_nest),
-        IN_SANDBOX(every_ends_at_its_time),
-        IN_SANDBOX(every_ends_with_its_round),
-        IN_SANDBOX(at_is_relative_to_the_round),
+        IN_SANDBOX(repeat_blocks_can_be_nested),
+        IN_SANDBOX(periodic_command_stops_at_its_end_time),
+        IN_SANDBOX(periodic_command_stops_with_its_round),
+        IN_SANDBOX(at_statement_is_relative_to_its_round),
         IN_SANDBOX(times_use_the_cluster_clock),
         IN_SANDBOX(log_contains_the_selected_topics),
-        IN_SANDBOX(log_on_standard_output),
+        IN_SANDBOX(log_can_go_to_standard_output),
         IN_SANDBOX_FAILED(trace_and_recording_of_a_failure_are_saved),
         IN_SANDBOX(history_can_be_checked),
-        IN_SANDBOX(seed_from_the_command_line),
+        IN_SANDBOX(seed_can_be_set_on_the_command_line),
         IN_SANDBOX(time_begins_when_all_peers_have_started),
         IN_SANDBOX_FAILED(worst_plan_determines_the_exit_code),
         IN_SANDBOX(snapshots_wait_for_the_disk),
@@ -379,6 +379,6 @@ int main(void)
         IN_SANDBOX(operations_of_other_clients_are_in_the_history),
     };
     GROUP_TESTS(fixed);
-    GROUP_ROWS_WITH(input_rows, name, input_row_holds, sandbox_setup, sandbox_teardown);
+    GROUP_ROWS_WITH(input_rows, name, invalid_input_is_rejected, sandbox_setup, sandbox_teardown);
     return group_run("run");
 }

@@ -1,4 +1,4 @@
-/* tests/safety_test.c - tests each invariant with sequences of trace events that keep it or break
+/* tests/safety_test.c - tests each invariant with sequences of trace events that satisfy or violate
  * it. */
 #include "base/rng.h"
 #include "check/safety.h"
@@ -435,7 +435,7 @@ static const struct safety_row {
       NULL },
 };
 
-static void row_holds(void **state)
+static void events_get_the_expected_verdict(void **state)
 {
     const struct safety_row *row = *state;
     struct safety *safety = safety_new();
@@ -493,6 +493,6 @@ static void random_events_cause_no_crash(void **state)
 int main(void)
 {
     GROUP_TEST(random_events_cause_no_crash);
-    GROUP_ROWS(rows, name, row_holds);
+    GROUP_ROWS(rows, name, events_get_the_expected_verdict);
     return group_run("safety");
 }

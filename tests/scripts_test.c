@@ -17,7 +17,7 @@ static const char *const commands[] = {
     "tests/museum.sh $R no-such-bug",
 };
 
-static void command_fails(void **state)
+static void script_fails_if_nothing_was_tested(void **state)
 {
     char line[512];
     setenv("R", program_path(), 1);
@@ -29,7 +29,8 @@ static void command_fails(void **state)
 int main(void)
 {
     for (size_t i = 0; i < COUNT(commands); i++)
-        group_add_test(&(struct CMUnitTest){ commands[i], command_fails, sandbox_setup,
-                                             sandbox_teardown, (void *)(uintptr_t)commands[i] });
+        group_add_test(&(struct CMUnitTest){ commands[i], script_fails_if_nothing_was_tested,
+                                             sandbox_setup, sandbox_teardown,
+                                             (void *)(uintptr_t)commands[i] });
     return group_run("scripts");
 }

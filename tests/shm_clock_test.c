@@ -28,13 +28,13 @@ static uint64_t when(uint64_t cluster_ns)
     return clock_when(&state, cluster_ns);
 }
 
-static void starts_at_zero_and_runs_at_its_rate(void **state)
+static void clock_starts_at_zero_and_runs_at_its_rate(void **state)
 {
     UNUSED(state);
     clock_start(latch, 5000, PPM);
     assert_int_equal(at(5000), 0);
     assert_int_equal(at(6000), 1000);
-    clock_start(latch, 5000, PPM / 50); /* slow motion */
+    clock_start(latch, 5000, PPM / 50); /* run 50 times slower than real time */
     assert_int_equal(at(5000 + 500 * NS_PER_MS), 10 * NS_PER_MS);
     clock_start(latch, 5000, CLOCK_RATE_MAX);
     assert_int_equal(at(6000), 100000);
@@ -141,7 +141,7 @@ static void interrupted_readers_read_the_same_time(void **state)
     }
 }
 
-static void change_of_rate_does_not_jump(void **state)
+static void rate_change_causes_no_jump(void **state)
 {
     UNUSED(state);
     clock_start(latch, 0, PPM / 3);
@@ -182,14 +182,14 @@ static void extremes_do_not_overflow(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(starts_at_zero_and_runs_at_its_rate),
+        cmocka_unit_test(clock_starts_at_zero_and_runs_at_its_rate),
         cmocka_unit_test(clock_stops_at_rate_zero),
         cmocka_unit_test(clock_steps_only_forward),
         cmocka_unit_test(clock_stops_by_itself_at_the_given_time),
         cmocka_unit_test(older_real_time_does_not_move_the_clock_back),
         cmocka_unit_test(clock_never_goes_back_after_changes),
         cmocka_unit_test(interrupted_readers_read_the_same_time),
-        cmocka_unit_test(change_of_rate_does_not_jump),
+        cmocka_unit_test(rate_change_causes_no_jump),
         cmocka_unit_test(clock_conversions_are_inverse),
         cmocka_unit_test(extremes_do_not_overflow),
     };

@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-static struct doorbell *doorbell; /* shared with children */
+static struct doorbell *doorbell; /* shared with child processes */
 static int event;
 
 static int set_up(void **state)
@@ -33,7 +33,7 @@ static bool readable(void)
     return poll(&fd, 1, 0) == 1;
 }
 
-static void ringing_an_awake_owner_only_counts(void **state)
+static void ringing_increments_the_counter_and_keeps_the_state(void **state)
 {
     static const uint32_t states[] = { DOORBELL_AWAKE, DOORBELL_SLEEPING, DOORBELL_POLLING, 77 };
     UNUSED(state);
@@ -139,7 +139,7 @@ static void ring_wakes_another_process(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(ringing_an_awake_owner_only_counts),
+        cmocka_unit_test(ringing_increments_the_counter_and_keeps_the_state),
         cmocka_unit_test(only_a_polling_owner_receives_the_event),
         cmocka_unit_test(full_event_counter_does_not_block),
         cmocka_unit_test(wait_without_a_ring_times_out),

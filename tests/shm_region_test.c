@@ -148,7 +148,7 @@ static int signal_of_write(struct region *region, int protect_for, void *where)
     pid_t pid = fork();
     assert_true(pid >= 0);
     if (pid == 0) {
-        signal(SIGSEGV, SIG_DFL); /* prevents a sanitizer report */
+        signal(SIGSEGV, SIG_DFL); /* bypass the sanitizer's signal handler */
         setrlimit(RLIMIT_CORE, &(struct rlimit){ 0, 0 });
         if (protect_for >= 0 && region_protect(region, (uint32_t)protect_for) != ERR_OK) _exit(9);
         *(volatile uint8_t *)where = 1;
@@ -302,7 +302,7 @@ enum {
 static const struct refusal {
     const char *name;
     uint32_t offset; /* offset of the changed value */
-    uint64_t value;  /* new value */
+    uint64_t value;  /* value to write at that offset */
     uint32_t bytes;  /* size of the new value, or 0 if nothing is changed */
     int64_t longer;  /* difference from the correct file size */
     bool unsealed;

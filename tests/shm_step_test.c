@@ -83,8 +83,8 @@ static void restart_and_put(void *context)
     put_and_ring(context);
 }
 
-/* Execute some instructions that have no effect. In the middle of a broken variant, they ensure
- * that the test kills the process here even if it tries only every n-th instruction. */
+/* Execute some instructions that have no effect. This widens the race window in a broken variant,
+ * so that the test hits it even if it tries only every n-th instruction. */
 static void linger(void)
 {
     for (volatile int i = 0; i < 250; i++) continue;
@@ -405,7 +405,7 @@ static bool doorbell_holds(void *context)
     if (ring_pending(&reader)) whole++;
     else absent++;
     ring_writer_open(&writer, &ring);
-    put(&writer, 'c'); /* a correct sender */
+    put(&writer, 'c'); /* now send a record correctly */
     doorbell_ring(&world->doorbell, -1);
     pid_t got = waitpid(sleeper, &status, 0);
     CHECK(got == sleeper);
@@ -483,7 +483,7 @@ static const struct row {
     { "go to sleep", 0, sleep_prepare, go_to_sleep, sleep_holds, false },
 };
 
-static void row_holds(void **state)
+static void kill_is_checked_at_every_instruction(void **state)
 {
     const struct row *row = *state;
     if (!single_step_is_possible()) skip();
@@ -512,6 +512,6 @@ int main(void)
     CHECK(world != MAP_FAILED);
     latch = (struct latch *)(void *)world->latch;
     CHECK(latch_bytes(WORDS) == sizeof(world->latch));
-    GROUP_ROWS(rows, name, row_holds);
+    GROUP_ROWS(rows, name, kill_is_checked_at_every_instruction);
     return group_run("shared memory after a kill at each instruction");
 }

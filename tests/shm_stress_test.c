@@ -1,4 +1,4 @@
-/* tests/shm_stress_test.c - a writer and a reader as two threads of one process, so that
+/* tests/shm_stress_test.c - runs a writer and a reader as two threads of one process, so that
  * ThreadSanitizer sees both. All data is checked, so the test finds torn or stale words even
  * without ThreadSanitizer. */
 #include "shm/doorbell.h"
@@ -52,8 +52,8 @@ static void begin(uint64_t capacity)
     end_ns = real_now_ns() + 10 * NS_PER_S;
 }
 
-/* Return true if `number` is the last record or round: it is `most`, or the test's time is up. The
- * time limit matters on a busy machine, where the threads often wait for each other. */
+/* Return true if `number` is the last record or round, because it equals `most` or the test's time
+ * is up. The time limit matters on a busy machine, where the threads often wait for each other. */
 static bool is_last(uint64_t number, uint64_t most)
 {
     if (number < most && real_now_ns() < end_ns) return false;
@@ -259,7 +259,7 @@ static void sleep_once_a_round(void)
     }
 }
 
-static void no_ring_of_the_doorbell_is_lost(void **state)
+static void doorbell_loses_no_wakeup(void **state)
 {
     UNUSED(state);
     begin(64);
@@ -275,7 +275,7 @@ int main(void)
         cmocka_unit_test(records_pass_through_a_small_ring),
         cmocka_unit_test(pages_are_never_torn),
         cmocka_unit_test(events_are_never_torn),
-        cmocka_unit_test(no_ring_of_the_doorbell_is_lost),
+        cmocka_unit_test(doorbell_loses_no_wakeup),
     };
     return cmocka_run_group_tests_name("shared memory with two threads", tests, NULL, NULL);
 }

@@ -61,7 +61,7 @@ static void reader_starts_at_the_oldest_or_newest_event(void **state)
 static void start_of_a_long_trace_is_its_oldest_event(void **state)
 {
     UNUSED(state);
-    write_events(TRACE_EVENTS - 1); /* no event is overwritten yet */
+    write_events(TRACE_EVENTS - 1); /* no event has been overwritten yet */
     trace_reader_open(&reader, &trace, true);
     expect_event(1);
     write_events(2 * TRACE_EVENTS);
@@ -130,7 +130,7 @@ static void reader_can_skip_to_the_newest_event(void **state)
     assert_int_equal(trace_available(&reader), 0);
     write_events(1);
     expect_event(8);
-    atomic_store(&trace.last, UINT64_MAX - 3); /* an invalid value */
+    atomic_store(&trace.last, UINT64_MAX - 3); /* corrupt the number of the last event */
     assert_int_equal(trace_available(&reader), 0);
     assert_int_equal(trace_skip(&reader), 0);
     assert_false(trace_read(&reader, &event));

@@ -86,7 +86,8 @@ static void check_shrunk(const struct bug *bug, const char *text, const struct s
     assert_int_equal(wrong.end, failed->end);
     assert_string_equal(wrong.invariant, failed->invariant);
     assert_string_equal(wrong.subject, failed->subject);
-    if (right.end != PLAN_DONE) fail_msg("correct Raft fails: %s\n%s", right.failure, text);
+    if (right.end != PLAN_DONE)
+        fail_msg("the plan also fails without the bug: %s\n%s", right.failure, text);
     if (is_short && count_lines(text) > LINES_MAX)
         fail_msg("the shrunk plan still has %zu lines:\n%s", count_lines(text), text);
 }
@@ -110,8 +111,8 @@ static void shrunk_plan_fails_for_the_same_reason(void **state)
 
 /* ---- lines that are kept or removed ---- */
 
-/* These plans fail on correct Raft. The search may therefore remove only faults and lines that have
- * no effect (S2 of sim/shrink.h). */
+/* These plans fail even with a correct Raft. The search may therefore remove only faults and lines
+ * that have no effect (S2 of sim/shrink.h). */
 static const struct line_row {
     const char *name, *plan, *stays, *goes;
 } line_rows[] = {
@@ -173,8 +174,8 @@ static void stopped_search_returns_the_best_so_far(void **state)
 
 /* ---- `ringside sim --shrink`, stopped early ---- */
 
-/* Return a plan that takes minutes to shrink, because it fails on correct Raft and needs all its
- * lines. */
+/* Return a plan that takes minutes to shrink, because it fails even with a correct Raft and needs
+ * all its lines. */
 static const char *long_search(void)
 {
     char text[1024] = "cluster 3\nload put 200/s\n";

@@ -52,7 +52,8 @@ static void lines_without_effect_are_listed(void **state)
         "skew 1%\nload put 10/s\nload off\nkill 1\nrestart all\nheal\n";
     UNUSED(state);
     struct output output = RUN("sim", sandbox_file("a.plan", text));
-    assert_int_equal(summary_number(output.out, "link_changes"), 3); /* heal, drop, heal */
+    /* `drop` and both `heal` commands count as link changes */
+    assert_int_equal(summary_number(output.out, "link_changes"), 3);
     for (int line = 2; line <= 20; line++) {
         char item[32];
         snprintf(item, sizeof(item), "\n    - \"line %d: ", line);
@@ -196,7 +197,8 @@ static const struct verdict_row {
       "line 4: resume 2: peer 2 is not paused" },
     { "a paused peer cannot be paused", "cluster 3\npause 2\npause 2\n", PLAN_UNMET,
       "line 3: pause 2: peer 2 is already paused" },
-    { "nothing happened", "cluster 3\nwait 1ms\n", PLAN_UNMET, "nothing was tested" },
+    { "a plan in which nothing happens", "cluster 3\nwait 1ms\n", PLAN_UNMET,
+      "nothing was tested" },
     { "a power cut on all peers",
       "cluster 3\nput k v\npower-cut all\nwait 1s\nrestart all\n"
       "expect value k v within 5s\n",
@@ -219,7 +221,7 @@ static const struct verdict_row {
       PLAN_DONE, "" },
 };
 
-static void verdict_holds(void **state)
+static void plan_gets_the_expected_verdict(void **state)
 {
     const struct verdict_row *row = *state;
     struct sim_outcome outcome;
@@ -317,7 +319,7 @@ static void votes_arrive_several_terms_late(void **state)
 
 /* ---- failures ---- */
 
-/* Return the path of the shrunk plan, which the output contains after "for `ringside sim ...". */
+/* Find the path of the shrunk plan in the output of `ringside sim`. */
 static char *smallest_plan_path(const char *out)
 {
     const char *at = strstr(out, "/ringside-smallest-"), *end;
@@ -433,7 +435,7 @@ static void gnu_parallel_runs_shards(void **state)
     char script[1024], *folder = strdup(sandbox_path("parallel"));
     const char *program = program_path();
     if (system("parallel --version >/dev/null 2>&1") != 0)
-        fail_msg("GNU parallel is missing; type: sudo apt-get install parallel");
+        fail_msg("GNU parallel is missing; run: sudo apt-get install parallel");
     snprintf(script, sizeof(script),
              "mkdir -p %s && "
              "parallel -j 2 %s sim --seeds 1..60 --shard {}/3 --jobs 1 --json %s/result-{}.json "
@@ -494,7 +496,7 @@ static void bad_input_causes_one_line_of_error(void **state)
 
 int main(void)
 {
-    GROUP_ROWS(verdict_rows, name, verdict_holds);
+    GROUP_ROWS(verdict_rows, name, plan_gets_the_expected_verdict);
     GROUP_ROWS_WITH(bad_rows, says, bad_input_causes_one_line_of_error, sandbox_setup,
                     sandbox_teardown_failed);
     const struct CMUnitTest others[] = {

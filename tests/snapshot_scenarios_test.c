@@ -7,7 +7,7 @@
 
 enum { PEERS = 3, CLIENT = PEERS + 1, WRITES = 20 };
 static const uint64_t PATIENCE_NS = 10 * NS_PER_S;
-/* a delay during which the cluster can elect a leader and commit many entries */
+/* long enough for the cluster to elect a leader and commit many entries */
 static const uint64_t SLOW_NS = NS_PER_S;
 
 /* ---- a cluster with leader 1 ---- */
@@ -189,7 +189,7 @@ static void all_agree(void)
 
 /* ---- scenarios ---- */
 
-static void slow_follower_recovers_by_a_snapshot(void **state)
+static void slow_follower_catches_up_with_a_snapshot(void **state)
 {
     UNUSED(state);
     begin_transfer(1);
@@ -367,7 +367,7 @@ int main(void)
 {
 #define SCENARIO(function) cmocka_unit_test_setup_teardown(function, open_world, close_world)
     const struct CMUnitTest tests[] = {
-        SCENARIO(slow_follower_recovers_by_a_snapshot),
+        SCENARIO(slow_follower_catches_up_with_a_snapshot),
         SCENARIO(older_snapshot_resumes_replication),
         SCENARIO(entries_arrive_during_an_installation),
         SCENARIO(new_term_begins_during_an_installation),

@@ -18,7 +18,7 @@ enum { KEYS = 400, VALUE_BYTES_MAX = 20000 };
 
 struct model {
     uint32_t versions[KEYS]; /* 0 if the record does not exist */
-    uint64_t index;          /* last included index */
+    uint64_t index;          /* index of the last entry that the snapshot covers */
     struct rng rng;
 };
 
@@ -38,7 +38,7 @@ static uint32_t value_write(uint8_t *value, uint32_t number, uint32_t version)
     return length;
 }
 
-struct step { /* some changes to the model, which the store writes in its next snapshot */
+struct step { /* changes to the model that go into the store's next snapshot */
     struct model *model;
     uint32_t versions[KEYS]; /* UINT32_MAX if the record does not change */
     uint32_t next;
@@ -191,7 +191,7 @@ static void add_bytes(void *context, uint64_t bytes)
 
 /* ---- snapshots ---- */
 
-static void snapshots_are_found_again(void **state)
+static void snapshots_survive_reopening(void **state)
 {
     static struct step step;
     struct bench bench;
@@ -455,7 +455,7 @@ static void old_file_names_are_accepted(void **state)
 
 int main(void)
 {
-    group_add_in_modes("a restarted store finds its snapshot", snapshots_are_found_again);
+    group_add_in_modes("a restarted store finds its snapshot", snapshots_survive_reopening);
     group_add_in_modes("deleted records take no space", deleted_records_take_no_space);
     group_add_in_modes("snapshots are installed", snapshots_are_installed);
     group_add("files that are being sent are not overwritten", new_snapshot_waits_for_a_free_file,

@@ -27,7 +27,7 @@ static const struct tap_row {
     { "a line that is not TAP", "TAP version 14\n1..1\nhello\nok 1 - x\n", "line" },
 };
 
-static void tap_row_holds(void **state)
+static void tap_output_is_validated(void **state)
 {
     const struct tap_row *row = *state;
     char problem[256];
@@ -62,7 +62,7 @@ static void control_characters_are_not_printed(void **unused)
     assert_string_equal(err_context(), " [2J  2J  \xc3\xa9:  [2J  2J  \xc3\xa9");
 }
 
-static void long_comment_is_complete(void **unused)
+static void long_comment_is_not_truncated(void **unused)
 {
     UNUSED(unused);
     static char text[32768];
@@ -74,9 +74,9 @@ static void long_comment_is_complete(void **unused)
 
 int main(void)
 {
-    GROUP_TEST(long_comment_is_complete);
+    GROUP_TEST(long_comment_is_not_truncated);
     group_add("control characters are not printed", control_characters_are_not_printed, NULL);
     for (size_t i = 0; i < COUNT(tap_rows); i++)
-        group_add(tap_rows[i].name, tap_row_holds, (void *)(uintptr_t)&tap_rows[i]);
+        group_add(tap_rows[i].name, tap_output_is_validated, (void *)(uintptr_t)&tap_rows[i]);
     return group_run("tap");
 }

@@ -20,7 +20,7 @@ awk '/^{$/ { start[FILENAME] = FNR }
              delete start[FILENAME] }' $files >>"$found"
 
 # Each folder may include only its own files and those of certain other folders.
-may_include() { # folder (not its subfolders), allowed prefixes as a regular expression
+may_include() { # arguments: a folder (without its subfolders), and a regular expression for the allowed prefixes
     ls "$1"/*.c >/dev/null 2>&1 || echo "$1: there is no such folder" >>"$found"
     grep -nE '^#include "' "$1"/*.[ch] /dev/null | grep -vE "#include \"($2)" |
         sed "s,^,only $2 may be included here: ," >>"$found"
@@ -48,7 +48,7 @@ may_include viz/export 'base/|viz/(model|view|paint|export)/'
 may_include viz 'base/|shm/region\.h|viz/'
 may_include cluster 'base/|shm/|node/|check/|fault/|bugs/|cluster/'
 may_include ctl/bench 'base/|shm/|node/|check/|viz/|cluster/|ctl/bench/|ctl/(subcommands|options|sim_range)\.h'
-# The includes between modules have no cycle. A header named *_internal.h belongs to its module. tests/
+# Modules must not include each other in a cycle. A header named *_internal.h belongs to its module. tests/
 # and the files of node/core, which call each other, are not checked.
 grep -E '^#include "' $(echo "$files" | grep -vE '^(tests|node/core)/') |
     sed -E 's/(_internal)?\.[ch]:#include "/ /; s/(_internal)?\.h".*//' | tsort 2>&1 >/dev/null |

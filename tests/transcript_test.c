@@ -40,7 +40,7 @@ static long first_difference(const char *a, const char *b, char *ours, char *the
     }
 }
 
-static void transcript_holds(void **state)
+static void transcript_matches(void **state)
 {
     const char *path = *state;
     char error[512], real_line[256], written_line[256];
@@ -124,7 +124,7 @@ int main(void)
         return 1;
     }
     for (size_t i = 0; i < files.gl_pathc; i++)
-        group_add(files.gl_pathv[i], transcript_holds, files.gl_pathv[i]);
+        group_add(files.gl_pathv[i], transcript_matches, files.gl_pathv[i]);
     GROUP_ROWS(mistake_rows, name, mistake_is_reported);
     GROUP_TEST(error_names_the_line);
     int failed = group_run("transcript");

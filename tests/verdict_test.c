@@ -33,7 +33,7 @@ static int run(const char *const *words)
     "cluster 3 seed 1 preset fast\nwait leader\nload put 200/s\nrepeat 4\nslow-disk 40ms on all\n" \
     "wait 60ms\ntimeout follower\nwait 20ms\nkill all\nrestart all\nend\nslow-disk 0\n"
 
-static void kills_during_slow_writes_break_no_promise(void **state)
+static void kills_during_slow_writes_are_safe(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", KILLS_DURING_WRITES "expect leader within 10s\n");
@@ -200,14 +200,14 @@ static void recording_opens_at_the_wrong_answer(void **state)
                 .out;
         assert_contains(frame, time);
         assert_contains(frame, ";\" on peer ");
-        /* the summary and the screen agree */
+        /* the summary and the dashboard show the same verdict */
         assert_contains(failed.out, "\n  safe: \"no\"\n  linearizable: \"no\"\n");
         assert_contains(frame, " UNSAFE: not linearizable ");
     }
 }
 
-/* The lanes show every call and answer. The event list shows only the answers that contradict each
- * other. */
+/* The space-time diagram shows every client request and reply. The event list shows only the
+ * replies that contradict each other. */
 static void recording_shows_a_stale_read(void **state)
 {
     UNUSED(state);
@@ -254,7 +254,7 @@ static void recording_shows_the_bug_and_the_entry(void **state)
     assert_contains(frame, entry);
 }
 
-/* The peer believes that it has stored its vote. The peer pane shows what its disk really holds. */
+/* If a bug keeps a peer from storing its vote, the peer pane shows that the vote is not on disk. */
 static void peer_pane_shows_that_a_vote_is_not_on_disk(void **state)
 {
     UNUSED(state);
@@ -311,11 +311,11 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_contains(terminal.output, "\n# failed: line 5: ");
     words[0] = "run";
     run(words);
-    assert_contains(out, "\n  kills: 0\n"); /* programs get all counters */
+    assert_contains(out, "\n  kills: 0\n"); /* without a terminal, zeros are printed */
     assert_contains(out, "\n# failed: line 5: ");
 }
 
-static void last_line_offers_the_smallest_plans_recording(void **state)
+static void last_line_names_the_recording_of_the_shrunk_plan(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nskew 1% on 2\nwait leader\n");
@@ -330,7 +330,7 @@ static void last_line_offers_the_smallest_plans_recording(void **state)
     assert_null(strstr(frame, "skew"));
 }
 
-static void long_smallest_plan_is_only_saved(void **state)
+static void long_shrunk_plan_is_saved_but_not_printed(void **state)
 {
     UNUSED(state);
     char text[1024] = UNMET;
@@ -394,7 +394,8 @@ static void a_failed_check_is_explained(void **state)
                     "\nringside: this is caused by the bug apply-all, which is switched on\n");
 }
 
-/* Half of the peers are no majority, whether the others are dead or cannot write. */
+/* Two of four peers are not a majority. A peer that cannot write counts as unavailable, like a dead
+ * peer. */
 static void missing_majority_is_reported(void **state)
 {
     UNUSED(state);
@@ -437,7 +438,7 @@ static void full_disks_are_reported(void **state)
 int main(void)
 {
     const struct CMUnitTest fixed[] = {
-        IN_SANDBOX_FAILED(kills_during_slow_writes_break_no_promise),
+        IN_SANDBOX_FAILED(kills_during_slow_writes_are_safe),
         IN_SANDBOX_FAILED(a_lost_vote_is_found_after_kills_during_slow_writes),
         IN_SANDBOX_FAILED(chosen_recording_is_not_saved_twice),
         IN_SANDBOX_FAILED(play_says_that_no_check_has_failed),
@@ -449,8 +450,8 @@ int main(void)
         IN_SANDBOX_FAILED(peer_pane_shows_that_a_vote_is_not_on_disk),
         IN_SANDBOX_FAILED(small_screen_shows_the_cause),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
-        IN_SANDBOX_FAILED(last_line_offers_the_smallest_plans_recording),
-        IN_SANDBOX_FAILED(long_smallest_plan_is_only_saved),
+        IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_shrunk_plan),
+        IN_SANDBOX_FAILED(long_shrunk_plan_is_saved_but_not_printed),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),
         IN_SANDBOX_FAILED(missing_majority_is_reported),
         IN_SANDBOX_FAILED(full_disks_are_reported),

@@ -56,7 +56,7 @@ static void seeds_find_the_bug(void **state)
 
 /* ---- the template ---- */
 
-static void template_passes(void **state)
+static void example_node_passes(void **state)
 {
     UNUSED(state);
     struct output output = RUN("sim", "--node", TEMPLATE, "--seeds", "1..200");
@@ -65,7 +65,7 @@ static void template_passes(void **state)
 }
 
 /* The plans from docs/your-own-raft.md pass with the examples. */
-static void plans_of_the_examples_pass(void **state)
+static void example_plans_pass(void **state)
 {
     UNUSED(state);
     struct output output =
@@ -76,7 +76,7 @@ static void plans_of_the_examples_pass(void **state)
 
 /* The course's plans pass with examples/raft.py. This test runs only three of them, because the
  * others take longer and find fewer mistakes. */
-static void plans_of_the_course_pass(void **state)
+static void course_plans_pass(void **state)
 {
     UNUSED(state);
     struct output output = RUN("sim", "--node", TEMPLATE, "plans/course/b6-backup.plan",
@@ -86,7 +86,7 @@ static void plans_of_the_course_pass(void **state)
 
 /* The course's plans detect the mistake of moving next_index back by only one entry per
  * heartbeat. */
-static void plans_of_the_course_find_slow_backup(void **state)
+static void course_plans_detect_slow_log_backtracking(void **state)
 {
     UNUSED(state);
     const char *node =
@@ -105,7 +105,7 @@ static void long_log_is_reported_in_parts(void **state)
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
 }
 
-static void template_is_deterministic(void **state)
+static void example_node_is_deterministic(void **state)
 {
     UNUSED(state);
     struct output output = RUN("sim", "--node", TEMPLATE, "--seeds", "1001..1020", "--twice");
@@ -305,16 +305,16 @@ static void false_report_is_found(void **state)
 int main(void)
 {
     static const struct CMUnitTest fixed[] = {
-        IN_SANDBOX_FAILED(template_passes),
-        IN_SANDBOX_FAILED(plans_of_the_examples_pass),
-        IN_SANDBOX_FAILED(plans_of_the_course_pass),
-        IN_SANDBOX_FAILED(plans_of_the_course_find_slow_backup),
+        IN_SANDBOX_FAILED(example_node_passes),
+        IN_SANDBOX_FAILED(example_plans_pass),
+        IN_SANDBOX_FAILED(course_plans_pass),
+        IN_SANDBOX_FAILED(course_plans_detect_slow_log_backtracking),
         IN_SANDBOX_FAILED(long_log_is_reported_in_parts),
         IN_SANDBOX_FAILED(nodes_can_use_snapshots),
         IN_SANDBOX_FAILED(nodes_die_at_kill_points),
         IN_SANDBOX_FAILED(unsupported_command_fails),
         IN_SANDBOX_FAILED(proposed_value_is_written),
-        IN_SANDBOX_FAILED(template_is_deterministic),
+        IN_SANDBOX_FAILED(example_node_is_deterministic),
         IN_SANDBOX_FAILED(first_difference_is_named),
         IN_SANDBOX_FAILED(exception_is_reported),
         IN_SANDBOX_FAILED(missing_program_is_reported),

@@ -19,11 +19,11 @@ names='(notes|note_[a-z]+|struct.note):trace_event li(fe|ves):incarnation (hands
        guests?:client stages?:backend carry:execute asked:pending_operation questions?:pending_operation
        tells?:describe told:describe judg(e[sd]?|ing):checker facts?:invariant spoils?:corrupt verb_lose:verb_drop
        verb_double:verb_dup lanes_text:space_time_text'
-accepted="(base/deprecated|tests/vocabulary)" # the tables of old names
+accepted="(base/deprecated|tests/vocabulary)" # these files list the old names, so they may contain them
 files=$(find base shm node check fault bugs sim viz cluster ctl tests plans docs examples README.md CONTRIBUTING.md \
     -path tests/fuzz/corpus -prune -o -type f -print 2>/dev/null)
 
-# Code without comments. In a long comment, each further line begins with ` * `.
+# Collect the code without its comments. Continuation lines of a comment begin with ` * `.
 text=$(mktemp) || exit 1
 identifiers=$(mktemp) || exit 1
 all=$(mktemp) || exit 1
@@ -32,7 +32,7 @@ grep -n '' /dev/null $(printf '%s\n' $files | grep '\.[ch]$' | grep -vE "^$accep
     sed -E 's,/\*.*\*/,,g; s,/\*.*,,; /^[^:]*:[0-9]*: +\* /d' >"$text"
 sed -E 's/"([^"\\]|\\.)*"//g' "$text" >"$identifiers"
 found=0
-report() { # word:replacement, file
+report() { # arguments: WORD:REPLACEMENT, and the file to search
     # A word ends at an underscore, so that `trail` is found in `trail_open` but not in `trailing`.
     grep -iE "^[^:]*:[0-9]*:(.*[^a-z])?${1%:*}([^a-z]|$)" "$2" | sed "s,^,old word (use ${1#*:}): ," | grep . && found=1
 }

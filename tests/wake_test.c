@@ -92,8 +92,8 @@ static const struct row {
     bool (*is_noticed)(uint64_t number);
 } rows[] = {
     { "messages", send_message, message_is_noticed },
-    { "control page", change_control_page, control_page_is_noticed },
-    { "clock changes", step_clock, time_is_noticed },
+    { "a change to the control page wakes the peer", change_control_page, control_page_is_noticed },
+    { "a change to the clock wakes the peer", step_clock, time_is_noticed },
 };
 
 /* ---- counting wrong sleeps ---- */

@@ -1,8 +1,9 @@
 /* tests/fuzz/control.c - sends random bytes in random pieces over a control connection. Each line
  * gets one reply, a JSON object with "ok", in order (CS1 of cluster/control_server.h). Nothing else
- * arrives unless the client has subscribed. In the first byte, bits 0-2 say how many requests peers
- * answer after each piece. The other bits are flags. NEVER_READS: the client closes the connection
- * without reading. CLOSES_FIRST: the supervisor closes the socket while requests are open. */
+ * arrives unless the client has subscribed. In the first byte, bits 0-2 set how many requests the
+ * peers answer after each piece. The other bits are flags. NEVER_READS: the client closes the
+ * connection without reading. CLOSES_FIRST: the supervisor closes the socket while requests are
+ * open. */
 #include "cluster/control_server.h"
 #include "tests/fuzz/fake_cluster.h"
 #include "tests/fuzz/fuzz.h"
@@ -72,7 +73,7 @@ static void check_answers(const struct session *session, size_t lines)
     const char *at = session->received, *end = at + session->received_bytes, *stop;
     for (; at < end; at = stop + 1) {
         stop = memchr(at, '\n', (size_t)(end - at));
-        CHECK(stop != NULL); /* only complete lines */
+        CHECK(stop != NULL); /* every reply ends with a newline */
         json_t *answer =
             json_loadb(at, (size_t)(stop - at), JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, NULL);
         CHECK(json_is_object(answer));

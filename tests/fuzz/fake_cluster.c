@@ -122,7 +122,7 @@ uint32_t fake_cluster_pending(void)
     return request_count;
 }
 
-/* Answer the oldest request with bytes that a log may contain. They need not be text. */
+/* Reply to the oldest request. Like a real log entry, the reply may contain binary data. */
 void fake_cluster_reply(uint8_t how)
 {
     static const uint8_t odd[ANSWER_BYTES] = { 1, 0, 0, 0, 0xff, 0xc3, 0x28, '"', '\\', 0x7f };

@@ -47,7 +47,7 @@ void fuzz_ring(const uint8_t *bytes, size_t length)
         const uint8_t *from;
         uint8_t what = input_byte(&input);
         switch (what % 7) {
-        case 0: /* a valid record */
+        case 0: /* write a valid record */
             from = input_bytes(&input, &count);
             count = MIN_OF(count, CAPACITY / 2);
             if (count > 0 && ring_claim(&writer, count, &record) == ERR_OK) {

@@ -2,8 +2,8 @@
  * memory. Each frame that arrives is decoded or refused, and each frame that the peer sends can be
  * decoded (WI1 to WI3 of node/network/wire.h). A sender of valid frames can also lie: for example,
  * it can claim to lead a term that has another leader. Raft does not tolerate this, so the CHECKs
- * of node/core/raft.h (I1 to I6) may stop the peer. This is not a finding. Sanitizer errors and
- * failed CHECKs outside the core are findings. */
+ * of node/core/raft.h (I1 to I6) may stop the peer. This does not count as a bug, but sanitizer
+ * errors and failed CHECKs outside the core do. */
 #include "node/peer.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -150,8 +150,8 @@ static void net_flush(void *state)
 
 /* ---- frames ---- */
 
-/* Set the fields that every sender sets correctly. Otherwise, nearly all frames would be
- * refused. */
+/* Fill in the fields that a real sender always gets right. Otherwise, the peer would reject nearly
+ * all frames. */
 static void seal(struct frame_at *at)
 {
     struct frame frame;

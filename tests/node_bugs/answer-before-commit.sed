@@ -1,2 +1,2 @@
-# A leader applies a request and answers it when it is in its own log.
+# A leader applies and answers a request as soon as it has appended it, before it is committed.
 s/^        while self.last_applied < self.commit_index:$/        while self.last_applied < len(self.log) - 1:/

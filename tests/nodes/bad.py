@@ -179,7 +179,7 @@ if json.loads(init)["body"]["node_id"] == "n2":
         misbehave()
     send(INIT_OK)
     if sys.argv[1].startswith(("crashes", "killed", "closes")):
-        sys.stdin.readline()  # the cluster has started
+        sys.stdin.readline()  # wait until the cluster has started
     if misbehave not in (early, forks):
         misbehave()
     forever()

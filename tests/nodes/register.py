@@ -38,7 +38,7 @@ def main(lines):
                 send("ringside", type="state", term=5, commit=2, applied=2)
                 send("ringside", type="state", term=5, commit=3, applied=3)
         elif body["type"] == "hello":
-            time.sleep(body.get("sleep", 0))  # from bad.py
+            time.sleep(body.get("sleep", 0))  # bad.py sets "sleep" to slow this node down
         elif "retries" in sys.argv:
             seen = f"{directory}/../../{body['msg_id']}"
             if os.path.exists(seen):

@@ -8,7 +8,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)) + "/../../examples")
 import raft
 
-KEPT = 10  # applied entries that a node keeps
+KEPT = 10  # number of applied entries that a node keeps in its log
 node = None
 
 
@@ -54,7 +54,7 @@ class Raft(raft.Raft):
 
     def turn(self, now, *arguments, **more):
         super().turn(now, *arguments, **more)
-        base = min(self.last_applied, self.changed_from - 1) - KEPT  # these entries were reported
+        base = min(self.last_applied, self.changed_from - 1) - KEPT  # discard only entries that were reported
         if base > self.log.base + KEPT:
             self.log.begin(base, self.log[base:])
 
@@ -82,7 +82,7 @@ class Raft(raft.Raft):
 
     def on_append_entries(self, src, term, prev_log_index, prev_log_term, leader_commit, entries):
         skipped = self.log.base - prev_log_index
-        if skipped > 0:  # a late message
+        if skipped > 0:  # a late request for entries that were already discarded
             return self.send(src, "appended", term=self.current_term, success=True, index=self.log.base)
         super().on_append_entries(src, term, prev_log_index, prev_log_term, leader_commit, entries)
 

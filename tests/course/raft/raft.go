@@ -14,7 +14,7 @@ import (
 
 const (
 	heartbeat       = 100 * time.Millisecond
-	electionTimeout = 400 * time.Millisecond // at least; at most twice as long
+	electionTimeout = 400 * time.Millisecond // the minimum; the maximum is twice as long
 )
 
 type ApplyMsg struct {
@@ -45,14 +45,14 @@ type Raft struct {
 	persister *Persister
 	me        int
 	role      int
-	deadline  time.Time  // of the election timer
-	changed   *sync.Cond // there is something to apply
+	deadline  time.Time  // when the election timer expires
+	changed   *sync.Cond // signaled when there is something to apply
 
 	persistent
 	commitIndex, lastApplied int
 	snapshot                 []byte
 	nextIndex, matchIndex    []int
-	heard                    []time.Time // when each peer has replied to this leader
+	heard                    []time.Time // when each peer last replied to this leader
 }
 
 // Log[0] stands for the last entry of the snapshot, whose index is First.
@@ -113,7 +113,7 @@ func (rf *Raft) watchTimer() {
 	for sent := time.Now(); ; time.Sleep(10 * time.Millisecond) {
 		rf.mu.Lock()
 		if rf.role == leader && !rf.reachesMajority() {
-			rf.role = follower // in the same term
+			rf.role = follower // step down without changing the term
 			rf.resetTimer()
 		} else if rf.role == leader && time.Since(sent) >= heartbeat {
 			rf.sendEntries()
@@ -135,7 +135,7 @@ func (rf *Raft) reachesMajority() bool {
 	return reached > len(rf.peers)/2
 }
 
-// enterTerm returns false if the term of a message has passed.
+// enterTerm returns false if a message's term is stale.
 func (rf *Raft) enterTerm(term int) bool {
 	if term > rf.Term {
 		rf.Term, rf.VotedFor, rf.role = term, -1, follower
@@ -366,6 +366,6 @@ func (rf *Raft) apply(applyCh chan ApplyMsg) {
 			message = ApplyMsg{CommandValid: true, Command: command, CommandIndex: rf.lastApplied}
 		}
 		rf.mu.Unlock()
-		applyCh <- message // without the lock, because the service may call Snapshot
+		applyCh <- message // don't hold the lock here, because the service may call Snapshot
 	}
 }
