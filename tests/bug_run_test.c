@@ -223,6 +223,7 @@ int main(void)
     GROUP_TEST(each_bug_is_described);
     GROUP_TEST(rules_are_explained);
     GROUP_TEST(printed_plans_reproduce_their_bugs);
+    GROUP_TEST(plans_show_the_harm_of_their_bugs);
     GROUP_TEST(json_contains_every_bug);
     GROUP_TEST(bad_input_causes_a_one_line_error);
     GROUP_TEST(status_names_the_bug);

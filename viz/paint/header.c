@@ -80,6 +80,13 @@ static void add_safety(struct header *header, const struct cluster_page *cluster
     else add(header, 0, INK_BAR_GOOD, "safe");
 }
 
+static bool has_plan_failed(const struct feed *feed)
+{
+    for (uint32_t i = feed->count; i > 0; i--)
+        if (feed->lines[i - 1].event.kind == TRACE_PLAN_FAILED) return true;
+    return false;
+}
+
 /* Keep the fields that fit, by rank. Return the width of the fields on the right. */
 static int fit(struct header *header, int columns)
 {
@@ -107,7 +114,6 @@ static int fit(struct header *header, int columns)
 
 void paint_header(const struct area *area, const struct model *model, const struct view *view)
 {
-    const struct cluster_page *page = &model->cluster.page;
     struct header header = { 0 };
     char text[32];
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
@@ -119,9 +125,9 @@ void paint_header(const struct area *area, const struct model *model, const stru
         add(&header, 11, INK_BAR_QUIET, "%s commits/s",
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
     add_speed(&header, model, view);
-    add_safety(&header, page);
+    add_safety(&header, &model->cluster.page);
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
-    if (page->violations == 0 && page->first_violation[0] != '\0' && view->strip.count == 0)
+    if (has_plan_failed(&model->feed) && view->strip.count == 0)
         add(&header, 0, INK_BAR_BAD, " PLAN FAILED ");
     /* In a recording, the time must stay visible. */
     add(&header, view->past ? 0 : 10, INK_BAR_QUIET, "%s", text_time(model->cluster.time_ns, text));
