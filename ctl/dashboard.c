@@ -225,6 +225,7 @@ static int show(const struct dashboard_options *options)
     struct viz_options viz = { .scheme = options->scheme,
                                .ascii = options->ascii,
                                .is_large = options->is_large,
+                               .previous_part = options->previous_part,
                                .record_minutes = options->record_minutes,
                                .record_mib = options->record_mib,
                                .frames_per_second = options->frames_per_second };

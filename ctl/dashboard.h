@@ -21,7 +21,9 @@ struct dashboard_options {
     uint64_t start_position;  /* number of the event at which `replay` opens */
     /* cluster time at which `replay` opens, or 0 to open just after that event */
     uint64_t start_ns;
-    bool *is_large; /* see struct viz_options */
+    /* see struct viz_options */
+    bool *is_large;
+    struct recording *previous_part;
 };
 struct dashboard_options dashboard_defaults(const char *command);
 /* Groups of options: for all subcommands with a dashboard, for live clusters, and for printing one

@@ -86,24 +86,26 @@ static int show_lessons(const struct learn *learn, struct shown_parts *shown)
     uint32_t part_count = lesson_count * LESSON_PARTS, index = 0;
     int code = EXIT_OK;
     struct lesson_config config = { .dashboard = learn->dashboard };
-    bool records = export_option_name(&learn->exports) != NULL;
     while (!is_chosen(learn, index)) index++;
     while (index < part_count) {
         uint32_t next = index + 1;
         while (next < part_count && part_at(next)->plan == NULL) next++;
         config.number = index / LESSON_PARTS + 1;
         config.part = part_at(index);
-        config.is_first = index == 0;
         config.enter_label = next == part_count        ? "ends"
                              : next % LESSON_PARTS > 0 ? "continues"
                                                        : "next lesson";
         struct recording *recording = NULL;
-        enum lesson_end end = lesson_run(&config, &code, records ? &recording : NULL);
+        enum lesson_end end = lesson_run(&config, &code, &recording);
         add_recording(shown, recording);
         switch (end) {
-        case LESSON_END_NEXT: index = next; break;
+        case LESSON_END_NEXT:
+            config.dashboard.previous_part = recording;
+            index = next;
+            break;
         case LESSON_END_REPEAT: break;
         case LESSON_END_BACK:
+            config.dashboard.previous_part = NULL;
             while (index > 0 && part_at(--index)->plan == NULL) continue;
             break;
         case LESSON_END_QUIT:

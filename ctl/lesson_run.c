@@ -23,7 +23,7 @@ struct running_lesson {
      * pointer to this struct */
     struct live_backend live;
     struct supervisor supervisor;
-    struct recorder recorder; /* records the lesson, if the caller wants a recording */
+    struct recorder recorder;
     const struct lesson_config *config;
     const struct step *closing; /* the plan's last step, which contains the closing text */
     struct lesson_page page;
@@ -237,7 +237,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     };
     err_t err = supervisor_open(&supervisor_config, &lesson->supervisor);
     if (err != ERR_OK) return err;
-    lesson->page = (struct lesson_page){ .number = config->number, .first = config->is_first };
+    lesson->page = (struct lesson_page){ .number = config->number };
     snprintf(lesson->page.title, sizeof(lesson->page.title), "%s",
              lessons[config->number - 1].title);
     count_pages(&lesson->page, config);
@@ -265,14 +265,13 @@ enum lesson_end lesson_run(const struct lesson_config *config, int *code,
     if (lesson_parse(config->part, &plan) != ERR_OK) return LESSON_END_FAILED;
     enum lesson_end end = LESSON_END_FAILED;
     if (open_lesson(&lesson, &plan) == ERR_OK) {
-        if (recording != NULL)
-            CHECK(recorder_open_live(&lesson.recorder, &lesson.supervisor, NULL) == ERR_OK);
+        CHECK(recorder_open_live(&lesson.recorder, &lesson.supervisor, NULL) == ERR_OK);
         end = run_plan_with_reader(&lesson, &plan);
         if (lesson.dashboard > 0) dashboard_stop(lesson.dashboard);
         *code = lesson.code;
         supervisor_close(&lesson.supervisor);
         live_backend_close(&lesson.live);
-        if (recording != NULL) *recording = recorder_take_recording(&lesson.recorder);
+        *recording = recorder_take_recording(&lesson.recorder);
     }
     plan_free(&plan);
     return end;

@@ -13,8 +13,7 @@ struct lesson_config {
     struct dashboard_options dashboard;
     uint32_t number; /* number of the lesson, from 1 */
     const struct lesson_part *part;
-    bool is_headless; /* skip the dashboard, and continue as soon as a page is recorded */
-    bool is_first;    /* this is the very first part, so Backspace has no part to return to */
+    bool is_headless;        /* skip the dashboard, and continue as soon as a page is recorded */
     const char *enter_label; /* what the Enter key does at the end, such as "next lesson" */
 };
 /* How a part of a lesson ended. */
@@ -25,8 +24,8 @@ enum lesson_end {
     LESSON_END_QUIT,   /* the dashboard has exited with *code, and has printed any error */
     LESSON_END_FAILED, /* the cluster could not be started, and the context says why */
 };
-/* Unless `recording` is NULL, *recording receives a recording, which the caller frees, or NULL if
- * the cluster could not be started. */
+/* *recording receives a recording, which the caller frees. It is not set if the cluster could not
+ * be started. */
 enum lesson_end lesson_run(const struct lesson_config *config, int *code,
                            struct recording **recording);
 

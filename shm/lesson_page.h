@@ -14,9 +14,8 @@ struct lesson_page {
     uint64_t page, pages; /* `text` is page `page` of `pages`, counting all parts of the lesson */
     uint64_t pane;        /* the pane that the text explains (enum pane) */
     uint64_t rate_ppm;    /* rate of the cluster clock when the lesson continues */
-    uint64_t first;       /* 1 if there is no earlier text to return to, otherwise 0 */
+    uint64_t time_ns;     /* cluster time at which the text appeared */
     /* the title of the lesson; like the strings below, it is null-terminated */
-    uint64_t time_ns; /* cluster time at which the text appeared */
     char title[96];
     char enter[96];  /* what the Enter key does, such as "continues" */
     char text[1024]; /* text in `backquotes` is visible on the screen */

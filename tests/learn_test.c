@@ -394,11 +394,11 @@ static void leave_page(struct terminal *terminal, const char *key, const char *s
     WAIT_UNTIL(!shows_page(terminal, state, page, "") || (type(terminal, key), false));
 }
 
-/* Wait for the dashboard of the lesson's next part. Each part has its own cluster. */
-static void await_dashboard(struct terminal *terminal)
+/* Let the dashboard redraw the whole screen until it contains `text`. */
+static void await_text(struct terminal *terminal, const char *text)
 {
-    terminal->length = 0;
-    WAIT_UNTIL(has_drawn(terminal) || (type(terminal, "\f"), false));
+    WAIT_UNTIL((terminal_read(terminal), strstr(terminal->output, text) != NULL) ||
+               (terminal->length = 0, type(terminal, "\f"), false));
 }
 
 /* Count the lines of a file that contain `text`. In a recording for terminal players, ignore the
@@ -442,10 +442,18 @@ static void a_reader_can_finish_a_lesson(void **state)
     await_page(&terminal, "over", 5, "UNSAFE");
     leave_page(&terminal, "\r", "over", 5); /* Enter starts the second part */
     await_page(&terminal, "waits", 1, "with the correct rule");
-    await_dashboard(&terminal);
-    type(&terminal, "\x7f\x7f"); /* pressing Backspace twice restarts the first part */
+    /* Backspace shows the last page of the first part, and the cluster as it was then */
+    await_text(&terminal, "6/10");
+    type(&terminal, "\x7f");
+    await_text(&terminal, "5/10");
+    await_text(&terminal, "UNSAFE: CQ");
+    assert_true(shows_page(&terminal, "waits", 1, "with the correct rule"));
+    type(&terminal, "\r");
+    await_text(&terminal, "6/10");
+    assert_null(strstr(terminal.output, "UNSAFE"));
+    json_decref(terminal_ask(&terminal, "next back\n")); /* restart the first part */
     await_page(&terminal, "waits", 1, "it is a bug");
-    await_dashboard(&terminal);
+    await_text(&terminal, "1/10");
     terminal.length = 0;
     type(&terminal, "q");
     assert_int_equal(terminal_close(&terminal), 0);

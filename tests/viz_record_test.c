@@ -408,7 +408,7 @@ static void lesson_pages_can_be_turned_back(void **state)
     struct view *view = new_view(live, true);
     live->recording = rebuilt;
     live->lesson = (struct lesson_page){
-        .page = 3, .pages = 7, .time_ns = 5, .title = "a \x01 title", .pane = PANE_CLUSTER
+        .pages = 7, .time_ns = 5, .title = "a \x01 title", .pane = PANE_CLUSTER
     };
     for (uint64_t position = 0; position < 300; position++) {
         struct trace_event event;
@@ -416,6 +416,7 @@ static void lesson_pages_can_be_turned_back(void **state)
         recording_add(rebuilt, &event, 0);
         if (position % 100 != 99) continue;
         live->lesson.state = LESSON_WAITS;
+        live->lesson.page++;
         snprintf(live->lesson.text, sizeof(live->lesson.text), "`saying` %llu",
                  (unsigned long long)++live->lesson.says);
         strip_update(view, live);
@@ -432,16 +433,6 @@ static void lesson_pages_can_be_turned_back(void **state)
     assert_non_null(strstr(frame, "2/7"));
     assert_int_equal(view->playback.time_ns, 5);
     free(frame);
-    /* on the first page, pressing Backspace twice restarts the previous part */
-    type_keys(view, live, "\x7f\x7f");
-    assert_true(view->past && view->at == 99);
-    assert_string_equal(view->outgoing, "");
-    type_keys(view, live, "\x7f");
-    assert_false(view->past);
-    assert_string_equal(view->outgoing, "next back");
-    view->outgoing[0] = '\0';
-    live->lesson.first = 1;
-    strip_update(view, live);
     type_keys(view, live, "\x7f\x7f\x7f\x7f\x7f");
     assert_true(view->past && view->at == 99);
     assert_string_equal(view->outgoing, "");

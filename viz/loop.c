@@ -101,8 +101,18 @@ struct scene {
     struct reader *reader; /* reads the live cluster; NULL: there is only a recording */
     struct model *live;    /* the reader's model of the live cluster, or NULL */
     struct model *past;
+    struct model *previous_part; /* shows the previous part of a lesson, or NULL */
     struct recording *recording;
 };
+
+static struct model *open_recorded_model(struct recording *recording)
+{
+    struct model *model = recording_model(recording);
+    model->recording = recording;
+    model->texts = recording_texts(recording);
+    past_timeline(recording, NS_PER_MS, &model->timeline);
+    return model;
+}
 
 static void open_scene(struct scene *scene, const struct viz_options *options)
 {
@@ -117,28 +127,40 @@ static void open_scene(struct scene *scene, const struct viz_options *options)
         scene->live->recording = scene->recording;
         scene->live->texts = recording_texts(scene->recording);
     }
-    scene->past = recording_model(scene->recording);
-    scene->past->recording = scene->recording;
-    scene->past->texts = recording_texts(scene->recording);
-    if (scene->live == NULL) past_timeline(scene->recording, NS_PER_MS, &scene->past->timeline);
+    scene->past = open_recorded_model(scene->recording);
+    if (options->previous_part != NULL)
+        scene->previous_part = open_recorded_model(options->previous_part);
 }
 
 static void close_scene(struct scene *scene)
 {
     model_free(scene->past);
+    if (scene->previous_part != NULL) model_free(scene->previous_part);
     if (scene->live == NULL) return;
     reader_free(scene->reader);
     recording_free(scene->recording);
 }
 
-/* Return the model that the user is looking at. */
-static struct model *shown(struct scene *scene, const struct view *view)
+/* Return the model for the recording to which view->at refers. */
+static struct model *past_model(const struct scene *scene, const struct view *view)
 {
-    if (!view->past) return scene->live;
-    playback_show(view, scene->past);
-    scene->past->now_ns = real_now_ns();
-    if (scene->live != NULL) scene->past->timeline = scene->live->timeline;
-    return scene->past;
+    bool is_previous =
+        view->strip.back > 0 && strip_shown(&view->strip)->recording != scene->recording;
+    return is_previous ? scene->previous_part : scene->past;
+}
+
+/* Return the model that the user is looking at. */
+static struct model *shown(struct scene *scene, struct view *view)
+{
+    struct model *model = view->past ? past_model(scene, view) : scene->live;
+    /* the previous part of a lesson may have a different number of peers */
+    if (view->selected > model->cluster.peers) view->selected = 1;
+    if (view->link_to > model->cluster.peers || view->link_to == view->selected) view->link_to = 0;
+    if (!view->past) return model;
+    playback_show(view, model);
+    model->now_ns = real_now_ns();
+    if (scene->live != NULL && model == scene->past) model->timeline = scene->live->timeline;
+    return model;
 }
 
 /* Return a message that tells the user how to find the cause of a failure. */
@@ -186,7 +208,7 @@ static void read_cluster(struct scene *scene, struct view *view)
     writes_update(&view->writes, scene->live);
 }
 
-static void show(struct scene *scene, const struct view *view)
+static void show(struct scene *scene, struct view *view)
 {
     paint_frame(stdscr, shown(scene, view), view, &hits);
     wnoutrefresh(stdscr);
@@ -284,7 +306,7 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         uint64_t now_ns = real_now_ns();
         getmaxyx(stdscr, view->rows, view->columns);
         read_cluster(scene, view);
-        playback_advance(view, scene->past, now_ns);
+        playback_advance(view, past_model(scene, view), now_ns);
         if (now_ns >= view->message_until_ns) view->message[0] = L'\0';
         show(scene, view);
         /* draw less often, because drawing takes CPU time from the peers, and nobody can read
@@ -307,6 +329,7 @@ static void run_scene(const struct viz_options *options)
     struct theme look = theme_choose(options->scheme, options->ascii);
     view_init(view, scene.live != NULL ? scene.live : scene.past, look);
     if (scene.live == NULL) open_past(view, &scene, options);
+    view->strip.previous_part = options->previous_part;
     if (options->is_large != NULL) view->large = *options->is_large;
     run_loop(options, &scene, view);
     if (options->is_large != NULL) *options->is_large = view->large;

@@ -22,7 +22,8 @@ struct viz_options {
     enum viz_scheme scheme;
     bool ascii;
     bool *is_large; /* whether big type is on: read at the start and set at the end; may be NULL */
-    uint32_t frames_per_second; /* 1 to 60 */
+    struct recording *previous_part; /* the part of a lesson that was shown before, or NULL */
+    uint32_t frames_per_second;      /* 1 to 60 */
     /* Send a command without waiting for its reply. Return false if it was refused, and put the
      * reason into *answer. This and the next two functions are NULL for a recording. */
     bool (*send)(void *context, const char *line, char *answer, size_t size);

@@ -134,10 +134,9 @@ static bool lesson_key(struct view *view, const struct model *model, bool is_fun
     bool before = is_function_key ? key == KEY_BACKSPACE : key == 0x7f || key == '\b';
     if (!strip_is_active(view)) return false;
     if (before) {
-        strip_back(view, model);
+        strip_back(view);
         return true;
     }
-    view->strip.confirm_restart = false;
     if (!(enter && strip_uses_enter(view)) && (is_function_key || key != 'n')) return false;
     strip_forward(view, model);
     return true;

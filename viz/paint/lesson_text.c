@@ -9,7 +9,7 @@ enum { WIDE = 120, TITLE_MAX = 26, STRIP_ROWS = 7 };
 
 static const char *shown_text(const struct view *view)
 {
-    return strip_is_active(view) ? strip_shown(&view->strip)->text
+    return strip_is_active(view) ? strip_shown(&view->strip)->page.text
                                  : "The cluster is being prepared.";
 }
 
@@ -39,20 +39,21 @@ static void paint_title(const struct area *area, const struct view *view)
 {
     static const char back_key[] = "Backspace";
     const struct lesson_strip *strip = &view->strip;
-    const struct lesson_page *page = &strip->lesson;
+    const struct lesson_page *page =
+        strip_is_active(view) ? &strip_shown(strip)->page : &strip->lesson;
     bool forward = strip->back > 0 || view->past, before = strip->back + 1 < strip->count;
     const char *enter = strip_uses_enter(view) ? "Enter" : "n";
-    const char *word = forward ? "forward" : page->enter;
+    const char *word = forward ? "forward" : strip->lesson.enter;
     int keys = (int)(strlen(enter) + strlen(word) + sizeof(back_key) + 10);
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
                      TITLE_MAX, page->title);
     if (!strip_is_active(view)) return;
     put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
-             (unsigned)page->page - strip->back, (unsigned)page->pages);
+             (unsigned)page->page, (unsigned)page->pages);
     x = area->columns - keys;
     x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
-    if (before || !page->first)
+    if (before)
         put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_BACKSPACE, 0 });
 }
 

@@ -23,17 +23,31 @@ static bool is_waiting(const struct lesson_strip *strip)
 
 /* ---- pages ---- */
 
-static void add(struct lesson_strip *strip, uint64_t position)
+static void sanitize(struct lesson_page *page)
+{
+    text_sanitize(page->title, sizeof(page->title));
+    text_sanitize(page->enter, sizeof(page->enter));
+    text_sanitize(page->text, sizeof(page->text));
+    if (page->pane >= PANE_COUNT) page->pane = PANE_CLUSTER;
+}
+
+static void add(struct lesson_strip *strip, const struct lesson_page *page,
+                const struct recording *recording, uint64_t position)
 {
     if (strip->count == STRIP_PAGES) {
         memmove(&strip->pages[0], &strip->pages[1], (STRIP_PAGES - 1) * sizeof(strip->pages[0]));
         strip->count--;
     }
-    struct strip_page *page = &strip->pages[strip->count++];
-    page->position = position;
-    page->time_ns = strip->lesson.time_ns;
-    page->pane = strip->lesson.pane < PANE_COUNT ? (enum pane)strip->lesson.pane : PANE_CLUSTER;
-    memcpy(page->text, strip->lesson.text, sizeof(page->text));
+    strip->pages[strip->count] = (struct strip_page){ *page, recording, position };
+    sanitize(&strip->pages[strip->count++].page);
+}
+
+static void add_previous_part(struct lesson_strip *strip)
+{
+    const struct lesson_page *page;
+    uint64_t position;
+    for (uint32_t i = 0; (page = recording_page(strip->previous_part, i, &position)) != NULL; i++)
+        add(strip, page, strip->previous_part, position);
 }
 
 const struct strip_page *strip_shown(const struct lesson_strip *strip)
@@ -45,7 +59,7 @@ const struct strip_page *strip_shown(const struct lesson_strip *strip)
  * lack the marks for match_index and next_index. */
 static void open_pane(struct view *view)
 {
-    view_show_pane(view, strip_shown(&view->strip)->pane);
+    view_show_pane(view, (enum pane)strip_shown(&view->strip)->page.pane);
     view->zoom = view->pane == PANE_LOG;
 }
 
@@ -58,12 +72,12 @@ void strip_update(struct view *view, const struct model *live)
     if (live->lesson.state != strip->lesson.state || live->lesson.says != says)
         strip->changed_ns = live->view_ns;
     strip->lesson = live->lesson;
-    text_sanitize(strip->lesson.title, sizeof(strip->lesson.title));
-    text_sanitize(strip->lesson.enter, sizeof(strip->lesson.enter));
-    text_sanitize(strip->lesson.text, sizeof(strip->lesson.text));
+    sanitize(&strip->lesson);
     if (!view->past) strip->back = 0;
     if (strip->lesson.says == says) return;
-    add(strip, live->recording != NULL ? recording_end(live->recording) - 1 : 0);
+    if (strip->count == 0 && strip->previous_part != NULL) add_previous_part(strip);
+    add(strip, &strip->lesson, live->recording,
+        live->recording != NULL ? recording_end(live->recording) - 1 : 0);
     if (strip->lesson.rate_ppm != 0) view->former_rate_ppm = strip->lesson.rate_ppm;
     if (strip->back > 0) strip->back++; /* if the user went back, stay on the same page */
     else open_pane(view);
@@ -71,16 +85,14 @@ void strip_update(struct view *view, const struct model *live)
 
 /* ---- moving between pages ---- */
 
-static void go(struct view *view, const struct model *model, uint32_t back)
+static void go(struct view *view, uint32_t back)
 {
-    struct lesson_strip *strip = &view->strip;
-    strip->back = back;
-    if (model->recording == NULL) return;
-    past_show(view, model->recording,
-              back == 0 ? UINT64_MAX : strip->pages[strip->count - 1 - back].position);
-    if (back > 0)
-        view->playback.time_ns =
-            MAX_OF(strip_shown(strip)->time_ns, 1); /* 0 would select the event */
+    view->strip.back = back;
+    const struct strip_page *shown = strip_shown(&view->strip);
+    if (shown->recording == NULL) return;
+    past_show(view, shown->recording, back == 0 ? UINT64_MAX : shown->position);
+    /* time 0 would select the event */
+    if (back > 0) view->playback.time_ns = MAX_OF(shown->page.time_ns, 1);
     open_pane(view);
 }
 
@@ -92,28 +104,18 @@ bool strip_uses_enter(const struct view *view)
 void strip_forward(struct view *view, const struct model *model)
 {
     struct lesson_strip *strip = &view->strip;
-    if (strip->back > 0) go(view, model, strip->back - 1);
-    else if (view->past) go(view, model, 0);
+    if (strip->back > 0) go(view, strip->back - 1);
+    else if (view->past) go(view, 0);
     else if (model->view_ns >= strip->changed_ns + DOUBLE_PRESS_NS) {
         strip->changed_ns = model->view_ns;
         snprintf(view->outgoing, sizeof(view->outgoing), "next");
     }
 }
 
-void strip_back(struct view *view, const struct model *model)
+void strip_back(struct view *view)
 {
-    struct lesson_strip *strip = &view->strip;
-    if (strip->back + 1 < strip->count) {
-        go(view, model, strip->back + 1);
-    } else if (strip->lesson.first) {
-        view_show_message(view, false, "this is the first page");
-    } else if (!strip->confirm_restart) {
-        strip->confirm_restart = true;
-        view_show_message(view, true, "press Backspace again to restart the previous part");
-    } else {
-        go(view, model, 0);
-        snprintf(view->outgoing, sizeof(view->outgoing), "next back");
-    }
+    if (view->strip.back + 1 < view->strip.count) go(view, view->strip.back + 1);
+    else view_show_message(view, false, "there is no earlier page");
 }
 
 bool strip_owns_command(const struct view *view)

@@ -15,9 +15,8 @@ bool strip_is_active(const struct view *view);
 const struct strip_page *strip_shown(const struct lesson_strip *strip);
 /* Show the next page, or let the lesson continue. */
 void strip_forward(struct view *view, const struct model *model);
-/* Show the previous page. On the first page, the second call restarts the previous part of the
- * lesson. */
-void strip_back(struct view *view, const struct model *model);
+/* Show the previous page, and the cluster as it was then. */
+void strip_back(struct view *view);
 /* Return true if Enter continues the lesson. In the pending pane, it delivers a message instead. */
 bool strip_uses_enter(const struct view *view);
 /* Return true if the next command belongs to the lesson, not to the user. */

@@ -34,13 +34,13 @@ struct playback {
 /* The pages of a lesson (viz/view/lesson_strip.h). */
 enum { STRIP_PAGES = 24 };
 struct strip_page {
-    uint64_t position; /* the last event of the recording when the page appeared */
-    uint64_t time_ns;  /* the cluster time at that moment */
-    enum pane pane;    /* the pane that the page is about */
-    char text[sizeof(((struct lesson_page *)0)->text)];
+    struct lesson_page page;           /* its untrusted strings have been checked */
+    const struct recording *recording; /* the recording of its part of the lesson, or NULL */
+    uint64_t position;                 /* the last event of the recording when the page appeared */
 };
 struct lesson_strip {
     struct lesson_page lesson; /* the current page; its untrusted strings have been checked */
+    const struct recording *previous_part; /* its pages precede those of this part; may be NULL */
     /* number of pages, and how many pages the user has gone back from the newest */
     uint32_t count, back;
     /* Real time at which the lesson continued; messages lost before this are not drawn. */
@@ -48,8 +48,6 @@ struct lesson_strip {
     /* Real time at which the user last continued, or at which the lesson continued or showed a new
      * page. */
     uint64_t changed_ns;
-    /* Backspace was pressed on the first page; pressing it again restarts the previous part */
-    bool confirm_restart;
     bool is_hidden; /* a web page shows the text itself */
     struct strip_page pages[STRIP_PAGES];
 };
