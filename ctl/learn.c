@@ -181,7 +181,7 @@ int learn_main(int argc, char **argv)
         "you read. Enter continues, and speeds up a running lesson. Backspace returns to the "
         "previous page and shows the cluster as it was then. All other dashboard keys work "
         "as usual. For a projector, enlarge the terminal's font, because every lesson fits in "
-        "80x24. The b key shows roles and logs in even bigger type, without messages.",
+        "80x24. The b key shows roles, messages and logs in even bigger type.",
         0, 1
     };
     struct learn learn = { .dashboard = dashboard_defaults("learn") };

@@ -1,6 +1,8 @@
-/* viz/paint/big_type.c - peers and their logs in large letters, for projectors. Each pixel of a
- * letter is half a cell high and one cell wide, or a multiple of that on large screens. */
+/* viz/paint/big_type.c - peers, their messages and their logs in large letters, for projectors.
+ * Each pixel of a letter is half a cell high and one cell wide, or a multiple of that on large
+ * screens. */
 #include "viz/model/summary.h"
+#include "viz/paint/message_position.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
 
@@ -9,18 +11,20 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { HEIGHT = 5, WIDEST = 16 * 5 /* "2 stale leader 3" */, LEFT = 4 };
+enum { HEIGHT = 5, WIDEST = 80 /* minimum width of a peer's line */, LEFT = 4 };
+/* The arrows of messages are to the left of the peers. */
+enum { ARROWHEAD = 5, ROLE_COLUMN = 9 };
 enum { LOG_MIN = 24 }; /* minimum width of a log in large letters */
 enum { HEADLINE = 5 }; /* height of the headline, with empty rows around it */
 /* size of small letters: their height, and the widths of a digit and of a vote */
 enum { LARGE = 3, DIGIT_WIDTH = 5, VOTE_WIDTH = 6 };
 
-/* Letters, and three symbols for votes: granted, refused and open. */
+/* Letters, an arrowhead, and two symbols for votes: granted (*) and open (_). */
 static const struct letter {
     char letter;
     const char *rows[HEIGHT];
 } letters[] = {
-    { ' ', { "  ", "  ", "  ", "  ", "  " } },
+    { ' ', { " ", " ", " ", " ", " " } },
     { '0', { " ## ", "#  #", "#  #", "#  #", " ## " } },
     { '1', { " # ", "## ", " # ", " # ", "###" } },
     { '2', { "### ", "   #", " ## ", "#   ", "####" } },
@@ -47,9 +51,12 @@ static const struct letter {
     { 'S', { " ###", "#   ", " ## ", "   #", "### " } },
     { 'T', { "###", " # ", " # ", " # ", " # " } },
     { 'U', { "#  #", "#  #", "#  #", "#  #", " ## " } },
-    { '+', { " ### ", "#####", "#####", "#####", " ### " } },
-    { '-', { "#   #", " # # ", "  #  ", " # # ", "#   #" } },
-    { '?', { " ### ", "#   #", "#   #", "#   #", " ### " } },
+    { '*', { " ### ", "#####", "#####", "#####", " ### " } },
+    { '>', { "#  ", "## ", "###", "## ", "#  " } },
+    { '+', { "   ", " # ", "###", " # ", "   " } },
+    { '-', { "  ", "  ", "##", "  ", "  " } },
+    { '?', { "### ", "   #", " ## ", "    ", " #  " } },
+    { '_', { " ### ", "#   #", "#   #", "#   #", " ### " } },
     { 'W', { "#   #", "#   #", "# # #", "## ##", "#   #" } },
     { 'B', { "### ", "#  #", "### ", "#  #", "### " } },
     { 'H', { "#  #", "#  #", "####", "#  #", "#  #" } },
@@ -110,13 +117,16 @@ struct block {
     int scale;     /* size of the large letters */
     int lower;     /* number of rows in the second line */
     int gap;       /* number of empty rows before the next peer */
+    int peers;     /* number of peers in the cluster */
+    int margin;    /* number of empty columns on both sides of the term */
     bool only_log; /* the log pane is selected, so the log gets the whole width */
 };
 
 /* Return the column at which a peer's term is drawn. Most role names fit to the left of it. */
 static int term_column(const struct block *block)
 {
-    return LEFT + width_of("2 disk error", block->scale);
+    return ROLE_COLUMN + width_of(block->peers > 9 ? "44 candidate" : "4 candidate", block->scale) +
+           block->margin;
 }
 
 /* Return true if the log is in the first line, because it has more room there. */
@@ -129,7 +139,7 @@ static bool is_log_beside(const struct area *area, const struct block *block)
 static int log_column(const struct area *area, const struct block *block)
 {
     if (block->only_log) return LEFT + 2 * DIGIT_WIDTH;
-    return is_log_beside(area, block) ? term_column(block) + 2 * DIGIT_WIDTH + 1
+    return is_log_beside(area, block) ? term_column(block) + 2 * DIGIT_WIDTH + block->margin
                                       : area->columns * 2 / 5;
 }
 
@@ -142,16 +152,16 @@ static int rows_of(const struct block *block)
 /* Choose the largest letters with which all peers fit into `rows`. */
 static struct block choose_block(int rows, int columns, int peers, bool only_log)
 {
-    static const struct block blocks[] = { { 3, LARGE, 1, false },
-                                           { 2, LARGE, 1, false },
-                                           { 1, LARGE, 1, false },
-                                           { 1, 1, 1, false },
-                                           { 1, 1, 0, false } };
-    if (only_log) return (struct block){ 1, peers * (LARGE + 1) < rows, 0, true };
-    for (size_t i = 0; i < COUNT(blocks); i++)
-        if (blocks[i].scale * WIDEST <= columns && peers * rows_of(&blocks[i]) <= rows)
-            return blocks[i];
-    return (struct block){ 1, 0, 0, false };
+    static const int sizes[][3] = { { 3, LARGE, 1 }, { 2, LARGE, 1 }, { 1, LARGE, 1 },
+                                    { 1, 1, 1 },     { 1, 1, 0 },     { 1, 0, 0 } };
+    struct block block = { 1, peers * (LARGE + 1) < rows, 0, peers, 0, only_log };
+    for (size_t i = 0; i < COUNT(sizes) && !only_log; i++) {
+        int spare = columns - sizes[i][0] * WIDEST;
+        block = (struct block){ sizes[i][0], sizes[i][1],           sizes[i][2],
+                                peers,       MIN_OF(spare / 10, 4), false };
+        if (spare >= 0 && peers * rows_of(&block) <= rows) break;
+    }
+    return block;
 }
 
 /* Draw one symbol for each vote of a candidate or leader. */
@@ -170,9 +180,9 @@ static void put_large_votes(const struct area *area, const struct model *model, 
                       : no  ? INK_DEAD
                             : INK_QUIET,
                       1,
-                      yes  ? "+"
-                      : no ? "-"
-                           : "?");
+                      yes  ? "*"
+                      : no ? "x"
+                           : "_");
     }
 }
 
@@ -226,8 +236,9 @@ static void paint_marks(const struct area *log, const struct cluster_state *clus
     uint64_t index = first_entry(log, cluster, &width);
     if (cluster->leader == 0 || cluster->leader == id) return;
     for (int x = width / 2 - 1; x < row.columns; x += width, index++) {
-        if (index == follower->match_index) put_glyph(&row, 0, x, INK_STRONG, GLYPH_MATCH);
-        if (index == follower->next_index) put_glyph(&row, 0, x, INK_STRONG, GLYPH_NEXT);
+        if (index != follower->match_index && index != follower->next_index) continue;
+        put_fill(&row, 0, x - 1, 3, INK_CURSOR, L' ');
+        put_glyph(&row, 0, x, INK_CURSOR, index == follower->next_index ? GLYPH_NEXT : GLYPH_MATCH);
     }
 }
 
@@ -245,7 +256,12 @@ static void paint_newest(const struct area *area, const struct model *model, uin
         put_glyph(&before, 0, 0, INK_STRONG, GLYPH_OLDER);
     for (uint64_t index = first; index <= cluster->log_end; index++) {
         int x = (int)(index - first) * width;
-        if (state_entry(cluster, id, index, &term) != ENTRY_HERE) continue;
+        enum entry_state found = state_entry(cluster, id, index, &term);
+        for (int y = 0; y < area->rows && found == ENTRY_COMPACTED; y++) {
+            put_fill(area, y, x, width - large, INK_BADGE, L' ');
+            if (y == large) put_glyph(area, y, x + (width - 1) / 2, INK_BADGE, GLYPH_COMPACTED);
+        }
+        if (found != ENTRY_HERE) continue;
         bool committed = index <= cluster->peer[id].page.commit_index;
         enum ink ink = committed ? ink_of_committed(term) : ink_of_term(term);
         snprintf(text, sizeof(text), "%llu", (unsigned long long)term);
@@ -273,32 +289,151 @@ static void put_term(const struct area *area, int scale, uint64_t term)
     else put_text(area, 1, 0, ink, "%s", text);
 }
 
+/* ---- messages ---- */
+
+/* The requests to a peer, or its replies. */
+struct exchange {
+    const struct transit *transit; /* the most important one, or NULL */
+    peer_set others;               /* the peers at the other end of all messages of that kind */
+};
+
+/* Return true for heartbeats and acknowledgments, which are frequent even in an idle cluster. */
+static bool is_routine(const struct transit *transit)
+{
+    const struct message_event *sent = &transit->sent;
+    if (sent->kind == MESSAGE_APPEND_REQUEST) return sent->count == 0;
+    return sent->kind == MESSAGE_APPEND_REPLY && sent->granted;
+}
+
+/* Find the visible messages of each peer. At normal speed, omit routine messages, because they
+ * would flicker. */
+static void find_messages(struct exchange exchanges[], const struct model *model,
+                          const struct view *view)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    const struct in_flight *all = &cluster->in_flight;
+    bool is_slow = model->past ? !view->playback.on : cluster->clock.rate_ppm <= PPM / 10;
+    uint32_t ended = (uint32_t)MIN_OF(all->ended_count, IN_FLIGHT_ENDED);
+    double part;
+    for (uint32_t i = 0; i < ended + MIN_OF(all->count, IN_FLIGHT_MAX); i++) {
+        const struct transit *transit =
+            i < ended ? &all->ended[(all->ended_count - ended + i) % IN_FLIGHT_ENDED]
+                      : &all->transit[i - ended];
+        const struct message_event *sent = &transit->sent;
+        bool is_request = message_is_request(sent->kind, sent->granted);
+        if (MAX_OF(sent->from, sent->to) > cluster->peers) continue;
+        struct exchange *exchange = &exchanges[is_request ? sent->to : sent->from];
+        const struct transit *before = exchange->transit;
+        bool is_lost = (transit->end != 0 && transit->end != TRACE_RECEIVED) ||
+                       cluster->link[sent->from][sent->to].rule.cut ||
+                       !cluster->peer[sent->to].process.alive;
+        if (is_lost || !message_position(model, transit, &part)) continue;
+        if (is_routine(transit) && (!is_slow || (before != NULL && !is_routine(before)))) continue;
+        if (before != NULL && before->sent.kind != sent->kind) exchange->others = 0;
+        exchange->transit = transit;
+        exchange->others |= peer_bit(is_request ? sent->from : sent->to);
+    }
+}
+
+/* Draw the arrows between peer `id` and others: their horizontal lines, or else their vertical
+ * lines and heads. Peer 0 would begin in row `y`, and peers are `rows` apart. */
+static void paint_arrows(const struct area *area, const struct exchange *exchange, uint32_t id,
+                         int y, int rows, bool is_horizontal)
+{
+    wchar_t line = glyph_char(area->theme, GLYPH_UPPER_HALF);
+    for (uint32_t other = 1; other <= PEER_MAX; other++) {
+        if (!peer_in(exchange->others, other)) continue;
+        const struct message_event *sent = &exchange->transit->sent;
+        int from = y + 1 + rows * (int)(sent->from == id ? id : other);
+        int to = y + 1 + rows * (int)(sent->from == id ? other : id);
+        enum ink ink = ink_of_message(sent);
+        if (is_horizontal) {
+            put_fill(area, from, 1, ROLE_COLUMN - 2, ink, line);
+            put_fill(area, to, 1, ARROWHEAD, ink, line);
+            continue;
+        }
+        for (int row = MIN_OF(from, to); row < MAX_OF(from, to); row++)
+            put_glyph(area, row, 1, ink, GLYPH_FULL);
+        put_large(area, to - 1, ARROWHEAD, ink, 1, ">");
+    }
+}
+
+/* Return true if a peer can't receive messages from a majority. */
+static bool is_cut_off(const struct cluster_state *cluster, uint32_t id)
+{
+    uint32_t cuts = 0;
+    for (uint32_t from = 1; from <= cluster->peers; from++)
+        cuts += from != id && cluster->link[from][id].rule.cut;
+    return 2 * cuts >= cluster->peers;
+}
+
+/* ---- peers ---- */
+
+/* Draw large letters. If they don't fit, draw the words after the first one in small letters.
+ * Return the column after the large ones. */
+static int put_words(const struct area *area, int x, enum ink ink, int scale, const char *text)
+{
+    char first[LABEL_MAX];
+    bool fits = x + width_of(text, scale) <= area->columns + scale;
+    size_t length = fits ? strlen(text) : strcspn(text, " ");
+    snprintf(first, sizeof(first), "%.*s", (int)length, text);
+    x = put_large(area, 0, x, ink, scale, first);
+    put_whole(area, 2, x, ink, "%s", text + length);
+    return x;
+}
+
+/* Draw a peer's number, its role and its message. The message of a follower or candidate takes the
+ * place of the role. All other roles are too important for that. */
+static void paint_role(const struct area *area, const struct model *model, uint32_t id, int scale,
+                       const struct transit *transit)
+{
+    const char *role = summary_peer(&model->cluster, id);
+    bool is_candidate = strcmp(role, role_name(CANDIDATE)) == 0;
+    enum ink ink = peer_ink(model, id);
+    char text[LABEL_MAX];
+    snprintf(text, sizeof(text), "%u ", id);
+    int x = put_large(area, 0, 0, ink, scale, text);
+    if (transit == NULL) {
+        put_words(area, x, ink, scale, role);
+        return;
+    }
+    enum ink message_ink = ink_of_message(&transit->sent);
+    transit_text(transit, false, text);
+    if (is_candidate || strcmp(role, role_name(FOLLOWER)) == 0) {
+        x = put_words(area, x, message_ink, scale, text);
+        if (is_candidate) put_whole(area, 1, x + 1, ink, "%s", role);
+    } else put_whole(area, 1, put_words(area, x, ink, scale, role) + 1, message_ink, "%s", text);
+}
+
 static void paint_one(const struct area *area, int y, const struct model *model,
-                      const struct view *view, uint32_t id, const struct block *block)
+                      const struct view *view, uint32_t id, const struct block *block,
+                      const struct transit *transit)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    char text[64];
     int upper = rows_of(block) - block->gap - block->lower;
     int term = term_column(block), log = log_column(area, block);
     bool beside = is_log_beside(area, block);
-    put_peer(area, y, model, view, id);
-    put_text(area, y, 1, INK_PLAIN, "  "); /* the peer's number follows in large letters */
-    snprintf(text, sizeof(text), "%u %s", id,
-             block->only_log ? "" : summary_peer(&model->cluster, id));
-    /* if the role is too long, keep its first word: "stale" or "paused" */
-    if (peer->published && LEFT + width_of(text, block->scale) > term)
-        text[3 + strcspn(text + 3, " ")] = '\0';
-    put_large(area, y, LEFT, peer_ink(model, id), block->scale, text);
+    int x = block->only_log ? LEFT : ROLE_COLUMN;
+    int end = block->only_log   ? x + width_of(id > 9 ? "44" : "4", 1)
+              : peer->published ? term + 1
+                                : area->columns;
+    struct area role = area_part(area, y, x, upper, end - x);
+    struct area marks = area_part(area, y, 0, 1, 1); /* the number follows in large letters */
+    put_peer(&marks, 0, model, view, id);
+    paint_role(&role, model, id, block->scale, transit);
     put_hit(area, y, 0, rows_of(block), area->columns, (struct hit){ HIT_PEER, id, 0 });
     if (!peer->published) return;
     struct area middle = area_part(area, y, term, upper, (beside ? log : area->columns) - term);
-    struct area left = area_part(area, y + upper, LEFT, block->lower, MIN_OF(log, term) - LEFT - 2);
+    struct area left = area_part(area, y + upper, x, block->lower, MIN_OF(log, term) - x - 2);
     struct area right = log_area(area, y, block);
     paint_newest(&right, model, id);
     if (block->only_log && block->lower > 0) paint_marks(&right, &model->cluster, id);
     if (block->only_log) return;
+    if (is_cut_off(&model->cluster, id)) put_large(area, y, ARROWHEAD - 2, INK_BAD, 1, "x");
     put_term(&middle, block->scale, peer->page.term);
-    if (block->lower == 0 && model->cluster.log_end == 0) left = right;
+    /* without a second line, use the row above a small log, or the room of an empty one */
+    if (block->lower == 0 && (right.rows == 1 || model->cluster.log_end == 0))
+        left = area_part(area, y, log, right.rows, right.columns);
     paint_votes_or_timer(&left, model, id);
 }
 
@@ -309,19 +444,22 @@ static void paint_headline(const struct area *area, const struct model *model)
     int x = LEFT;
     summary_write(&model->cluster, &summary);
     enum ink ink = model->cluster.leader != 0 ? INK_STRONG : INK_WARN;
-    for (uint32_t i = 0; i < summary.count; i++)
-        if (x + width_of(summary.sentence[i], 1) <= area->columns)
-            x = put_large(area, 1, x, ink, 1, summary.sentence[i]) + LEFT;
+    if (model->cluster.page.violations > 0) x = put_large(area, 1, x, INK_BAD, 1, "unsafe.") + LEFT;
+    for (uint32_t i = 0; i < summary.count; i++) {
+        char *text = summary.sentence[i], *details = strstr(text, ", but ");
+        if (x + width_of(text, 1) > area->columns && details != NULL) strcpy(details, ".");
+        if (x + width_of(text, 1) > area->columns) break;
+        x = put_large(area, 1, x, ink, 1, text) + LEFT;
+    }
     if (x == LEFT) put_text(area, 2, x, ink, "%s", summary.sentence[0]);
 }
 
-/* Draw the column headings and the entry indexes. */
+/* Draw the entry indexes. */
 static void paint_titles(const struct area *area, const struct cluster_state *cluster,
                          const struct block *block)
 {
     struct area log = log_area(area, 0, block);
     int width, x = log_column(area, block);
-    put_text(area, 0, LEFT, INK_TITLE, block->only_log ? "peer" : "role, timer or votes");
     if (cluster->log_end > 0) put_text(area, 0, x - 4, INK_TITLE, "log:");
     for (uint64_t index = first_entry(&log, cluster, &width); index <= cluster->log_end;
          index++, x += width)
@@ -347,8 +485,14 @@ void paint_large(const struct area *area, const struct model *model, const struc
     uint32_t top = first_visible(view->selected, (uint32_t)visible, (uint32_t)peers);
     bool title = visible * rows + 2 <= table.rows;
     if (title) paint_titles(&table, &model->cluster, &block);
-    for (int i = 0; i < visible; i++)
-        paint_one(&table, title + i * rows, model, view, top + (uint32_t)i, &block);
+    struct exchange exchanges[PEER_MAX + 1] = { 0 };
+    if (!block.only_log) find_messages(exchanges, model, view);
+    table = area_part(&table, title, 0, visible * rows, table.columns);
+    for (int pass = 0; pass < 2; pass++)
+        for (uint32_t id = 1; id <= model->cluster.peers; id++)
+            paint_arrows(&table, &exchanges[id], id, -(int)top * rows, rows, pass == 0);
+    for (uint32_t id = top; id < top + (uint32_t)visible; id++)
+        paint_one(&table, (int)(id - top) * rows, model, view, id, &block, exchanges[id].transit);
     if (visible == peers) paint_latest(&latest, model, view);
     else
         put_text(&latest, 0, 1, INK_WARN,

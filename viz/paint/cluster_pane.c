@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { CIRCLE_MAX = 11, LABEL_MAX = 24 };
+enum { CIRCLE_MAX = 11 };
 /* if the clock is this many times slower than usual, users have time to read labels */
 enum { SLOW_CLOCK = 10 };
 
@@ -225,9 +225,7 @@ static const double TAIL_PART = 0.35;
 /* On a cut link, messages stop before the mark in the middle, which would cover them. */
 static const double CUT_PART = 0.4;
 
-/* Describe a message. If there are several on the link, omit numbers, because they would change
- * constantly. */
-static void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX])
+void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX])
 {
     const struct message_event *sent = &transit->sent;
     const char *word = sent->granted ? "ok" : "refused";

@@ -133,6 +133,11 @@ void text_shorten(char *text, size_t width);
 /* Format the faults of a link as "drop 5% delay 1ms..20ms". Without faults, the result is "". */
 const char *text_rule(const struct link_rule *rule, char *text, size_t size);
 
+enum { LABEL_MAX = 24 };
+/* Describe a message. If there are several on the link, omit numbers, because they would change
+ * constantly. */
+void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX]);
+
 /* Return the color of a peer: by its state if it is dead or paused, otherwise by its role. */
 enum ink peer_ink(const struct model *model, uint32_t peer);
 /* Return the peer's color as a background color. */
@@ -186,7 +191,7 @@ void paint_numbers(const struct area *area, const struct model *model, const str
 void paint_pending(const struct area *area, const struct model *model, const struct view *view);
 void paint_faults(const struct area *area, const struct model *model, const struct view *view);
 void paint_peer(const struct area *area, const struct model *model, const struct view *view);
-/* Draw the peers' roles and terms in large letters that can be read from the back of a room. */
+/* Draw the peers and their messages in letters that can be read from the back of a room. */
 void paint_large(const struct area *area, const struct model *model, const struct view *view);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */
 void paint_first_help(const struct layout *layout, const struct model *model,

@@ -57,7 +57,7 @@
     X(PANE_BACK, "", "shift+tab", NULL, NULL, "show the previous pane")                            \
     X(ZOOM, "z", "z", "zoom", NULL, "enlarge the pane to the whole screen, or restore it")         \
     X(LARGE, "b", "b", "big", NULL,                                                                \
-      "show the peers in large letters, for projectors, or return to the normal view")             \
+      "show peers and messages in big type, for projectors, or return to the normal view")         \
     X(PAGE_UP, "", "pgup", NULL, NULL, "move up by a page in the pane")                            \
     X(PAGE_DOWN, "", "pgdn", NULL, NULL, "move down by a page in the pane")                        \
     X(ROUTINE, "f", "f", "detail", NULL,                                                           \
