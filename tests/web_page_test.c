@@ -166,12 +166,21 @@ static void controls_work(const struct browser_screen *look)
     browser_click(browser, "#chapters li:nth-child(2) button");
     assert_value("frames[current].caption.includes('becomes leader')", "true");
     assert_value("document.documentElement.scrollWidth <= innerWidth", "true");
+    /* A click on the diagram goes to the row in its middle, which is a later one. */
+    int64_t before = number("current");
+    browser_click(browser, "[data-do=messages]");
+    assert_value("screenBox.hidden", "true");
+    free(browser_evaluate(browser, "byId('diagram').scrollTop += 200"));
+    browser_click(browser, "#diagram");
+    WAIT_UNTIL(number("current") > before);
+    browser_click(browser, "[data-do=cluster]");
+    assert_value("screenBox.hidden", "false");
 }
 
 static const struct browser_screen looks[] = { { 390, 844, true, false },
                                                { 390, 844, true, true },
-                                               { 1440, 900, false, false },
-                                               { 1440, 900, false, true },
+                                               { 1280, 720, false, false },
+                                               { 1280, 720, false, true },
                                                { 1920, 1080, false, false } };
 
 /* The controls do not move during playback. Otherwise, they would be hard to hit. */
@@ -204,6 +213,24 @@ static void mouse_and_touch_work(void **state)
     }
 }
 
+/* The page does not scroll, no text is cut off, and the slider is the only timeline. */
+static void assert_page_fits_a_small_window(void)
+{
+    browser_set_screen(browser, &looks[2]);
+    assert_value("[document.documentElement, byId('stage'), screenBox, byId('lesson')].every(box "
+                 "=> box.scrollHeight <= box.clientHeight && box.scrollWidth <= box.clientWidth)",
+                 "true");
+    assert_value("parseFloat(screenBox.style.fontSize) >= 12", "true");
+    assert_value("/timeline|F2 events/.test(screenBox.innerText)", "false");
+}
+
+static void page_fits_a_small_window(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_page_fits_a_small_window();
+}
+
 static void page_contains_the_text_of_a_lesson(void **state)
 {
     UNUSED(state);
@@ -220,7 +247,7 @@ static void page_contains_the_text_of_a_lesson(void **state)
     snprintf(url, sizeof(url), "file://%s", sandbox_path("lesson.html"));
     browser_visit(
         browser, url,
-        "document.title.startsWith('tested') && typeof current == 'number' && current >= 0");
+        "document.title.endsWith('the end') && typeof current == 'number' && current >= 0");
     assert_value("byId('number').textContent", "page 1 of 1");
     browser_press(browser, "Home");
     assert_value("byId('lesson').hidden", "true");
@@ -245,7 +272,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     browser_set_screen(browser, &looks[0]);
     browser_visit(
         browser, url,
-        "document.title.startsWith('learn') && typeof current == 'number' && current >= 0");
+        "document.title.startsWith('Raft lesson 8') && typeof current == 'number' && current >= 0");
     assert_value("byId('number').textContent", "page 1 of 10");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
@@ -254,6 +281,11 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
                  "true");
     browser_click(browser, "[data-do=page-back]");
     assert_value("byId('number').textContent", "page 1 of 10");
+    assert_page_fits_a_small_window();
+    /* Enter shows the next page, even after a click on Back */
+    browser_click(browser, "[data-do=page-back]");
+    browser_press(browser, "Enter");
+    assert_value("byId('number').textContent", "page 2 of 10");
 }
 
 static void page_causes_no_errors(void **state)
@@ -271,6 +303,7 @@ int main(void)
         cmocka_unit_test(page_plays_at_the_chosen_speed),
         cmocka_unit_test(controls_stay_in_place),
         cmocka_unit_test(mouse_and_touch_work),
+        cmocka_unit_test(page_fits_a_small_window),
         cmocka_unit_test(page_contains_the_text_of_a_lesson),
         cmocka_unit_test(recorded_lesson_can_be_read_on_a_phone),
         cmocka_unit_test(page_causes_no_errors),

@@ -9,7 +9,7 @@
 #include <string.h>
 
 enum { TEXT_WIDTH = 560, TEXT_CHARACTERS = 76 };
-enum { LEFT = 92, TOP = 48, ROW = 18, LANE_WIDE = 110, LANE_NARROW = 36, NARROW_FROM = 12 };
+enum { LEFT = 92, TOP = 48, ROW = 18, LANE_WIDE = 54, LANE_NARROW = 36, NARROW_FROM = 12 };
 
 static int lane_x(const struct chart *chart, uint32_t peer)
 {

@@ -72,6 +72,7 @@ static void put_lesson(FILE *file, const struct lesson_page *page)
     const size_t sizes[] = { sizeof(page->title), sizeof(page->text) };
     for (size_t i = 0; i < COUNT(texts); i++) {
         fputc('\t', file);
+        if (i == 0) fprintf(file, "Raft lesson %llu: ", U(page->number));
         for (size_t at = 0; at < sizes[i] && texts[i][at] != '\0'; at++)
             fputc(texts[i][at] >= ' ' && texts[i][at] <= '~' ? texts[i][at] : ' ', file);
     }

@@ -1,10 +1,11 @@
 "use strict";
 const byId = id => document.getElementById(id);
 const screenBox = byId("screen"), slider = byId("slider"), speed = byId("speed"), caption = byId("caption");
-const COLUMNS = 120, PHONE_COLUMNS = 56, FIRST_STYLE = 0xe000;
+const COLUMNS = 120, ROWS = 35 /* visible ones */, PHONE_COLUMNS = 56, FIRST_STYLE = 0xe000;
 const TOP = 48, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
-let frames = [], diagrams = [], drawn = [], current = -1, playing = 0;
+let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
+const button = action => document.querySelector(`[data-do=${action}]`);
 const isPhone = () => innerWidth < 600;
 
 /* ---- frames ---- */
@@ -15,7 +16,7 @@ async function unpack(text) {
   return new Response(stream).text();
 }
 
-/* The format is described in page.c. An empty row is the same as in the previous frame. */
+/* The format is described in web_page.c. An empty row is the same as in the previous frame. */
 function readRecordings(text) {
   let rows = [], lastCaption = "", lesson = null, begin = 0;
   text.split("\v").forEach((part, i) => {
@@ -45,6 +46,7 @@ function dots(character) {
 function cell(character) {
   const box = document.createElement("i");
   box.textContent = character;
+  if ("│├╭╮╰╯".includes(character)) box.className = "line";
   if (character >= "\u2800" && character <= "\u28ff") {
     box.className = "dots";
     box.style.maskImage = box.style.webkitMaskImage = dots(character);
@@ -76,9 +78,13 @@ function narrowRows(rows) {
 function drawScreen() {
   const { rows } = frames[current];
   (isPhone() ? narrowRows(rows) : rows).forEach((row, y) => {
-    if (drawn[y] !== row) screenBox.children[y].replaceChildren(...drawRow(row));
+    const line = screenBox.children[y];
+    if (drawn[y] === row) return;
     drawn[y] = row;
+    line.replaceChildren(...drawRow(row));
+    line.className = line.textContent.startsWith(" F2 events") ? "tabs" : ""; /* these keys don't work here */
   });
+  screenBox.className = screenBox.children[1].className === "tabs" ? "logs" : "";
 }
 
 function show(number) {
@@ -100,7 +106,7 @@ function followChapters() {
   const chapter = chapters().findLast(i => i <= current), list = byId("chapters");
   for (const item of list.querySelectorAll("button")) {
     const isCurrent = +item.value === chapter;
-    if (isCurrent) list.scrollTop = item.offsetTop - list.offsetTop - list.clientHeight / 2;
+    if (isCurrent) list.scrollTop = item.offsetTop - list.clientHeight / 2;
     item.setAttribute("aria-current", isCurrent);
   }
 }
@@ -109,29 +115,40 @@ function followChapters() {
 function showLesson(lesson) {
   byId("lesson").hidden = !lesson;
   if (!lesson) return;
+  const all = marks("p"), pages = all.filter(i => frames[i].lesson.title === lesson.title);
+  button("page-back").setAttribute("aria-disabled", current <= all[0]);
+  button("page").setAttribute("aria-disabled", current >= all.at(-1));
+  if (lesson === shownLesson) return;
+  shownLesson = lesson;
   const parts = lesson.text.split("`").map((text, i) => {
     const part = document.createElement(i % 2 ? "kbd" : "span");
     part.textContent = text;
     return part;
   });
-  byId("number").textContent = `page ${marks("p").filter(i => i <= current).length} of ${marks("p").length}`;
-  byId("title").textContent = lesson.title;
+  byId("number").textContent = `page ${pages.filter(i => i <= current).length} of ${pages.length}`;
+  document.title = document.querySelector("h1").textContent = lesson.title;
   byId("text").replaceChildren(...parts);
 }
 
 /* ---- diagram ---- */
 
 function drawDiagram(part) {
-  diagram.innerHTML = `${diagrams[part]}<style>svg{background:none}#now{fill:#58a6ff;opacity:.3}</style>`;
+  diagram.innerHTML = `${diagrams[part]}<style>svg{background:none;display:block}#now{fill:#58a6ff;opacity:.3}` +
+    "#peers{position:sticky;top:0;height:32px;margin-bottom:-32px;background:var(--screen)}</style>";
+  const drawing = diagram.firstElementChild, peers = drawing.cloneNode(); /* the numbers of the lanes don't scroll */
+  peers.id = "peers";
+  peers.append(...drawing.querySelectorAll(".h"));
+  diagram.prepend(peers);
   const marker = document.createElementNS("http://www.w3.org/2000/svg", "rect");
   marker.id = "now";
   marker.setAttribute("width", "100%");
   marker.setAttribute("height", ROW_HEIGHT);
-  diagram.querySelector("svg").append(marker);
+  drawing.append(marker);
 }
 
 function clickDiagram(event) {
-  const y = event.clientY - diagram.querySelector("svg").getBoundingClientRect().top;
+  if (event.target.closest("#peers")) return;
+  const y = event.clientY - diagram.querySelector("#peers + svg").getBoundingClientRect().top;
   const row = Math.round((y - TOP) / ROW_HEIGHT), { part } = frames[current];
   go(frames.findIndex(frame => frame.row === row && frame.part === part));
 }
@@ -159,7 +176,7 @@ function play(on) {
   cancelAnimationFrame(playing);
   playing = 0;
   document.body.classList.toggle("playing", on);
-  document.querySelector("[data-do=play]").setAttribute("aria-label", on ? "Pause" : "Play");
+  button("play").setAttribute("aria-label", on ? "Pause" : "Play");
   caption.setAttribute("aria-live", on ? "off" : "polite");
   if (!on) return;
   if (current === frames.length - 1) show(0);
@@ -184,7 +201,18 @@ function go(number) {
   location.replace("#" + current);
 }
 
+/* Show the space-time diagram or the dashboard. */
+function showMessages(on) {
+  screenBox.hidden = on;
+  byId("lanes").hidden = !on;
+  button("cluster").setAttribute("aria-pressed", !on);
+  button("messages").setAttribute("aria-pressed", on);
+  followDiagram(frames[current]);
+}
+
 const actions = {
+  cluster: () => showMessages(false),
+  messages: () => showMessages(true),
   play: () => play(!playing),
   back: () => go(current - 1),
   step: () => go(current + 1),
@@ -209,8 +237,10 @@ const keys = {
 function listen() {
   slider.addEventListener("input", () => go(+slider.value));
   document.addEventListener("click", event => {
-    const button = event.target.closest("button");
-    if (button) button.dataset.do ? actions[button.dataset.do]() : go(+button.value);
+    const target = event.target.closest("button");
+    if (!target) return;
+    target.dataset.do ? actions[target.dataset.do]() : go(+target.value);
+    if (event.detail > 0) target.blur(); /* after a click, space and Enter must not press this button again */
   });
   document.addEventListener("keydown", event => {
     const action = actions[keys[event.key]], on = event.target;
@@ -228,24 +258,21 @@ function listen() {
 /* Choose the font size at which the dashboard fits into the window. On a phone, only half of its
  * columns fit. */
 function fit() {
-  const probe = document.createElement("span"), style = getComputedStyle(screenBox);
+  const probe = document.createElement("span"), stage = byId("stage"), PADDING = 16;
   probe.textContent = "0".repeat(100);
-  probe.style.cssText = "position:absolute;font-size:100px";
-  screenBox.append(probe);
+  probe.style.cssText = "position:fixed;font:100px var(--mono)";
+  stage.append(probe);
   const ratio = probe.getBoundingClientRect().width / 10000;
   probe.remove();
-  const phone = isPhone(), columns = phone ? PHONE_COLUMNS : COLUMNS;
-  const side = innerWidth > 1100 ? 284 : 0; /* the list of elections and faults */
-  const width = byId("lanes").clientWidth - side - 2 * parseFloat(style.paddingLeft) - 2;
-  const height = phone ? Infinity : innerHeight - 250;
-  const size = Math.min(width / columns / ratio, Math.max(height / frames[0].rows.length / 1.25, 13));
+  const height = innerWidth < 900 ? Infinity : stage.clientHeight - PADDING;
+  const size = Math.min((stage.clientWidth - PADDING) / (isPhone() ? PHONE_COLUMNS : COLUMNS) / ratio, height / ROWS / 1.25);
   screenBox.style.fontSize = Math.floor(size * 10) / 10 + "px";
 }
 
 const firstSentence = text => text.replaceAll("`", "").match(/^.*?[.?!](?= |$)|^.*/)[0];
 
 function addMarks() {
-  for (const i of marks()) {
+  for (const i of chapters()) {
     const mark = document.createElement("i");
     mark.className = frames[i].mark;
     mark.style.left = `${100 * i / (frames.length - 1)}%`;
@@ -256,11 +283,16 @@ function addMarks() {
 function addChapters() {
   if (marks("p").length > 0) {
     document.body.classList.add("lesson");
-    document.querySelector("h1").textContent = "A lesson about Raft";
+    byId("keys").insertAdjacentHTML("afterbegin", "<kbd>Enter</kbd> next &ensp;");
     byId("contents").textContent = "Pages";
   }
+  let title = frames[chapters().at(-1)]?.lesson?.title; /* a single lesson needs no heading */
   for (const i of chapters()) {
     const item = document.createElement("li"), { time, caption, mark: kind, lesson } = frames[i];
+    if (lesson?.title !== title) {
+      title = lesson.title;
+      byId("chapters").append(Object.assign(document.createElement("li"), { className: "title", textContent: title }));
+    }
     item.innerHTML = `<button class="${kind}" value="${i}"><time></time><span></span></button>`;
     item.querySelector("time").textContent = clock(time);
     item.querySelector("span").textContent = kind === "p" ? firstSentence(lesson.text) : caption;
@@ -272,9 +304,9 @@ unpack(byId("frames").textContent).then(text => {
   readRecordings(text);
   screenBox.append(...frames[0].rows.map(() => document.createElement("div")));
   slider.max = frames.length - 1;
-  fit();
   addMarks();
   addChapters();
+  fit();
   listen();
   const wanted = location.hash.slice(1);
   show(wanted ? +wanted : marks("p")[0] ?? marks("x")[0] ?? 0);
