@@ -2,6 +2,7 @@
 #include "ctl/lesson_run.h"
 
 #include "cluster/live_backend.h"
+#include "cluster/live_execute.h"
 #include "cluster/supervisor.h"
 #include "ctl/recorder.h"
 #include "ctl/subcommands.h"
@@ -26,6 +27,7 @@ struct running_lesson {
     struct recorder recorder;
     const struct lesson_config *config;
     const struct step *closing; /* the plan's last step, which contains the closing text */
+    struct preset preset;
     struct lesson_page page;
     struct lesson_reader reader;
     /* The last value of reader.continued that the lesson has handled. If reader.continued is higher
@@ -120,6 +122,17 @@ static void limit_clock(struct running_lesson *lesson, const struct step *step)
     clock_stop_at(lesson_clock(lesson), real_now_ns(),
                   waits ? lesson->live.cluster_ns + step->time_ns : 0);
     cluster_wake_all(lesson->supervisor.cluster);
+}
+
+/* Execute a verb of the plan. Changes of the clock's rate only set the lesson's pace, so they are
+ * not listed as events. */
+static err_t execute(void *state, const struct command *command, struct command_effect *effect)
+{
+    struct running_lesson *lesson = state;
+    if (command->verb != VERB_RATE) return live_execute(&lesson->supervisor, command, effect);
+    *effect = (struct command_effect){ 0 };
+    cluster_set_clock_rate(lesson->supervisor.cluster, command->rate_ppm);
+    return ERR_OK;
 }
 
 /* Record only violations of safety rules: in a lesson about a bug, expectations fail on purpose. */
@@ -221,6 +234,10 @@ static void count_pages(struct lesson_page *page, const struct lesson_config *co
 static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
 {
     const struct lesson_config *config = lesson->config;
+    /* All messages take about the same time, so that a page shows only requests or replies. */
+    lesson->preset = *preset_find(plan->preset);
+    lesson->preset.latency_min_ns = 9 * NS_PER_MS;
+    lesson->preset.latency_max_ns = 11 * NS_PER_MS;
     struct supervisor_config supervisor_config = {
         .cluster = { .name = config->dashboard.name,
                      .peers = plan->peers,
@@ -230,7 +247,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
                      .has_stopped_clock = true,
                      .defers_stderr = true,
                      .bug = config->part->bug != NULL ? bug_find(config->part->bug) : NULL,
-                     .preset = preset_find(plan->preset),
+                     .preset = &lesson->preset,
                      .log_limit = plan->log_limit },
         .listen = !config->is_headless,
         .topics = TOPICS_DEFAULT,
@@ -245,6 +262,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     run_page(lesson);
     live_backend_open(&lesson->live, &lesson->supervisor);
     lesson->live.backend.say = say;
+    lesson->live.backend.execute = execute;
     lesson->live.backend.trace_step = NULL; /* the reader of a lesson does not see its plan */
     lesson->record_failure = lesson->live.backend.record_failure;
     lesson->live.backend.record_failure = record_failure;

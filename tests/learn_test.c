@@ -101,6 +101,11 @@ static void check_marks(struct walk *walk, const char *size)
     char *frame = take_frame(walk, "--dump", size);
     if (strstr(frame, " lesson ") == NULL)
         report_error(walk, "the lesson's page is not on the screen:\n%s", frame);
+    /* the lesson's pace is not an event, and a page about replies shows no late requests */
+    else if (strstr(frame, " the clock at ") != NULL ||
+             (strstr(walk->text, "The replies ") != NULL &&
+              (shows(frame, "vote?", 5) || shows(frame, "+1 entry", 8))))
+        report_error(walk, "the screen distracts from the text:\n%s", frame);
     for (const char *mark = walk->text;
          walk->error_text[0] == '\0' && (mark = strchr(mark, '`'));) {
         size_t length = strcspn(++mark, "`");
@@ -145,8 +150,14 @@ static const struct figure {
     { "compare it with Figure 7",
       { "1 1 1 4 4 5 5 6 6 6", "1 1 1 4 4 5 5 6 6", "1 1 1 4", "1 1 1 4 4 5 5 6 6 6 6",
         "1 1 1 4 4 5 5 6 6 6 7 7", "1 1 1 4 4 4 4", "1 1 1 2 2 2 3 3 3 3 3" } },
+    { "Entry 3 matches",
+      { "1 1 1 4 4 5 5 6 6 6", "1 1 1 4 4 5 5 6 6", "1 1 1 4", "1 1 1 4 4 5 5 6 6 6 6",
+        "1 1 1 4 4 5 5 6 6 6 7 7", "1 1 1 4 4 4 4", "1 1 1 2 2 2 3 3 3 3 3" } },
+    { "The log is repaired",
+      { "1 1 1 4 4 5 5 6 6 6", "1 1 1 4 4 5 5 6 6", "1 1 1 4", "1 1 1 4 4 5 5 6 6 6 6",
+        "1 1 1 4 4 5 5 6 6 6 7 7", "1 1 1 4 4 4 4", "1 1 1 4 4 5 5 6 6 6" } },
     { "Figure 8 (a)", { "1 2", "1 2", "1", "1", "1" } },
-    { "(b): Peers", { "1 2", "1 2", "1", "1", "1 3" } },
+    { "Figure 8 (b)", { "1 2", "1 2", "1", "1", "1 3" } },
     { "have its old `2`", { "1 2", "1 2", "1 2", "1", "1 3" } },
     { "has replaced the `2`", { "1 2", "1 3", "1 3", "1 3", "1 3" } },
 };
@@ -180,6 +191,25 @@ static void check_figure(struct walk *walk, const struct figure *figure)
     free(frame);
 }
 
+/* Lesson 7 follows the leader's next_index and match_index for peer 7. */
+static void check_repair(struct walk *walk, json_t *status)
+{
+    static const struct {
+        const char *says;
+        long long next, match;
+    } steps[] = { { "Watch peer 7", 11, 0 },
+                  { "back to `7`", 7, 0 },
+                  { "back to `4`", 4, 0 },
+                  { "Entry 3 matches", 11, 3 },
+                  { "The log is repaired", 11, 10 } };
+    json_t *leader = status_peer(status, 1);
+    for (size_t i = 0; i < COUNT(steps); i++)
+        if (strstr(walk->text, steps[i].says) != NULL &&
+            (json_number(json_object_get(leader, "next_index"), "7") != steps[i].next ||
+             json_number(json_object_get(leader, "match_index"), "7") != steps[i].match))
+            report_error(walk, "the leader's indexes for peer 7 contradict the text");
+}
+
 static void check_page(struct walk *walk, json_t *status, bool waits)
 {
     double rate = json_number_value(json_object_get(json_object_get(status, "clock"), "rate"));
@@ -187,6 +217,7 @@ static void check_page(struct walk *walk, json_t *status, bool waits)
     if (strstr(walk->text, "did not go as planned") != NULL)
         report_error(walk, "the lesson ended unexpectedly");
     if (waits) check_peers(walk, status);
+    check_repair(walk, status);
     check_marks(walk, "80x24");
     check_marks(walk, "160x50");
     for (size_t i = 0; i < COUNT(figures); i++)
@@ -459,8 +490,7 @@ static void a_reader_can_finish_a_lesson(void **state)
     assert_int_equal(terminal_close(&terminal), 0);
     /* the output ends with the command that continues the lesson */
     assert_non_null(strstr(terminal.output, "ringside learn 8"));
-    /* the recording for terminal players has a marker for each of the seven pages that were
-     * shown */
+    /* the asciicast has a marker for each of the seven new pages that were shown */
     assert_int_equal(count_in_file(sandbox_path("lesson.cast"), lessons[7].title), 7);
     assert_int_equal(count_in_file(sandbox_path("lesson.html"), "</html>"), 1);
 }

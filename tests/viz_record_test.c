@@ -488,6 +488,29 @@ static void enter_speeds_up_a_running_lesson(void **state)
     recording_free(recording);
 }
 
+/* The first page offers big type. The timeline appears only on the last page. */
+static void lesson_pages_omit_the_timeline(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = sample_recording(0, 0);
+    struct model *live = recording_model(recording);
+    struct view *view = new_view(live, true);
+    past_timeline(recording, NS_PER_MS, &live->timeline);
+    for (uint64_t page = 1; page <= 2; page++) {
+        live->lesson =
+            (struct lesson_page){ .state = page == 1 ? LESSON_WAITS : LESSON_OVER, .says = page };
+        strip_update(view, live);
+        char *small = frame_text(live, view, 80, 24), *large = frame_text(live, view, 120, 40);
+        assert_int_equal(strstr(small, "b big type") != NULL, page == 1);
+        assert_int_equal(strstr(large, " timeline ") != NULL, page == 2);
+        free(small);
+        free(large);
+    }
+    free(view);
+    model_free(live);
+    recording_free(recording);
+}
+
 /* A page about logs opens the log pane in full size. */
 static void lesson_page_opens_its_pane(void **state)
 {
@@ -527,6 +550,7 @@ int main(void)
         cmocka_unit_test(contradictory_events_are_shown),
         cmocka_unit_test(lesson_pages_can_be_turned_back),
         cmocka_unit_test(enter_speeds_up_a_running_lesson),
+        cmocka_unit_test(lesson_pages_omit_the_timeline),
         cmocka_unit_test(lesson_page_opens_its_pane),
     };
     frames_open();

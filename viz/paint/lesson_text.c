@@ -55,6 +55,7 @@ static void paint_title(const struct area *area, const struct view *view)
     x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
     if (before)
         put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_BACKSPACE, 0 });
+    else if (!view->large) put_key(area, x, "b", "big type", key_hit(VIEW_LARGE));
 }
 
 /* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. */

@@ -124,7 +124,11 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     const int left = TIME + 2, y = area->rows > 1;
     struct columns columns = { .here = -1 };
     int room = MIN_OF(area->columns - 2 * left, TIMELINE_CELLS);
+    const struct lesson_strip *strip = &view->strip;
     if (model->timeline.count == 0 || area->rows == 0) return;
+    /* The timeline would distract from a lesson, until the reader explores the cluster. */
+    bool explores = strip->back == 0 && (view->past || strip->lesson.state == LESSON_OVER);
+    if (strip->lesson.state != LESSON_NONE && !explores) return;
     columns.area = area_part(area, y, left, 1, room);
     fit(&columns, &model->timeline);
     for (int x = 0; x < columns.count; x++) {
