@@ -142,7 +142,7 @@ static const char style[] =
     "text.fault,.e.fault{fill:#8a4fb8}"
     "@media(prefers-color-scheme:dark){svg{background:#1b1b1b}text{fill:#ddd}"
     ".t,text.quiet{fill:#888}.m,circle{stroke:#bbb}circle{fill:#1b1b1b}.e{fill:#bbb}"
-    ".l{stroke:#666}}</style>\n"
+    "[class=l]{stroke:#666}}</style>\n"
     "<defs><marker id=\"a\" viewBox=\"0 0 8 8\" refX=\"7\" refY=\"4\" markerWidth=\"7\" "
     "markerHeight=\"7\" orient=\"auto\"><path d=\"M0 0L8 4L0 8z\" fill=\"context-stroke\"/>"
     "</marker></defs>\n";
