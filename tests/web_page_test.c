@@ -286,6 +286,10 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     browser_click(browser, "[data-do=page-back]");
     browser_press(browser, "Enter");
     assert_value("byId('number').textContent", "page 2 of 10");
+    /* a page does not show messages that were lost before it */
+    browser_click(browser, "#chapters li:nth-child(5) button");
+    assert_value("byId('number').textContent", "page 5 of 10");
+    assert_value("screenBox.textContent.includes('+1 entry')", "false");
 }
 
 static void page_causes_no_errors(void **state)

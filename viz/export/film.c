@@ -95,6 +95,7 @@ static void paint_moment(struct film *film, uint64_t position, uint64_t time_ns,
 {
     past_show(film->view, film->recording, position);
     film->view->playback.time_ns = time_ns;
+    if (mark == FILM_PAGE) playback_freeze(film->view, time_ns);
     film->frame.mark = mark;
     film->frame.caption[0] = '\0';
     paint(film, time_ns);

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "viz/view/past.h"
+#include "viz/view/playback.h"
 
 #include <string.h>
 
@@ -91,8 +92,7 @@ static void go(struct view *view, uint32_t back)
     const struct strip_page *shown = strip_shown(&view->strip);
     if (shown->recording == NULL) return;
     past_show(view, shown->recording, back == 0 ? UINT64_MAX : shown->position);
-    /* time 0 would select the event */
-    if (back > 0) view->playback.time_ns = MAX_OF(shown->page.time_ns, 1);
+    if (back > 0) playback_freeze(view, shown->page.time_ns);
     open_pane(view);
 }
 

@@ -61,6 +61,12 @@ void playback_show(const struct view *view, struct model *past)
         recording_advance(past, view->playback.time_ns, playback_slow_rate(&view->playback));
 }
 
+void playback_freeze(struct view *view, uint64_t time_ns)
+{
+    view->playback.time_ns = MAX_OF(time_ns, 1); /* 0 would select the event */
+    view->playback.slow_ppm = 1;
+}
+
 void playback_toggle(struct view *view, const struct model *past)
 {
     /* number of past events whose messages may still be in flight */
