@@ -152,11 +152,10 @@ static struct model *past_model(const struct scene *scene, const struct view *vi
 /* Return the model that the user is looking at. */
 static struct model *shown(struct scene *scene, struct view *view)
 {
-    struct model *model = view->past ? past_model(scene, view) : scene->live;
-    /* the previous part of a lesson may have a different number of peers */
-    if (view->selected > model->cluster.peers) view->selected = 1;
-    if (view->link_to > model->cluster.peers || view->link_to == view->selected) view->link_to = 0;
-    if (!view->past) return model;
+    bool is_past = view->past;
+    struct model *model = is_past ? past_model(scene, view) : scene->live;
+    view_limit_selection(view, model); /* the previous lesson may have more or fewer peers */
+    if (!is_past) return model;
     playback_show(view, model);
     model->now_ns = real_now_ns();
     if (scene->live != NULL && model == scene->past) model->timeline = scene->live->timeline;

@@ -447,7 +447,7 @@ static void paint_headline(const struct area *area, const struct model *model)
     if (model->cluster.page.violations > 0) x = put_large(area, 1, x, INK_BAD, 1, "unsafe.") + LEFT;
     for (uint32_t i = 0; i < summary.count; i++) {
         char *text = summary.sentence[i], *details = strstr(text, ", but ");
-        if (x + width_of(text, 1) > area->columns && details != NULL) strcpy(details, ".");
+        if (x + width_of(text, 1) > area->columns && details != NULL) memcpy(details, ".", 2);
         if (x + width_of(text, 1) > area->columns) break;
         x = put_large(area, 1, x, ink, 1, text) + LEFT;
     }

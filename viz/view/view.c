@@ -30,6 +30,12 @@ void view_select_peer(struct view *view, const struct model *model, uint32_t pee
     if (view->link_to == peer) view->link_to = 0;
 }
 
+void view_limit_selection(struct view *view, const struct model *model)
+{
+    if (view->selected > model->cluster.peers) view->selected = 1;
+    if (view->link_to > model->cluster.peers || view->link_to == view->selected) view->link_to = 0;
+}
+
 void view_move_peer(struct view *view, const struct model *model, int rows)
 {
     int peers = (int)model->cluster.peers, to = ((int)view->selected - 1 + rows) % peers;

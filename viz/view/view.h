@@ -107,6 +107,8 @@ struct key_row {
 void view_init(struct view *view, const struct model *model, struct theme look);
 /* Select a peer by its number. Ignore numbers without a peer. */
 void view_select_peer(struct view *view, const struct model *model, uint32_t peer);
+/* Clear the selection of a peer or link that the model does not have. */
+void view_limit_selection(struct view *view, const struct model *model);
 /* Select the peer `rows` below the selected one. The first peer follows the last one. */
 void view_move_peer(struct view *view, const struct model *model, int rows);
 /* Return the marked peers, or the selected one if no peer is marked. */
