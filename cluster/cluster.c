@@ -97,7 +97,7 @@ bool cluster_peer_is_alive(const struct cluster *cluster, uint32_t peer)
     return cluster->children[peer].pid != 0;
 }
 
-bool cluster_peer_waits_for_disk(const struct cluster *cluster, uint32_t peer)
+bool cluster_peer_is_blocked_on_disk(const struct cluster *cluster, uint32_t peer)
 {
     const struct child *child = &cluster->children[peer];
     struct status_page page = { 0 };
@@ -137,7 +137,7 @@ void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
         if (!cluster_peer_is_alive(cluster, id)) continue;
         view->alive |= peer_bit(id);
         if (cluster->children[id].paused) view->paused |= peer_bit(id);
-        if (cluster->children[id].killed) view->ending |= peer_bit(id);
+        if (cluster->children[id].killed) view->exiting |= peer_bit(id);
         if (!cluster_read_status(cluster, id, &page)) continue;
         if (page.role == CANDIDATE) view->candidates |= peer_bit(id);
         if (page.role == LEADER) view->leaders |= peer_bit(id);

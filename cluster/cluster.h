@@ -52,8 +52,8 @@ struct child {
     /* real time at which the process was started; a status page published earlier belongs to the
      * previous process */
     uint64_t started_ns;
-    off_t stderr_offset;      /* size of stderr_fd when the peer was started */
-    char died_of[DEATH_TEXT]; /* why the process died; see struct process_page */
+    off_t stderr_offset;           /* size of stderr_fd when the peer was started */
+    char death_reason[DEATH_TEXT]; /* why the process died; see struct process_page */
 };
 
 struct cluster {
@@ -112,7 +112,7 @@ bool cluster_peer_is_alive(const struct cluster *cluster, uint32_t peer);
  * rings are open. */
 bool cluster_peer_has_started(const struct cluster *cluster, uint32_t peer);
 /* Return true if the peer has published nothing for a second because it is waiting for its disk. */
-bool cluster_peer_waits_for_disk(const struct cluster *cluster, uint32_t peer);
+bool cluster_peer_is_blocked_on_disk(const struct cluster *cluster, uint32_t peer);
 /* Fill `view` with the peers' roles and process states, which selectors such as `leader` need. The
  * leader is the running leader with the highest term. */
 void cluster_get_view(const struct cluster *cluster, struct cluster_view *view);

@@ -32,7 +32,7 @@ static void publish_process_page(struct cluster *cluster, uint32_t peer)
                                  .alive = child->pid != 0,
                                  .paused = child->paused,
                                  .starts = child->incarnation };
-    memcpy(page.died_of, child->died_of, sizeof(page.died_of));
+    memcpy(page.death_reason, child->death_reason, sizeof(page.death_reason));
     latch_write(region_process_page(cluster->region, peer), &page, PROCESS_PAGE_WORDS);
 }
 
@@ -123,7 +123,7 @@ err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer)
     child->incarnation++;
     child->started_ns = real_now_ns();
     child->stderr_offset = lseek(cluster->stderr_fd, 0, SEEK_END);
-    child->died_of[0] = '\0';
+    child->death_reason[0] = '\0';
     pid_t pid = process_fork();
     if (pid < 0) return err_set(ERR_SYSTEM, "cannot start peer %u: %s", peer, strerror(errno));
     if (pid == 0) _exit(run_peer(cluster, peer));
@@ -164,8 +164,8 @@ static void handle_exit(struct cluster *cluster, uint32_t peer, const siginfo_t 
         cluster_publish_control_page(cluster, peer);
     }
     if (!by_signal || info->si_status != SIGKILL)
-        exit_reason_describe(cluster->stderr_fd, child->stderr_offset, peer, info, child->died_of,
-                             sizeof(child->died_of));
+        exit_reason_describe(cluster->stderr_fd, child->stderr_offset, peer, info,
+                             child->death_reason, sizeof(child->death_reason));
     cluster_add_event(cluster, TRACE_DIED, peer, by_signal ? (uint64_t)info->si_status : 0,
                       by_signal ? by_command : (uint64_t)info->si_status);
     publish_process_page(cluster, peer);
@@ -190,7 +190,7 @@ static void handle_client_exit(struct child *client, const siginfo_t *info)
     bool succeeded = info->si_code == CLD_EXITED && info->si_status == 0;
     client->pid = 0;
     if (!stopped && !succeeded)
-        exit_status_describe(info, client->died_of, sizeof(client->died_of));
+        exit_status_describe(info, client->death_reason, sizeof(client->death_reason));
 }
 
 void cluster_reap(struct cluster *cluster)

@@ -73,7 +73,7 @@ static void add_unresponsive_peers(const struct cluster *cluster, struct out *er
     for (uint32_t id = 1; id <= view.peers; id++) {
         struct status_page page;
         if (!peer_in(links.live, id)) continue;
-        if (cluster_peer_waits_for_disk(cluster, id)) unresponsive[HANGING] |= peer_bit(id);
+        if (cluster_peer_is_blocked_on_disk(cluster, id)) unresponsive[HANGING] |= peer_bit(id);
         else if (cluster_read_status(cluster, id, &page) && page.disk_errno != 0)
             unresponsive[FAILING] |= peer_bit(id);
         else if (peer_count(links.reaches[id]) <= view.peers / 2)
@@ -169,7 +169,7 @@ static const char *unresponsive_reason(const struct control_request *request)
     const struct cluster *cluster = ((struct supervisor *)request->peer_request.context)->cluster;
     const struct child *child = &cluster->children[request->peer];
     if (child->paused) return "is paused";
-    if (cluster_peer_waits_for_disk(cluster, request->peer)) return "is waiting for its disk";
+    if (cluster_peer_is_blocked_on_disk(cluster, request->peer)) return "is waiting for its disk";
     return "is busy";
 }
 
@@ -217,7 +217,7 @@ static void send_peer_request(struct supervisor *supervisor, struct control_requ
             .tag = &request->peer_request,
         };
         request->incarnation = cluster->children[request->peer].incarnation;
-        request->sent = live_client_ask(supervisor->client, &query);
+        request->sent = live_client_send_query(supervisor->client, &query);
     } else if (real_now_ns() - request->created_ns > START_TIMEOUT_NS) {
         reply_error(request, "fail", "peer %u is still starting after 10 s", request->peer);
     }
@@ -368,7 +368,7 @@ static void on_next(struct supervisor *supervisor, struct control_request *reque
     } else if (supervisor->lesson_reader == NULL) {
         reply_error(request, NULL, "no lesson is running; start one with: ringside learn");
     } else {
-        supervisor->lesson_reader->has_left_part = back;
+        supervisor->lesson_reader->wants_previous_part = back;
         supervisor->lesson_reader->continued += !back;
         reply(request,
               json_pack("{s:b,s:s}", "ok", 1, "done",

@@ -97,7 +97,7 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
                                .found = operation->done,
                                .unanswered = pending->unanswered,
                                .output = operation->output,
-                               .why = pending->failure_reason };
+                               .reason = pending->failure_reason };
     /* the leader replies just before it publishes its new commit index, so count the commit here */
     live->counts.commits = MAX_OF(live->counts.commits, pending->index);
     return true;
@@ -271,7 +271,8 @@ static void on_trace_event(void *context, const struct trace_event *event)
     }
     if (live->crash[0] != '\0') return;
     const struct child *child = &live->supervisor->cluster->children[event->other];
-    snprintf(live->crash, sizeof(live->crash), "peer %u died: %s", event->other, child->died_of);
+    snprintf(live->crash, sizeof(live->crash), "peer %u died: %s", event->other,
+             child->death_reason);
 }
 
 void live_backend_open(struct live_backend *live, struct supervisor *supervisor)

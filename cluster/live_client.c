@@ -156,7 +156,7 @@ void live_client_set_leader(struct live_client *live, uint32_t leader)
     client_set_leader(live->client, leader);
 }
 
-bool live_client_ask(struct live_client *live, const struct client_query *query)
+bool live_client_send_query(struct live_client *live, const struct client_query *query)
 {
     uint64_t now_ns = prepare_request(live);
     struct client_query timed = *query;

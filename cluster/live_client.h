@@ -36,7 +36,7 @@ bool live_client_submit(struct live_client *live, const struct kv_command *comma
 void live_client_set_leader(struct live_client *live, uint32_t leader);
 /* Send a request to one peer, without retries; see client_send_query. `query->give_up_ns` is
  * relative to the current time. */
-bool live_client_ask(struct live_client *live, const struct client_query *query);
+bool live_client_send_query(struct live_client *live, const struct client_query *query);
 /* Get the next result, or return false if there is none; see client_poll. */
 bool live_client_poll(struct live_client *live, struct client_result *result);
 uint32_t live_client_outstanding(const struct live_client *live);

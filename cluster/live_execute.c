@@ -73,11 +73,11 @@ static err_t send_request(void *state, enum message_kind kind, uint32_t peer, co
                                          peer)) { /* a starting peer would lose the message */
         return err_set(ERR_FULL, "peer %u is still starting", peer);
     } else {
-        sent = live_client_ask(supervisor->client,
-                               &(struct client_query){ .peer = peer,
-                                                       .kind = kind,
-                                                       .body = (const uint8_t *)value,
-                                                       .bytes = (uint32_t)strlen(value) });
+        sent = live_client_send_query(supervisor->client,
+                                      &(struct client_query){ .peer = peer,
+                                                              .kind = kind,
+                                                              .body = (const uint8_t *)value,
+                                                              .bytes = (uint32_t)strlen(value) });
     }
     return sent ? ERR_OK : err_set(ERR_FULL, "too many requests are pending");
 }

@@ -284,9 +284,9 @@ err_t load_read_history(struct load *load, struct history *history)
         if (error != 0)
             return err_set(ERR_STORAGE, "load process %u could not write its record: %s", index + 1,
                            strerror(error));
-        const char *died_of = load->cluster->clients[index].died_of;
-        if (died_of[0] != '\0')
-            return err_set(ERR_SYSTEM, "load process %u died: %s", index + 1, died_of);
+        const char *death_reason = load->cluster->clients[index].death_reason;
+        if (death_reason[0] != '\0')
+            return err_set(ERR_SYSTEM, "load process %u died: %s", index + 1, death_reason);
         err_t err = read_process_records(load, index, history);
         if (err != ERR_OK) return err;
     }

@@ -67,10 +67,12 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
     json_object_set_new(peer, "start_bytes", number(page.start_bytes));
     /* deprecated: `incarnation` was called `life` before version 0.4 */
     json_object_set_new(peer, "life", number(page.incarnation));
-    json_object_set_new(peer, "disk_hangs", json_boolean(cluster_peer_waits_for_disk(cluster, id)));
+    json_object_set_new(peer, "disk_hangs",
+                        json_boolean(cluster_peer_is_blocked_on_disk(cluster, id)));
     json_object_set_new(peer, "disk_errno", number(page.disk_errno));
     json_object_set_new(peer, "died_of",
-                        child->died_of[0] != '\0' ? json_string(child->died_of) : json_null());
+                        child->death_reason[0] != '\0' ? json_string(child->death_reason)
+                                                       : json_null());
     json_object_set_new(peer, "held", number(page.held));
     if (cluster->config.node_command != NULL) {
         struct node_paths paths;
@@ -213,11 +215,11 @@ static void print_problems(json_t *peers, FILE *file)
     size_t index, working = 0, size = json_array_size(peers);
     json_t *peer;
     json_array_foreach (peers, index, peer) {
-        const char *died_of = json_string_value(json_object_get(peer, "died_of"));
+        const char *death_reason = json_string_value(json_object_get(peer, "died_of"));
         int disk_errno = (int)integer(peer, "disk_errno");
         bool alive = json_is_true(json_object_get(peer, "alive"));
-        if (!alive && died_of != NULL)
-            fprintf(file, "peer %lld died: %s\n", integer(peer, "id"), died_of);
+        if (!alive && death_reason != NULL)
+            fprintf(file, "peer %lld died: %s\n", integer(peer, "id"), death_reason);
         if (alive && integer(peer, "start_bytes") > 0)
             fprintf(file, "peer %lld is starting: it has read %lld MiB of its data\n",
                     integer(peer, "id"), integer(peer, "start_bytes") >> 20);

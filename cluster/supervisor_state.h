@@ -15,8 +15,8 @@ struct load;
 
 /* The navigation requests that the user of a lesson has made with the `next` command. */
 struct lesson_reader {
-    uint64_t continued; /* number of times that the reader has continued (`next`) */
-    bool has_left_part; /* true after `next back` */
+    uint64_t continued;       /* number of times that the reader has continued (`next`) */
+    bool wants_previous_part; /* true after `next back` */
 };
 
 struct supervisor_config {

@@ -35,25 +35,26 @@ off_t file_copy(int fd, off_t offset, FILE *to)
     return offset;
 }
 
-FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PATH])
+FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PATH_MAX])
 {
-    snprintf(path, ARTIFACT_PATH, "%s/ringside-%s-XXXXXX%s", temporary_directory(), kind, suffix);
+    snprintf(path, ARTIFACT_PATH_MAX, "%s/ringside-%s-XXXXXX%s", temporary_directory(), kind,
+             suffix);
     int fd = mkostemps(path, (int)strlen(suffix), O_CLOEXEC);
     FILE *file = fd >= 0 ? fdopen(fd, "w") : NULL;
     if (file != NULL) return file;
     int error = errno;
     if (fd >= 0) close(fd);
-    snprintf(path, ARTIFACT_PATH, "cannot be written: %s", strerror(error));
+    snprintf(path, ARTIFACT_PATH_MAX, "cannot be written: %s", strerror(error));
     return NULL;
 }
 
-void artifact_close(FILE *file, char path[ARTIFACT_PATH])
+void artifact_close(FILE *file, char path[ARTIFACT_PATH_MAX])
 {
     bool is_complete = ferror(file) == 0;
     is_complete &= fclose(file) == 0;
     size_t length = strlen(path);
     if (!is_complete)
-        snprintf(path + length, ARTIFACT_PATH - length, " (incomplete: %s)", strerror(errno));
+        snprintf(path + length, ARTIFACT_PATH_MAX - length, " (incomplete: %s)", strerror(errno));
 }
 
 void artifacts_print(const struct artifacts *artifacts, struct tap *tap)

@@ -9,19 +9,19 @@
 #include <stdio.h>
 #include <sys/types.h>
 
-#define ARTIFACT_PATH 4096
+#define ARTIFACT_PATH_MAX 4096
 /* The files from a failed run. A path is "" if there is no such file. */
 struct artifacts {
-    char trace[ARTIFACT_PATH], recording[ARTIFACT_PATH];
-    char logs[ARTIFACT_PATH]; /* stderr of a user's nodes */
+    char trace[ARTIFACT_PATH_MAX], recording[ARTIFACT_PATH_MAX];
+    char logs[ARTIFACT_PATH_MAX]; /* stderr of a user's nodes */
 };
 
 /* Create a file with a unique name and write its name to `path`. `kind` is a word such as "trace",
  * and `suffix` is a file extension such as ".log". If that fails, return NULL and write the reason
  * to `path`. */
-FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PATH]);
+FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PATH_MAX]);
 /* Close the file. If it could not be written completely, add the reason to `path`. */
-void artifact_close(FILE *file, char path[ARTIFACT_PATH]);
+void artifact_close(FILE *file, char path[ARTIFACT_PATH_MAX]);
 /* Open a file without a name for reading and writing. It disappears when its last descriptor is
  * closed, even if the machine crashes. `flags` are additional flags for open. `directory` is NULL
  * for $TMPDIR or /tmp. Return -1 and set errno if that fails. */

@@ -2,6 +2,7 @@
 #include "ctl/lesson_run.h"
 
 #include "cluster/live_backend.h"
+#include "cluster/live_execute.h"
 #include "cluster/supervisor.h"
 #include "ctl/recorder.h"
 #include "ctl/subcommands.h"
@@ -23,9 +24,10 @@ struct running_lesson {
      * pointer to this struct */
     struct live_backend live;
     struct supervisor supervisor;
-    struct recorder recorder; /* records the lesson, if the caller wants a recording */
+    struct recorder recorder;
     const struct lesson_config *config;
     const struct step *closing; /* the plan's last step, which contains the closing text */
+    struct preset preset;
     struct lesson_page page;
     struct lesson_reader reader;
     /* The last value of reader.continued that the lesson has handled. If reader.continued is higher
@@ -122,6 +124,17 @@ static void limit_clock(struct running_lesson *lesson, const struct step *step)
     cluster_wake_all(lesson->supervisor.cluster);
 }
 
+/* Execute a verb of the plan. Changes of the clock's rate only set the lesson's pace, so they are
+ * not listed as events. */
+static err_t execute(void *state, const struct command *command, struct command_effect *effect)
+{
+    struct running_lesson *lesson = state;
+    if (command->verb != VERB_RATE) return live_execute(&lesson->supervisor, command, effect);
+    *effect = (struct command_effect){ 0 };
+    cluster_set_clock_rate(lesson->supervisor.cluster, command->rate_ppm);
+    return ERR_OK;
+}
+
 /* Record only violations of safety rules: in a lesson about a bug, expectations fail on purpose. */
 static uint64_t record_failure(void *state, const char *invariant, uint32_t line, const char *how)
 {
@@ -144,7 +157,7 @@ static bool dashboard_has_exited(struct running_lesson *lesson)
 
 static bool reader_has_left(struct running_lesson *lesson)
 {
-    return lesson->supervisor.stop || lesson->reader.has_left_part ||
+    return lesson->supervisor.stop || lesson->reader.wants_previous_part ||
            (!lesson->config->is_headless && dashboard_has_exited(lesson));
 }
 
@@ -203,7 +216,7 @@ static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const
     }
     interpreter_close(interpreter);
     if (!has_left) return is_as_planned ? LESSON_END_NEXT : LESSON_END_REPEAT;
-    if (lesson->reader.has_left_part) return LESSON_END_BACK;
+    if (lesson->reader.wants_previous_part) return LESSON_END_BACK;
     return LESSON_END_QUIT;
 }
 
@@ -221,6 +234,10 @@ static void count_pages(struct lesson_page *page, const struct lesson_config *co
 static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
 {
     const struct lesson_config *config = lesson->config;
+    /* All messages take about the same time, so that a page shows only requests or replies. */
+    lesson->preset = *preset_find(plan->preset);
+    lesson->preset.latency_min_ns = 9 * NS_PER_MS;
+    lesson->preset.latency_max_ns = 11 * NS_PER_MS;
     struct supervisor_config supervisor_config = {
         .cluster = { .name = config->dashboard.name,
                      .peers = plan->peers,
@@ -230,14 +247,14 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
                      .has_stopped_clock = true,
                      .defers_stderr = true,
                      .bug = config->part->bug != NULL ? bug_find(config->part->bug) : NULL,
-                     .preset = preset_find(plan->preset),
+                     .preset = &lesson->preset,
                      .log_limit = plan->log_limit },
         .listen = !config->is_headless,
         .topics = TOPICS_DEFAULT,
     };
     err_t err = supervisor_open(&supervisor_config, &lesson->supervisor);
     if (err != ERR_OK) return err;
-    lesson->page = (struct lesson_page){ .number = config->number, .first = config->is_first };
+    lesson->page = (struct lesson_page){ .number = config->number };
     snprintf(lesson->page.title, sizeof(lesson->page.title), "%s",
              lessons[config->number - 1].title);
     count_pages(&lesson->page, config);
@@ -245,6 +262,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     run_page(lesson);
     live_backend_open(&lesson->live, &lesson->supervisor);
     lesson->live.backend.say = say;
+    lesson->live.backend.execute = execute;
     lesson->live.backend.trace_step = NULL; /* the reader of a lesson does not see its plan */
     lesson->record_failure = lesson->live.backend.record_failure;
     lesson->live.backend.record_failure = record_failure;
@@ -265,14 +283,13 @@ enum lesson_end lesson_run(const struct lesson_config *config, int *code,
     if (lesson_parse(config->part, &plan) != ERR_OK) return LESSON_END_FAILED;
     enum lesson_end end = LESSON_END_FAILED;
     if (open_lesson(&lesson, &plan) == ERR_OK) {
-        if (recording != NULL)
-            CHECK(recorder_open_live(&lesson.recorder, &lesson.supervisor, NULL, false) == ERR_OK);
+        CHECK(recorder_open_live(&lesson.recorder, &lesson.supervisor, NULL, false) == ERR_OK);
         end = run_plan_with_reader(&lesson, &plan);
         if (lesson.dashboard > 0) dashboard_stop(lesson.dashboard);
         *code = lesson.code;
         supervisor_close(&lesson.supervisor);
         live_backend_close(&lesson.live);
-        if (recording != NULL) *recording = recorder_take_recording(&lesson.recorder);
+        *recording = recorder_take_recording(&lesson.recorder);
     }
     plan_free(&plan);
     return end;

@@ -50,7 +50,8 @@ void recorder_end(struct recorder *recorder, const char *invariant, const char *
 /* Save the recording of a failed run to a new file and write its name to `path`. If the user has
  * chosen a file, write only the name of this file, because recorder_close saves the recording
  * there. Call recorder_end first. */
-void recorder_save(const struct recorder *recorder, const char *chosen, char path[ARTIFACT_PATH]);
+void recorder_save(const struct recorder *recorder, const char *chosen,
+                   char path[ARTIFACT_PATH_MAX]);
 /* Free everything except the recording, which is returned. */
 struct recording *recorder_take_recording(struct recorder *recorder);
 /* Return how many events of a live cluster were overwritten before they were read. */

@@ -88,7 +88,7 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
 }
 
 /* Save the temporary trace as text in a permanent file. */
-static void save_trace(FILE *trace, uint32_t peers, char path[ARTIFACT_PATH])
+static void save_trace(FILE *trace, uint32_t peers, char path[ARTIFACT_PATH_MAX])
 {
     FILE *file = artifact_open("trace", ".log", path);
     if (file == NULL) return;
@@ -195,7 +195,8 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
         err = err_set(ERR_INPUT, "interrupted by SIG%s", sigabbrev_np(supervisor->stop_signal));
     else if (supervisor->stop) err = err_set(ERR_INPUT, "stopped by `down`");
     if (exit_code_for(&summary->result, config->expected_code) != EXIT_OK)
-        node_files_keep(&supervisor->cluster->node_files, summary->artifacts.logs, ARTIFACT_PATH);
+        node_files_keep(&supervisor->cluster->node_files, summary->artifacts.logs,
+                        ARTIFACT_PATH_MAX);
     supervisor_close(supervisor);
     interpreter_close(interpreter);
     live_backend_close(&live);

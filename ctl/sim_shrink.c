@@ -68,7 +68,7 @@ static void print_plan(const char *text, struct tap *tap)
 char *sim_shrink(const struct runner_config *config, const char *text,
                  const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap)
 {
-    char path[ARTIFACT_PATH];
+    char path[ARTIFACT_PATH_MAX];
     const struct bug *bug = config->bug;
     limit_ns = until_ns;
     char *smallest = search(config, text, failed, tap);

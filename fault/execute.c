@@ -14,7 +14,7 @@
 static bool is_affected(const struct execute_target *target, enum verb verb,
                         const struct cluster_view *view, uint32_t peer)
 {
-    bool is_running = peer_in(view->alive & ~view->ending, peer),
+    bool is_running = peer_in(view->alive & ~view->exiting, peer),
          paused = peer_in(view->paused, peer);
     switch (verb) {
     case VERB_RESTART: return !peer_in(view->alive, peer);

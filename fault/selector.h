@@ -44,7 +44,7 @@ struct cluster_view {
     peer_set leaders; /* live peers that think they are the leader */
     peer_set paused;
     /* peers that were killed, but have not exited yet because they are blocked on their disk */
-    peer_set ending;
+    peer_set exiting;
 };
 /* Return the peers that a selector names now; the set can be empty. `named` contains the peers of
  * earlier groups, for `rest`. `rng` is used only for words such as `random`, which choose random

@@ -14,7 +14,6 @@ struct lesson_page {
     uint64_t page, pages; /* `text` is page `page` of `pages`, counting all parts of the lesson */
     uint64_t pane;        /* the pane that the text explains (enum pane) */
     uint64_t rate_ppm;    /* rate of the cluster clock when the lesson continues */
-    uint64_t first;       /* 1 if there is no earlier text to return to, otherwise 0 */
     /* cluster time at which the text appeared */
     uint64_t time_ns;
     char title[96];  /* title of the lesson; all three strings are null-terminated */

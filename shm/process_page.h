@@ -11,7 +11,7 @@ struct process_page {
     uint64_t paused; /* 1 if the process is paused, otherwise 0 */
     uint64_t starts; /* how many times the peer has been started */
     /* why the peer died, null-terminated; "" if it is running or was killed on purpose */
-    char died_of[DEATH_TEXT];
+    char death_reason[DEATH_TEXT];
 };
 #define PROCESS_PAGE_WORDS (sizeof(struct process_page) / sizeof(uint64_t))
 _Static_assert(sizeof(struct process_page) % sizeof(uint64_t) == 0,

@@ -17,16 +17,16 @@ static const uint64_t NEXT_TURN_NS = 50 * NS_PER_US;
 
 static uint64_t peer_time_ns(const struct machine *machine, uint64_t ns)
 {
-    uint64_t elapsed_ns = ns - machine->clock_from_ns, rate = machine->rate_ppm;
-    return machine->clock_own_ns + elapsed_ns / PPM * rate + elapsed_ns % PPM * rate / PPM;
+    uint64_t elapsed_ns = ns - machine->clock_base_world_ns, rate = machine->rate_ppm;
+    return machine->clock_base_local_ns + elapsed_ns / PPM * rate + elapsed_ns % PPM * rate / PPM;
 }
 
 static uint64_t world_time_ns(const struct machine *machine, uint64_t local_ns)
 {
     if (local_ns == TIME_NEVER) return TIME_NEVER;
-    if (local_ns <= machine->clock_own_ns) return machine->clock_from_ns;
-    uint64_t left_ns = local_ns - machine->clock_own_ns, rate = machine->rate_ppm;
-    return machine->clock_from_ns + left_ns / rate * PPM + left_ns % rate * PPM / rate + 1;
+    if (local_ns <= machine->clock_base_local_ns) return machine->clock_base_world_ns;
+    uint64_t left_ns = local_ns - machine->clock_base_local_ns, rate = machine->rate_ppm;
+    return machine->clock_base_world_ns + left_ns / rate * PPM + left_ns % rate * PPM / rate + 1;
 }
 
 bool machine_set_clock_rate(struct machine *machine, uint32_t rate_ppm)
@@ -35,8 +35,8 @@ bool machine_set_clock_rate(struct machine *machine, uint32_t rate_ppm)
     bool changed = rate_ppm != machine->rate_ppm;
     uint64_t due_ns =
         machine->wake_ns == TIME_NEVER ? TIME_NEVER : peer_time_ns(machine, machine->wake_ns);
-    machine->clock_own_ns = peer_time_ns(machine, world->now_ns);
-    machine->clock_from_ns = world->now_ns;
+    machine->clock_base_local_ns = peer_time_ns(machine, world->now_ns);
+    machine->clock_base_world_ns = world->now_ns;
     machine->rate_ppm = rate_ppm;
     machine->wake_ns = world_time_ns(machine, due_ns);
     return changed;

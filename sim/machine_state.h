@@ -37,8 +37,8 @@ struct machine {
     struct disk_save *pending_save; /* the data of the slow write */
     struct packet_list outbox;      /* packets to send when the slow write is done */
     /* a reading of the peer's clock, and the world time at which it was taken */
-    uint64_t clock_own_ns, clock_from_ns;
-    uint32_t rate_ppm;    /* rate of the peer's clock since clock_from_ns */
+    uint64_t clock_base_local_ns, clock_base_world_ns;
+    uint32_t rate_ppm;    /* rate of the peer's clock since clock_base_world_ns */
     uint64_t starts;      /* number of times the peer has started */
     uint64_t depositions; /* number of times that a user's node lost its leadership */
     uint64_t commit_seen; /* commit index at the last check, in the current incarnation */

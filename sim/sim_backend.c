@@ -222,7 +222,7 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
             return false;
         *answer = (struct answer){ .status = HISTORY_UNKNOWN,
                                    .unanswered = true,
-                                   .why = "no answer in time" };
+                                   .reason = "no answer in time" };
         return true;
     }
     const struct operation *operation = &client->operation;
@@ -231,7 +231,7 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
                                .unanswered = client->unanswered,
                                .found = operation->done,
                                .output = get && operation->done ? operation->output : NULL,
-                               .why = client->failure_reason };
+                               .reason = client->failure_reason };
     return true;
 }
 

@@ -74,7 +74,8 @@ static err_t fake_submit(void *state, const struct command *command,
     (*pending)->due_ns = fake.now_ns + fake.answer_ns;
     (*pending)->answer = (struct answer){ .status = HISTORY_OK };
     if (fake.is_rejected)
-        (*pending)->answer = (struct answer){ HISTORY_FAIL, .unanswered = true, .why = "rejected" };
+        (*pending)->answer =
+            (struct answer){ HISTORY_FAIL, .unanswered = true, .reason = "rejected" };
     if (command->verb == VERB_GET && fake.submitted < COUNT(fake.values)) {
         (*pending)->answer.output = fake.values[fake.submitted];
         (*pending)->answer.found = fake.values[fake.submitted] != NULL;

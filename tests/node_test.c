@@ -317,7 +317,7 @@ static void missing_program_is_reported(void **state)
 
 static bool has_slept(struct node_child *child)
 {
-    child_read_errors(child);
+    child_read_stderr(child);
     uint64_t until_ns = real_now_ns() + 100 * NS_PER_MS;
     child_wait(child, until_ns);
     return real_now_ns() >= until_ns;

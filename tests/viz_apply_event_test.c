@@ -87,7 +87,8 @@ static void same_timer(const char *where, uint32_t id, const struct status_page 
                        const struct machine *machine)
 {
     const struct raft *raft = &machine->peer.raft;
-    if (machine->rate_ppm != PPM || machine->clock_own_ns != machine->clock_from_ns) return;
+    if (machine->rate_ppm != PPM || machine->clock_base_local_ns != machine->clock_base_world_ns)
+        return;
     bool runs = raft->election_deadline_ns != TIME_NEVER;
     SAME("timer", page->timer_deadline_ns, raft->election_deadline_ns + runs);
     uint64_t started_ns = raft->timer_started_ns;

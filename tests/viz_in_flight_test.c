@@ -205,12 +205,12 @@ static void message_of_a_users_node_shows_its_type(void **state)
 }
 
 static const struct screen screens[] = {
-    { "cluster-80x24", scene_transits, 80, 24, false, "\xf3" },
-    { "cluster-80x24-ascii", scene_transits, 80, 24, true, "\xf3" },
-    { "cluster-120x40", scene_transits, 120, 40, false, "\xf3" },
-    { "cluster-zoom-160x50", scene_transits, 160, 50, false, "2oooo\xf3z" },
-    { "cluster-zoom-200x60-ascii", scene_transits, 200, 60, true, "\xf3z" },
-    { "cluster-zoom-80x24", scene_transits, 80, 24, false, "\xf3z" },
+    { "cluster-80x24", scene_messages_in_flight, 80, 24, false, "\xf3" },
+    { "cluster-80x24-ascii", scene_messages_in_flight, 80, 24, true, "\xf3" },
+    { "cluster-120x40", scene_messages_in_flight, 120, 40, false, "\xf3" },
+    { "cluster-zoom-160x50", scene_messages_in_flight, 160, 50, false, "2oooo\xf3z" },
+    { "cluster-zoom-200x60-ascii", scene_messages_in_flight, 200, 60, true, "\xf3z" },
+    { "cluster-zoom-80x24", scene_messages_in_flight, 80, 24, false, "\xf3z" },
     { "cluster-single-80x24", scene_single, 80, 24, false, "\xf3" },
     { "cluster-partition-80x24", scene_partition, 80, 24, false, "\xf3" },
     { "cluster-three-80x24", scene_three, 80, 24, false, "\xf3" },

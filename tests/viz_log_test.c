@@ -320,7 +320,7 @@ static const struct standing_row {
     { "logs diverge: the leader's entry comes first", scene_figure_7, 8,
       "6 noop 1245 1245 - -\n3 put size \"not so big\" 7 7 - -\n" },
     { "the leader does not have the entry", scene_figure_7, 12, "7 append color dish 5 5 - -\n" },
-    { "the entry's text is unknown", scene_lonely, 40, "1 ? 1345 1345 - -\n2 ? 2 2 - -\n" },
+    { "the entry's text is unknown", scene_stale_leader, 40, "1 ? 1345 1345 - -\n2 ? 2 2 - -\n" },
     { "the entry's term is unknown", scene_many, 7, "0 ? 12345678" },
 };
 

@@ -408,7 +408,7 @@ static void lesson_pages_can_be_turned_back(void **state)
     struct view *view = new_view(live, true);
     live->recording = rebuilt;
     live->lesson = (struct lesson_page){
-        .page = 3, .pages = 7, .time_ns = 5, .title = "a \x01 title", .pane = PANE_CLUSTER
+        .pages = 7, .time_ns = 5, .title = "a \x01 title", .pane = PANE_CLUSTER
     };
     for (uint64_t position = 0; position < 300; position++) {
         struct trace_event event;
@@ -416,6 +416,7 @@ static void lesson_pages_can_be_turned_back(void **state)
         recording_add(rebuilt, &event, 0);
         if (position % 100 != 99) continue;
         live->lesson.state = LESSON_WAITS;
+        live->lesson.page++;
         snprintf(live->lesson.text, sizeof(live->lesson.text), "`saying` %llu",
                  (unsigned long long)++live->lesson.says);
         strip_update(view, live);
@@ -432,16 +433,6 @@ static void lesson_pages_can_be_turned_back(void **state)
     assert_non_null(strstr(frame, "2/7"));
     assert_int_equal(view->playback.time_ns, 5);
     free(frame);
-    /* on the first page, pressing Backspace twice restarts the previous part */
-    type_keys(view, live, "\x7f\x7f");
-    assert_true(view->past && view->at == 99);
-    assert_string_equal(view->outgoing, "");
-    type_keys(view, live, "\x7f");
-    assert_false(view->past);
-    assert_string_equal(view->outgoing, "next back");
-    view->outgoing[0] = '\0';
-    live->lesson.first = 1;
-    strip_update(view, live);
     type_keys(view, live, "\x7f\x7f\x7f\x7f\x7f");
     assert_true(view->past && view->at == 99);
     assert_string_equal(view->outgoing, "");
@@ -497,6 +488,29 @@ static void enter_speeds_up_a_running_lesson(void **state)
     recording_free(recording);
 }
 
+/* The first page offers big type. The timeline appears only on the last page. */
+static void lesson_pages_omit_the_timeline(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = sample_recording(0, 0);
+    struct model *live = recording_model(recording);
+    struct view *view = new_view(live, true);
+    past_timeline(recording, NS_PER_MS, &live->timeline);
+    for (uint64_t page = 1; page <= 2; page++) {
+        live->lesson =
+            (struct lesson_page){ .state = page == 1 ? LESSON_WAITS : LESSON_OVER, .says = page };
+        strip_update(view, live);
+        char *small = frame_text(live, view, 80, 24), *large = frame_text(live, view, 120, 40);
+        assert_int_equal(strstr(small, "b big type") != NULL, page == 1);
+        assert_int_equal(strstr(large, " timeline ") != NULL, page == 2);
+        free(small);
+        free(large);
+    }
+    free(view);
+    model_free(live);
+    recording_free(recording);
+}
+
 /* A page about logs opens the log pane in full size. */
 static void lesson_page_opens_its_pane(void **state)
 {
@@ -536,6 +550,7 @@ int main(void)
         cmocka_unit_test(contradictory_events_are_shown),
         cmocka_unit_test(lesson_pages_can_be_turned_back),
         cmocka_unit_test(enter_speeds_up_a_running_lesson),
+        cmocka_unit_test(lesson_pages_omit_the_timeline),
         cmocka_unit_test(lesson_page_opens_its_pane),
     };
     frames_open();

@@ -39,7 +39,7 @@ static const struct screen screens[] = {
     { "timeline-100x40-ascii", scene_timeline, 100, 40, true, "\xf4" },
     { "flight-80x24", scene_flight, 80, 24, false, "\xf5" },
     { "flight-120x40-ascii", scene_flight, 120, 40, true, "\xf5" },
-    { "pending-none-80x24", scene_lonely, 80, 24, false, "\xf5" },
+    { "pending-none-80x24", scene_stale_leader, 80, 24, false, "\xf5" },
     { "manual-80x24", scene_manual, 80, 24, false,
       "\xf5"
       "4" },
@@ -51,29 +51,32 @@ static const struct screen screens[] = {
     { "log-zoom-many-160x50", scene_many, 160, 50, false, "\xf9z" },
     { "log-snapshots-80x24", scene_snapshots, 80, 24, false, "\xf9z" },
     { "log-snapshots-160x50", scene_snapshots, 160, 50, false, "\xf9" },
-    { "log-zoom-lonely-80x24", scene_lonely, 80, 24, false, "\xf9z" },
+    { "log-zoom-lonely-80x24", scene_stale_leader, 80, 24, false, "\xf9z" },
     { "log-parts-80x24", scene_figure_7, 80, 24, false,
       "\xf9"
       "ddd" },
     { "log-unsafe-120x40", scene_unsafe, 120, 40, false, "\xf9" },
     { "log-empty-80x24", scene_fresh, 80, 24, false, "\xf9" },
-    { "numbers-80x24", scene_transits, 80, 24, false, "\xf8" },
+    { "numbers-80x24", scene_messages_in_flight, 80, 24, false, "\xf8" },
     { "numbers-120x40", scene_faults, 120, 40, false, "\xf8" },
     { "numbers-160x50-ascii", scene_faults, 160, 50, true, "\xf8z" },
     { "link-120x40", scene_isolated, 120, 40, false, "5o\xf4" },
     { "manual-zoom-80x24", scene_manual, 80, 24, false, "\xf5z" },
-    { "lanes-80x24", scene_transits, 80, 24, false, "\xf7" },
-    { "lanes-zoom-120x40-ascii", scene_transits, 120, 40, true, "\xf7z" },
+    { "lanes-80x24", scene_messages_in_flight, 80, 24, false, "\xf7" },
+    { "lanes-zoom-120x40-ascii", scene_messages_in_flight, 120, 40, true, "\xf7z" },
     { "lanes-many-80x24", scene_many, 80, 24, false, "\xf7z" },
     { "lanes-none-160x50", scene_flight, 160, 50, false,
       "\xf7"
       "f" },
     { "busy-80x24", scene_busy, 80, 24, false, "" },
-    { "lonely-80x24", scene_lonely, 80, 24, false, "" },
+    { "lonely-80x24", scene_stale_leader, 80, 24, false, "" },
     { "large-80x24", scene_steady, 80, 24, false, "2b" },
     { "large-80x24-ascii", scene_isolated, 80, 24, true, "b" },
     { "large-120x40", scene_isolated, 120, 40, false, "b" },
     { "large-160x50", scene_isolated, 160, 50, false, "b" },
+    { "large-messages-80x24", scene_messages_in_flight, 80, 24, false, "b" },
+    { "large-unsafe-160x50", scene_unsafe, 160, 50, false, "b" },
+    { "large-snapshots-120x40", scene_snapshots, 120, 40, false, "b" },
     { "large-many-80x24", scene_many, 80, 24, false, "40b" },
     { "failed-80x24", scene_failed, 80, 24, false, "\xf2" },
     { "failed-100x40", scene_failed, 100, 40, false, "\xf2" },
@@ -122,8 +125,9 @@ static void make_views(void)
                      sizes[i].columns, sizes[i].rows, sizes[i].ascii ? "-ascii" : "");
             snprintf(keys[view_count], sizeof(keys[0]), "%c%s",
                      (char)(0xf0 + pane_rows[pane].function_key), sizes[i].keys);
-            *screen = (struct screen){ names[view_count], scene_transits, sizes[i].columns,
-                                       sizes[i].rows,     sizes[i].ascii, keys[view_count] };
+            *screen =
+                (struct screen){ names[view_count], scene_messages_in_flight, sizes[i].columns,
+                                 sizes[i].rows,     sizes[i].ascii,           keys[view_count] };
             view_count++;
         }
 }

@@ -48,7 +48,7 @@ static void send_message(uint64_t number)
         .peer = PEER, .kind = MESSAGE_APPLIED_QUERY, .index = 1, .give_up_ns = PATIENCE_NS
     };
     UNUSED(number);
-    assert_true(live_client_ask(client, &query));
+    assert_true(live_client_send_query(client, &query));
 }
 
 static bool message_is_noticed(uint64_t number)

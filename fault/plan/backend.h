@@ -27,7 +27,7 @@ struct answer {
     bool unanswered;    /* true if the operation failed because no leader answered */
     /* why the operation did not succeed, such as "no answer in time"; only set if status is not
      * OK */
-    const char *why;
+    const char *reason;
 };
 struct verdict {
     err_t err; /* ERR_OK, or the reason why there is no verdict; the other members are then empty */

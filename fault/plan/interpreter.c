@@ -117,7 +117,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     }
     if (!get_answer(run, &answer)) {
         if (step->for_ns == 0 || !has_reached(run, run->step_start_ns + step->for_ns)) return false;
-        answer = (struct answer){ .status = HISTORY_UNKNOWN, .unanswered = true, .why = "" };
+        answer = (struct answer){ .status = HISTORY_UNKNOWN, .unanswered = true, .reason = "" };
     }
     if (step->no_answer) {
         check_no_answer(run, step, &answer);

@@ -156,7 +156,7 @@ void interpreter_answer_text(const struct command *command, const struct answer 
                              size_t size)
 {
     const char *word = answer->status == HISTORY_FAIL ? "fail" : "unknown";
-    if (answer->status != HISTORY_OK) snprintf(text, size, "%s: %s", word, answer->why);
+    if (answer->status != HISTORY_OK) snprintf(text, size, "%s: %s", word, answer->reason);
     else if (command->verb == VERB_GET && answer->found)
         snprintf(text, size, "value: %.200s", answer->output);
     else if (command->verb == VERB_GET) snprintf(text, size, "absent");

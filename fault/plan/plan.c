@@ -152,7 +152,7 @@ static bool accept_words(struct line_parser *line, const char *words)
 /* Parse the optional [within TIME | for TIME] after an expectation. */
 static void parse_within_or_for(struct line_parser *line, struct step *step)
 {
-    bool waits = expect_rows[step->expect].waits, allows_for = step->kind == STEP_EXPECT;
+    bool waits = expect_rows[step->expect].is_waitable, allows_for = step->kind == STEP_EXPECT;
     if (step->expect == EXPECT_LINEARIZABLE) return;
     if (step->expect == EXPECT_VALUE)
         allows_for = false; /* a get takes time, so the value cannot be checked continuously */
@@ -173,9 +173,9 @@ static void parse_expectation(struct line_parser *line, uint32_t peers, bool wai
     const char *words[EXPECT_COUNT];
     size_t count = 0, i = 0;
     for (size_t e = 0; e < EXPECT_COUNT; e++)
-        if (!waits || expect_rows[e].waits) words[count++] = expect_rows[e].words;
+        if (!waits || expect_rows[e].is_waitable) words[count++] = expect_rows[e].words;
     while (i < EXPECT_COUNT &&
-           !((!waits || expect_rows[i].waits) && accept_words(line, expect_rows[i].words)))
+           !((!waits || expect_rows[i].is_waitable) && accept_words(line, expect_rows[i].words)))
         i++;
     if (i == EXPECT_COUNT) {
         line_one_of(line, waits ? "a time, or an expectation" : "an expectation", words, count);

@@ -84,7 +84,7 @@ enum expectation { EXPECT_LIST(EXPECT_ENUM) EXPECT_COUNT };
 #undef EXPECT_ENUM
 struct expect_row {
     const char *words, *argument;
-    bool waits; /* true if a plan can wait for this expectation; `within` is then valid */
+    bool is_waitable; /* true if a plan can wait for this expectation; `within` is then valid */
     const char *help;
 };
 extern const struct expect_row expect_rows[EXPECT_COUNT];

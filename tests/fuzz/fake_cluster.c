@@ -101,7 +101,7 @@ void live_client_set_leader(struct live_client *client, uint32_t leader)
     CHECK(leader <= FAKE_PEERS);
 }
 
-bool live_client_ask(struct live_client *client, const struct client_query *peer_request)
+bool live_client_send_query(struct live_client *client, const struct client_query *peer_request)
 {
     UNUSED(client);
     CHECK(peer_request->peer >= 1);
@@ -166,7 +166,7 @@ bool cluster_peer_has_started(const struct cluster *c, uint32_t peer)
     return cluster_peer_is_alive(c, peer) && c->children[peer].incarnation < 2;
 }
 
-bool cluster_peer_waits_for_disk(const struct cluster *c, uint32_t peer)
+bool cluster_peer_is_blocked_on_disk(const struct cluster *c, uint32_t peer)
 {
     return cluster_peer_is_alive(c, peer) && c->children[peer].paused;
 }

@@ -357,7 +357,7 @@ static void add_message(struct model *model, uint32_t event_kind, uint8_t from, 
 
 /* Show each kind of message at different positions, a link that is cut in one direction, and a link
  * that loses messages. */
-struct model *scene_transits(void)
+struct model *scene_messages_in_flight(void)
 {
     struct model *model = scene_steady();
     uint64_t now = model->cluster.time_ns;
@@ -419,7 +419,7 @@ struct model *scene_busy(void)
 
 /* The leader of term 2 is cut off but still accepts commands. The other peers have elected a new
  * leader. */
-struct model *scene_lonely(void)
+struct model *scene_stale_leader(void)
 {
     struct model *model = new_model(5);
     char terms[TERM_RUNS_MAX];

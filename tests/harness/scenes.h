@@ -18,14 +18,14 @@ struct model *scene_snapshots(void);
 struct model *scene_timeline(void);
 struct model *scene_flight(void);
 struct model *scene_manual(void);
-struct model *scene_transits(void);
+struct model *scene_messages_in_flight(void);
 /* There is a message in the middle of each link. The message from 1 to 2 contains 12 entries, and
  * the message from 5 to 4 contains 54. */
 struct model *scene_crowded(void);
 struct model *scene_three(void);
 struct model *scene_seven(void);
 struct model *scene_busy(void);
-struct model *scene_lonely(void);
+struct model *scene_stale_leader(void);
 struct model *scene_unsafe(void);
 struct model *scene_failed(void);
 struct model *scene_single(void);

@@ -9,7 +9,7 @@
 #include <string.h>
 
 enum { TEXT_WIDTH = 560, TEXT_CHARACTERS = 76 };
-enum { LEFT = 92, TOP = 48, ROW = 18, LANE_WIDE = 110, LANE_NARROW = 36, NARROW_FROM = 12 };
+enum { LEFT = 92, TOP = 48, ROW = 18, LANE_WIDE = 54, LANE_NARROW = 36, NARROW_FROM = 12 };
 
 static int lane_x(const struct chart *chart, uint32_t peer)
 {
@@ -147,7 +147,7 @@ static const char style[] =
     "text.fault,.e.fault{fill:#8a4fb8}"
     "@media(prefers-color-scheme:dark){svg{background:#1b1b1b}text{fill:#ddd}"
     ".t,text.quiet{fill:#888}.m,circle{stroke:#bbb}circle{fill:#1b1b1b}.e{fill:#bbb}"
-    ".l{stroke:#666}}</style>\n"
+    "[class=l]{stroke:#666}}</style>\n"
     "<defs><marker id=\"a\" viewBox=\"0 0 8 8\" refX=\"7\" refY=\"4\" markerWidth=\"7\" "
     "markerHeight=\"7\" orient=\"auto\"><path d=\"M0 0L8 4L0 8z\" fill=\"context-stroke\"/>"
     "</marker></defs>\n";

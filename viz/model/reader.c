@@ -42,7 +42,7 @@ static void read_peer(struct reader *reader, uint32_t id, uint64_t now_ns)
     struct process_page process;
     struct control_page control_page;
     if (latch_read(region_process_page(region, id), &process, PROCESS_PAGE_WORDS, NULL)) {
-        process.died_of[sizeof(process.died_of) - 1] = '\0';
+        process.death_reason[sizeof(process.death_reason) - 1] = '\0';
         peer->process = process;
     }
     if (latch_read(region_control_page(region, id), &control_page, CONTROL_PAGE_WORDS, NULL))

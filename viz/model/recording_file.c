@@ -243,7 +243,7 @@ static struct keyframe *read_keyframe(const void *bytes, size_t size, uint32_t p
     for (uint32_t i = 0; i < keyframe->peers; i++) {
         struct model_peer *peer = &keyframe_peers(keyframe)[i];
         normalize_bool(&peer->published);
-        peer->process.died_of[sizeof(peer->process.died_of) - 1] = '\0';
+        peer->process.death_reason[sizeof(peer->process.death_reason) - 1] = '\0';
     }
     for (uint32_t i = 0; i < keyframe->transits; i++) {
         struct transit *transit = &keyframe_transits(keyframe)[i];

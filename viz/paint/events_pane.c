@@ -100,8 +100,8 @@ static const char *death_of(const struct trace_event *event, const struct model 
     if (event->kind != TRACE_DIED || event->signal_number == SIGKILL ||
         event->other > model->cluster.peers)
         return NULL;
-    const char *died_of = model->cluster.peer[event->other].process.died_of;
-    return died_of[0] != '\0' ? died_of : NULL;
+    const char *death_reason = model->cluster.peer[event->other].process.death_reason;
+    return death_reason[0] != '\0' ? death_reason : NULL;
 }
 
 /* Replace the description of a failure with what happened, followed by the rule that was broken. */
