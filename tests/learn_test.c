@@ -173,8 +173,7 @@ static void read_log(const char *frame, uint32_t id, char log[COLUMNS])
     if (line == NULL) return;
     while (line[-1] != '\n') line--;
     size_t column = strcspn(line, "0123456789") - 2; /* the first cell may begin with a bracket */
-    do line = strchr(line + 1, '\n');
-    while (line != NULL && strncmp(line + strlen("\n| "), label, 3) != 0);
+    while ((line = strchr(line + 1, '\n')) != NULL && strncmp(line + 3, label, 3) != 0) continue;
     if (line++ == NULL) return;
     for (const char *c = line + MIN_OF(column, strcspn(line, "\n")); *c != '\n'; c++)
         if (*c >= '0' && *c <= '9' && used + 3 <= COLUMNS)
@@ -478,7 +477,7 @@ static void a_reader_can_finish_a_lesson(void **state)
     await_text(&terminal, "6/10");
     type(&terminal, "\x7f");
     await_text(&terminal, "5/10");
-    await_text(&terminal, "UNSAFE: CQ");
+    await_text(&terminal, "UNSAFE: unsafe commit");
     assert_true(shows_page(&terminal, "waits", 1, "with the correct rule"));
     type(&terminal, "\r");
     await_text(&terminal, "6/10");

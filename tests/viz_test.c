@@ -154,7 +154,7 @@ static void colors_are_as_recorded(void **state)
     free(model);
 }
 
-/* Except for the timeline, the text of a frame is the same in all color schemes. */
+/* The text of a frame is the same in all color schemes. */
 static void all_color_schemes_show_the_same_text(void **state)
 {
     UNUSED(state);

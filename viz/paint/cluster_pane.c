@@ -491,10 +491,11 @@ static void take_badges(const struct circle *circle)
 static void paint_legend(const struct circle *circle, int y)
 {
     const struct cluster_state *cluster = &circle->model->cluster;
-    bool cut = false, faulty = false, held = false, copy = false;
+    bool cut = false, faulty = false, held = false, copy = false, heartbeat = false;
     for (uint32_t i = 0; i < circle->messages; i++) {
         const struct transit *transit = circle->message[i].transit;
         held = held || transit->deliver_at_ns == TIME_NEVER;
+        heartbeat = heartbeat || is_heartbeat(&transit->sent);
         copy = copy || transit->is_copy;
     }
     for (uint32_t from = 1; from <= cluster->peers; from++)
@@ -503,14 +504,15 @@ static void paint_legend(const struct circle *circle, int y)
             cut = cut || rule->cut;
             faulty = faulty || (!rule->cut && !link_rule_is_faultless(rule));
         }
+    bool has_unlabeled_heartbeats = !circle->is_still || (circle->is_small && cut && heartbeat);
     const struct {
         bool is_drawn;
         enum ink ink;
         enum glyph glyph;
         const char *meaning;
     } marks[] = {
-        { (!circle->is_still || (circle->is_small && cut)) && cluster->leader != 0, INK_LEADER,
-          GLYPH_MESSAGE, "heartbeat" },
+        { has_unlabeled_heartbeats && cluster->leader != 0, INK_LEADER, GLYPH_MESSAGE,
+          "heartbeat" },
         { circle->shows_wall, INK_BAD, GLYPH_WALL, "partition" },
         { cut && !circle->has_walls, INK_BAD, GLYPH_LINK_CUT, "cut link" },
         { faulty, INK_FAULT, GLYPH_LINK_FAULTY, "faulty link" },

@@ -118,17 +118,17 @@ void paint_header(const struct area *area, const struct model *model, const stru
     char text[32];
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     add_summary(&header, &model->cluster);
-    if (strcmp(model->cluster.name, "main") != 0)
+    bool in_lesson = view->strip.count > 0;
+    if (strcmp(model->cluster.name, "main") != 0 && !in_lesson)
         add(&header, 12, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
     if (model->cluster.bug[0] != '\0') add(&header, 2, INK_BAR_WARN, "bug %s", model->cluster.bug);
-    if (model->commits_per_s >= 2)
+    if (model->commits_per_s >= 2 && !in_lesson)
         add(&header, 11, INK_BAR_QUIET, "%s commits/s",
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
     add_speed(&header, model, view);
     add_safety(&header, &model->cluster.page);
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
-    if (has_plan_failed(&model->feed) && view->strip.count == 0)
-        add(&header, 0, INK_BAR_BAD, " PLAN FAILED ");
+    if (has_plan_failed(&model->feed) && !in_lesson) add(&header, 0, INK_BAR_BAD, " PLAN FAILED ");
     /* In a recording, the time must stay visible. */
     add(&header, view->past ? 0 : 10, INK_BAR_QUIET, "%s", text_time(model->cluster.time_ns, text));
     int right = area->columns - fit(&header, area->columns), x = 1;

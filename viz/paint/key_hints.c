@@ -210,7 +210,7 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     if (view->message[0] != L'\0')
         bottom.rows = 0; /* a click on the message must not press a key */
     begin_row(&bar, &bottom);
-    if (view->large) add_view_key(&bar, VIEW_LARGE, "back");
+    if (view->large) add_view_key(&bar, VIEW_LARGE, "small type");
     add_keys(&bar, "?");
     if (view->past && model->recording != NULL) fill_playback_rows(&bar, &layout->actions);
     else if (layout->actions.rows > 0) fill_two_rows(&bar, &layout->actions);

@@ -88,6 +88,11 @@ enum ink ink_of_committed(uint64_t term)
     return (enum ink)(INK_COMMITTED_0 + (int)(term % TERM_COLORS));
 }
 
+enum ink ink_of_band(uint64_t term)
+{
+    return (enum ink)(INK_BAND_0 + (int)(term % TERM_COLORS));
+}
+
 enum ink ink_of_event(uint32_t kind)
 {
     if (kind == TRACE_UNSAFE || kind == TRACE_PLAN_FAILED) return INK_BAD;

@@ -57,6 +57,14 @@
     X(TERM_5, 105, -1, 0, -1, -1, 0, 0)                                                            \
     X(TERM_6, 199, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
     X(TERM_7, 30, -1, 0, -1, -1, 0, 0)                                                             \
+    X(BAND_0, 101, 101, 0, COLOR_CYAN, -1, 0, 0)                                                   \
+    X(BAND_1, 25, 25, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
+    X(BAND_2, 132, 132, 0, -1, -1, 0, 0)                                                           \
+    X(BAND_3, 30, 30, 0, COLOR_CYAN, -1, 0, 0)                                                     \
+    X(BAND_4, 58, 58, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
+    X(BAND_5, 61, 61, 0, -1, -1, 0, 0)                                                             \
+    X(BAND_6, 89, 89, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
+    X(BAND_7, 23, 23, 0, -1, -1, 0, 0)                                                             \
     X(COMMITTED_0, 231, 101, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                             \
     X(COMMITTED_1, 231, 25, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
     X(COMMITTED_2, 231, 132, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                            \
@@ -153,6 +161,9 @@ void ink_colors(enum ink ink, int *foreground, int *background);
 enum ink ink_of_term(uint64_t term);
 /* Return the colors of a committed entry: white on a dark shade of its term's color. */
 enum ink ink_of_committed(uint64_t term);
+/* Return the colors of a line that fills its cells with the background of ink_of_committed. With
+ * fewer than 256 colors, it remains a line. */
+enum ink ink_of_band(uint64_t term);
 /* Return the color of an event. */
 enum ink ink_of_event(uint32_t trace_kind);
 /* Return the color of a message, which is that of the role that sends such messages. */

@@ -79,18 +79,11 @@ static void paint_legend(const struct area *area, const struct columns *columns)
     put_symbol(area, 1, x, INK_QUIET, GLYPH_TIMELINE_LEADERLESS, "no leader");
 }
 
-/* Return true if a column is part of a solid band. This needs 256 colors; otherwise it is a
- * line. */
-static bool is_solid(const struct columns *columns, int x)
+static enum ink ink_of_cell(const struct timeline_cell *cell, bool has_text)
 {
-    return columns->cell[x].has_leader && columns->area.theme->scheme == VIZ_256;
-}
-
-static enum ink ink_of_column(const struct columns *columns, int x)
-{
-    const struct timeline_cell *cell = &columns->cell[x];
     if (cell->mark > TIMELINE_WRITE) return marks[cell->mark].ink;
-    return is_solid(columns, x) ? ink_of_committed(cell->term) : ink_of_term(cell->term);
+    if (!cell->has_leader) return ink_of_term(cell->term);
+    return has_text ? ink_of_committed(cell->term) : ink_of_band(cell->term);
 }
 
 /* Return true if the number of `term` may cover column x. It may cover only the marks of writes. */
@@ -115,11 +108,13 @@ static int put_term(const struct columns *columns, int x)
     uint64_t term = columns->cell[x].term;
     char text[32];
     int end = x;
-    while (is_free(columns, end, term) && is_solid(columns, end) == is_solid(columns, x)) end++;
+    while (is_free(columns, end, term) &&
+           columns->cell[end].has_leader == columns->cell[x].has_leader)
+        end++;
     int length = snprintf(text, sizeof(text), " term %" PRIu64 " ", term);
     if (x + length >= end) length = snprintf(text, sizeof(text), "%" PRIu64, term);
     if (x + length >= end) return x; /* leave a column before the next number */
-    return put_text(&columns->area, 0, x, ink_of_column(columns, x), "%s", text);
+    return put_text(&columns->area, 0, x, ink_of_cell(&columns->cell[x], true), "%s", text);
 }
 
 static void paint_line(const struct columns *columns)
@@ -128,11 +123,9 @@ static void paint_line(const struct columns *columns)
     uint64_t shown = 0; /* the last term whose number was written */
     for (int x = 0, next; x < columns->count; x = next) {
         const struct timeline_cell *cell = &columns->cell[x];
-        enum ink ink = ink_of_column(columns, x);
+        enum ink ink = ink_of_cell(cell, cell->mark != TIMELINE_NOTHING);
         next = cell->term == shown || awaits_leader(columns, x) ? x : put_term(columns, x);
         if (next > x) shown = cell->term;
-        else if (is_solid(columns, x) && cell->mark == TIMELINE_NOTHING)
-            next = put_char(area, 0, x, ink, L' ');
         else if (cell->has_leader || cell->mark != TIMELINE_NOTHING)
             next = put_glyph(area, 0, x, ink, marks[cell->mark].glyph);
         else next = put_glyph(area, 0, x, INK_QUIET, GLYPH_TIMELINE_LEADERLESS);
