@@ -70,7 +70,7 @@ function narrowRows(rows) {
   if (!middle) return rows;
   const end = texts.findIndex(text => /^ (latest )?event /.test(text));
   const isKept = x => x < middle.index - 1 || x >= middle.index + middle[0].length;
-  const narrow = (row, x = 0) => row.replace("possibly uncommitted", "not yet")
+  const narrow = (row, x = 0) => row.replace("possibly uncommitted", "not yet ".padEnd(20, "─"))
     .replace(/[^\ue000-\ue0ff]/g, character => isKept(x++) ? character : "");
   return rows.map((row, y) => y > 0 && y < end ? narrow(row) : row);
 }

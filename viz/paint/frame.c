@@ -138,7 +138,7 @@ struct layout layout_of(const struct area *all, const struct model *model, const
     y += layout.tabs.rows;
     layout.pane = area_part(all, y, 0, end - y, all->columns);
     if (has_peers && !view->help) place_more_panes(&layout, model, view);
-    layout.has_boxes = layout.beside_count > 0 || all->rows >= ROOMY_ROWS;
+    layout.has_boxes = layout.beside_count > 0 || (all->rows >= ROOMY_ROWS && !view->zoom);
     return layout;
 }
 
