@@ -165,15 +165,15 @@ static const struct figure {
 /* Read the terms in a peer's log from a frame, such as "1 1 2" from " 1  1 [2]". */
 static void read_log(const char *frame, uint32_t id, char log[COLUMNS])
 {
-    char label[8];
+    const char label[] = { ' ', (char)('0' + id), ' ' };
     const char *line = strstr(frame, " index ");
     size_t used = 0;
-    snprintf(label, sizeof(label), "%2u ", id);
     log[0] = '\0';
     if (line == NULL) return;
     while (line[-1] != '\n') line--;
     size_t column = strcspn(line, "0123456789") - 2; /* the first cell may begin with a bracket */
-    while ((line = strchr(line + 1, '\n')) != NULL && strncmp(line + 3, label, 3) != 0) continue;
+    do line = strchr(line + 1, '\n');
+    while (line != NULL && (line[1] == '\n' || memmem(line, 6, label, 3) == NULL));
     if (line++ == NULL) return;
     for (const char *c = line + MIN_OF(column, strcspn(line, "\n")); *c != '\n'; c++)
         if (*c >= '0' && *c <= '9' && used + 3 <= COLUMNS)
