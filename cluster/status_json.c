@@ -157,7 +157,7 @@ static json_t *lesson_json(const struct supervisor *supervisor)
                     NULL))
         return NULL;
     return json_pack("{s:o,s:s,s:o,s:s}", "number", number(page.number), "state",
-                     states[MIN_OF(page.state, COUNT(states) - 1)], "says", number(page.says),
+                     states[MIN_OF(page.state, COUNT(states) - 1)], "says", number(page.say_count),
                      "text", page.text);
 }
 

@@ -225,10 +225,10 @@ static int show(const struct dashboard_options *options)
 {
     struct viz_options viz = { .scheme = options->scheme,
                                .ascii = options->ascii,
-                               .is_large = options->is_large,
+                               .big_type = options->big_type,
                                .previous_part = options->previous_part,
-                               .record_minutes = options->record_minutes,
-                               .record_mib = options->record_mib,
+                               .recording_minutes = options->recording_minutes,
+                               .recording_mib = options->recording_mib,
                                .frames_per_second = options->frames_per_second };
     err_t err =
         options->replay != NULL ? show_recording(options, &viz) : show_cluster(options, &viz);
@@ -352,8 +352,8 @@ struct dashboard_options dashboard_defaults(const char *command)
     return (struct dashboard_options){ .command = command,
                                        .frames_per_second = 20,
                                        .frame = { .columns = 80, .rows = 24 },
-                                       .record_minutes = RECORD_MINUTES,
-                                       .record_mib = RECORD_MIB };
+                                       .recording_minutes = RECORDING_MINUTES,
+                                       .recording_mib = RECORDING_MIB };
 }
 
 struct option_rows dashboard_option_rows(struct dashboard_options *options)
@@ -372,9 +372,9 @@ struct option_rows dashboard_live_option_rows(struct dashboard_options *options)
     return (struct option_rows){ {
         { "record-minutes", 0, "N",
           "keep the last N minutes so that you can go back in time, 1 to 1440 (default: 10)",
-          .number = &options->record_minutes, .low = 1, .high = 1440 },
+          .number = &options->recording_minutes, .low = 1, .high = 1440 },
         { "record-mib", 0, "M", "memory limit for the recording in MiB, 1 to 65536 (default: 64)",
-          .number = &options->record_mib, .low = 1, .high = 65536 },
+          .number = &options->recording_mib, .low = 1, .high = 65536 },
     } };
 }
 

@@ -15,14 +15,14 @@ struct dashboard_options {
     bool ascii, dump;
     uint32_t frames_per_second;
     struct viz_dump frame; /* the frame to print if `dump` is set */
-    uint64_t record_minutes, record_mib;
+    uint64_t recording_minutes, recording_mib;
     struct recording *replay; /* show this recording instead of a cluster; may be NULL */
     const char *replay_path;  /* path of the file from which `replay` was loaded */
     uint64_t start_position;  /* number of the event at which `replay` opens */
     /* cluster time at which `replay` opens, or 0 to open just after that event */
     uint64_t start_ns;
     /* see struct viz_options */
-    bool *is_large;
+    bool *big_type;
     struct recording *previous_part;
 };
 struct dashboard_options dashboard_defaults(const char *command);

@@ -23,12 +23,12 @@ struct shown_parts {
 static int list_lessons(void)
 {
     for (uint32_t i = 0; i < lesson_count; i++)
-        printf("%2u  %-24s  %s\n", i + 1, lessons[i].title, lessons[i].about);
+        printf("%2u  %-24s  %s\n", i + 1, lessons[i].title, lessons[i].summary);
     return EXIT_OK;
 }
 
-/* The parts of all lessons are numbered from 0. Each lesson has room for two parts. If it has only
- * one, the plan of the second part is NULL. */
+/* The parts of all lessons are numbered from 0. Each lesson has two slots; in a lesson with one
+ * part, the second slot has no plan. */
 static const struct lesson_part *part_at(uint32_t index)
 {
     return &lessons[index / LESSON_PARTS].parts[index % LESSON_PARTS];
@@ -36,11 +36,11 @@ static const struct lesson_part *part_at(uint32_t index)
 
 static bool is_chosen(const struct learn *learn, uint32_t index)
 {
-    bool is_lesson = learn->number == 0 || learn->number == index / LESSON_PARTS + 1;
-    return is_lesson && part_at(index)->plan != NULL;
+    bool is_chosen_lesson = learn->number == 0 || learn->number == index / LESSON_PARTS + 1;
+    return is_chosen_lesson && part_at(index)->plan != NULL;
 }
 
-/* ---- as tests ---- */
+/* ---- running lessons as tests ---- */
 
 static bool run_part(const struct lesson_part *part, struct tap *tap, int *code)
 {
@@ -58,10 +58,10 @@ static bool run_part(const struct lesson_part *part, struct tap *tap, int *code)
 static int run_tests(const struct learn *learn)
 {
     struct tap tap = { .file = stdout };
-    uint32_t part_count = lesson_count * LESSON_PARTS, points = 0;
+    uint32_t part_count = lesson_count * LESSON_PARTS, test_count = 0;
     int worst = EXIT_OK, code;
-    for (uint32_t index = 0; index < part_count; index++) points += is_chosen(learn, index);
-    printf("TAP version 14\n1..%u\n", points);
+    for (uint32_t index = 0; index < part_count; index++) test_count += is_chosen(learn, index);
+    printf("TAP version 14\n1..%u\n", test_count);
     for (uint32_t index = 0; index < part_count; index++) {
         if (!is_chosen(learn, index)) continue;
         bool can_continue = run_part(part_at(index), &tap, &code);
@@ -71,7 +71,7 @@ static int run_tests(const struct learn *learn)
     return worst;
 }
 
-/* ---- for a reader ---- */
+/* ---- showing and recording lessons ---- */
 
 static void add_recording(struct shown_parts *shown, struct recording *recording)
 {
@@ -158,17 +158,18 @@ static int run_guided(struct learn *learn)
 {
     struct shown_parts shown = { 0 };
     if (!learn->is_headless && terminal_check() != ERR_OK) return subcommand_fail("learn");
-    /* Each part has its own dashboard process. They share this setting, so that big type stays
-     * on. */
-    learn->dashboard.is_large =
+    /* Each part runs its own dashboard process. Keep this setting in shared memory, so that big
+     * type stays on from one part to the next. */
+    learn->dashboard.big_type =
         mmap(NULL, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(learn->dashboard.is_large != MAP_FAILED);
+    CHECK(learn->dashboard.big_type != MAP_FAILED);
     int code = learn->is_headless ? record_lessons(learn, &shown) : show_lessons(learn, &shown);
-    bool saves = shown.count > 0 && (code == EXIT_OK || !learn->is_headless);
-    if (saves && save_lessons(&learn->exports, &shown) != ERR_OK) code = subcommand_fail("learn");
+    bool should_save = shown.count > 0 && (code == EXIT_OK || !learn->is_headless);
+    if (should_save && save_lessons(&learn->exports, &shown) != ERR_OK)
+        code = subcommand_fail("learn");
     for (size_t i = 0; i < shown.count; i++) recording_free(shown.recordings[i]);
     free(shown.recordings);
-    munmap(learn->dashboard.is_large, sizeof(bool));
+    munmap(learn->dashboard.big_type, sizeof(bool));
     return code;
 }
 
@@ -185,12 +186,12 @@ int learn_main(int argc, char **argv)
         0, 1
     };
     struct learn learn = { .dashboard = dashboard_defaults("learn") };
-    bool lists = false;
+    bool list_only = false;
     learn.dashboard.name = "learn";
     const struct option_rows display = dashboard_option_rows(&learn.dashboard),
                              live = dashboard_live_option_rows(&learn.dashboard);
     const struct option_row rows[] = {
-        { "list", 0, NULL, "list the lessons", .flag = &lists },
+        { "list", 0, NULL, "list the lessons", .flag = &list_only },
         { "headless", 0, NULL,
           "skip the dashboard: record lesson N or all lessons with --html or --cast, or else run "
           "them as tests (TAP 14)",
@@ -207,7 +208,7 @@ int learn_main(int argc, char **argv)
     if (first < argc &&
         number_parse("lesson", argv[first], 1, lesson_count, &learn.number) != ERR_OK)
         return subcommand_fail("learn");
-    if (lists) return list_lessons();
-    bool tests = learn.is_headless && export_option_name(&learn.exports) == NULL;
-    return tests ? run_tests(&learn) : run_guided(&learn);
+    if (list_only) return list_lessons();
+    bool runs_tests = learn.is_headless && export_option_name(&learn.exports) == NULL;
+    return runs_tests ? run_tests(&learn) : run_guided(&learn);
 }

@@ -20,8 +20,8 @@ enum { FAST_PPM = 4 * PPM };
 static const uint64_t SETTLE_NS = NS_PER_S / 5;
 
 struct running_lesson {
-    /* must be the first member, because functions of the backend convert a pointer to it into a
-     * pointer to this struct */
+    /* This must be the first member: the backend's callbacks receive a pointer to it and cast that
+     * pointer to struct running_lesson. */
     struct live_backend live;
     struct supervisor supervisor;
     struct recorder recorder;
@@ -31,11 +31,12 @@ struct running_lesson {
     struct lesson_page page;
     struct lesson_reader reader;
     /* The last value of reader.continued that the lesson has handled. If reader.continued is higher
-     * while the lesson runs, the reader does not want to wait for the next page. */
+     * while the lesson runs, the reader has asked to skip ahead to the next page. */
     uint64_t continued;
     const struct step *step;
-    /* the backend's original function, which this module replaces with its own */
-    uint64_t (*record_failure)(void *state, const char *invariant, uint32_t line, const char *how);
+    /* the backend's own record_failure, which this module wraps */
+    uint64_t (*record_failure)(void *state, const char *invariant, uint32_t line,
+                               const char *description);
     pid_t dashboard;
     int code; /* the dashboard's exit code */
 };
@@ -53,8 +54,8 @@ static struct latch *lesson_clock(const struct running_lesson *lesson)
     return region_clock(lesson->supervisor.cluster->region);
 }
 
-/* Speed up the clock if the reader does not want to wait. page.rate_ppm remembers the plan's own
- * rate, which applies again after the next page. */
+/* Speed up the clock if the reader has pressed Enter while the lesson runs. Save the plan's own
+ * rate in page.rate_ppm, so that it can be restored after the next page. */
 static void speed_up(struct running_lesson *lesson)
 {
     uint64_t rate_ppm = cluster_clock_rate(lesson->supervisor.cluster);
@@ -63,14 +64,14 @@ static void speed_up(struct running_lesson *lesson)
     cluster_set_clock_rate(lesson->supervisor.cluster, FAST_PPM);
 }
 
-/* Show a page until the reader continues. `enter` says what the Enter key does. */
+/* Show a page until the reader continues. `enter` is the label of the Enter key. */
 static void show_page(struct running_lesson *lesson, enum lesson_state state, const char *text,
                       enum pane pane, const char *enter)
 {
     struct lesson_page *page = &lesson->page;
     lesson->continued = lesson->reader.continued;
     page->state = state;
-    page->says++;
+    page->say_count++;
     page->page++;
     page->time_ns = lesson->live.cluster_ns;
     page->pane = pane;
@@ -79,23 +80,23 @@ static void show_page(struct running_lesson *lesson, enum lesson_state state, co
     publish_page(lesson);
 }
 
-static void run_page(struct running_lesson *lesson)
+static void mark_running(struct running_lesson *lesson)
 {
     lesson->page.state = LESSON_RUNS;
     snprintf(lesson->page.enter, sizeof(lesson->page.enter), "speeds up");
     publish_page(lesson);
 }
 
-/* Return true if the reader has turned the page. In that case, restart a stopped clock, but hold it
- * at the current time until limit_clock has seen the next step. */
-static bool has_continued(struct running_lesson *lesson)
+/* Return true if the reader has turned the page. In that case, restart a stopped clock, but don't
+ * let it advance until limit_clock has set the limit for the next step. */
+static bool try_continue(struct running_lesson *lesson)
 {
     if (lesson->reader.continued == lesson->continued) return false;
     lesson->continued = lesson->reader.continued;
     clock_stop_at(lesson_clock(lesson), real_now_ns(), 1);
     if (cluster_clock_rate(lesson->supervisor.cluster) == 0)
         cluster_set_clock_rate(lesson->supervisor.cluster, lesson->page.rate_ppm);
-    run_page(lesson);
+    mark_running(lesson);
     return true;
 }
 
@@ -104,7 +105,7 @@ static bool say(void *state, const char *text, enum pane pane)
 {
     struct running_lesson *lesson = state;
     if (text == lesson->closing->value) return true;
-    if (lesson->page.state == LESSON_WAITS) return has_continued(lesson);
+    if (lesson->page.state == LESSON_WAITS) return try_continue(lesson);
     if (lesson->reader.continued == lesson->continued)
         lesson->page.rate_ppm = cluster_clock_rate(lesson->supervisor.cluster);
     cluster_set_clock_rate(lesson->supervisor.cluster, 0);
@@ -136,11 +137,12 @@ static err_t execute(void *state, const struct command *command, struct command_
 }
 
 /* Record only violations of safety rules: in a lesson about a bug, expectations fail on purpose. */
-static uint64_t record_failure(void *state, const char *invariant, uint32_t line, const char *how)
+static uint64_t record_failure(void *state, const char *invariant, uint32_t line,
+                               const char *description)
 {
     struct running_lesson *lesson = state;
     if (strcmp(invariant, FAILURE_LV) == 0) return lesson->live.cluster_ns;
-    return lesson->record_failure(state, invariant, line, how);
+    return lesson->record_failure(state, invariant, line, description);
 }
 
 /* ---- running ---- */
@@ -161,8 +163,8 @@ static bool reader_has_left(struct running_lesson *lesson)
            (!lesson->config->is_headless && dashboard_has_exited(lesson));
 }
 
-/* Supervise the cluster until something happens, or until real time `until_ns`. Without a
- * dashboard, also take the reader's place: record the current page, and continue. */
+/* Supervise the cluster until something happens, or until real time `until_ns`. If there is no
+ * dashboard, record the current page and turn it automatically. */
 static void supervise(struct running_lesson *lesson, uint64_t until_ns)
 {
     if (!lesson->config->is_headless || lesson->page.state == LESSON_RUNS) {
@@ -175,9 +177,10 @@ static void supervise(struct running_lesson *lesson, uint64_t until_ns)
     lesson->reader.continued++;
 }
 
-/* Show the closing text. The clock runs, and the reader can try things out. Return false if the
- * lesson did not go as planned. */
-static bool say_closing(struct running_lesson *lesson, const struct interpreter_result *result)
+/* Show the closing text. The clock keeps running, so that the reader can experiment. Return false
+ * if the lesson did not go as planned. */
+static bool show_closing_page(struct running_lesson *lesson,
+                              const struct interpreter_result *result)
 {
     const struct lesson_config *config = lesson->config;
     const struct step *closing = lesson->closing;
@@ -209,8 +212,8 @@ static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const
         if (lesson->page.state == LESSON_RUNS) speed_up(lesson);
         supervise(lesson, live_backend_real_ns(&lesson->live, interpreter_wake_ns(interpreter)));
     }
-    if (!has_left) is_as_planned = say_closing(lesson, interpreter_result(interpreter));
-    while (!has_left && !has_continued(lesson)) {
+    if (!has_left) is_as_planned = show_closing_page(lesson, interpreter_result(interpreter));
+    while (!has_left && !try_continue(lesson)) {
         supervise(lesson, real_now_ns() + NS_PER_S);
         has_left = reader_has_left(lesson);
     }
@@ -220,7 +223,7 @@ static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const
     return LESSON_END_QUIT;
 }
 
-/* Count the pages of a lesson, and those before the current part. */
+/* Count all pages of the lesson, and the pages that precede the current part. */
 static void count_pages(struct lesson_page *page, const struct lesson_config *config)
 {
     const struct lesson_part *parts = lessons[config->number - 1].parts;
@@ -234,7 +237,8 @@ static void count_pages(struct lesson_page *page, const struct lesson_config *co
 static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
 {
     const struct lesson_config *config = lesson->config;
-    /* All messages take about the same time, so that a page shows only requests or replies. */
+    /* Give all messages about the same latency, so that a page shows either requests or replies,
+     * but not both. */
     lesson->preset = *preset_find(plan->preset);
     lesson->preset.latency_min_ns = 9 * NS_PER_MS;
     lesson->preset.latency_max_ns = 11 * NS_PER_MS;
@@ -243,7 +247,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
                      .peers = plan->peers,
                      .clients = LOAD_PROCESSES,
                      .seed = plan->seed,
-                     /* the clock starts after limit_clock has seen the first step */
+                     /* keep the clock stopped until limit_clock has handled the first step */
                      .has_stopped_clock = true,
                      .defers_stderr = true,
                      .bug = config->part->bug != NULL ? bug_find(config->part->bug) : NULL,
@@ -259,7 +263,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
              lessons[config->number - 1].title);
     count_pages(&lesson->page, config);
     lesson->supervisor.lesson_reader = &lesson->reader;
-    run_page(lesson);
+    mark_running(lesson);
     live_backend_open(&lesson->live, &lesson->supervisor);
     lesson->live.backend.say = say;
     lesson->live.backend.execute = execute;

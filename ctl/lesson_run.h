@@ -22,10 +22,10 @@ enum lesson_end {
     LESSON_END_REPEAT, /* the reader wants the same part again */
     LESSON_END_BACK,   /* the reader wants the previous part */
     LESSON_END_QUIT,   /* the dashboard has exited with *code, and has printed any error */
-    LESSON_END_FAILED, /* the cluster could not be started, and the context says why */
+    LESSON_END_FAILED, /* the cluster could not be started; see err_context() */
 };
-/* *recording receives a recording, which the caller frees. It is not set if the cluster could not
- * be started. */
+/* Run one part of a lesson. Store its recording in *recording, which the caller frees. If the
+ * cluster cannot be started, *recording is left unchanged. */
 enum lesson_end lesson_run(const struct lesson_config *config, int *code,
                            struct recording **recording);
 

@@ -21,7 +21,7 @@ EMBED(lesson_one_way, "plans/lessons/09-one-way.plan")
 EMBED(lesson_paused_leader, "plans/lessons/10-paused-leader.plan")
 EMBED(lesson_snapshot, "plans/lessons/11-snapshot.plan")
 
-/* Each row has a title and a subject, and for each part its file, text, bug and exit code. */
+/* Each row has a title and a summary, and for each part its file, text, bug and exit code. */
 const struct lesson lessons[] = {
     { "an election",
       "timers, votes, heartbeats",

@@ -3,7 +3,7 @@
  * Owns   the order and titles of lessons, and the bug and the expected exit code of each part. All
  *        other text is in the plans. The last `say` in a plan is shown when the plan ends, even if
  *        it has failed.
- * Leaves running lessons to ctl/learn.c. */
+ * Leaves running a lesson to ctl/lesson_run.h. */
 #ifndef CTL_LESSONS_H
 #define CTL_LESSONS_H
 
@@ -19,12 +19,12 @@ struct lesson_part {
     int expected_code;
 };
 struct lesson {
-    const char *title, *about; /* the title must fit next to the keys on a small screen */
+    const char *title, *summary; /* the title must fit next to the keys on a small screen */
     struct lesson_part parts[LESSON_PARTS];
 };
 extern const struct lesson lessons[];
 extern const uint32_t lesson_count;
-/* Parse the part's plan. On ERR_INPUT, the context names the line. */
+/* Parse the part's plan. On ERR_INPUT, err_context() gives the line number. */
 err_t lesson_parse(const struct lesson_part *part, struct plan *plan);
 
 #endif

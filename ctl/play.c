@@ -22,7 +22,7 @@ static err_t load_recording(struct play *play)
     if (recording_end(*recording) == recording_first(*recording))
         return err_set(ERR_INPUT, "%s: the recording is empty", play->path);
     play->dashboard.replay_path = play->path;
-    play->dashboard.start_position = past_opening(*recording);
+    play->dashboard.start_position = past_initial_position(*recording);
     if (play->at != NULL)
         err = past_parse(*recording, play->at, &play->dashboard.start_position,
                          &play->dashboard.start_ns);
@@ -37,7 +37,7 @@ static int write_exports(struct play *play)
 {
     struct recording *recording = play->dashboard.replay;
     struct chart *chart;
-    err_t err = export_open_chart(&play->exports, recording_head(recording), &chart);
+    err_t err = export_open_chart(&play->exports, recording_get_header(recording), &chart);
     if (err == ERR_OK && chart != NULL) {
         chart_recording(chart, recording);
         err = chart_close(chart);

@@ -12,27 +12,27 @@
 
 #define POLL_NS (20 * NS_PER_MS)
 
-static err_t open_recorder(struct recorder *recorder, const struct record_head *head,
+static err_t open_recorder(struct recorder *recorder, const struct recording_header *header,
                            const struct export_options *exports, bool is_streamed)
 {
     *recorder = (struct recorder){ .exports = exports, .is_streamed = is_streamed };
-    err_t err = exports != NULL ? export_open_chart(exports, head, &recorder->chart) : ERR_OK;
+    err_t err = exports != NULL ? export_open_chart(exports, header, &recorder->chart) : ERR_OK;
     if (err != ERR_OK) return err;
     /* a diagram that is drawn at the end needs all events */
     bool keeps_all = recorder->chart != NULL && !is_streamed;
-    recorder->recording = recording_new(head, keeps_all ? 0 : (uint64_t)RECORD_MIB << 20, 0);
+    recorder->recording = recording_new(header, keeps_all ? 0 : (uint64_t)RECORDING_MIB << 20, 0);
     return ERR_OK;
 }
 
-/* ---- simulated ---- */
+/* ---- simulated clusters ---- */
 
-err_t recorder_open(struct recorder *recorder, const struct record_head *head,
+err_t recorder_open(struct recorder *recorder, const struct recording_header *header,
                     const struct export_options *exports)
 {
-    return open_recorder(recorder, head, exports, false);
+    return open_recorder(recorder, header, exports, false);
 }
 
-static void add_batch(struct recorder *recorder)
+static void flush_batch(struct recorder *recorder)
 {
     for (size_t i = 0; i < recorder->count; i++)
         recording_add(recorder->recording, &recorder->batch[i], recorder->batch[i].time_ns);
@@ -49,7 +49,7 @@ void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index
 
 void recorder_add_event(struct recorder *recorder, const struct trace_event *event)
 {
-    if (recorder->count > 0 && recorder->batch[0].time_ns != event->time_ns) add_batch(recorder);
+    if (recorder->count > 0 && recorder->batch[0].time_ns != event->time_ns) flush_batch(recorder);
     if (recorder->count == recorder->capacity) {
         recorder->capacity = recorder->capacity == 0 ? 64 : 2 * recorder->capacity;
         recorder->batch = xrealloc(recorder->batch, recorder->capacity * sizeof(*event));
@@ -60,7 +60,7 @@ void recorder_add_event(struct recorder *recorder, const struct trace_event *eve
     recorder->batch[at] = *event;
 }
 
-/* ---- live ---- */
+/* ---- live clusters ---- */
 
 void recorder_read(struct recorder *recorder, uint64_t now_ns)
 {
@@ -89,13 +89,13 @@ err_t recorder_open_live(struct recorder *recorder, struct supervisor *superviso
                          const struct export_options *exports, bool is_streamed)
 {
     const struct region *region = supervisor->cluster->region;
-    struct record_head head = record_head_of(region);
-    err_t err = open_recorder(recorder, &head, exports, is_streamed);
+    struct recording_header header = recording_header_of(region);
+    err_t err = open_recorder(recorder, &header, exports, is_streamed);
     if (err != ERR_OK) return err;
     recorder->reader = reader_new(region);
     recorder->reader->model->recording = recorder->recording;
     recorder->reader->model->texts = recording_texts(recorder->recording);
-    recorder->reader->only_records = true;
+    recorder->reader->record_only = true;
     supervisor->recorder.state = recorder;
     supervisor->recorder.poll = poll_live;
     supervisor->recorder.end = end_live;
@@ -104,7 +104,8 @@ err_t recorder_open_live(struct recorder *recorder, struct supervisor *superviso
 
 /* ---- client operations ---- */
 
-/* Add a value as one word. Of a long value, add the end, which shows the newest appends. */
+/* Append a value, in quotes if necessary. If the value is too long, keep its end, which shows the
+ * most recent appends. */
 static void add_value(struct out *out, const char *value, size_t bytes_max)
 {
     size_t bytes = strlen(value), skipped = bytes > bytes_max ? bytes - bytes_max + 3 : 0;
@@ -153,8 +154,9 @@ void recorder_add_history(struct recorder *recorder, const struct history *histo
             add_operation(recorder, history, i);
 }
 
-/* At the same time, answers come first, then the violation, then calls. */
-static int by_time(const void *left, const void *right)
+/* Order events by time. If the times are equal, answers come first, then the violation, then
+ * calls. */
+static int compare_by_time(const void *left, const void *right)
 {
     const struct trace_event *a = left, *b = right;
     int a_rank = a->kind == TRACE_CALLED ? 2 : a->kind == TRACE_UNSAFE;
@@ -163,8 +165,9 @@ static int by_time(const void *left, const void *right)
     return a_rank != b_rank ? a_rank - b_rank : (a->extra > b->extra) - (a->extra < b->extra);
 }
 
-/* Insert the operations into the recording. A history is checked long after the wrong answer, so
- * move its violation to the time of this answer, if the recording contains that time. */
+/* Insert the client operations into the recording. A linearizability violation is detected long
+ * after the answer that caused it, so move the violation back to the time of that answer if the
+ * recording still covers it. */
 static void insert_operations(struct recorder *recorder)
 {
     struct recording *recording = recorder->recording;
@@ -176,23 +179,23 @@ static void insert_operations(struct recorder *recorder)
     recording_event(recording, at, &unsafe);
     for (size_t i = 0; i < count; i++) {
         uint32_t number = events[i].extra;
-        bool is_named = number == (uint32_t)unsafe.c || number == unsafe.c >> 32 ||
-                        number == (uint32_t)unsafe.d || number == unsafe.d >> 32;
-        if (is_named && events[i].kind == TRACE_ANSWERED) events[i].kind = TRACE_CONFLICTING;
+        bool is_in_violation = number == (uint32_t)unsafe.c || number == unsafe.c >> 32 ||
+                               number == (uint32_t)unsafe.d || number == unsafe.d >> 32;
+        if (is_in_violation && events[i].kind == TRACE_ANSWERED) events[i].kind = TRACE_CONFLICTING;
     }
     unsafe.time_ns = unsafe.answer_ns;
     if (unsafe.time_ns > first.time_ns) events[count++] = unsafe;
     else at = recording_end(recording);
-    qsort(events, count, sizeof(*events), by_time);
+    qsort(events, count, sizeof(*events), compare_by_time);
     recording_insert(recording, events, count, at);
 }
 
-/* ---- the end ---- */
+/* ---- finishing and saving ---- */
 
-void recorder_end(struct recorder *recorder, const char *invariant, const char *how)
+void recorder_end(struct recorder *recorder, const char *invariant, const char *description)
 {
     char sentence[VIOLATION_TEXT];
-    add_batch(recorder);
+    flush_batch(recorder);
     if (recorder->reader != NULL) {
         recorder_read(recorder, real_now_ns());
         recording_set_violation(recorder->recording,
@@ -200,7 +203,7 @@ void recorder_end(struct recorder *recorder, const char *invariant, const char *
     }
     insert_operations(recorder);
     if (invariant == NULL) return;
-    snprintf(sentence, sizeof(sentence), "%s: %s", invariant, how);
+    snprintf(sentence, sizeof(sentence), "%s: %s", invariant, description);
     recording_set_violation(recorder->recording, sentence);
 }
 

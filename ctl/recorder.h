@@ -12,12 +12,15 @@
 
 struct recorder {
     struct recording *recording;
-    const struct export_options *exports; /* the files to write at the end, or NULL. Not owned */
-    struct chart *chart;                  /* a diagram that is not a drawing, or NULL */
-    bool is_streamed; /* the diagram is written while the cluster runs, without operations */
+    const struct export_options *exports; /* the files to write at the end, or NULL; not owned */
+    /* the space-time diagram, or NULL if there is none or its format is SVG */
+    struct chart *chart;
+    /* write the diagram while the cluster runs; it then omits client operations */
+    bool is_streamed;
     struct trace_event *operations; /* calls and answers, which recorder_end inserts */
     size_t operation_count;
-    /* used only for simulated clusters: the events with the current time, in causal order */
+    /* used only for simulated clusters: the events that share the latest timestamp, in causal
+     * order */
     struct trace_event *batch;
     size_t count, capacity;
     /* used only for live clusters */
@@ -27,12 +30,13 @@ struct recorder {
 
 /* Open a recorder for a simulated cluster. `exports` may be NULL. Return ERR_INPUT if a file cannot
  * be written. */
-err_t recorder_open(struct recorder *recorder, const struct record_head *head,
+err_t recorder_open(struct recorder *recorder, const struct recording_header *header,
                     const struct export_options *exports);
 /* Open a recorder for a live cluster. The supervisor polls it from now on. */
 err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
                          const struct export_options *exports, bool is_streamed);
-/* Record the new events of a live cluster at once. `now_ns` is the real time. */
+/* Record the new events of a live cluster without waiting for the next poll. `now_ns` is the real
+ * time. */
 void recorder_read(struct recorder *recorder, uint64_t now_ns);
 /* Add an event or a message of a simulated cluster. Events with the same time may be added in any
  * order. */
@@ -43,13 +47,13 @@ void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index
 /* Add the calls and answers of all client operations, if their cluster times are known. Call this
  * at most once, before recorder_end. */
 void recorder_add_history(struct recorder *recorder, const struct history *history);
-/* Finish the recording. For a live cluster, supervisor_close does this. `invariant` and `how` say
- * why a simulated run failed. Both are NULL if it did not fail, and for a live cluster, which
- * publishes its own violation. */
-void recorder_end(struct recorder *recorder, const char *invariant, const char *how);
-/* Save the recording of a failed run to a new file and write its name to `path`. If the user has
- * chosen a file, write only the name of this file, because recorder_close saves the recording
- * there. Call recorder_end first. */
+/* Finish the recording. For a live cluster, supervisor_close does this. `invariant` and
+ * `description` say why a simulated run failed. Both are NULL if it did not fail, and for a live
+ * cluster, which publishes its own violation. */
+void recorder_end(struct recorder *recorder, const char *invariant, const char *description);
+/* Save the recording of a failed run to a new file, and store the file's name in `path`. If the
+ * user has chosen a file, only copy `chosen` to `path`; recorder_close saves the recording there
+ * later. Call recorder_end first. */
 void recorder_save(const struct recorder *recorder, const char *chosen,
                    char path[ARTIFACT_PATH_MAX]);
 /* Free everything except the recording, which is returned. */

@@ -27,15 +27,15 @@ struct output {
     err_t err;
 };
 
-static struct record_head recording_head_of(const struct plan *plan, const struct bug *bug)
+static struct recording_header recording_head_of(const struct plan *plan, const struct bug *bug)
 {
     const struct preset *preset = preset_find(plan->preset);
-    struct record_head head = { .peers = plan->peers,
-                                .seed = plan->seed,
-                                .name = "simulated",
-                                .election_min_ns = preset->election_min_ns,
-                                .election_max_ns = preset->election_max_ns,
-                                .heartbeat_ns = preset->heartbeat_ns };
+    struct recording_header head = { .peers = plan->peers,
+                                     .seed = plan->seed,
+                                     .name = "simulated",
+                                     .election_min_ns = preset->election_min_ns,
+                                     .election_max_ns = preset->election_max_ns,
+                                     .heartbeat_ns = preset->heartbeat_ns };
     if (bug != NULL) snprintf(head.bug, sizeof(head.bug), "%s", bug->name);
     return head;
 }
@@ -99,7 +99,7 @@ static void save_artifacts(const struct sim_options *options, const struct plan 
     struct output output = { .lines = { .peers = plan->peers },
                              .topics = TOPICS_DEFAULT,
                              .is_recording = true };
-    struct record_head head = recording_head_of(plan, options->range.bug);
+    struct recording_header head = recording_head_of(plan, options->range.bug);
     recorder_open(&output.recorder, &head, NULL);
     if (!reports_only_harm) output.trace = artifact_open("trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
@@ -251,7 +251,7 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
                                     .observer.context = &output,
                                     .each_history = write_operations,
                                     .whole_values = options->shared.history_path != NULL };
-    struct record_head head = recording_head_of(plan, options->range.bug);
+    struct recording_header head = recording_head_of(plan, options->range.bug);
     struct sim_outcome outcome;
     struct artifacts artifacts = { 0 };
     uint64_t until_ns = time_limit_deadline(options);

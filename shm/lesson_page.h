@@ -10,7 +10,7 @@ enum lesson_state { LESSON_NONE, LESSON_WAITS, LESSON_RUNS, LESSON_OVER };
 struct lesson_page {
     uint64_t state;       /* enum lesson_state */
     uint64_t number;      /* number of the lesson, from 1 */
-    uint64_t says;        /* number of `say` statements so far; `text` belongs to the newest */
+    uint64_t say_count;   /* number of `say` statements so far; `text` belongs to the newest */
     uint64_t page, pages; /* `text` is page `page` of `pages`, counting all parts of the lesson */
     uint64_t pane;        /* the pane that the text explains (enum pane) */
     uint64_t rate_ppm;    /* rate of the cluster clock when the lesson continues */

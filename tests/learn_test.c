@@ -16,7 +16,7 @@
 #include "viz/paint/paint.h"
 #include "viz/view/key_table.h"
 
-enum { AT_ONCE = 2, COLUMNS = 80, TEXT_ROWS = 4, TITLE_MOST = 26, LESSONS_MAX = 32 };
+enum { AT_ONCE = 2, COLUMNS = 80, TEXT_ROWS = 4, TITLE_MAX = 26, LESSONS_MAX = 32 };
 
 /* ---- on a terminal ---- */
 
@@ -101,7 +101,8 @@ static void check_marks(struct walk *walk, const char *size)
     char *frame = take_frame(walk, "--dump", size);
     if (strstr(frame, " lesson ") == NULL)
         report_error(walk, "the lesson's page is not on the screen:\n%s", frame);
-    /* the lesson's pace is not an event, and a page about replies shows no late requests */
+    /* changes of the clock's rate are not listed as events, and a page about replies shows no late
+     * requests */
     else if (strstr(frame, " the clock at ") != NULL ||
              (strstr(walk->text, "The replies ") != NULL &&
               (shows(frame, "vote?", 5) || shows(frame, "+1 entry", 8))))
@@ -142,10 +143,10 @@ static void check_peers(struct walk *walk, json_t *status)
     }
 }
 
-/* Figures from the paper. When the lesson shows a page with the text `says`, the peers' logs must
+/* Figures from the paper. When the lesson shows a page that contains `text`, the peers' logs must
  * have the terms in `logs`. */
 static const struct figure {
-    const char *says, *logs[7];
+    const char *text, *logs[7];
 } figures[] = {
     { "compare it with Figure 7",
       { "1 1 1 4 4 5 5 6 6 6", "1 1 1 4 4 5 5 6 6", "1 1 1 4", "1 1 1 4 4 5 5 6 6 6 6",
@@ -195,7 +196,7 @@ static void check_figure(struct walk *walk, const struct figure *figure)
 static void check_repair(struct walk *walk, json_t *status)
 {
     static const struct {
-        const char *says;
+        const char *text;
         long long next, match;
     } steps[] = { { "Watch peer 7", 11, 0 },
                   { "back to `7`", 7, 0 },
@@ -204,7 +205,7 @@ static void check_repair(struct walk *walk, json_t *status)
                   { "The log is repaired", 11, 10 } };
     json_t *leader = status_peer(status, 1);
     for (size_t i = 0; i < COUNT(steps); i++)
-        if (strstr(walk->text, steps[i].says) != NULL &&
+        if (strstr(walk->text, steps[i].text) != NULL &&
             (json_number(json_object_get(leader, "next_index"), "7") != steps[i].next ||
              json_number(json_object_get(leader, "match_index"), "7") != steps[i].match))
             report_error(walk, "the leader's indexes for peer 7 contradict the text");
@@ -221,7 +222,7 @@ static void check_page(struct walk *walk, json_t *status, bool waits)
     check_marks(walk, "80x24");
     check_marks(walk, "160x50");
     for (size_t i = 0; i < COUNT(figures); i++)
-        if (strstr(walk->text, figures[i].says) != NULL) check_figure(walk, &figures[i]);
+        if (strstr(walk->text, figures[i].text) != NULL) check_figure(walk, &figures[i]);
 }
 
 /* If the lesson shows a new page, check it and continue. */
@@ -306,7 +307,7 @@ static void lesson_passes(void **state)
         if (parts[p].bug == NULL) continue;
         assert_contains(out, bug);
         assert_contains(out, "  expected_failure: ");
-        assert_contains(out, "  fails_as_it_has_to: "); /* its former name */
+        assert_contains(out, "  fails_as_it_has_to: "); /* the key's deprecated name */
     }
     assert_null(strstr(out, "  failure: "));
 }
@@ -328,7 +329,7 @@ static void lesson_text_matches_the_screen(void **state)
 static uint32_t rows_of(const char *text)
 {
     uint32_t rows = 0;
-    for (int length; *text != '\0'; rows++) text_row(&text, COLUMNS - 2, &length);
+    for (int length; *text != '\0'; rows++) text_wrap_next(&text, COLUMNS - 2, &length);
     return rows;
 }
 
@@ -338,12 +339,12 @@ static void lesson_texts_fit_a_small_screen(void **state)
 {
     UNUSED(state);
     for (uint32_t i = 0; i < lesson_count; i++) {
-        assert_true(strlen(lessons[i].title) <= TITLE_MOST);
+        assert_true(strlen(lessons[i].title) <= TITLE_MAX);
         for (int p = 0; p < LESSON_PARTS; p++) {
             const struct lesson_part *part = &lessons[i].parts[p];
             struct plan plan;
             struct parse_error error;
-            uint32_t says = 0;
+            uint32_t pages = 0;
             if (part->plan == NULL) continue;
             /* a part of a lesson must fail if it has a bug, and pass otherwise */
             assert_true((part->bug != NULL) == (part->expected_code != 0));
@@ -351,13 +352,13 @@ static void lesson_texts_fit_a_small_screen(void **state)
             for (size_t s = 0; s < plan.count; s++) {
                 const char *text = plan.steps[s].value;
                 if (plan.steps[s].kind != STEP_SAY) continue;
-                says++;
+                pages++;
                 uint32_t marks = 0;
                 for (const char *c = text; *c != '\0'; c++) marks += *c == '`';
                 if (rows_of(text) > TEXT_ROWS || marks % 2 != 0)
                     fail_msg("%s: too long, or a ` is missing: %s", part->file, text);
             }
-            assert_true(says >= 3);
+            assert_true(pages >= 3);
             assert_int_equal(plan.steps[plan.count - 1].kind, STEP_SAY);
             plan_free(&plan);
         }
@@ -432,8 +433,7 @@ static void await_text(struct terminal *terminal, const char *text)
                (terminal->length = 0, type(terminal, "\f"), false));
 }
 
-/* Count the lines of a file that contain `text`. In a recording for terminal players, ignore the
- * terminal output. */
+/* Count the lines of a file that contain `text`. In an asciicast, ignore the terminal output. */
 static int count_in_file(const char *path, const char *text)
 {
     char *line = NULL;
@@ -592,7 +592,7 @@ int main(int argc, char **argv)
     };
     for (uint32_t i = 0; i < lesson_count; i++) {
         group_add(lessons[i].title, lesson_passes, &runs[i]);
-        group_add(lessons[i].about, lesson_text_matches_the_screen, &runs[i]);
+        group_add(lessons[i].summary, lesson_text_matches_the_screen, &runs[i]);
     }
     if (argc > 1) cmocka_set_test_filter(argv[1]);
     int failed = cmocka_run_group_tests_name("reader", others, NULL, NULL);

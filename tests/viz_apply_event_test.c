@@ -219,8 +219,8 @@ static bool same_page(const struct model_peer *real, const struct model_peer *de
     const struct status_page *a = &real->page, *b = &derived->page;
     bool same = real->process.alive == derived->process.alive &&
                 real->process.paused == derived->process.paused;
-    /* a dead peer's status page may be old, because the peer may have died before it published its
-     * last turn */
+    /* a dead peer's status page may be stale, because the peer may have died before it published
+     * its last turn */
     if (!real->process.alive) return same;
     same = same && a->role == b->role && a->term == b->term && a->voted_for == b->voted_for;
     same = same && a->leader == b->leader && a->votes == b->votes;
@@ -289,7 +289,7 @@ static void applied_events_match_live_status_pages(void **state)
     };
     struct supervisor supervisor;
     assert_int_equal(supervisor_open(&config, &supervisor), ERR_OK);
-    struct record_head head = record_head_of(supervisor.cluster->region);
+    struct recording_header head = recording_header_of(supervisor.cluster->region);
     struct recording *recording = recording_new(&head, 0, 0);
     struct reader *reader = reader_new(supervisor.cluster->region);
     reader->model->recording = recording;

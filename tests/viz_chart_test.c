@@ -1,6 +1,6 @@
 /* tests/viz_chart_test.c - space-time diagrams in all formats: they are complete, keep the causal
  * order, have a limited size, and can be drawn from any trace events. Also tests time ranges, and
- * recordings for terminal players. */
+ * asciicasts. */
 #include <jansson.h>
 #include <math.h>
 #include <stdlib.h>
@@ -36,7 +36,7 @@ static int simulate(void **state)
                                "at 5s pause leader\n"
                                "at 6s resume all\n"
                                "wait leader\n";
-    struct record_head head = { .peers = PEERS, .seed = 3, .name = "a<b>&c" };
+    struct recording_header head = { .peers = PEERS, .seed = 3, .name = "a<b>&c" };
     struct sim_outcome outcome;
     sandbox_open();
     assert_int_equal(recorder_open(&kept, &head, NULL), ERR_OK);
@@ -60,8 +60,9 @@ static char *chart_text(const char *name)
 {
     struct chart *chart;
     const char *path = sandbox_path(name);
-    assert_int_equal(chart_open(path, NULL, recording_head(kept.recording), &SELECTION_ALL, &chart),
-                     ERR_OK);
+    assert_int_equal(
+        chart_open(path, NULL, recording_get_header(kept.recording), &SELECTION_ALL, &chart),
+        ERR_OK);
     chart_recording(chart, kept.recording);
     assert_int_equal(chart_close(chart), ERR_OK);
     return file_read_text(path);
@@ -269,13 +270,14 @@ static void chart_can_show_a_time_range(void **state)
                                       .from_ns = 2 * NS_PER_S,
                                       .to_ns = 5 * NS_PER_S / 2 };
     struct chart *chart;
-    assert_int_equal(export_open_chart(&exports, recording_head(kept.recording), &chart), ERR_OK);
+    assert_int_equal(export_open_chart(&exports, recording_get_header(kept.recording), &chart),
+                     ERR_OK);
     chart_recording(chart, kept.recording);
     assert_int_equal(chart_close(chart), ERR_OK);
     FILE *file = fopen(exports.lanes, "re");
     char line[1024];
     int lines = 0;
-    assert_non_null(fgets(line, sizeof(line), file)); /* the peer numbers */
+    assert_non_null(fgets(line, sizeof(line), file)); /* the first line has the peer numbers */
     for (; fgets(line, sizeof(line), file) != NULL; lines++) {
         double seconds = strtod(line, NULL);
         assert_true(seconds >= 2 && seconds <= 2.5);
@@ -306,7 +308,7 @@ static void drawing_of_a_long_run_is_short(void **state)
 
 /* ---- asciicast ---- */
 
-/* A simple terminal. It understands only what the recordings for terminal players contain: text,
+/* A simple terminal. It understands only what the asciicasts contain: text,
  * colors and cursor positions. */
 struct screen {
     int y, x;
@@ -337,10 +339,10 @@ static void keep_frame(void *context, const struct film_frame *frame)
     FILE *file = fmemopen(last_frame, sizeof(last_frame), "w");
     frame_write(frame->window, file);
     fclose(file);
-    marks += frame->mark != FILM_NOTHING;
+    marks += frame->mark != FILM_NO_MARK;
 }
 
-static void terminal_recording_contains_all_frames_and_marks(void **state)
+static void asciicast_contains_all_frames_and_markers(void **state)
 {
     UNUSED(state);
     static struct screen screen;
@@ -382,7 +384,7 @@ static void random_events_make_a_valid_chart(void **state)
     static const char *const names[] = { "r.txt", "r.svg", "r.shiviz", "r.json" };
     for (size_t i = 0; i < COUNT(names); i++)
         for (uint32_t peers = 1; peers <= PEER_MAX; peers += 31) {
-            struct record_head head = { .peers = peers, .name = "any" };
+            struct recording_header head = { .peers = peers, .name = "any" };
             struct chart *chart;
             struct rng rng;
             rng_seed(&rng, i, peers, 0);
@@ -405,7 +407,7 @@ static void random_events_make_a_valid_chart(void **state)
 static void invalid_options_cause_one_line_of_error(void **state)
 {
     UNUSED(state);
-    struct record_head head = { .peers = 3 };
+    struct recording_header head = { .peers = 3 };
     struct chart *chart;
     assert_int_equal(chart_open("x", "gif", &head, &SELECTION_ALL, &chart), ERR_INPUT);
     assert_string_equal(err_context(),
@@ -427,7 +429,7 @@ int main(void)
         cmocka_unit_test(svg_is_well_formed),
         cmocka_unit_test(chart_can_show_a_time_range),
         cmocka_unit_test(drawing_of_a_long_run_is_short),
-        cmocka_unit_test(terminal_recording_contains_all_frames_and_marks),
+        cmocka_unit_test(asciicast_contains_all_frames_and_markers),
         cmocka_unit_test(random_events_make_a_valid_chart),
         cmocka_unit_test(invalid_options_cause_one_line_of_error),
     };

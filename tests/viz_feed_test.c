@@ -181,7 +181,7 @@ static void vote_with_a_winner_is_not_split(void **state)
             EVENT(7, VOTE_REJECTION_RECEIVED, 4, 3, 1), EVENT(7, VOTE_REJECTION_RECEIVED, 4, 5, 1),
         };
     for (int winner_first = 0; winner_first < 2; winner_first++) {
-        struct record_head head = { .peers = 5, .name = "votes" };
+        struct recording_header head = { .peers = 5, .name = "votes" };
         struct recording *recording = recording_new(&head, 0, 0);
         struct model *live = model_new(&head);
         struct trace_event events[5 + COUNT(won) + COUNT(lost)];

@@ -66,7 +66,7 @@ static const struct key_case {
     { "lowercase letters no longer inject faults", "3pxitlh", "", PPM },
 };
 
-static void key_sends(void **state)
+static void key_sends_its_command(void **state)
 {
     const struct key_case *row = *state;
     struct model *model = scene_steady();
@@ -83,7 +83,8 @@ static void key_sends(void **state)
     free(model);
 }
 
-/* A key selects the next index at which logs differ. The test uses Figure 7 of the Raft paper. */
+/* The d key selects the next index at which logs differ. The test uses Figure 7 of the Raft
+ * paper. */
 static void divergences_are_found(void **state)
 {
     UNUSED(state);
@@ -155,7 +156,7 @@ static void keys_are_unique(void **state)
         assert_false(verb_rows[v].key >= '0' && verb_rows[v].key <= '9');
 }
 
-/* If a function of version 0.3 now has a different key, the old key shows the new one. The
+/* If a key has changed since version 0.3, pressing the old key tells the user the new one. The
  * exception is k, which now moves up, as in vi and less. */
 static void moved_keys_name_the_new_key(void **state)
 {
@@ -176,7 +177,7 @@ static void moved_keys_name_the_new_key(void **state)
         assert_int_equal(wcsncmp(view->message, rows[i].message, wcslen(rows[i].message)), 0);
         assert_string_equal(view->outgoing, "");
     }
-    assert_int_equal(view->message[0], 0); /* for k */
+    assert_int_equal(view->message[0], 0); /* k shows no message */
     free(view);
     free(model);
 }
@@ -260,7 +261,7 @@ static void short_reply_takes_one_line(void **state)
     struct view *view = new_view(model, true);
     type_keys(view, model, "3K");
     commands_send(view, model, &options);
-    assert_true(view->message_bad);
+    assert_true(view->message_is_error);
     assert_int_equal(wcscmp(view->message, L"refused: kill 3 ?"), 0);
     assert_string_equal(view->outgoing, "");
     char *text = frame_text(model, view, 80, 24);
@@ -306,7 +307,7 @@ static void long_reply_takes_several_lines(void **state)
     assert_non_null(strstr(text, "kill 3 ..."));
     free(text);
     commands_show_replies(view, model, &options);
-    assert_int_equal(view->replies_due, 0);
+    assert_int_equal(view->replies_pending, 0);
     text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, "a line that is longer"));
     assert_non_null(strstr(text, "before here: END"));
@@ -456,7 +457,7 @@ static void reply_to_write_ends_at_a_semicolon(void **state)
     free(model);
 }
 
-static void overlong_text_is_cut(void **state)
+static void overlong_text_is_truncated(void **state)
 {
     UNUSED(state);
     char text[3 * MESSAGE_MAX];
@@ -466,7 +467,7 @@ static void overlong_text_is_cut(void **state)
     text[sizeof(text) - 1] = '\0';
     view_show_message(view, true, text);
     assert_int_equal(wcslen(view->message), MESSAGE_MAX - 1);
-    assert_false(view->message_bad);
+    assert_false(view->message_is_error);
     free(view);
     free(model);
 }
@@ -553,13 +554,13 @@ int main(void)
         cmocka_unit_test(reply_to_waiting_write_needs_no_message),
         cmocka_unit_test(reply_to_write_ends_at_a_semicolon),
         cmocka_unit_test(unknown_command_gets_a_short_reply),
-        cmocka_unit_test(overlong_text_is_cut),
+        cmocka_unit_test(overlong_text_is_truncated),
         cmocka_unit_test(winner_after_a_failed_election_was_not_the_first),
         cmocka_unit_test(filter_hides_other_events),
         cmocka_unit_test(terminal_and_locale_decide_colors_and_characters),
         cmocka_unit_test(click_selects_the_item_under_the_pointer),
     };
-    GROUP_ROWS(key_cases, name, key_sends);
+    GROUP_ROWS(key_cases, name, key_sends_its_command);
     unsetenv("NO_COLOR");
     frames_open();
     GROUP_TESTS(others);

@@ -44,7 +44,7 @@ static const struct move_row {
     { "in other panes, up selects a peer", "", 15, true, { KEY_UP } },
 };
 
-static void a_key_moves(void **state)
+static void key_moves_the_selection(void **state)
 {
     const struct move_row *row = *state;
     struct model *model = scene_steady();
@@ -435,7 +435,7 @@ int main(void)
     };
     const struct CMUnitTest live[] = { cmocka_unit_test_setup_teardown(log_pane_matches_the_cluster,
                                                                        open_arena, close_arena) };
-    GROUP_ROWS(move_rows, name, a_key_moves);
+    GROUP_ROWS(move_rows, name, key_moves_the_selection);
     GROUP_ROWS(standing_rows, name, entries_are_formatted);
     GROUP_ROWS(proposed_rows, name, proposed_commands_are_listed);
     frames_open();

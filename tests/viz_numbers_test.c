@@ -71,7 +71,7 @@ static void election_times_are_measured(void **state)
     add_event(5000, 1, TRACE_APPLIED, 0, 3, 0, 0);
     assert_int_equal(numbers.elections, 2);
     assert_int_equal(numbers.rounds, 3);
-    assert_int_equal(numbers.rounds_most, 2);
+    assert_int_equal(numbers.max_rounds, 2);
     assert_int_equal(latencies_percentile(&numbers.election, 100), 310000);
     assert_int_equal(latencies_percentile(&numbers.election, 0), 50000);
     /* the statistics do not include the time before the first leader */
@@ -81,7 +81,7 @@ static void election_times_are_measured(void **state)
     add_event(5300, 3, TRACE_APPLIED, 0, 3, 0, 0);
     assert_int_equal(numbers.leader_gaps.total_ns, (150 + 200) * NS_PER_MS);
     assert_int_equal(numbers.leader_gaps.longest_ns, 200 * NS_PER_MS);
-    add_event(5400, 0, TRACE_RESUMED, 1, 0, 0, 0); /* it still leads */
+    add_event(5400, 0, TRACE_RESUMED, 1, 0, 0, 0); /* the peer is still the leader */
     add_event(6000, 3, TRACE_APPLIED, 0, 3, 0, 0);
     assert_int_equal(numbers.leader_gaps.total_ns, (150 + 300) * NS_PER_MS);
     uint64_t cells = 0; /* the plot, however, shows the time before the first leader */

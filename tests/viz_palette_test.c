@@ -21,7 +21,7 @@ static double hue_distance(int color, int other)
 
 /* The colors of terms are not used for anything else. Eight consecutive terms have different
  * colors, and a term has the same hue as text and as the background of committed entries. */
-static void colors_of_terms_are_not_those_of_states(void **state)
+static void term_colors_differ_from_state_colors(void **state)
 {
     static const enum ink states[] = { INK_LEADER, INK_STALE_LEADER, INK_CANDIDATE,
                                        INK_DEAD,   INK_PAUSED,       INK_GOOD,
@@ -59,7 +59,7 @@ static void nearby_terms_have_different_hues(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(colors_of_terms_are_not_those_of_states),
+        cmocka_unit_test(term_colors_differ_from_state_colors),
         cmocka_unit_test(nearby_terms_have_different_hues),
     };
     GROUP_TESTS(tests);

@@ -39,7 +39,7 @@ static void keys_move_to_the_past(void **state)
     type_keys(view, live, "3k");
     /* no command is sent; options.send is NULL, so calling it would crash */
     commands_send(view, live, &options);
-    assert_true(view->message_bad);
+    assert_true(view->message_is_error);
     keys_handle(view, live, true, KEY_HOME);
     assert_int_equal(view->at, 0);
     keys_handle(view, live, true, KEY_LEFT);
@@ -55,7 +55,7 @@ static void keys_move_to_the_past(void **state)
     snprintf(line, sizeof(line), ":save %s\n", sandbox_path("b.rec"));
     type_keys(view, live, line);
     commands_send(view, live, &options);
-    assert_false(view->message_bad);
+    assert_false(view->message_is_error);
     assert_int_equal(access(sandbox_path("b.rec"), R_OK), 0);
     free(view);
     model_free(live);
@@ -97,13 +97,13 @@ static void jump_scrolls_to_the_current_event(void **state)
     for (size_t i = 0; i < COUNT(jumps); i++) {
         past_show(view, recording, recording_end(recording) / 2);
         view_show_pane(view, PANE_EVENTS);
-        view->pane_back = 10;
+        view->scroll_offset = 10;
         type_keys(view, model, jumps[i]);
-        assert_int_equal(view->pane_back, 0);
+        assert_int_equal(view->scroll_offset, 0);
         view_show_pane(view, PANE_PEER); /* this pane does not list events */
-        view->pane_back = 10;
+        view->scroll_offset = 10;
         type_keys(view, model, jumps[i]);
-        assert_int_equal(view->pane_back, 10);
+        assert_int_equal(view->scroll_offset, 10);
     }
     free(view);
     model_free(model);
@@ -125,11 +125,11 @@ static void recording_refuses_commands(void **state)
     past_show(view, recording, 1000);
     for (const char *key = keys; *key != '\0'; key++) {
         keys_handle(view, model, false, (wint_t)*key);
-        assert_true(view->message_bad);
+        assert_true(view->message_is_error);
         assert_int_equal(wcsncmp(view->message, L"commands need a live cluster", 28), 0);
         assert_false(view->prompt.open);
         assert_string_equal(view->outgoing, "");
-        view->message_bad = false;
+        view->message_is_error = false;
     }
     assert_int_equal(view->at, 1000);
     free(view);
@@ -155,7 +155,7 @@ static void exclamation_mark_shows_the_failure(void **state)
     recording_add(recording, &event, 0);
     event.kind = TRACE_PAUSED;
     recording_add(recording, &event, 0);
-    assert_int_equal(past_opening(recording), failed);
+    assert_int_equal(past_initial_position(recording), failed);
     type_keys(view, model, "!");
     assert_int_equal(view->at, failed);
     free(view);
@@ -168,7 +168,7 @@ static void reads_do_not_push_out_a_write(void **state)
 {
     UNUSED(state);
     enum { LATER = 10000 };
-    struct record_head head = { .peers = 3, .name = "writes" };
+    struct recording_header head = { .peers = 3, .name = "writes" };
     struct recording *recording = recording_new(&head, 0, 0);
     for (uint64_t index = 1; index < LATER; index++) {
         struct preview_entry entry = { .index = index, .term = 1 };
@@ -201,7 +201,7 @@ static void reads_do_not_push_out_a_write(void **state)
 static void candidates_do_not_push_out_a_fault(void **state)
 {
     UNUSED(state);
-    struct record_head head = { .peers = 3, .name = "candidates" };
+    struct recording_header head = { .peers = 3, .name = "candidates" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct trace_event event = { .time_ns = 1, .kind = TRACE_PAUSED, .other = 1 };
     recording_add(recording, &event, 0);
@@ -244,7 +244,7 @@ static void split_vote_stays_in_the_event_list(void **state)
                   { TRACE_VOTE_REJECTION_RECEIVED, 2, 1 },
                   { TRACE_VOTE_REJECTION_RECEIVED, 1, 3 },
                   { TRACE_VOTE_REJECTION_RECEIVED, 2, 4 } };
-    struct record_head head = { .peers = 4, .name = "votes" };
+    struct recording_header head = { .peers = 4, .name = "votes" };
     struct recording *recording = recording_new(&head, 0, 0);
     for (uint64_t i = 0; i < LATER; i++) {
         struct trace_event event = { .time_ns = i * NS_PER_MS, .kind = TRACE_APPLIED, .self = 1 };
@@ -298,7 +298,7 @@ static void timeline_marks_writes_but_not_reads(void **state)
 {
     UNUSED(state);
     static const char *const commands[] = { "put a b", "get a", "get a" };
-    struct record_head head = { .peers = 3, .name = "reads" };
+    struct recording_header head = { .peers = 3, .name = "reads" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct timeline timeline;
     for (uint64_t i = 0; i < COUNT(commands); i++) {
@@ -313,8 +313,8 @@ static void timeline_marks_writes_but_not_reads(void **state)
     past_timeline(recording, NS_PER_S, &timeline);
     assert_int_equal(timeline.count, COUNT(commands));
     assert_int_equal(timeline.cells[0].mark, TIMELINE_WRITE);
-    assert_int_equal(timeline.cells[1].mark, TIMELINE_NOTHING);
-    assert_int_equal(timeline.cells[2].mark, TIMELINE_NOTHING);
+    assert_int_equal(timeline.cells[1].mark, TIMELINE_NO_MARK);
+    assert_int_equal(timeline.cells[2].mark, TIMELINE_NO_MARK);
     recording_free(recording);
 }
 
@@ -341,7 +341,7 @@ static void past_does_not_report_writes_as_lost(void **state)
     struct view *view = new_view(model, true);
     view->past = true;
     char *frame = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(frame, "put a b")); /* in the log */
+    assert_non_null(strstr(frame, "put a b")); /* the entry is still listed */
     assert_null(strstr(frame, "lost"));
     free(frame);
     free(view);
@@ -363,7 +363,7 @@ static void key_that_replays_an_election_is_shown(void **state)
     free(model);
 }
 
-static void long_step_of_a_plan_keeps_its_command(void **state)
+static void shortened_plan_step_keeps_its_command(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -394,7 +394,7 @@ int main(void)
         cmocka_unit_test(dashboard_moves_to_a_typed_time),
         cmocka_unit_test(timeline_marks_writes_but_not_reads),
         cmocka_unit_test(past_does_not_report_writes_as_lost),
-        cmocka_unit_test(long_step_of_a_plan_keeps_its_command),
+        cmocka_unit_test(shortened_plan_step_keeps_its_command),
         cmocka_unit_test(key_that_replays_an_election_is_shown),
     };
     frames_open();

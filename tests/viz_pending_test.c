@@ -1,4 +1,4 @@
-/* tests/viz_pending_test.c - step mode: the pending events are listed in order, keys execute
+/* tests/viz_pending_test.c - manual mode: the pending events are listed in order, keys execute
  * them, and a real cluster elects a leader and commits an entry step by step. */
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
@@ -48,7 +48,7 @@ static const struct key_case {
     { "S leaves manual mode", "S", "hold off" },
 };
 
-static void a_key_sends(void **state)
+static void key_sends_its_command(void **state)
 {
     const struct key_case *row = *state;
     struct model *model = scene_manual();
@@ -61,7 +61,7 @@ static void a_key_sends(void **state)
     free(model);
 }
 
-static void step_mode_stops_and_restarts_the_clock(void **state)
+static void manual_mode_stops_and_restarts_the_clock(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -212,7 +212,8 @@ static void election_and_commit_work_step_by_step(void **state)
     assert_int_equal(peer[one].page.commit_index, before);
     /* the reply tells the leader up to which index the logs match */
     press(&dashboard, row_of(&dashboard, two, one, MESSAGE_APPEND_REPLY), "\r");
-    press(&dashboard, row_of(&dashboard, one, two, MESSAGE_APPEND_REQUEST), "\r"); /* the entry */
+    /* deliver the entry */
+    press(&dashboard, row_of(&dashboard, one, two, MESSAGE_APPEND_REQUEST), "\r");
     while (peer[one].page.commit_index == before)
         press(&dashboard, row_of(&dashboard, two, one, MESSAGE_APPEND_REPLY), "\r");
 
@@ -227,9 +228,9 @@ static void election_and_commit_work_step_by_step(void **state)
 
 int main(void)
 {
-    GROUP_ROWS(key_cases, name, a_key_sends);
+    GROUP_ROWS(key_cases, name, key_sends_its_command);
     GROUP_TEST(held_messages_come_before_timers);
-    GROUP_TEST(step_mode_stops_and_restarts_the_clock);
+    GROUP_TEST(manual_mode_stops_and_restarts_the_clock);
     GROUP_TEST(election_and_commit_work_step_by_step);
     return group_run("pending");
 }

@@ -15,7 +15,7 @@
 static void timeline_is_as_long_as_its_recording(void **state)
 {
     UNUSED(state);
-    struct record_head head = { .peers = 3, .name = "timeline" };
+    struct recording_header head = { .peers = 3, .name = "timeline" };
     struct recording *recording = recording_new(&head, 0, 0);
     for (uint64_t ms = 0; ms <= 8000; ms += 10) {
         struct trace_event event = { .time_ns = (100 + ms) * NS_PER_MS,
@@ -144,7 +144,9 @@ static void playback_reaches_every_event(void **state)
 static void messages_move_in_slow_motion(void **state)
 {
     UNUSED(state);
-    struct record_head head = { .peers = 3, .election_min_ns = 1500 * NS_PER_MS, .name = "slow" };
+    struct recording_header head = { .peers = 3,
+                                     .election_min_ns = 1500 * NS_PER_MS,
+                                     .name = "slow" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct viewer viewer;
     for (uint64_t ms = 0; ms <= 10000; ms += 10000)
@@ -294,7 +296,9 @@ static void random_keys_cause_no_crash(void **state)
 static void events_recorded_at_rate_zero_play_one_at_a_time(void **state)
 {
     UNUSED(state);
-    struct record_head head = { .peers = 3, .election_min_ns = 150 * NS_PER_MS, .name = "hand" };
+    struct recording_header head = { .peers = 3,
+                                     .election_min_ns = 150 * NS_PER_MS,
+                                     .name = "hand" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct trace_event rate = { .time_ns = NS_PER_S, .kind = TRACE_CLOCK_RATE };
     struct viewer viewer;
@@ -339,7 +343,7 @@ static int place_of(const char *character, const struct model *model, const stru
 static void messages_in_flight_are_at_their_recorded_position(void **state)
 {
     UNUSED(state);
-    struct record_head head = { .peers = 3, .name = "flight" };
+    struct recording_header head = { .peers = 3, .name = "flight" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct message_event message_event = {
         .time_ns = 100 * NS_PER_MS, .from = 2, .to = 3, .kind = MESSAGE_SNAPSHOT_REPLY
@@ -403,7 +407,7 @@ static void messages_in_flight_are_at_their_recorded_position(void **state)
     assert_in_range(place_of("‖", past, view), held - 1, held + 1);
     recording_advance(past, 200 * NS_PER_MS, PPM / 50);
     assert_int_equal(place_of("◀", past, view), -1);
-    assert_true(state_timer(&past->cluster, 1, &left_ppm));
+    assert_true(state_timer_left_ppm(&past->cluster, 1, &left_ppm));
     assert_int_equal(left_ppm, PPM / 2);
     free(view);
     model_free(past);
@@ -435,7 +439,9 @@ static struct model *scene_past(void)
 {
     /* kept for later calls, because the model does not free it */
     static struct recording *recording;
-    struct record_head head = { .peers = 3, .election_min_ns = 150 * NS_PER_MS, .name = "then" };
+    struct recording_header head = { .peers = 3,
+                                     .election_min_ns = 150 * NS_PER_MS,
+                                     .name = "then" };
     if (recording != NULL) recording_free(recording);
     recording = recording_new(&head, 0, 0);
     for (uint8_t id = 1; id <= 3; id++) {

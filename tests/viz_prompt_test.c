@@ -36,7 +36,7 @@ static const struct prompt_case {
       "goes to leader 4, which peer 1 cannot reach", ":put KEY VALUE\n", ONE_LEADER },
 };
 
-static void prompt_shows(void **state)
+static void prompt_shows_the_expected_hint(void **state)
 {
     const struct prompt_case *row = *state;
     struct model *model = scene_steady();
@@ -91,7 +91,7 @@ static void help_in_a_recording_names_no_commands(void **state)
 
 int main(void)
 {
-    GROUP_ROWS(prompt_cases, name, prompt_shows);
+    GROUP_ROWS(prompt_cases, name, prompt_shows_the_expected_hint);
     GROUP_TEST(help_in_a_recording_names_no_commands);
     frames_open();
     int failed = group_run("prompt");

@@ -109,7 +109,7 @@ static void oldest_events_are_deleted_first(void **state)
 static void playback_continues_after_a_gap(void **state)
 {
     UNUSED(state);
-    struct record_head head = { .peers = 3, .name = "gap" };
+    struct recording_header head = { .peers = 3, .name = "gap" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct model *page = recording_model(recording), *past = recording_model(recording);
     struct trace_event event = {
@@ -133,7 +133,7 @@ static void playback_continues_after_a_gap(void **state)
 static void at_option_can_select_a_time_between_events(void **state)
 {
     UNUSED(state);
-    struct record_head head = { .peers = 3, .name = "quiet" };
+    struct recording_header head = { .peers = 3, .name = "quiet" };
     struct recording *recording = recording_new(&head, 0, 0);
     for (uint64_t second = 1; second <= 3; second += 2)
         recording_add(recording,
@@ -175,9 +175,9 @@ static void elections_and_faults_can_be_found(void **state)
         assert_int_not_equal(trace_topic(event.kind), TOPIC_DROP);
     }
     for (uint64_t at = 0; at + 1 < end; at++)
-        assert_int_equal(recording_find(recording, at, false, STOP_EACH), at + 1);
+        assert_int_equal(recording_find(recording, at, false, STOP_ANY), at + 1);
     assert_int_equal(recording_find(recording, end, true, STOP_UNSAFE), end);
-    assert_int_equal(past_opening(recording), end - 1);
+    assert_int_equal(past_initial_position(recording), end - 1);
     uint64_t at = recording_find_time(recording, 3 * NS_PER_S), position, time_ns;
     assert_true(recording_event(recording, at, &event) && event.time_ns <= 3 * NS_PER_S);
     assert_true(recording_event(recording, at + 1, &event) && event.time_ns > 3 * NS_PER_S);
@@ -224,7 +224,7 @@ static void saved_recording_can_be_read(void **state)
     assert_int_equal(recording_load(sandbox_path("a.rec"), &again, &cut), ERR_OK);
     assert_false(cut);
     assert_int_equal(recording_end(again), recording_end(recording));
-    assert_string_equal(recording_head(again)->name, "tested");
+    assert_string_equal(recording_get_header(again)->name, "tested");
     struct model *x = recording_model(recording), *y = recording_model(again);
     for (uint64_t position = 0; position < recording_end(recording); position += 997) {
         recording_show(recording, position, x);
@@ -343,7 +343,7 @@ static void damaged_recording_is_refused(void **state)
 static void contradictory_events_are_shown(void **state)
 {
     UNUSED(state);
-    struct record_head head = { .peers = 5, .name = "lies" };
+    struct recording_header head = { .peers = 5, .name = "lies" };
     struct rng rng;
     rng_seed(&rng, 9, 1, 1);
     for (int round = 0; round < 200; round++) {
@@ -399,11 +399,11 @@ static void contradictory_events_are_shown(void **state)
 /* ---- lessons ---- */
 
 /* In a lesson, Backspace shows the previous page, and Enter the next one. */
-static void lesson_pages_can_be_turned_back(void **state)
+static void backspace_shows_the_previous_lesson_page(void **state)
 {
     UNUSED(state);
     struct recording *recording = sample_recording(0, 0),
-                     *rebuilt = recording_new(recording_head(recording), 0, 0);
+                     *rebuilt = recording_new(recording_get_header(recording), 0, 0);
     struct model *live = recording_model(rebuilt);
     struct view *view = new_view(live, true);
     live->recording = rebuilt;
@@ -418,7 +418,7 @@ static void lesson_pages_can_be_turned_back(void **state)
         live->lesson.state = LESSON_WAITS;
         live->lesson.page++;
         snprintf(live->lesson.text, sizeof(live->lesson.text), "`saying` %llu",
-                 (unsigned long long)++live->lesson.says);
+                 (unsigned long long)++live->lesson.say_count);
         strip_update(view, live);
         strip_update(view, live); /* the second call must not add the page again */
     }
@@ -451,7 +451,7 @@ static void lesson_pages_can_be_turned_back(void **state)
     assert_string_equal(view->outgoing, "next");
     view->outgoing[0] = '\0';
     for (int i = 0; i < 3 * STRIP_PAGES; i++) { /* show more pages than the dashboard remembers */
-        live->lesson.says++;
+        live->lesson.say_count++;
         strip_update(view, live);
     }
     assert_int_equal(view->strip.count, STRIP_PAGES);
@@ -470,7 +470,7 @@ static void enter_speeds_up_a_running_lesson(void **state)
     struct recording *recording = sample_recording(0, 0);
     struct model *live = recording_model(recording);
     struct view *view = new_view(live, true);
-    live->lesson = (struct lesson_page){ .state = LESSON_WAITS, .says = 1, .text = "a page" };
+    live->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .text = "a page" };
     strip_update(view, live);
     /* the page is new, so the user meant this key for the previous page */
     type_keys(view, live, "\r");
@@ -497,8 +497,8 @@ static void lesson_pages_omit_the_timeline(void **state)
     struct view *view = new_view(live, true);
     past_timeline(recording, NS_PER_MS, &live->timeline);
     for (uint64_t page = 1; page <= 2; page++) {
-        live->lesson =
-            (struct lesson_page){ .state = page == 1 ? LESSON_WAITS : LESSON_OVER, .says = page };
+        live->lesson = (struct lesson_page){ .state = page == 1 ? LESSON_WAITS : LESSON_OVER,
+                                             .say_count = page };
         strip_update(view, live);
         char *small = frame_text(live, view, 80, 24), *large = frame_text(live, view, 120, 40);
         assert_int_equal(strstr(small, "b big type") != NULL, page == 1);
@@ -518,15 +518,16 @@ static void lesson_page_opens_its_pane(void **state)
     struct recording *recording = sample_recording(0, 0);
     struct model *live = recording_model(recording);
     struct view *view = new_view(live, true);
-    live->lesson =
-        (struct lesson_page){ .state = LESSON_WAITS, .says = 1, .pane = PANE_LOG, .text = "logs" };
+    live->lesson = (struct lesson_page){
+        .state = LESSON_WAITS, .say_count = 1, .pane = PANE_LOG, .text = "logs"
+    };
     strip_update(view, live);
     assert_true(view->pane == PANE_LOG && view->zoom);
-    live->lesson.says++;
+    live->lesson.say_count++;
     live->lesson.pane = PANE_LANES;
     strip_update(view, live);
     assert_true(view->pane == PANE_LANES && !view->zoom);
-    live->lesson.says++;
+    live->lesson.say_count++;
     live->lesson.pane = PANE_COUNT; /* invalid value */
     strip_update(view, live);
     assert_int_equal(view->pane, PANE_CLUSTER);
@@ -548,7 +549,7 @@ int main(void)
         IN_SANDBOX(existing_file_is_replaced),
         cmocka_unit_test(damaged_recording_is_refused),
         cmocka_unit_test(contradictory_events_are_shown),
-        cmocka_unit_test(lesson_pages_can_be_turned_back),
+        cmocka_unit_test(backspace_shows_the_previous_lesson_page),
         cmocka_unit_test(enter_speeds_up_a_running_lesson),
         cmocka_unit_test(lesson_pages_omit_the_timeline),
         cmocka_unit_test(lesson_page_opens_its_pane),

@@ -132,7 +132,7 @@ static void make_views(void)
         }
 }
 
-static void colors_are_as_recorded(void **state)
+static void colors_match_the_saved_screens(void **state)
 {
     static const int sizes[][2] = { { 80, 24 }, { 120, 40 }, { 160, 50 }, { 200, 60 } };
     static const char *const schemes[] = { [VIZ_256] = "256", [VIZ_8] = "8", [VIZ_MONO] = "mono" };
@@ -242,14 +242,15 @@ static void writes_and_faults_move_no_pane(void **state)
         const int *size = sizes[i / PANE_COUNT];
         const struct area all = { .columns = size[0], .rows = size[1], .theme = &view->theme };
         view->pane = (enum pane)(i % PANE_COUNT);
-        struct layout before = layout_of(&all, model, view);
+        struct layout before = layout_compute(&all, model, view);
         for (size_t write = 0; write < WRITES; write++) view->writes.write[write].visible = true;
         model->cluster.link[1][2].rule.cut = 1;
-        struct layout after = layout_of(&all, model, view);
+        struct layout after = layout_compute(&all, model, view);
         assert_memory_equal(&after.pane, &before.pane, sizeof(after.pane));
-        assert_int_equal(after.beside_count, before.beside_count);
-        for (uint32_t k = 0; k < after.beside_count; k++)
-            assert_memory_equal(&after.beside[k].area, &before.beside[k].area, sizeof(after.pane));
+        assert_int_equal(after.side_pane_count, before.side_pane_count);
+        for (uint32_t k = 0; k < after.side_pane_count; k++)
+            assert_memory_equal(&after.side_panes[k].area, &before.side_panes[k].area,
+                                sizeof(after.pane));
         free(view);
         free(model);
     }
@@ -375,10 +376,10 @@ static void frame_shows_the_content_of_a_region(void **state)
     reader_read(reader, page.published_ns + 2 * NS_PER_S + NS_PER_S / 2);
     assert_float_equal(model->commits_per_s, 20, 0.001);
     uint64_t term;
-    assert_int_equal(state_entry(&model->cluster, 1, 1, &term), ENTRY_HERE);
+    assert_int_equal(state_entry(&model->cluster, 1, 1, &term), ENTRY_PRESENT);
     assert_int_equal(term, 6);
-    assert_int_equal(state_entry(&model->cluster, 1, 13, &term), ENTRY_BEYOND);
-    assert_int_equal(state_entry(&model->cluster, 2, 12, &term), ENTRY_GAP);
+    assert_int_equal(state_entry(&model->cluster, 1, 13, &term), ENTRY_PAST_END);
+    assert_int_equal(state_entry(&model->cluster, 2, 12, &term), ENTRY_MISSING);
     reader_free(reader);
     region_close(region);
 }
@@ -433,10 +434,10 @@ static void too_many_messages_are_omitted(void **state)
             round * MANY, TRACE_BECAME_LEADER, 1, 0, 0, round + 1, 0, 0, 0, 0
         };
         trace_write(region_trace(region, 1), &led);
-        reader->only_records = round == 2;
+        reader->record_only = round == 2;
         reader_read(reader, now_ns);
         assert_int_equal(model->numbers.elections, round + 1);
-        assert_int_equal(model->numbers.left_out, round == 0 ? 0 : MANY);
+        assert_int_equal(model->numbers.skipped, round == 0 ? 0 : MANY);
         assert_int_equal(model->numbers.sent[MESSAGE_VOTE_REQUEST] - sent, round == 1   ? 0
                                                                            : round == 3 ? 100
                                                                                         : MANY);
@@ -461,7 +462,7 @@ static void repeated_reports_of_a_turn_are_omitted(void **state)
     UNUSED(state);
     struct region *region = new_region(2, "turns");
     struct trace_event event;
-    struct record_head head = record_head_of(region);
+    struct recording_header head = recording_header_of(region);
     struct reader *reader = reader_new(region);
     struct recording *recording = recording_new(&head, 1 << 20, NS_PER_S);
     reader->model->recording = recording;
@@ -524,7 +525,7 @@ static void dump_works_without_a_terminal(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest others[] = { cmocka_unit_test(colors_are_as_recorded),
+    const struct CMUnitTest others[] = { cmocka_unit_test(colors_match_the_saved_screens),
                                          cmocka_unit_test(all_color_schemes_show_the_same_text),
                                          cmocka_unit_test(empty_lanes_are_explained),
                                          cmocka_unit_test(filter_is_visible),

@@ -1,4 +1,4 @@
-/* tests/viz_writes_test.c - the dashboard shows what becomes of the user's writes. */
+/* tests/viz_writes_test.c - the dashboard shows the outcome of the user's writes. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -78,7 +78,7 @@ static const struct writes_row {
       "waiting until a peer stores it" },
 };
 
-static void fate_of_write_is_shown(void **state)
+static void outcome_of_write_is_shown(void **state)
 {
     const struct writes_row *row = *state;
     struct model *model = scene_steady();
@@ -254,7 +254,7 @@ int main(void)
         cmocka_unit_test(paused_leader_is_named),
         cmocka_unit_test(reply_is_shown_in_the_row_of_its_write),
     };
-    GROUP_ROWS(writes_rows, name, fate_of_write_is_shown);
+    GROUP_ROWS(writes_rows, name, outcome_of_write_is_shown);
     GROUP_TESTS(others);
     return group_run("writes");
 }

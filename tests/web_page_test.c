@@ -76,7 +76,7 @@ static void assert_value(const char *expression, const char *wanted)
     WAIT_UNTIL(has_value(expression, wanted));
 }
 
-static void frames_equal_those_of_the_dashboard(void **state)
+static void frames_match_the_dashboard(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip();
@@ -102,7 +102,7 @@ static void frames_equal_those_of_the_dashboard(void **state)
     assert_true(compared > 8);
 }
 
-static void keys_are_those_of_the_dashboard(void **state)
+static void keys_match_the_dashboard(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip();
@@ -237,7 +237,7 @@ static void page_contains_the_text_of_a_lesson(void **state)
     if (browser == NULL) skip();
     struct recording *recording = sample_recording(0, 0);
     struct selection selection = SELECTION_ALL;
-    struct lesson_page lesson = { .state = LESSON_WAITS, .says = 1, .title = "the end" };
+    struct lesson_page lesson = { .state = LESSON_WAITS, .say_count = 1, .title = "the end" };
     char url[512];
     snprintf(lesson.text, sizeof(lesson.text), "It is over. Press `q` & <leave>.");
     recording_add_page(recording, &lesson);
@@ -302,8 +302,8 @@ static void page_causes_no_errors(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(frames_equal_those_of_the_dashboard),
-        cmocka_unit_test(keys_are_those_of_the_dashboard),
+        cmocka_unit_test(frames_match_the_dashboard),
+        cmocka_unit_test(keys_match_the_dashboard),
         cmocka_unit_test(page_plays_at_the_chosen_speed),
         cmocka_unit_test(controls_stay_in_place),
         cmocka_unit_test(mouse_and_touch_work),

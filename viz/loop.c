@@ -23,7 +23,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#define DOUBLE_NS (3 * NS_PER_S / 10)
+#define DOUBLE_CLICK_NS (3 * NS_PER_S / 10)
 
 static struct saved_terminal saved;
 static struct hits hits; /* mouse targets in the frame that is on the screen */
@@ -31,20 +31,22 @@ static volatile sig_atomic_t end_requested;
 
 static const int end_signals[] = { SIGINT, SIGTERM, SIGHUP };
 static const int crash_signals[] = { SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL };
-static struct sigaction end_before[COUNT(end_signals)], crash_before[COUNT(crash_signals)];
+static struct sigaction old_end_actions[COUNT(end_signals)],
+    old_crash_actions[COUNT(crash_signals)];
 
-static void on_end(int signal_number)
+static void on_end_signal(int signal_number)
 {
     UNUSED(signal_number);
     end_requested = 1;
 }
 
-static void on_crash(int signal_number)
+static void on_crash_signal(int signal_number)
 {
     int error = errno;
     terminal_restore(&saved);
     stderr_buffer_print();
-    /* save the cursor position, because a parent process may restore the terminal again */
+    /* save the cursor position, because the parent process may restore the terminal a second
+     * time */
     terminal_save_cursor(&saved);
     errno = error;
     raise(signal_number); /* raise ends the process, because SA_RESETHAND has removed the handler */
@@ -52,28 +54,30 @@ static void on_crash(int signal_number)
 
 static void catch_signals(void)
 {
-    struct sigaction end = { .sa_handler = on_end }, crash = { .sa_handler = on_crash };
-    sigset_t open;
-    sigemptyset(&open);
+    struct sigaction end = { .sa_handler = on_end_signal },
+                     crash = { .sa_handler = on_crash_signal };
+    sigset_t unblocked;
+    sigemptyset(&unblocked);
     end_requested = 0;
     crash.sa_flags = SA_RESETHAND | SA_NODEFER;
     for (size_t i = 0; i < COUNT(end_signals); i++) {
-        sigaction(end_signals[i], &end, &end_before[i]);
-        sigaddset(&open, end_signals[i]);
+        sigaction(end_signals[i], &end, &old_end_actions[i]);
+        sigaddset(&unblocked, end_signals[i]);
     }
     for (size_t i = 0; i < COUNT(crash_signals); i++)
-        sigaction(crash_signals[i], &crash, &crash_before[i]);
-    sigaddset(&open, SIGWINCH);
-    sigaddset(&open, SIGTSTP);
-    sigaddset(&open, SIGCONT);
-    sigprocmask(SIG_UNBLOCK, &open, NULL);
+        sigaction(crash_signals[i], &crash, &old_crash_actions[i]);
+    sigaddset(&unblocked, SIGWINCH);
+    sigaddset(&unblocked, SIGTSTP);
+    sigaddset(&unblocked, SIGCONT);
+    sigprocmask(SIG_UNBLOCK, &unblocked, NULL);
 }
 
 static void restore_signals(void)
 {
-    for (size_t i = 0; i < COUNT(end_signals); i++) sigaction(end_signals[i], &end_before[i], NULL);
+    for (size_t i = 0; i < COUNT(end_signals); i++)
+        sigaction(end_signals[i], &old_end_actions[i], NULL);
     for (size_t i = 0; i < COUNT(crash_signals); i++)
-        sigaction(crash_signals[i], &crash_before[i], NULL);
+        sigaction(crash_signals[i], &old_crash_actions[i], NULL);
 }
 
 static err_t too_small(int columns, int rows)
@@ -98,7 +102,7 @@ static void use_locale(void)
 
 /* The sources of a frame: the live cluster and its recording. */
 struct scene {
-    struct reader *reader; /* reads the live cluster; NULL: there is only a recording */
+    struct reader *reader; /* reads the live cluster; NULL when a file is played */
     struct model *live;    /* the reader's model of the live cluster, or NULL */
     struct model *past;
     struct model *previous_part; /* shows the previous part of a lesson, or NULL */
@@ -119,9 +123,9 @@ static void open_scene(struct scene *scene, const struct viz_options *options)
     if (options->replay != NULL) {
         *scene = (struct scene){ .recording = options->replay };
     } else {
-        struct record_head head = record_head_of(options->region);
-        scene->recording = recording_new(&head, options->record_mib << 20,
-                                         options->record_minutes * 60 * NS_PER_S);
+        struct recording_header header = recording_header_of(options->region);
+        scene->recording = recording_new(&header, options->recording_mib << 20,
+                                         options->recording_minutes * 60 * NS_PER_S);
         scene->reader = reader_new(options->region);
         scene->live = scene->reader->model;
         scene->live->recording = scene->recording;
@@ -150,7 +154,7 @@ static struct model *past_model(const struct scene *scene, const struct view *vi
 }
 
 /* Return the model that the user is looking at. */
-static struct model *shown(struct scene *scene, struct view *view)
+static struct model *current_model(struct scene *scene, struct view *view)
 {
     bool is_past = view->past;
     struct model *model = is_past ? past_model(scene, view) : scene->live;
@@ -175,23 +179,23 @@ static const char *failure_hint(const struct trace_event *event, const struct vi
     return "this is the failure; Left goes back by one event, { by one fault";
 }
 
-/* Open a recording. If it opens at a failure, show the event list, which says what failed, and tell
- * the user how to find out why. If it opens at the last step of a plan, say that nothing failed. */
-static void open_past(struct view *view, const struct scene *scene,
-                      const struct viz_options *options)
+/* Open a recording. If the first event shown is a failure, switch to the events pane and tell the
+ * user how to find the cause. If it is the last step of a plan, report that no check has failed. */
+static void open_replay(struct view *view, const struct scene *scene,
+                        const struct viz_options *options)
 {
     struct trace_event event = { 0 };
     view->replay = true;
     past_show(view, scene->recording, options->at);
     view->playback.time_ns = options->at_ns;
     recording_event(scene->recording, view->at, &event);
-    if (event.kind == TRACE_PLAN_STEP && view->at == past_opening(scene->recording))
+    if (event.kind == TRACE_PLAN_STEP && view->at == past_initial_position(scene->recording))
         view_show_message(view, false, "no check has failed; Home goes to the start, Space plays");
     if (event.kind != TRACE_UNSAFE && event.kind != TRACE_PLAN_FAILED) return;
-    if (view->at == past_opening(scene->recording) && options->at_ns == 0)
+    if (view->at == past_initial_position(scene->recording) && options->at_ns == 0)
         past_show_failure(view, scene->recording);
     view_show_pane(view, PANE_EVENTS);
-    /* a failed plan has often polled with many reads: skip them */
+    /* a plan often polls with many reads before it fails, so hide routine events */
     view->hide_routine = event.kind == TRACE_PLAN_FAILED;
     view_show_message(view, false, failure_hint(&event, view));
 }
@@ -211,11 +215,11 @@ static void read_cluster(struct scene *scene, struct view *view)
     commands_track_writes(view, scene->live);
 }
 
-static void show(struct scene *scene, struct view *view)
+static void draw_frame(struct scene *scene, struct view *view)
 {
-    paint_frame(stdscr, shown(scene, view), view, &hits);
+    paint_frame(stdscr, current_model(scene, view), view, &hits);
     wnoutrefresh(stdscr);
-    doupdate(); /* doupdate is called only here, so that each frame appears at once */
+    doupdate(); /* this is the only call of doupdate, so that a frame is never shown half drawn */
 }
 
 /* Handle a mouse event. Double clicks are detected here, because curses would delay each click to
@@ -224,20 +228,20 @@ static void handle_mouse(struct view *view, const struct model *model)
 {
     static uint64_t pressed_ns;
     static int pressed_y, pressed_x;
-    MEVENT position;
-    if (getmouse(&position) != OK) return;
-    const struct hit *hit = hits_find(&hits, position.y, position.x);
-    struct hit wheel = key_hit((position.bstate & BUTTON4_PRESSED) != 0 ? VIEW_UP : VIEW_DOWN);
-    if ((position.bstate & (BUTTON4_PRESSED | BUTTON5_PRESSED)) != 0) {
+    MEVENT mouse;
+    if (getmouse(&mouse) != OK) return;
+    const struct hit *hit = hits_find(&hits, mouse.y, mouse.x);
+    struct hit wheel = key_hit((mouse.bstate & BUTTON4_PRESSED) != 0 ? VIEW_UP : VIEW_DOWN);
+    if ((mouse.bstate & (BUTTON4_PRESSED | BUTTON5_PRESSED)) != 0) {
         mouse_click(view, model, &wheel, false);
-    } else if ((position.bstate & BUTTON1_PRESSED) != 0 && hit != NULL) {
+    } else if ((mouse.bstate & BUTTON1_PRESSED) != 0 && hit != NULL) {
         uint64_t now_ns = real_now_ns();
         bool is_double =
-            now_ns - pressed_ns < DOUBLE_NS && position.y == pressed_y && position.x == pressed_x;
+            now_ns - pressed_ns < DOUBLE_CLICK_NS && mouse.y == pressed_y && mouse.x == pressed_x;
         mouse_click(view, model, hit, is_double);
         pressed_ns = is_double ? 0 : now_ns;
-        pressed_y = position.y;
-        pressed_x = position.x;
+        pressed_y = mouse.y;
+        pressed_x = mouse.x;
     }
 }
 
@@ -245,9 +249,9 @@ static void handle_mouse(struct view *view, const struct model *model)
 static void wait_for_reply(struct view *view, const struct model *live,
                            const struct viz_options *options)
 {
-    enum { MOMENT_MS = 100 };
-    struct pollfd answers = { options->reply_fd, POLLIN, 0 };
-    if (view->replies_due > 0 && options->reply_fd >= 0) poll(&answers, 1, MOMENT_MS);
+    enum { REPLY_WAIT_MS = 100 };
+    struct pollfd replies = { options->reply_fd, POLLIN, 0 };
+    if (view->replies_pending > 0 && options->reply_fd >= 0) poll(&replies, 1, REPLY_WAIT_MS);
     commands_show_replies(view, live, options);
 }
 
@@ -275,13 +279,13 @@ static void handle_keys(struct view *view, struct scene *scene, const struct viz
         /* read the cluster again, because it may have changed since the last frame */
         if (first) read_cluster(scene, view);
         first = false;
-        const struct model *model = shown(scene, view);
+        const struct model *model = current_model(scene, view);
         if (kind == KEY_CODE_YES && key == KEY_MOUSE) handle_mouse(view, model);
         else keys_handle(view, model, kind == KEY_CODE_YES, key);
         if (kind != KEY_CODE_YES && key == '\f') clearok(curscr, TRUE);
         while (view->outgoing[0] != '\0') {
-            /* the next page of a lesson does not change the cluster */
-            if (scene->live != NULL && !strip_owns_command(view)) model_mark(scene->live);
+            /* highlight what the command changes, unless it only turns a lesson page */
+            if (scene->live != NULL && !strip_owns_command(view)) model_set_baseline(scene->live);
             commands_send(view, model, options);
             wait_for_reply(view, scene->live, options);
             /* the effect of the next key may depend on what the command has changed */
@@ -291,9 +295,9 @@ static void handle_keys(struct view *view, struct scene *scene, const struct viz
 }
 
 /* Sleep until `deadline_ns`, a key, a reply or a signal. Return false if the terminal is gone. */
-static bool sleep_until(uint64_t deadline_ns, int answers)
+static bool sleep_until(uint64_t deadline_ns, int reply_fd)
 {
-    struct pollfd fds[] = { { STDIN_FILENO, POLLIN, 0 }, { answers, POLLIN, 0 } };
+    struct pollfd fds[] = { { STDIN_FILENO, POLLIN, 0 }, { reply_fd, POLLIN, 0 } };
     uint64_t now_ns = real_now_ns();
     int timeout_ms =
         now_ns < deadline_ns ? (int)((deadline_ns - now_ns + NS_PER_MS - 1) / NS_PER_MS) : 0;
@@ -311,12 +315,13 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         read_cluster(scene, view);
         playback_advance(view, past_model(scene, view), now_ns);
         if (now_ns >= view->message_until_ns) view->message[0] = L'\0';
-        show(scene, view);
-        /* draw less often, because drawing takes CPU time from the peers, and nobody can read
-         * that many changes */
+        draw_frame(scene, view);
+        /* under heavy load, halve the frame rate: drawing takes CPU time from the peers, and the
+         * screen changes too fast to read anyway */
         uint64_t pause_ns =
             scene->reader != NULL && scene->reader->is_busy ? 2 * period_ns : period_ns;
-        if (!sleep_until(now_ns + pause_ns, view->replies_due > 0 ? options->reply_fd : -1)) break;
+        if (!sleep_until(now_ns + pause_ns, view->replies_pending > 0 ? options->reply_fd : -1))
+            break;
         handle_keys(view, scene, options);
         commands_show_replies(view, scene->live, options);
     }
@@ -329,13 +334,13 @@ static void run_scene(const struct viz_options *options)
     struct view *view = calloc(1, sizeof(*view));
     CHECK(view != NULL);
     open_scene(&scene, options);
-    struct theme look = theme_choose(options->scheme, options->ascii);
-    view_init(view, scene.live != NULL ? scene.live : scene.past, look);
-    if (scene.live == NULL) open_past(view, &scene, options);
+    struct theme theme = theme_choose(options->scheme, options->ascii);
+    view_init(view, scene.live != NULL ? scene.live : scene.past, theme);
+    if (scene.live == NULL) open_replay(view, &scene, options);
     view->strip.previous_part = options->previous_part;
-    if (options->is_large != NULL) view->large = *options->is_large;
+    if (options->big_type != NULL) view->big_type = *options->big_type;
     run_loop(options, &scene, view);
-    if (options->is_large != NULL) *options->is_large = view->large;
+    if (options->big_type != NULL) *options->big_type = view->big_type;
     if (options->end != NULL) {
         options->end->at = view->at;
         memcpy(options->end->saved, view->saved, sizeof(view->saved));
@@ -344,7 +349,7 @@ static void run_scene(const struct viz_options *options)
     free(view);
 }
 
-/* Accept the escape sequences of all common terminals. TERM often names a different terminal: tmux
+/* Accept the escape sequences of all common terminals. TERM is often inaccurate: tmux
  * sends ESC [ 4 ~ for End even if TERM is xterm-256color. */
 static void define_keys(void)
 {
@@ -395,7 +400,9 @@ err_t viz_run(const struct viz_options *options)
      * first frame returns to curses mode. */
     endwin();
     if (err == ERR_OK) run_scene(options);
-    endwin(); /* Restore the terminal. Leaving the alternate screen twice would move the cursor. */
+    /* endwin restores the terminal. Don't also call terminal_restore, because leaving the alternate
+     * screen twice would move the cursor. */
+    endwin();
     delscreen(screen);
     restore_signals();
     stderr_buffer_close();
@@ -408,20 +415,20 @@ static void dump_scene(const struct viz_options *options, const struct viz_dump 
 {
     struct scene scene = { 0 };
     struct view *view = calloc(1, sizeof(*view));
-    struct theme look = theme_choose(VIZ_MONO, options->ascii);
+    struct theme theme = theme_choose(VIZ_MONO, options->ascii);
     CHECK(view != NULL);
     open_scene(&scene, options);
     /* An SVG drawing reads the color numbers from the palette, so no color pairs are needed. */
-    if (dump->svg) look = (struct theme){ .scheme = VIZ_256, .ascii = options->ascii };
-    view_init(view, scene.live != NULL ? scene.live : scene.past, look);
-    if (scene.live == NULL) open_past(view, &scene, options);
+    if (dump->svg) theme = (struct theme){ .scheme = VIZ_256, .ascii = options->ascii };
+    view_init(view, scene.live != NULL ? scene.live : scene.past, theme);
+    if (scene.live == NULL) open_replay(view, &scene, options);
     view->rows = dump->rows;
     view->columns = dump->columns;
     read_cluster(&scene, view);
     if (dump->view != NULL) view_show_pane(view, pane_named(dump->view));
     for (const char *key = dump->keys; key != NULL && *key != '\0'; key++)
-        keys_handle(view, shown(&scene, view), false, (wint_t)(unsigned char)*key);
-    paint_frame(frame, shown(&scene, view), view, NULL);
+        keys_handle(view, current_model(&scene, view), false, (wint_t)(unsigned char)*key);
+    paint_frame(frame, current_model(&scene, view), view, NULL);
     if (dump->svg) frame_svg(frame, file);
     else frame_write(frame, file);
     free(view);

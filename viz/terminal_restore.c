@@ -9,13 +9,14 @@
 #include <term.h>
 #include <unistd.h>
 
-static char *collecting; /* a global variable, because tputs passes no context to its callback */
-static size_t collected, room;
+static char
+    *collect_buffer; /* a global variable, because tputs passes no context to its callback */
+static size_t collected, collect_size;
 
 static int collect(int byte)
 {
-    if (collected == room) return ERR;
-    collecting[collected++] = (char)byte;
+    if (collected == collect_size) return ERR;
+    collect_buffer[collected++] = (char)byte;
     return byte;
 }
 
@@ -31,9 +32,9 @@ static char *capability(const char *name)
  * the new length. */
 static size_t add(char *text, size_t size, size_t length, const char *found)
 {
-    collecting = text;
+    collect_buffer = text;
     collected = length;
-    room = size;
+    collect_size = size;
     if (found != NULL) tputs(found, 1, collect);
     return collected;
 }
@@ -78,11 +79,11 @@ void terminal_save(struct saved_terminal *saved)
         saved->length =
             add(saved->text, sizeof(saved->text), saved->length, capability(capabilities[i]));
     saved->length = add(saved->text, sizeof(saved->text), saved->length, mouse_off());
-    saved->mark_length = add(saved->mark, sizeof(saved->mark), 0, capability("sc"));
+    saved->cursor_length = add(saved->cursor_text, sizeof(saved->cursor_text), 0, capability("sc"));
     del_curterm(cur_term);
 }
 
-/* Ignore errors, because the terminal may be gone. */
+/* Write to the terminal. Ignore errors, because the terminal may be gone. */
 static void put(int fd, const char *text, size_t length)
 {
     ssize_t written = write(fd, text, length);
@@ -102,9 +103,9 @@ void terminal_restore(const struct saved_terminal *saved)
     sigprocmask(SIG_SETMASK, &before, NULL);
 }
 
-/* If the alternate screen is left a second time, the cursor moves to the saved position. Therefore,
- * save the current one. */
+/* Leaving the alternate screen a second time moves the cursor to the saved position, so replace
+ * that position with the current one. */
 void terminal_save_cursor(const struct saved_terminal *saved)
 {
-    if (saved->fd >= 0) put(saved->fd, saved->mark, saved->mark_length);
+    if (saved->fd >= 0) put(saved->fd, saved->cursor_text, saved->cursor_length);
 }

@@ -14,13 +14,13 @@ struct saved_terminal {
     int fd; /* the terminal's descriptor; -1: there is no terminal to restore */
     struct termios settings;
     size_t length;
-    char text[256];
-    size_t mark_length;
-    char mark[16];
+    char text[256]; /* the escape sequences that restore the terminal */
+    size_t cursor_length;
+    char cursor_text[16]; /* the escape sequence that saves the cursor position */
 };
 
 /* Check that standard input and output are a terminal that can position its cursor. On ERR_INPUT,
- * the context is the message for the user. */
+ * err_context() is the message for the user. */
 err_t terminal_check(void);
 /* Save the settings of the terminal on standard output. Call it before fork. If there is no
  * terminal, terminal_restore does nothing. */

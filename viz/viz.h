@@ -18,14 +18,14 @@ struct viz_options {
     uint64_t at;              /* number of the event at which `replay` opens */
     uint64_t at_ns;           /* cluster time at which `replay` opens; 0: just after event `at` */
     /* limits for the recording of a live cluster; 0: unlimited */
-    uint64_t record_minutes, record_mib;
+    uint64_t recording_minutes, recording_mib;
     enum viz_scheme scheme;
     bool ascii;
-    bool *is_large; /* whether big type is on: read at the start and set at the end; may be NULL */
+    bool *big_type; /* whether big type is on: read at the start and set at the end; may be NULL */
     struct recording *previous_part; /* the part of a lesson that was shown before, or NULL */
     uint32_t frames_per_second;      /* 1 to 60 */
     /* Send a command without waiting for its reply. Return false if it was refused, and put the
-     * reason into *answer. This and the next two functions are NULL for a recording. */
+     * reason into `answer`. This and the next two functions are NULL for a recording. */
     bool (*send)(void *context, const char *line, char *answer, size_t size);
     /* Get the next reply, in the order of the commands. Return false if none has arrived. `done` is
      * false if the command failed. */
@@ -44,12 +44,13 @@ struct viz_end {
     char saved[4096]; /* the file that the user saved last, or "" */
 };
 /* Run until the user quits, a signal arrives, or the cluster ends. Blocks. Return ERR_INPUT if
- * there is no terminal or if it is smaller than 80x24; the context is the message for the user. */
+ * there is no terminal or if it is smaller than 80x24; err_context() is the message for the
+ * user. */
 err_t viz_run(const struct viz_options *options);
 /* A single frame to write to a file. */
 struct viz_dump {
     int columns, rows;
-    const char *view; /* name of a pane; NULL: the first pane */
+    const char *view; /* name of a pane; NULL: the cluster pane */
     const char *keys; /* keys to press before drawing the frame, or NULL */
     bool svg;         /* write an SVG drawing instead of text */
 };

@@ -34,8 +34,8 @@ static pid_t fork_dashboard(const struct supervisor *supervisor, int *terminal)
     struct viz_options options = {
         .region = supervisor->cluster->region,
         .frames_per_second = FPS,
-        .record_minutes = RECORD_MINUTES,
-        .record_mib = RECORD_MIB,
+        .recording_minutes = RECORDING_MINUTES,
+        .recording_mib = RECORDING_MIB,
         .reply_fd = -1,
     };
     _exit(getppid() == parent && viz_run(&options) == ERR_OK ? 0 : 1);

@@ -80,7 +80,7 @@ static void draw_frame(struct fuzz_input *input, const struct region *region, ui
     view->pane = (enum pane)(flags / 2 % PANE_COUNT);
     view->selected = 1 + input_byte(input) % FAKE_PEERS;
     input_take(input, &view->entry, sizeof(view->entry));
-    view->pane_back = input_byte(input);
+    view->scroll_offset = input_byte(input);
     view->link_to = (uint8_t)(input_byte(input) % (FAKE_PEERS + 1));
     if (view->link_to == view->selected) view->link_to = 0;
     paint_frame(frame, model, view, NULL);

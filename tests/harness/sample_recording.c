@@ -30,11 +30,11 @@ static void record_entry(void *context, uint32_t peer, uint64_t index, const str
 
 struct recording *sample_recording(uint64_t max_bytes, uint64_t max_ns)
 {
-    struct record_head head = { .peers = 5,
-                                .seed = 3,
-                                .election_min_ns = 150 * NS_PER_MS,
-                                .election_max_ns = 300 * NS_PER_MS,
-                                .name = "tested" };
+    struct recording_header head = { .peers = 5,
+                                     .seed = 3,
+                                     .election_min_ns = 150 * NS_PER_MS,
+                                     .election_max_ns = 300 * NS_PER_MS,
+                                     .name = "tested" };
     struct sim_outcome outcome;
     struct recording *recording = recording_new(&head, max_bytes, max_ns);
     struct runner_config config = { .observer.each_event = record_event,

@@ -317,7 +317,7 @@ struct model *scene_manual(void)
     model->cluster.clock.rate_ppm = 0;
     model->cluster.page.holding = 1;
     model->cluster.peer[1].page.voted_for = 0;
-    model_mark(model);
+    model_set_baseline(model);
     model->cluster.peer[1].page.voted_for = 2;
     model->cluster.peer[1].page.timer_deadline_ns += 5 * NS_PER_MS;
     model->held[0] =

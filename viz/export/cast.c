@@ -13,7 +13,7 @@
 struct cast {
     FILE *file;
     bool has_begun;
-    uint64_t begin_ms, end_ms; /* times of the recording's first frame and of the newest frame */
+    uint64_t begin_ms, end_ms; /* playback times of the first frame and of the newest frame */
     struct style style;        /* the terminal's current style */
     struct cell {
         wchar_t character;
@@ -69,17 +69,17 @@ static void add_frame(void *context, const struct film_frame *frame)
     cast->end_ms = cast->begin_ms + frame->at_ms;
     put_event(cast, cast->end_ms, "o", text);
     if (frame->mark == FILM_PAGE) put_event(cast, cast->end_ms, "m", frame->page->title);
-    else if (frame->mark != FILM_NOTHING) put_event(cast, cast->end_ms, "m", frame->caption);
+    else if (frame->mark != FILM_NO_MARK) put_event(cast, cast->end_ms, "m", frame->caption);
     free(text);
 }
 
-static void put_head(FILE *file, const char *title)
+static void put_header(FILE *file, const char *title)
 {
-    json_t *head = json_pack("{si, si, si, ss}", "version", 2, "width", FILM_COLUMNS, "height",
-                             FILM_ROWS, "title", title);
-    if (head != NULL) json_dumpf(head, file, JSON_COMPACT);
+    json_t *header = json_pack("{si, si, si, ss}", "version", 2, "width", FILM_COLUMNS, "height",
+                               FILM_ROWS, "title", title);
+    if (header != NULL) json_dumpf(header, file, JSON_COMPACT);
     fputc('\n', file);
-    json_decref(head);
+    json_decref(header);
 }
 
 err_t cast_write(const char *path, struct recording *const *recordings, size_t count,
@@ -90,7 +90,7 @@ err_t cast_write(const char *path, struct recording *const *recordings, size_t c
     err_t err = export_open("--cast", path, &cast->file);
     if (err == ERR_OK) {
         const struct selection wanted = *selection;
-        put_head(cast->file, recording_head(recordings[0])->name);
+        put_header(cast->file, recording_get_header(recordings[0])->name);
         for (size_t i = 0; err == ERR_OK && i < count; i++) {
             struct selection shown = wanted;
             cast->begin_ms = cast->end_ms;

@@ -1,5 +1,5 @@
-/* viz/export/cast.h - a recording as an asciicast (version 2), the format that asciinema and other
- * terminal players use. Elections and faults are markers.
+/* viz/export/cast.h - writes a recording as an asciicast (version 2), the format that asciinema and
+ * other terminal players use. Each election and each fault gets a marker.
  * Leaves the frames to viz/export/film.h. */
 #ifndef VIZ_EXPORT_CAST_H
 #define VIZ_EXPORT_CAST_H
@@ -7,8 +7,8 @@
 #include "viz/export/selection.h"
 
 /* Write recordings, one after the other, to `path`, or to standard output for "-". `selection` is
- * set to the events that the file shows. ERR_INPUT or ERR_SYSTEM: the file is missing or
- * incomplete. */
+ * set to the events that the file shows. Return ERR_INPUT if the file cannot be created, or
+ * ERR_SYSTEM if writing fails. */
 err_t cast_write(const char *path, struct recording *const *recordings, size_t count,
                  struct selection *selection);
 

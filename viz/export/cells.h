@@ -1,4 +1,4 @@
-/* viz/export/cells.h - the cells of a painted frame, with colors.
+/* viz/export/cells.h - reads the characters and colors of a painted frame.
  * Owns   reading a window's cells, the RGB values of the 256 colors, and the encoding of text.
  * Leaves the colors of each role to viz/paint/palette.h. */
 #ifndef VIZ_EXPORT_CELLS_H
@@ -11,11 +11,11 @@ struct style {
     bool bold, underlined, reversed;
 };
 
-/* Get a cell. A cell without a character contains a space. */
+/* Return the character in a cell, and store its style in *style. An empty cell yields a space. */
 wchar_t cell_read(WINDOW *window, int y, int x, struct style *style);
 bool style_equal(const struct style *a, const struct style *b);
-/* Return the RGB value of one of xterm's 256 colors, or `otherwise` for -1. */
-unsigned color_rgb(int color, unsigned otherwise);
+/* Return the RGB value of one of xterm's 256 colors, or `fallback` for -1. */
+unsigned color_rgb(int color, unsigned fallback);
 /* Write a character in UTF-8, independent of the locale. */
 void put_utf8(FILE *file, wchar_t character);
 /* Write a string for HTML or XML. Escape special characters and omit control characters. */

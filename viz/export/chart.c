@@ -21,7 +21,7 @@ static int text_width(const struct chart *chart)
 
 static void text_row(struct chart *chart, const struct space_time_row *row)
 {
-    static const struct theme look = { .scheme = VIZ_MONO };
+    static const struct theme theme = { .scheme = VIZ_MONO };
     struct lane_cell cells[LANE_CELLS_MAX];
     char text[512];
     int width = text_width(chart);
@@ -29,7 +29,7 @@ static void text_row(struct chart *chart, const struct space_time_row *row)
     space_time_cells(row, chart->state.peers, width, cells);
     for (int x = 0; x < (int)chart->state.peers * width; x++)
         put_utf8(chart->file,
-                 cells[x].glyph == GLYPH_COUNT ? L' ' : glyph_char(&look, cells[x].glyph));
+                 cells[x].glyph == GLYPH_COUNT ? L' ' : glyph_char(&theme, cells[x].glyph));
     space_time_text(row, text, sizeof(text));
     fprintf(chart->file, " %s\n", text);
 }
@@ -74,7 +74,8 @@ struct sent *chart_sent(struct chart *chart, const struct message_event *message
 
 struct sent *chart_send(struct chart *chart, const struct message_event *message)
 {
-    /* Replace an earlier message with the same number, because restarted peers reuse numbers. */
+    /* Replace an earlier message with the same sequence number, because a restarted peer reuses
+     * these numbers. */
     struct sent *sent = chart_sent(chart, message);
     if (sent == NULL && HASH_COUNT(chart->sent) == CHART_SENT_MAX) sent = chart->sent;
     if (sent != NULL) HASH_DEL(chart->sent, sent);
@@ -135,7 +136,7 @@ static void free_chart(struct chart *chart)
 
 /* Create a chart for an open file, which chart_close closes. */
 static err_t create(FILE *file, const char *path, const struct chart_format *format,
-                    const struct record_head *head, const struct selection *selection,
+                    const struct recording_header *header, const struct selection *selection,
                     struct chart **chart)
 {
     *chart = calloc(1, sizeof(**chart));
@@ -152,12 +153,12 @@ static err_t create(FILE *file, const char *path, const struct chart_format *for
         free_chart(*chart);
         return err;
     }
-    record_head_init_state(head, &(*chart)->state);
+    recording_header_init_state(header, &(*chart)->state);
     format->begin(*chart);
     return ERR_OK;
 }
 
-err_t chart_open(const char *path, const char *format, const struct record_head *head,
+err_t chart_open(const char *path, const char *format, const struct recording_header *header,
                  const struct selection *selection, struct chart **chart)
 {
     const struct chart_format *found;
@@ -166,13 +167,13 @@ err_t chart_open(const char *path, const char *format, const struct record_head 
     FILE *file;
     err = export_open("--lanes", path, &file);
     if (err != ERR_OK) return err;
-    return create(file, path, found, head, selection, chart);
+    return create(file, path, found, header, selection, chart);
 }
 
 err_t chart_draw(FILE *file, const struct recording *recording, const struct selection *selection)
 {
     struct chart *chart;
-    err_t err = create(file, "", &chart_svg, recording_head(recording), selection, &chart);
+    err_t err = create(file, "", &chart_svg, recording_get_header(recording), selection, &chart);
     if (err != ERR_OK) return err;
     chart_recording(chart, recording);
     return chart_close(chart);
@@ -184,10 +185,10 @@ void chart_event(struct chart *chart, const struct trace_event *event)
     if (event->self > peers || event->other > peers) return; /* recordings are untrusted */
     apply_event(&chart->state, event, 0);
     uint64_t rows = chart->space_time.rows, position = chart->events++;
-    if (!is_selected(&chart->selection, event)) return;
+    if (!selection_contains(&chart->selection, event)) return;
     bool new_row = space_time_event(&chart->space_time, &chart->state, event, position);
     const struct space_time_row *row = rows + new_row > 0 ? chart_row(chart, 0) : NULL;
-    /* some events belong to no row of the diagram */
+    /* skip events that have no row in the diagram */
     if (row != NULL && row->position == position) chart->format->event(chart, event, new_row);
 }
 

@@ -13,22 +13,23 @@
 #define CHART_FORMATS "text, svg, shiviz or chrome"
 struct chart;
 
-/* Check the format without creating a file. `path` and `format` are those of chart_open. */
+/* Check the format without creating a file. The arguments are the same as for chart_open. */
 err_t chart_check(const char *path, const char *format);
-/* Return true if the format is a drawing, which is written after the last event. The format must be
- * one of CHART_FORMATS. */
+/* Return true if the format is a drawing (SVG), which can be written only after the last event. The
+ * format must be one of CHART_FORMATS. */
 bool chart_is_drawing(const char *path, const char *format);
 /* Create a file at `path`, or use standard output for "-". `format` is one of CHART_FORMATS, or
  * NULL to choose by the path's suffix (.svg, .shiviz, .json; otherwise text). Return ERR_INPUT if
  * the format is unknown or the file cannot be created. */
-err_t chart_open(const char *path, const char *format, const struct record_head *head,
+err_t chart_open(const char *path, const char *format, const struct recording_header *header,
                  const struct selection *selection, struct chart **chart);
-/* Write a drawing to an open file and close the file. Return the same errors as chart_close. */
+/* Write a recording as SVG to an open file, then close the file. Return the same errors as
+ * chart_close. */
 err_t chart_draw(FILE *file, const struct recording *recording, const struct selection *selection);
 /* Add an event. The diagram shows it if it is selected. */
 void chart_event(struct chart *chart, const struct trace_event *event);
-/* Write the remaining data and free the chart. On ERR_SYSTEM, the file is incomplete and the
- * context contains the reason. */
+/* Write the remaining data and free the chart. On ERR_SYSTEM, the file is incomplete and
+ * err_context() gives the reason. */
 err_t chart_close(struct chart *chart);
 /* Add all events of a recording. Call this directly after chart_open. */
 void chart_recording(struct chart *chart, const struct recording *recording);

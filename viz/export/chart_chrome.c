@@ -13,20 +13,20 @@ static double microseconds(uint64_t ns)
     return (double)ns / 1e3;
 }
 
-/* Write an event and release it. If the event is NULL, memory has run out: do nothing. */
-static void put(struct chart *chart, json_t *position)
+/* Write a JSON event and free it. Ignore NULL, which json_pack returns if it runs out of memory. */
+static void put_json(struct chart *chart, json_t *json)
 {
-    if (position == NULL) return;
+    if (json == NULL) return;
     fputs(chart->written++ > 0 ? ",\n" : "\n", chart->file);
-    json_dumpf(position, chart->file, JSON_COMPACT | JSON_REAL_PRECISION(15));
-    json_decref(position);
+    json_dumpf(json, chart->file, JSON_COMPACT | JSON_REAL_PRECISION(15));
+    json_decref(json);
 }
 
-static void put_name(struct chart *chart, const char *what, uint32_t peer, int track,
+static void put_name(struct chart *chart, const char *metadata_name, uint32_t peer, int track,
                      const char *name)
 {
-    put(chart, json_pack("{ss, ss, si, si, s{ss}}", "ph", "M", "name", what, "pid", (int)peer,
-                         "tid", track, "args", "name", name));
+    put_json(chart, json_pack("{ss, ss, si, si, s{ss}}", "ph", "M", "name", metadata_name, "pid",
+                              (int)peer, "tid", track, "args", "name", name));
 }
 
 static void begin(struct chart *chart)
@@ -41,8 +41,9 @@ static void begin(struct chart *chart)
         put_name(chart, "process_name", id, 0, name);
         for (int track = TRACK_ROLE; track < TRACK_COUNT; track++) {
             put_name(chart, "thread_name", id, track, tracks[track]);
-            put(chart, json_pack("{ss, ss, si, si, s{si}}", "ph", "M", "name", "thread_sort_index",
-                                 "pid", (int)id, "tid", track, "args", "sort_index", track));
+            put_json(chart,
+                     json_pack("{ss, ss, si, si, s{si}}", "ph", "M", "name", "thread_sort_index",
+                               "pid", (int)id, "tid", track, "args", "sort_index", track));
         }
     }
 }
@@ -53,16 +54,16 @@ static void begin(struct chart *chart)
  * must have the same name, because some viewers compare the names. */
 static void put_slice(struct chart *chart, const char *phase, uint32_t peer, uint64_t time_ns)
 {
-    static const char *const words[] = { [LANE_FOLLOWER] = "follower",
+    static const char *const roles[] = { [LANE_FOLLOWER] = "follower",
                                          [LANE_CANDIDATE] = "candidate",
                                          [LANE_LEADER] = "leader",
                                          [LANE_PAUSED] = "paused" };
     char name[64];
     if (chart->lane[peer] == LANE_DEAD) return;
-    snprintf(name, sizeof(name), "%s, term %llu", words[chart->lane[peer]],
+    snprintf(name, sizeof(name), "%s, term %llu", roles[chart->lane[peer]],
              (unsigned long long)chart->term[peer]);
-    put(chart, json_pack("{ss, ss, si, si, sf}", "ph", phase, "name", name, "pid", (int)peer, "tid",
-                         TRACK_ROLE, "ts", microseconds(time_ns)));
+    put_json(chart, json_pack("{ss, ss, si, si, sf}", "ph", phase, "name", name, "pid", (int)peer,
+                              "tid", TRACK_ROLE, "ts", microseconds(time_ns)));
 }
 
 static void put_roles(struct chart *chart, const struct trace_event *event)
@@ -70,7 +71,7 @@ static void put_roles(struct chart *chart, const struct trace_event *event)
     const struct space_time_row *row = chart_row(chart, 0);
     for (uint32_t id = 1; id <= chart->state.peers; id++) {
         uint64_t term = chart->state.peer[id].page.term;
-        enum lane lane = (enum lane)row->of[id];
+        enum lane lane = (enum lane)row->lanes[id];
         if (lane == chart->lane[id] && term == chart->term[id]) continue;
         put_slice(chart, "E", id, event->time_ns);
         chart->lane[id] = lane;
@@ -100,16 +101,16 @@ static void put_message(struct chart *chart, const struct message_event *message
              : received ? "from"
                         : "lost, from",
              out ? message->to : message->from, text);
-    put(chart, json_pack("{ss, ss, ss, si, si, sI, si, s{sI, sI}}", "ph", "X", "name", name, "cat",
-                         message_kind_name(message->kind), "pid", peer, "tid", TRACK_MESSAGES, "ts",
-                         (json_int_t)at, "dur", 1, "args", "sequence",
-                         (json_int_t)message->sequence, "term", (json_int_t)message->term));
+    put_json(chart, json_pack("{ss, ss, ss, si, si, sI, si, s{sI, sI}}", "ph", "X", "name", name,
+                              "cat", message_kind_name(message->kind), "pid", peer, "tid",
+                              TRACK_MESSAGES, "ts", (json_int_t)at, "dur", 1, "args", "sequence",
+                              (json_int_t)message->sequence, "term", (json_int_t)message->term));
     if (sent == NULL || sent->is_received || (!out && !received)) return;
     sent->is_received = received; /* a flow can end only once, so ignore duplicates of a message */
-    put(chart, json_pack("{ss, ss, ss, ss, sI, si, si, sI}", "ph", out ? "s" : "f", "bp", "e",
-                         "name", message_kind_name(message->kind), "cat", "message", "id",
-                         (json_int_t)sent->number, "pid", peer, "tid", TRACK_MESSAGES, "ts",
-                         (json_int_t)at));
+    put_json(chart, json_pack("{ss, ss, ss, ss, sI, si, si, sI}", "ph", out ? "s" : "f", "bp", "e",
+                              "name", message_kind_name(message->kind), "cat", "message", "id",
+                              (json_int_t)sent->number, "pid", peer, "tid", TRACK_MESSAGES, "ts",
+                              (json_int_t)at));
 }
 
 static void event(struct chart *chart, const struct trace_event *event, bool new_row)
@@ -123,13 +124,13 @@ static void event(struct chart *chart, const struct trace_event *event, bool new
         return;
     }
     trace_event_text(event, text, sizeof(text));
-    put(chart, json_pack("{ss, ss, ss, ss, si, si, sf}", "ph", "i", "s", "t", "name", text, "cat",
-                         topic_name(trace_topic(event->kind)), "pid", (int)event->self, "tid",
-                         TRACK_EVENTS, "ts", microseconds(event->time_ns)));
+    put_json(chart, json_pack("{ss, ss, ss, ss, si, si, sf}", "ph", "i", "s", "t", "name", text,
+                              "cat", topic_name(trace_topic(event->kind)), "pid", (int)event->self,
+                              "tid", TRACK_EVENTS, "ts", microseconds(event->time_ns)));
     if (event->kind == TRACE_COMMITTED || event->kind == TRACE_COMMIT_LEARNED)
-        put(chart, json_pack("{ss, ss, si, sf, s{sI}}", "ph", "C", "name", "commit_index", "pid",
-                             (int)event->self, "ts", microseconds(event->time_ns), "args",
-                             "commit_index", (json_int_t)event->index));
+        put_json(chart, json_pack("{ss, ss, si, sf, s{sI}}", "ph", "C", "name", "commit_index",
+                                  "pid", (int)event->self, "ts", microseconds(event->time_ns),
+                                  "args", "commit_index", (json_int_t)event->index));
 }
 
 static void end(struct chart *chart)

@@ -11,14 +11,14 @@ enum { CHART_SENT_MAX = 16384 }; /* maximum number of messages in flight */
 /* A vector clock: for each peer and the supervisor (0), the number of its events that the owner of
  * the clock knows about. */
 struct vector_clock {
-    uint64_t of[PEER_MAX + 1];
+    uint64_t counts[PEER_MAX + 1];
 };
 struct sent { /* a message in flight */
     struct sent_key {
         uint64_t sequence;
         uint32_t from, to;
     } key;
-    uint64_t number; /* number of the message, from 1 */
+    uint64_t number; /* the message's ID in this chart, counted from 1 */
     uint64_t row;
     /* only for `chrome`: the time at which the message appears on the sender's track */
     uint64_t at_us;
@@ -35,7 +35,7 @@ struct chart {
     struct space_time space_time;
     /* only for `chrome`: `written` is the number of events written so far */
     uint64_t events, sends, written;
-    bool failed; /* a temporary file is incomplete */
+    bool failed; /* a write to a temporary file has failed */
     struct sent *sent;
     /* The members below are used only by some formats. */
     /* Only for `svg`: temporary files for the lanes, which are drawn behind everything else, and
@@ -49,7 +49,7 @@ struct chart {
     uint64_t term[PEER_MAX + 1];
     /* only for `chrome`: the time at which the last message on each peer's track ends */
     uint64_t free_us[PEER_MAX + 1];
-    struct vector_clock clock[PEER_MAX + 1]; /* shiviz */
+    struct vector_clock clock[PEER_MAX + 1]; /* only for `shiviz`: each peer's vector clock */
 };
 struct chart_format {
     const char *name, *suffix;
@@ -65,7 +65,7 @@ extern const struct chart_format chart_svg, chart_shiviz, chart_chrome;
 
 /* Add a message in flight. If there are too many, the oldest one is forgotten. */
 struct sent *chart_send(struct chart *chart, const struct message_event *message);
-/* Return a message in flight, or NULL if it is not known. */
+/* Look up a message in flight. Return NULL if it is unknown. */
 struct sent *chart_sent(struct chart *chart, const struct message_event *message);
 /* Return the newest row, or the row before it if `back` is 1. The row must exist. */
 const struct space_time_row *chart_row(const struct chart *chart, uint64_t back);

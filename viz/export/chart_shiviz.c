@@ -22,22 +22,23 @@ static void event(struct chart *chart, const struct trace_event *event, bool new
     struct vector_clock *clock = &chart->clock[event->self];
     struct message_event message;
     char text[512], host[16];
-    const char *between = "";
+    const char *separator = "";
     row.peers = peer_bit(event->kind == TRACE_SENT ? event->other : event->self);
-    clock->of[event->self]++;
+    clock->counts[event->self]++;
     if (message_event_decode(event, &message)) {
         struct sent *sent = message.event == TRACE_RECEIVED ? chart_sent(chart, &message) : NULL;
         if (message.event == TRACE_SENT) chart_send(chart, &message)->clock = *clock;
         for (uint32_t id = 0; sent != NULL && id <= PEER_MAX; id++)
-            clock->of[id] = MAX_OF(clock->of[id], sent->clock.of[id]);
+            clock->counts[id] = MAX_OF(clock->counts[id], sent->clock.counts[id]);
     }
     space_time_text(&row, text, sizeof(text));
     fprintf(chart->file, "%.6f %s\n%s {", (double)event->time_ns / 1e9, text,
             host_name(event->self, host));
     for (uint32_t id = 0; id <= chart->state.peers; id++) {
-        if (clock->of[id] == 0) continue;
-        fprintf(chart->file, "%s\"%s\":%" PRIu64, between, host_name(id, host), clock->of[id]);
-        between = ", ";
+        if (clock->counts[id] == 0) continue;
+        fprintf(chart->file, "%s\"%s\":%" PRIu64, separator, host_name(id, host),
+                clock->counts[id]);
+        separator = ", ";
     }
     fprintf(chart->file, "}\n");
 }

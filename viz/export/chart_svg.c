@@ -1,6 +1,6 @@
-/* viz/export/chart_svg.c - the diagram as a drawing: time runs downwards, with one row per event.
- * Messages run from the row where they are sent to the row where they arrive. Colors adapt to the
- * reader's light or dark mode. */
+/* viz/export/chart_svg.c - writes the space-time diagram as SVG. Time runs downwards, with one row
+ * per event. Messages run from the row where they are sent to the row where they arrive. Colors
+ * adapt to the reader's light or dark mode. */
 #include "viz/export/cells.h"
 #include "viz/export/chart_internal.h"
 #include "viz/paint/paint.h"
@@ -9,12 +9,12 @@
 #include <string.h>
 
 enum { TEXT_WIDTH = 560, TEXT_CHARACTERS = 76 };
-enum { LEFT = 92, TOP = 48, ROW = 18, LANE_WIDE = 54, LANE_NARROW = 36, NARROW_FROM = 12 };
+enum { LEFT = 92, TOP = 48, ROW = 18, LANE_WIDE = 54, LANE_NARROW = 36, NARROW_MIN_PEERS = 12 };
 
 static int lane_x(const struct chart *chart, uint32_t peer)
 {
-    int wide = chart->state.peers >= NARROW_FROM ? LANE_NARROW : LANE_WIDE;
-    return LEFT + (int)peer * wide - wide / 2;
+    int width = chart->state.peers >= NARROW_MIN_PEERS ? LANE_NARROW : LANE_WIDE;
+    return LEFT + (int)peer * width - width / 2;
 }
 
 static uint64_t row_y(uint64_t row)
@@ -59,9 +59,9 @@ static void draw_lanes(struct chart *chart)
 {
     const struct space_time_row *row = chart_row(chart, 0);
     for (uint32_t id = 1; id <= chart->state.peers; id++) {
-        if (row->of[id] == chart->lane[id]) continue;
+        if (row->lanes[id] == chart->lane[id]) continue;
         end_lane(chart, id);
-        chart->lane[id] = (enum lane)row->of[id];
+        chart->lane[id] = (enum lane)row->lanes[id];
         chart->since[id] = chart->space_time.rows;
     }
 }
@@ -152,14 +152,15 @@ static const char style[] =
     "markerHeight=\"7\" orient=\"auto\"><path d=\"M0 0L8 4L0 8z\" fill=\"context-stroke\"/>"
     "</marker></defs>\n";
 
-/* Append a temporary file. Return false if the file is incomplete. */
+/* Copy a temporary file to the end of `to`. Return false if an earlier write to the temporary file
+ * has failed. */
 static bool append_file(FILE *from, FILE *to)
 {
     char bytes[65536];
-    size_t got;
+    size_t length;
     bool ok = fflush(from) == 0 && !ferror(from);
     rewind(from);
-    while (ok && (got = fread(bytes, 1, sizeof(bytes), from)) > 0) fwrite(bytes, 1, got, to);
+    while (ok && (length = fread(bytes, 1, sizeof(bytes), from)) > 0) fwrite(bytes, 1, length, to);
     return ok;
 }
 

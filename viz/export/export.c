@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-/* A drawing with more rows is hard to read, because each row is 18 pixels high. */
+/* Maximum number of rows in an SVG diagram. At 18 pixels per row, a longer one is hard to read. */
 enum { DRAWING_ROWS = 500 };
 
 const char *export_option_name(const struct export_options *options)
@@ -22,7 +22,7 @@ static struct selection selection_from(const struct export_options *options)
     return (struct selection){ options->from_ns, to_ns, DETAIL_ALL };
 }
 
-/* Tell the user what is missing from a file. */
+/* Tell the user which events were left out of a file. */
 static void report_omissions(const char *path, const struct export_options *options,
                              const struct selection *selection)
 {
@@ -40,13 +40,13 @@ static void report_omissions(const char *path, const struct export_options *opti
             path, missing[selection->detail]);
 }
 
-err_t export_open_chart(const struct export_options *options, const struct record_head *head,
+err_t export_open_chart(const struct export_options *options, const struct recording_header *header,
                         struct chart **chart)
 {
     struct selection selection = selection_from(options);
     *chart = NULL;
     if (options->lanes == NULL || chart_is_drawing(options->lanes, options->format)) return ERR_OK;
-    return chart_open(options->lanes, options->format, head, &selection, chart);
+    return chart_open(options->lanes, options->format, header, &selection, chart);
 }
 
 static err_t write_drawing(const struct export_options *options, const struct recording *recording)
@@ -55,8 +55,8 @@ static err_t write_drawing(const struct export_options *options, const struct re
     struct chart *chart;
     bool has_range = options->from_ns != 0 || options->to_ns != 0;
     if (!has_range) selection_fit(&selection, recording, DRAWING_ROWS);
-    err_t err =
-        chart_open(options->lanes, options->format, recording_head(recording), &selection, &chart);
+    err_t err = chart_open(options->lanes, options->format, recording_get_header(recording),
+                           &selection, &chart);
     if (err != ERR_OK) return err;
     chart_recording(chart, recording);
     report_omissions(options->lanes, options, &selection);

@@ -9,20 +9,22 @@
 struct export_options {
     /* path of the space-time diagram, and its format (NULL: chosen by the path's suffix) */
     const char *lanes, *format;
-    const char *html; /* a web page */
+    const char *html; /* path of the web page */
     const char *cast; /* path of the asciicast for terminal players */
-    /* the range of cluster time that the files show; to_ns 0: until the end */
+    /* the range of cluster time that the files show; if to_ns is 0, the range has no end */
     uint64_t from_ns, to_ns;
 };
 
-/* Return an option with which the user requested a file, such as "--html", or NULL. */
+/* Return the name of an export option that the user has given, such as "--html", or NULL if there
+ * is none. */
 const char *export_option_name(const struct export_options *options);
-/* Open the diagram if its format is written while the cluster runs. Otherwise, *chart is NULL. */
-err_t export_open_chart(const struct export_options *options, const struct record_head *head,
+/* Open the space-time diagram if its format can be written event by event. Otherwise, set *chart to
+ * NULL. */
+err_t export_open_chart(const struct export_options *options, const struct recording_header *header,
                         struct chart **chart);
-/* Write all other files. Recordings are written one after another, but a drawing shows only the
- * first. Print to stderr what the files leave out. ERR_INPUT or ERR_SYSTEM: a file could not be
- * written. */
+/* Write the SVG diagram, the web page and the asciicast, if requested. The diagram shows only the
+ * first recording; the other files show all recordings in order. Report omitted events on stderr.
+ * Return ERR_INPUT or ERR_SYSTEM if a file cannot be written. */
 err_t export_write(const struct export_options *options, struct recording *const *recordings,
                    size_t count);
 

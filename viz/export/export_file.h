@@ -5,9 +5,10 @@
 #include "base/err.h"
 #include <stdio.h>
 
-/* Create the file; "-" is standard output. ERR_INPUT: it cannot be created. */
+/* Create the file, or use standard output if `path` is "-". Return ERR_INPUT on failure. */
 err_t export_open(const char *option, const char *path, FILE **file);
-/* Close the file; standard output stays open. ERR_SYSTEM: it is incomplete. */
+/* Flush and close the file, but leave standard output open. Return ERR_SYSTEM if a write has
+ * failed. */
 err_t export_close(const char *option, const char *path, FILE *file);
 
 #endif

@@ -13,7 +13,8 @@
 #include <string.h>
 
 /* Maximum numbers of frames for events, and of frames that show only that time has passed. If there
- * are too many events, the least important ones are left out. Each broadcast has one frame. */
+ * are too many events, the least important ones are left out. All messages of a broadcast share one
+ * frame. */
 enum { EVENT_FRAMES = 1500, TIME_FRAMES = 600 };
 #define TICK_NS (NS_PER_S / 10) /* time between frames if nothing happens */
 #define IDLE_MS 1000u           /* the longest time for which a frame is shown */
@@ -25,18 +26,18 @@ struct film {
     uint64_t tick_ns;       /* the longest cluster time between frames */
     uint64_t hold_ms;       /* the shortest time for which the current frame is shown */
     struct space_time rows; /* the rows of a space-time diagram with the selected events */
-    bool has_new_row;       /* no frame shows the newest row yet */
+    bool has_new_row;       /* the newest row has not been painted yet */
     uint32_t pages;         /* number of lesson pages shown so far */
     struct film_frame frame;
-    void (*each)(void *context, const struct film_frame *frame);
+    void (*on_frame)(void *context, const struct film_frame *frame);
     void *context;
 };
 
 static enum film_mark mark_of(const struct trace_event *event)
 {
     if (event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED) return FILM_FAILURE;
-    if (record_stop_matches(STOP_ELECTION, event)) return FILM_ELECTION;
-    return record_stop_matches(STOP_FAULT, event) ? FILM_FAULT : FILM_NOTHING;
+    if (recording_stop_matches(STOP_ELECTION, event)) return FILM_ELECTION;
+    return recording_stop_matches(STOP_FAULT, event) ? FILM_FAULT : FILM_NO_MARK;
 }
 
 /* Paint the view's current moment, at cluster time `time_ns`. */
@@ -50,7 +51,7 @@ static void paint(struct film *film, uint64_t time_ns)
     frame->position = film->view->at;
     playback_show(film->view, film->model);
     paint_frame(frame->window, film->model, film->view, NULL);
-    film->each(film->context, frame);
+    film->on_frame(film->context, frame);
 }
 
 static const struct space_time_row *newest_row(const struct film *film, uint64_t back)
@@ -61,8 +62,8 @@ static const struct space_time_row *newest_row(const struct film *film, uint64_t
 /* Describe a row as "peer 2 votes for 1", "action: kill 1" or "1 > 2 vote?". */
 static void write_caption(const struct space_time_row *row, char *caption, size_t size)
 {
-    bool of_peer = !trace_is_message(row->event.kind) && row->event.self != 0;
-    const char *start = !of_peer ? "" : peer_count(row->peers) > 1 ? "peers " : "peer ";
+    bool is_peer_event = !trace_is_message(row->event.kind) && row->event.self != 0;
+    const char *start = !is_peer_event ? "" : peer_count(row->peers) > 1 ? "peers " : "peer ";
     snprintf(caption, size, "%s", start);
     space_time_text(row, caption + strlen(start), size - strlen(start));
 }
@@ -77,15 +78,18 @@ static void paint_row(struct film *film, uint64_t back)
     film->frame.mark = mark_of(&row->event);
     film->frame.row = film->rows.rows - back;
     write_caption(row, film->frame.caption, sizeof(film->frame.caption));
-    const char *broken = recording_head(film->recording)->broken, *how = strstr(broken, ": ");
-    if (film->frame.mark == FILM_FAILURE && how != NULL) {
+    const char *violation = recording_get_header(film->recording)->violation,
+               *description = strstr(violation, ": ");
+    if (film->frame.mark == FILM_FAILURE && description != NULL) {
         char *caption = film->frame.caption;
-        if (strncmp(broken, "LV: ", 4) == 0)
-            text_plan_failure(how + 2, caption, sizeof(film->frame.caption));
-        else snprintf(caption, sizeof(film->frame.caption), "SAFETY BROKEN: %.200s", how + 2);
+        if (strncmp(violation, "LV: ", 4) == 0)
+            text_plan_failure(description + 2, caption, sizeof(film->frame.caption));
+        else
+            snprintf(caption, sizeof(film->frame.caption), "SAFETY BROKEN: %.200s",
+                     description + 2);
     }
     paint(film, row->event.time_ns);
-    film->hold_ms = hold_ms[detail_of(&row->event)];
+    film->hold_ms = hold_ms[selection_detail_of(&row->event)];
     film->has_new_row = false;
 }
 
@@ -102,7 +106,7 @@ static void paint_moment(struct film *film, uint64_t position, uint64_t time_ns,
     film->hold_ms = 1;
 }
 
-/* Add an event to the rows. Events of one row get one frame when the row is complete. */
+/* Add an event to the rows. When a row is complete, paint one frame for all of its events. */
 static void add_event(struct film *film, uint64_t position, const struct trace_event *event)
 {
     bool is_new = space_time_event(&film->rows, &film->model->cluster, event, position);
@@ -141,16 +145,16 @@ static void paint_all(struct film *film, const struct selection *selection)
         paint_pages(film, position);
         if (film->has_new_row && event.time_ns > last.time_ns) paint_row(film, 0);
         while (film->hold_ms > 0 && film->frame.time_ns + film->tick_ns < event.time_ns)
-            paint_moment(film, position - 1, film->frame.time_ns + film->tick_ns, FILM_NOTHING);
-        if (is_selected(selection, &event)) add_event(film, position, &event);
+            paint_moment(film, position - 1, film->frame.time_ns + film->tick_ns, FILM_NO_MARK);
+        if (selection_contains(selection, &event)) add_event(film, position, &event);
         else if (film->hold_ms == 0 && !film->has_new_row)
-            paint_moment(film, position, event.time_ns, FILM_NOTHING);
+            paint_moment(film, position, event.time_ns, FILM_NO_MARK);
         last = event;
     }
     if (film->has_new_row) paint_row(film, 0);
     paint_pages(film, position);
     if (film->frame.position + 1 != position)
-        paint_moment(film, position - 1, MAX_OF(last.time_ns, selection->from_ns), FILM_NOTHING);
+        paint_moment(film, position - 1, MAX_OF(last.time_ns, selection->from_ns), FILM_NO_MARK);
 }
 
 static void open_film(struct film *film, const struct selection *selection)
@@ -177,9 +181,9 @@ static void open_film(struct film *film, const struct selection *selection)
 }
 
 err_t film_paint(struct recording *recording, struct selection *selection, bool with_lesson_text,
-                 void (*each)(void *context, const struct film_frame *frame), void *context)
+                 void (*on_frame)(void *context, const struct film_frame *frame), void *context)
 {
-    struct film film = { .recording = recording, .each = each, .context = context };
+    struct film film = { .recording = recording, .on_frame = on_frame, .context = context };
     struct offscreen offscreen;
     err_t err = offscreen_open(&offscreen, FILM_ROWS, FILM_COLUMNS);
     if (err != ERR_OK) return err;

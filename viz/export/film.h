@@ -1,7 +1,7 @@
-/* viz/export/film.h - a recording as a sequence of dashboard frames, for a web page or a terminal
- * player.
- * Owns   the choice of moments, and how long each frame is shown. This varies, because elections
- *        are seconds apart, but the messages of an election take milliseconds.
+/* viz/export/film.h - renders a recording as a sequence of dashboard frames, for a web page or a
+ * terminal player.
+ * Owns   the choice of moments, and how long each frame is shown. The duration varies, because
+ *        elections are seconds apart, but the messages of an election take milliseconds.
  * Leaves painting to viz/paint/paint.h, and files to viz/export/web_page.h and viz/export/cast.h.
  * Always (FL1) the frame at an event is the frame that `ringside play --at` shows, but the list of
  *              events can reach further back
@@ -15,24 +15,24 @@
 
 enum { FILM_ROWS = 40, FILM_COLUMNS = 120 };
 
-enum film_mark { FILM_NOTHING, FILM_ELECTION, FILM_FAULT, FILM_FAILURE, FILM_PAGE };
+enum film_mark { FILM_NO_MARK, FILM_ELECTION, FILM_FAULT, FILM_FAILURE, FILM_PAGE };
 struct film_frame {
     WINDOW *window;    /* the dashboard */
-    uint64_t position; /* the newest event */
+    uint64_t position; /* position of the newest event in the recording */
     uint64_t time_ns;  /* cluster time */
-    uint64_t at_ms;    /* playing time at which the frame appears */
+    uint64_t at_ms;    /* playback time at which the frame appears */
     uint64_t row; /* number of the row in the space-time diagram, from 1; 0: before the first row */
     enum film_mark mark;
-    /* the event, such as "3 becomes candidate in term 2"; "" if the frame shows only that time has
-     * passed */
+    /* describes the event, such as "peer 3 becomes candidate in term 2"; "" if the frame shows only
+     * that time has passed */
     char caption[256];
     const struct lesson_page *page; /* the current page of the lesson, or NULL */
 };
 
-/* Paint the frames of a recording, one after the other. Curses must not be in use, and the
- * selection must contain an event. Return the same errors as offscreen_open. `selection` is set to
- * the events that were shown. */
+/* Paint the frames of a recording in order, and call `on_frame` for every frame. Curses must not be
+ * in use, and the selection must contain an event. Return the same errors as offscreen_open.
+ * `selection` is set to the events that were shown. */
 err_t film_paint(struct recording *recording, struct selection *selection, bool with_lesson_text,
-                 void (*each)(void *context, const struct film_frame *frame), void *context);
+                 void (*on_frame)(void *context, const struct film_frame *frame), void *context);
 
 #endif

@@ -1,4 +1,4 @@
-/* viz/export/frame_svg.c - a dashboard frame as an SVG drawing, in 256 colors. */
+/* viz/export/frame_svg.c - writes a dashboard frame as SVG, in 256 colors. */
 #include "viz/export/cells.h"
 #include "viz/paint/paint.h"
 
@@ -53,7 +53,7 @@ static void put_character(FILE *file, wchar_t character)
     else fprintf(file, "&#%u;", (unsigned)character);
 }
 
-static bool same(const struct colors *a, const struct colors *b)
+static bool colors_equal(const struct colors *a, const struct colors *b)
 {
     return a->text == b->text && a->background == b->background && a->bold == b->bold &&
            a->underlined == b->underlined;
@@ -116,7 +116,7 @@ void frame_svg(WINDOW *window, FILE *file)
             end = x + 1;
             if (!read_cell(window, y, x, &character, &colors)) continue;
             while (end < columns && read_cell(window, y, end, &character, &next) &&
-                   same(&colors, &next))
+                   colors_equal(&colors, &next))
                 end++;
             put_run(file, window, y, x, end, &colors);
         }

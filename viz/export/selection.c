@@ -1,12 +1,12 @@
-/* viz/export/selection.c - ranks events by how much they tell the reader. */
+/* viz/export/selection.c - ranks events by importance. */
 #include "viz/export/selection.h"
 
 #include "viz/model/feed.h"
 
-enum detail detail_of(const struct trace_event *event)
+enum detail selection_detail_of(const struct trace_event *event)
 {
     struct message_event message;
-    if (record_stop_matches(STOP_ELECTION, event) || record_stop_matches(STOP_FAULT, event) ||
+    if (recording_stop_matches(STOP_ELECTION, event) || recording_stop_matches(STOP_FAULT, event) ||
         event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED ||
         event->kind == TRACE_CONFLICTING)
         return DETAIL_MARKS;
@@ -18,10 +18,10 @@ enum detail detail_of(const struct trace_event *event)
     return is_append ? DETAIL_ENTRIES : DETAIL_CHANGES;
 }
 
-bool is_selected(const struct selection *selection, const struct trace_event *event)
+bool selection_contains(const struct selection *selection, const struct trace_event *event)
 {
     return event->time_ns >= selection->from_ns && event->time_ns <= selection->to_ns &&
-           detail_of(event) <= selection->detail;
+           selection_detail_of(event) <= selection->detail;
 }
 
 void selection_fit(struct selection *selection, const struct recording *recording, uint64_t limit)
@@ -30,14 +30,14 @@ void selection_fit(struct selection *selection, const struct recording *recordin
     uint64_t counts[DETAIL_ALL + 1] = { 0 };
     for (uint64_t position = recording_first(recording);
          recording_event(recording, position, &event); position++) {
-        if (!space_time_has_row(event.kind) || !is_selected(selection, &event)) continue;
-        enum detail detail = detail_of(&event);
+        if (!space_time_has_row(event.kind) || !selection_contains(selection, &event)) continue;
+        enum detail detail = selection_detail_of(&event);
         counts[detail]++;
         if (detail == DETAIL_MARKS && counts[detail] == limit) selection->to_ns = event.time_ns;
     }
     uint64_t sum = 0;
-    enum detail most = selection->detail;
+    enum detail max_detail = selection->detail;
     selection->detail = DETAIL_MARKS;
-    for (int detail = 0; detail <= (int)most && (sum += counts[detail]) <= limit; detail++)
+    for (int detail = 0; detail <= (int)max_detail && (sum += counts[detail]) <= limit; detail++)
         selection->detail = (enum detail)detail;
 }

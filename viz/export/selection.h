@@ -1,4 +1,4 @@
-/* viz/export/selection.h - which events of a recording an export shows.
+/* viz/export/selection.h - selects the events of a recording that an export shows.
  * Owns   the range of time, and the order in which events are left out if there are too many. */
 #ifndef VIZ_EXPORT_SELECTION_H
 #define VIZ_EXPORT_SELECTION_H
@@ -15,8 +15,8 @@ struct selection {
 #define SELECTION_ALL ((struct selection){ 0, TIME_NEVER, DETAIL_ALL })
 
 /* Return the lowest level of detail that includes an event. */
-enum detail detail_of(const struct trace_event *event);
-bool is_selected(const struct selection *selection, const struct trace_event *event);
+enum detail selection_detail_of(const struct trace_event *event);
+bool selection_contains(const struct selection *selection, const struct trace_event *event);
 /* Reduce the level of detail until at most `limit` events of the recording are selected. If even
  * DETAIL_MARKS has too many events, end the selection earlier. */
 void selection_fit(struct selection *selection, const struct recording *recording, uint64_t limit);

@@ -26,9 +26,9 @@ EMBED(page_js, "viz/export/web_page.js")
 enum { STYLES_MAX = 256, FIRST_STYLE = 0xe000 };
 
 struct page {
-    const struct record_head *head; /* head of the first recording */
-    FILE *text;                     /* the page's compressed data: all frames and diagrams */
-    bool is_first;                  /* the next frame is the first one of its recording */
+    const struct recording_header *header; /* header of the first recording */
+    FILE *text;                            /* all frames and diagrams, before compression */
+    bool is_first;                         /* the next frame is the first one of its recording */
     uint32_t styles;
     struct style style[STYLES_MAX];
     char *row[FILM_ROWS]; /* the rows of the previous frame, to find out which rows have changed */
@@ -88,7 +88,7 @@ static void add_frame(void *context, const struct film_frame *frame)
         [FILM_ELECTION] = 'e', [FILM_FAULT] = 'f', [FILM_FAILURE] = 'x', [FILM_PAGE] = 'p'
     };
     struct page *page = context;
-    char mark[2] = { frame->mark != FILM_NOTHING ? marks[frame->mark] : '\0', '\0' };
+    char mark[2] = { frame->mark != FILM_NO_MARK ? marks[frame->mark] : '\0', '\0' };
     fprintf(page->text, "%s%.6f\t%llu\t%s\t%llu\t%llu\t%s", page->is_first ? "" : "\f",
             (double)frame->time_ns / 1e9, (unsigned long long)frame->at_ms, mark,
             (unsigned long long)frame->row, (unsigned long long)frame->position, frame->caption);
@@ -118,8 +118,8 @@ static err_t add_diagram(struct page *page, const struct recording *recording,
 
 /* ---- template ---- */
 
-/* Write compressed data as base64. */
-static void put_packed(FILE *file, const char *text, size_t size)
+/* Compress `text` and write it as base64. */
+static void put_compressed(FILE *file, const char *text, size_t size)
 {
     static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     uLongf length = compressBound(size);
@@ -139,13 +139,13 @@ static void put_colors(FILE *file, const struct page *page)
     for (uint32_t i = 0; i < page->styles; i++) {
         const struct style *style = &page->style[i];
         const char *text = style->reversed ? "background" : "color";
-        const char *behind = style->reversed ? "color" : "background";
+        const char *background_property = style->reversed ? "color" : "background";
         fprintf(file, ".s%u{", i);
         if (style->foreground >= 0)
             fprintf(file, "%s:#%06x;", text, color_rgb(style->foreground, 0));
         else if (style->reversed) fputs("background:var(--text);", file);
         if (style->background >= 0)
-            fprintf(file, "%s:#%06x;", behind, color_rgb(style->background, 0));
+            fprintf(file, "%s:#%06x;", background_property, color_rgb(style->background, 0));
         else if (style->reversed) fputs("color:var(--screen);", file);
         fprintf(file, "%s%s}\n", style->bold ? "font-weight:bold;" : "",
                 style->underlined ? "text-decoration:underline" : "");
@@ -153,16 +153,16 @@ static void put_colors(FILE *file, const struct page *page)
 }
 
 /* Describe the recording in one line. */
-static void put_about(FILE *file, const struct page *page)
+static void put_summary(FILE *file, const struct page *page)
 {
-    const struct record_head *head = page->head;
-    put_escaped(file, head->name);
-    fprintf(file, " · %u peers · seed %llu", head->peers, (unsigned long long)head->seed);
-    const char *how = strstr(head->broken, ": ");
-    if (how == NULL) return;
-    bool is_unmet = strncmp(head->broken, "LV: ", 4) == 0;
+    const struct recording_header *header = page->header;
+    put_escaped(file, header->name);
+    fprintf(file, " · %u peers · seed %llu", header->peers, (unsigned long long)header->seed);
+    const char *description = strstr(header->violation, ": ");
+    if (description == NULL) return;
+    bool is_unmet = strncmp(header->violation, "LV: ", 4) == 0;
     fprintf(file, " · <strong>%s: ", is_unmet ? "the plan failed" : "safety was violated");
-    put_escaped(file, how + 2);
+    put_escaped(file, description + 2);
     fputs("</strong>", file);
 }
 
@@ -172,9 +172,9 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     if (strncmp(name, "style", 5) == 0) fputs(embedded_page_css, file);
     else if (strncmp(name, "colors", 6) == 0) put_colors(file, page);
     else if (strncmp(name, "script", 6) == 0) fputs(embedded_page_js, file);
-    else if (strncmp(name, "frames", 6) == 0) put_packed(file, frames, size);
-    else if (strncmp(name, "name", 4) == 0) put_escaped(file, page->head->name);
-    else if (strncmp(name, "about", 5) == 0) put_about(file, page);
+    else if (strncmp(name, "frames", 6) == 0) put_compressed(file, frames, size);
+    else if (strncmp(name, "name", 4) == 0) put_escaped(file, page->header->name);
+    else if (strncmp(name, "about", 5) == 0) put_summary(file, page);
 }
 
 /* Write the template. Replace each {{name}} with the part that it names. */
@@ -207,7 +207,7 @@ static err_t add_recordings(struct page *page, struct recording *const *recordin
 err_t web_page_write(const char *path, struct recording *const *recordings, size_t count,
                      struct selection *selection)
 {
-    struct page page = { .head = recording_head(recordings[0]) };
+    struct page page = { .header = recording_get_header(recordings[0]) };
     char *text = NULL;
     size_t size = 0;
     FILE *file;

@@ -1,7 +1,7 @@
 "use strict";
 const byId = id => document.getElementById(id);
 const screenBox = byId("screen"), slider = byId("slider"), speed = byId("speed"), caption = byId("caption");
-const COLUMNS = 120, ROWS = 35 /* visible ones */, PHONE_COLUMNS = 56, FIRST_STYLE = 0xe000;
+const COLUMNS = 120, ROWS = 35 /* visible rows */, PHONE_COLUMNS = 56, FIRST_STYLE = 0xe000;
 const TOP = 48, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
@@ -82,7 +82,8 @@ function drawScreen() {
     if (drawn[y] === row) return;
     drawn[y] = row;
     line.replaceChildren(...drawRow(row));
-    line.className = line.textContent.startsWith(" F2 events") ? "tabs" : ""; /* these keys don't work here */
+    /* hide the terminal's tab bar, whose keys don't work here */
+    line.className = line.textContent.startsWith(" F2 events") ? "tabs" : "";
   });
   screenBox.className = screenBox.children[1].className === "tabs" ? "logs" : "";
 }
@@ -135,7 +136,8 @@ function showLesson(lesson) {
 function drawDiagram(part) {
   diagram.innerHTML = `${diagrams[part]}<style>svg{background:none;display:block}#now{fill:#58a6ff;opacity:.3}` +
     "#peers{position:sticky;top:0;height:32px;margin-bottom:-32px;background:var(--screen)}</style>";
-  const drawing = diagram.firstElementChild, peers = drawing.cloneNode(); /* the numbers of the lanes don't scroll */
+  /* keeps the peer numbers fixed while the diagram scrolls */
+  const drawing = diagram.firstElementChild, peers = drawing.cloneNode();
   peers.id = "peers";
   peers.append(...drawing.querySelectorAll(".h"));
   diagram.prepend(peers);

@@ -54,21 +54,21 @@ static void track_operation(struct view *view, const struct model *model, const 
 
 void commands_send(struct view *view, const struct model *model, const struct viz_options *options)
 {
-    char answer[MESSAGE_MAX] = "";
+    char reply[MESSAGE_MAX] = "";
     if (text_begins_with_word(view->outgoing, "save")) save(view, model, view->outgoing);
     else if (view_refuse_command(view)) view->next_command[0] = '\0';
-    else if (view->replies_due >= WAITING_MAX)
+    else if (view->replies_pending >= WAITING_MAX)
         view_show_message(view, false, "too many commands are waiting for a reply");
-    else if (options->send(options->context, view->outgoing, answer, sizeof(answer))) {
-        view->replies_due++;
+    else if (options->send(options->context, view->outgoing, reply, sizeof(reply))) {
+        view->replies_pending++;
         track_operation(view, model, view->outgoing);
         memcpy(view->last_command, view->outgoing, sizeof(view->last_command));
-        snprintf(answer, sizeof(answer), "%.200s ...", view->outgoing);
+        snprintf(reply, sizeof(reply), "%.200s ...", view->outgoing);
         /* the reply will replace this message; the `next` command of a lesson needs no message */
-        if (strcmp(view->last_command, "next") != 0) view_show_message(view, true, answer);
+        if (strcmp(view->last_command, "next") != 0) view_show_message(view, true, reply);
     } else {
-        answer[sizeof(answer) - 1] = '\0';
-        view_show_message(view, false, answer);
+        reply[sizeof(reply) - 1] = '\0';
+        view_show_message(view, false, reply);
     }
     snprintf(view->outgoing, sizeof(view->outgoing), "%s", view->next_command);
     view->next_command[0] = '\0';
@@ -79,45 +79,45 @@ void commands_track_writes(struct view *view, const struct model *model)
     const struct write *newest = &view->writes.write[(view->writes.next + WRITES - 1) % WRITES];
     bool was_visible = newest->visible;
     writes_update(&view->writes, model);
-    /* the write's own row replaces the message that it was sent */
+    /* the write now has its own status row, so remove the message that announced it */
     if (newest->visible && !was_visible && strcmp(newest->line, view->last_command) == 0)
         view->message[0] = L'\0';
 }
 
-/* If the supervisor refused `line` because its first word is not a verb, replace the reply, which
- * lists all verbs and fills several lines. */
-static void shorten_reply(const char *line, uint32_t peers, char *answer, size_t size)
+/* If the supervisor refused `line` because its first word is not a verb, replace the reply with a
+ * short one. The original reply lists all verbs and fills several lines. */
+static void shorten_reply(const char *line, uint32_t peers, char *reply, size_t size)
 {
     struct command command;
     struct parse_error error;
     char copy[LINE_MAX_BYTES];
-    int blank = (int)strspn(line, " "), length = (int)strcspn(line + blank, " ");
+    int indent = (int)strspn(line, " "), length = (int)strcspn(line + indent, " ");
     snprintf(copy, sizeof(copy), "%s", line);
     if (command_parse_line(copy, peers, &command, &error) == ERR_OK ||
-        error.column != (uint32_t)blank + 1 || strstr(answer, error.text) == NULL)
+        error.column != (uint32_t)indent + 1 || strstr(reply, error.text) == NULL)
         return;
     if (error.suggestion != NULL)
-        snprintf(answer, size, "did you mean '%s'? (? lists the commands)", error.suggestion);
+        snprintf(reply, size, "did you mean '%s'? (? lists the commands)", error.suggestion);
     else
-        snprintf(answer, size, "unknown command '%.*s' (? lists the commands)", MIN_OF(length, 40),
-                 line + blank);
+        snprintf(reply, size, "unknown command '%.*s' (? lists the commands)", MIN_OF(length, 40),
+                 line + indent);
 }
 
 void commands_show_replies(struct view *view, const struct model *model,
                            const struct viz_options *options)
 {
-    char answer[MESSAGE_MAX] = "";
+    char reply[MESSAGE_MAX] = "";
     bool done;
-    while (view->replies_due > 0 &&
-           options->receive(options->context, &done, answer, sizeof(answer))) {
-        answer[sizeof(answer) - 1] = '\0';
-        view->replies_due--;
-        if (writes_reply(&view->writes, model, answer, done)) {
+    while (view->replies_pending > 0 &&
+           options->receive(options->context, &done, reply, sizeof(reply))) {
+        reply[sizeof(reply) - 1] = '\0';
+        view->replies_pending--;
+        if (writes_reply(&view->writes, model, reply, done)) {
             size_t length = strlen(view->last_command);
-            if (strncmp(answer, view->last_command, length) == 0) view->message[0] = L'\0';
+            if (strncmp(reply, view->last_command, length) == 0) view->message[0] = L'\0';
             continue;
         }
-        if (!done) shorten_reply(view->last_command, model->cluster.peers, answer, sizeof(answer));
-        if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, answer);
+        if (!done) shorten_reply(view->last_command, model->cluster.peers, reply, sizeof(reply));
+        if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, reply);
     }
 }

@@ -1,4 +1,4 @@
-/* viz/input/commands.h - sends the commands that keys have prepared.
+/* viz/input/commands.h - sends the user's commands and shows their replies.
  * Owns   `save`, and the messages about commands and their replies.
  * Leaves creating commands to viz/input/keys.h, and executing them to options->send. */
 #ifndef VIZ_INPUT_COMMANDS_H
@@ -9,7 +9,7 @@
 
 /* Send view->outgoing, or execute it here if it is `save`. */
 void commands_send(struct view *view, const struct model *model, const struct viz_options *options);
-/* Update the writes that the user has sent. Call it once per frame. */
+/* Update the status of the user's writes. Call this once per frame. */
 void commands_track_writes(struct view *view, const struct model *model);
 /* Show the replies that have arrived. */
 void commands_show_replies(struct view *view, const struct model *model,

@@ -22,13 +22,14 @@ static void move_by(struct view *view, const struct model *model, int rows)
     const struct pane_row *pane = &pane_rows[view->pane];
     if (pane->move_selection != NULL) pane->move_selection(view, model, rows);
     else {
-        int back = (int)view->pane_back + (view_scrolls_from_top(view) ? rows : -rows);
-        view->pane_back = (uint32_t)MIN_OF(MAX_OF(back, 0), FEED_LINES);
+        int back = (int)view->scroll_offset + (view_scrolls_from_top(view) ? rows : -rows);
+        view->scroll_offset = (uint32_t)MIN_OF(MAX_OF(back, 0), FEED_LINES);
     }
 }
 
-/* Select the next link of the selected peer. After the last one, select none. */
-static void select_other(struct view *view, const struct model *model, bool back)
+/* Select the next or previous link of the selected peer. After the last link, clear the link
+ * selection. */
+static void select_link(struct view *view, const struct model *model, bool back)
 {
     uint32_t step = back ? model->cluster.peers : 1;
     do view->link_to = (view->link_to + step) % (model->cluster.peers + 1);
@@ -37,14 +38,14 @@ static void select_other(struct view *view, const struct model *model, bool back
 
 static void view_key(struct view *view, const struct model *model, enum view_key key)
 {
-    if (time_key(view, model, key)) return;
+    if (time_keys_handle(view, model, key)) return;
     if (key_help(key, view->replay) == NULL && view_refuse_command(view)) return;
     switch (key) {
     case VIEW_HELP:
         view->help = true;
         view->help_top = 0;
-        /* show the whole screen, because the first page of the help explains it */
-        view->zoom = view->large = false;
+        /* restore the normal layout, because the first help page explains its parts */
+        view->zoom = view->big_type = false;
         break;
     case VIEW_PROMPT: prompt_open(&view->prompt, L':', ""); break;
     case VIEW_FILTER:
@@ -64,15 +65,15 @@ static void view_key(struct view *view, const struct model *model, enum view_key
         sliders_change(view, model, key == VIEW_MORE);
         break;
     case VIEW_LEADER: view_select_peer(view, model, model->cluster.leader); break;
-    case VIEW_LINK: select_other(view, model, false); break;
-    case VIEW_LINK_BACK: select_other(view, model, true); break;
+    case VIEW_LINK: select_link(view, model, false); break;
+    case VIEW_LINK_BACK: select_link(view, model, true); break;
     case VIEW_MARK:
         view->marked ^= peer_bit(view->selected);
         view->marks_used = false;
         break;
     case VIEW_SAVE: snprintf(view->outgoing, sizeof(view->outgoing), "save"); break;
     case VIEW_CLEAR:
-        view->zoom = view->large = false;
+        view->zoom = view->big_type = false;
         view->link_to = 0;
         view->marked = 0;
         view->filter[0] = L'\0';
@@ -80,8 +81,8 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     case VIEW_PANE: view_show_pane(view, (view->pane + 1) % PANE_COUNT); break;
     case VIEW_PANE_BACK: view_show_pane(view, (view->pane + PANE_COUNT - 1) % PANE_COUNT); break;
     case VIEW_ZOOM: view->zoom = !view->zoom; break;
-    case VIEW_LARGE: view->large = !view->large; break;
-    case VIEW_DIVERGENCE: log_selection_diverging(view, model); break;
+    case VIEW_BIG_TYPE: view->big_type = !view->big_type; break;
+    case VIEW_DIVERGENCE: log_selection_next_divergence(view, model); break;
     case VIEW_ROUTINE: view->hide_routine = !view->hide_routine; break;
     case VIEW_REDRAW: break; /* nothing to do here, because viz/loop.c redraws the screen */
     case VIEW_QUIT: view->quit = true; break;
@@ -92,15 +93,15 @@ static void view_key(struct view *view, const struct model *model, enum view_key
 /* Return true if the key is one that users press to close a help page. */
 static bool only_closes_help(bool is_function_key, wint_t key)
 {
-    enum view_key own;
-    return key_find(is_function_key, key, &own) &&
-           (own == VIEW_HELP || own == VIEW_CLEAR || own == VIEW_QUIT || own == VIEW_DELIVER ||
-            own == VIEW_CLOCK);
+    enum view_key found;
+    return key_find(is_function_key, key, &found) &&
+           (found == VIEW_HELP || found == VIEW_CLEAR || found == VIEW_QUIT ||
+            found == VIEW_DELIVER || found == VIEW_CLOCK);
 }
 
-/* Scroll or close the help. Return false if the key must also have its usual effect, because the
- * help suggests keys to press. */
-static bool help_key(struct view *view, bool is_function_key, wint_t key)
+/* Scroll or close the help. Return false if the caller must also handle the key, so that the keys
+ * that the help suggests work right away. */
+static bool handle_help_key(struct view *view, bool is_function_key, wint_t key)
 {
     bool page = is_function_key && (key == KEY_NPAGE || key == KEY_PPAGE);
     bool down = is_function_key ? key == KEY_DOWN || key == KEY_NPAGE : key == 'j';
@@ -112,8 +113,9 @@ static bool help_key(struct view *view, bool is_function_key, wint_t key)
     return view->help || only_closes_help(is_function_key, key);
 }
 
-/* If the user has typed a word from the bottom line or the name of a pane, do what its key does. */
-static void press_typed_key(struct view *view, const struct model *model)
+/* If the user has typed a pane's name or a key's label (such as "zoom") at the prompt, act as if
+ * the key had been pressed. */
+static void handle_typed_label(struct view *view, const struct model *model)
 {
     enum pane pane = pane_named(view->outgoing);
     enum view_key key = 0;
@@ -127,36 +129,37 @@ static void press_typed_key(struct view *view, const struct model *model)
 }
 
 /* Handle Enter, n and Backspace during a lesson. Return false for all other keys. */
-static bool lesson_key(struct view *view, const struct model *model, bool is_function_key,
-                       wint_t key)
+static bool handle_lesson_key(struct view *view, const struct model *model, bool is_function_key,
+                              wint_t key)
 {
-    bool enter = is_function_key ? key == KEY_ENTER : key == '\r' || key == '\n';
-    bool before = is_function_key ? key == KEY_BACKSPACE : key == 0x7f || key == '\b';
+    bool is_enter = is_function_key ? key == KEY_ENTER : key == '\r' || key == '\n';
+    bool is_backspace = is_function_key ? key == KEY_BACKSPACE : key == 0x7f || key == '\b';
     if (!strip_is_active(view)) return false;
-    if (before) {
+    if (is_backspace) {
         strip_back(view);
         return true;
     }
-    if (!(enter && strip_uses_enter(view)) && (is_function_key || key != 'n')) return false;
+    if (!(is_enter && strip_uses_enter(view)) && (is_function_key || key != 'n')) return false;
     strip_forward(view, model);
     return true;
 }
 
 void keys_handle(struct view *view, const struct model *model, bool is_function_key, wint_t key)
 {
-    enum view_key own;
+    enum view_key found;
     /* resizing needs no action, because each frame uses the current size */
     if (is_function_key && key == KEY_RESIZE) return;
     view->message[0] = L'\0';
     if (view->prompt.open) {
         prompt_keys_handle(view, model, is_function_key, key);
-        press_typed_key(view, model);
+        handle_typed_label(view, model);
         return;
     }
-    if (view->help && help_key(view, is_function_key, key)) return;
-    if (lesson_key(view, model, is_function_key, key)) return;
-    if (!is_function_key && verb_keys_handle(view, model, key)) return; /* KA1 */
-    if (key_find(is_function_key, key, &own)) view_key(view, model, own);
+    if (view->help && handle_help_key(view, is_function_key, key)) return;
+    if (handle_lesson_key(view, model, is_function_key, key)) return;
+    /* verb keys are looked up first (KA1) */
+    if (!is_function_key && verb_keys_handle(view, model, key)) return;
+    if (key_find(is_function_key, key, &found)) view_key(view, model, found);
     else if (is_function_key && key > KEY_F(1) && key <= KEY_F(12)) {
         enum pane shown = pane_of_key(key - KEY_F(0));
         if (shown != PANE_COUNT) view_show_pane(view, shown);

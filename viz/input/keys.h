@@ -1,4 +1,4 @@
-/* viz/input/keys.h - what keys do.
+/* viz/input/keys.h - handles key presses.
  * Owns   the effect of the keys that select, scroll and open something.
  * Leaves the table of keys to viz/view/key_table.h, other keys to viz/input/time_keys.h,
  *        viz/input/verb_keys.h and viz/input/prompt_keys.h, and reading keys to viz/loop.c. */
@@ -7,8 +7,8 @@
 
 #include "viz/view/view.h"
 
-/* Handle a key as get_wch reports it. `is_function_key` is true for KEY_* codes. The key
- * may leave a command in view->outgoing. Never blocks. */
+/* Handle a key as get_wch reports it. `is_function_key` is true for KEY_* codes. If the key
+ * triggers a command, store the command in view->outgoing. Never blocks. */
 void keys_handle(struct view *view, const struct model *model, bool is_function_key, wint_t key);
 
 #endif

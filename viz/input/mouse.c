@@ -1,4 +1,4 @@
-/* viz/input/mouse.c - a click selects something, or has the effect of a key. */
+/* viz/input/mouse.c - turns a click into a selection or a key press. */
 #include "viz/input/mouse.h"
 
 #include "viz/input/keys.h"
@@ -7,24 +7,25 @@
 #include "viz/view/pending_selection.h"
 #include "viz/view/sliders.h"
 
-void mouse_click(struct view *view, const struct model *model, const struct hit *hit, bool twice)
+void mouse_click(struct view *view, const struct model *model, const struct hit *hit,
+                 bool is_double_click)
 {
     switch (hit->kind) {
     case HIT_KEY: keys_handle(view, model, false, (wint_t)hit->a); break;
     case HIT_FUNCTION_KEY: keys_handle(view, model, true, (wint_t)hit->a); break;
     case HIT_PEER:
         view_select_peer(view, model, (uint32_t)hit->a);
-        if (twice) view_show_pane(view, PANE_PEER);
+        if (is_double_click) view_show_pane(view, PANE_PEER);
         break;
     case HIT_LINK:
         view_select_peer(view, model, (uint32_t)hit->a);
         if (hit->b <= model->cluster.peers && hit->b != view->selected)
             view->link_to = (uint32_t)hit->b;
-        if (twice) view_show_pane(view, PANE_LINKS);
+        if (is_double_click) view_show_pane(view, PANE_LINKS);
         break;
     case HIT_PANE:
         if (hit->a < PANE_COUNT) view_show_pane(view, (enum pane)hit->a);
-        if (twice) view->zoom = !view->zoom;
+        if (is_double_click) view->zoom = !view->zoom;
         break;
     case HIT_SLIDER:
         view->slider = MIN_OF((uint32_t)hit->a, SLIDER_COUNT - 1u);
@@ -32,7 +33,7 @@ void mouse_click(struct view *view, const struct model *model, const struct hit 
         break;
     case HIT_PENDING:
         view->pending_row = (uint32_t)MIN_OF(hit->a, UINT32_MAX);
-        if (twice) pending_deliver(view, model, view->outgoing, sizeof(view->outgoing));
+        if (is_double_click) pending_deliver(view, model, view->outgoing, sizeof(view->outgoing));
         break;
     case HIT_ENTRY: log_selection_set(view, model, hit->a); break;
     case HIT_MOMENT:

@@ -1,11 +1,12 @@
-/* viz/input/mouse.h - what mouse clicks do.
+/* viz/input/mouse.h - handles mouse clicks.
  * Leaves the targets to viz/paint/paint.h, and reading the mouse to viz/loop.c. */
 #ifndef VIZ_INPUT_MOUSE_H
 #define VIZ_INPUT_MOUSE_H
 
 #include "viz/paint/paint.h"
 
-/* Handle a click. `twice` is true for a double click. */
-void mouse_click(struct view *view, const struct model *model, const struct hit *hit, bool twice);
+/* Handle a click on a mouse target. */
+void mouse_click(struct view *view, const struct model *model, const struct hit *hit,
+                 bool is_double_click);
 
 #endif

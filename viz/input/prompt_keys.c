@@ -12,7 +12,7 @@
 void prompt_keys_open(struct view *view, const struct model *model, enum verb verb)
 {
     char start[64];
-    uint32_t leader = summary_nearby_leader(&model->cluster, view->selected);
+    uint32_t leader = summary_reachable_leader(&model->cluster, view->selected);
     snprintf(start, sizeof(start), "%s ", verb_rows[verb].word);
     size_t cursor = strlen(start);
     if (verb_is_operation(verb) && leader != 0)
@@ -34,7 +34,7 @@ static void remove_suggested_peer(struct prompt *prompt, const struct model *mod
         return;
     prompt_line(prompt, line, sizeof(line));
     size_t typed = strlen(line) - wcslen(suggested);
-    /* after "on ", the user will type a peer */
+    /* if the text ends with a space, append a dummy peer number, so that "on " parses */
     snprintf(line + typed, sizeof(line) - typed, "%s", line[typed - 1] == ' ' ? "1" : "");
     if (command_parse_line(line, model->cluster.peers, &command, &error) != ERR_OK ||
         !verb_is_operation(command.verb) || command.groups == 0)
@@ -43,8 +43,8 @@ static void remove_suggested_peer(struct prompt *prompt, const struct model *mod
     prompt->text[prompt->length] = L'\0';
 }
 
-/* If the line starts with a word from the help instead of a verb, insert the verb. */
-static void replace_help_word(char *line, size_t size)
+/* If the line starts with an alias, such as "write", replace the alias with its verb. */
+static void expand_alias(char *line, size_t size)
 {
     static const struct {
         const char *typed, *verb;
@@ -64,7 +64,8 @@ static void replace_help_word(char *line, size_t size)
     }
 }
 
-/* If the line is a command for the shell, tell the user. */
+/* If the line starts with a ringside subcommand, tell the user to run it in a shell, and return
+ * true. */
 static bool explain_shell_command(struct view *view, const char *line)
 {
     static const char *const words[] = { "learn", "play", "run", "sim", "explore", "bugs" };
@@ -88,11 +89,11 @@ void prompt_keys_handle(struct view *view, const struct model *model, bool is_fu
     if (prompt->sign == L'/') { /* a filter is applied while it is typed */
         wcsncpy(view->filter, result == PROMPT_CANCELED ? L"" : prompt->text,
                 COUNT(view->filter) - 1);
-        view->pane_back = 0;
+        view->scroll_offset = 0;
     } else if (result == PROMPT_ENTERED) {
         prompt_line(prompt, view->outgoing, sizeof(view->outgoing));
-        replace_help_word(view->outgoing, sizeof(view->outgoing));
-        if (log_selection_typed(view, model, view->outgoing) ||
+        expand_alias(view->outgoing, sizeof(view->outgoing));
+        if (log_selection_parse(view, model, view->outgoing) ||
             past_show_time(view, model->recording, view->outgoing) ||
             explain_shell_command(view, view->outgoing))
             view->outgoing[0] = '\0';

@@ -1,13 +1,14 @@
-/* viz/input/prompt_keys.h - the keys in the prompt, and what the finished line does.
- * Owns   corrections of the line, such as `put` instead of "write".
+/* viz/input/prompt_keys.h - handles keys while the prompt is open, and the line that the user
+ * enters.
+ * Owns   aliases, such as "write" for `put`.
  * Leaves editing to viz/view/prompt.h, and sending the line to viz/input/commands.h. */
 #ifndef VIZ_INPUT_PROMPT_KEYS_H
 #define VIZ_INPUT_PROMPT_KEYS_H
 
 #include "viz/view/view.h"
 
-/* Open the prompt with a verb. If there are several leaders, suggest the one on the selected peer's
- * side of the partition for a write. */
+/* Open the prompt with a verb. For a client operation in a partitioned cluster, also suggest the
+ * leader on the selected peer's side. */
 void prompt_keys_open(struct view *view, const struct model *model, enum verb verb);
 /* Handle a key while the prompt is open. */
 void prompt_keys_handle(struct view *view, const struct model *model, bool is_function_key,

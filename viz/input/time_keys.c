@@ -8,7 +8,7 @@
 #include <stdio.h>
 
 /* How long vote messages take, in real time, when an election is replayed. */
-#define VOTE_NS (4 * NS_PER_S)
+#define VOTE_REPLAY_NS (4 * NS_PER_S)
 
 static void send_rate(struct view *view, uint64_t rate_ppm)
 {
@@ -19,41 +19,41 @@ static void send_rate(struct view *view, uint64_t rate_ppm)
 static void toggle_clock(struct view *view, const struct model *model)
 {
     bool stopped = model->cluster.clock.rate_ppm == 0;
-    if (!stopped) view->former_rate_ppm = model->cluster.clock.rate_ppm;
-    send_rate(view, stopped ? view->former_rate_ppm : 0);
+    if (!stopped) view->previous_rate_ppm = model->cluster.clock.rate_ppm;
+    send_rate(view, stopped ? view->previous_rate_ppm : 0);
 }
 
 static void change_rate(struct view *view, const struct model *model, bool faster)
 {
     bool stopped = model->cluster.clock.rate_ppm == 0;
-    send_rate(view,
-              speed_next(stopped ? view->former_rate_ppm : model->cluster.clock.rate_ppm, faster));
+    send_rate(view, speed_next(stopped ? view->previous_rate_ppm : model->cluster.clock.rate_ppm,
+                               faster));
 }
 
 /* Switch manual delivery on or off. Restore the previous clock rate when switching off. */
-static void step_mode(struct view *view, const struct model *model)
+static void toggle_manual_mode(struct view *view, const struct model *model)
 {
     bool on = model->cluster.page.holding == 0;
     if (on && model->cluster.clock.rate_ppm != 0)
-        view->former_rate_ppm = model->cluster.clock.rate_ppm;
+        view->previous_rate_ppm = model->cluster.clock.rate_ppm;
     snprintf(view->outgoing, sizeof(view->outgoing), "hold %s", on ? "on" : "off");
     snprintf(view->next_command, sizeof(view->next_command), "rate %g",
-             on ? 0.0 : (double)view->former_rate_ppm / PPM);
+             on ? 0.0 : (double)view->previous_rate_ppm / PPM);
     if (on) view_show_pane(view, PANE_PENDING);
 }
 
 static void go_to_event(struct view *view, const struct model *model, bool back,
-                        enum record_stop stop)
+                        enum recording_stop stop)
 {
-    if (model->recording == NULL || past_go(view, model->recording, back, stop)) return;
+    if (model->recording == NULL || past_seek(view, model->recording, back, stop)) return;
     if (back)
         view_show_message(view, false, "there is no earlier event of this kind in the recording");
     else if (view->past) past_show(view, model->recording, UINT64_MAX);
 }
 
-/* Play the last election slowly enough to see each vote. If there is a winner, pause when its first
- * messages have arrived. */
-static void watch_vote(struct view *view, const struct model *model)
+/* Replay the last election so slowly that each vote is visible. If a peer won, pause after its
+ * first messages as leader have arrived. */
+static void replay_election(struct view *view, const struct model *model)
 {
     struct playback *playback = &view->playback;
     struct past_election election;
@@ -63,12 +63,12 @@ static void watch_vote(struct view *view, const struct model *model)
     }
     past_show(view, model->recording, election.begin);
     playback_toggle(view, model);
-    if (election.vote_ns > 0) {
-        uint64_t slow_ppm = election.vote_ns / (VOTE_NS / PPM);
+    if (election.vote_duration_ns > 0) {
+        uint64_t slow_ppm = election.vote_duration_ns / (VOTE_REPLAY_NS / PPM);
         playback->slow_ppm = MAX_OF(slow_ppm * PPM / playback->rate_ppm, 1);
-        playback->vote_ns = election.won_ns + election.vote_ns;
+        playback->pause_at_ns = election.won_ns + election.vote_duration_ns;
         /* do not play the time between failed elections in slow motion */
-        if (!election.is_repeated) playback->slow_until_ns = playback->vote_ns;
+        if (!election.is_repeated) playback->slow_until_ns = playback->pause_at_ns;
     }
     view_show_message(view, true, "this is the last election, in slow motion");
 }
@@ -84,26 +84,26 @@ static void change_speed(struct view *view, bool faster)
 }
 
 /* While a recording is shown, the clock keys control its playback. Return false for other keys. */
-static bool play_key(struct view *view, const struct model *model, enum view_key key)
+static bool handle_playback_key(struct view *view, const struct model *model, enum view_key key)
 {
     if (!view->past || model->recording == NULL) return false;
     switch (key) {
     case VIEW_CLOCK: playback_toggle(view, model); return true;
-    case VIEW_STEP: go_to_event(view, model, false, STOP_EACH); return true;
+    case VIEW_STEP: go_to_event(view, model, false, STOP_ANY); return true;
     case VIEW_FASTER:
     case VIEW_SLOWER: change_speed(view, key == VIEW_FASTER); return true;
     default: return false;
     }
 }
 
-bool time_key(struct view *view, const struct model *model, enum view_key key)
+bool time_keys_handle(struct view *view, const struct model *model, enum view_key key)
 {
-    if (play_key(view, model, key)) return true;
+    if (handle_playback_key(view, model, key)) return true;
     switch (key) {
     case VIEW_CLOCK: toggle_clock(view, model); break;
     case VIEW_STEP: snprintf(view->outgoing, sizeof(view->outgoing), "step"); break;
     case VIEW_MANUAL:
-        if (!view_refuse_command(view)) step_mode(view, model);
+        if (!view_refuse_command(view)) toggle_manual_mode(view, model);
         break;
     case VIEW_FASTER:
     case VIEW_SLOWER: change_rate(view, model, key == VIEW_FASTER); break;
@@ -113,10 +113,10 @@ bool time_key(struct view *view, const struct model *model, enum view_key key)
                     view->hide_routine ? STOP_RARE : STOP_EVENT);
         break;
     case VIEW_MESSAGE_BACK:
-    case VIEW_MESSAGE: go_to_event(view, model, key == VIEW_MESSAGE_BACK, STOP_EACH); break;
+    case VIEW_MESSAGE: go_to_event(view, model, key == VIEW_MESSAGE_BACK, STOP_ANY); break;
     case VIEW_ELECTION_BACK:
     case VIEW_ELECTION: go_to_event(view, model, key == VIEW_ELECTION_BACK, STOP_ELECTION); break;
-    case VIEW_VOTE: watch_vote(view, model); break;
+    case VIEW_VOTE: replay_election(view, model); break;
     case VIEW_FAULT_BACK:
     case VIEW_FAULT: go_to_event(view, model, key == VIEW_FAULT_BACK, STOP_FAULT); break;
     case VIEW_FAILURE:

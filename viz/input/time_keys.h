@@ -6,7 +6,8 @@
 
 #include "viz/view/key_table.h"
 
-/* Handle a key that controls the clock or looks back. Return false for all other keys. */
-bool time_key(struct view *view, const struct model *model, enum view_key key);
+/* Handle a key that controls the clock or moves in the recording. Return false for all other
+ * keys. */
+bool time_keys_handle(struct view *view, const struct model *model, enum view_key key);
 
 #endif

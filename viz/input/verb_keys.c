@@ -8,7 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The keys that some verbs had before version 0.4. Now, they only show the verb's new key. */
+/* The keys that these verbs had before version 0.4. Pressing an old key now tells the user the new
+ * one. */
 static const struct {
     char key;
     enum verb verb;
@@ -18,7 +19,7 @@ static const struct {
 };
 
 /* If this is the old key of a verb, show the new one. */
-static bool moved_key(struct view *view, wint_t key)
+static bool explain_moved_key(struct view *view, wint_t key)
 {
     for (size_t i = 0; i < COUNT(moved_keys); i++) {
         const struct verb_row *verb = &verb_rows[moved_keys[i].verb];
@@ -49,9 +50,9 @@ bool verb_keys_handle(struct view *view, const struct model *model, wint_t key)
             return true;
         }
         view->outgoing[0] = '\0';
-        if (moved_key(view, key)) return true;
+        if (explain_moved_key(view, key)) return true;
         prompt_keys_open(view, model, (enum verb)v);
         return true;
     }
-    return moved_key(view, key);
+    return explain_moved_key(view, key);
 }

@@ -6,7 +6,7 @@
 
 /* ---- log ---- */
 
-static void cut_log(struct status_page *page, uint64_t last)
+static void truncate_log(struct status_page *page, uint64_t last)
 {
     while (page->term_run_count > 0 && page->term_runs[page->term_run_count - 1].first_index > last)
         page->term_run_count--;
@@ -18,7 +18,7 @@ static void cut_log(struct status_page *page, uint64_t last)
 static void extend_log(struct status_page *page, uint64_t first, uint64_t last, uint64_t term)
 {
     if (first == 0 || last < first) return;
-    if (page->last_index >= first) cut_log(page, first - 1);
+    if (page->last_index >= first) truncate_log(page, first - 1);
     if (page->term_run_count == 0 || page->term_runs[page->term_run_count - 1].term != term) {
         if (page->term_run_count == TERM_RUNS_MAX) {
             memmove(&page->term_runs[0], &page->term_runs[1],
@@ -35,14 +35,16 @@ static void extend_log(struct status_page *page, uint64_t first, uint64_t last, 
 static void compact_log(struct status_page *page, uint64_t index)
 {
     if (index < page->first_index || index > page->last_index) return;
-    uint32_t gone = 0;
-    while (gone < page->term_run_count && page->term_runs[gone].first_index <= index) gone++;
-    if (gone > 0) page->base_term = page->term_runs[gone - 1].term;
-    bool split = gone > 0 && index < page->last_index &&
-                 (gone == page->term_run_count || page->term_runs[gone].first_index > index + 1);
-    gone -= split; /* keep the rest of this run of entries with the same term */
-    page->term_run_count -= gone;
-    memmove(&page->term_runs[0], &page->term_runs[gone],
+    uint32_t removed = 0;
+    while (removed < page->term_run_count && page->term_runs[removed].first_index <= index)
+        removed++;
+    if (removed > 0) page->base_term = page->term_runs[removed - 1].term;
+    bool split =
+        removed > 0 && index < page->last_index &&
+        (removed == page->term_run_count || page->term_runs[removed].first_index > index + 1);
+    removed -= split; /* keep the rest of this run of entries with the same term */
+    page->term_run_count -= removed;
+    memmove(&page->term_runs[0], &page->term_runs[removed],
             page->term_run_count * sizeof(page->term_runs[0]));
     if (split) page->term_runs[0].first_index = index + 1;
     page->first_index = index + 1;
@@ -55,7 +57,7 @@ static void install_snapshot(struct status_page *page, uint64_t index, uint64_t 
     if (index == UINT64_MAX) return;
     compact_log(page, index);
     if (page->first_index != index + 1 || page->base_term != term) {
-        cut_log(page, 0);
+        truncate_log(page, 0);
         page->first_index = index + 1;
         page->last_index = page->durable_index = index;
         page->last_term = page->base_term = term;
@@ -66,11 +68,11 @@ static void install_snapshot(struct status_page *page, uint64_t index, uint64_t 
 
 /* ---- roles ---- */
 
-static void start(struct model_peer *peer, const struct trace_event *event)
+static void apply_start(struct model_peer *peer, const struct trace_event *event)
 {
     struct status_page *page = &peer->page;
     uint64_t last = event->last_index, snapshot = event->extra;
-    cut_log(page, 0);
+    truncate_log(page, 0);
     /* add only the last entry, because LOADED events report the entries before it */
     if (last > snapshot) extend_log(page, last, last, event->last_term);
     page->last_index = last;
@@ -82,7 +84,8 @@ static void start(struct model_peer *peer, const struct trace_event *event)
     page->leader = 0;
     page->votes = 0;
     page->first_index = snapshot + 1;
-    page->base_term = last == snapshot ? event->last_term : 0; /* otherwise unknown */
+    /* 0: the snapshot's term is unknown */
+    page->base_term = last == snapshot ? event->last_term : 0;
     page->durable_index = last;
     page->commit_index = page->last_applied = snapshot;
     page->disk_errno = 0;
@@ -159,10 +162,10 @@ static void send_entries(struct cluster_state *state, const struct message_event
 
 /* ---- messages ---- */
 
-static void drop(struct model_link *link, uint64_t *why)
+static void count_drop(struct model_link *link, uint64_t *cause_count)
 {
     link->dropped++;
-    ++*why;
+    ++*cause_count;
 }
 
 static void count(struct model_link *link, const struct message_event *message)
@@ -171,11 +174,11 @@ static void count(struct model_link *link, const struct message_event *message)
     case TRACE_SENT: link->sent++; break;
     case TRACE_HELD: link->duplicated += message->is_copy; break;
     case TRACE_RECEIVED: link->delivered++; break;
-    case TRACE_LOST_LOSS: drop(link, &link->lost); break;
-    case TRACE_LOST_CUT: drop(link, &link->cut); break;
-    case TRACE_LOST_CORRUPT: drop(link, &link->corrupted); break;
-    case TRACE_LOST_FULL: drop(link, &link->refused); break;
-    case TRACE_LOST_DEAD: drop(link, &link->down); break;
+    case TRACE_LOST_LOSS: count_drop(link, &link->lost); break;
+    case TRACE_LOST_CUT: count_drop(link, &link->cut); break;
+    case TRACE_LOST_CORRUPT: count_drop(link, &link->corrupted); break;
+    case TRACE_LOST_FULL: count_drop(link, &link->refused); break;
+    case TRACE_LOST_DEAD: count_drop(link, &link->down); break;
     default: break;
     }
 }
@@ -202,7 +205,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     struct model_peer *peer = &state->peer[event->self];
     struct status_page *page = &peer->page;
     switch (event->kind) {
-    case TRACE_STARTED: start(peer, event); break;
+    case TRACE_STARTED: apply_start(peer, event); break;
     case TRACE_TERM_SEEN: update_term(page, event); break;
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;
@@ -225,7 +228,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         extend_log(page, event->first_index, event->last_index, event->term);
         page->proposals += event->last_index + 1 - event->first_index;
         break;
-    case TRACE_TRUNCATED: cut_log(page, event->first_index - (event->first_index > 0)); break;
+    case TRACE_TRUNCATED: truncate_log(page, event->first_index - (event->first_index > 0)); break;
     case TRACE_COMMITTED:
     case TRACE_COMMIT_LEARNED: page->commit_index = event->index; break;
     case TRACE_APPLIED:
@@ -283,7 +286,8 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
 
 void apply_event(struct cluster_state *state, const struct trace_event *event, uint64_t seen_ns)
 {
-    if (event->self > state->peers || event->other > state->peers) return; /* O2 */
+    /* events are untrusted (O2) */
+    if (event->self > state->peers || event->other > state->peers) return;
     state->time_ns = MAX_OF(state->time_ns, event->time_ns);
     state_count_vote(state, event);
     /* call apply_message for all events, because messages also end when a peer starts or dies */

@@ -13,7 +13,7 @@
 
 #include "viz/model/state.h"
 
-/* Apply one event from a peer or the supervisor. `seen_ns` is the time for animations. */
+/* Apply one event from a peer or the supervisor. `seen_ns` is the current animation time. */
 void apply_event(struct cluster_state *state, const struct trace_event *event, uint64_t seen_ns);
 
 #endif

@@ -8,20 +8,20 @@
 
 /* ---- texts ---- */
 
-/* Store a command that `peer` has published. If there is no free place for this index, replace the
+/* Store a command that `peer` has published. If all slots for this index are in use, replace the
  * oldest command. */
 static void add_text(struct entry_texts *texts, uint32_t peer, const struct preview_entry *entry)
 {
     struct entry_text *variants = texts->texts[entry->index % TEXT_INDEXES], *to = variants;
     bool found = false;
     for (uint32_t i = 0; i < TEXTS_PER_INDEX; i++) {
-        const struct preview_entry *there = &variants[i].entry;
-        bool same = there->index == entry->index && there->term == entry->term;
-        bool older = there->index != to->entry.index ? there->index < to->entry.index
-                                                     : there->term < to->entry.term;
+        const struct preview_entry *existing = &variants[i].entry;
+        bool same = existing->index == entry->index && existing->term == entry->term;
+        bool older = existing->index != to->entry.index ? existing->index < to->entry.index
+                                                        : existing->term < to->entry.term;
         if (same) variants[i].peers &= ~peer_bit(peer);
         if (found) continue;
-        found = same && strcmp(there->text, entry->text) == 0;
+        found = same && strcmp(existing->text, entry->text) == 0;
         if (found || older) to = &variants[i];
     }
     if (!found) *to = (struct entry_text){ .entry = *entry };
@@ -30,10 +30,10 @@ static void add_text(struct entry_texts *texts, uint32_t peer, const struct prev
 
 void entries_add(struct entry_texts *texts, uint32_t peer, const struct preview_entry *entry)
 {
-    struct preview_entry mended = *entry;
-    text_sanitize(mended.text, sizeof(mended.text));
+    struct preview_entry sanitized = *entry;
+    text_sanitize(sanitized.text, sizeof(sanitized.text));
     texts->newest[peer] = MAX_OF(texts->newest[peer], entry->index);
-    add_text(texts, peer, &mended);
+    add_text(texts, peer, &sanitized);
 }
 
 void entries_add_page(struct entry_texts *texts, uint32_t peer, const struct preview_page *page)
@@ -67,7 +67,7 @@ const char *entries_text(const struct entry_texts *texts, uint32_t peer, uint64_
         const struct entry_text *text = &texts->texts[index % TEXT_INDEXES][i];
         if (text->entry.index != index || text->entry.term != term) continue;
         if (peer_in(text->peers, peer)) return text->entry.text;
-        if (found == NULL) found = text->entry.text; /* J2 */
+        if (found == NULL) found = text->entry.text; /* fall back on another peer's command (J2) */
     }
     return found;
 }
@@ -88,9 +88,9 @@ struct proposed {
  * examples/raft.py. */
 static bool is_read(const char *command)
 {
-    static const char *const beginnings[] = { "get ", "[\"read\"" };
-    for (size_t i = 0; i < COUNT(beginnings); i++)
-        if (strncmp(command, beginnings[i], strlen(beginnings[i])) == 0) return true;
+    static const char *const prefixes[] = { "get ", "[\"read\"" };
+    for (size_t i = 0; i < COUNT(prefixes); i++)
+        if (strncmp(command, prefixes[i], strlen(prefixes[i])) == 0) return true;
     return false;
 }
 
@@ -163,7 +163,7 @@ static void add_peer(const struct model *model, uint32_t id, uint64_t index,
     const struct status_page *page = &model->cluster.peer[id].page;
     uint64_t term = 0;
     enum entry_state state = state_entry(&model->cluster, id, index, &term);
-    if (state != ENTRY_HERE && state != ENTRY_UNKNOWN) return;
+    if (state != ENTRY_PRESENT && state != ENTRY_UNKNOWN) return;
     const char *text = entries_text(model->texts, id, index, term);
     uint32_t i = 0;
     while (i < *count && (found[i].term != term || found[i].text != text)) i++;

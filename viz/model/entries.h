@@ -16,7 +16,7 @@
 
 enum { TEXT_INDEXES = 4096, TEXTS_PER_INDEX = 4 };
 struct entry_text {
-    struct preview_entry entry; /* index 0: unused */
+    struct preview_entry entry; /* an index of 0 marks a free slot */
     peer_set peers;             /* peers that have published this command */
 };
 struct entry_texts {
@@ -54,10 +54,10 @@ uint64_t entries_newest(const struct model *model);
  * peers or recordings. */
 bool entries_have_state(const struct model *model, uint32_t peer);
 
-/* One of the entries at an index. If logs diverge, there are several. */
+/* An entry and the peers that have it. If logs diverge, an index has several such entries. */
 struct entry_copies {
-    uint64_t index, term;   /* term 0: the entry is so old that its term is unknown */
-    const char *text;       /* NULL: not known */
+    uint64_t index, term;   /* `term` is 0 if the entry is so old that its term is unknown */
+    const char *text;       /* the command, or NULL if it is unknown */
     peer_set logs, durable; /* peers that have the entry, and peers that have it on disk */
     /* peers that know that the entry is committed, and peers that applied it */
     peer_set committed, applied;

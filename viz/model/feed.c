@@ -1,13 +1,14 @@
-/* viz/model/feed.c - finds a line that a new event can join, or adds a line. */
+/* viz/model/feed.c - merges each new event into an existing line, or adds a line for it. */
 #include "viz/model/feed.h"
 
 #include "base/trace_text.h"
 
 #include <string.h>
 
-static const uint64_t TOGETHER_NS = 200 * NS_PER_MS;
-/* An event can join only this many of the newest lines. An election with 63 peers needs fewer. */
-enum { LOOK_BACK = 96 };
+static const uint64_t MERGE_WINDOW_NS = 200 * NS_PER_MS;
+/* Only this many of the newest lines are searched for a line to merge with. That is enough for an
+ * election with 63 peers. */
+enum { MERGE_SEARCH_LINES = 96 };
 
 bool feed_is_routine(uint32_t kind)
 {
@@ -20,7 +21,7 @@ bool feed_is_frequent(uint32_t kind)
     return feed_is_routine(kind) || trace_topic(kind) == TOPIC_DROP;
 }
 
-bool feed_is_setback(uint32_t kind)
+bool feed_is_problem(uint32_t kind)
 {
     return kind == TRACE_VOTE_REJECTED_TERM || kind == TRACE_VOTE_REJECTED_VOTED ||
            kind == TRACE_VOTE_REJECTED_LOG || kind == TRACE_VOTE_REJECTION_RECEIVED ||
@@ -40,15 +41,16 @@ static bool has_equal_values(const struct trace_event *x, const struct trace_eve
     return x->term == y->term && x->a == y->a && x->b == y->b && x->c == y->c && x->d == y->d;
 }
 
-/* Return true if the event repeats the line exactly. On the same peer, faults and leader changes
- * never repeat a line (FD2). */
+/* Return true if the event repeats the line exactly. A second fault or leader change on the same
+ * peer does not count as a repetition (FD2). */
 static bool is_repetition(const struct feed_line *line, const struct trace_event *event)
 {
     uint64_t low = MIN_OF(line->event.time_ns, event->time_ns);
     if (line->event.kind != event->kind || line->event.other != event->other) return false;
     if (!has_equal_values(&line->event, event) || event->kind == TRACE_CONFLICTING) return false;
     if (peer_count(line->others) > 1) return false;
-    if (MAX_OF(line->event.time_ns, event->time_ns) - low > TOGETHER_NS) return false; /* FD1 */
+    /* a much later report gets a new line (FD1) */
+    if (MAX_OF(line->event.time_ns, event->time_ns) - low > MERGE_WINDOW_NS) return false;
     return !feed_is_milestone(event->kind) || !peer_in(line->peers, event->self);
 }
 
@@ -66,16 +68,16 @@ static bool is_variation(const struct feed_line *line, const struct trace_event 
     if (line->event.term != event->term && trace_topic(event->kind) != TOPIC_DROP) return false;
     if (line->event.other != event->other && !is_same_rejection(&line->event, event)) return false;
     if (feed_is_milestone(event->kind) || trace_topic(event->kind) == TOPIC_TERM) return false;
-    if (event->kind == TRACE_PROPOSED && event->time_ns > line->event.time_ns + TOGETHER_NS)
-        return false; /* FD1 */
+    if (event->kind == TRACE_PROPOSED && event->time_ns > line->event.time_ns + MERGE_WINDOW_NS)
+        return false; /* a much later write gets a new line (FD1) */
     return feed_is_frequent(event->kind) || line->peers == peer_bit(event->self);
 }
 
-/* Return the line that the event can join, or NULL. If a fault or a leader change follows a line,
- * the event can join that line only if it is an exact repeat or belongs to the same election. */
+/* Return the line into which the event can be merged, or NULL. A line that precedes a fault or a
+ * leader change accepts only exact repetitions, and vote rejections from the same election. */
 static struct feed_line *find_line(struct feed *feed, const struct trace_event *event)
 {
-    uint32_t stop = feed->count > LOOK_BACK ? feed->count - LOOK_BACK : 0;
+    uint32_t stop = feed->count > MERGE_SEARCH_LINES ? feed->count - MERGE_SEARCH_LINES : 0;
     bool after_milestone = false;
     for (uint32_t i = feed->count; i > stop; i--) {
         struct feed_line *line = &feed->lines[i - 1];
@@ -87,25 +89,26 @@ static struct feed_line *find_line(struct feed *feed, const struct trace_event *
     return NULL;
 }
 
-/* Return the last entry that a routine event concerns. */
-static uint64_t progress_of(const struct trace_event *event)
+/* Return the highest log index that a routine event refers to. */
+static uint64_t last_index_of(const struct trace_event *event)
 {
     return trace_topic(event->kind) == TOPIC_COMMIT ? event->index : event->last_index;
 }
 
-/* Add an event to a line. Return true if the line's time has changed. If a peer only repeats
+/* Merge an event into a line. Return true if the line's time has changed. If a peer only repeats
  * another peer's event, the line keeps its time, so that causes stay above their effects (FD1). */
-static bool fold(struct feed_line *line, const struct trace_event *event)
+static bool merge_event(struct feed_line *line, const struct trace_event *event)
 {
     uint64_t first = MIN_OF(line->event.a, event->a), last = MAX_OF(line->event.b, event->b);
     bool repeats = is_repetition(line, event) && !peer_in(line->peers, event->self) &&
-                   event->kind != TRACE_APPLIED; /* this causes nothing, and follows all commits */
+                   /* an APPLIED line always moves down, because it must follow the commits */
+                   event->kind != TRACE_APPLIED;
     uint64_t time_ns = repeats ? line->event.time_ns : event->time_ns;
     line->count++;
     /* A routine line names only the peers that have reached its last entry. */
-    if (feed_is_routine(event->kind) && progress_of(event) < progress_of(&line->event))
+    if (feed_is_routine(event->kind) && last_index_of(event) < last_index_of(&line->event))
         return false;
-    if (feed_is_routine(event->kind) && progress_of(event) > progress_of(&line->event))
+    if (feed_is_routine(event->kind) && last_index_of(event) > last_index_of(&line->event))
         line->peers = 0;
     line->event = *event;
     line->event.time_ns = time_ns;
@@ -119,29 +122,30 @@ static bool fold(struct feed_line *line, const struct trace_event *event)
     return !repeats;
 }
 
-/* Move a changed line to its place after all older lines (FD1). */
-static void move_to_place(struct feed *feed, struct feed_line *line)
+/* Move a line whose time has changed, so that the feed stays sorted (FD1). */
+static void restore_order(struct feed *feed, struct feed_line *line)
 {
     struct feed_line *end = feed->lines + feed->count, moved = *line;
     for (; line + 1 < end && line[1].event.time_ns <= moved.event.time_ns; line++) *line = line[1];
     *line = moved;
 }
 
-/* Delete old lines: first the frequent ones and candidates, so that they don't push out the others
- * (FD3). An isolated peer becomes a candidate again and again. */
+/* Delete old lines to make room. Frequent events and candidacies go first, so that they don't push
+ * out rarer events (FD3). Candidacies can be frequent, because an isolated peer keeps starting
+ * elections. */
 static void make_room(struct feed *feed)
 {
-    enum { FORGET = FEED_LINES / 4 };
+    enum { EVICT_LINES = FEED_LINES / 4 };
     uint32_t kept = 0;
     for (uint32_t i = 0; i < feed->count; i++) {
         uint32_t kind = feed->lines[i].event.kind;
         bool is_rare = !feed_is_frequent(kind) && kind != TRACE_BECAME_CANDIDATE;
-        if (i >= feed->count - FORGET || is_rare) feed->lines[kept++] = feed->lines[i];
+        if (i >= feed->count - EVICT_LINES || is_rare) feed->lines[kept++] = feed->lines[i];
     }
     feed->count = kept;
-    if (kept <= FEED_LINES - FORGET) return;
-    feed->count -= FORGET;
-    memmove(feed->lines, feed->lines + FORGET, feed->count * sizeof(feed->lines[0]));
+    if (kept <= FEED_LINES - EVICT_LINES) return;
+    feed->count -= EVICT_LINES;
+    memmove(feed->lines, feed->lines + EVICT_LINES, feed->count * sizeof(feed->lines[0]));
 }
 
 /* Return true if an event adds nothing to the other events and the table of peers: a candidate's
@@ -178,7 +182,7 @@ static struct feed_line *find_step(struct feed *feed, const struct trace_event *
         return NULL;
     for (uint32_t i = feed->count; i > 0; i--) {
         struct feed_line *line = &feed->lines[i - 1];
-        if (line->event.time_ns + TOGETHER_NS < event->time_ns) return NULL;
+        if (line->event.time_ns + MERGE_WINDOW_NS < event->time_ns) return NULL;
         if (line->event.kind != TRACE_PLAN_STEP) continue;
         if (verb == NULL) return has_equal_values(&line->event, event) ? line : NULL;
         trace_event_text(&line->event, text, sizeof(text));
@@ -199,7 +203,8 @@ static void insert_line(struct feed *feed, const struct feed_line *line)
     feed->count++;
 }
 
-void feed_add_split(struct feed *feed, const struct trace_event *rejection, peer_set candidates)
+void feed_add_split_vote(struct feed *feed, const struct trace_event *rejection,
+                         peer_set candidates)
 {
     for (uint32_t i = 0; i < feed->count; i++) {
         const struct feed_line *line = &feed->lines[i];
@@ -213,7 +218,7 @@ void feed_add_split(struct feed *feed, const struct trace_event *rejection, peer
                                            .is_split_vote = true });
 }
 
-void feed_remove_split(struct feed *feed, uint64_t term)
+void feed_remove_split_vote(struct feed *feed, uint64_t term)
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < feed->count; i++) {
@@ -235,7 +240,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
         return;
     }
     if (line != NULL) {
-        if (fold(line, event)) move_to_place(feed, line);
+        if (merge_event(line, event)) restore_order(feed, line);
         return;
     }
     insert_line(feed, &(struct feed_line){ .event = *event,

@@ -33,12 +33,13 @@ struct feed {
 };
 
 void feed_add(struct feed *feed, const struct trace_event *event);
-/* Add a line for a split vote, unless its term already has one or has a leader. `rejection` is the
- * VOTE_REJECTION_RECEIVED event after which none of the candidates can win. */
-void feed_add_split(struct feed *feed, const struct trace_event *rejection, peer_set candidates);
+/* Add a line for a split vote, unless the term already has such a line or a leader. `rejection` is
+ * the VOTE_REJECTION_RECEIVED event after which none of the candidates can win. */
+void feed_add_split_vote(struct feed *feed, const struct trace_event *rejection,
+                         peer_set candidates);
 /* Delete the line for a split vote in a term that has a leader after all. The events of different
  * peers can arrive in any order, so a vote can look split before the winner's events arrive. */
-void feed_remove_split(struct feed *feed, uint64_t term);
+void feed_remove_split_vote(struct feed *feed, uint64_t term);
 /* Return true if this kind of event is normal replication, which may occur thousands of times per
  * second. */
 bool feed_is_routine(uint32_t kind);
@@ -49,14 +50,14 @@ bool feed_is_frequent(uint32_t kind);
 bool feed_is_milestone(uint32_t kind);
 /* Return true if this kind of event is a rejection, a lost message, a deletion of conflicting
  * entries, or a disk error. */
-bool feed_is_setback(uint32_t kind);
+bool feed_is_problem(uint32_t kind);
 
 /* Describe an event that `peers` have reported, without the details that matter only in a trace.
  * Commands appear as a user would type them. */
 void feed_describe(struct out *out, const struct trace_event *event, peer_set peers);
 /* Write peers as a list with ranges, such as "1,3-5". */
 void feed_list_peers(struct out *out, peer_set peers);
-/* Return the word that introduces an event of the supervisor: "plan", "action:" or "". */
+/* Return the label for an event that no single peer reports: "plan", "cluster", "action:" or "". */
 const char *feed_label(uint32_t kind);
 
 #endif

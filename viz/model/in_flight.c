@@ -1,31 +1,31 @@
-/* viz/model/in_flight.c - short lists that are searched linearly, because few messages are in
- * flight at a time. */
+/* viz/model/in_flight.c - keeps messages in short lists and searches them linearly, because few
+ * messages are in flight at a time. */
 #include "viz/model/in_flight.h"
 
 #include <string.h>
 
-static void forget_some(struct in_flight *in_flight, uint32_t at, uint32_t count)
+static void remove_range(struct in_flight *in_flight, uint32_t at, uint32_t count)
 {
     in_flight->count -= count;
     memmove(&in_flight->transit[at], &in_flight->transit[at + count],
             (in_flight->count - at) * sizeof(in_flight->transit[0]));
 }
 
-static void forget(struct in_flight *in_flight, uint32_t at)
+static void remove_at(struct in_flight *in_flight, uint32_t at)
 {
-    forget_some(in_flight, at, 1);
+    remove_range(in_flight, at, 1);
 }
 
-#define LONG_NS (10 * NS_PER_S)
+#define EXPIRY_NS (10 * NS_PER_S)
 
-/* Forget old messages whose end was not traced (IF1). Keep those that a link holds, because they
- * may wait forever. */
-static void forget_old(struct in_flight *in_flight, uint64_t now_ns)
+/* Remove old messages whose delivery or loss was never traced (IF1). Keep messages that a link
+ * holds, because they may be held indefinitely. */
+static void remove_expired(struct in_flight *in_flight, uint64_t now_ns)
 {
     for (uint32_t i = 0; i < in_flight->count;) {
         const struct transit *transit = &in_flight->transit[i];
         if (transit->deliver_at_ns != 0) i++;
-        else if (transit->sent.time_ns + LONG_NS < now_ns) forget(in_flight, i);
+        else if (transit->sent.time_ns + EXPIRY_NS < now_ns) remove_at(in_flight, i);
         else return; /* the list is sorted by sending time */
     }
 }
@@ -33,8 +33,9 @@ static void forget_old(struct in_flight *in_flight, uint64_t now_ns)
 static struct transit *add(struct in_flight *in_flight, const struct message_event *message,
                            uint64_t seen_ns)
 {
-    forget_old(in_flight, message->time_ns);
-    if (in_flight->count == IN_FLIGHT_MAX) forget_some(in_flight, 0, IN_FLIGHT_MAX / 4); /* IF1 */
+    remove_expired(in_flight, message->time_ns);
+    /* if the list is full, remove the oldest quarter (IF1) */
+    if (in_flight->count == IN_FLIGHT_MAX) remove_range(in_flight, 0, IN_FLIGHT_MAX / 4);
     struct transit *transit = &in_flight->transit[in_flight->count++];
     *transit = (struct transit){ .sent = *message, .begun_ns = seen_ns };
     return transit;
@@ -65,8 +66,8 @@ static void end_transit(struct in_flight *in_flight, const struct transit *trans
 
 /* Mark a message as ended. If it was duplicated, end the copy with the earlier delivery time
  * first. */
-static void end_one(struct in_flight *in_flight, const struct message_event *message,
-                    uint64_t seen_ns)
+static void end_message(struct in_flight *in_flight, const struct message_event *message,
+                        uint64_t seen_ns)
 {
     uint32_t first = find(in_flight, message, false), second = find(in_flight, message, true);
     if (first == in_flight->count ||
@@ -75,16 +76,18 @@ static void end_one(struct in_flight *in_flight, const struct message_event *mes
         first = second;
     if (first == in_flight->count) {
         in_flight->early[in_flight->early_count++ % IN_FLIGHT_EARLY] = *message;
-        struct transit unknown = { .sent = *message, .begun_ns = seen_ns }; /* IF2 */
+        /* the SENT event has not been read yet, or was missed (IF2) */
+        struct transit unknown = { .sent = *message, .begun_ns = seen_ns };
         end_transit(in_flight, &unknown, message->event, seen_ns);
         return;
     }
     struct transit transit = in_flight->transit[first];
-    forget(in_flight, first);
+    remove_at(in_flight, first);
     end_transit(in_flight, &transit, message->event, seen_ns);
 }
 
-/* Return true if the end of this message was read before its start. If so, forget that end. */
+/* Return true if the delivery or loss of this message was read before its SENT event. In that case,
+ * remove the message from the `early` list. */
 static bool ended_early(struct in_flight *in_flight, const struct message_event *sent)
 {
     for (uint64_t i = 0; i < MIN_OF(in_flight->early_count, IN_FLIGHT_EARLY); i++) {
@@ -118,13 +121,13 @@ static void end_messages_to(struct in_flight *in_flight, uint32_t to, bool all, 
     for (uint32_t i = in_flight->count; i > 0; i--) {
         struct transit transit = in_flight->transit[i - 1];
         if (transit.sent.to != to || (transit.deliver_at_ns == 0 && !all)) continue;
-        forget(in_flight, i - 1);
+        remove_at(in_flight, i - 1);
         end_transit(in_flight, &transit, TRACE_LOST_DEAD, seen_ns);
     }
 }
 
-/* Add a message, unless a HELD event already did. If the clock is stopped, all events have the same
- * time and may be read in any order. */
+/* Add a message, unless its HELD event has already added it. If the clock is stopped, all events
+ * have the same time and may be read in any order. */
 static void add_sent(struct in_flight *in_flight, const struct message_event *message,
                      uint64_t seen_ns)
 {
@@ -151,7 +154,7 @@ bool in_flight_event(struct in_flight *in_flight, const struct trace_event *even
     if (message_event_decode(event, &message)) {
         if (message.event == TRACE_SENT) add_sent(in_flight, &message, seen_ns);
         else if (message.event == TRACE_HELD) add_held(in_flight, &message, seen_ns);
-        else end_one(in_flight, &message, seen_ns);
+        else end_message(in_flight, &message, seen_ns);
     }
     if (in_flight->ended_count == before) return false;
     *transit = in_flight->ended[(in_flight->ended_count - 1) % IN_FLIGHT_ENDED];

@@ -1,20 +1,22 @@
 /* viz/model/in_flight.h - the messages between peers that are in flight, or were delivered or lost
  * a moment ago.
- * Owns   matching the end of a message with its start, and how long an ended message is still
- *        shown.
+ * Owns   matching each message's end (its delivery or loss) with its SENT event, and how long a
+ *        message stays visible after its end.
  * Leaves the content of messages to base/message_event.h, and drawing to viz/paint/cluster_pane.c.
  * Always (IF1) memory is bounded: if there are too many messages, the oldest are forgotten.
  *              Messages whose end was not traced are forgotten after a few seconds, unless a link
  *              holds them
- *        (IF2) events with any content are accepted in any order, even an end without a start. */
+ *        (IF2) events with any content are accepted in any order, even a delivery without a SENT
+ *              event. */
 #ifndef VIZ_MODEL_IN_FLIGHT_H
 #define VIZ_MODEL_IN_FLIGHT_H
 
 #include "base/message_event.h"
 
-/* A delivered message is animated for at least FLIGHT_NS, and a lost message for DYING_NS. */
+/* A delivered message is animated for at least FLIGHT_NS, and a lost message for
+ * LOST_VISIBLE_NS. */
 #define FLIGHT_NS (400 * NS_PER_MS)
-#define DYING_NS (NS_PER_S * 6 / 5)
+#define LOST_VISIBLE_NS (NS_PER_S * 6 / 5)
 
 enum { IN_FLIGHT_MAX = 256, IN_FLIGHT_ENDED = 64, IN_FLIGHT_EARLY = 64 };
 
@@ -35,8 +37,8 @@ struct in_flight {
     /* number of ended messages; the newest one is ended[(ended_count - 1) % IN_FLIGHT_ENDED] */
     uint64_t ended_count;
     struct transit ended[IN_FLIGHT_ENDED];
-    /* Ends that were read before their starts, because traces are read one after the other. The
-     * newest one is early[(early_count - 1) % IN_FLIGHT_EARLY]. */
+    /* Deliveries and losses that were read before their SENT events, because traces are read one
+     * after the other. The newest one is early[(early_count - 1) % IN_FLIGHT_EARLY]. */
     uint64_t early_count;
     struct message_event early[IN_FLIGHT_EARLY];
 };

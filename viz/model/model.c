@@ -10,21 +10,22 @@ void model_free(struct model *model)
     free(model);
 }
 
-void model_mark(struct model *model)
+void model_set_baseline(struct model *model)
 {
     for (uint32_t id = 1; id <= model->cluster.peers; id++)
         model->before[id] = model->cluster.peer[id].page;
     model->highlights_changes = model->past || model->cluster.clock.rate_ppm == 0;
 }
 
-void model_find_split(struct model *model, const struct trace_event *event,
-                      const struct cluster_state *after)
+void model_detect_split_vote(struct model *model, const struct trace_event *event,
+                             const struct cluster_state *after)
 {
     uint64_t term;
-    if (event->kind == TRACE_BECAME_LEADER) feed_remove_split(&model->feed, event->term);
+    if (event->kind == TRACE_BECAME_LEADER) feed_remove_split_vote(&model->feed, event->term);
     if (event->kind != TRACE_VOTE_REJECTION_RECEIVED) return;
     peer_set candidates = summary_split_vote(after, &term);
-    if (candidates != 0 && term == event->term) feed_add_split(&model->feed, event, candidates);
+    if (candidates != 0 && term == event->term)
+        feed_add_split_vote(&model->feed, event, candidates);
 }
 
 void model_event(struct model *model, const struct trace_event *event,
@@ -37,6 +38,6 @@ void model_event(struct model *model, const struct trace_event *event,
     if (trace_is_message(event->kind)) return;
     state_count_vote(&model->cluster, event);
     feed_add(&model->feed, event);
-    model_find_split(model, event, after);
+    model_detect_split_vote(model, event, after);
     timeline_event(&model->timeline, event->kind);
 }

@@ -23,11 +23,11 @@ struct model {
     struct recording *recording; /* stores all events that the reader reads, or NULL; not owned */
     struct entry_texts *texts;   /* commands of log entries, or NULL; not owned */
     uint64_t now_ns;             /* real time of the last read */
-    /* time for animations: real time, or recorded time if the model shows the past */
+    /* animation time: real time, or recorded time if the model shows the past */
     uint64_t view_ns;
     /* for each peer, the last lines of its node's stderr; empty if the model shows the past */
     struct node_output output[PEER_MAX + 1];
-    /* the current page of a lesson, which viz/view/lesson_strip.c still has to check */
+    /* the current page of a lesson, not yet sanitized (see viz/view/lesson_strip.c) */
     struct lesson_page lesson;
     double commits_per_s;
     uint64_t skipped; /* events that were not read or not shown because there were too many */
@@ -38,7 +38,7 @@ struct model {
     uint64_t position_ns; /* cluster time of the last event that the model contains */
     uint64_t play_ppm;    /* speed of playback; 0: not playing */
 
-    /* Changed values are marked if the clock is stopped or the model shows the past. */
+    /* Changed values are highlighted if the clock is stopped or the model shows the past. */
     bool highlights_changes; /* highlight values that differ from those in `before` */
     struct status_page before[PEER_MAX + 1]; /* the status pages before the last event or command */
 
@@ -53,12 +53,13 @@ struct model {
 void model_free(struct model *model);
 /* Add a line to the feed if this event has split the vote, or delete the line if a peer has become
  * the leader of that term. `after` is the state of the cluster after the event. */
-void model_find_split(struct model *model, const struct trace_event *event,
-                      const struct cluster_state *after);
-/* Mark all changes from now on, if the clock is stopped or the model shows the past. */
-void model_mark(struct model *model);
-/* Add an event to everything but the peers and links. `after` is the state of the cluster after the
- * event, `position` is the event's number in the recording. */
+void model_detect_split_vote(struct model *model, const struct trace_event *event,
+                             const struct cluster_state *after);
+/* Remember the current status pages, so that later changes can be highlighted. Changes are
+ * highlighted only if the clock is stopped or the model shows the past. */
+void model_set_baseline(struct model *model);
+/* Add an event to the feed, the timeline, the diagram and the messages in flight. `after` is the
+ * state of the cluster after the event, and `position` is the event's number in the recording. */
 void model_event(struct model *model, const struct trace_event *event,
                  const struct cluster_state *after, uint64_t position);
 

@@ -13,7 +13,7 @@ enum { SAFE_FACTOR = 10 };
 
 /* ---- samples ---- */
 
-static void sample(struct latencies *times, uint64_t ns)
+static void add_sample(struct latencies *times, uint64_t ns)
 {
     times->us[times->count++ % NUMBER_SAMPLES] = (uint32_t)MIN_OF(ns / 1000, UINT32_MAX);
 }
@@ -41,8 +41,9 @@ static struct number_cell *cell_now(struct numbers *numbers)
     return &numbers->cells[numbers->cell % NUMBER_CELLS];
 }
 
-/* Advance to `time_ns`. Cells in between have no events, but may have time without a leader. */
-static void pass_time(struct numbers *numbers, uint64_t time_ns)
+/* Advance to `time_ns`. The skipped cells get no events, but time without a leader is added to
+ * them. */
+static void advance_time(struct numbers *numbers, uint64_t time_ns)
 {
     if (!numbers->begun) {
         numbers->begun = true;
@@ -53,12 +54,12 @@ static void pass_time(struct numbers *numbers, uint64_t time_ns)
     if (time_ns <= numbers->last_ns) return;
     leader_gaps_advance(&numbers->leader_gaps, time_ns);
     uint64_t target = time_ns / NUMBER_CELL_NS, from_ns = numbers->last_ns;
-    uint64_t least = target > NUMBER_CELLS ? target - NUMBER_CELLS : 0;
-    if (numbers->cell < least) {
+    uint64_t oldest = target > NUMBER_CELLS ? target - NUMBER_CELLS : 0;
+    if (numbers->cell < oldest) {
         /* the last event was so long ago that all cells are too old */
         memset(numbers->cells, 0, sizeof(numbers->cells));
-        numbers->cell = least;
-        from_ns = MAX_OF(from_ns, least * NUMBER_CELL_NS);
+        numbers->cell = oldest;
+        from_ns = MAX_OF(from_ns, oldest * NUMBER_CELL_NS);
     }
     while (true) {
         uint64_t end_ns = MIN_OF((numbers->cell + 1) * NUMBER_CELL_NS, time_ns);
@@ -82,7 +83,7 @@ static bool concerns_leader(const struct trace_event *event)
            topic == TOPIC_FAULT || event->kind == TRACE_RULE;
 }
 
-static void look_for_leader(struct numbers *numbers, const struct cluster_state *state)
+static void update_leader(struct numbers *numbers, const struct cluster_state *state)
 {
     struct expect_view view = { .peers = state->peers };
     for (uint32_t id = 1; id <= state->peers; id++) {
@@ -104,27 +105,27 @@ static void look_for_leader(struct numbers *numbers, const struct cluster_state 
 static void count_election(struct numbers *numbers, const struct trace_event *event)
 {
     numbers->elections++;
-    numbers->rounds += MAX_OF(numbers->standing_rounds, 1);
-    numbers->rounds_most = MAX_OF(numbers->rounds_most, MAX_OF(numbers->standing_rounds, 1));
-    if (numbers->standing_rounds > 0)
-        sample(&numbers->election,
-               event->time_ns - MIN_OF(numbers->standing_since_ns, event->time_ns));
-    numbers->standing_rounds = 0;
+    numbers->rounds += MAX_OF(numbers->election_rounds, 1);
+    numbers->max_rounds = MAX_OF(numbers->max_rounds, MAX_OF(numbers->election_rounds, 1));
+    if (numbers->election_rounds > 0)
+        add_sample(&numbers->election,
+                   event->time_ns - MIN_OF(numbers->election_start_ns, event->time_ns));
+    numbers->election_rounds = 0;
 }
 
 static void start_election(struct numbers *numbers, const struct trace_event *event)
 {
-    if (numbers->standing_rounds == 0) {
-        numbers->standing_since_ns = event->time_ns;
-        numbers->standing_term = 0;
+    if (numbers->election_rounds == 0) {
+        numbers->election_start_ns = event->time_ns;
+        numbers->election_term = 0;
     }
-    numbers->standing_rounds += event->term > numbers->standing_term;
-    numbers->standing_term = MAX_OF(numbers->standing_term, event->term);
+    numbers->election_rounds += event->term > numbers->election_term;
+    numbers->election_term = MAX_OF(numbers->election_term, event->term);
 }
 
 /* ---- entries ---- */
 
-static void propose(struct numbers *numbers, const struct trace_event *event)
+static void add_proposal(struct numbers *numbers, const struct trace_event *event)
 {
     uint32_t count = numbers->proposals;
     if (count == NUMBER_PROPOSALS) {
@@ -141,15 +142,15 @@ static void propose(struct numbers *numbers, const struct trace_event *event)
  * terms, because their leaders can no longer report them. */
 static void commit(struct numbers *numbers, const struct trace_event *event)
 {
-    uint32_t left = 0;
+    uint32_t kept = 0;
     for (uint32_t i = 0; i < numbers->proposals; i++) {
         struct proposal proposal = numbers->proposal[i];
         bool own = proposal.self == event->self && proposal.term == event->term;
         if (own && proposal.last <= event->index)
-            sample(&numbers->commit, event->time_ns - MIN_OF(proposal.time_ns, event->time_ns));
-        else if (proposal.term >= event->term) numbers->proposal[left++] = proposal;
+            add_sample(&numbers->commit, event->time_ns - MIN_OF(proposal.time_ns, event->time_ns));
+        else if (proposal.term >= event->term) numbers->proposal[kept++] = proposal;
     }
-    numbers->proposals = left;
+    numbers->proposals = kept;
     if (event->index <= numbers->committed) return;
     if (numbers->committed > 0 && event->index - numbers->committed < UINT32_MAX / 2)
         cell_now(numbers)->commits += (uint32_t)(event->index - numbers->committed);
@@ -168,15 +169,15 @@ static uint32_t bucket_of(uint64_t ns)
 static void count_message(struct numbers *numbers, const struct message_event *message)
 {
     struct number_cell *cell = cell_now(numbers);
-    uint64_t took_ns = message->time_ns - MIN_OF(message->detail, message->time_ns);
+    uint64_t latency_ns = message->time_ns - MIN_OF(message->detail, message->time_ns);
     switch (message->event) {
     case TRACE_SENT:
         numbers->sent[message->kind]++;
         cell->sent++;
         return;
     case TRACE_RECEIVED:
-        sample(&numbers->delivery, took_ns);
-        numbers->delivery_buckets[message->from][message->to][bucket_of(took_ns)]++;
+        add_sample(&numbers->delivery, latency_ns);
+        numbers->delivery_buckets[message->from][message->to][bucket_of(latency_ns)]++;
         return;
     case TRACE_LOST_LOSS: numbers->lost_loss++; break;
     case TRACE_LOST_CUT: numbers->lost_cut++; break;
@@ -199,8 +200,8 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     struct message_event message;
     if (event->self > PEER_MAX || event->other > PEER_MAX) return;
     bool first = !numbers->begun;
-    pass_time(numbers, event->time_ns);
-    if (first || concerns_leader(event)) look_for_leader(numbers, after);
+    advance_time(numbers, event->time_ns);
+    if (first || concerns_leader(event)) update_leader(numbers, after);
     if (message_event_decode(event, &message)) {
         count_message(numbers, &message);
         return;
@@ -208,10 +209,10 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     switch (event->kind) {
     case TRACE_BECAME_LEADER: count_election(numbers, event); break;
     case TRACE_BECAME_CANDIDATE: start_election(numbers, event); break;
-    case TRACE_PROPOSED: propose(numbers, event); break;
+    case TRACE_PROPOSED: add_proposal(numbers, event); break;
     case TRACE_COMMITTED: commit(numbers, event); break;
     case TRACE_STORED:
-        if (event->extra > 0) sample(&numbers->disk, (uint64_t)event->extra * 1000);
+        if (event->extra > 0) add_sample(&numbers->disk, (uint64_t)event->extra * 1000);
         break;
     default: break;
     }
@@ -222,14 +223,14 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
 uint64_t numbers_commits_per_s(const struct numbers *numbers)
 {
     uint64_t last = (numbers->cell + NUMBER_CELLS - 1) % NUMBER_CELLS;
-    return (uint64_t)numbers->cells[last].commits * NUMBER_CELLS_A_SECOND;
+    return (uint64_t)numbers->cells[last].commits * NUMBER_CELLS_PER_S;
 }
 
 bool numbers_advice(const struct numbers *numbers, uint64_t election_min_ns, char *text,
                     size_t size)
 {
     double timeout_ms = (double)election_min_ns / 1e6;
-    double trip_ms = 2 * (double)latencies_percentile(&numbers->delivery, 99) / 1e3;
+    double round_trip_ms = 2 * (double)latencies_percentile(&numbers->delivery, 99) / 1e3;
     double disk_ms = (double)latencies_percentile(&numbers->disk, 99) / 1e3;
     if (election_min_ns == 0 || numbers->delivery.count == 0) {
         snprintf(text, size, "no message has arrived yet, so the timing is unknown");
@@ -243,16 +244,16 @@ bool numbers_advice(const struct numbers *numbers, uint64_t election_min_ns, cha
             disk_ms, timeout_ms, disk_ms * SAFE_FACTOR);
         return false;
     }
-    if (trip_ms * SAFE_FACTOR > timeout_ms) {
+    if (round_trip_ms * SAFE_FACTOR > timeout_ms) {
         snprintf(
             text, size,
             "messages take %.1f ms (p99) one way, which is too long for election timeouts of %.0f "
             "ms: healthy leaders may lose their role; use timeouts of at least %.0f ms",
-            trip_ms / 2, timeout_ms, trip_ms * SAFE_FACTOR);
+            round_trip_ms / 2, timeout_ms, round_trip_ms * SAFE_FACTOR);
         return false;
     }
     snprintf(text, size,
              "timing is safe: messages take %.1f ms (p99), election timeouts are at least %.0f ms",
-             trip_ms / 2, timeout_ms);
+             round_trip_ms / 2, timeout_ms);
     return true;
 }

@@ -11,8 +11,8 @@
 #include "fault/plan/leader_gaps.h"
 
 enum { NUMBER_SAMPLES = 512, NUMBER_CELLS = 128, NUMBER_PROPOSALS = 256, NUMBER_BUCKETS = 14 };
-#define NUMBER_CELLS_A_SECOND 2
-#define NUMBER_CELL_NS (NS_PER_S / NUMBER_CELLS_A_SECOND)
+#define NUMBER_CELLS_PER_S 2
+#define NUMBER_CELL_NS (NS_PER_S / NUMBER_CELLS_PER_S)
 
 struct latencies { /* the newest samples of one kind of latency */
     uint64_t count;
@@ -27,17 +27,17 @@ struct numbers {
     uint64_t first_ns, last_ns; /* time of the first and last event */
     struct latencies commit, disk, delivery, election;
     /* Number of elections won, number of terms that they took, and the maximum for one election. */
-    uint64_t elections, rounds, rounds_most;
+    uint64_t elections, rounds, max_rounds;
     uint64_t sent[MESSAGE_NODE + 1]; /* number of messages of each kind */
     uint64_t lost_loss, lost_cut, lost_corrupt, lost_full, lost_dead;
-    uint64_t left_out; /* number of skipped messages, which are not counted above */
-    uint64_t cell;     /* number of the newest cell, which is cells[cell % NUMBER_CELLS] */
+    uint64_t skipped; /* number of skipped messages, which are not counted above */
+    uint64_t cell;    /* number of the newest cell, which is cells[cell % NUMBER_CELLS] */
     struct number_cell cells[NUMBER_CELLS];
     struct leader_gaps leader_gaps;
     /* When the current election started, its latest term, and how many terms it has taken so far (0
      * if no election is in progress). */
-    uint64_t standing_since_ns, standing_term, standing_rounds;
-    /* proposals: entries that their leader has not committed yet */
+    uint64_t election_start_ns, election_term, election_rounds;
+    /* number of proposals that their leader has not committed yet */
     uint32_t proposals;
     struct proposal {
         uint64_t last, time_ns, term;

@@ -16,11 +16,11 @@ enum { EVENTS_PER_READ = 1 << 19, ROUTINE_PER_READ = 2048, EVENTS_PER_S_MAX = 40
 
 struct reader *reader_new(const struct region *region)
 {
-    struct record_head head = record_head_of(region);
+    struct recording_header header = recording_header_of(region);
     struct reader *reader = calloc(1, sizeof(*reader));
     CHECK(reader != NULL);
     reader->region = region;
-    reader->model = model_new(&head);
+    reader->model = model_new(&header);
     reader->model->past = false;
     trace_merge_open(&reader->trace_merge, region, true);
     return reader;
@@ -49,7 +49,8 @@ static void read_peer(struct reader *reader, uint32_t id, uint64_t now_ns)
         peer->control_page = control_page;
     uint64_t version = latch_version(region_status_page(region, id));
     if (version != reader->page_version[id] &&
-        latch_read(region_status_page(region, id), &page, STATUS_PAGE_WORDS, &version)) { /* RD2 */
+        /* if the read fails, keep the previous page (RD2) */
+        latch_read(region_status_page(region, id), &page, STATUS_PAGE_WORDS, &version)) {
         peer->page = page;
         peer->page.term_run_count = MIN_OF(page.term_run_count, TERM_RUNS_MAX);
         peer->published = true;
@@ -137,13 +138,13 @@ static void read_held(struct model *model, const struct region *region)
 /* ---- trace events ---- */
 
 /* Return true if there are too many events to show. Reading all messages would only slow down the
- * peers. Events from before the first read do not count. Near the limit, keep the previous answer,
- * so that messages do not flicker. */
-static bool is_flood(const struct reader *reader, uint64_t waiting)
+ * peers. Events from before the first read do not count. The limit has hysteresis, so that messages
+ * do not flicker on and off. */
+static bool is_overloaded(const struct reader *reader, uint64_t waiting)
 {
     uint64_t now_ns = reader->model->now_ns, passed_ns = now_ns - MIN_OF(reader->read_ns, now_ns);
     double limit = reader->is_busy ? EVENTS_PER_S_MAX / 2.0 : EVENTS_PER_S_MAX;
-    return !reader->only_records && reader->read_ns != 0 &&
+    return !reader->record_only && reader->read_ns != 0 &&
            (double)waiting * (double)NS_PER_S > limit * (double)MAX_OF(passed_ns, BURST_NS);
 }
 
@@ -152,9 +153,9 @@ static void skip_messages(struct reader *reader)
     struct model *model = reader->model;
     uint64_t skipped = trace_merge_skip_messages(&reader->trace_merge);
     model->skipped += skipped;
-    model->numbers.left_out += skipped;
+    model->numbers.skipped += skipped;
     model->cluster.in_flight.count = 0;
-    if (model->recording != NULL) recording_lose_messages(model->recording, &model->cluster);
+    if (model->recording != NULL) recording_skip_messages(model->recording, &model->cluster);
 }
 
 static void show_event(struct model *model, const struct trace_event *event)
@@ -170,7 +171,7 @@ static void read_events(struct reader *reader)
     struct trace_merge *merge = &reader->trace_merge;
     struct trace_event event;
     uint64_t missed = trace_merge_missed(merge);
-    reader->is_busy = is_flood(reader, trace_merge_available(merge));
+    reader->is_busy = is_overloaded(reader, trace_merge_available(merge));
     if (reader->is_busy) skip_messages(reader);
     uint64_t waiting = trace_merge_available(merge);
     reader->read_ns = model->now_ns;
@@ -178,12 +179,13 @@ static void read_events(struct reader *reader)
         /* a peer that applies many entries reports its state often; only the last report matters */
         if (event.kind == TRACE_APPLIED) trace_merge_last_of_kind(merge, &event);
         if (model->recording != NULL) recording_add(model->recording, &event, model->now_ns);
-        bool skip = feed_is_routine(event.kind) && waiting > taken + ROUTINE_PER_READ; /* RD3 */
+        /* under load, show only the newest routine events (RD3) */
+        bool skip = feed_is_routine(event.kind) && waiting > taken + ROUTINE_PER_READ;
         numbers_event(&model->numbers, &event,
                       model->recording != NULL ? recording_end_state(model->recording)
                                                : &model->cluster);
         model->skipped += skip;
-        if (!skip && !reader->only_records) show_event(model, &event);
+        if (!skip && !reader->record_only) show_event(model, &event);
     }
     missed = trace_merge_missed(merge) - missed;
     model->skipped += missed;
@@ -191,22 +193,22 @@ static void read_events(struct reader *reader)
         recording_resume(model->recording, &model->cluster, model->now_ns);
 }
 
-/* ---- complete read ---- */
+/* ---- reading everything ---- */
 
 static double rate_of(struct rate *rate, uint64_t now_ns, uint64_t value)
 {
-    const uint32_t all = RATE_SAMPLES;
-    uint32_t newest = (rate->next + all - 1) % all;
+    const uint32_t capacity = RATE_SAMPLES;
+    uint32_t newest = (rate->next + capacity - 1) % capacity;
     if (rate->count > 0 && value < rate->value[newest]) rate->count = 0; /* the counter restarted */
-    if (rate->count == 0 || now_ns - rate->time_ns[newest] >= RATE_WINDOW_NS / (all - 2)) {
+    if (rate->count == 0 || now_ns - rate->time_ns[newest] >= RATE_WINDOW_NS / (capacity - 2)) {
         rate->time_ns[rate->next] = now_ns;
         rate->value[rate->next] = value;
-        rate->next = (rate->next + 1) % all;
-        rate->count = MIN_OF(rate->count + 1, all);
+        rate->next = (rate->next + 1) % capacity;
+        rate->count = MIN_OF(rate->count + 1, capacity);
     }
-    uint32_t oldest = (rate->next + all - rate->count) % all;
+    uint32_t oldest = (rate->next + capacity - rate->count) % capacity;
     while (rate->count > 1 && now_ns - rate->time_ns[oldest] > RATE_WINDOW_NS) {
-        oldest = (oldest + 1) % all;
+        oldest = (oldest + 1) % capacity;
         rate->count--;
     }
     uint64_t span_ns = now_ns - rate->time_ns[oldest];

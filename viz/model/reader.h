@@ -16,13 +16,13 @@ enum { RATE_SAMPLES = 32 };
 struct reader {
     const struct region *region;
     struct model *model; /* the model that the reader fills and owns */
-    bool only_records;   /* record all messages, however many there are, and show no events */
+    bool record_only;    /* record all messages, however many there are, and show no events */
     bool is_busy;        /* the last read found too many events, and skipped messages */
     uint64_t read_ns;    /* real time of the last read; 0: never */
     struct trace_merge trace_merge;
     uint64_t page_version[PEER_MAX + 1];
     uint64_t rule_version[PEER_MAX + 1][PEER_MAX + 1];
-    struct rate { /* how much a counter has grown in the last second of real time */
+    struct rate { /* samples of a counter from the last second of real time */
         uint32_t count, next;
         uint64_t time_ns[RATE_SAMPLES], value[RATE_SAMPLES];
     } commits;

@@ -7,13 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* If the wanted event is at most this many events ahead, apply them instead of starting
- * from a keyframe. */
-enum { FAR = 4 * BLOCK_EVENTS };
+/* To show an event at most this far ahead, apply the events in between instead of restoring a
+ * keyframe. */
+enum { APPLY_AHEAD_MAX = 4 * BLOCK_EVENTS };
 
 /* ---- keyframes ---- */
 
-static bool is_blank(const struct model_link *link)
+static bool is_unused_link(const struct model_link *link)
 {
     return link->sent == 0 && link->dropped == 0 && link_rule_is_faultless(&link->rule);
 }
@@ -22,7 +22,8 @@ static struct keyframe *keyframe_take(const struct cluster_state *state)
 {
     uint32_t links = 0;
     for (uint32_t from = 1; from <= state->peers; from++)
-        for (uint32_t to = 1; to <= state->peers; to++) links += !is_blank(&state->link[from][to]);
+        for (uint32_t to = 1; to <= state->peers; to++)
+            links += !is_unused_link(&state->link[from][to]);
     size_t bytes = keyframe_bytes(state->peers, links, state->in_flight.count);
     struct keyframe *keyframe = calloc(1, bytes);
     CHECK(keyframe != NULL);
@@ -40,13 +41,12 @@ static struct keyframe *keyframe_take(const struct cluster_state *state)
     struct keyframe_link *link = keyframe_links(keyframe);
     for (uint32_t from = 1; from <= state->peers; from++)
         for (uint32_t to = 1; to <= state->peers; to++)
-            if (!is_blank(&state->link[from][to]))
+            if (!is_unused_link(&state->link[from][to]))
                 *link++ = (struct keyframe_link){ from, to, state->link[from][to] };
     return keyframe;
 }
 
-/* Set the numbers of held messages to 0. They are counted again when all messages in flight are
- * known. */
+/* Reset the counts of held messages. count_held recomputes them from the messages in flight. */
 static void clear_held(struct cluster_state *state)
 {
     for (uint32_t from = 1; from <= state->peers; from++) {
@@ -98,37 +98,37 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
 
 /* ---- creation ---- */
 
-struct record_head record_head_of(const struct region *region)
+struct recording_header recording_header_of(const struct region *region)
 {
     const struct region_config *config = region_config(region);
-    struct record_head head = { .peers = MIN_OF(config->peers, PEER_MAX),
-                                .seed = config->seed,
-                                .election_min_ns = config->election_min_ns,
-                                .election_max_ns = config->election_max_ns,
-                                .heartbeat_ns = config->heartbeat_ns };
-    memcpy(head.name, config->name, sizeof(head.name) - 1);
-    memcpy(head.bug, config->bug, sizeof(head.bug) - 1);
-    return head;
+    struct recording_header header = { .peers = MIN_OF(config->peers, PEER_MAX),
+                                       .seed = config->seed,
+                                       .election_min_ns = config->election_min_ns,
+                                       .election_max_ns = config->election_max_ns,
+                                       .heartbeat_ns = config->heartbeat_ns };
+    memcpy(header.name, config->name, sizeof(header.name) - 1);
+    memcpy(header.bug, config->bug, sizeof(header.bug) - 1);
+    return header;
 }
 
-void record_head_init_state(const struct record_head *head, struct cluster_state *state)
+void recording_header_init_state(const struct recording_header *header, struct cluster_state *state)
 {
-    CHECK(head->peers >= 1);
-    CHECK(head->peers <= PEER_MAX);
-    state->peers = head->peers;
-    state->election_min_ns = head->election_min_ns;
-    state->election_max_ns = head->election_max_ns;
-    memcpy(state->name, head->name, sizeof(state->name));
-    memcpy(state->bug, head->bug, sizeof(state->bug));
-    memcpy(state->page.first_violation, head->broken, sizeof(state->page.first_violation));
+    CHECK(header->peers >= 1);
+    CHECK(header->peers <= PEER_MAX);
+    state->peers = header->peers;
+    state->election_min_ns = header->election_min_ns;
+    state->election_max_ns = header->election_max_ns;
+    memcpy(state->name, header->name, sizeof(state->name));
+    memcpy(state->bug, header->bug, sizeof(state->bug));
+    memcpy(state->page.first_violation, header->violation, sizeof(state->page.first_violation));
     state->clock.rate_ppm = PPM;
 }
 
-struct model *model_new(const struct record_head *head)
+struct model *model_new(const struct recording_header *header)
 {
     struct model *model = calloc(1, sizeof(*model));
     CHECK(model != NULL);
-    record_head_init_state(head, &model->cluster);
+    recording_header_init_state(header, &model->cluster);
     model->past = true;
     model->position = NO_POSITION;
     return model;
@@ -136,23 +136,24 @@ struct model *model_new(const struct record_head *head)
 
 struct model *recording_model(const struct recording *recording)
 {
-    return model_new(&recording->head);
+    return model_new(&recording->header);
 }
 
-struct recording *recording_new(const struct record_head *head, uint64_t max_bytes, uint64_t max_ns)
+struct recording *recording_new(const struct recording_header *header, uint64_t max_bytes,
+                                uint64_t max_ns)
 {
     struct recording *recording = calloc(1, sizeof(*recording));
     CHECK(recording != NULL);
-    recording->head = *head;
+    recording->header = *header;
     recording->max_bytes = max_bytes;
     recording->max_ns = max_ns;
     recording->texts = calloc(1, sizeof(*recording->texts));
     CHECK(recording->texts != NULL);
-    record_head_init_state(head, &recording->end_state);
+    recording_header_init_state(header, &recording->end_state);
     return recording;
 }
 
-static void forget_block(struct recording *recording)
+static void drop_oldest_block(struct recording *recording)
 {
     struct block *block = recording->blocks[0];
     recording->bytes -= block_bytes(block);
@@ -165,7 +166,7 @@ static void forget_block(struct recording *recording)
 
 void recording_free(struct recording *recording)
 {
-    while (recording->count > 0) forget_block(recording);
+    while (recording->count > 0) drop_oldest_block(recording);
     free(recording->blocks);
     free(recording->texts);
     free(recording->pages);
@@ -180,8 +181,8 @@ struct entry_texts *recording_texts(const struct recording *recording)
 void recording_add_page(struct recording *recording, const struct lesson_page *page)
 {
     uint32_t count = recording->page_count;
-    if (page->says == 0 || recording->end == 0) return;
-    if (count > 0 && recording->pages[count - 1].page.says == page->says) return;
+    if (page->say_count == 0 || recording->end == 0) return;
+    if (count > 0 && recording->pages[count - 1].page.say_count == page->say_count) return;
     recording->pages = realloc(recording->pages, (count + 1) * sizeof(recording->pages[0]));
     CHECK(recording->pages != NULL);
     recording->pages[recording->page_count++] = (struct recorded_page){ recording->end - 1, *page };
@@ -197,12 +198,12 @@ const struct lesson_page *recording_page(const struct recording *recording, uint
 
 void recording_set_violation(struct recording *recording, const char *sentence)
 {
-    snprintf(recording->head.broken, sizeof(recording->head.broken), "%s", sentence);
+    snprintf(recording->header.violation, sizeof(recording->header.violation), "%s", sentence);
 }
 
-const struct record_head *recording_head(const struct recording *recording)
+const struct recording_header *recording_get_header(const struct recording *recording)
 {
-    return &recording->head;
+    return &recording->header;
 }
 
 /* ---- appending ---- */
@@ -249,7 +250,7 @@ static void begin_block(struct recording *recording, uint64_t real_ns)
     while (recording->count > 2 &&
            ((recording->max_bytes > 0 && recording->bytes > recording->max_bytes) ||
             (recording->max_ns > 0 && real_ns - recording->blocks[1]->real_ns > recording->max_ns)))
-        forget_block(recording); /* RC1 */
+        drop_oldest_block(recording); /* stay within the limits (RC1) */
 }
 
 void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns)
@@ -269,7 +270,7 @@ const struct cluster_state *recording_end_state(const struct recording *recordin
     return &recording->end_state;
 }
 
-void recording_lose_messages(struct recording *recording, const struct cluster_state *now)
+void recording_skip_messages(struct recording *recording, const struct cluster_state *now)
 {
     recording->end_state.in_flight.count = 0;
     memcpy(recording->end_state.link, now->link, sizeof(now->link));
@@ -287,20 +288,20 @@ void recording_resume(struct recording *recording, const struct cluster_state *n
     recording->blocks[recording->count - 1]->keyframe->gap = 1;
 }
 
-/* Return true if an inserted event belongs before a recorded one. At the same time, an answer
- * precedes the step of the plan that has waited for it. */
-static bool goes_before(const struct trace_event *inserted, const struct trace_event *recorded)
+/* Return true if an inserted event belongs before a recorded one. If the times are equal, an answer
+ * precedes the plan step that was waiting for it. */
+static bool precedes(const struct trace_event *inserted, const struct trace_event *recorded)
 {
     if (inserted->time_ns != recorded->time_ns) return inserted->time_ns < recorded->time_ns;
     return inserted->kind != TRACE_CALLED && recorded->self == 0;
 }
 
-void recording_insert(struct recording *recording, const struct trace_event *events, size_t left,
-                      uint64_t removed)
+void recording_insert(struct recording *recording, const struct trace_event *events,
+                      size_t events_left, uint64_t removed)
 {
     struct block **blocks = recording->blocks;
     uint32_t count = recording->count;
-    if (left == 0) return;
+    if (events_left == 0) return;
     recording->max_bytes = 0; /* the inserted events must not push out others */
     /* add all events again, because the keyframes depend on them */
     recording->blocks = NULL;
@@ -314,7 +315,7 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
             append_block(recording, block->keyframe, block->real_ns);
         } else free(block->keyframe);
         for (uint32_t i = 0; i < block->count; i++) {
-            for (; left > 0 && goes_before(events, &block->events[i]); left--)
+            for (; events_left > 0 && precedes(events, &block->events[i]); events_left--)
                 recording_add(recording, events++, block->real_ns);
             if (block->first + i != removed)
                 recording_add(recording, &block->events[i], block->real_ns);
@@ -357,7 +358,7 @@ bool recording_event(const struct recording *recording, uint64_t position,
     return true;
 }
 
-bool record_stop_matches(enum record_stop stop, const struct trace_event *event)
+bool recording_stop_matches(enum recording_stop stop, const struct trace_event *event)
 {
     enum topic topic = trace_topic(event->kind);
     switch (stop) {
@@ -377,21 +378,21 @@ bool record_stop_matches(enum record_stop stop, const struct trace_event *event)
         return event->kind == TRACE_PROPOSED ||
                (!trace_is_hidden(event->kind) && !trace_is_message(event->kind) &&
                 !feed_is_frequent(event->kind));
-    case STOP_EACH: break;
+    case STOP_ANY: break;
     }
     return true;
 }
 
-static bool stops_at(const struct recording *recording, enum record_stop stop,
+static bool stops_at(const struct recording *recording, enum recording_stop stop,
                      const struct trace_event *event)
 {
     bool may_be_read = stop == STOP_RARE && event->kind == TRACE_PROPOSED;
-    return record_stop_matches(stop, event) &&
+    return recording_stop_matches(stop, event) &&
            !(may_be_read && entries_are_reads(recording->texts, event));
 }
 
 uint64_t recording_find(const struct recording *recording, uint64_t position, bool back,
-                        enum record_stop stop)
+                        enum recording_stop stop)
 {
     struct trace_event event;
     if (recording->end == recording->first) return recording->end;
@@ -411,7 +412,8 @@ uint64_t recording_find_time(const struct recording *recording, uint64_t time_ns
 {
     uint64_t low = recording->first, high = recording->end;
     struct trace_event event;
-    while (low < high) { /* times rarely decrease */
+    /* binary search is good enough, because events are almost sorted by time */
+    while (low < high) {
         uint64_t middle = low + (high - low) / 2;
         if (recording_event(recording, middle, &event) && event.time_ns <= time_ns)
             low = middle + 1;
@@ -421,8 +423,9 @@ uint64_t recording_find_time(const struct recording *recording, uint64_t time_ns
 }
 
 /* Add the newest events before block `before` to the feed, except for messages and frequent events.
- * Of the writes, add only the newest ones. */
-static void add_earlier(const struct recording *recording, uint32_t before, struct feed *feed)
+ * Client writes are an exception: the newest few are added. */
+static void add_earlier_events(const struct recording *recording, uint32_t before,
+                               struct feed *feed)
 {
     enum { EARLIER = FEED_LINES / 4, WRITES = EARLIER / 4 };
     const struct trace_event *found[EARLIER];
@@ -453,7 +456,7 @@ static void add_earlier_numbers(const struct recording *recording, uint32_t befo
         for (uint32_t i = 0; i < block->count; i++) {
             const struct trace_event *event = &block->events[i];
             if (!trace_is_message(event->kind)) apply_event(&model->cluster, event, 0);
-            model_find_split(model, event, &model->cluster);
+            model_detect_split_vote(model, event, &model->cluster);
             numbers_event(&model->numbers, event, &model->cluster);
         }
     }
@@ -461,20 +464,20 @@ static void add_earlier_numbers(const struct recording *recording, uint32_t befo
 
 /* Restore the keyframe of the previous block, so that the events before `position` are also
  * shown. */
-static void go_back(const struct recording *recording, uint64_t position, struct model *model)
+static void rewind_model(const struct recording *recording, uint64_t position, struct model *model)
 {
     uint32_t at = block_of(recording, position);
     at -= at > 0;
     const struct block *block = recording->blocks[at];
     memset(&model->feed, 0, sizeof(model->feed));
-    add_earlier(recording, at, &model->feed);
+    add_earlier_events(recording, at, &model->feed);
     add_earlier_numbers(recording, at, model);
     model->space_time.rows = 0;
-    memset(model->space_time.taken, 0, sizeof(model->space_time.taken));
+    memset(model->space_time.received, 0, sizeof(model->space_time.received));
     keyframe_restore(block->keyframe, &model->cluster);
     state_derive(&model->cluster);
     model->view_ns = model->cluster.time_ns;
-    model->position = block->first; /* the next event to apply is the block's first one */
+    model->position = block->first; /* continue with the block's first event */
 }
 
 /* Apply the next event to the cluster's state, the diagram, the statistics and the feed. */
@@ -484,13 +487,14 @@ static void apply_next(const struct recording *recording, struct model *model)
     const struct trace_event *event = &block->events[model->position - block->first];
     if (model->position == block->first && block->keyframe->gap)
         keyframe_restore(block->keyframe, &model->cluster);
-    /* the animation time identifies the messages that the current event sends or ends */
+    /* give each event its own animation time, so that drawing code can find the message that the
+     * current event sends or ends */
     model->view_ns = MAX_OF(model->view_ns + 1, event->time_ns);
     apply_event(&model->cluster, event, model->view_ns);
     space_time_event(&model->space_time, &model->cluster, event, model->position);
     numbers_event(&model->numbers, event, &model->cluster);
     if (!trace_is_message(event->kind)) feed_add(&model->feed, event);
-    model_find_split(model, event, &model->cluster);
+    model_detect_split_vote(model, event, &model->cluster);
     enum topic topic = trace_topic(event->kind);
     if (topic == TOPIC_LEAD || topic == TOPIC_TERM || topic == TOPIC_FAULT)
         state_derive(&model->cluster);
@@ -504,11 +508,11 @@ void recording_show(const struct recording *recording, uint64_t position, struct
     position = MIN_OF(MAX_OF(position, recording->first), recording->end - 1);
     model->cluster.time_ns = model->position_ns; /* undo recording_advance */
     clear_held(&model->cluster);
-    if (model->position > position + 1 || position + 1 - model->position > FAR ||
+    if (model->position > position + 1 || position + 1 - model->position > APPLY_AHEAD_MAX ||
         model->position < recording->first)
-        go_back(recording, position, model);
+        rewind_model(recording, position, model);
     while (model->position <= position) {
-        if (model->position == position) model_mark(model);
+        if (model->position == position) model_set_baseline(model);
         apply_next(recording, model);
     }
     model->position_ns = model->cluster.time_ns;

@@ -1,10 +1,10 @@
 /* viz/model/recording.h - a recording: the last few minutes of a cluster, event by event.
  * Owns   the events, the keyframes of the cluster between them, the limits for memory and time, and
  *        the file format.
- * Leaves the effect of events to viz/model/apply_event.h, and keys to viz/view/past.h.
+ * Leaves the effect of events to viz/model/apply_event.h, and navigation to viz/view/past.h.
  * Always (RC1) memory is bounded: the oldest block is dropped first
  *        (RC2) what is shown at an event depends only on the recording and the event
- *        (RC3) a file is checked before it is used. If its end is missing, the rest is shown
+ *        (RC3) a file is checked before it is used. A truncated file is shown as far as it goes
  *        (RC4) a file is written completely or not at all. */
 #ifndef VIZ_MODEL_RECORDING_H
 #define VIZ_MODEL_RECORDING_H
@@ -13,21 +13,21 @@
 #include "viz/model/model.h"
 #include <stdio.h>
 
-#define RECORD_MINUTES 10u
-#define RECORD_MIB 64u
+#define RECORDING_MINUTES 10u
+#define RECORDING_MIB 64u
 
-struct record_head {
+struct recording_header {
     uint32_t peers;
     uint64_t seed, election_min_ns, election_max_ns, heartbeat_ns;
     char name[64], bug[32]; /* all strings are NUL-terminated */
     /* the first safety violation, such as "CQ: peer 1 ..."; "": none */
-    char broken[VIOLATION_TEXT];
+    char violation[VIOLATION_TEXT];
 };
-/* Events at which a search stops. STOP_EACH: every event. STOP_EVENT: every event except sent,
+/* Events at which a search stops. STOP_ANY: every event. STOP_EVENT: every event except sent,
  * received and lost messages, because even an idle cluster constantly sends messages. STOP_RARE:
  * also skip reads, the replication of entries, and disk writes. */
-enum record_stop {
-    STOP_EACH,
+enum recording_stop {
+    STOP_ANY,
     STOP_EVENT,
     STOP_RARE,
     STOP_ELECTION,
@@ -37,36 +37,37 @@ enum record_stop {
 };
 struct recording;
 
-struct record_head record_head_of(const struct region *region);
+struct recording_header recording_header_of(const struct region *region);
 /* Create an empty recording. A limit of 0 means unlimited. `max_ns` is real time. */
-struct recording *recording_new(const struct record_head *head, uint64_t max_bytes,
+struct recording *recording_new(const struct recording_header *header, uint64_t max_bytes,
                                 uint64_t max_ns);
 void recording_free(struct recording *recording);
-const struct record_head *recording_head(const struct recording *recording);
+const struct recording_header *recording_get_header(const struct recording *recording);
 /* Return the table that holds the commands of the log entries. The recording owns it. */
 struct entry_texts *recording_texts(const struct recording *recording);
-/* Store the first safety violation in the recording's head. */
+/* Store the first safety violation in the recording's header. */
 void recording_set_violation(struct recording *recording, const char *sentence);
 /* Append an event. `real_ns` must not decrease. */
 void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns);
-/* Insert `left` events, which are sorted by time, into a finished recording, and remove the event
+/* Insert events, which must be sorted by time, into a finished recording, and remove the event
  * at position `removed` if there is one. Events that are later than all recorded ones are
  * ignored. */
-void recording_insert(struct recording *recording, const struct trace_event *events, size_t left,
+void recording_insert(struct recording *recording, const struct trace_event *events, size_t count,
                       uint64_t removed);
 /* Return the state of the cluster after the last event. */
 const struct cluster_state *recording_end_state(const struct recording *recording);
-/* Continue from the state `now`, because events are missing at this point in the recording. */
+/* Start a new block from the state `now`. Call this after events were missed. */
 void recording_resume(struct recording *recording, const struct cluster_state *now,
                       uint64_t real_ns);
-/* Forget the messages in flight and copy the links from `now`, because messages were skipped. */
-void recording_lose_messages(struct recording *recording, const struct cluster_state *now);
+/* Forget the messages in flight, and copy the state of the links from `now`. Call this after
+ * message events were skipped. */
+void recording_skip_messages(struct recording *recording, const struct cluster_state *now);
 
-/* Add the current page of a lesson, unless it was added before. It belongs to the last event. Pages
- * are not saved to files. */
+/* Add the current page of a lesson, unless it was added before. The page is attached to the last
+ * event. Pages are not saved to files. */
 void recording_add_page(struct recording *recording, const struct lesson_page *page);
-/* Return page `number`, counted from 0, and the event after which it appeared. NULL: there is no
- * such page. */
+/* Return page `number`, counted from 0, and the event after which it appeared. Return NULL if there
+ * is no such page. */
 const struct lesson_page *recording_page(const struct recording *recording, uint32_t number,
                                          uint64_t *position);
 
@@ -76,18 +77,19 @@ uint64_t recording_end(const struct recording *recording);
 /* Return false if the recording has no event with this number. */
 bool recording_event(const struct recording *recording, uint64_t position,
                      struct trace_event *event);
-bool record_stop_matches(enum record_stop stop, const struct trace_event *event);
+bool recording_stop_matches(enum recording_stop stop, const struct trace_event *event);
 /* Return the first event after `position` that matches `stop`, or the last one before it if `back`
  * is true. Return recording_end if there is none. */
 uint64_t recording_find(const struct recording *recording, uint64_t position, bool back,
-                        enum record_stop stop);
+                        enum recording_stop stop);
 /* Return the last event at or before a cluster time. */
 uint64_t recording_find_time(const struct recording *recording, uint64_t time_ns);
 
-/* Initialize a zeroed state for the cluster that `head` describes. */
-void record_head_init_state(const struct record_head *head, struct cluster_state *state);
-/* Create an empty model of the cluster that `head` describes; free it with model_free. */
-struct model *model_new(const struct record_head *head);
+/* Initialize a zeroed state for the cluster that `header` describes. */
+void recording_header_init_state(const struct recording_header *header,
+                                 struct cluster_state *state);
+/* Create an empty model of the cluster that `header` describes; free it with model_free. */
+struct model *model_new(const struct recording_header *header);
 /* Create an empty model of the recorded cluster; free it with model_free. */
 struct model *recording_model(const struct recording *recording);
 /* Make `model` show the cluster just after an event. */
@@ -98,13 +100,14 @@ void recording_advance(struct model *model, uint64_t time_ns, uint64_t rate_ppm)
 
 /* Write the recording to an open file. Return false and set errno on failure. */
 bool recording_write(const struct recording *recording, FILE *file);
-/* Write the recording to a file at `path` (RC4). On ERR_SYSTEM, the context contains the reason. */
+/* Write the recording to a file at `path` (RC4). On ERR_SYSTEM, err_context() gives the reason. */
 err_t recording_save(const struct recording *recording, const char *path);
-/* Load a recording from a file. ERR_SYSTEM: it can't be read. ERR_INPUT, ERR_VERSION, ERR_CORRUPT:
- * it is not a recording, it has a different version, or it is damaged. If only the end is missing,
- * the rest is loaded and *cut is true. */
-err_t recording_load(const char *path, struct recording **recording, bool *cut);
+/* Load a recording from a file. Return ERR_SYSTEM if the file cannot be read, ERR_INPUT if it is
+ * not a recording, ERR_VERSION if it has a different version, or ERR_CORRUPT if it is damaged. If
+ * the file is only truncated, load what is there and set *is_truncated. */
+err_t recording_load(const char *path, struct recording **recording, bool *is_truncated);
 /* Load a recording from memory. Return the same errors as recording_load. */
-err_t recording_read(const void *bytes, size_t size, struct recording **recording, bool *cut);
+err_t recording_read(const void *bytes, size_t size, struct recording **recording,
+                     bool *is_truncated);
 
 #endif

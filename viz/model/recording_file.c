@@ -1,7 +1,7 @@
-/* viz/model/recording_file.c - recordings as files: a head, then sections with lengths and
- * checksums. A section contains a keyframe, some events, or commands of log entries. Sections are
- * small, so that a truncated file loses little. Files use the machine's own representation of
- * numbers, and loading fails on a machine with a different one. */
+/* viz/model/recording_file.c - saves and loads recordings. A file has a header, followed by
+ * sections with lengths and checksums. A section contains a keyframe, some events, or commands of
+ * log entries. Sections are small, so that a truncated file loses little. Files use the machine's
+ * own representation of numbers, and loading fails on a machine with a different one. */
 #include "viz/model/recording_internal.h"
 
 #include "viz/model/entries.h"
@@ -15,19 +15,19 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-enum { FILE_VERSION = 5, PIECE = 128 /* number of events or commands in a section */ };
+enum { FILE_VERSION = 5, SECTION_ITEMS = 128 /* events or commands per section */ };
 enum section_kind { SECTION_KEYFRAME = 1, SECTION_EVENTS, SECTION_TEXTS };
 static const char magic[16] = "ringside record";
 
-struct file_head {
+struct file_header {
     char magic[16];
-    uint32_t version, order; /* `order` is the number 1 in the writer's byte order */
-    uint64_t words;          /* hash of the data layout (layout_hash) */
-    struct record_head head;
+    uint32_t version, byte_order; /* `byte_order` is the number 1 in the writer's byte order */
+    uint64_t layout_hash;         /* hash of the data layout (layout_hash) */
+    struct recording_header header;
     uint64_t hash; /* hash of all members before this one */
 };
 struct section {
-    uint32_t kind, spare;
+    uint32_t kind, reserved;
     uint64_t bytes, hash;
 };
 
@@ -50,7 +50,7 @@ static uint64_t layout_hash(void)
 
 /* ---- writing ---- */
 
-static bool put(FILE *file, const void *bytes, size_t size)
+static bool write_bytes(FILE *file, const void *bytes, size_t size)
 {
     return fwrite(bytes, 1, size, file) == size;
 }
@@ -58,42 +58,44 @@ static bool put(FILE *file, const void *bytes, size_t size)
 static bool put_section(FILE *file, enum section_kind kind, const void *bytes, size_t size)
 {
     struct section section = { .kind = kind, .bytes = size, .hash = XXH3_64bits(bytes, size) };
-    return put(file, &section, sizeof(section)) && put(file, bytes, size);
+    return write_bytes(file, &section, sizeof(section)) && write_bytes(file, bytes, size);
 }
 
 static bool put_block(FILE *file, const struct block *block)
 {
     bool ok = block->count == 0 ||
               put_section(file, SECTION_KEYFRAME, block->keyframe, block->keyframe->bytes);
-    for (uint32_t at = 0; ok && at < block->count; at += PIECE)
+    for (uint32_t at = 0; ok && at < block->count; at += SECTION_ITEMS)
         ok = put_section(file, SECTION_EVENTS, &block->events[at],
-                         MIN_OF(block->count - at, (uint32_t)PIECE) * sizeof(struct trace_event));
+                         MIN_OF(block->count - at, (uint32_t)SECTION_ITEMS) *
+                             sizeof(struct trace_event));
     return ok;
 }
 
 static bool put_texts(FILE *file, const struct entry_texts *texts)
 {
-    struct entry_text piece[PIECE];
+    struct entry_text batch[SECTION_ITEMS];
     size_t count = 0;
     bool ok = true;
     for (size_t i = 0; ok && i < TEXT_INDEXES * TEXTS_PER_INDEX; i++) {
         const struct entry_text *text = &texts->texts[i / TEXTS_PER_INDEX][i % TEXTS_PER_INDEX];
-        if (text->entry.index != 0) piece[count++] = *text;
-        if (count < PIECE) continue;
-        ok = put_section(file, SECTION_TEXTS, piece, sizeof(piece));
+        if (text->entry.index != 0) batch[count++] = *text;
+        if (count < SECTION_ITEMS) continue;
+        ok = put_section(file, SECTION_TEXTS, batch, sizeof(batch));
         count = 0;
     }
-    return ok && (count == 0 || put_section(file, SECTION_TEXTS, piece, count * sizeof(piece[0])));
+    return ok && (count == 0 || put_section(file, SECTION_TEXTS, batch, count * sizeof(batch[0])));
 }
 
 bool recording_write(const struct recording *recording, FILE *file)
 {
-    struct file_head head = {
-        .version = FILE_VERSION, .order = 1, .words = layout_hash(), .head = recording->head
-    };
-    memcpy(head.magic, magic, sizeof(head.magic));
-    head.hash = XXH3_64bits(&head, offsetof(struct file_head, hash));
-    if (!put(file, &head, sizeof(head))) return false;
+    struct file_header header = { .version = FILE_VERSION,
+                                  .byte_order = 1,
+                                  .layout_hash = layout_hash(),
+                                  .header = recording->header };
+    memcpy(header.magic, magic, sizeof(header.magic));
+    header.hash = XXH3_64bits(&header, offsetof(struct file_header, hash));
+    if (!write_bytes(file, &header, sizeof(header))) return false;
     for (uint32_t i = 0; i < recording->count; i++)
         if (!put_block(file, recording->blocks[i])) return false;
     return put_texts(file, recording->texts) && fflush(file) == 0;
@@ -105,24 +107,24 @@ bool recording_write(const struct recording *recording, FILE *file)
  * systems without O_TMPFILE are written directly. */
 struct output {
     int fd;
-    /* `ours` is true if this process has created the file, and therefore must remove it if writing
-     * fails. */
-    bool nameless, ours;
+    /* `is_created` is true if this process has created the file under its final name, and must
+     * therefore remove it if writing fails. */
+    bool is_unnamed, is_created;
 };
 
 static err_t output_open(struct output *output, const char *path)
 {
-    char folder[4096];
+    char directory[4096];
     struct stat info;
     const char *slash = strrchr(path, '/');
     int length = slash == NULL ? 1 : slash == path ? 1 : (int)(slash - path);
-    bool there = lstat(path, &info) == 0;
-    snprintf(folder, sizeof(folder), "%.*s", length, slash == NULL ? "." : path);
+    bool exists = lstat(path, &info) == 0;
+    snprintf(directory, sizeof(directory), "%.*s", length, slash == NULL ? "." : path);
     output->fd = -1;
-    if (!there || S_ISREG(info.st_mode))
-        output->fd = open(folder, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0644);
-    output->nameless = output->fd >= 0;
-    output->ours = !output->nameless && !there;
+    if (!exists || S_ISREG(info.st_mode))
+        output->fd = open(directory, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0644);
+    output->is_unnamed = output->fd >= 0;
+    output->is_created = !output->is_unnamed && !exists;
     if (output->fd < 0) output->fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
     if (output->fd >= 0) return ERR_OK;
     return err_set(ERR_SYSTEM, "%s: %s", path, strerror(errno));
@@ -131,15 +133,15 @@ static err_t output_open(struct output *output, const char *path)
 /* Give the file its name. To replace an existing file atomically, use a temporary name first. */
 static bool link_file(int fd, const char *path)
 {
-    char self[64], beside[4096];
-    snprintf(self, sizeof(self), "/proc/self/fd/%d", fd);
-    if (linkat(AT_FDCWD, self, AT_FDCWD, path, AT_SYMLINK_FOLLOW) == 0) return true;
+    char proc_path[64], temporary[4096];
+    snprintf(proc_path, sizeof(proc_path), "/proc/self/fd/%d", fd);
+    if (linkat(AT_FDCWD, proc_path, AT_FDCWD, path, AT_SYMLINK_FOLLOW) == 0) return true;
     if (errno != EEXIST) return false;
-    snprintf(beside, sizeof(beside), "%.4000s.%d", path, (int)getpid());
-    if (linkat(AT_FDCWD, self, AT_FDCWD, beside, AT_SYMLINK_FOLLOW) != 0) return false;
-    if (rename(beside, path) == 0) return true;
+    snprintf(temporary, sizeof(temporary), "%.4000s.%d", path, (int)getpid());
+    if (linkat(AT_FDCWD, proc_path, AT_FDCWD, temporary, AT_SYMLINK_FOLLOW) != 0) return false;
+    if (rename(temporary, path) == 0) return true;
     int error = errno;
-    unlink(beside);
+    unlink(temporary);
     errno = error;
     return false;
 }
@@ -151,14 +153,15 @@ err_t recording_save(const struct recording *recording, const char *path)
     if (err != ERR_OK) return err;
     FILE *file = fdopen(output.fd, "w");
     CHECK(file != NULL);
-    bool ok = recording_write(recording, file) && (!output.nameless || link_file(output.fd, path));
+    bool ok =
+        recording_write(recording, file) && (!output.is_unnamed || link_file(output.fd, path));
     int error = errno;
     if (fclose(file) != 0 && ok) {
         error = errno;
         ok = false;
     }
     if (ok) return ERR_OK;
-    if (output.ours) unlink(path);
+    if (output.is_created) unlink(path);
     return err_set(ERR_SYSTEM, "%s: %s", path, strerror(error));
 }
 
@@ -169,7 +172,7 @@ struct input {
     size_t left;
 };
 
-static const void *get(struct input *input, size_t size)
+static const void *read_bytes(struct input *input, size_t size)
 {
     if (input->left < size) return NULL;
     const void *found = input->at;
@@ -178,46 +181,47 @@ static const void *get(struct input *input, size_t size)
     return found;
 }
 
-static err_t read_head(struct input *input, struct record_head *found)
+static err_t read_header(struct input *input, struct recording_header *found)
 {
-    struct file_head head;
-    const void *bytes = get(input, sizeof(head));
+    struct file_header header;
+    const void *bytes = read_bytes(input, sizeof(header));
     if (bytes == NULL) return err_set(ERR_INPUT, "this is not a Ringside recording");
-    memcpy(&head, bytes, sizeof(head));
-    if (memcmp(head.magic, magic, sizeof(magic)) != 0)
+    memcpy(&header, bytes, sizeof(header));
+    if (memcmp(header.magic, magic, sizeof(magic)) != 0)
         return err_set(ERR_INPUT, "this is not a Ringside recording");
-    if (head.order != 1 || head.version != FILE_VERSION || head.words != layout_hash())
+    if (header.byte_order != 1 || header.version != FILE_VERSION ||
+        header.layout_hash != layout_hash())
         return err_set(ERR_VERSION,
                        "the recording was written by a different version of Ringside, or "
                        "on a different kind of machine");
-    if (head.hash != XXH3_64bits(&head, offsetof(struct file_head, hash)) || head.head.peers < 1 ||
-        head.head.peers > PEER_MAX ||
-        memchr(head.head.name, '\0', sizeof(head.head.name)) == NULL ||
-        memchr(head.head.bug, '\0', sizeof(head.head.bug)) == NULL ||
-        memchr(head.head.broken, '\0', sizeof(head.head.broken)) == NULL)
+    if (header.hash != XXH3_64bits(&header, offsetof(struct file_header, hash)) ||
+        header.header.peers < 1 || header.header.peers > PEER_MAX ||
+        memchr(header.header.name, '\0', sizeof(header.header.name)) == NULL ||
+        memchr(header.header.bug, '\0', sizeof(header.header.bug)) == NULL ||
+        memchr(header.header.violation, '\0', sizeof(header.header.violation)) == NULL)
         return err_set(ERR_CORRUPT, "the recording is damaged: invalid header");
-    *found = head.head;
+    *found = header.header;
     return ERR_OK;
 }
 
-/* Get the next section. Return false at the end or on an error. *cut is true if the file is
+/* Get the next section. Return false at the end or on an error. Set *is_truncated if the file is
  * truncated, and *damaged if the checksum is wrong. */
 static bool read_section(struct input *input, struct section *section, const void **bytes,
-                         bool *cut, bool *damaged)
+                         bool *is_truncated, bool *damaged)
 {
-    const void *head = get(input, sizeof(*section));
+    const void *header = read_bytes(input, sizeof(*section));
     *bytes = NULL;
-    if (head == NULL) {
-        *cut = *cut || input->left > 0;
+    if (header == NULL) {
+        *is_truncated = *is_truncated || input->left > 0;
         return false;
     }
-    memcpy(section, head, sizeof(*section));
-    *bytes = get(input, section->bytes);
+    memcpy(section, header, sizeof(*section));
+    *bytes = read_bytes(input, section->bytes);
     if (*bytes == NULL) {
-        *cut = true;
+        *is_truncated = true;
         return false;
     }
-    *damaged = section->spare != 0 || section->hash != XXH3_64bits(*bytes, section->bytes);
+    *damaged = section->reserved != 0 || section->hash != XXH3_64bits(*bytes, section->bytes);
     return !*damaged;
 }
 
@@ -231,11 +235,12 @@ static void normalize_bool(bool *value)
 
 static struct keyframe *read_keyframe(const void *bytes, size_t size, uint32_t peers)
 {
-    struct keyframe head;
-    if (size < sizeof(head)) return NULL;
-    memcpy(&head, bytes, sizeof(head));
-    if (head.peers != peers || head.transits > IN_FLIGHT_MAX || head.links > PEER_MAX * PEER_MAX ||
-        head.bytes != size || size != keyframe_bytes(peers, head.links, head.transits))
+    struct keyframe header;
+    if (size < sizeof(header)) return NULL;
+    memcpy(&header, bytes, sizeof(header));
+    if (header.peers != peers || header.transits > IN_FLIGHT_MAX ||
+        header.links > PEER_MAX * PEER_MAX || header.bytes != size ||
+        size != keyframe_bytes(peers, header.links, header.transits))
         return NULL;
     struct keyframe *keyframe = malloc(size);
     CHECK(keyframe != NULL);
@@ -279,19 +284,20 @@ static bool read_texts(struct entry_texts *texts, const uint8_t *bytes, uint64_t
     return true;
 }
 
-err_t recording_read(const void *bytes, size_t size, struct recording **recording_found, bool *cut)
+err_t recording_read(const void *bytes, size_t size, struct recording **recording_found,
+                     bool *is_truncated)
 {
     struct input input = { bytes, size };
-    struct record_head head = { 0 };
+    struct recording_header header = { 0 };
     struct section section;
     struct keyframe *keyframe = NULL;
     const void *body;
     bool damaged = false;
-    *cut = false;
-    err_t err = read_head(&input, &head);
+    *is_truncated = false;
+    err_t err = read_header(&input, &header);
     if (err != ERR_OK) return err;
-    struct recording *recording = recording_new(&head, 0, 0);
-    while (!damaged && read_section(&input, &section, &body, cut, &damaged)) {
+    struct recording *recording = recording_new(&header, 0, 0);
+    while (!damaged && read_section(&input, &section, &body, is_truncated, &damaged)) {
         if (section.kind == SECTION_EVENTS) {
             damaged = !read_events(recording, &keyframe, body, section.bytes);
             continue;
@@ -301,8 +307,9 @@ err_t recording_read(const void *bytes, size_t size, struct recording **recordin
             continue;
         }
         free(keyframe);
-        keyframe = section.kind == SECTION_KEYFRAME ? read_keyframe(body, section.bytes, head.peers)
-                                                    : NULL;
+        keyframe = section.kind == SECTION_KEYFRAME
+                       ? read_keyframe(body, section.bytes, header.peers)
+                       : NULL;
         damaged = keyframe == NULL;
     }
     free(keyframe);
@@ -320,13 +327,13 @@ err_t recording_read(const void *bytes, size_t size, struct recording **recordin
  * on failure. */
 static uint8_t *read_all(FILE *file, size_t *size)
 {
-    size_t room = 1 << 20;
-    uint8_t *bytes = malloc(room);
+    size_t capacity = 1 << 20;
+    uint8_t *bytes = malloc(capacity);
     CHECK(bytes != NULL);
-    for (size_t got = *size = 0; (got = fread(bytes + *size, 1, room - *size, file)) > 0;) {
+    for (size_t got = *size = 0; (got = fread(bytes + *size, 1, capacity - *size, file)) > 0;) {
         *size += got;
-        if (*size < room) continue;
-        bytes = realloc(bytes, room *= 2);
+        if (*size < capacity) continue;
+        bytes = realloc(bytes, capacity *= 2);
         CHECK(bytes != NULL);
     }
     if (!ferror(file)) return bytes;
@@ -334,7 +341,7 @@ static uint8_t *read_all(FILE *file, size_t *size)
     return NULL;
 }
 
-err_t recording_load(const char *path, struct recording **recording, bool *cut)
+err_t recording_load(const char *path, struct recording **recording, bool *is_truncated)
 {
     size_t size;
     FILE *file = fopen(path, "re");
@@ -342,7 +349,7 @@ err_t recording_load(const char *path, struct recording **recording, bool *cut)
     int error = errno;
     if (file != NULL) fclose(file);
     if (bytes == NULL) return err_set(ERR_SYSTEM, "%s: %s", path, strerror(error));
-    err_t err = recording_read(bytes, size, recording, cut);
+    err_t err = recording_read(bytes, size, recording, is_truncated);
     free(bytes);
     return err == ERR_OK ? ERR_OK : err_prefix(err, "%s", path);
 }

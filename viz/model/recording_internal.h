@@ -60,7 +60,7 @@ struct recorded_page {
 };
 
 struct recording {
-    struct record_head head;
+    struct recording_header header;
     uint64_t max_bytes, max_ns, bytes;
     /* Numbers of the events: from `first` up to, but not including, `end`. */
     uint64_t first, end;

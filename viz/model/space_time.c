@@ -44,12 +44,13 @@ static bool same_row(const struct space_time_row *row, const struct trace_event 
  * sending time must also match. */
 static bool received_before(struct space_time *diagram, const struct message_event *message)
 {
-    uint64_t place =
+    uint64_t slot =
         (message->sequence * 8191 + message->from * 127u + message->to) % SPACE_TIME_ROWS;
-    struct lane_taken *taken = &diagram->taken[place];
-    bool before = taken->sequence == message->sequence && taken->from == message->from &&
-                  taken->to == message->to && taken->sent_ns == message->detail;
-    *taken = (struct lane_taken){ message->sequence, message->detail, message->from, message->to };
+    struct received_message *received = &diagram->received[slot];
+    bool before = received->sequence == message->sequence && received->from == message->from &&
+                  received->to == message->to && received->sent_ns == message->detail;
+    *received =
+        (struct received_message){ message->sequence, message->detail, message->from, message->to };
     return before;
 }
 
@@ -73,7 +74,7 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     row->position = position;
     row->peers |= peer_bit(self);
     for (uint32_t id = 1; id <= state->peers; id++)
-        row->of[id] = (uint8_t)lane_of(&state->peer[id]);
+        row->lanes[id] = (uint8_t)lane_of(&state->peer[id]);
     return new;
 }
 
@@ -93,7 +94,7 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
 {
     struct out out = { .text = text, .size = size };
     struct message_event message;
-    char words[256];
+    char description[256];
     if (!message_event_decode(&row->event, &message)) {
         if (peer_in(row->peers, 0)) out_add(&out, "%s", feed_label(row->event.kind));
         feed_list_peers(&out, row->peers);
@@ -101,11 +102,11 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
         feed_describe(&out, &row->event, row->peers);
         return;
     }
-    message_event_text(&message, words, sizeof(words));
+    message_event_text(&message, description, sizeof(description));
     out_add(&out, "%u > ", message.from);
     if (message.event == TRACE_SENT) feed_list_peers(&out, row->peers);
     else out_add(&out, "%u", message.to);
-    out_add(&out, " %s", words);
+    out_add(&out, " %s", description);
     if (message.event == TRACE_SENT) return;
     if (row->is_copy) out_add(&out, ", again");
     if (message.event == TRACE_LOST_LOSS) out_add(&out, ": lost");

@@ -18,19 +18,20 @@ struct space_time_row {
     uint64_t position;        /* number of the newest event in the recording */
     peer_set peers; /* the peers that report the event, or the receivers of a sent message */
     bool is_copy;   /* the second copy of a duplicated message has arrived */
-    uint8_t of[PEER_MAX + 1]; /* the state of each peer's lane after the event (enum lane) */
+    uint8_t lanes[PEER_MAX + 1]; /* the state of each peer's lane after the event (enum lane) */
 };
 struct space_time {
     uint64_t rows; /* number of rows so far; the newest one is row[(rows - 1) % SPACE_TIME_ROWS] */
     struct space_time_row row[SPACE_TIME_ROWS];
-    struct lane_taken {
+    struct received_message {
         uint64_t sequence, sent_ns;
         uint32_t from, to;
-    } taken[SPACE_TIME_ROWS]; /* hashes of recently received messages */
+    } received
+        [SPACE_TIME_ROWS]; /* hash table of recently received messages, to detect duplicates */
 };
 
-/* Return false for events that only checkers need, and for those that another event already
- * shows. */
+/* Return true if this kind of event gets a row. Events that only checkers need get none, nor do
+ * events that repeat what another row shows. */
 bool space_time_has_row(uint32_t kind);
 /* Add an event. `state` is the state of the cluster after it. Return true if the event started a
  * new row. */

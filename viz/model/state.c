@@ -66,7 +66,7 @@ enum entry_state state_entry(const struct cluster_state *state, uint32_t peer, u
 {
     const struct status_page *page = &state->peer[peer].page;
     if (!state->peer[peer].published || index > page->last_index)
-        return index <= state->log_end ? ENTRY_GAP : ENTRY_BEYOND;
+        return index <= state->log_end ? ENTRY_MISSING : ENTRY_PAST_END;
     if (index < page->first_index) {
         *term = index + 1 == page->first_index ? page->base_term : 0;
         return ENTRY_COMPACTED;
@@ -74,7 +74,7 @@ enum entry_state state_entry(const struct cluster_state *state, uint32_t peer, u
     for (uint64_t i = page->term_run_count; i > 0; i--) {
         if (page->term_runs[i - 1].first_index > index) continue;
         *term = page->term_runs[i - 1].term;
-        return ENTRY_HERE;
+        return ENTRY_PRESENT;
     }
     return ENTRY_UNKNOWN;
 }
@@ -90,8 +90,8 @@ static uint64_t common_term(const struct cluster_state *state, uint64_t index, p
         uint64_t term = 0;
         if (!state->peer[id].published) continue;
         enum entry_state found = state_entry(state, id, index, &term);
-        if (found == ENTRY_GAP) *missing |= peer_bit(id);
-        if (found != ENTRY_HERE) continue;
+        if (found == ENTRY_MISSING) *missing |= peer_bit(id);
+        if (found != ENTRY_PRESENT) continue;
         differ = differ || (seen != 0 && seen != term);
         seen = term;
     }
@@ -129,8 +129,8 @@ uint64_t state_divergence(const struct cluster_state *state, uint64_t after)
 static uint64_t timer_length(const struct model_peer *peer)
 {
     uint64_t start = peer->page.timer_started_ns, end = peer->page.timer_deadline_ns;
-    bool runs = peer->published && peer->process.alive && end != TIME_NEVER && end > start;
-    return runs ? end - start : 0;
+    bool is_running = peer->published && peer->process.alive && end != TIME_NEVER && end > start;
+    return is_running ? end - start : 0;
 }
 
 uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer)
@@ -141,7 +141,7 @@ uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer)
     return page->timer_deadline_ns - MIN_OF(now, page->timer_deadline_ns);
 }
 
-bool state_timer(const struct cluster_state *state, uint32_t peer, uint32_t *left_ppm)
+bool state_timer_left_ppm(const struct cluster_state *state, uint32_t peer, uint32_t *left_ppm)
 {
     uint64_t longest = state->election_max_ns;
     /* a timer can take longer than election_max_ns if the peer's clock is slow */

@@ -14,12 +14,12 @@ struct model_peer {
     struct process_page process;
     struct control_page control_page;
     uint64_t age_ns; /* real time since the peer published its status page */
-    bool published;  /* false: this peer has not published a status page yet */
+    bool published;  /* the peer has published at least one status page */
     /* In `vote_term`: peers that rejected this peer's vote request, and peers whose votes arrived
      * after it had become the leader. page.votes contains the earlier votes. */
     peer_set rejections, late;
     uint64_t vote_term;
-    /* If this peer leads: the followers whose last matching entry it is still searching for. Known
+    /* If this peer leads: the followers whose last matching entry is not known yet. Known
      * only if the state was derived from trace events. */
     peer_set probing;
     uint64_t inbox_bytes; /* number of bytes that wait in the rings to this peer */
@@ -59,23 +59,24 @@ bool state_is_faultless(const struct cluster_state *state);
 /* Remember a rejection or a late vote. Ignore all other events. */
 void state_count_vote(struct cluster_state *state, const struct trace_event *event);
 
-enum entry_state { ENTRY_HERE, ENTRY_GAP, ENTRY_UNKNOWN, ENTRY_COMPACTED, ENTRY_BEYOND };
-/* Return what `peer` has at `index`. ENTRY_HERE sets *term. ENTRY_GAP: only other peers have an
- * entry there. ENTRY_BEYOND: no peer has one. ENTRY_COMPACTED: the entry is in a snapshot; *term is
- * set for the last such entry. */
+enum entry_state { ENTRY_PRESENT, ENTRY_MISSING, ENTRY_UNKNOWN, ENTRY_COMPACTED, ENTRY_PAST_END };
+/* Return what `peer` has at `index`. ENTRY_PRESENT sets *term. ENTRY_MISSING: only other peers have
+ * an entry there. ENTRY_PAST_END: no peer has one. ENTRY_COMPACTED: the entry is in a snapshot;
+ * *term is set for the last such entry. */
 enum entry_state state_entry(const struct cluster_state *state, uint32_t peer, uint64_t index,
                              uint64_t *term);
 /* Return the first index after `after` at which the logs of two peers begin to differ, because the
  * terms differ or because one log ends. Return 0 if there is none. */
 uint64_t state_divergence(const struct cluster_state *state, uint64_t after);
-/* Return all peers that have voted for `peer` in its term, or have rejected its request. */
+/* Return the peers that have granted, or rejected, the vote request of `peer` in its current
+ * term. */
 peer_set state_votes(const struct model_peer *peer);
 peer_set state_rejections(const struct model_peer *peer);
 /* Return the remaining time of a peer's election timer, or 0 if none is running, as on leaders and
  * dead peers. */
 uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer);
-/* Get the remaining time in ppm of the longest election timeout, so that the timers of all peers
- * can be compared. Return false if no timer is running. */
-bool state_timer(const struct cluster_state *state, uint32_t peer, uint32_t *left_ppm);
+/* Get the remaining time of a peer's election timer as a fraction (in ppm) of the longest timeout,
+ * so that the timers of all peers can be compared. Return false if no timer is running. */
+bool state_timer_left_ppm(const struct cluster_state *state, uint32_t peer, uint32_t *left_ppm);
 
 #endif

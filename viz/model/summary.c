@@ -66,7 +66,7 @@ peer_set summary_leaders(const struct cluster_state *state)
     return leaders;
 }
 
-uint32_t summary_nearby_leader(const struct cluster_state *state, uint32_t id)
+uint32_t summary_reachable_leader(const struct cluster_state *state, uint32_t id)
 {
     uint64_t leader = state->peer[id].page.leader;
     if (leader < 1 || leader > state->peers || !has_role(state, (uint32_t)leader, LEADER) ||
@@ -91,7 +91,7 @@ const char *summary_peer(const struct cluster_state *state, uint32_t id)
 
 /* ---- sentences ---- */
 
-static struct out begin(struct summary *summary)
+static struct out begin_sentence(struct summary *summary)
 {
     CHECK(summary->count < SUMMARY_SENTENCES);
     return (struct out){ .text = summary->sentence[summary->count++], .size = SUMMARY_BYTES };
@@ -100,13 +100,13 @@ static struct out begin(struct summary *summary)
 /* Write "Peer 2 is dead." or "Peers 2, 3 and 5 are dead.", or nothing for an empty set. */
 static void describe(struct summary *summary, peer_set peers, const char *one, const char *several)
 {
-    enum { NAMED = 4 };
+    enum { NAMED_MAX = 4 };
     uint32_t count = peer_count(peers), left = count;
     if (count == 0) return;
-    struct out out = begin(summary);
-    if (count > NAMED) out_add(&out, "%u peers", count);
+    struct out out = begin_sentence(summary);
+    if (count > NAMED_MAX) out_add(&out, "%u peers", count);
     else out_add(&out, count == 1 ? "Peer " : "Peers ");
-    for (uint32_t id = 1; id <= PEER_MAX && count <= NAMED; id++) {
+    for (uint32_t id = 1; id <= PEER_MAX && count <= NAMED_MAX; id++) {
         if (!peer_in(peers, id)) continue;
         out_add(&out, "%u%s", id, left > 2 ? ", " : left == 2 ? " and " : "");
         left--;
@@ -114,26 +114,26 @@ static void describe(struct summary *summary, peer_set peers, const char *one, c
     out_add(&out, " %s.", count == 1 ? one : several);
 }
 
-/* Return true if enough peers are working, but are separated by cut links, so no election can
- * succeed. */
+/* Return true if a majority of the peers is working, but cut links prevent any election from
+ * succeeding. */
 static bool is_split(const struct cluster_state *state, peer_set working)
 {
-    uint32_t most = 0;
+    uint32_t largest = 0;
     for (uint32_t id = 1; id <= state->peers; id++) {
         if (peer_in(working, id))
-            most = MAX_OF(most, peer_count(working & connected_peers(state, id)));
+            largest = MAX_OF(largest, peer_count(working & connected_peers(state, id)));
     }
-    return 2 * most <= state->peers && 2 * peer_count(working) > state->peers;
+    return 2 * largest <= state->peers && 2 * peer_count(working) > state->peers;
 }
 
 /* Describe the leader, or explain why there is none. `working` peers can take part in elections,
- * and `waiting` peers have not started yet. */
+ * and `waiting` is the number of peers that have not started yet. */
 static void describe_leader(struct summary *summary, const struct cluster_state *state,
                             peer_set working, uint32_t waiting)
 {
     const struct model_peer *leader = &state->peer[state->leader];
     bool has_majority = 2 * peer_count(working) > state->peers, split = is_split(state, working);
-    struct out out = begin(summary);
+    struct out out = begin_sentence(summary);
     if (state->leader != 0)
         out_add(&out, "Peer %u leads term %" PRIu64 "%s.", state->leader, leader->page.term,
                 leader->process.paused                      ? ", but is paused"
@@ -156,18 +156,18 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
  * there is no such partition, or only single peers are cut off. */
 static bool describe_partition(struct summary *summary, const struct cluster_state *state)
 {
-    enum { NAMED = 9 };
+    enum { NAMED_MAX = 9 };
     char text[SUMMARY_BYTES];
     struct out out = { .text = text, .size = sizeof(text) };
     peer_set groups[PEER_MAX];
-    uint32_t count = summary_partition(state, groups), large = 0;
+    uint32_t count = summary_partition(state, groups), large_groups = 0;
     for (uint32_t i = 0; i < count; i++) {
         out_add(&out, i == 0 ? "Partition: " : " | ");
         out_peers(&out, groups[i]);
-        large += peer_count(groups[i]) > 1;
+        large_groups += peer_count(groups[i]) > 1;
     }
-    if (large < 2 || state->peers > NAMED) return false;
-    out = begin(summary);
+    if (large_groups < 2 || state->peers > NAMED_MAX) return false;
+    out = begin_sentence(summary);
     out_add(&out, "%s.", text);
     return true;
 }
@@ -190,7 +190,7 @@ static void describe_cut_off(struct summary *summary, const struct cluster_state
         }
     const char *one_way = sends ? "can send, but not receive" : "can receive, but not send";
     if (cuts == 1) {
-        struct out out = begin(summary);
+        struct out out = begin_sentence(summary);
         out_add(&out, "Link %u > %u is cut.", sender, receiver);
     } else if (sends || receives) describe(summary, peers, one_way, one_way);
     else describe(summary, peers, "is cut off", "are cut off");
@@ -229,7 +229,8 @@ peer_set summary_split_vote(const struct cluster_state *state, uint64_t *term)
     peer_set candidates = find_candidates(state, term);
     for (uint32_t id = 1; id <= state->peers; id++) {
         const struct status_page *page = &state->peer[id].page;
-        bool has_won = page->role == LEADER && page->term == *term; /* even if it has died */
+        /* a winner counts even if it has died since */
+        bool has_won = page->role == LEADER && page->term == *term;
         if (has_won || (peer_in(candidates, id) && can_win(state, id))) return 0;
     }
     return peer_count(candidates) > 1 ? candidates : 0;
@@ -242,7 +243,7 @@ static void describe_candidates(struct summary *summary, const struct cluster_st
     peer_set candidates = find_candidates(state, &term);
     char one[48], several[48];
     if (summary_split_vote(state, &term) != 0) {
-        struct out out = begin(summary);
+        struct out out = begin_sentence(summary);
         out_add(&out, "The vote in term %llu is split.", U(term));
         return;
     }

@@ -25,7 +25,7 @@ bool summary_is_stale_leader(const struct cluster_state *state, uint32_t id);
 peer_set summary_leaders(const struct cluster_state *state);
 /* If there are several leaders, or the only one is cut off, return the leader that a peer follows
  * and can reach. A client can then write to this side of the partition. Otherwise, return 0. */
-uint32_t summary_nearby_leader(const struct cluster_state *state, uint32_t id);
+uint32_t summary_reachable_leader(const struct cluster_state *state, uint32_t id);
 /* If the vote is split, return its candidates, none of which can win, and set *term. Return 0 if it
  * is not split, or if its term already has a leader. */
 peer_set summary_split_vote(const struct cluster_state *state, uint64_t *term);

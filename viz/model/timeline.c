@@ -8,7 +8,8 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
 {
     bool first = timeline->count == 0;
     if (!first && !stopped && now_ns > timeline->seen_ns)
-        timeline->ran_ns += now_ns - timeline->seen_ns; /* TL1 */
+        /* count only time in which the clock runs (TL1) */
+        timeline->ran_ns += now_ns - timeline->seen_ns;
     timeline->seen_ns = now_ns;
     uint64_t wanted = timeline->ran_ns / TIMELINE_CELL_NS + 1;
     struct timeline_cell *cell =
@@ -34,7 +35,7 @@ static enum timeline_mark mark_of(uint32_t kind)
     case TRACE_RULE: return TIMELINE_LINKS;
     case TRACE_BECAME_CANDIDATE: return TIMELINE_ELECTION;
     case TRACE_PROPOSED: return TIMELINE_WRITE;
-    default: return TIMELINE_NOTHING;
+    default: return TIMELINE_NO_MARK;
     }
 }
 
@@ -43,5 +44,5 @@ void timeline_event(struct timeline *timeline, uint32_t kind)
     enum timeline_mark mark = mark_of(kind);
     if (timeline->count == 0) return;
     struct timeline_cell *cell = &timeline->cells[(timeline->count - 1) % TIMELINE_CELLS];
-    cell->mark = MAX_OF(cell->mark, mark); /* TL2 */
+    cell->mark = MAX_OF(cell->mark, mark); /* keep the most important mark (TL2) */
 }

@@ -14,7 +14,7 @@
 
 /* Marks on the timeline, from the least to the most important. */
 enum timeline_mark {
-    TIMELINE_NOTHING,
+    TIMELINE_NO_MARK,
     TIMELINE_WRITE,
     TIMELINE_ELECTION,
     TIMELINE_LINKS,

@@ -1,4 +1,4 @@
-/* viz/model/writes.c - recognizes an operation in a log by its command. */
+/* viz/model/writes.c - finds an operation's log entry by comparing commands. */
 #include "viz/model/writes.h"
 
 #include "base/text.h"
@@ -16,7 +16,7 @@ static const uint64_t KEEP_NS = 15 * NS_PER_S; /* how long the outcome of a writ
 static bool has_open_write(const struct writes *writes)
 {
     for (uint32_t i = 0; i < WRITES; i++)
-        if (writes->write[i].visible && writes->write[i].state <= WRITE_CONFLICTS) return true;
+        if (writes->write[i].visible && writes->write[i].state <= WRITE_CONFLICTING) return true;
     return false;
 }
 
@@ -45,7 +45,7 @@ static bool find_in_log(struct write *write, const struct model *model, uint32_t
     const char *target = strstr(write->line, " on ");
     size_t length = target != NULL ? (size_t)(target - write->line) : strlen(write->line);
     for (uint64_t i = last; i > write->after[peer] && i + PREVIEW_ENTRIES > last && i > 0; i--) {
-        if (state_entry(&model->cluster, peer, i, &term) != ENTRY_HERE) return false;
+        if (state_entry(&model->cluster, peer, i, &term) != ENTRY_PRESENT) return false;
         const char *text = entries_text(model->texts, peer, i, term);
         if (text == NULL || strlen(text) != length || strncmp(text, write->line, length) != 0)
             continue;
@@ -60,7 +60,7 @@ static bool find_in_log(struct write *write, const struct model *model, uint32_t
 static bool has_entry(const struct cluster_state *cluster, uint32_t peer, const struct write *write)
 {
     uint64_t term;
-    return state_entry(cluster, peer, write->index, &term) == ENTRY_HERE && term == write->term;
+    return state_entry(cluster, peer, write->index, &term) == ENTRY_PRESENT && term == write->term;
 }
 
 static uint32_t count_copies(const struct cluster_state *cluster, const struct write *write)
@@ -85,7 +85,7 @@ static bool has_conflict(const struct cluster_state *cluster, const struct write
     uint64_t term;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         uint64_t index = MIN_OF(cluster->peer[id].page.commit_index, write->index);
-        if (state_entry(cluster, id, index, &term) != ENTRY_HERE) continue;
+        if (state_entry(cluster, id, index, &term) != ENTRY_PRESENT) continue;
         if (term > write->term || (index == write->index && term != write->term)) return true;
     }
     return false;
@@ -121,7 +121,7 @@ static void describe_waiting(struct write *write, const struct cluster_state *cl
     const char *reason = "";
     if (copies >= needed) reason = cluster->leader == 0 ? " for a leader" : " for replies";
     if (write->index == 0) describe_unstored(&out, write, cluster);
-    else if (write->state == WRITE_CONFLICTS)
+    else if (write->state == WRITE_CONFLICTING)
         out_add(&out, "will be lost: the new leader has other entries");
     else {
         out_add(&out, "waiting%s: entry %llu is on %u of %u peers", reason, U(write->index), copies,
@@ -130,7 +130,7 @@ static void describe_waiting(struct write *write, const struct cluster_state *cl
     }
 }
 
-static void settle(struct write *write, enum write_state state, uint64_t now_ns)
+static void set_outcome(struct write *write, enum write_state state, uint64_t now_ns)
 {
     write->state = state;
     write->changed_ns = now_ns;
@@ -158,7 +158,7 @@ static void describe_commit(struct write *write)
 static void describe_unknown(struct write *write, uint64_t now_ns)
 {
     if (write->state == WRITE_UNANSWERED) return;
-    settle(write, WRITE_UNANSWERED, now_ns);
+    set_outcome(write, WRITE_UNANSWERED, now_ns);
     snprintf(write->status, sizeof(write->status),
              "no answer in time; the command may or may not take effect");
 }
@@ -173,16 +173,16 @@ static void update(struct write *write, const struct model *model)
         find_entry(write, model);
     if (write->index != 0) conflict = has_conflict(cluster, write);
     if (write->index != 0 && is_committed(cluster, write)) {
-        settle(write, WRITE_DONE, model->now_ns);
+        set_outcome(write, WRITE_DONE, model->now_ns);
         describe_commit(write);
     } else if (conflict && !has_one_peer && write->answered) {
         describe_unknown(write, model->now_ns);
     } else if (conflict && write->index == 0 && has_one_peer) {
-        settle(write, WRITE_FAILED, model->now_ns);
+        set_outcome(write, WRITE_FAILED, model->now_ns);
         snprintf(write->status, sizeof(write->status),
                  "lost: a new leader replaced its uncommitted entry %llu", U(index));
     } else {
-        write->state = conflict && has_one_peer ? WRITE_CONFLICTS : WRITE_WAITS;
+        write->state = conflict && has_one_peer ? WRITE_CONFLICTING : WRITE_WAITING;
         describe_waiting(write, cluster);
     }
 }
@@ -193,7 +193,7 @@ void writes_update(struct writes *writes, const struct model *model)
         struct write *write = &writes->write[i];
         if (write->line[0] == '\0') continue;
         uint64_t age_ns = model->now_ns - MIN_OF(write->changed_ns, model->now_ns);
-        if (write->state == WRITE_WAITS || write->state == WRITE_CONFLICTS) {
+        if (write->state == WRITE_WAITING || write->state == WRITE_CONFLICTING) {
             write->visible = write->visible || age_ns >= SHOW_AFTER_NS;
             update(write, model);
         } else if (!write->visible || age_ns >= KEEP_NS) *write = (struct write){ 0 };
@@ -204,7 +204,8 @@ void writes_update(struct writes *writes, const struct model *model)
     }
 }
 
-/* If a follower has rejected the write, name its leader, as the follower does [R §8]. */
+/* If a follower has rejected the write, tell the user which peer leads, as the follower tells its
+ * client [R §8]. */
 static void suggest_leader(struct write *write, const struct cluster_state *cluster)
 {
     uint32_t peer = (uint32_t)__builtin_ctzll(write->peers);
@@ -229,7 +230,7 @@ bool writes_reply(struct writes *writes, const struct model *model, const char *
         write->answered = true;
         /* The client has given up. The entry may still be committed, or is known to be lost. */
         if (!done && (write->index != 0 || write->state == WRITE_FAILED)) return write->visible;
-        settle(write, done ? WRITE_DONE : WRITE_UNANSWERED, model->now_ns);
+        set_outcome(write, done ? WRITE_DONE : WRITE_UNANSWERED, model->now_ns);
         snprintf(write->status, sizeof(write->status), "%s", reply + length + 2);
         if (!done) suggest_leader(write, &model->cluster);
         return write->visible;

@@ -1,23 +1,23 @@
 /* viz/model/writes.h - tracks the operations that the user sends until they are committed or lost.
  * Most of them are answered at once. But if too few peers can store an operation, its client gives
  * up, and the entry is committed or lost later.
- * Owns   the newest WRITES operations that wait, their log entries, and sentences about them.
- * Leaves sending them to viz/input/commands.h, and drawing the sentences to viz/paint/write_list.c.
+ * Owns   the newest WRITES outstanding operations, their log entries and their status texts.
+ * Leaves sending them to viz/input/commands.h, and drawing them to viz/paint/write_list.c.
  * Always (WR1) an operation is reported as lost only if its client sent it to a single peer, as for
  *              "put color red on 1", and a conflicting entry has been committed [R §5.4.3]. Other
  *              operations may have reached several leaders
- *        (WR2) a loss is reported when the peer has deleted the entry, so that the sentence agrees
- *              with the screen. */
+ *        (WR2) a loss is reported when the peer has deleted the entry, so that the status agrees
+ *              with the logs on the screen. */
 #ifndef VIZ_MODEL_WRITES_H
 #define VIZ_MODEL_WRITES_H
 
 #include "viz/model/model.h"
 
 enum { WRITES = 8 };
-enum write_state { WRITE_WAITS, WRITE_CONFLICTS, WRITE_UNANSWERED, WRITE_DONE, WRITE_FAILED };
+enum write_state { WRITE_WAITING, WRITE_CONFLICTING, WRITE_UNANSWERED, WRITE_DONE, WRITE_FAILED };
 struct write {
-    char line[48]; /* the command, such as "put color red on 1"; "": this place is free */
-    /* WRITE_CONFLICTS: the write will be lost when the peers can communicate again
+    char line[48]; /* the command, such as "put color red on 1"; "" if the slot is free */
+    /* WRITE_CONFLICTING: the write will be lost when the peers can communicate again
      * WRITE_UNANSWERED: the client has given up, but a peer may still store the write */
     enum write_state state;
     /* what has happened to the write so far, such as "waiting: entry 4 is on 2 of 5 peers, but

@@ -1,4 +1,4 @@
-/* viz/paint/cluster_pane.c - the cluster pane: peers as badges in a circle, the links that matter
+/* viz/paint/cluster_pane.c - the cluster pane: peers as badges in a circle, active or faulty links
  * as lines, and messages as arrows that move along them. Important messages have a label. */
 #include "viz/model/summary.h"
 #include "viz/paint/canvas.h"
@@ -19,8 +19,9 @@ struct point {
 struct drawn_message {
     const struct transit *transit;
     struct path path;
-    double part; /* position of the message on its path, from 0 to 1 */
-    /* the message is drawn as lost; false on a cut link, whose mark already explains the loss */
+    double progress; /* position of the message on its path, from 0 to 1 */
+    /* draw the message as lost; false on a cut link, because the link's mark already shows the
+     * loss */
     bool is_lost;
 };
 struct circle {
@@ -28,14 +29,14 @@ struct circle {
     const struct model *model;
     const struct view *view;
     int badge_rows;
-    bool is_small;                   /* there are so few rows that badges have no frames */
+    bool is_small;                   /* there are so few rows that badges have no boxes */
     struct point at[CIRCLE_MAX + 1]; /* the upper left cell of each peer's badge */
     bool has_walls;             /* the cluster is partitioned, so walls replace the cut links */
     bool shows_wall;            /* a wall is drawn; a single isolated peer has only a label */
     uint32_t order[CIRCLE_MAX]; /* the peers, clockwise from the top */
-    bool *taken;           /* for each cell, whether a badge or a label is already drawn there */
+    bool *occupied;        /* for each cell, whether a badge or a label is already drawn there */
     struct canvas *canvas; /* contains the links, and the tails of messages */
-    bool is_still;         /* no message moves, so users have time to read */
+    bool is_still;         /* messages are stopped or slow, so users have time to read labels */
     uint32_t messages;
     struct drawn_message message[IN_FLIGHT_MAX + IN_FLIGHT_ENDED];
 };
@@ -70,7 +71,7 @@ static void place_peers(struct circle *circle)
     uint32_t peers = circle->model->cluster.peers;
     double rows = circle->area->rows - circle->badge_rows,
            columns = circle->area->columns - BADGE_COLUMNS;
-    double wide = MIN_OF(columns - 1, rows * 5 + 30), lowest = -1;
+    double width = MIN_OF(columns - 1, rows * 5 + 30), lowest = -1;
     order_peers(circle);
     for (uint32_t i = 0; i < peers; i++) lowest = MAX_OF(lowest, -cos(2 * M_PI * i / peers));
     for (uint32_t i = 0; i < peers; i++) {
@@ -78,7 +79,7 @@ static void place_peers(struct circle *circle)
         double down = lowest > -1 ? (1 - cos(angle)) / (1 + lowest) : 0.5;
         /* subtract a little, so that both sides of the circle are rounded in the same way */
         circle->at[circle->order[i]].y = (int)lround(rows * down - 1e-6);
-        circle->at[circle->order[i]].x = (int)lround(columns / 2 + wide / 2 * sin(angle));
+        circle->at[circle->order[i]].x = (int)lround(columns / 2 + width / 2 * sin(angle));
     }
 }
 
@@ -118,20 +119,20 @@ static struct path path_of(const struct circle *circle, uint32_t from, uint32_t 
     const double half = circle->badge_rows / 2.0;
     const struct point *a = &circle->at[from], *b = &circle->at[to];
     double dy = b->y - a->y, dx = b->x - a->x, length = hypot(2 * dy, dx);
-    double aside = link_ink(circle, from, to) == link_ink(circle, to, from) ? 0 : 1 / length;
+    double offset = link_ink(circle, from, to) == link_ink(circle, to, from) ? 0 : 1 / length;
     double side = dx != 0 ? BADGE_COLUMNS / 2.0 / fabs(dx) : 1;
     double begin = MIN_OF(dy != 0 ? half / fabs(dy) : 1, side), end = MAX_OF(begin, 1 - begin);
-    return (struct path){ a->y + half + dy * begin + aside * dx / 2,
-                          a->x + BADGE_COLUMNS / 2.0 + dx * begin - aside * 2 * dy,
+    return (struct path){ a->y + half + dy * begin + offset * dx / 2,
+                          a->x + BADGE_COLUMNS / 2.0 + dx * begin - offset * 2 * dy,
                           dy * (end - begin), dx * (end - begin) };
 }
 
-/* Return the cell at `part` (0 to 1) of a path. It is never in a badge. */
-static struct point cell_on_path(const struct path *path, double part)
+/* Return the cell at `progress` (0 to 1) of a path. It is never in a badge. */
+static struct point cell_on_path(const struct path *path, double progress)
 {
-    part = MIN_OF(MAX_OF(part, 0.001), 0.999);
-    return (struct point){ (int)floor(path->y + path->dy * part),
-                           (int)floor(path->x + path->dx * part) };
+    progress = MIN_OF(MAX_OF(progress, 0.001), 0.999);
+    return (struct point){ (int)floor(path->y + path->dy * progress),
+                           (int)floor(path->x + path->dx * progress) };
 }
 
 /* ---- links ---- */
@@ -154,14 +155,15 @@ static bool is_all_faulty(const struct cluster_state *cluster)
     return true;
 }
 
-/* Return true if a link is used, or differs from the others. */
+/* Return true if a link should be drawn, because it carries traffic or differs from the other
+ * links. */
 static bool is_drawn(const struct circle *circle, uint32_t a, uint32_t b)
 {
     const struct cluster_state *cluster = &circle->model->cluster;
-    enum ink there = link_ink(circle, a, b), back = link_ink(circle, b, a);
-    if (circle->has_walls && there == INK_DEAD && back == INK_DEAD) return false;
-    if (is_active(circle, a) || is_active(circle, b) || there != back) return true;
-    return there != INK_FAINT && (there != INK_FAULT || !is_all_faulty(cluster));
+    enum ink forward = link_ink(circle, a, b), back = link_ink(circle, b, a);
+    if (circle->has_walls && forward == INK_DEAD && back == INK_DEAD) return false;
+    if (is_active(circle, a) || is_active(circle, b) || forward != back) return true;
+    return forward != INK_FAINT && (forward != INK_FAULT || !is_all_faulty(cluster));
 }
 
 /* Draw a link. The line is dotted if the link is cut or ends at a dead peer. */
@@ -174,8 +176,9 @@ static void draw_link(const struct circle *circle, uint32_t from, uint32_t to)
     canvas_line(circle->canvas, ink, works ? 1 : 3, &path, 0, 1);
 }
 
-/* Draw a wall around `size` neighbors, starting at place `first` of the circle. It is a straight
- * line through the gaps on both sides of them, so it crosses only cut links. */
+/* Draw a wall that separates `size` adjacent peers, starting at position `first`, from the rest of
+ * the circle. The wall is a straight line through the gaps at both ends of the group, so it crosses
+ * only cut links. */
 static void draw_wall(const struct circle *circle, uint32_t first, uint32_t size)
 {
     uint32_t peers = circle->model->cluster.peers;
@@ -200,8 +203,8 @@ static void paint_isolated(const struct circle *circle, uint32_t id)
     put_text(circle->area, p.y, p.x, INK_BAD, " isolated");
 }
 
-/* Draw a wall around each side of a partition. A majority needs none, and a single peer gets
- * a label instead. Return true if a wall was drawn. */
+/* Draw a wall around each side of a partition. The majority side gets no wall, and a single peer
+ * gets a label instead. Return true if a wall was drawn. */
 static bool draw_walls(const struct circle *circle)
 {
     uint32_t peers = circle->model->cluster.peers;
@@ -220,12 +223,12 @@ static bool draw_walls(const struct circle *circle)
 
 /* ---- messages ---- */
 
-/* The label of a moving message doesn't move. It is closer to the receiver, so that the labels of
- * one sender's messages are far apart. */
-static const double WORD_PART = 0.6;
-static const double TAIL_PART = 0.35;
+/* While a message moves, its label stays at this fraction of the path. The label is closer to the
+ * receiver, so that the labels of a broadcast don't crowd around the sender. */
+static const double LABEL_PROGRESS = 0.6;
+static const double TAIL_LENGTH = 0.35;
 /* On a cut link, messages stop before the mark in the middle, which would cover them. */
-static const double CUT_PART = 0.4;
+static const double CUT_PROGRESS = 0.4;
 
 void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX])
 {
@@ -240,7 +243,8 @@ void transit_text(const struct transit *transit, bool several, char text[LABEL_M
     case MESSAGE_TIMEOUT_NOW: word = "timeout now"; break;
     case MESSAGE_NODE:
         message_event_text(sent, text, LABEL_MAX);
-        text[strcspn(text, ",")] = '\0'; /* keep the type */
+        /* keep only the message type, which precedes the first comma */
+        text[strcspn(text, ",")] = '\0';
         return;
     default: break;
     }
@@ -290,16 +294,16 @@ static void add_message(struct circle *circle, const struct transit *transit)
     if (circle->has_walls && is_cut(circle, sent->from, sent->to) &&
         transit->deliver_at_ns != TIME_NEVER)
         return; /* the message would seem to cross the wall */
-    if (is_noise(circle, transit) || !message_position(circle->model, transit, &message->part))
+    if (is_noise(circle, transit) || !message_position(circle->model, transit, &message->progress))
         return;
-    bool has_arrived = transit->end == 0 ? message->part >= 1 : transit->end == TRACE_LOST_DEAD;
+    bool has_arrived = transit->end == 0 ? message->progress >= 1 : transit->end == TRACE_LOST_DEAD;
     bool is_event = circle->model->past && circle->model->play_ppm == 0;
     if (has_arrived && !is_event && !circle->model->cluster.peer[sent->to].process.alive)
         return; /* messages to a dead peer disappear when they arrive */
     bool is_stopped = transit->end == TRACE_LOST_CUT && !is_event;
-    if (is_stopped && message->part >= 0.5) return;
-    if (circle->model->cluster.link[sent->from][sent->to].rule.cut && message->part < 0.5)
-        message->part = MIN_OF(message->part, CUT_PART);
+    if (is_stopped && message->progress >= 0.5) return;
+    if (circle->model->cluster.link[sent->from][sent->to].rule.cut && message->progress < 0.5)
+        message->progress = MIN_OF(message->progress, CUT_PROGRESS);
     message->is_lost = transit->end != 0 && transit->end != TRACE_RECEIVED && !is_stopped;
     message->transit = transit;
     message->path = path_of(circle, sent->from, sent->to);
@@ -317,11 +321,11 @@ static void find_messages(struct circle *circle)
 }
 
 /* If `width` cells are free, reserve them and return true. */
-static bool take_cells(const struct circle *circle, struct point p, int width)
+static bool reserve_cells(const struct circle *circle, struct point p, int width)
 {
     if (p.y < 0 || p.y >= circle->area->rows || p.x < 0 || p.x + width > circle->area->columns)
         return false;
-    bool *cells = circle->taken + p.y * circle->area->columns + p.x;
+    bool *cells = circle->occupied + p.y * circle->area->columns + p.x;
     if (memchr(cells, true, (size_t)width) != NULL) return false;
     memset(cells, true, (size_t)width);
     return true;
@@ -338,15 +342,15 @@ static enum glyph arrow_of(const struct path *path)
 
 /* Draw the arrowheads of all messages that stand still, or of all that move. Moving arrowheads pass
  * behind labels. */
-static void paint_heads(const struct circle *circle, bool still)
+static void paint_arrowheads(const struct circle *circle, bool still)
 {
     for (uint32_t i = 0; i < circle->messages; i++) {
         const struct drawn_message *message = &circle->message[i];
         const struct transit *transit = message->transit;
         bool is_held = !message->is_lost && transit->deliver_at_ns == TIME_NEVER;
         bool is_still = circle->is_still || message->is_lost || is_held;
-        struct point p = cell_on_path(&message->path, message->part);
-        if (is_still != still || !take_cells(circle, p, 1)) continue;
+        struct point p = cell_on_path(&message->path, message->progress);
+        if (is_still != still || !reserve_cells(circle, p, 1)) continue;
         put_glyph(circle->area, p.y, p.x, message_ink(message),
                   message->is_lost   ? GLYPH_LINK_CUT
                   : is_held          ? GLYPH_HELD
@@ -355,31 +359,32 @@ static void paint_heads(const struct circle *circle, bool still)
     }
 }
 
-/* Find a free place for a label right next to `at`. If lines cross all places, cover a line. */
-static bool place_text(const struct circle *circle, struct point at, int width, struct point *place)
+/* Find a free place for a label right next to `at`. Prefer a place that no line crosses. */
+static bool place_label(const struct circle *circle, struct point at, int width,
+                        struct point *place)
 {
     const struct point sides[] = { { 0, 1 }, { 0, -width }, { -1, -width / 2 }, { 1, -width / 2 } };
     for (int covers = 0; covers <= 1; covers++)
         for (size_t i = 0; i < COUNT(sides); i++) {
             *place = (struct point){ at.y + sides[i].y, at.x + sides[i].x };
             if (covers == 0 && canvas_is_used(circle->canvas, place->y, place->x, width)) continue;
-            if (take_cells(circle, *place, width)) return true;
+            if (reserve_cells(circle, *place, width)) return true;
         }
     return false;
 }
 
-/* Write the meaning of a message next to it. If there is not enough room, omit the last words, or
+/* Draw a message's label next to it. If there is not enough room, omit the last words, or
  * the whole label. */
-static void paint_text(const struct circle *circle, const struct drawn_message *message,
-                       bool several)
+static void paint_label(const struct circle *circle, const struct drawn_message *message,
+                        bool several)
 {
     const struct transit *transit = message->transit;
     bool moves = !circle->is_still && transit->deliver_at_ns != TIME_NEVER;
     char text[LABEL_MAX], *space;
-    struct point at = cell_on_path(&message->path, moves ? WORD_PART : message->part), p;
+    struct point at = cell_on_path(&message->path, moves ? LABEL_PROGRESS : message->progress), p;
     transit_text(transit, several, text);
     /* leave a free cell on each side of the label */
-    while (!place_text(circle, at, (int)strlen(text) + 2, &p)) {
+    while (!place_label(circle, at, (int)strlen(text) + 2, &p)) {
         if ((space = strrchr(text, ' ')) == NULL) return;
         *space = '\0';
     }
@@ -388,7 +393,7 @@ static void paint_text(const struct circle *circle, const struct drawn_message *
             (struct hit){ HIT_LINK, transit->sent.from, transit->sent.to });
 }
 
-/* Rank messages by how much they tell the user: votes and entries first, then heartbeats, then
+/* Rank messages by importance: votes and entries first, then heartbeats, then
  * losses. */
 static int importance(const struct drawn_message *message)
 {
@@ -398,10 +403,10 @@ static int importance(const struct drawn_message *message)
 
 /* Return true if a message needs a label. Heartbeats, acknowledgments and losses are so frequent
  * that their labels would flicker. */
-static bool needs_text(const struct circle *circle, const struct drawn_message *message)
+static bool needs_label(const struct circle *circle, const struct drawn_message *message)
 {
     const struct message_event *sent = &message->transit->sent;
-    /* messages to dead peers don't need words */
+    /* messages to dead peers get no label */
     if (!circle->model->cluster.peer[sent->to].process.alive) return false;
     /* a leader that is cut off sends many heartbeats; the legend explains them */
     if (circle->is_small && is_heartbeat(sent) &&
@@ -413,7 +418,7 @@ static bool needs_text(const struct circle *circle, const struct drawn_message *
 
 /* Label only the most important message on each link. While messages move,
  * draw no more labels than one broadcast needs. */
-static void paint_texts(const struct circle *circle)
+static void paint_labels(const struct circle *circle)
 {
     struct {
         const struct drawn_message *message;
@@ -431,14 +436,14 @@ static void paint_texts(const struct circle *circle)
     uint32_t left = circle->is_still ? UINT32_MAX : circle->model->cluster.peers - 1;
     for (size_t i = 0; i < COUNT(links) * COUNT(links[0]) && left > 0; i++) {
         link = &links[i / COUNT(links)][i % COUNT(links)];
-        if (link->count == 0 || !needs_text(circle, link->message)) continue;
-        paint_text(circle, link->message, link->count > 1);
+        if (link->count == 0 || !needs_label(circle, link->message)) continue;
+        paint_label(circle, link->message, link->count > 1);
         left--;
     }
 }
 
 /* Mark a faulty link. If only one direction has the fault, the mark is near the receiver. */
-static void paint_mark(const struct circle *circle, uint32_t from, uint32_t to)
+static void paint_link_mark(const struct circle *circle, uint32_t from, uint32_t to)
 {
     const struct link_rule *rule = &circle->model->cluster.link[from][to].rule;
     bool same = link_ink(circle, from, to) == link_ink(circle, to, from);
@@ -446,7 +451,7 @@ static void paint_mark(const struct circle *circle, uint32_t from, uint32_t to)
     struct point p = cell_on_path(&path, same ? 0.5 : 0.72);
     put_hit(circle->area, p.y, p.x - 1, 1, 3, (struct hit){ HIT_LINK, from, to });
     if (same && from > to) return; /* one mark is enough for both directions */
-    if (link_rule_is_faultless(rule) || !is_drawn(circle, from, to) || !take_cells(circle, p, 1))
+    if (link_rule_is_faultless(rule) || !is_drawn(circle, from, to) || !reserve_cells(circle, p, 1))
         return;
     put_glyph(circle->area, p.y, p.x, rule->cut ? INK_BAD : INK_FAULT,
               rule->cut ? GLYPH_LINK_CUT : GLYPH_LINK_FAULTY);
@@ -456,13 +461,13 @@ static void paint_mark(const struct circle *circle, uint32_t from, uint32_t to)
  * so that they stand out. Moving acknowledgments have no tail. */
 static void draw_tail(const struct circle *circle, const struct drawn_message *message)
 {
-    double from = MAX_OF(message->part - TAIL_PART, 0);
+    double from = MAX_OF(message->progress - TAIL_LENGTH, 0);
     enum ink ink = message_ink(message);
     if (is_acknowledgment(&message->transit->sent) && !circle->is_still) return;
     bool is_thin = is_heartbeat(&message->transit->sent) ||
                    is_acknowledgment(&message->transit->sent) || circle->is_small;
-    if (is_thin) canvas_line(circle->canvas, ink, 1, &message->path, from, message->part);
-    else canvas_bar(circle->canvas, ink, 2, &message->path, from, message->part);
+    if (is_thin) canvas_line(circle->canvas, ink, 1, &message->path, from, message->progress);
+    else canvas_bar(circle->canvas, ink, 2, &message->path, from, message->progress);
 }
 
 static void paint_lines(struct circle *circle)
@@ -479,15 +484,15 @@ static void paint_lines(struct circle *circle)
     canvas_put(circle->canvas, circle->area);
 }
 
-static void take_badges(const struct circle *circle)
+static void reserve_badges(const struct circle *circle)
 {
     for (uint32_t id = 1; id <= circle->model->cluster.peers; id++)
         for (int y = 0; y < circle->badge_rows; y++)
-            take_cells(circle, (struct point){ circle->at[id].y + y, circle->at[id].x },
-                       BADGE_COLUMNS);
+            reserve_cells(circle, (struct point){ circle->at[id].y + y, circle->at[id].x },
+                          BADGE_COLUMNS);
 }
 
-/* Draw a legend for the visible marks. Faults of links stay in it until they are removed. */
+/* Draw a legend for the visible marks. A link fault is listed for as long as it is in effect. */
 static void paint_legend(const struct circle *circle, int y)
 {
     const struct cluster_state *cluster = &circle->model->cluster;
@@ -524,7 +529,7 @@ static void paint_legend(const struct circle *circle, int y)
             x = put_symbol(circle->area, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
 }
 
-/* ---- the picture ---- */
+/* ---- the whole pane ---- */
 
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view)
 {
@@ -539,23 +544,23 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     int margin = area->rows > 3 * side_badges(peers) + 1;
     inside.y += margin;
     inside.rows -= 1 + margin;
-    circle.badge_rows = is_roomy ? FRAMED_ROWS : 1;
+    circle.badge_rows = is_roomy ? BADGE_BOX_ROWS : 1;
     circle.is_small = !is_roomy;
-    circle.taken = calloc((size_t)inside.rows, (size_t)inside.columns);
-    CHECK(circle.taken != NULL);
+    circle.occupied = calloc((size_t)inside.rows, (size_t)inside.columns);
+    CHECK(circle.occupied != NULL);
     circle.canvas = canvas_new(inside.rows, inside.columns);
     circle.is_still =
         model->past ? !view->playback.on : model->cluster.clock.rate_ppm <= PPM / SLOW_CLOCK;
     place_peers(&circle);
-    take_badges(&circle);
+    reserve_badges(&circle);
     find_messages(&circle);
     paint_lines(&circle);
     for (uint32_t from = 1; from <= peers; from++)
         for (uint32_t to = 1; to <= peers; to++)
-            if (from != to) paint_mark(&circle, from, to);
-    paint_heads(&circle, true);
-    paint_texts(&circle);
-    paint_heads(&circle, false);
+            if (from != to) paint_link_mark(&circle, from, to);
+    paint_arrowheads(&circle, true);
+    paint_labels(&circle);
+    paint_arrowheads(&circle, false);
     for (uint32_t id = 1; id <= peers; id++) {
         struct area badge =
             area_part(&inside, circle.at[id].y, circle.at[id].x, circle.badge_rows, BADGE_COLUMNS);
@@ -564,5 +569,5 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     circle.area = area;
     paint_legend(&circle, area->rows - 1);
     canvas_free(circle.canvas);
-    free(circle.taken);
+    free(circle.occupied);
 }

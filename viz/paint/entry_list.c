@@ -11,7 +11,7 @@
 enum { INDEX = 1, INDEX_WIDTH = 7, TERM = 10, COMMAND = 16, COMMAND_MAX = 48, GAP = 2 };
 /* in clusters with more peers, show the size of a set instead of its members */
 enum { DIGITS_MAX = 9 };
-enum { ITEMS_MIN = 24 }; /* columns needed for the list of keys and values */
+enum { ITEMS_MIN = 24 }; /* screen columns needed for the list of keys and values */
 enum { NARROW = 72 };    /* with fewer columns, only two of the sets of peers are shown */
 
 /* The columns on the right. Each shows a set of peers, such as those that have stored the entry. */
@@ -26,7 +26,8 @@ static const struct {
     { "applied", offsetof(struct entry_copies, applied), false },
 };
 
-/* Return the number of columns per peer in a set. Without spaces, "124" looks like one number. */
+/* Return the width of each peer in a set. Leave a space between peers if possible, because "124"
+ * looks like one number. */
 static int peer_columns(const struct area *area, const struct model *model)
 {
     return model->cluster.peers <= 5 || area->columns >= 2 * NARROW ? 2 : 1;

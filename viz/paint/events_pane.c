@@ -1,4 +1,5 @@
-/* viz/paint/events_pane.c - the event feed: time, peers and description, newest last. */
+/* viz/paint/events_pane.c - the events pane: the time, peers and description of each event, newest
+ * last. */
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/model/recording.h"
@@ -13,7 +14,7 @@
 #include <string.h>
 #include <wctype.h>
 
-enum { TIME_WIDTH = 10, ACTORS_WIDTH = 7, SENTENCE_MAX = 320, BUSY = 100 };
+enum { TIME_WIDTH = 10, ACTORS_WIDTH = 7, SENTENCE_MAX = 320, BUSY_EVENTS = 100 };
 enum { ROOMY_ROWS = 16 }; /* with fewer rows, each event gets one row */
 
 struct sentence {
@@ -27,15 +28,15 @@ struct sentence {
 
 /* Return the actors of an event in at most ACTORS_WIDTH columns: "1,3-5", "12 +3" if the list is
  * too long, or the label of an event of the supervisor. */
-static const char *text_actors(uint32_t kind, peer_set selves, uint32_t peers, char text[32])
+static const char *text_actors(uint32_t kind, peer_set actors, uint32_t peers, char text[32])
 {
     struct out out = { text, 32, 0 };
-    if (selves == peer_bit(0)) return feed_label(kind);
-    selves &= peers_up_to(peers);
+    if (actors == peer_bit(0)) return feed_label(kind);
+    actors &= peers_up_to(peers);
     text[0] = '\0';
-    feed_list_peers(&out, selves);
+    feed_list_peers(&out, actors);
     if (out.length > ACTORS_WIDTH)
-        snprintf(text, 32, "%d +%u", __builtin_ctzll(selves), peer_count(selves) - 1);
+        snprintf(text, 32, "%d +%u", __builtin_ctzll(actors), peer_count(actors) - 1);
     return text;
 }
 
@@ -43,7 +44,7 @@ static int rows_of(const char *text, size_t width)
 {
     int rows = 0, length;
     do {
-        text_row(&text, width, &length);
+        text_wrap_next(&text, width, &length);
         rows++;
     } while (*text != '\0');
     return rows;
@@ -82,20 +83,20 @@ static void add_commands(struct out *out, const struct trace_event *event,
 }
 
 /* Return the reason for a safety violation or a failed plan, or NULL for other events. */
-static const char *failure_of(const struct trace_event *event, const char *broken)
+static const char *failure_description(const struct trace_event *event, const char *violation)
 {
     char name[sizeof(uint64_t) + 1];
-    const char *how = strstr(broken, ": ");
-    if (how == NULL) return NULL;
-    snprintf(name, sizeof(name), "%.*s", (int)(how - broken), broken);
+    const char *description = strstr(violation, ": ");
+    if (description == NULL) return NULL;
+    snprintf(name, sizeof(name), "%.*s", (int)(description - violation), violation);
     bool known = (event->kind == TRACE_UNSAFE && event->a == invariant_encode(name)) ||
                  (event->kind == TRACE_PLAN_FAILED && strcmp(name, FAILURE_LV) == 0);
-    return known ? how + 2 : NULL;
+    return known ? description + 2 : NULL;
 }
 
 /* Return why a peer died without being killed. Return NULL if it was killed or the reason is
  * unknown. */
-static const char *death_of(const struct trace_event *event, const struct model *model)
+static const char *death_reason_of(const struct trace_event *event, const struct model *model)
 {
     if (event->kind != TRACE_DIED || event->signal_number == SIGKILL ||
         event->other > model->cluster.peers)
@@ -105,17 +106,17 @@ static const char *death_of(const struct trace_event *event, const struct model 
 }
 
 /* Replace the description of a failure with what happened, followed by the rule that was broken. */
-static void put_failure(struct out *out, const char *name, const char *how)
+static void put_failure(struct out *out, const char *name, const char *description)
 {
     const struct failure_kind *kind = failure_find(name);
-    const char *history = strstr(how, "not linearizable: ");
+    const char *history = strstr(description, "not linearizable: ");
     out->length = 0;
     /* omit the line of the plan, because it is not the cause of the violation */
     if (history != NULL) out_add(out, "SAFETY BROKEN: %s", history);
     else if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) {
-        text_plan_failure(how, out->text, out->size);
+        text_plan_failure(description, out->text, out->size);
         out->length = strlen(out->text);
-    } else out_add(out, "SAFETY BROKEN: %s. Rule %s: %s", how, kind->name, kind->text);
+    } else out_add(out, "SAFETY BROKEN: %s. Rule %s: %s", description, kind->name, kind->text);
 }
 
 /* Change "vote request from 4" to "vote requests from 1 3 4". */
@@ -160,8 +161,8 @@ static void explain_election(struct out *out, const struct feed *feed,
     out_add(out, "first to time out; %s", votes);
 }
 
-/* Name the peers that a command affected, unless it ends with their numbers: change "kill leader"
- * to "kill leader (peer 3)". */
+/* Name the peers that a command affected, unless the command already ends with their numbers:
+ * change "kill leader" to "kill leader (peer 3)". */
 static void add_affected(struct out *out, peer_set peers)
 {
     char text[SENTENCE_MAX] = " ";
@@ -186,8 +187,8 @@ static void make_sentence(struct sentence *sentence, const struct feed_line *lin
 {
     struct out out = { .text = sentence->text, .size = sizeof(sentence->text) };
     const struct trace_event *event = &line->event;
-    const char *how = failure_of(event, model->cluster.page.first_violation),
-               *death = death_of(event, model);
+    const char *description = failure_description(event, model->cluster.page.first_violation),
+               *death = death_reason_of(event, model);
     feed_describe(&out, event, line->peers);
     if (line->is_fault_step || event->kind == TRACE_LINKS_CHANGED)
         add_affected(&out, line->others & ~peer_bit(0));
@@ -195,7 +196,7 @@ static void make_sentence(struct sentence *sentence, const struct feed_line *lin
     uint32_t reports = peer_count(line->peers) * peer_count(line->others);
     name_others(&out, line->others);
     explain_election(&out, &model->feed, event);
-    if (how != NULL) put_failure(&out, model->cluster.page.first_violation, how);
+    if (description != NULL) put_failure(&out, model->cluster.page.first_violation, description);
     if (death != NULL) out_add(&out, "; %s", death);
     /* in routine events, the indexes already show how much has happened */
     if (line->count > reports && !feed_is_routine(event->kind))
@@ -229,7 +230,7 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
         if (combined == 0) sentence->time_ns = line->event.time_ns;
         if (combined == 0) sentence->kind = line->event.kind;
     }
-    if (events < BUSY) return 0;
+    if (events < BUSY_EVENTS) return 0;
     bool is_listed =
         proposed != NULL && entries_list_proposed(texts, proposed, commands, sizeof(commands));
     snprintf(sentence->text, sizeof(sentence->text), "%s up to %" PRIu64 "%s%s",
@@ -262,7 +263,7 @@ static void shorten_plan_line(char *text, size_t width)
     text_shorten(rest + 2, width - (size_t)(rest + 2 - text));
 }
 
-/* Omit details until the text fits in one row, if possible. Most details are at the end. */
+/* Remove details, mostly from the end, until the text fits in one row or no details are left. */
 static void shorten(char *text, uint32_t kind, size_t width)
 {
     char *colon = strstr(text, ": "), *source = strstr(text, " from ");
@@ -273,7 +274,8 @@ static void shorten(char *text, uint32_t kind, size_t width)
         if (strlen(text) > width && colon != NULL && strstr(colon, ", ") != NULL) *colon = '\0';
         return;
     }
-    char *unit = strstr(text, " votes, needs"); /* write "(has 2, needs 3)" */
+    /* shorten "(has 2 votes, needs 3)" to "(has 2, needs 3)" */
+    char *unit = strstr(text, " votes, needs");
     if (unit != NULL) memmove(unit, unit + strlen(" votes"), strlen(unit + strlen(" votes")) + 1);
     if (kind == TRACE_PLAN_STEP) shorten_plan_line(text, width);
     else text_shorten(text, width);
@@ -287,13 +289,13 @@ static void shorten_sentence(struct sentence *sentence, uint32_t kind, size_t wi
     char full[SENTENCE_MAX];
     snprintf(full, sizeof(full), "%s", sentence->text);
     shorten(sentence->text, kind, width);
-    if (trace_topic(kind) != TOPIC_VOTE || !feed_is_setback(kind)) return;
+    if (trace_topic(kind) != TOPIC_VOTE || !feed_is_problem(kind)) return;
     if (strstr(full, ": ") == NULL || strstr(sentence->text, ": ") != NULL) return;
     snprintf(sentence->text, sizeof(sentence->text), "%s", full);
     shorten(sentence->text, kind, 2 * width);
 }
 
-/* Draw an event. If its time is that of the event above it, omit the time. */
+/* Draw an event. Omit its time if the event above it has the same time. */
 static void paint_sentence(const struct area *area, int y, const struct sentence *sentence,
                            bool same_time, const struct model *model, size_t width)
 {
@@ -305,18 +307,18 @@ static void paint_sentence(const struct area *area, int y, const struct sentence
     x += ACTORS_WIDTH + 1;
     int length;
     for (const char *rest = sentence->text; *rest != '\0'; y++) {
-        const char *row = text_row(&rest, width, &length);
+        const char *row = text_wrap_next(&rest, width, &length);
         put_text(area, y, x, sentence->ink, "%.*s", length, row);
     }
 }
 
 /* Return true if the sentence contains the filter, ignoring case. */
-static bool contains(const struct sentence *sentence, const struct feed_line *line,
-                     const wchar_t *filter, uint32_t peers)
+static bool matches_filter(const struct sentence *sentence, const struct feed_line *line,
+                           const wchar_t *filter, uint32_t peers)
 {
-    char all[SENTENCE_MAX + 64], selves[32];
+    char all[SENTENCE_MAX + 64], actors[32];
     int length = snprintf(all, sizeof(all), "%s %s %s",
-                          text_actors(line->event.kind, line->peers, peers, selves), sentence->text,
+                          text_actors(line->event.kind, line->peers, peers, actors), sentence->text,
                           topic_name(trace_topic(line->event.kind)));
     size_t wanted = wcslen(filter);
     for (size_t at = 0; at + wanted <= (size_t)length; at++) {
@@ -332,7 +334,7 @@ static bool contains(const struct sentence *sentence, const struct feed_line *li
 /* Return true if this kind of event may be hidden to make room for others. Client writes stay
  * visible because they explain the entries in the logs; the feed combines many writes into one
  * line. */
-static bool can_be_left_out(uint32_t kind)
+static bool can_be_hidden(uint32_t kind)
 {
     return feed_is_frequent(kind) && kind != TRACE_PROPOSED;
 }
@@ -346,7 +348,7 @@ static int room_for_frequent(const struct model *model, const struct view *view,
     if (view->hide_routine) return 0;
     if (view->filter[0] != L'\0') return rows;
     for (uint32_t i = 0; i < model->feed.count; i++)
-        others += !can_be_left_out(model->feed.lines[i].event.kind);
+        others += !can_be_hidden(model->feed.lines[i].event.kind);
     return MAX_OF(rows - others, rows / 4);
 }
 
@@ -357,9 +359,9 @@ static bool is_major(uint32_t kind)
            kind == TRACE_VOTE_REJECTION_RECEIVED || kind == TRACE_TRUNCATED;
 }
 
-/* Return true if this event should stay visible after a failure. Without a leader, there can be so
- * many candidates that they would push out the fault that caused them. The same is true for the
- * writes of a load, so only the newest of them stay. */
+/* Return true if this event helps to explain a failure and should stay visible. Candidacies don't
+ * count, because a cluster without a leader produces enough of them to push out the fault that
+ * caused them. For the same reason, only the newest writes of a load count. */
 static bool explains_failure(const struct feed_line *line, const struct model *model)
 {
     const char *rule = failure_find(model->cluster.page.first_violation)->name;
@@ -387,8 +389,8 @@ static int room_for_minor(const struct model *model, const struct view *view, in
     return MAX_OF(rows - 2 * major, rows / 5); /* most major events need two rows */
 }
 
-/* Return how many rows one kind of event may use. An isolated peer becomes a candidate again and
- * again, and clients keep writing, but the last fault and election must stay visible. */
+/* Return how many rows one kind of event may use. An isolated peer keeps starting elections, and
+ * clients keep writing, but the last fault and election must stay visible. */
 static int room_for_kind(const struct view *view, uint32_t kind, int rows)
 {
     if (feed_is_milestone(kind)) return rows;
@@ -404,13 +406,13 @@ void paint_events(const struct area *area, const struct model *model, const stru
     if (area->rows <= 0 || area->columns < indent + 8) return;
     size_t width = (size_t)(area->columns - indent);
     bool is_brief = !view->zoom || area->rows < ROOMY_ROWS;
-    uint32_t skip = view->pane_back, combined;
+    uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* the rows that each kind of event uses */
     for (uint32_t i = model->feed.count;
          i > 0 && rows < area->rows && count < (int)COUNT(sentences); i -= combined) {
         struct sentence *sentence = &sentences[count];
         const struct feed_line *line = &model->feed.lines[i - 1];
-        bool frequent = can_be_left_out(line->event.kind), filtered = view->filter[0] != L'\0';
+        bool frequent = can_be_hidden(line->event.kind), filtered = view->filter[0] != L'\0';
         combined = 1;
         bool minor = !explains_failure(line, model);
         if ((frequent && frequent_rows <= 0) || (minor && minor_rows <= 0)) continue;
@@ -420,7 +422,8 @@ void paint_events(const struct area *area, const struct model *model, const stru
             filtered ? 0 : combine_routine(sentence, model->feed.lines, i, model->texts);
         if (routine > 0) combined = routine;
         else make_sentence(sentence, line, model);
-        if (filtered && !contains(sentence, line, view->filter, model->cluster.peers)) continue;
+        if (filtered && !matches_filter(sentence, line, view->filter, model->cluster.peers))
+            continue;
         if (skip > 0 && skip-- > 0) continue;
         if (is_brief && sentence->ink != INK_BAD)
             shorten_sentence(sentence, line->event.kind, width);
@@ -447,7 +450,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
 /* Return the newest fault, candidate, split vote, leader change or deleted entry. If there is none,
  * return the newest event, or NULL. But if safety was violated, return the violation, because the
  * events after it only report that the peers are paused. */
-static const struct feed_line *latest(const struct feed *feed)
+static const struct feed_line *latest_line(const struct feed *feed)
 {
     const struct feed_line *found = NULL;
     for (uint32_t i = feed->count; i > 0; i--) {
@@ -496,7 +499,7 @@ static bool has_subject(const struct trace_event *event)
 void paint_latest(const struct area *area, const struct model *model, const struct view *view)
 {
     struct feed_line recorded = { .others = peer_bit(0), .count = 1 };
-    const struct feed_line *line = latest(&model->feed);
+    const struct feed_line *line = latest_line(&model->feed);
     struct sentence sentence;
     char text[32];
     if (strip_is_active(view)) line = latest_in_lesson(&model->feed, line);
@@ -523,7 +526,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         char *rule = strstr(sentence.text, ". Rule ");
         if (rule != NULL && rows_of(rest, (size_t)(area->columns - x)) > area->rows) *rule = '\0';
         for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
-            const char *row = text_row(&rest, (size_t)(area->columns - x), &length);
+            const char *row = text_wrap_next(&rest, (size_t)(area->columns - x), &length);
             put_text(area, y, x, sentence.ink, "%.*s", length, row);
         }
         return;

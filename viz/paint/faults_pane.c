@@ -1,4 +1,4 @@
-/* viz/paint/faults_pane.c - the faults pane: a slider for each fault that has a strength. */
+/* viz/paint/faults_pane.c - the faults pane: a slider for each adjustable fault. */
 #include "viz/view/sliders.h"
 
 #include "viz/paint/paint.h"
@@ -8,10 +8,10 @@ enum { TITLE = 3, VALUE = 14, BAR = 21, STEP = 2, STEPS = 11, TARGET = BAR + STE
 /* Draw a slider's scale. A click on a step selects that value. */
 static void paint_bar(const struct area *area, int y, enum slider slider, uint32_t at)
 {
-    uint32_t rest = slider_zero(slider);
+    uint32_t zero = slider_zero(slider);
     for (uint32_t i = 0; i < slider_steps(slider); i++) {
         /* mark the steps between no fault and the current value */
-        bool on = i >= MIN_OF(rest, at) && i < MAX_OF(rest, at);
+        bool on = i >= MIN_OF(zero, at) && i < MAX_OF(zero, at);
         enum ink ink = on ? INK_FAULT : INK_QUIET;
         int x = BAR + STEP * (int)i;
         put_glyph(area, y, x, i == at ? INK_STRONG : ink,

@@ -1,4 +1,4 @@
-/* viz/paint/frame.c - the layout: the rows and columns of each part of a frame. */
+/* viz/paint/frame.c - computes the layout of a frame and draws its parts. */
 #include "viz/paint/panes.h"
 
 #include <string.h>
@@ -20,8 +20,8 @@ static int place_peers(struct layout *layout, const struct area *all, const stru
                        const struct view *view)
 {
     int roomy = all->rows >= ROOMY_ROWS, y = 2;
-    int most = all->rows - y - 2 - MAX_OF(PANE_MIN, all->rows / 4);
-    layout->visible = (uint32_t)MIN_OF((int)model->cluster.peers, most);
+    int max_visible = all->rows - y - 2 - MAX_OF(PANE_MIN, all->rows / 4);
+    layout->visible = (uint32_t)MIN_OF((int)model->cluster.peers, max_visible);
     layout->top = first_visible(view->selected, layout->visible, model->cluster.peers);
     int rows = 1 + (int)layout->visible;
     int table = peers_columns(all->columns - MAX_OF(GRID_MIN, all->columns / 3)) + roomy;
@@ -42,17 +42,20 @@ static int rows_needed(const struct model *model, const struct view *view)
     return pane_rows[view->pane].rows == 0 ? 0 : pane_rows[view->pane].rows + BORDERS;
 }
 
-/* If the selected pane leaves at least `least` rows free, show another one below it. */
-static void place_below(struct layout *layout, enum pane pane, int needed, int least)
+/* Give the selected pane `needed` rows and show `pane` below it, if at least `min_rows` rows
+ * remain. */
+static void place_below(struct layout *layout, enum pane pane, int needed, int min_rows)
 {
-    struct area *own = &layout->pane;
-    if (needed == 0 || own->rows < needed + least || layout->beside_count == SIDE_PANES) return;
-    layout->beside[layout->beside_count++] =
-        (struct beside){ pane, area_part(own, needed, 0, own->rows - needed, own->columns) };
-    own->rows = needed;
+    struct area *selected = &layout->pane;
+    if (needed == 0 || selected->rows < needed + min_rows || layout->side_pane_count == SIDE_PANES)
+        return;
+    layout->side_panes[layout->side_pane_count++] =
+        (struct side_pane){ pane, area_part(selected, needed, 0, selected->rows - needed,
+                                            selected->columns) };
+    selected->rows = needed;
 }
 
-/* Place as many other panes as possible below each other in `room`, the most important first. The
+/* Stack as many other panes as fit in `room`, the most important first. The
  * first one also gets the rows that are left. Return true if one of them is the log. */
 static bool stack_panes(struct layout *layout, struct area room, const struct model *model,
                         const struct view *view)
@@ -75,13 +78,14 @@ static bool stack_panes(struct layout *layout, struct area room, const struct mo
     for (size_t i = 0; i < COUNT(others); i++) {
         if (!others[i].is_wanted || others[i].pane == view->pane || others[i].rows > rows) continue;
         room.rows = others[i].rows;
-        layout->beside[layout->beside_count++] = (struct beside){ others[i].pane, room };
+        layout->side_panes[layout->side_pane_count++] = (struct side_pane){ others[i].pane, room };
         rows -= room.rows;
         has_log = has_log || others[i].pane == PANE_LOG;
     }
-    layout->beside[0].area.rows += rows;
-    for (uint32_t i = 1; i < layout->beside_count; i++)
-        layout->beside[i].area.y = layout->beside[i - 1].area.y + layout->beside[i - 1].area.rows;
+    layout->side_panes[0].area.rows += rows;
+    for (uint32_t i = 1; i < layout->side_pane_count; i++)
+        layout->side_panes[i].area.y =
+            layout->side_panes[i - 1].area.y + layout->side_panes[i - 1].area.rows;
     return has_log;
 }
 
@@ -90,9 +94,10 @@ static void place_more_panes(struct layout *layout, const struct model *model,
                              const struct view *view)
 {
     struct area *pane = &layout->pane;
-    int own = pane_rows[view->pane].columns;
-    if (view->pane == PANE_CLUSTER) own = MAX_OF(own, cluster_columns(model->cluster.peers));
-    int spare = pane->columns - own - BORDERS;
+    int selected_size = pane_rows[view->pane].columns;
+    if (view->pane == PANE_CLUSTER)
+        selected_size = MAX_OF(selected_size, cluster_columns(model->cluster.peers));
+    int spare = pane->columns - selected_size - BORDERS;
     int columns = MAX_OF(DIAGRAM_COLUMNS, MIN_OF(spare, pane->columns / 2 + 2));
     if (spare < columns) {
         if (view->pane != PANE_CLUSTER)
@@ -113,12 +118,13 @@ static void place_more_panes(struct layout *layout, const struct model *model,
 static int place_bottom(struct layout *layout, const struct area *all, const struct view *view)
 {
     int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
-    int roomy = all->rows >= ROOMY_ROWS && !view->large;
+    int roomy = all->rows >= ROOMY_ROWS && !view->big_type;
     layout->bottom = area_part(all, y, 0, 1, columns);
     y -= roomy;
     layout->actions = area_part(all, y, 0, roomy, columns);
-    /* Writes share their rows with the timeline, so that no pane moves when they appear. */
-    int shared = roomy + (view->large || view->help || strip > 0 ? 1 : 2);
+    /* The status rows of writes take their space from the timeline, so that no pane moves when they
+     * appear. */
+    int shared = roomy + (view->big_type || view->help || strip > 0 ? 1 : 2);
     int writes = MIN_OF(writes_rows(view), MAX_OF(shared - 1, 1));
     layout->writes = area_part(all, y - writes, 0, writes, columns);
     y -= shared;
@@ -127,18 +133,19 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     return y - strip;
 }
 
-struct layout layout_of(const struct area *all, const struct model *model, const struct view *view)
+struct layout layout_compute(const struct area *all, const struct model *model,
+                             const struct view *view)
 {
     struct layout layout = { .top = 1, .header = area_part(all, 0, 0, 1, all->columns) };
     int end = place_bottom(&layout, all, view);
     struct area above = area_part(all, 0, 0, end, all->columns);
-    bool has_peers = !view->zoom && !view->large;
+    bool has_peers = !view->zoom && !view->big_type;
     int y = has_peers ? place_peers(&layout, &above, model, view) : 1;
-    layout.tabs = area_part(all, y, 0, !view->large && !view->help, all->columns);
+    layout.tabs = area_part(all, y, 0, !view->big_type && !view->help, all->columns);
     y += layout.tabs.rows;
     layout.pane = area_part(all, y, 0, end - y, all->columns);
     if (has_peers && !view->help) place_more_panes(&layout, model, view);
-    layout.has_boxes = layout.beside_count > 0 || (all->rows >= ROOMY_ROWS && !view->zoom);
+    layout.has_boxes = layout.side_pane_count > 0 || (all->rows >= ROOMY_ROWS && !view->zoom);
     return layout;
 }
 
@@ -174,8 +181,8 @@ static void paint_tabs(const struct layout *layout, const struct model *model,
     }
 }
 
-/* Starting at column x, describe the events that the events pane does not show. Return false if it
- * shows all of them. */
+/* Starting at column x, report which events are hidden from the events pane. Return false if none
+ * are hidden. */
 static bool put_hidden_events(const struct area *area, int x, const struct model *model,
                               const struct view *view)
 {
@@ -186,8 +193,8 @@ static bool put_hidden_events(const struct area *area, int x, const struct model
         x = put_text(area, 0, x, INK_SELECTED, " ");
     }
     if (view->hide_routine) x = put_text(area, 0, x, INK_QUIET, " routine hidden (f) ");
-    if (view->pane == PANE_EVENTS && view->pane_back > 0)
-        x = put_text(area, 0, x, INK_WARN, " %u newer ", view->pane_back);
+    if (view->pane == PANE_EVENTS && view->scroll_offset > 0)
+        x = put_text(area, 0, x, INK_WARN, " %u newer ", view->scroll_offset);
     if (model->skipped > 0)
         x = put_text(area, 0, x, INK_QUIET, " %s events skipped ",
                      text_count(model->skipped, count));
@@ -217,8 +224,8 @@ static void paint_panes(const struct layout *layout, const struct model *model,
         struct area body = area_part(pane, y, 0, pane->rows - y, pane->columns);
         pane_rows[view->pane].paint(&body, model, view);
     }
-    for (uint32_t i = 0; i < layout->beside_count; i++)
-        paint_boxed_pane(&layout->beside[i].area, layout->beside[i].pane, model, view);
+    for (uint32_t i = 0; i < layout->side_pane_count; i++)
+        paint_boxed_pane(&layout->side_panes[i].area, layout->side_panes[i].pane, model, view);
 }
 
 static void paint_too_small(const struct area *all)
@@ -240,7 +247,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         paint_too_small(&all);
         return;
     }
-    struct layout layout = layout_of(&all, model, view);
+    struct layout layout = layout_compute(&all, model, view);
     paint_header(&layout.header, model, view);
     if (view->help && view->help_top > 0) {
         all.y++;
@@ -248,7 +255,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         paint_help(&all, view);
     } else {
         paint_timeline(&layout.timeline, model, view);
-        if (view->large) paint_large(&layout.pane, model, view);
+        if (view->big_type) paint_big_type(&layout.pane, model, view);
         else if (!view->zoom) {
             put_box(&layout.peers_box, INK_FAINT);
             put_title(&layout.peers_box, 1, "peers", NULL);
@@ -257,11 +264,11 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
             paint_log_grid(&layout, model, view);
             paint_latest(&layout.latest, model, view);
         }
-        if (!view->help && !view->large) paint_panes(&layout, model, view);
+        if (!view->help && !view->big_type) paint_panes(&layout, model, view);
         paint_strip(&layout.strip, view);
         paint_writes(&layout.writes, view);
     }
     paint_keys(&layout, model, view);
     paint_prompt(&layout, model, view);
-    if (view->help && view->help_top == 0) paint_first_help(&layout, model, view);
+    if (view->help && view->help_top == 0) paint_help_overview(&layout, model, view);
 }

@@ -53,11 +53,11 @@ static void add_summary(struct header *header, const struct cluster_state *clust
 static void add_speed(struct header *header, const struct model *model, const struct view *view)
 {
     double rate = (double)view->playback.rate_ppm / PPM;
-    double slowly = (double)playback_slow_rate(&view->playback) / PPM;
-    if (view->past && view->playback.on && slowly < 0.001)
+    double slow_rate = (double)playback_slow_rate(&view->playback) / PPM;
+    if (view->past && view->playback.on && slow_rate < 0.001)
         add(header, 2, INK_BAR_WARN, "playing <0.001..%gx", rate);
     else if (view->past && view->playback.on && view->playback.slow_ppm < PPM)
-        add(header, 2, INK_BAR_WARN, "playing %.1g..%gx", slowly, rate);
+        add(header, 2, INK_BAR_WARN, "playing %.1g..%gx", slow_rate, rate);
     else if (view->past && view->playback.on) add(header, 2, INK_BAR_WARN, "playing %gx", rate);
     else if (view->past) add(header, 2, INK_BAR_WARN, "%s", view->replay ? "recorded" : "PAST");
     else if (model->cluster.page.holding != 0)
@@ -87,7 +87,7 @@ static bool has_plan_failed(const struct feed *feed)
     return false;
 }
 
-/* Keep the fields that fit, by rank. Return the width of the fields on the right. */
+/* Keep as many fields as fit, lowest rank first. Return the width of the fields on the right. */
 static int fit(struct header *header, int columns)
 {
     bool kept[FIELDS_MAX] = { false };

@@ -11,7 +11,7 @@ enum { KEY = 2, TEXT = 13, WORD = 5, HELP = 17 }; /* columns */
 
 /* ---- the first page explains the screen ---- */
 
-/* Draw the number of an explanation at the left edge of a part of the screen. */
+/* Draw a callout number at the left edge of the screen area that it refers to. */
 static void put_callout(const struct area *part, int number)
 {
     put_text(part, 0, 0, INK_CURSOR, "%d", number);
@@ -23,10 +23,10 @@ static void explain(const struct area *area, int *y, int x, const char *key, con
     put_text(area, (*y)++, x, INK_PLAIN, "%s", text);
 }
 
-enum { TRIES = 5, ROOMY_ROWS = 18 };
+enum { TIPS = 5, ROOMY_ROWS = 18 };
 
-void paint_first_help(const struct layout *layout, const struct model *model,
-                      const struct view *view)
+void paint_help_overview(const struct layout *layout, const struct model *model,
+                         const struct view *view)
 {
     /* a cluster of three peers needs a different hint, because the old leader's vote would decide
      * the election */
@@ -36,7 +36,7 @@ void paint_first_help(const struct layout *layout, const struct model *model,
             : "Split the vote: type \"timeout all\". All followers ask for votes at once.";
     const struct {
         const char *key, *text;
-    } tries[2][TRIES] = {
+    } tips[2][TIPS] = {
         {
             { "g K", "Kill the leader. The others elect a new one. r restarts the dead peer." },
             { "w", "Write: type \"color red\". If there are two leaders, select one first." },
@@ -81,8 +81,8 @@ void paint_first_help(const struct layout *layout, const struct model *model,
     put_text(&area, y++, KEY, INK_STRONG, "Five things to try");
     put_text(&area, y - 1, KEY + 20, INK_QUIET,
              "Lessons explain more: type \"ringside learn\" in a shell.");
-    for (size_t i = 0; i < TRIES; i++)
-        explain(&area, &y, KEY + 6, tries[view->replay][i].key, tries[view->replay][i].text);
+    for (size_t i = 0; i < TIPS; i++)
+        explain(&area, &y, KEY + 6, tips[view->replay][i].key, tips[view->replay][i].text);
     y += roomy;
     explain(&area, &y, KEY + 6, "down",
             "All keys and symbols. b shows big type for projectors. Esc closes this.");
@@ -106,13 +106,13 @@ static void title(struct page *page, const char *text)
 static void describe(struct page *page, int x, const char *text)
 {
     for (int length; *text != '\0'; page->row++) {
-        const char *row = text_row(&text, (size_t)(page->area->columns - x - 1), &length);
+        const char *row = text_wrap_next(&text, (size_t)(page->area->columns - x - 1), &length);
         put_text(page->area, page->row, x, INK_QUIET, "%.*s", length, row);
     }
 }
 
 /* Draw the commands that have a key, or those that have none. */
-static void verb_lines(struct page *page, bool with_key)
+static void paint_verbs(struct page *page, bool with_key)
 {
     title(page, with_key ? "Faults and commands, for the selected or marked peers, link or message"
                          : "More commands (press : and type them)");
@@ -141,7 +141,7 @@ void paint_help(const struct area *area, const struct view *view)
     struct page page = { &body, -(int)view->help_top };
     put_text(area, --body.rows, KEY, INK_QUIET,
              "up, down, pgup, pgdn scroll; esc closes the help; other keys also take effect");
-    if (!view->replay) verb_lines(&page, true);
+    if (!view->replay) paint_verbs(&page, true);
     for (enum view_key key = 0; key < VIEW_KEY_COUNT; key++) {
         const char *help = key_help(key, view->replay);
         if (key_rows[key].topic != NULL) title(&page, key_rows[key].topic);
@@ -149,6 +149,6 @@ void paint_help(const struct area *area, const struct view *view)
         put_text(&body, page.row, KEY, INK_KEY, "%s", key_rows[key].shown);
         describe(&page, TEXT, help);
     }
-    if (!view->replay) verb_lines(&page, false);
+    if (!view->replay) paint_verbs(&page, false);
     paint_symbols(&page);
 }

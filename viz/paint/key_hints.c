@@ -93,7 +93,8 @@ static void add_verb(struct key_bar *bar, enum verb verb)
     struct hit hit = { HIT_KEY, (unsigned char)row->key, 0 };
     if (!is_useful(verb, &bar->model->cluster, view_targets(bar->view))) return;
     bool has_user_nodes = bar->model->output[1].path[0] != '\0';
-    if (verb == VERB_TIMEOUT_NOW && has_user_nodes) return; /* they have their own timers */
+    /* Ringside cannot force a timeout on a user's node */
+    if (verb == VERB_TIMEOUT_NOW && has_user_nodes) return;
     bool has_target = (verb == VERB_CUT || verb == VERB_PARTITION) &&
                       verb_line(bar->view, bar->model, verb, command, sizeof(command));
     add_hint(bar, shown, has_target ? command : verb == VERB_PUT ? "write" : row->word, hit);
@@ -135,7 +136,8 @@ static void add_peer_keys(struct key_bar *bar)
 static void add_pane_keys(struct key_bar *bar)
 {
     const struct view *view = bar->view;
-    bool too_fast = bar->model->cluster.clock.rate_ppm > PPM / 10; /* to select a message */
+    /* at this speed, the user cannot select a message, so suggest manual mode */
+    bool too_fast = bar->model->cluster.clock.rate_ppm > PPM / 10;
     add_keys(bar, view->pane == PANE_PENDING && too_fast ? "S" : pane_rows[view->pane].hints);
     if (view->link_to != 0) add_keys(bar, "X");
 }
@@ -174,7 +176,7 @@ static void fill_two_rows(struct key_bar *bar, const struct area *actions)
     add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
     add_keys(bar, "Sf");
     add_view_key(bar, VIEW_VOTE, "replay election");
-    add_view_key(bar, VIEW_LARGE, "big type");
+    add_view_key(bar, VIEW_BIG_TYPE, "big type");
     add_keys(bar, "z/R");
     begin_row(bar, actions);
     add_peer_keys(bar);
@@ -210,7 +212,7 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     if (view->message[0] != L'\0')
         bottom.rows = 0; /* a click on the message must not press a key */
     begin_row(&bar, &bottom);
-    if (view->large) add_view_key(&bar, VIEW_LARGE, "small type");
+    if (view->big_type) add_view_key(&bar, VIEW_BIG_TYPE, "small type");
     add_keys(&bar, "?");
     if (view->past && model->recording != NULL) fill_playback_rows(&bar, &layout->actions);
     else if (layout->actions.rows > 0) fill_two_rows(&bar, &layout->actions);

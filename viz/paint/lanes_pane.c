@@ -7,7 +7,7 @@
 
 enum { TIME_WIDTH = 11, SENTENCE = 34, LANE_MIN = 2, LANE_MAX_WIDTH = 10 };
 
-/* The range of visible lanes, and their width. If there are too many, those around the selected
+/* The range of visible lanes, and their width. If not all lanes fit, the lanes around the selected
  * peer are shown. */
 struct visible_lanes {
     uint32_t first, count;
@@ -28,35 +28,35 @@ static struct visible_lanes visible_lanes(const struct area *area, const struct 
 
 /* Draw the numbers of the peers, and a legend. If the lanes are narrow, draw only the last
  * digit. */
-static void paint_head(const struct area *area, const struct model *model,
-                       const struct visible_lanes *in)
+static void paint_lane_titles(const struct area *area, const struct model *model,
+                              const struct visible_lanes *lanes)
 {
-    for (uint32_t i = 0; i < in->count; i++) {
-        uint32_t id = in->first + i;
-        int x = TIME_WIDTH + lane_column(i + 1, in->width);
-        if (in->width == LANE_MIN) put_text(area, 0, x, peer_ink(model, id), "%u", id % 10);
+    for (uint32_t i = 0; i < lanes->count; i++) {
+        uint32_t id = lanes->first + i;
+        int x = TIME_WIDTH + lane_column(i + 1, lanes->width);
+        if (lanes->width == LANE_MIN) put_text(area, 0, x, peer_ink(model, id), "%u", id % 10);
         else put_text(area, 0, x - (id > 9), peer_ink(model, id), "%u", id);
-        put_hit(area, 0, x - 1, 1, in->width, (struct hit){ HIT_PEER, id, 0 });
+        put_hit(area, 0, x - 1, 1, lanes->width, (struct hit){ HIT_PEER, id, 0 });
     }
-    int x = TIME_WIDTH + (int)in->count * in->width + 1;
+    int x = TIME_WIDTH + (int)lanes->count * lanes->width + 1;
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_FROM, "sent");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_RIGHT, "arrived");
     x = put_symbol(area, 0, x, INK_DEAD, GLYPH_LINK_CUT, "lost");
     put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_MARK, "event");
-    if (in->count < model->cluster.peers)
-        put_text(area, 0, 1, INK_QUIET, "%u..%u", in->first, in->first + in->count - 1);
+    if (lanes->count < model->cluster.peers)
+        put_text(area, 0, 1, INK_QUIET, "%u..%u", lanes->first, lanes->first + lanes->count - 1);
 }
 
 static void paint_row(const struct area *area, int y, const struct model *model,
                       const struct space_time_row *row, uint64_t time_before_ns,
-                      const struct visible_lanes *in)
+                      const struct visible_lanes *lanes)
 {
     struct lane_cell cells[LANE_CELLS_MAX];
     char text[256], time[32];
     if (row->first_ns / NS_PER_MS != time_before_ns / NS_PER_MS)
         put_text(area, y, 1, INK_QUIET, "%s", text_time(row->first_ns, time));
-    space_time_cells(row, model->cluster.peers, in->width, cells);
-    int columns = (int)in->count * in->width, skip = (int)(in->first - 1) * in->width;
+    space_time_cells(row, model->cluster.peers, lanes->width, cells);
+    int columns = (int)lanes->count * lanes->width, skip = (int)(lanes->first - 1) * lanes->width;
     for (int x = 0; x < columns; x++)
         if (cells[skip + x].glyph != GLYPH_COUNT)
             put_glyph(area, y, TIME_WIDTH + x, cells[skip + x].ink, cells[skip + x].glyph);
@@ -78,10 +78,10 @@ void paint_space_time(const struct area *area, const struct model *model, const 
     const struct space_time *diagram = &model->space_time;
     const struct space_time_row *shown[SPACE_TIME_ROWS];
     uint64_t oldest = diagram->rows > SPACE_TIME_ROWS ? diagram->rows - SPACE_TIME_ROWS : 0;
-    uint32_t count = 0, skip = view->pane_back;
+    uint32_t count = 0, skip = view->scroll_offset;
     int rows = area->rows - 1;
-    struct visible_lanes in = visible_lanes(area, model, view->selected);
-    paint_head(area, model, &in);
+    struct visible_lanes lanes = visible_lanes(area, model, view->selected);
+    paint_lane_titles(area, model, &lanes);
     for (uint64_t at = diagram->rows; at > oldest && (int)count < rows; at--) {
         const struct space_time_row *row = &diagram->row[(at - 1) % SPACE_TIME_ROWS];
         if (view->hide_routine && space_time_is_routine(row)) continue;
@@ -98,8 +98,8 @@ void paint_space_time(const struct area *area, const struct model *model, const 
     for (uint32_t i = 0; i < count; i++) {
         const struct space_time_row *row = shown[count - 1 - i];
         uint64_t before_ns = i == 0 ? UINT64_MAX : shown[count - i]->first_ns;
-        if (trace_is_operation(row->event.kind) && in.count == model->cluster.peers)
+        if (trace_is_operation(row->event.kind) && lanes.count == model->cluster.peers)
             put_text(area, 0, TIME_WIDTH + 1 - (int)strlen("clients"), INK_QUIET, "clients");
-        paint_row(area, 1 + (int)i, model, row, before_ns, &in);
+        paint_row(area, 1 + (int)i, model, row, before_ns, &lanes);
     }
 }

@@ -21,7 +21,7 @@ int strip_rows(const struct view *view, int columns)
      * move */
     int rows = 1, length;
     for (; *text != '\0' && rows < STRIP_ROWS; rows++)
-        text_row(&text, (size_t)columns - 2, &length);
+        text_wrap_next(&text, (size_t)columns - 2, &length);
     return MAX_OF(rows, columns < WIDE ? 5 : 4);
 }
 
@@ -41,7 +41,7 @@ static void paint_title(const struct area *area, const struct view *view)
     const struct lesson_strip *strip = &view->strip;
     const struct lesson_page *page =
         strip_is_active(view) ? &strip_shown(strip)->page : &strip->lesson;
-    bool forward = strip->back > 0 || view->past, before = strip->back + 1 < strip->count;
+    bool forward = strip->back > 0 || view->past, has_previous = strip->back + 1 < strip->count;
     const char *enter = strip_uses_enter(view) ? "Enter" : "n";
     const char *word = forward ? "forward" : strip->lesson.enter;
     int keys = (int)(strlen(enter) + strlen(word) + sizeof(back_key) + 10);
@@ -53,9 +53,9 @@ static void paint_title(const struct area *area, const struct view *view)
              (unsigned)page->page, (unsigned)page->pages);
     x = area->columns - keys;
     x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
-    if (before)
+    if (has_previous)
         put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_BACKSPACE, 0 });
-    else if (!view->large) put_key(area, x, "b", "big type", key_hit(VIEW_LARGE));
+    else if (!view->big_type) put_key(area, x, "b", "big type", key_hit(VIEW_BIG_TYPE));
 }
 
 /* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. */
@@ -63,7 +63,7 @@ static void paint_text(const struct area *area, const char *text)
 {
     bool marked = false;
     for (int y = 1, length; *text != '\0'; y++) {
-        const char *row = text_row(&text, (size_t)area->columns - 2, &length);
+        const char *row = text_wrap_next(&text, (size_t)area->columns - 2, &length);
         for (int i = 0, x = 1; i < length; i++)
             if (row[i] == '`') marked = !marked;
             else x = put_char(area, y, x, marked ? INK_KEY : INK_PLAIN, (wchar_t)row[i]);

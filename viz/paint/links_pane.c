@@ -36,8 +36,8 @@ static int put_count(const struct area *cell, int y, int x, enum ink ink, uint64
                      const char *prefix, const char *words)
 {
     char number[32];
-    int end = put_whole(cell, y, x, ink, "%s %s", text_short(count, number), words);
-    return end > x ? end : put_whole(cell, y, x, ink, "%s%s", prefix, number);
+    int end = put_if_fits(cell, y, x, ink, "%s %s", text_short(count, number), words);
+    return end > x ? end : put_if_fits(cell, y, x, ink, "%s%s", prefix, number);
 }
 
 /* Draw a link. Losses are shown only while it has a fault, so that a healed link looks like any
@@ -90,11 +90,11 @@ static void paint_warning(const struct area *area, int y, const struct model *mo
     char trip[32], timer[32];
     for (uint32_t a = 1; a <= cluster->peers; a++)
         for (uint32_t b = a + 1; b <= cluster->peers; b++) {
-            uint64_t there =
+            uint64_t forward =
                 MIN_OF(link_rule_max_delay_ns(&cluster->link[a][b].rule), TIME_NEVER / 4);
             uint64_t back =
                 MIN_OF(link_rule_max_delay_ns(&cluster->link[b][a].rule), TIME_NEVER / 4);
-            worst_ns = MAX_OF(worst_ns, there + back);
+            worst_ns = MAX_OF(worst_ns, forward + back);
         }
     if (cluster->election_min_ns == 0 || worst_ns < cluster->election_min_ns) return;
     time_print(worst_ns, trip, sizeof(trip));
@@ -103,32 +103,32 @@ static void paint_warning(const struct area *area, int y, const struct model *mo
              trip, timer);
 }
 
-/* Draw a histogram of message latencies. Each bucket ends at twice the time of the previous one. */
+/* Draw a histogram of message latencies. The upper bound doubles from each bucket to the next. */
 static void paint_latencies(const struct area *area, int y,
                             const uint32_t latencies[NUMBER_BUCKETS])
 {
     enum { BAR = 7 };
-    uint32_t most = 0;
-    uint64_t all = 0;
+    uint32_t max_count = 0;
+    uint64_t total = 0;
     for (int i = 0; i < NUMBER_BUCKETS; i++) {
-        most = MAX_OF(most, latencies[i]);
-        all += latencies[i];
+        max_count = MAX_OF(max_count, latencies[i]);
+        total += latencies[i];
     }
     int x = put_text(area, y, 1, INK_TITLE, "took");
-    if (all == 0) put_text(area, y, x + 2, INK_QUIET, "no messages have arrived yet");
-    for (int i = 0, row = 0; all > 0 && i < NUMBER_BUCKETS; i++) {
+    if (total == 0) put_text(area, y, x + 2, INK_QUIET, "no messages have arrived yet");
+    for (int i = 0, row = 0; total > 0 && i < NUMBER_BUCKETS; i++) {
         char time[32];
         if (latencies[i] == 0) continue;
-        uint64_t upto_ns = (64ull << i) * 1000;
-        time_print(upto_ns >= NS_PER_MS ? upto_ns / NS_PER_MS * NS_PER_MS : upto_ns, time,
+        uint64_t upper_ns = (64ull << i) * 1000;
+        time_print(upper_ns >= NS_PER_MS ? upper_ns / NS_PER_MS * NS_PER_MS : upper_ns, time,
                    sizeof(time));
         x = put_text(area, y + row, 7, INK_QUIET, "%s%-6s", i + 1 < NUMBER_BUCKETS ? "< " : "> ",
                      time);
-        int bar = (int)((uint64_t)latencies[i] * BAR * 4 / most);
+        int bar = (int)((uint64_t)latencies[i] * BAR * 4 / max_count);
         for (int c = 0; c < MAX_OF(bar, 1); c++)
             put_glyph(area, y + row, x + c, INK_TIMER, GLYPH_TIMER);
         put_text(area, y + row++, x + BAR * 4 + 1, INK_QUIET, "%.1f%%",
-                 100.0 * latencies[i] / (double)all);
+                 100.0 * latencies[i] / (double)total);
     }
 }
 

@@ -7,11 +7,11 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LABEL = 4, AFTER = 4, SLOTS_MAX = 128, DIGITS_MAX = 4 };
+enum { LABEL = 4, ENTRIES_AFTER = 4, SLOTS_MAX = 128, DIGITS_MAX = 4 };
 enum { ROOMY_COLUMNS = 40 }; /* wide grids have wide cells */
-/* minimum and maximum number of entries that have their own column, and the maximum next to the
- * table of peers */
-enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_BESIDE = 6 };
+/* How many of the newest entries get their own column: the minimum, the maximum, and the maximum if
+ * the grid is next to the table of peers. */
+enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
@@ -19,9 +19,19 @@ struct slot {
     uint64_t first, last;
     int x, width;
 };
-/* What a cell of the grid shows. COMMITTED is what the peer itself knows: a peer that has restarted
- * does not know yet that its entries are committed, so it shows them as OPEN. */
-enum content { COMMITTED, OPEN, VOLATILE, COMPACTED, OLDER, UNKNOWN, MATCH, NEXT, CONTENT_COUNT };
+/* What a cell of the grid shows. COMMITTED reflects the peer's own commit index: after a restart,
+ * its entries appear as UNCOMMITTED until it learns the commit index again. */
+enum content {
+    COMMITTED,
+    UNCOMMITTED,
+    VOLATILE,
+    COMPACTED,
+    OLDER,
+    UNKNOWN,
+    MATCH,
+    NEXT,
+    CONTENT_COUNT
+};
 struct grid {
     uint32_t count;
     struct slot slot[SLOTS_MAX]; /* columns of the grid, from the newest entries to the oldest */
@@ -45,7 +55,8 @@ static int digits_of(uint64_t number)
 static uint64_t last_visible_index(const struct model *model, const struct view *view, bool marks)
 {
     uint64_t end = model->cluster.log_end;
-    return view->entry == 0 ? end + marks : MIN_OF(MIN_OF(view->entry, end) + AFTER, end + marks);
+    return view->entry == 0 ? end + marks
+                            : MIN_OF(MIN_OF(view->entry, end) + ENTRIES_AFTER, end + marks);
 }
 
 /* Return `start` if it is between `begin` and `index`, otherwise `begin`. */
@@ -82,11 +93,11 @@ static int width_of(const struct grid *grid, uint64_t first, uint64_t last)
  * enough room for all entries, the first column contains the oldest ones. Return the last entry in
  * that column, or 0. */
 static uint64_t make_columns(struct grid *grid, const struct model *model, const struct view *view,
-                             uint64_t edge, int room, uint64_t newest)
+                             uint64_t last_index, int room, uint64_t newest)
 {
     grid->count = 0;
-    for (uint64_t index = edge; index > 0;) {
-        uint64_t begin = edge - index < newest ? index : run_begin(model, view, index);
+    for (uint64_t index = last_index; index > 0;) {
+        uint64_t begin = last_index - index < newest ? index : run_begin(model, view, index);
         int older = begin > 1 ? width_of(grid, 1, begin - 1) : 0;
         bool fits = width_of(grid, begin, index) + older <= room && grid->count < SLOTS_MAX - 1;
         struct slot slot = { fits ? begin : 1, index, 0, width_of(grid, fits ? begin : 1, index) };
@@ -104,14 +115,16 @@ static void choose_columns(struct grid *grid, const struct layout *layout,
                            const struct model *model, const struct view *view, int x)
 {
     const struct area *area = &layout->log;
-    uint64_t edge = last_visible_index(model, view, layout->shows_match), oldest;
-    uint64_t newest = layout->peers.columns > 0 ? NEWEST_BESIDE : NEWEST_MAX;
-    uint64_t differ = state_divergence(&model->cluster, 0);
-    uint64_t needed = MIN_OF(differ - 1, view->entry - 1); /* 0 - 1 is the maximum */
-    int term = digits_of(model->cluster.term) + 2, index = MIN_OF(digits_of(edge), DIGITS_MAX) + 1;
+    uint64_t last_index = last_visible_index(model, view, layout->shows_progress), oldest;
+    uint64_t newest = layout->peers.columns > 0 ? NEWEST_WITH_TABLE : NEWEST_MAX;
+    uint64_t divergence = state_divergence(&model->cluster, 0);
+    /* 0 means none; subtracting 1 wraps it to UINT64_MAX */
+    uint64_t needed = MIN_OF(divergence - 1, view->entry - 1);
+    int term = digits_of(model->cluster.term) + 2,
+        index = MIN_OF(digits_of(last_index), DIGITS_MAX) + 1;
     grid->gap = area->columns >= ROOMY_COLUMNS;
     grid->entry_width = MAX_OF(term, index) + grid->gap;
-    do oldest = make_columns(grid, model, view, edge, area->columns - x, newest);
+    do oldest = make_columns(grid, model, view, last_index, area->columns - x, newest);
     while (oldest > needed && newest-- > NEWEST_MIN);
     grid->is_mixed = oldest > 0 && run_begin(model, view, oldest) > 1;
     for (uint32_t i = grid->count; i > 0; i--) {
@@ -127,10 +140,14 @@ static const struct {
     enum glyph glyph;
     const char *meaning;
 } contents[CONTENT_COUNT] = {
-    [COMMITTED] = { GLYPH_COUNT, "committed" },  [OPEN] = { GLYPH_COUNT, "possibly uncommitted" },
-    [VOLATILE] = { GLYPH_COUNT, "not on disk" }, [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
-    [OLDER] = { GLYPH_OLDER, "older" },          [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
-    [MATCH] = { GLYPH_MATCH, "match_index" },    [NEXT] = { GLYPH_NEXT, "next_index" },
+    [COMMITTED] = { GLYPH_COUNT, "committed" },
+    [UNCOMMITTED] = { GLYPH_COUNT, "possibly uncommitted" },
+    [VOLATILE] = { GLYPH_COUNT, "not on disk" },
+    [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
+    [OLDER] = { GLYPH_OLDER, "older" },
+    [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
+    [MATCH] = { GLYPH_MATCH, "match_index" },
+    [NEXT] = { GLYPH_NEXT, "next_index" },
 };
 
 /* Draw a cell. Committed entries are solid. Brackets or tildes enclose the others: " 4 ", "[4]",
@@ -144,18 +161,21 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
                    : has_term           ? ink_of_term(term)
                    : content < MATCH    ? INK_BADGE
                                         : INK_STRONG;
-    if (content != OPEN && content != VOLATILE && content < MATCH)
+    if (content != UNCOMMITTED && content != VOLATILE && content < MATCH)
         put_fill(area, y, x, width, ink, L' ');
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
     else put_text(area, y, at, ink, "%" PRIu64, term);
-    if (content == OPEN || content == VOLATILE) {
-        put_char(area, y, at - 1, ink, content == OPEN ? L'[' : L'~');
-        put_char(area, y, at + length, ink, content == OPEN ? L']' : L'~');
+    if (content == UNCOMMITTED || content == VOLATILE) {
+        put_char(area, y, at - 1, ink, content == UNCOMMITTED ? L'[' : L'~');
+        put_char(area, y, at + length, ink, content == UNCOMMITTED ? L']' : L'~');
     }
 }
 
-/* The cells in the legend are empty, because users would mistake a term for a number of entries. */
-static const char *const legend_cells[CONTENT_COUNT] = { [OPEN] = "[ ]", [VOLATILE] = "~ ~" };
+/* The sample cells in the legend show no term, because users would mistake it for a number of
+ * entries. */
+static const char *const legend_cells[CONTENT_COUNT] = {
+    [UNCOMMITTED] = "[ ]", [VOLATILE] = "~ ~"
+};
 
 static int legend_width(const char *title, uint32_t seen)
 {
@@ -167,20 +187,20 @@ static int legend_width(const char *title, uint32_t seen)
     return width - 1;
 }
 
-/* Explain the cells, and the mark of changed values in the table. The first two cells are always
- * explained, because a constantly changing legend is hard to read. The legend begins at column `x`,
- * or further to the left if it is too long. If it still does not fit, omit the cells that are the
- * easiest to guess. */
+/* Draw the legend for the cells, and for the change marker in the table of peers. Committed and
+ * uncommitted cells are always listed, because a legend that keeps changing is hard to read. The
+ * legend begins at column `x`, or further left if it is too long. If it still does not fit, omit
+ * the symbols that are easiest to guess. */
 static void paint_legend(const struct layout *layout, int x, uint32_t seen)
 {
     const struct area *area = &layout->legend;
     const char *title = layout->peers_box.rows > 0 ? "" : "terms in the log:  ";
-    static const enum content easy[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
+    static const enum content optional[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
     static const char changed[] = "changed";
-    seen |= 1u << COMMITTED | 1u << OPEN;
+    seen |= 1u << COMMITTED | 1u << UNCOMMITTED;
     if (legend_width(title, seen) >= area->columns) title = "log:  ";
-    for (size_t i = 0; i < COUNT(easy) && legend_width(title, seen) >= area->columns; i++)
-        seen &= ~(1u << easy[i]);
+    for (size_t i = 0; i < COUNT(optional) && legend_width(title, seen) >= area->columns; i++)
+        seen &= ~(1u << optional[i]);
     x = MAX_OF(MIN_OF(x, area->columns - legend_width(title, seen)), 1);
     if (layout->marks_changes && x > (int)sizeof(changed) + 2) {
         put_char(area, 0, 0, INK_PLAIN, L' ');
@@ -225,9 +245,9 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         bool is_mixed = grid->is_mixed && i + 1 == grid->count && page->last_index > 0;
         if (found == ENTRY_COMPACTED) content = COMPACTED;
         else if (found == ENTRY_UNKNOWN) content = UNKNOWN;
-        else if (found == ENTRY_HERE && !is_mixed)
+        else if (found == ENTRY_PRESENT && !is_mixed)
             content = slot->last <= page->commit_index    ? COMMITTED
-                      : slot->last <= page->durable_index ? OPEN
+                      : slot->last <= page->durable_index ? UNCOMMITTED
                                                           : VOLATILE;
         else if (!is_mixed) continue; /* this log ends before the column's entries */
         put_cell(area, y, slot->x, slot->width - grid->gap, content, term);
@@ -236,8 +256,8 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
 }
 
 /* Draw the leader's match_index and next_index for a follower, in the row below it. */
-static void paint_marks(const struct area *area, int y, struct grid *grid,
-                        const struct model *model, uint32_t id)
+static void paint_progress_marks(const struct area *area, int y, struct grid *grid,
+                                 const struct model *model, uint32_t id)
 {
     uint32_t leader = model->cluster.leader;
     if (leader == 0 || leader == id || !model->cluster.peer[id].process.alive) return;
@@ -256,9 +276,9 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
 {
     const struct area *area = &layout->log;
     struct grid grid = { 0 };
-    /* the table of peers is next to the grid, so the grid needs no names */
-    bool beside = layout->peers.columns > 0;
-    int x = beside ? 1 : LABEL, y = 1;
+    /* the table of peers is next to the grid, so the grid needs no peer numbers */
+    bool has_table = layout->peers.columns > 0;
+    int x = has_table ? 1 : LABEL, y = 1;
     if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1;
     choose_columns(&grid, layout, model, view, x);
@@ -266,11 +286,11 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
     if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
-        if (!beside) put_peer(area, y, model, view, id);
+        if (!has_table) put_peer(area, y, model, view, id);
         paint_cells(area, y++, &grid, model, id);
         /* the row below the leader is empty, so omit it if the last follower needs it */
         if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
-        if (layout->shows_match) paint_marks(area, y++, &grid, model, id);
+        if (layout->shows_progress) paint_progress_marks(area, y++, &grid, model, id);
     }
     if (model->cluster.log_end > 0 || layout->marks_changes)
         paint_legend(layout, area->x - layout->legend.x + 1, grid.seen);
@@ -280,20 +300,21 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
 }
 
 /* Draw the grid at the top of the log pane. If not all peers fit, show those around the selected
- * one. In lessons, the grid takes precedence over the list, because they need all marks. */
+ * one. In lessons, the grid takes precedence over the list, because lessons refer to the marks for
+ * match_index and next_index. */
 static int paint_grid(const struct area *area, const struct model *model, const struct view *view)
 {
     int peers = (int)model->cluster.peers,
         room = area->rows - (strip_is_active(view) ? 0 : LIST_ROWS + 1);
     struct layout layout = { .log = *area, .top = 1, .visible = model->cluster.peers };
-    layout.shows_match = room >= 1 + 2 * peers && peers > 1;
+    layout.shows_progress = room >= 1 + 2 * peers && peers > 1;
     if (room < 2 + peers) {
         layout.visible = (uint32_t)MAX_OF(room - 2, 1);
         layout.top = first_visible(view->selected, layout.visible, model->cluster.peers);
     }
     layout.legend = *area;
     layout.log.y++;
-    layout.log.rows = MIN_OF(1 + (int)layout.visible * (layout.shows_match ? 2 : 1), room - 1);
+    layout.log.rows = MIN_OF(1 + (int)layout.visible * (layout.shows_progress ? 2 : 1), room - 1);
     paint_log_grid(&layout, model, view);
     return layout.log.rows + 2;
 }

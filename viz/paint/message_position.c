@@ -1,46 +1,46 @@
-/* viz/paint/message_position.c - computes positions live, at one recorded event, and during
- * playback. */
+/* viz/paint/message_position.c - computes a message's position in a live cluster, at a recorded
+ * event, or during playback. */
 #include "viz/paint/message_position.h"
 
 /* Messages that wait for manual delivery are shown near their receiver. */
-static const double HELD_PART = 0.8;
+static const double HELD_PROGRESS = 0.8;
 
-/* Return the completed part (0 to 1) of a path that takes `way_ns`. */
-static double progress_of(uint64_t passed_ns, uint64_t way_ns)
+/* Return the fraction (0 to 1) of a trip that is complete after `passed_ns`. */
+static double progress_of(uint64_t passed_ns, uint64_t duration_ns)
 {
-    return passed_ns >= way_ns ? 1 : (double)passed_ns / (double)way_ns;
+    return passed_ns >= duration_ns ? 1 : (double)passed_ns / (double)duration_ns;
 }
 
 /* Get the position of a message at one event of a recording: at the sender when it is sent, at the
  * receiver when it arrives, halfway when it is lost, and otherwise according to its delay. Return
  * false if it is not visible. */
 static bool progress_at_event(const struct model *model, const struct transit *transit,
-                              double *part)
+                              double *progress)
 {
     uint64_t now_ns = model->cluster.time_ns, sent_ns = transit->sent.time_ns;
     uint64_t due_ns = transit->deliver_at_ns;
-    if (transit->end != 0) *part = transit->end == TRACE_RECEIVED ? 1 : 0.5;
-    else if (transit->begun_ns == model->view_ns) *part = 0;
-    else if (due_ns == TIME_NEVER) *part = HELD_PART;
-    else if (due_ns <= sent_ns) *part = 0.5;
-    else *part = progress_of(now_ns - MIN_OF(sent_ns, now_ns), due_ns - sent_ns);
+    if (transit->end != 0) *progress = transit->end == TRACE_RECEIVED ? 1 : 0.5;
+    else if (transit->begun_ns == model->view_ns) *progress = 0;
+    else if (due_ns == TIME_NEVER) *progress = HELD_PROGRESS;
+    else if (due_ns <= sent_ns) *progress = 0.5;
+    else *progress = progress_of(now_ns - MIN_OF(sent_ns, now_ns), due_ns - sent_ns);
     return transit->end == 0 || transit->ended_ns == model->view_ns;
 }
 
 /* Get the position of a message during playback, according to the recorded times. Fast messages are
- * shown with a delay, so that they can be seen. */
+ * slowed down, so that they can be seen. */
 static bool progress_in_playback(const struct model *model, const struct transit *transit,
-                                 double *part)
+                                 double *progress)
 {
     uint64_t now_ns = model->cluster.time_ns, sent_ns = transit->sent.time_ns;
-    uint64_t due_ns = transit->deliver_at_ns, way_ns = FLIGHT_NS / PPM * model->play_ppm;
-    if (due_ns != TIME_NEVER && due_ns > sent_ns) way_ns = due_ns - sent_ns;
-    *part = progress_of(now_ns - MIN_OF(sent_ns, now_ns), way_ns);
-    if (transit->end == TRACE_RECEIVED) return *part < 1;
-    if (transit->end != 0) *part = MIN_OF(*part, 0.5);
-    if (due_ns == TIME_NEVER) *part = MIN_OF(*part, HELD_PART);
+    uint64_t due_ns = transit->deliver_at_ns, duration_ns = FLIGHT_NS / PPM * model->play_ppm;
+    if (due_ns != TIME_NEVER && due_ns > sent_ns) duration_ns = due_ns - sent_ns;
+    *progress = progress_of(now_ns - MIN_OF(sent_ns, now_ns), duration_ns);
+    if (transit->end == TRACE_RECEIVED) return *progress < 1;
+    if (transit->end != 0) *progress = MIN_OF(*progress, 0.5);
+    if (due_ns == TIME_NEVER) *progress = MIN_OF(*progress, HELD_PROGRESS);
     return transit->end == 0 ||
-           now_ns - MIN_OF(transit->ended_ns, now_ns) < DYING_NS / PPM * model->play_ppm;
+           now_ns - MIN_OF(transit->ended_ns, now_ns) < LOST_VISIBLE_NS / PPM * model->play_ppm;
 }
 
 /* Return true if a message takes long enough, at this clock rate, to show its true position. */
@@ -59,10 +59,10 @@ static bool is_reply(const struct transit *transit)
            kind == MESSAGE_SNAPSHOT_REPLY;
 }
 
-bool message_position(const struct model *model, const struct transit *transit, double *part)
+bool message_position(const struct model *model, const struct transit *transit, double *progress)
 {
-    if (model->past && model->play_ppm == 0) return progress_at_event(model, transit, part);
-    if (model->past) return progress_in_playback(model, transit, part);
+    if (model->past && model->play_ppm == 0) return progress_at_event(model, transit, progress);
+    if (model->past) return progress_in_playback(model, transit, progress);
     uint64_t now_ns = model->view_ns, sent_ns = transit->sent.time_ns;
     bool lost = transit->end != 0 && transit->end != TRACE_RECEIVED;
     bool slow = is_slow(model, transit);
@@ -71,15 +71,15 @@ bool message_position(const struct model *model, const struct transit *transit, 
     uint64_t begin_ns = transit->begun_ns + (waits ? FLIGHT_NS : 0);
     double seen = (double)(now_ns - MIN_OF(begin_ns, now_ns)) / (double)FLIGHT_NS;
     if (waits && now_ns < begin_ns) return false;
-    *part = MIN_OF(seen, 1.0);
-    if (transit->deliver_at_ns == TIME_NEVER) *part = HELD_PART;
+    *progress = MIN_OF(seen, 1.0);
+    if (transit->deliver_at_ns == TIME_NEVER) *progress = HELD_PROGRESS;
     else if (slow) {
         uint64_t at_ns = MIN_OF(model->cluster.time_ns, transit->deliver_at_ns);
-        *part =
+        *progress =
             (double)(at_ns - MIN_OF(sent_ns, at_ns)) / (double)(transit->deliver_at_ns - sent_ns);
     }
-    if (lost) *part = MIN_OF(*part, 0.5);
+    if (lost) *progress = MIN_OF(*progress, 0.5);
     if (transit->end == 0) return true;
-    if (lost) return now_ns - MIN_OF(transit->ended_ns, now_ns) < DYING_NS;
+    if (lost) return now_ns - MIN_OF(transit->ended_ns, now_ns) < LOST_VISIBLE_NS;
     return !slow && transit->deliver_at_ns != TIME_NEVER && seen < 1;
 }

@@ -1,6 +1,6 @@
 /* viz/paint/message_position.h - how far a message has traveled along its link at the current
  * moment.
- * Owns   the delay with which fast messages are shown, so that they can be seen.
+ * Owns   the slowing down of fast messages, so that they can be seen.
  * Leaves matching the start and end of messages to viz/model/in_flight.h, and drawing to
  *        viz/paint/cluster_pane.c. */
 #ifndef VIZ_PAINT_MESSAGE_POSITION_H
@@ -8,8 +8,8 @@
 
 #include "viz/model/model.h"
 
-/* Get the position of a message: 0 at its sender, 1 at its receiver. Fast messages are shown with a
- * delay and move for FLIGHT_NS. Return false if the message is not visible. */
-bool message_position(const struct model *model, const struct transit *transit, double *part);
+/* Get the position of a message: 0 at its sender, 1 at its receiver. Fast messages are slowed down,
+ * so that they take FLIGHT_NS. Return false if the message is not visible. */
+bool message_position(const struct model *model, const struct transit *transit, double *progress);
 
 #endif

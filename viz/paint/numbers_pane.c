@@ -45,28 +45,30 @@ static uint32_t value_of(const struct number_cell *cell, enum series series)
     }
 }
 
-/* Draw the newest cells of a series, scaled to the maximum, and the maximum itself. */
+/* Draw the newest values of a series as a sparkline, followed by their maximum. */
 static void paint_plot(struct rows *rows, const struct numbers *numbers, enum series series,
                        enum ink ink, const char *unit, double scale)
 {
     static const wchar_t full[] = L" ▁▂▃▄▅▆▇█", plain[] = L" .:-=+*#@";
     enum { STEPS = 8 };
     char text[32];
-    uint32_t most = 0;
+    uint32_t max_value = 0;
     int plot = MIN_OF(MAX_OF(rows->area->columns - 64 - 14, 0), NUMBER_CELLS);
     uint64_t cells = MIN_OF((uint64_t)plot, numbers->cell + 1);
     if (cells == 0) return;
     for (uint64_t i = 0; i < cells; i++)
-        most = MAX_OF(most, value_of(&numbers->cells[(numbers->cell - i) % NUMBER_CELLS], series));
+        max_value = MAX_OF(max_value,
+                           value_of(&numbers->cells[(numbers->cell - i) % NUMBER_CELLS], series));
     int x = rows->area->columns - plot - 14;
     for (uint64_t i = cells; i > 0; i--, x++) {
         uint32_t value =
             value_of(&numbers->cells[(numbers->cell - (i - 1)) % NUMBER_CELLS], series);
-        uint32_t step = most == 0 ? 0 : (uint32_t)((value * (uint64_t)STEPS + most - 1) / most);
+        uint32_t step =
+            max_value == 0 ? 0 : (uint32_t)((value * (uint64_t)STEPS + max_value - 1) / max_value);
         put_char(rows->area, rows->y, x, ink, rows->area->theme->ascii ? plain[step] : full[step]);
     }
     put_text(rows->area, rows->y, x + 1, INK_QUIET, "%s%s",
-             text_short((uint64_t)((double)most * scale + 0.5), text), unit);
+             text_short((uint64_t)((double)max_value * scale + 0.5), text), unit);
 }
 
 /* ---- rows ---- */
@@ -81,13 +83,13 @@ static void paint_elections(struct rows *rows, const struct numbers *numbers)
             text_us(latencies_percentile(&numbers->election, 50), a),
             text_us(latencies_percentile(&numbers->election, 100), b));
     row_add(rows, INK_PLAIN, ", %.1f terms each, %" PRIu64 " at most",
-            (double)numbers->rounds / (double)numbers->elections, numbers->rounds_most);
+            (double)numbers->rounds / (double)numbers->elections, numbers->max_rounds);
 }
 
 static void paint_leaderless(struct rows *rows, const struct numbers *numbers)
 {
-    uint64_t all_ns = numbers->last_ns - numbers->first_ns;
-    double percent = 100.0 * (double)numbers->leader_gaps.total_ns / (double)MAX_OF(all_ns, 1);
+    uint64_t total_ns = numbers->last_ns - numbers->first_ns;
+    double percent = 100.0 * (double)numbers->leader_gaps.total_ns / (double)MAX_OF(total_ns, 1);
     uint64_t longest_us = numbers->leader_gaps.longest_ns / NS_PER_US;
     char longest[32];
     row_begin(rows, "no leader");
@@ -97,7 +99,7 @@ static void paint_leaderless(struct rows *rows, const struct numbers *numbers)
     }
     row_add(rows, INK_PLAIN, "longest %s, %.1f%% of %.1f s",
             text_us((uint32_t)MIN_OF(longest_us, UINT32_MAX), longest), percent,
-            (double)all_ns / 1e9);
+            (double)total_ns / 1e9);
 }
 
 static void paint_messages(struct rows *rows, const struct numbers *numbers)
@@ -125,8 +127,8 @@ static void paint_lost(struct rows *rows, const struct numbers *numbers)
     for (size_t i = 0; i < COUNT(causes); i++)
         row_add(rows, causes[i].count > 0 ? INK_PLAIN : INK_QUIET, "%s %s  ", causes[i].word,
                 text_short(causes[i].count, text));
-    if (numbers->left_out > 0)
-        row_add(rows, INK_WARN, "not counted: %s", text_short(numbers->left_out, text));
+    if (numbers->skipped > 0)
+        row_add(rows, INK_WARN, "not counted: %s", text_short(numbers->skipped, text));
 }
 
 void paint_numbers(const struct area *area, const struct model *model, const struct view *view)
@@ -134,12 +136,12 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     const struct numbers *numbers = &model->numbers;
     char count[32], advice[256];
     bool safe = numbers_advice(numbers, model->cluster.election_min_ns, advice, sizeof(advice));
-    struct rows rows = { area, LABEL, -1 - (int)MIN_OF(view->pane_back, (uint32_t)ROWS), 0 };
+    struct rows rows = { area, LABEL, -1 - (int)MIN_OF(view->scroll_offset, (uint32_t)ROWS), 0 };
     if (!safe) /* draw the advice first, so that it is always visible */
         rows.y = put_wrapped(area, rows.y + 1, INK_WARN, advice) - 1;
     row_begin(&rows, "commits");
     row_add(&rows, INK_STRONG, "%s/s", text_count(numbers_commits_per_s(numbers), count));
-    paint_plot(&rows, numbers, SERIES_COMMITS, INK_GOOD, "/s", NUMBER_CELLS_A_SECOND);
+    paint_plot(&rows, numbers, SERIES_COMMITS, INK_GOOD, "/s", NUMBER_CELLS_PER_S);
     paint_samples(&rows, "latency", &numbers->commit, "no proposal has been committed yet");
     paint_samples(&rows, "disk", &numbers->disk, "no disk write has been measured yet");
     paint_samples(&rows, "one way", &numbers->delivery, "no message has arrived yet");
@@ -147,8 +149,8 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     paint_leaderless(&rows, numbers);
     paint_plot(&rows, numbers, SERIES_LEADERLESS, INK_WARN, " ms", 1);
     paint_messages(&rows, numbers);
-    paint_plot(&rows, numbers, SERIES_SENT, INK_TIMER, "/s", NUMBER_CELLS_A_SECOND);
+    paint_plot(&rows, numbers, SERIES_SENT, INK_TIMER, "/s", NUMBER_CELLS_PER_S);
     paint_lost(&rows, numbers);
-    paint_plot(&rows, numbers, SERIES_LOST, INK_DEAD, "/s", NUMBER_CELLS_A_SECOND);
+    paint_plot(&rows, numbers, SERIES_LOST, INK_DEAD, "/s", NUMBER_CELLS_PER_S);
     if (safe) put_wrapped(area, rows.y + 1, INK_GOOD, advice);
 }

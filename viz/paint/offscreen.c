@@ -6,9 +6,9 @@
 
 err_t offscreen_open(struct offscreen *offscreen, int rows, int columns)
 {
-    *offscreen = (struct offscreen){ .nowhere = fopen("/dev/null", "r+e") };
-    if (offscreen->nowhere == NULL) return err_set(ERR_SYSTEM, "/dev/null: %s", strerror(errno));
-    offscreen->screen = newterm("dumb", offscreen->nowhere, offscreen->nowhere);
+    *offscreen = (struct offscreen){ .dev_null = fopen("/dev/null", "r+e") };
+    if (offscreen->dev_null == NULL) return err_set(ERR_SYSTEM, "/dev/null: %s", strerror(errno));
+    offscreen->screen = newterm("dumb", offscreen->dev_null, offscreen->dev_null);
     if (offscreen->screen != NULL) offscreen->window = newpad(rows, columns);
     if (offscreen->window != NULL) return ERR_OK;
     offscreen_close(offscreen);
@@ -22,5 +22,5 @@ void offscreen_close(struct offscreen *offscreen)
         endwin();
         delscreen(offscreen->screen);
     }
-    fclose(offscreen->nowhere);
+    fclose(offscreen->dev_null);
 }

@@ -7,12 +7,12 @@
 #include <ncursesw/curses.h>
 
 struct offscreen {
-    FILE *nowhere;
+    FILE *dev_null;
     SCREEN *screen;
     WINDOW *window;
 };
 
-/* Create the window. Curses must not be in use. ERR_SYSTEM or ERR_INPUT: it cannot be created. */
+/* Create the window. Curses must not be in use. Return ERR_SYSTEM or ERR_INPUT on failure. */
 err_t offscreen_open(struct offscreen *offscreen, int rows, int columns);
 void offscreen_close(struct offscreen *offscreen);
 

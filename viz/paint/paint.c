@@ -30,7 +30,8 @@ int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t charac
         text[0] = L'?';
         width = 1;
     }
-    if (y < 0 || y >= area->rows || x < 0 || x + width > area->columns) return x + width; /* PA2 */
+    /* clip to the area (PA2) */
+    if (y < 0 || y >= area->rows || x < 0 || x + width > area->columns) return x + width;
     cchar_t cell;
     setcchar(&cell, text, ink_attributes(area->theme, ink), ink_pair(area->theme, ink), NULL);
     mvwadd_wch(area->window, area->y + y, area->x + x, &cell);
@@ -60,7 +61,7 @@ int put_text(const struct area *area, int y, int x, enum ink ink, const char *fo
     return x;
 }
 
-int put_whole(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
+int put_if_fits(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
 {
     char text[256];
     va_list arguments;
@@ -75,7 +76,7 @@ void put_legend(const struct area *area, int y, const char *legend)
     for (int x = 1; *legend != '\0';) {
         const char *end = strstr(legend, "  ");
         int length = end != NULL ? (int)(end - legend) : (int)strlen(legend);
-        x = put_whole(area, y, x, INK_QUIET, "%.*s", length, legend) + 1;
+        x = put_if_fits(area, y, x, INK_QUIET, "%.*s", length, legend) + 1;
         for (legend += length; *legend == ' ';) legend++;
     }
 }
@@ -149,7 +150,7 @@ uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all)
     return MIN_OF(first, all - MIN_OF(visible, all) + 1);
 }
 
-const char *text_row(const char **text, size_t width, int *length)
+const char *text_wrap_next(const char **text, size_t width, int *length)
 {
     const char *row = *text;
     size_t end = strlen(row);
@@ -165,7 +166,7 @@ const char *text_row(const char **text, size_t width, int *length)
 int put_wrapped(const struct area *area, int y, enum ink ink, const char *text)
 {
     for (int length; *text != '\0'; y++) {
-        const char *row = text_row(&text, (size_t)MAX_OF(area->columns - 2, 8), &length);
+        const char *row = text_wrap_next(&text, (size_t)MAX_OF(area->columns - 2, 8), &length);
         put_text(area, y, 1, ink, "%.*s", length, row);
     }
     return y;
@@ -237,18 +238,18 @@ const char *text_time(uint64_t cluster_ns, char text[32])
     return text;
 }
 
-void text_plan_failure(const char *how, char *text, size_t size)
+void text_plan_failure(const char *description, char *text, size_t size)
 {
-    const char *reason = plan_failure_reason(how), *statement = strstr(how, ": ");
-    if (reason == how) snprintf(text, size, "PLAN FAILED: %s", how);
+    const char *reason = plan_failure_reason(description), *statement = strstr(description, ": ");
+    if (reason == description) snprintf(text, size, "PLAN FAILED: %s", description);
     else
-        snprintf(text, size, "PLAN FAILED at %.*s: %s (%.*s)", (int)(statement - how), how, reason,
-                 (int)(reason - statement - 4), statement + 2);
+        snprintf(text, size, "PLAN FAILED at %.*s: %s (%.*s)", (int)(statement - description),
+                 description, reason, (int)(reason - statement - 4), statement + 2);
 }
 
 void text_shorten(char *text, size_t width)
 {
-    bool inside = false; /* parentheses, whose content is kept or omitted as a whole */
+    bool inside = false; /* true inside parentheses, whose content is kept or omitted as a whole */
     for (size_t i = strlen(text); i-- > 1 && strlen(text) > width;) {
         bool opens = strncmp(text + i, " (", 2) == 0;
         bool separates = text[i + 1] == ' ' && strchr(":;,", text[i]) != NULL;

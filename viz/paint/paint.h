@@ -55,13 +55,13 @@ struct layout {
     /* Only tall screens have these two: a box around the peers and their logs, and a second row of
      * keys. */
     struct area peers_box, actions;
-    bool has_boxes; /* the area of each pane includes a box around it */
-    struct beside { /* panes shown next to the selected one, if there is room */
+    bool has_boxes;    /* the area of each pane includes a box around it */
+    struct side_pane { /* panes shown next to the selected one, if there is room */
         enum pane pane;
         struct area area;
-    } beside[SIDE_PANES];
-    uint32_t beside_count;
-    bool shows_match;      /* below each follower, a row shows match_index and next_index */
+    } side_panes[SIDE_PANES];
+    uint32_t side_pane_count;
+    bool shows_progress;   /* show match_index and next_index in a row below each follower */
     bool marks_changes;    /* the table of peers marks a changed value, so the legend explains it */
     uint32_t top, visible; /* the first visible peer, and the number of visible peers */
 };
@@ -81,7 +81,7 @@ int put_text(const struct area *area, int y, int x, enum ink ink, const char *fo
 int put_number(const struct area *area, int y, int x, enum ink ink, int width, uint64_t number);
 /* Draw a string only if all of it fits. Return the column after the string and a space, or x if
  * nothing was drawn. */
-int put_whole(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
+int put_if_fits(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 /* Draw the parts of a legend that fit. Two spaces separate the parts. */
 void put_legend(const struct area *area, int y, const char *legend);
@@ -102,7 +102,7 @@ uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all);
 
 /* Return the next row of `text`, which is wrapped at spaces, and advance `text` past it. At the
  * end, `text` is "". */
-const char *text_row(const char **text, size_t width, int *length);
+const char *text_wrap_next(const char **text, size_t width, int *length);
 /* Draw wrapped text and return the row after it. */
 int put_wrapped(const struct area *area, int y, enum ink ink, const char *text);
 
@@ -118,7 +118,7 @@ void row_add(struct rows *rows, enum ink ink, const char *format, ...)
 
 /* Add a mouse target, clipped to the area. */
 void put_hit(const struct area *area, int y, int x, int rows, int columns, struct hit hit);
-/* Return the mouse target that has the same effect as the first key in a table row. */
+/* Return the mouse target that has the same effect as pressing `key`. */
 struct hit key_hit(enum view_key key);
 /* Return the mouse target at a position, or NULL. */
 const struct hit *hits_find(const struct hits *hits, int y, int x);
@@ -131,15 +131,15 @@ const char *text_short(uint64_t number, char text[32]);
 const char *text_time(uint64_t cluster_ns, char text[32]);
 /* Describe a plan's failure, with the reason first, in case the end is cut off: change "line 4:
  * expect leader: no leader" to "PLAN FAILED at line 4: no leader (expect leader)". */
-void text_plan_failure(const char *how, char *text, size_t size);
+void text_plan_failure(const char *description, char *text, size_t size);
 /* Omit details at the end until `text` fits in `width` columns, if possible. */
 void text_shorten(char *text, size_t width);
 /* Format the faults of a link as "drop 5% delay 1ms..20ms". Without faults, the result is "". */
 const char *text_rule(const struct link_rule *rule, char *text, size_t size);
 
 enum { LABEL_MAX = 24 };
-/* Describe a message. If there are several on the link, omit numbers, because they would change
- * constantly. */
+/* Write a message's label. If `several` messages are on the link, omit the number of entries,
+ * because it would change constantly. */
 void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX]);
 
 /* Return the color of a peer: by its state if it is dead or paused, otherwise by its role. */
@@ -159,10 +159,11 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
 /* Draw the remaining time of a timer as a bar. */
 void put_timer(const struct area *area, int y, int x, int width, uint32_t left_ppm);
 
-struct layout layout_of(const struct area *all, const struct model *model, const struct view *view);
+struct layout layout_compute(const struct area *all, const struct model *model,
+                             const struct view *view);
 void paint_header(const struct area *area, const struct model *model, const struct view *view);
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view);
-/* Return true if a changed value is marked. */
+/* Draw the table of peers. Return true if the table marks a changed value. */
 bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view);
 /* Return the width of the peer table, which is at most `columns`. */
 int peers_columns(int columns);
@@ -175,13 +176,13 @@ void paint_entries(const struct area *area, const struct model *model, const str
 void paint_events(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the last important event or, in a recording, the current event. */
 void paint_latest(const struct area *area, const struct model *model, const struct view *view);
-/* Return the number of writes that wait, or that have just been committed or lost. Each one needs a
- * row. */
+/* Return the number of rows needed for the user's writes: one for each write that is outstanding,
+ * or has just been committed or lost. */
 int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
-enum { BADGE_COLUMNS = 18, FRAMED_ROWS = 3 };
-/* Draw a peer's number and role. If the area has FRAMED_ROWS, also draw a frame that contains its
- * term and its timer or votes. */
+enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3 };
+/* Draw a peer's number and role. If the area is BADGE_BOX_ROWS high, also draw a box that contains
+ * the peer's term and its timer or votes. */
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id);
 /* Draw badges in rows, for clusters that are too large for a circle. */
@@ -195,11 +196,11 @@ void paint_numbers(const struct area *area, const struct model *model, const str
 void paint_pending(const struct area *area, const struct model *model, const struct view *view);
 void paint_faults(const struct area *area, const struct model *model, const struct view *view);
 void paint_peer(const struct area *area, const struct model *model, const struct view *view);
-/* Draw the peers and their messages in letters that can be read from the back of a room. */
-void paint_large(const struct area *area, const struct model *model, const struct view *view);
+/* Draw the peers and their messages in big type, for projectors. */
+void paint_big_type(const struct area *area, const struct model *model, const struct view *view);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */
-void paint_first_help(const struct layout *layout, const struct model *model,
-                      const struct view *view);
+void paint_help_overview(const struct layout *layout, const struct model *model,
+                         const struct view *view);
 /* Draw the list of keys, commands and symbols. */
 void paint_help(const struct area *area, const struct view *view);
 /* Draw the keys that are useful at the moment. */

@@ -43,32 +43,32 @@ static enum viz_scheme best_scheme(enum viz_scheme wanted)
 
 struct theme theme_choose(enum viz_scheme wanted, bool ascii)
 {
-    struct theme look = { best_scheme(wanted),
-                          ascii || strcmp(nl_langinfo(CODESET), "UTF-8") != 0 };
-    if (look.scheme == VIZ_MONO) return look;
+    struct theme theme = { best_scheme(wanted),
+                           ascii || strcmp(nl_langinfo(CODESET), "UTF-8") != 0 };
+    if (theme.scheme == VIZ_MONO) return theme;
     bool has_default = use_default_colors() != ERR;
     for (int i = 0; i < INK_COUNT; i++) {
-        bool rich = look.scheme == VIZ_256;
+        bool rich = theme.scheme == VIZ_256;
         short foreground = rich ? inks[i].rich_foreground : inks[i].plain_foreground;
         short background = rich ? inks[i].rich_background : inks[i].plain_background;
         if (!has_default && foreground == -1) foreground = COLOR_WHITE;
         if (!has_default && background == -1) background = COLOR_BLACK;
         init_pair((short)(i + 1), foreground, background);
     }
-    return look;
+    return theme;
 }
 
-attr_t ink_attributes(const struct theme *look, enum ink ink)
+attr_t ink_attributes(const struct theme *theme, enum ink ink)
 {
     CHECK(ink < INK_COUNT);
-    if (look->scheme == VIZ_256) return inks[ink].rich;
-    return look->scheme == VIZ_8 ? inks[ink].plain : inks[ink].mono;
+    if (theme->scheme == VIZ_256) return inks[ink].rich;
+    return theme->scheme == VIZ_8 ? inks[ink].plain : inks[ink].mono;
 }
 
-short ink_pair(const struct theme *look, enum ink ink)
+short ink_pair(const struct theme *theme, enum ink ink)
 {
     CHECK(ink < INK_COUNT);
-    return look->scheme == VIZ_256 || look->scheme == VIZ_8 ? (short)(ink + 1) : 0;
+    return theme->scheme == VIZ_256 || theme->scheme == VIZ_8 ? (short)(ink + 1) : 0;
 }
 
 void ink_colors(enum ink ink, int *foreground, int *background)
@@ -99,7 +99,7 @@ enum ink ink_of_event(uint32_t kind)
     if (kind == TRACE_BECAME_LEADER) return INK_LEADER;
     if (kind == TRACE_BECAME_CANDIDATE) return INK_CANDIDATE;
     if (feed_is_frequent(kind) && kind != TRACE_PROPOSED) return INK_QUIET;
-    if (feed_is_setback(kind) || kind == TRACE_STEPPED_DOWN || kind == TRACE_CONFLICTING)
+    if (feed_is_problem(kind) || kind == TRACE_STEPPED_DOWN || kind == TRACE_CONFLICTING)
         return INK_WARN;
     if (trace_topic(kind) == TOPIC_FAULT && kind != TRACE_STARTED) return INK_FAULT;
     return INK_PLAIN;
@@ -117,10 +117,10 @@ enum ink ink_of_message(const struct message_event *message)
     }
 }
 
-wchar_t glyph_char(const struct theme *look, enum glyph glyph)
+wchar_t glyph_char(const struct theme *theme, enum glyph glyph)
 {
     CHECK(glyph < GLYPH_COUNT);
-    return look->ascii ? glyphs[glyph].ascii : glyphs[glyph].unicode;
+    return theme->ascii ? glyphs[glyph].ascii : glyphs[glyph].unicode;
 }
 
 const char *glyph_legend(enum glyph glyph)

@@ -13,8 +13,8 @@
 
 /* The colors of each role. Each row has a name; the foreground, background and attributes with 256
  * colors; the same three with 8 colors; and the attributes without colors. -1 is the terminal's
- * default color. Grays near 245 are readable on dark and light terminals. Terms that are at most 3
- * apart have clearly different hues: yellow, blue, pink and turquoise take turns. */
+ * default color. Grays near 245 are readable on dark and light terminals. Terms cycle through
+ * yellow, blue, pink and turquoise, so any four consecutive terms have clearly different hues. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, 0, -1, -1, 0, 0)                                                              \
     X(STRONG, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                              \
@@ -151,24 +151,24 @@ enum glyph { GLYPH_LIST(GLYPH_ENUM) GLYPH_COUNT };
  * NO_COLOR is set, use no colors. If the locale does not use UTF-8, use ASCII. */
 struct theme theme_choose(enum viz_scheme wanted, bool ascii);
 /* Return the attributes and the color pair of an ink. An ink is a color named after its purpose. */
-attr_t ink_attributes(const struct theme *look, enum ink ink);
-short ink_pair(const struct theme *look, enum ink ink);
-/* Get the colors of an ink in the 256-color scheme. -1: the terminal's default color, or no such
- * ink. */
+attr_t ink_attributes(const struct theme *theme, enum ink ink);
+short ink_pair(const struct theme *theme, enum ink ink);
+/* Get the colors of an ink in the 256-color scheme. A color is -1 if it is the terminal's default,
+ * or if the ink is invalid. */
 void ink_colors(enum ink ink, int *foreground, int *background);
 /* Return the color of a term: one of eight, or of three if the terminal has 8 colors. These colors
  * have no other meaning. */
 enum ink ink_of_term(uint64_t term);
 /* Return the colors of a committed entry: white on a dark shade of its term's color. */
 enum ink ink_of_committed(uint64_t term);
-/* Return the colors of a line that fills its cells with the background of ink_of_committed. With
- * fewer than 256 colors, it remains a line. */
+/* Return the colors of a term's band on the timeline. With 256 colors, the band is solid and
+ * matches the background of ink_of_committed. With fewer colors, it is a plain line. */
 enum ink ink_of_band(uint64_t term);
 /* Return the color of an event. */
 enum ink ink_of_event(uint32_t trace_kind);
-/* Return the color of a message, which is that of the role that sends such messages. */
+/* Return the color of a message. A request has the color of its sender's role. */
 enum ink ink_of_message(const struct message_event *message);
-wchar_t glyph_char(const struct theme *look, enum glyph glyph);
+wchar_t glyph_char(const struct theme *theme, enum glyph glyph);
 /* Return the glyph's explanation, or NULL if it has none. */
 const char *glyph_legend(enum glyph glyph);
 

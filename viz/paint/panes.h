@@ -11,7 +11,7 @@
 struct pane_row {
     uint32_t function_key; /* number of the function key, such as 2 for F2 */
     const char *subtitle;  /* what the pane shows, in a few words */
-    /* Minimum size of the pane. Other panes are shown next to it only if it keeps this size. */
+    /* Minimum size of the pane. Other panes are added only if this much room is left for it. */
     int columns, rows;
     void (*paint)(const struct area *area, const struct model *model, const struct view *view);
     /* Move the selection down by `rows`, or up if it is negative. NULL: scroll the pane. */

@@ -132,14 +132,14 @@ static void paint_clients(struct rows *rows, const struct model *model,
 }
 
 /* Draw the last events in which the peer rejected or lost something. */
-static void paint_reasons(struct rows *rows, const struct model *model, uint32_t id)
+static void paint_problems(struct rows *rows, const struct model *model, uint32_t id)
 {
     enum { REASONS = 2 };
     uint32_t shown = 0;
     for (uint32_t i = model->feed.count; i > 0 && shown < REASONS; i--) {
         const struct feed_line *line = &model->feed.lines[i - 1];
         char text[256], time[32];
-        if (!peer_in(line->peers, id) || !feed_is_setback(line->event.kind)) continue;
+        if (!peer_in(line->peers, id) || !feed_is_problem(line->event.kind)) continue;
         trace_event_text(&line->event, text, sizeof(text));
         row_begin(rows, shown++ == 0 ? "reasons" : "");
         row_add(rows, INK_QUIET, "%s ", text_time(line->event.time_ns, time));
@@ -154,15 +154,16 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
     if (page->role != LEADER) return;
     for (uint32_t i = 1; i <= model->cluster.peers; i++) {
         const struct follower_progress *follower = &page->followers[i];
-        if (i == id || follower->next_index == 0) continue; /* 0: a user's node */
+        /* users' nodes do not report next_index */
+        if (i == id || follower->next_index == 0) continue;
         uint64_t behind = page->last_index - MIN_OF(follower->match_index, page->last_index);
         row_begin(rows, "follower");
         row_add(rows, INK_PLAIN, "%2u  matchIndex %-9" PRIu64 " nextIndex %-9" PRIu64, i,
                 follower->match_index, follower->next_index);
-        uint64_t flying =
+        uint64_t in_flight =
             follower->next_index - 1 - MIN_OF(follower->match_index, follower->next_index - 1);
-        if (follower->next_index > 0 && flying > 0)
-            row_add(rows, INK_PLAIN, " in flight %" PRIu64, flying);
+        if (follower->next_index > 0 && in_flight > 0)
+            row_add(rows, INK_PLAIN, " in flight %" PRIu64, in_flight);
         if (behind > 0) row_add(rows, INK_QUIET, " behind by %" PRIu64, behind);
     }
 }
@@ -184,7 +185,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
 {
     uint32_t id = view->selected;
     int lines = 11 + 3 * ((int)model->cluster.peers - 1) + (int)model->output[id].count;
-    struct rows rows = { area, LABEL, -1 - (int)MIN_OF(view->pane_back, (uint32_t)lines), 0 };
+    struct rows rows = { area, LABEL, -1 - (int)MIN_OF(view->scroll_offset, (uint32_t)lines), 0 };
     if (!model->cluster.peer[id].published) {
         put_text(area, 0, 1, INK_QUIET, "the peer has not published its state yet");
         return;
@@ -195,7 +196,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     paint_followers(&rows, model, id);
     paint_runs(&rows, &model->cluster.peer[id].page);
     paint_state_machine(&rows, model, id);
-    paint_reasons(&rows, model, id);
+    paint_problems(&rows, model, id);
     if (model->output[id].path[0] == '\0') paint_disk(&rows, &model->cluster.peer[id].page);
     paint_clients(&rows, model, &model->cluster.peer[id].page);
     for (uint32_t i = 1; i <= model->cluster.peers; i++) {

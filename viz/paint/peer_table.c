@@ -9,26 +9,26 @@
 #include <string.h>
 
 /* The columns of the table of peers. Each row has a name, a title, a width, true if the column is
- * right-aligned, a rank, a drawing function, a member of the status page, and another member: if
- * both members are equal, the value is dimmed. If there is not enough room, columns with high ranks
- * are omitted. */
+ * right-aligned, a rank, a drawing function, the member of the status page to show, and a reference
+ * member. The value is dimmed if it equals the reference. If there is not enough room, columns with
+ * high ranks are omitted. */
 #define COLUMN_LIST(X)                                                                             \
-    X(ROLE, "role", 13, false, 1, paint_role, OF(role), NOTHING)                                   \
-    X(TERM, "term", 4, true, 2, paint_term, OF(term), NOTHING)                                     \
-    X(VOTED, "voted for", 9, true, 4, paint_other, OF(voted_for), NOTHING)                         \
-    X(TIMER, "timeout or votes", 17, false, 3, paint_timer, OF(timer_deadline_ns), NOTHING)        \
-    X(LAST, "last entry", 10, true, 6, paint_index, OF(last_index), NOTHING)                       \
-    X(DURABLE, "on disk", 7, true, 7, paint_index, OF(durable_index), OF(last_index))              \
-    X(COMMIT, "committed", 9, true, 5, paint_index, OF(commit_index), OF(last_index))              \
-    X(APPLIED, "applied", 7, true, 8, paint_index, OF(last_applied), OF(commit_index))             \
-    X(LEADER, "leader", 6, true, 9, paint_other, OF(leader), NOTHING)                              \
-    X(HELD, "in flight", 9, true, 10, paint_held, NOTHING, NOTHING)                                \
-    X(INBOX, "unread bytes", 12, true, 12, paint_inbox, NOTHING, NOTHING)                          \
-    X(AGE, "last report", 11, true, 13, paint_age, NOTHING, NOTHING)                               \
-    X(DISK, "disk write", 10, true, 11, paint_disk, NOTHING, NOTHING)                              \
-    X(PID, "pid", 7, true, 14, paint_pid, NOTHING, NOTHING)
-#define OF(field) offsetof(struct status_page, field)
-#define NOTHING SIZE_MAX
+    X(ROLE, "role", 13, false, 1, paint_role, FIELD(role), NO_FIELD)                               \
+    X(TERM, "term", 4, true, 2, paint_term, FIELD(term), NO_FIELD)                                 \
+    X(VOTED, "voted for", 9, true, 4, paint_peer_id, FIELD(voted_for), NO_FIELD)                   \
+    X(TIMER, "timeout or votes", 17, false, 3, paint_timer, FIELD(timer_deadline_ns), NO_FIELD)    \
+    X(LAST, "last entry", 10, true, 6, paint_index, FIELD(last_index), NO_FIELD)                   \
+    X(DURABLE, "on disk", 7, true, 7, paint_index, FIELD(durable_index), FIELD(last_index))        \
+    X(COMMIT, "committed", 9, true, 5, paint_index, FIELD(commit_index), FIELD(last_index))        \
+    X(APPLIED, "applied", 7, true, 8, paint_index, FIELD(last_applied), FIELD(commit_index))       \
+    X(LEADER, "leader", 6, true, 9, paint_peer_id, FIELD(leader), NO_FIELD)                        \
+    X(HELD, "in flight", 9, true, 10, paint_held, NO_FIELD, NO_FIELD)                              \
+    X(INBOX, "unread bytes", 12, true, 12, paint_inbox, NO_FIELD, NO_FIELD)                        \
+    X(AGE, "last report", 11, true, 13, paint_age, NO_FIELD, NO_FIELD)                             \
+    X(DISK, "disk write", 10, true, 11, paint_disk, NO_FIELD, NO_FIELD)                            \
+    X(PID, "pid", 7, true, 14, paint_pid, NO_FIELD, NO_FIELD)
+#define FIELD(field) offsetof(struct status_page, field)
+#define NO_FIELD SIZE_MAX
 #define COLUMN_ENUM(name, ...) COLUMN_##name,
 enum column { COLUMN_LIST(COLUMN_ENUM) COLUMN_COUNT };
 #undef COLUMN_ENUM
@@ -42,7 +42,7 @@ struct cell {
     const struct model *model;
     uint32_t id;
     const struct model_peer *peer;
-    size_t field, like; /* see COLUMN_LIST */
+    size_t field, reference; /* offsets in struct status_page; see COLUMN_LIST */
 };
 
 static uint64_t value_at(const struct status_page *page, size_t field)
@@ -174,25 +174,27 @@ static void paint_timer(const struct cell *cell)
     const struct cluster_state *cluster = &cell->model->cluster;
     uint32_t left;
     if (!process->alive || process->paused) return;
-    bool runs = state_timer(cluster, cell->id, &left), follows = cell->peer->page.role == FOLLOWER;
+    bool runs = state_timer_left_ppm(cluster, cell->id, &left),
+         follows = cell->peer->page.role == FOLLOWER;
     int room = cell->width - (runs ? TIME_WIDTH : 0);
     if (!follows) paint_votes(cell, room);
     else if (runs) put_timer(cell->area, cell->y, cell->x, room, left);
     if (runs && (follows || (int)cluster->peers <= room)) paint_time_left(cell, cell->x + room + 1);
 }
 
-/* Draw an index. It is dimmed if it equals the `like` member, so that differences stand out. */
+/* Draw an index. It is dimmed if it equals the column's reference member, so that differences stand
+ * out. */
 static void paint_index(const struct cell *cell)
 {
     const struct status_page *page = &cell->peer->page;
     uint64_t value = value_at(page, cell->field);
     bool quiet = !cell->peer->process.alive || cell->peer->process.paused ||
-                 (cell->like != NOTHING && value == value_at(page, cell->like));
+                 (cell->reference != NO_FIELD && value == value_at(page, cell->reference));
     put_number(cell->area, cell->y, cell->x, quiet ? INK_QUIET : INK_PLAIN, cell->width, value);
 }
 
-/* Draw the number of another peer. 0 means none. */
-static void paint_other(const struct cell *cell)
+/* Draw a peer's number, or nothing if the value is 0. */
+static void paint_peer_id(const struct cell *cell)
 {
     if (value_at(&cell->peer->page, cell->field) != 0) paint_index(cell);
 }
@@ -233,7 +235,7 @@ static const char *text_disk(const struct status_page *page, char text[32])
     return text;
 }
 
-/* A recording does not contain the age of pages or the bytes in rings. */
+/* Draw the age of a peer's status page. Recordings do not contain it. */
 static void paint_age(const struct cell *cell)
 {
     char text[32];
@@ -268,7 +270,7 @@ static const struct {
     bool is_right_aligned;
     int rank;
     void (*paint)(const struct cell *cell);
-    size_t field, like;
+    size_t field, reference;
 } columns[] = {
 #define COLUMN_ROW(name, ...) { __VA_ARGS__ },
     COLUMN_LIST(COLUMN_ROW)
@@ -321,9 +323,9 @@ static bool paint_row(const struct layout *layout, const struct model *model,
         if (widths[i] == 0) continue;
         cell.width = widths[i];
         cell.field = columns[i].field;
-        cell.like = columns[i].like;
+        cell.reference = columns[i].reference;
         bool changed =
-            model->highlights_changes && cell.field != NOTHING &&
+            model->highlights_changes && cell.field != NO_FIELD &&
             value_at(&model->before[id], cell.field) != value_at(&peer->page, cell.field);
         columns[i].paint(&cell);
         if (changed) put_glyph(cell.area, y, cell.x + cell.width, INK_WARN, GLYPH_CHANGED);

@@ -8,18 +8,18 @@
 
 #include <inttypes.h>
 
-enum { WHAT = 2, WHEN = 11, BAR = 8, TEXT = 34 }; /* columns */
+enum { PEERS = 2, WHEN = 11, BAR = 8, TEXT = 34 }; /* columns */
 
 static void paint_progress(const struct area *area, int y, int x, uint32_t left_ppm)
 {
-    int gone = BAR - (int)((uint64_t)BAR * left_ppm / PPM);
+    int elapsed = BAR - (int)((uint64_t)BAR * left_ppm / PPM);
     for (int i = 0; i < BAR; i++)
-        put_glyph(area, y, x + i, i < gone ? INK_TIMER : INK_QUIET,
-                  i < gone ? GLYPH_TIMER : GLYPH_TIMER_GONE);
+        put_glyph(area, y, x + i, i < elapsed ? INK_TIMER : INK_QUIET,
+                  i < elapsed ? GLYPH_TIMER : GLYPH_TIMER_GONE);
 }
 
 /* Return how much of the time from `begin` to `end` remains, in ppm. */
-static uint32_t left_of(uint64_t begin_ns, uint64_t end_ns, uint64_t now_ns)
+static uint32_t remaining_ppm(uint64_t begin_ns, uint64_t end_ns, uint64_t now_ns)
 {
     uint64_t total = end_ns - MIN_OF(begin_ns, end_ns), left = end_ns - MIN_OF(now_ns, end_ns);
     return total == 0 ? 0 : (uint32_t)((double)MIN_OF(left, total) / (double)total * PPM);
@@ -43,7 +43,7 @@ static void paint_message(const struct area *area, int y, const struct model *mo
 {
     const struct message_event *sent = find_sent_event(model, message);
     char text[128];
-    int x = put_text(area, y, WHAT, peer_ink(model, message->from), "%2u", message->from);
+    int x = put_text(area, y, PEERS, peer_ink(model, message->from), "%2u", message->from);
     x = put_text(area, y, x, INK_QUIET, " > ");
     put_text(area, y, x, peer_ink(model, message->to), "%u", message->to);
     if (sent != NULL) message_event_text(sent, text, sizeof(text));
@@ -54,19 +54,20 @@ static void paint_message(const struct area *area, int y, const struct model *mo
 }
 
 static void paint_due_time(const struct area *area, int y, const struct model *model,
-                           const struct pending *one)
+                           const struct pending *pending)
 {
-    const struct held_message *message = one->message;
-    const struct status_page *page = &model->cluster.peer[one->peer].page;
-    uint64_t now = model->cluster.time_ns, left = one->when_ns - MIN_OF(now, one->when_ns);
-    if (message != NULL && one->when_ns == TIME_NEVER) {
+    const struct held_message *message = pending->message;
+    const struct status_page *page = &model->cluster.peer[pending->peer].page;
+    uint64_t now = model->cluster.time_ns, left = pending->when_ns - MIN_OF(now, pending->when_ns);
+    if (message != NULL && pending->when_ns == TIME_NEVER) {
         int x = put_glyph(area, y, WHEN, INK_FAULT, GLYPH_HELD) + 1;
         put_text(area, y, x, INK_QUIET, "manual delivery");
         return;
     }
     uint64_t begin = message != NULL ? message->sent_at_ns : page->timer_started_ns;
-    if (message != NULL) paint_progress(area, y, WHEN, left_of(begin, one->when_ns, now));
-    else if (!one->is_heartbeat) put_timer(area, y, WHEN, BAR, left_of(begin, one->when_ns, now));
+    if (message != NULL) paint_progress(area, y, WHEN, remaining_ppm(begin, pending->when_ns, now));
+    else if (!pending->is_heartbeat)
+        put_timer(area, y, WHEN, BAR, remaining_ppm(begin, pending->when_ns, now));
     put_text(area, y, WHEN + BAR + 1, INK_QUIET, "%9.1f ms", (double)left / (double)NS_PER_MS);
 }
 
@@ -101,8 +102,7 @@ static void paint_past(const struct area *area, const struct model *model, const
     put_wrapped(area, 1, INK_PLAIN, text);
 }
 
-static void paint_nothing(const struct area *area, const struct model *model,
-                          const struct view *view)
+static void paint_empty(const struct area *area, const struct model *model, const struct view *view)
 {
     if (model->past) paint_past(area, model, view);
     else put_text(area, 0, 1, INK_QUIET, "no message is held, and no peer reports a running timer");
@@ -113,7 +113,7 @@ void paint_pending(const struct area *area, const struct model *model, const str
     struct pending list[PENDING_MAX];
     uint32_t count = pending_list(model, list);
     if (count == 0) {
-        paint_nothing(area, model, view);
+        paint_empty(area, model, view);
         return;
     }
     int rows = MAX_OF(area->rows - (area->rows > 6 ? 3 : 0), 1);
@@ -124,7 +124,7 @@ void paint_pending(const struct area *area, const struct model *model, const str
         if (i == chosen) put_glyph(area, y, 0, INK_SELECTED, GLYPH_SELECTED);
         if (list[i].message != NULL) paint_message(area, y, model, list[i].message);
         else {
-            put_text(area, y, WHAT, peer_ink(model, list[i].peer), "%2u", list[i].peer);
+            put_text(area, y, PEERS, peer_ink(model, list[i].peer), "%2u", list[i].peer);
             put_text(area, y, TEXT, INK_PLAIN,
                      list[i].is_heartbeat ? "next heartbeat" : "election timeout");
         }

@@ -10,7 +10,7 @@
 /* Say which leader gets a write, if there are several, and how to choose another one. */
 static void describe_target(struct out *out, const struct cluster_state *cluster, uint32_t selected)
 {
-    uint32_t target = summary_nearby_leader(cluster, selected);
+    uint32_t target = summary_reachable_leader(cluster, selected);
     if (target == 0) target = cluster->leader;
     peer_set others = summary_leaders(cluster) & ~peer_bit(target);
     if (target != 0 && others != 0)
@@ -52,7 +52,7 @@ static void paint_prompt_hint(const struct layout *layout, const struct model *m
         if (words[0] != '\0') x = put_text(&row, 0, x, INK_BAR, "%s  ", words);
         snprintf(words, sizeof(words), "%s", verb->help);
         text_shorten(words, (size_t)MAX_OF(row.columns - x, 0));
-        put_whole(&row, 0, x, INK_BAR_QUIET, "%s", words);
+        put_if_fits(&row, 0, x, INK_BAR_QUIET, "%s", words);
     } else if (prompt->length > 0 && prompt_candidates(prompt, words, sizeof(words)) > 1) {
         put_text(&row, 0, 1, INK_BAR, "%s", words);
     } else {
@@ -118,7 +118,7 @@ static void paint_message(const struct area *area, const struct view *view)
     for (int row = 0; row < rows; row++) {
         put_fill(&above, row, 0, area->columns, INK_PLAIN, L' ');
         for (size_t i = 0, x = 1; i < length[row]; i++)
-            x = (size_t)put_char(&above, row, (int)x, view->message_bad ? INK_BAD : INK_GOOD,
+            x = (size_t)put_char(&above, row, (int)x, view->message_is_error ? INK_BAD : INK_GOOD,
                                  view->message[begin[row] + i]);
     }
 }

@@ -68,7 +68,7 @@ void space_time_cells(const struct space_time_row *row, uint32_t peers, int widt
     for (int x = 0; x < (int)peers * width; x++)
         cells[x] = (struct lane_cell){ GLYPH_COUNT, INK_PLAIN };
     for (uint32_t id = 1; id <= peers; id++)
-        cells[lane_column(id, width)] = lane_cell((enum lane)row->of[id]);
+        cells[lane_column(id, width)] = lane_cell((enum lane)row->lanes[id]);
     if (message_event_decode(&row->event, &message)) {
         bool inside = message.from <= peers && message.to <= peers && message.from != message.to;
         if (message.event == TRACE_SENT && message.from <= peers)

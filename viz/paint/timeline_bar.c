@@ -12,7 +12,7 @@ static const struct {
     enum glyph glyph;
     const char *meaning;
 } marks[] = {
-    [TIMELINE_NOTHING] = { INK_PLAIN, GLYPH_TIMELINE_LED, "" },
+    [TIMELINE_NO_MARK] = { INK_PLAIN, GLYPH_TIMELINE_LED, "" },
     [TIMELINE_WRITE] = { INK_QUIET, GLYPH_TIMELINE_WRITE, "write" },
     [TIMELINE_ELECTION] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "election" },
     [TIMELINE_LINKS] = { INK_FAULT, GLYPH_TIMELINE_LINKS, "link change" },
@@ -26,7 +26,7 @@ static const struct {
 /* The timeline's cells, merged into one cell per screen column. */
 struct columns {
     struct area area;
-    int count, here; /* `here` is the column of the current position, or -1 */
+    int count, current; /* `current` is the column of the current position, or -1 */
     struct timeline_cell cell[TIMELINE_CELLS];
 };
 
@@ -35,19 +35,19 @@ struct columns {
 /* Combine the cells from `first` up to but not including `end`. */
 static struct timeline_cell combine(const struct timeline *timeline, uint64_t first, uint64_t end)
 {
-    struct timeline_cell all = timeline->cells[first % TIMELINE_CELLS];
+    struct timeline_cell combined = timeline->cells[first % TIMELINE_CELLS];
     for (uint64_t i = first + 1; i < end; i++) {
         const struct timeline_cell *cell = &timeline->cells[i % TIMELINE_CELLS];
-        all.term = cell->term;
-        all.has_leader = all.has_leader && cell->has_leader;
-        all.mark = MAX_OF(all.mark, cell->mark);
+        combined.term = cell->term;
+        combined.has_leader = combined.has_leader && cell->has_leader;
+        combined.mark = MAX_OF(combined.mark, cell->mark);
     }
-    return all;
+    return combined;
 }
 
 /* Fit the cells into the columns. If there are more cells than columns, combine them, so that the
- * oldest ones stay visible. If there are few, stretch them: a finished recording fills all columns,
- * and a growing one changes its scale rarely, so that the marks do not move all the time. */
+ * oldest ones stay visible. If there are fewer, stretch them. A finished recording fills all
+ * columns. A growing one is stretched by a whole factor, so that the marks rarely move. */
 static void fit(struct columns *columns, const struct timeline *timeline, bool is_finished)
 {
     enum { STRETCH_MAX = 4 };
@@ -57,7 +57,7 @@ static void fit(struct columns *columns, const struct timeline *timeline, bool i
     for (uint64_t x = 0; x < room; x++) {
         uint64_t first = x * count / room;
         columns->cell[x] = combine(timeline, begin + first, begin + (x + 1) * count / room);
-        if (x > 0 && first == (x - 1) * count / room) columns->cell[x].mark = TIMELINE_NOTHING;
+        if (x > 0 && first == (x - 1) * count / room) columns->cell[x].mark = TIMELINE_NO_MARK;
     }
     columns->count = (int)room;
 }
@@ -68,7 +68,7 @@ static void fit(struct columns *columns, const struct timeline *timeline, bool i
  * end. */
 static void paint_legend(const struct area *area, const struct columns *columns)
 {
-    bool explained[COUNT(marks)] = { [TIMELINE_NOTHING] = true };
+    bool explained[COUNT(marks)] = { [TIMELINE_NO_MARK] = true };
     int x = put_text(area, 1, columns->area.x - area->x, INK_TITLE, "timeline:  ");
     for (int i = 0; i < columns->count; i++) {
         enum timeline_mark mark = columns->cell[i].mark;
@@ -89,7 +89,7 @@ static enum ink ink_of_cell(const struct timeline_cell *cell, bool has_text)
 /* Return true if the number of `term` may cover column x. It may cover only the marks of writes. */
 static bool is_free(const struct columns *columns, int x, uint64_t term)
 {
-    return x < columns->count && x != columns->here && columns->cell[x].term == term &&
+    return x < columns->count && x != columns->current && columns->cell[x].term == term &&
            columns->cell[x].mark <= TIMELINE_WRITE;
 }
 
@@ -123,14 +123,15 @@ static void paint_line(const struct columns *columns)
     uint64_t shown = 0; /* the last term whose number was written */
     for (int x = 0, next; x < columns->count; x = next) {
         const struct timeline_cell *cell = &columns->cell[x];
-        enum ink ink = ink_of_cell(cell, cell->mark != TIMELINE_NOTHING);
+        enum ink ink = ink_of_cell(cell, cell->mark != TIMELINE_NO_MARK);
         next = cell->term == shown || awaits_leader(columns, x) ? x : put_term(columns, x);
         if (next > x) shown = cell->term;
-        else if (cell->has_leader || cell->mark != TIMELINE_NOTHING)
+        else if (cell->has_leader || cell->mark != TIMELINE_NO_MARK)
             next = put_glyph(area, 0, x, ink, marks[cell->mark].glyph);
         else next = put_glyph(area, 0, x, INK_QUIET, GLYPH_TIMELINE_LEADERLESS);
     }
-    if (columns->here >= 0) put_glyph(area, 0, columns->here, INK_CURSOR, GLYPH_TIMELINE_HERE);
+    if (columns->current >= 0)
+        put_glyph(area, 0, columns->current, INK_CURSOR, GLYPH_TIMELINE_HERE);
 }
 
 /* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
@@ -145,11 +146,12 @@ static void put_time(const struct area *area, int x, uint64_t time_ns, bool is_s
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view)
 {
     const int left = TIME + 2;
-    struct columns columns = { .here = -1 };
+    struct columns columns = { .current = -1 };
     int room = MIN_OF(area->columns - 2 * left, TIMELINE_CELLS);
     const struct lesson_strip *strip = &view->strip;
     if (model->timeline.count == 0 || area->rows == 0) return;
-    /* The timeline would distract from a lesson, until the reader explores the cluster. */
+    /* Hide the timeline during a lesson, where it would distract, unless the reader is exploring
+     * the cluster. */
     bool explores = strip->back == 0 && (view->past || strip->lesson.state == LESSON_OVER);
     if (strip->lesson.state != LESSON_NONE && !explores) return;
     columns.area = area_part(area, 0, left, 1, room);
@@ -158,7 +160,7 @@ void paint_timeline(const struct area *area, const struct model *model, const st
         const struct timeline_cell *cell = &columns.cell[x];
         put_hit(&columns.area, 0, x, 1, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });
         bool is_new = x == 0 || cell->begin_ns != cell[-1].begin_ns;
-        if (view->past && is_new && cell->begin_ns <= model->cluster.time_ns) columns.here = x;
+        if (view->past && is_new && cell->begin_ns <= model->cluster.time_ns) columns.current = x;
     }
     paint_legend(area, &columns);
     paint_line(&columns);

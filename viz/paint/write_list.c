@@ -14,8 +14,8 @@ int writes_rows(const struct view *view)
  * (after the semicolon), then the end of the command. */
 static void paint_write(const struct area *area, int y, const struct write *write)
 {
-    static const enum ink inks[] = { [WRITE_WAITS] = INK_WARN,
-                                     [WRITE_CONFLICTS] = INK_BAD,
+    static const enum ink inks[] = { [WRITE_WAITING] = INK_WARN,
+                                     [WRITE_CONFLICTING] = INK_BAD,
                                      [WRITE_UNANSWERED] = INK_WARN,
                                      [WRITE_DONE] = INK_GOOD,
                                      [WRITE_FAILED] = INK_BAD };

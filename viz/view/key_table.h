@@ -56,7 +56,7 @@
       "show the next pane; to choose a pane, press F2-F10 or click on its name")                   \
     X(PANE_BACK, "", "shift+tab", NULL, NULL, "show the previous pane")                            \
     X(ZOOM, "z", "z", "zoom", NULL, "enlarge the pane to the whole screen, or restore it")         \
-    X(LARGE, "b", "b", "big", NULL,                                                                \
+    X(BIG_TYPE, "b", "b", "big", NULL,                                                             \
       "show peers and messages in big type, for projectors, or return to the normal view")         \
     X(PAGE_UP, "", "pgup", NULL, NULL, "move up by a page in the pane")                            \
     X(PAGE_DOWN, "", "pgdn", NULL, NULL, "move down by a page in the pane")                        \
@@ -80,7 +80,7 @@ enum view_key { KEY_LIST(KEY_ENUM) VIEW_KEY_COUNT };
 #undef KEY_ENUM
 extern const struct key_row key_rows[VIEW_KEY_COUNT];
 /* Return the help for a key. `replay` is true if there is no live cluster, only a recording. Return
- * NULL if the key has no effect then. */
+ * NULL if the key has no effect in that mode. */
 const char *key_help(enum view_key key, bool replay);
 /* Find a key as get_wch reports it. `is_function_key` is true for KEY_* codes. */
 bool key_find(bool is_function_key, wint_t key, enum view_key *found);

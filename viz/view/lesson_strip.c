@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-/* Ignore Enter for this time after the lesson has continued or shown a new page. The user may have
- * pressed it twice, or meant the previous page. */
+/* Ignore Enter for this long after the lesson has continued or shown a new page. Such a key press
+ * is probably an accidental repeat, or was meant for the previous page. */
 static const uint64_t DOUBLE_PRESS_NS = NS_PER_S / 4;
 
 bool strip_is_active(const struct view *view)
@@ -32,8 +32,8 @@ static void sanitize(struct lesson_page *page)
     if (page->pane >= PANE_COUNT) page->pane = PANE_CLUSTER;
 }
 
-static void add(struct lesson_strip *strip, const struct lesson_page *page,
-                const struct recording *recording, uint64_t position)
+static void add_page(struct lesson_strip *strip, const struct lesson_page *page,
+                     const struct recording *recording, uint64_t position)
 {
     if (strip->count == STRIP_PAGES) {
         memmove(&strip->pages[0], &strip->pages[1], (STRIP_PAGES - 1) * sizeof(strip->pages[0]));
@@ -48,7 +48,7 @@ static void add_previous_part(struct lesson_strip *strip)
     const struct lesson_page *page;
     uint64_t position;
     for (uint32_t i = 0; (page = recording_page(strip->previous_part, i, &position)) != NULL; i++)
-        add(strip, page, strip->previous_part, position);
+        add_page(strip, page, strip->previous_part, position);
 }
 
 const struct strip_page *strip_shown(const struct lesson_strip *strip)
@@ -56,8 +56,8 @@ const struct strip_page *strip_shown(const struct lesson_strip *strip)
     return &strip->pages[strip->count - 1 - strip->back];
 }
 
-/* Open the pane that the page is about. The log pane fills the screen, because a smaller one may
- * lack the marks for match_index and next_index. */
+/* Open the pane that the page is about. The log pane fills the screen, because at its normal size
+ * it may have no room for the marks for match_index and next_index. */
 static void open_pane(struct view *view)
 {
     view_show_pane(view, (enum pane)strip_shown(&view->strip)->page.pane);
@@ -67,26 +67,26 @@ static void open_pane(struct view *view)
 void strip_update(struct view *view, const struct model *live)
 {
     struct lesson_strip *strip = &view->strip;
-    uint64_t says = strip->lesson.says;
+    uint64_t say_count = strip->lesson.say_count;
     if (live->lesson.state == LESSON_NONE) return;
     if (is_waiting(strip) && live->lesson.state == LESSON_RUNS) strip->continued_ns = live->view_ns;
-    if (live->lesson.state != strip->lesson.state || live->lesson.says != says)
+    if (live->lesson.state != strip->lesson.state || live->lesson.say_count != say_count)
         strip->changed_ns = live->view_ns;
     strip->lesson = live->lesson;
     sanitize(&strip->lesson);
     if (!view->past) strip->back = 0;
-    if (strip->lesson.says == says) return;
+    if (strip->lesson.say_count == say_count) return;
     if (strip->count == 0 && strip->previous_part != NULL) add_previous_part(strip);
-    add(strip, &strip->lesson, live->recording,
-        live->recording != NULL ? recording_end(live->recording) - 1 : 0);
-    if (strip->lesson.rate_ppm != 0) view->former_rate_ppm = strip->lesson.rate_ppm;
+    add_page(strip, &strip->lesson, live->recording,
+             live->recording != NULL ? recording_end(live->recording) - 1 : 0);
+    if (strip->lesson.rate_ppm != 0) view->previous_rate_ppm = strip->lesson.rate_ppm;
     if (strip->back > 0) strip->back++; /* if the user went back, stay on the same page */
     else open_pane(view);
 }
 
 /* ---- moving between pages ---- */
 
-static void go(struct view *view, uint32_t back)
+static void show_page(struct view *view, uint32_t back)
 {
     view->strip.back = back;
     const struct strip_page *shown = strip_shown(&view->strip);
@@ -104,8 +104,8 @@ bool strip_uses_enter(const struct view *view)
 void strip_forward(struct view *view, const struct model *model)
 {
     struct lesson_strip *strip = &view->strip;
-    if (strip->back > 0) go(view, strip->back - 1);
-    else if (view->past) go(view, 0);
+    if (strip->back > 0) show_page(view, strip->back - 1);
+    else if (view->past) show_page(view, 0);
     else if (model->view_ns >= strip->changed_ns + DOUBLE_PRESS_NS) {
         strip->changed_ns = model->view_ns;
         snprintf(view->outgoing, sizeof(view->outgoing), "next");
@@ -114,7 +114,7 @@ void strip_forward(struct view *view, const struct model *model)
 
 void strip_back(struct view *view)
 {
-    if (view->strip.back + 1 < view->strip.count) go(view, view->strip.back + 1);
+    if (view->strip.back + 1 < view->strip.count) show_page(view, view->strip.back + 1);
     else view_show_message(view, false, "there is no earlier page");
 }
 

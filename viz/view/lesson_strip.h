@@ -1,4 +1,4 @@
-/* viz/view/lesson_strip.h - the pages of a lesson, which a strip above the bottom line shows.
+/* viz/view/lesson_strip.h - the pages of a lesson, which appear in a strip below the panes.
  * Owns   view->strip: the pages shown so far, the current page, and which pane a page opens.
  * Leaves keys to viz/input/keys.c, drawing to viz/paint/lesson_text.c, and the lesson itself to the
  *        supervisor, which receives the `next` command. */

@@ -34,7 +34,7 @@ void log_selection_move(struct view *view, const struct model *model, int entrie
     log_selection_set(view, model, index);
 }
 
-void log_selection_diverging(struct view *view, const struct model *model)
+void log_selection_next_divergence(struct view *view, const struct model *model)
 {
     uint64_t found = state_divergence(&model->cluster, view->divergence);
     char text[96];
@@ -49,7 +49,7 @@ void log_selection_diverging(struct view *view, const struct model *model)
     view_show_message(view, true, text);
 }
 
-bool log_selection_typed(struct view *view, const struct model *model, const char *line)
+bool log_selection_parse(struct view *view, const struct model *model, const char *line)
 {
     char text[96];
     size_t digits = strspn(line, "0123456789");

@@ -16,8 +16,8 @@ void log_selection_set(struct view *view, const struct model *model, uint64_t in
 void log_selection_move(struct view *view, const struct model *model, int entries);
 /* Select the next index at which logs diverge, and show a message. After the last one, continue
  * with the first. */
-void log_selection_diverging(struct view *view, const struct model *model);
+void log_selection_next_divergence(struct view *view, const struct model *model);
 /* If `line` is a number, select the entry with that index, show the log pane and return true. */
-bool log_selection_typed(struct view *view, const struct model *model, const char *line);
+bool log_selection_parse(struct view *view, const struct model *model, const char *line);
 
 #endif

@@ -16,14 +16,15 @@ void past_show(struct view *view, const struct recording *recording, uint64_t po
     uint64_t rate_ppm = view->playback.rate_ppm;
     if (rate_ppm == 0) rate_ppm = speed_of_playback(recording);
     view->playback =
-        (struct playback){ .rate_ppm = rate_ppm, .slow_ppm = PPM }; /* playback stops */
+        (struct playback){ .rate_ppm = rate_ppm, .slow_ppm = PPM }; /* this also stops playback */
     view->past = view->replay || position < end;
     view->at = MIN_OF(MAX_OF(position, first), end - 1);
     /* show the new current event in panes that list the newest events last */
-    if (!view_scrolls_from_top(view)) view->pane_back = 0;
+    if (!view_scrolls_from_top(view)) view->scroll_offset = 0;
 }
 
-bool past_go(struct view *view, const struct recording *recording, bool back, enum record_stop stop)
+bool past_seek(struct view *view, const struct recording *recording, bool back,
+               enum recording_stop stop)
 {
     uint64_t end = recording_end(recording), from = view->past ? view->at : end;
     uint64_t found = recording_find(recording, from, back, stop);
@@ -36,7 +37,7 @@ bool past_go(struct view *view, const struct recording *recording, bool back, en
  * the end. */
 static uint64_t find_failure(const struct recording *recording)
 {
-    static const enum record_stop failures[] = { STOP_UNSAFE, STOP_PLAN_FAILED };
+    static const enum recording_stop failures[] = { STOP_UNSAFE, STOP_PLAN_FAILED };
     uint64_t first = recording_first(recording), end = recording_end(recording), found = end;
     for (size_t i = 0; i < COUNT(failures) && found == end; i++)
         found = recording_find(recording, first, false, failures[i]);
@@ -48,10 +49,10 @@ bool past_show_failure(struct view *view, const struct recording *recording)
     uint64_t found = find_failure(recording);
     if (found == recording_end(recording)) return false;
     past_show(view, recording, found);
-    const char *index = strstr(recording_head(recording)->broken, " index ");
-    const char *peer = strstr(recording_head(recording)->broken, " peer ");
+    const char *index = strstr(recording_get_header(recording)->violation, " index ");
+    const char *peer = strstr(recording_get_header(recording)->violation, " peer ");
     uint64_t id = peer != NULL ? strtoull(peer + strlen(" peer "), NULL, 10) : 0;
-    if (id >= 1 && id <= recording_head(recording)->peers) {
+    if (id >= 1 && id <= recording_get_header(recording)->peers) {
         view->selected = (uint32_t)id;
         view->link_to = 0;
     }
@@ -59,7 +60,7 @@ bool past_show_failure(struct view *view, const struct recording *recording)
     return true;
 }
 
-uint64_t past_opening(const struct recording *recording)
+uint64_t past_initial_position(const struct recording *recording)
 {
     uint64_t end = recording_end(recording), found = find_failure(recording);
     return found < end ? found : end - (end > recording_first(recording));
@@ -76,16 +77,17 @@ bool past_last_election(const struct recording *recording, struct past_election 
             last = event;
             if (event.kind == TRACE_BECAME_LEADER) election->won_ns = event.time_ns;
         } else if (event.kind == TRACE_BECAME_LEADER ||
-                   event.time_ns + 2 * recording_head(recording)->election_max_ns < last.time_ns)
+                   event.time_ns + 2 * recording_get_header(recording)->election_max_ns <
+                       last.time_ns)
             break;
         else if (event.term != last.term) election->is_repeated = true;
-        else if (event.self == last.self) election->vote_ns = last.time_ns - event.time_ns;
+        else if (event.self == last.self) election->vote_duration_ns = last.time_ns - event.time_ns;
         election->begin = at;
     }
     return election->begin != end;
 }
 
-/* The current leader and its term, as far as events have reported them. */
+/* The current leader and term, according to the events so far. */
 struct leadership {
     uint64_t term;
     uint32_t leader; /* 0: none */
@@ -93,10 +95,10 @@ struct leadership {
 
 static void track_leader(struct leadership *leadership, const struct trace_event *event)
 {
-    bool gone =
+    bool has_stopped =
         event->kind == TRACE_KILLED || event->kind == TRACE_DIED || event->kind == TRACE_PAUSED;
     if (event->kind == TRACE_BECAME_LEADER) leadership->leader = event->self;
-    if (gone && event->other == leadership->leader) leadership->leader = 0;
+    if (has_stopped && event->other == leadership->leader) leadership->leader = 0;
     if (event->kind == TRACE_STEPPED_DOWN && event->self == leadership->leader)
         leadership->leader = 0;
     if (event->self != 0 && event->kind != TRACE_RULE)
@@ -114,11 +116,11 @@ void past_timeline(const struct recording *recording, uint64_t shortest_ns,
     if (first == end) return;
     recording_event(recording, first, &oldest);
     recording_event(recording, end - 1, &newest);
-    uint64_t all_ns = newest.time_ns - MIN_OF(oldest.time_ns, newest.time_ns);
-    uint64_t cell_ns = MAX_OF(all_ns / CELLS, shortest_ns);
+    uint64_t total_ns = newest.time_ns - MIN_OF(oldest.time_ns, newest.time_ns);
+    uint64_t cell_ns = MAX_OF(total_ns / CELLS, shortest_ns);
     for (uint64_t position = first; position < end && recording_event(recording, position, &event);
          position++) {
-        uint64_t at_ns = MIN_OF(event.time_ns - MIN_OF(oldest.time_ns, event.time_ns), all_ns);
+        uint64_t at_ns = MIN_OF(event.time_ns - MIN_OF(oldest.time_ns, event.time_ns), total_ns);
         for (; timeline->count * cell_ns <= at_ns; timeline->count++)
             timeline->cells[timeline->count] =
                 (struct timeline_cell){ .begin_ns = oldest.time_ns + timeline->count * cell_ns,

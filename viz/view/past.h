@@ -1,7 +1,8 @@
 /* viz/view/past.h - navigates a recording.
  * Owns   view->past, view->at (the current event), and the timeline of a recording that was opened
  *        from a file.
- * Leaves reconstructing past states to viz/model/recording.h, and key handling to viz/input/keys.c.
+ * Leaves reconstructing past states to viz/model/recording.h, and key handling to
+ *        viz/input/time_keys.h.
  *
  * Looking back never affects the live cluster. */
 #ifndef VIZ_VIEW_PAST_H
@@ -12,20 +13,20 @@
 
 /* Show the next or previous event of a kind. After the last one, return to the live cluster if
  * there is one. Return false if there is no such event. */
-bool past_go(struct view *view, const struct recording *recording, bool back,
-             enum record_stop stop);
+bool past_seek(struct view *view, const struct recording *recording, bool back,
+               enum recording_stop stop);
 /* Show an event. A position beyond the end returns to the live cluster. */
 void past_show(struct view *view, const struct recording *recording, uint64_t position);
 /* Show the first safety violation, or else the event at which a plan failed. Select the first log
  * entry and the first peer that its description names. Return false if there is no such event. */
 bool past_show_failure(struct view *view, const struct recording *recording);
 /* Return the event at which a recording opens: the failure, or else the last event. */
-uint64_t past_opening(const struct recording *recording);
+uint64_t past_initial_position(const struct recording *recording);
 struct past_election {
-    uint64_t begin; /* the event of the first candidate since the last leader */
-    /* cluster time of the victory, and how long the winner had waited for its votes; 0: there is no
-     * winner */
-    uint64_t won_ns, vote_ns;
+    uint64_t begin; /* position of the first candidacy after the previous leader was elected */
+    /* Cluster time at which the election was won, and how long the winner waited for its votes.
+     * Both are 0 if there is no winner. */
+    uint64_t won_ns, vote_duration_ns;
     bool is_repeated; /* the votes in an earlier term were split */
 };
 /* Find the last election. If elections have failed for a long time, begin with one of the last

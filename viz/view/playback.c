@@ -17,8 +17,8 @@ uint64_t playback_slow_rate(const struct playback *playback)
     return MAX_OF(playback->rate_ppm * playback->slow_ppm / PPM, 1);
 }
 
-/* Return the median latency of the first NUMBER_SAMPLES delayed messages after `position`, or 0 if
- * there are none. */
+/* Return the median latency of the first NUMBER_SAMPLES delayed messages after `reaches_event`, or
+ * 0 if there are none. */
 static uint64_t median_latency_ns(const struct recording *recording, uint64_t position)
 {
     struct latencies latencies = { 0 };
@@ -44,10 +44,10 @@ static uint64_t slow_motion(const struct recording *recording, uint64_t position
 static uint64_t visible_until(const struct playback *playback, const struct trace_event *event)
 {
     struct message_event message;
-    uint64_t slowly = playback_slow_rate(playback), due_ns = event->d;
+    uint64_t slow_rate_ppm = playback_slow_rate(playback), due_ns = event->d;
     if (!message_event_decode(event, &message) || message.event == TRACE_RECEIVED) return 0;
-    if (message.event == TRACE_SENT) return event->time_ns + FLIGHT_NS / PPM * slowly;
-    if (message.event != TRACE_HELD) return event->time_ns + DYING_NS / PPM * slowly;
+    if (message.event == TRACE_SENT) return event->time_ns + FLIGHT_NS / PPM * slow_rate_ppm;
+    if (message.event != TRACE_HELD) return event->time_ns + LOST_VISIBLE_NS / PPM * slow_rate_ppm;
     /* a message with a long delay is visible at any speed */
     return due_ns < event->time_ns + FLIGHT_NS / PPM * playback->rate_ppm ? due_ns : 0;
 }
@@ -63,7 +63,8 @@ void playback_show(const struct view *view, struct model *past)
 
 void playback_freeze(struct view *view, uint64_t time_ns)
 {
-    view->playback.time_ns = MAX_OF(time_ns, 1); /* 0 would select the event */
+    /* avoid 0, which means the time of the current event */
+    view->playback.time_ns = MAX_OF(time_ns, 1);
     view->playback.slow_ppm = 1;
 }
 
@@ -88,7 +89,7 @@ void playback_toggle(struct view *view, const struct model *past)
                 MAX_OF(playback->slow_until_ns, visible_until(playback, &event));
 }
 
-/* PY3 */
+/* Play the events that were recorded while the clock was stopped, one every STEP_NS (PY3). */
 static void step(struct view *view, const struct recording *recording, uint64_t now_ns)
 {
     if (now_ns - MIN_OF(view->playback.real_ns, now_ns) < STEP_NS) return;
@@ -106,18 +107,18 @@ static void advance(struct view *view, const struct recording *recording, uint64
     while (recording_event(recording, view->at + 1, &next)) {
         bool slow = playback->time_ns < playback->slow_until_ns;
         uint64_t rate_ppm = slow ? playback_slow_rate(playback) : playback->rate_ppm;
-        bool position = !slow || next.time_ns <= playback->slow_until_ns;
-        uint64_t goal_ns =
-            MAX_OF(position ? next.time_ns : playback->slow_until_ns, playback->time_ns);
-        uint64_t can_ns = left_ns * rate_ppm / PPM;
-        if (playback->time_ns + can_ns < goal_ns) {
-            playback->time_ns += can_ns;
+        bool reaches_event = !slow || next.time_ns <= playback->slow_until_ns;
+        uint64_t target_ns =
+            MAX_OF(reaches_event ? next.time_ns : playback->slow_until_ns, playback->time_ns);
+        uint64_t budget_ns = left_ns * rate_ppm / PPM;
+        if (playback->time_ns + budget_ns < target_ns) {
+            playback->time_ns += budget_ns;
             return;
         }
-        left_ns -= MIN_OF((goal_ns - playback->time_ns) * PPM / rate_ppm, left_ns);
-        playback->time_ns = goal_ns;
-        if (!position) continue;
-        view->at++; /* PY1 */
+        left_ns -= MIN_OF((target_ns - playback->time_ns) * PPM / rate_ppm, left_ns);
+        playback->time_ns = target_ns;
+        if (!reaches_event) continue;
+        view->at++; /* visit every event (PY1) */
         playback->slow_until_ns = MAX_OF(playback->slow_until_ns, visible_until(playback, &next));
     }
 }
@@ -137,9 +138,9 @@ void playback_advance(struct view *view, struct model *past, uint64_t now_ns)
         view->at = MAX_OF(view->at, recording_first(recording));
         advance(view, recording, MIN_OF(passed_ns, FRAME_MAX_NS));
     }
-    if (playback->vote_ns != 0 && playback->time_ns >= playback->vote_ns) {
+    if (playback->pause_at_ns != 0 && playback->time_ns >= playback->pause_at_ns) {
         playback->on = false;
-        playback->vote_ns = 0;
+        playback->pause_at_ns = 0;
         view_show_message(view, true,
                           view->replay ? "this election is over; space continues"
                                        : "this election is over; End returns to the live cluster");

@@ -1,4 +1,4 @@
-/* viz/view/prompt.c - handles the usual editing keys: arrows, Home, End, ^A ^E ^K ^U ^W. */
+/* viz/view/prompt.c - handles the usual line-editing keys: arrows, Home, End, ^A ^E ^K ^U ^W. */
 #include "viz/view/prompt.h"
 
 #include "base/text.h"
@@ -12,7 +12,7 @@
 #define CTRL(letter) ((letter) - '@')
 enum { ESCAPE = '\033', DEL = 0x7f };
 
-static void set(struct prompt *prompt, const wchar_t *text)
+static void set_text(struct prompt *prompt, const wchar_t *text)
 {
     wcsncpy(prompt->text, text, PROMPT_MAX - 1);
     prompt->text[PROMPT_MAX - 1] = L'\0';
@@ -26,10 +26,10 @@ void prompt_open(struct prompt *prompt, wchar_t sign, const char *text)
     CHECK(length < PROMPT_MAX);
     for (size_t i = 0; i <= length; i++) /* the text is ASCII, so each byte is a character */
         wide[i] = (wchar_t)(unsigned char)text[i];
-    set(prompt, wide);
+    set_text(prompt, wide);
     prompt->open = true;
     prompt->sign = sign;
-    prompt->at = prompt->entries;
+    prompt->history_index = prompt->history_count;
 }
 
 static void insert(struct prompt *prompt, wchar_t c)
@@ -42,7 +42,7 @@ static void insert(struct prompt *prompt, wchar_t c)
     prompt->cursor++;
 }
 
-static void cut_out(struct prompt *prompt, size_t from, size_t to)
+static void delete_range(struct prompt *prompt, size_t from, size_t to)
 {
     CHECK(from <= to);
     CHECK(to <= prompt->length);
@@ -56,26 +56,27 @@ static void erase_word(struct prompt *prompt)
     size_t from = prompt->cursor;
     while (from > 0 && prompt->text[from - 1] == L' ') from--;
     while (from > 0 && prompt->text[from - 1] != L' ') from--;
-    cut_out(prompt, from, prompt->cursor);
+    delete_range(prompt, from, prompt->cursor);
 }
 
-static void recall(struct prompt *prompt, uint32_t at)
+static void show_history_line(struct prompt *prompt, uint32_t at)
 {
-    if (prompt->at == prompt->entries) wcscpy(prompt->draft, prompt->text);
-    prompt->at = at;
-    set(prompt, at == prompt->entries ? prompt->draft : prompt->history[at]);
+    if (prompt->history_index == prompt->history_count) wcscpy(prompt->draft, prompt->text);
+    prompt->history_index = at;
+    set_text(prompt, at == prompt->history_count ? prompt->draft : prompt->history[at]);
 }
 
-static void remember(struct prompt *prompt)
+static void add_to_history(struct prompt *prompt)
 {
-    if (prompt->entries > 0 && wcscmp(prompt->history[prompt->entries - 1], prompt->text) == 0)
+    if (prompt->history_count > 0 &&
+        wcscmp(prompt->history[prompt->history_count - 1], prompt->text) == 0)
         return;
-    if (prompt->entries == PROMPT_HISTORY) {
+    if (prompt->history_count == PROMPT_HISTORY) {
         memmove(prompt->history[0], prompt->history[1],
                 sizeof(prompt->history) - sizeof(prompt->history[0]));
-        prompt->entries--;
+        prompt->history_count--;
     }
-    wcscpy(prompt->history[prompt->entries++], prompt->text);
+    wcscpy(prompt->history[prompt->history_count++], prompt->text);
 }
 
 const struct verb_row *prompt_verb(const struct prompt *prompt)
@@ -159,13 +160,13 @@ static void add_peer_completions(struct words *words, const wchar_t *typed)
 /* Find completions for the last word of the line and set *typed to that word. */
 static void find_words(const struct prompt *prompt, struct words *words, const wchar_t **typed)
 {
-    const wchar_t *blank = wcsrchr(prompt->text, L' ');
-    *typed = blank == NULL ? prompt->text : blank + 1;
+    const wchar_t *space = wcsrchr(prompt->text, L' ');
+    *typed = space == NULL ? prompt->text : space + 1;
     words->count = 0;
     if (prompt->sign != L':') return;
-    for (size_t v = 0; blank == NULL && v < VERB_COUNT; v++)
+    for (size_t v = 0; space == NULL && v < VERB_COUNT; v++)
         add_completion(words, *typed, verb_rows[v].word, strlen(verb_rows[v].word));
-    const struct verb_row *verb = blank == NULL ? NULL : prompt_verb(prompt);
+    const struct verb_row *verb = space == NULL ? NULL : prompt_verb(prompt);
     if (verb == NULL) return;
     add_argument_completions(words, *typed, verb->arguments);
     if (strstr(verb->arguments, "PEERS") != NULL || strstr(verb->arguments, "LINKS") != NULL)
@@ -192,12 +193,12 @@ static void complete(struct prompt *prompt)
     const wchar_t *typed;
     find_words(prompt, &words, &typed);
     if (words.count == 0 || prompt->length == 0) return;
-    size_t have = wcslen(typed), same = strlen(words.word[0]);
+    size_t typed_length = wcslen(typed), common_length = strlen(words.word[0]);
     for (uint32_t i = 1; i < words.count; i++)
-        for (size_t c = 0; c < same; c++)
-            if (words.word[i][c] != words.word[0][c]) same = c;
+        for (size_t c = 0; c < common_length; c++)
+            if (words.word[i][c] != words.word[0][c]) common_length = c;
     prompt->cursor = prompt->length;
-    for (size_t i = have; i < same; i++) insert(prompt, (wchar_t)words.word[0][i]);
+    for (size_t i = typed_length; i < common_length; i++) insert(prompt, (wchar_t)words.word[0][i]);
     if (words.count == 1) insert(prompt, L' ');
 }
 
@@ -215,13 +216,13 @@ static enum prompt_result enter(struct prompt *prompt)
     if (missing[0] != '\0' && prompt->cursor < prompt->length)
         /* missing arguments must be typed first: "put on 2" would set the key "on" to 2 */
         return PROMPT_EDITING;
-    if (prompt->sign == L':') remember(prompt);
+    if (prompt->sign == L':') add_to_history(prompt);
     return close_prompt(prompt, PROMPT_ENTERED);
 }
 
 /* Handle a key that moves the cursor or edits the text. Control characters such as ^A act like one
  * of these keys. */
-static void move_key(struct prompt *prompt, wint_t key)
+static void edit_key(struct prompt *prompt, wint_t key)
 {
     switch (key) {
     case KEY_LEFT: prompt->cursor -= prompt->cursor > 0; break;
@@ -229,22 +230,25 @@ static void move_key(struct prompt *prompt, wint_t key)
     case KEY_HOME: prompt->cursor = 0; break;
     case KEY_END: prompt->cursor = prompt->length; break;
     case KEY_BACKSPACE:
-        if (prompt->cursor > 0) cut_out(prompt, prompt->cursor - 1, prompt->cursor);
+        if (prompt->cursor > 0) delete_range(prompt, prompt->cursor - 1, prompt->cursor);
         break;
     case KEY_DC:
-        if (prompt->cursor < prompt->length) cut_out(prompt, prompt->cursor, prompt->cursor + 1);
+        if (prompt->cursor < prompt->length)
+            delete_range(prompt, prompt->cursor, prompt->cursor + 1);
         break;
     case KEY_UP:
-        if (prompt->at > 0 && prompt->sign == L':') recall(prompt, prompt->at - 1);
+        if (prompt->history_index > 0 && prompt->sign == L':')
+            show_history_line(prompt, prompt->history_index - 1);
         break;
     case KEY_DOWN:
-        if (prompt->at < prompt->entries && prompt->sign == L':') recall(prompt, prompt->at + 1);
+        if (prompt->history_index < prompt->history_count && prompt->sign == L':')
+            show_history_line(prompt, prompt->history_index + 1);
         break;
     default: break;
     }
 }
 
-static wint_t arrow_of(wint_t control)
+static wint_t function_key_for(wint_t control)
 {
     switch (control) {
     case CTRL('A'): return KEY_HOME;
@@ -264,7 +268,7 @@ enum prompt_result prompt_key(struct prompt *prompt, bool is_function_key, wint_
 {
     if (is_function_key && key == KEY_ENTER) return enter(prompt);
     if (is_function_key) {
-        move_key(prompt, key);
+        edit_key(prompt, key);
         return PROMPT_EDITING;
     }
     switch (key) {
@@ -273,14 +277,14 @@ enum prompt_result prompt_key(struct prompt *prompt, bool is_function_key, wint_
     case ESCAPE:
     case CTRL('G'): return close_prompt(prompt, PROMPT_CANCELED);
     case L'\t': complete(prompt); break;
-    case CTRL('K'): cut_out(prompt, prompt->cursor, prompt->length); break;
-    case CTRL('U'): cut_out(prompt, 0, prompt->cursor); break;
+    case CTRL('K'): delete_range(prompt, prompt->cursor, prompt->length); break;
+    case CTRL('U'): delete_range(prompt, 0, prompt->cursor); break;
     case CTRL('W'): erase_word(prompt); break;
     default:
-        if (arrow_of(key) != 0) {
+        if (function_key_for(key) != 0) {
             if ((key == CTRL('H') || key == DEL) && prompt->length == 0)
                 return close_prompt(prompt, PROMPT_CANCELED);
-            move_key(prompt, arrow_of(key));
+            edit_key(prompt, function_key_for(key));
         } else if (iswprint(key)) {
             insert(prompt, (wchar_t)key);
         }

@@ -15,10 +15,10 @@ struct prompt {
     /* L':' for a command; L'/' for a filter, which has neither history nor completion */
     wchar_t sign;
     size_t length, cursor;
-    wchar_t text[PROMPT_MAX]; /* ends with 0 */
-    /* Number of lines in the history, and index of the current line. If `at` equals `entries`, it
-     * is the new line. */
-    uint32_t entries, at;
+    wchar_t text[PROMPT_MAX]; /* NUL-terminated */
+    /* Number of lines in the history, and index of the current line. If both are equal, the user is
+     * editing a new line. */
+    uint32_t history_count, history_index;
     wchar_t history[PROMPT_HISTORY][PROMPT_MAX];
     /* the new line, which is kept here while a line of the history is shown */
     wchar_t draft[PROMPT_MAX];
@@ -36,7 +36,7 @@ uint32_t prompt_candidates(const struct prompt *prompt, char *text, size_t size)
  * close the prompt; the line stays in `text`. */
 enum prompt_result prompt_key(struct prompt *prompt, bool is_function_key, wint_t key);
 /* Convert the line to the locale's encoding, with '?' for characters that the encoding lacks. The
- * result always ends with 0. */
+ * result is always NUL-terminated. */
 void prompt_line(const struct prompt *prompt, char *line, size_t size);
 
 #endif

@@ -40,7 +40,7 @@ static const struct {
     const char *verb, *title;
     const struct slider_step *steps;
     uint32_t count;
-    bool is_on_links; /* false: on peers */
+    bool is_on_links; /* true if the fault applies to links, false if it applies to peers */
 } sliders[SLIDER_COUNT] = {
 #define SLIDER_ROW(name, verb, title, links, steps) { verb, title, steps, COUNT(steps), links },
     SLIDER_LIST(SLIDER_ROW)
@@ -69,7 +69,7 @@ uint32_t slider_zero(enum slider slider)
     return step;
 }
 
-static bool on_link(const struct view *view, uint32_t from, uint32_t to)
+static bool is_target_link(const struct view *view, uint32_t from, uint32_t to)
 {
     if (view->link_to != 0) return from == view->selected && to == view->link_to;
     return view->marked == 0 || peer_in(view->marked, from) || peer_in(view->marked, to);
@@ -124,7 +124,7 @@ uint32_t slider_step(enum slider slider, const struct model *model, const struct
         if (!sliders[slider].is_on_links && peer_in(view_targets(view), from))
             add_target(&largest, peer_value(slider, &model->cluster.peer[from].control_page));
         for (uint32_t to = 1; sliders[slider].is_on_links && to <= model->cluster.peers; to++)
-            if (from != to && on_link(view, from, to))
+            if (from != to && is_target_link(view, from, to))
                 add_target(&largest, link_value(slider, &model->cluster.link[from][to].rule));
     }
     for (uint32_t i = 1; i < sliders[slider].count; i++)
@@ -136,13 +136,14 @@ uint32_t slider_step(enum slider slider, const struct model *model, const struct
 }
 
 /* Write the targets of a slider, either in command syntax or as text for the user. */
-static void out_targets(struct out *out, enum slider slider, const struct view *view, bool is_shown)
+static void out_targets(struct out *out, enum slider slider, const struct view *view,
+                        bool for_display)
 {
     bool on_links = sliders[slider].is_on_links;
     if (on_links && view->link_to != 0) out_add(out, "%u > %u", view->selected, view->link_to);
-    else if (on_links && view->marked == 0) out_add(out, is_shown ? "all links" : "all");
+    else if (on_links && view->marked == 0) out_add(out, for_display ? "all links" : "all");
     else {
-        out_add(out, "%s", !is_shown ? "" : on_links ? "links of " : "peer ");
+        out_add(out, "%s", !for_display ? "" : on_links ? "links of " : "peer ");
         out_peers(out, view_targets(view));
     }
 }

@@ -13,21 +13,22 @@ static bool fill_line(const struct view *view, const struct model *model, const 
     struct pending held = { 0 };
     bool has_message = pending_selected(view, model, &held) && held.message != NULL;
     for (; *line != '\0'; line++) {
-        char what = line[0] == '%' ? *++line : '\0';
-        if ((what == 'o' && view->link_to == 0) || (what == 'm' && view->marked == 0) ||
-            (what == 'h' && !has_message))
+        char placeholder = line[0] == '%' ? *++line : '\0';
+        if ((placeholder == 'o' && view->link_to == 0) ||
+            (placeholder == 'm' && view->marked == 0) || (placeholder == 'h' && !has_message))
             return false;
-        if (what == '\0') out_add(&out, "%c", *line);
-        else if (what == 'm' || what == 'p') out_peers(&out, view_targets(view));
-        else if (what == 'h')
+        if (placeholder == '\0') out_add(&out, "%c", *line);
+        else if (placeholder == 'm' || placeholder == 'p') out_peers(&out, view_targets(view));
+        else if (placeholder == 'h')
             out_add(&out, "%u > %u message %llu", held.message->from, held.message->to,
                     (unsigned long long)held.message->sequence);
-        else out_add(&out, "%u", what == 'u' ? view->selected : view->link_to);
+        else out_add(&out, "%u", placeholder == 'u' ? view->selected : view->link_to);
     }
     return true;
 }
 
-/* On a link that is cut, X removes the cut but keeps other faults. */
+/* If the selected link is already cut, the key of `cut` removes the cut and keeps the link's other
+ * faults. */
 bool verb_line(const struct view *view, const struct model *model, enum verb verb, char *text,
                size_t size)
 {

@@ -10,15 +10,16 @@
 #define READ_NS (60 * NS_PER_MS)
 #define TYPING_NS NS_PER_S /* digits typed within this time form one number */
 
-void view_init(struct view *view, const struct model *model, struct theme look)
+void view_init(struct view *view, const struct model *model, struct theme theme)
 {
     memset(view, 0, sizeof(*view));
-    view->theme = look;
+    view->theme = theme;
     view->rows = VIEW_ROWS_MIN;
     view->columns = VIEW_COLUMNS_MIN;
     view->selected = 1;
     view->pane = PANE_CLUSTER;
-    view->former_rate_ppm = model->cluster.clock.rate_ppm > 0 ? model->cluster.clock.rate_ppm : PPM;
+    view->previous_rate_ppm =
+        model->cluster.clock.rate_ppm > 0 ? model->cluster.clock.rate_ppm : PPM;
 }
 
 void view_select_peer(struct view *view, const struct model *model, uint32_t peer)
@@ -50,7 +51,7 @@ peer_set view_targets(const struct view *view)
 void view_show_pane(struct view *view, enum pane pane)
 {
     view->pane = pane;
-    view->pane_back = 0;
+    view->scroll_offset = 0;
 }
 
 bool view_scrolls_from_top(const struct view *view)
@@ -58,21 +59,20 @@ bool view_scrolls_from_top(const struct view *view)
     return view->pane == PANE_PEER || view->pane == PANE_NUMBERS;
 }
 
-uint32_t view_type_digit(struct view *view, const struct model *model, uint32_t digit,
-                         uint32_t most)
+uint32_t view_type_digit(struct view *view, const struct model *model, uint32_t digit, uint32_t max)
 {
-    bool going_on = view->typed > 0 && model->now_ns - view->typed_ns < TYPING_NS;
-    uint32_t both = view->typed * 10 + digit;
-    view->typed = going_on && both <= most ? both : digit;
+    bool continues_number = view->typed > 0 && model->now_ns - view->typed_ns < TYPING_NS;
+    uint32_t extended = view->typed * 10 + digit;
+    view->typed = continues_number && extended <= max ? extended : digit;
     view->typed_ns = model->now_ns;
     return view->typed;
 }
 
-void view_show_message(struct view *view, bool done, const char *answer)
+void view_show_message(struct view *view, bool ok, const char *message)
 {
     wchar_t *to = view->message;
     mbstate_t state = { 0 };
-    for (const char *from = answer; *from != '\0' && to < view->message + MESSAGE_MAX - 1;) {
+    for (const char *from = message; *from != '\0' && to < view->message + MESSAGE_MAX - 1;) {
         size_t length = mbrtowc(to, from, strlen(from), &state);
         if (length == 0 || length > MESSAGE_MAX) {
             /* replace a byte that is not part of a valid character in this locale */
@@ -85,8 +85,8 @@ void view_show_message(struct view *view, bool done, const char *answer)
         to++;
     }
     *to = L'\0';
-    if (view->message[0] == L'\0') wcscpy(view->message, done ? L"done" : L"failed");
-    view->message_bad = !done;
+    if (view->message[0] == L'\0') wcscpy(view->message, ok ? L"done" : L"failed");
+    view->message_is_error = !ok;
     /* the command may have taken a long time, so read the clock again */
     view->message_until_ns = real_now_ns() + NOTICE_NS + wcslen(view->message) * READ_NS;
 }

@@ -28,19 +28,21 @@ struct playback {
     /* playback position in cluster time, or 0 if it is just after the current event */
     uint64_t time_ns;
     uint64_t real_ns; /* real time at which time_ns was computed */
-    uint64_t vote_ns; /* the end of the current election: playback pauses then; 0: never */
+    /* cluster time at which playback pauses, at the end of a replayed election; 0: never */
+    uint64_t pause_at_ns;
 };
 
 /* The pages of a lesson (viz/view/lesson_strip.h). */
 enum { STRIP_PAGES = 24 };
 struct strip_page {
-    struct lesson_page page;           /* its untrusted strings have been checked */
+    struct lesson_page page;           /* a copy with sanitized strings */
     const struct recording *recording; /* the recording of its part of the lesson, or NULL */
     uint64_t position;                 /* the last event of the recording when the page appeared */
 };
 struct lesson_strip {
-    struct lesson_page lesson; /* the current page; its untrusted strings have been checked */
-    const struct recording *previous_part; /* its pages precede those of this part; may be NULL */
+    struct lesson_page lesson; /* the current page, with sanitized strings */
+    /* the recording of the lesson's previous part, whose pages come first; may be NULL */
+    const struct recording *previous_part;
     /* number of pages, and how many pages the user has gone back from the newest */
     uint32_t count, back;
     /* Real time at which the lesson continued; messages lost before this are not drawn. */
@@ -48,7 +50,7 @@ struct lesson_strip {
     /* Real time at which the user last continued, or at which the lesson continued or showed a new
      * page. */
     uint64_t changed_ns;
-    bool is_hidden; /* a web page shows the text itself */
+    bool is_hidden; /* hide the strip, because the web page shows the text separately */
     struct strip_page pages[STRIP_PAGES];
 };
 
@@ -58,22 +60,22 @@ struct view {
     /* the selected link goes from peer `selected` to this peer; 0: no link is selected */
     uint32_t link_to;
     peer_set marked; /* the marked peers, on which the next command acts */
-    bool marks_used; /* a command has used the marks: selecting a peer removes them */
+    bool marks_used; /* a command has used the marks, so selecting a peer clears them */
     enum pane pane;
     bool zoom;         /* the selected pane fills the screen between the header and the timeline */
-    bool large;        /* show only the peers, in large letters */
+    bool big_type;     /* show only the peers, in big type */
     int rows, columns; /* size of the screen */
     uint64_t entry;    /* the selected log index; 0: the newest one */
-    /* the last index that was shown because logs diverge there; 0: none was shown */
+    /* the index at which the d key last found diverging logs, or 0 */
     uint64_t divergence;
-    uint32_t pane_back;   /* number of lines by which the selected pane is scrolled */
-    uint32_t slider;      /* the selected slider in the faults pane (enum slider) */
-    uint32_t pending_row; /* number of the selected row in the pending pane */
-    wchar_t filter[64];   /* show only events that contain this text; "": show all events */
-    bool hide_routine;    /* hide routine events */
-    bool past;            /* show the recording instead of the live cluster */
-    uint64_t at;          /* number of the current event in the recording; see also `playback` */
-    bool replay;          /* there is no live cluster, only a recording */
+    uint32_t scroll_offset; /* number of lines by which the selected pane is scrolled */
+    uint32_t slider;        /* the selected slider in the faults pane (enum slider) */
+    uint32_t pending_row;   /* number of the selected row in the pending pane */
+    wchar_t filter[64];     /* show only events that contain this text; "": show all events */
+    bool hide_routine;      /* hide the events of normal replication, and lost messages */
+    bool past;              /* show the recording instead of the live cluster */
+    uint64_t at;            /* number of the current event in the recording; see also `playback` */
+    bool replay;            /* there is no live cluster, only a recording */
     bool help;
     uint32_t help_top;
     struct playback playback;
@@ -82,15 +84,15 @@ struct view {
     char outgoing[LINE_MAX_BYTES];     /* the command to send next, or "" */
     char next_command[64];             /* the command to send after `outgoing`, or "" */
     char last_command[LINE_MAX_BYTES]; /* the last command sent */
-    uint32_t replies_due;              /* number of commands that have not been answered yet */
+    uint32_t replies_pending;          /* number of commands that have not been answered yet */
     struct writes writes;              /* writes that wait to be committed */
     char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
     wchar_t message[MESSAGE_MAX];      /* a message on the last line, shown instead of the keys */
-    bool message_bad;
-    uint64_t message_until_ns; /* real time at which the message disappears */
-    uint64_t former_rate_ppm;  /* clock rate before the user froze the clock */
-    uint32_t typed;            /* the peer's number that the user is typing */
-    uint64_t typed_ns;         /* time at which the last digit of `typed` was typed */
+    bool message_is_error;
+    uint64_t message_until_ns;  /* real time at which the message disappears */
+    uint64_t previous_rate_ppm; /* clock rate before the user stopped the clock */
+    uint32_t typed;             /* the peer number that the user is typing */
+    uint64_t typed_ns;          /* time at which the last digit of `typed` was typed */
     bool quit;
 };
 
@@ -104,7 +106,7 @@ struct key_row {
     const char *help;
 };
 
-void view_init(struct view *view, const struct model *model, struct theme look);
+void view_init(struct view *view, const struct model *model, struct theme theme);
 /* Select a peer by its number. Ignore numbers without a peer. */
 void view_select_peer(struct view *view, const struct model *model, uint32_t peer);
 /* Clear the selection of a peer or link that the model does not have. */
@@ -117,13 +119,13 @@ peer_set view_targets(const struct view *view);
 void view_show_pane(struct view *view, enum pane pane);
 /* Return true if the selected pane scrolls down from its top, not back from its end. */
 bool view_scrolls_from_top(const struct view *view);
-/* Show a message on the last line for a few seconds. `done` is false for errors. */
-void view_show_message(struct view *view, bool done, const char *message);
+/* Show a message on the last line for a few seconds. `ok` is false for errors. */
+void view_show_message(struct view *view, bool ok, const char *message);
 /* If the past is shown, tell the user that commands need the live cluster, and return true. */
 bool view_refuse_command(struct view *view);
-/* Add a typed digit to the number that is being typed, unless the result exceeds `most`. Return the
- * number. */
+/* Append a digit to the number that the user is typing, and return the number. Start a new number
+ * if the result would exceed `max`, or if the previous digit was typed too long ago. */
 uint32_t view_type_digit(struct view *view, const struct model *model, uint32_t digit,
-                         uint32_t most);
+                         uint32_t max);
 
 #endif
