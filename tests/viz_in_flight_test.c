@@ -204,6 +204,14 @@ static void message_of_a_users_node_shows_its_type(void **state)
     free(model);
 }
 
+static struct model *nine_in_partition(void)
+{
+    struct model *model = scene_nine();
+    for (uint32_t a = 1; a <= 9; a++)
+        for (uint32_t b = 1; b <= 9; b++) model->cluster.link[a][b].rule.cut = a % 2 != b % 2;
+    return model;
+}
+
 static const struct screen screens[] = {
     { "cluster-80x24", scene_messages_in_flight, 80, 24, false, "\xf3" },
     { "cluster-80x24-ascii", scene_messages_in_flight, 80, 24, true, "\xf3" },
@@ -215,6 +223,7 @@ static const struct screen screens[] = {
     { "cluster-partition-80x24", scene_partition, 80, 24, false, "\xf3" },
     { "cluster-three-80x24", scene_three, 80, 24, false, "\xf3" },
     { "cluster-seven-80x24", scene_seven, 80, 24, false, "\xf3z" },
+    { "cluster-nine-partition-80x24", nine_in_partition, 80, 24, false, "\xf3" },
     { "cluster-nine-80x24", scene_nine, 80, 24, false, "\xf3z" },
     { "cluster-nine-160x50", scene_nine, 160, 50, false, "\xf3z" },
     { "cluster-nine-small-80x24", scene_nine, 80, 24, false, "\xf3" },

@@ -318,6 +318,26 @@ static void timeline_marks_writes_but_not_reads(void **state)
     recording_free(recording);
 }
 
+/* An isolated candidate starts new terms, but the timeline keeps showing the leader's. */
+static void timeline_shows_the_term_of_the_leader(void **state)
+{
+    UNUSED(state);
+    static struct timeline timeline;
+    struct recording *recording = recording_new(&(struct recording_header){ .peers = 3 }, 0, 0);
+    for (uint64_t term = 1; term <= 3; term++) {
+        struct trace_event event = { .time_ns = term * NS_PER_S,
+                                     .kind =
+                                         term == 1 ? TRACE_BECAME_LEADER : TRACE_BECAME_CANDIDATE,
+                                     .self = term == 1 ? 1 : 2,
+                                     .term = term };
+        recording_add(recording, &event, 0);
+    }
+    past_timeline(recording, NS_PER_S, &timeline);
+    assert_true(timeline.cells[2].has_leader);
+    assert_int_equal(timeline.cells[2].term, 1);
+    recording_free(recording);
+}
+
 /* Peer 1 has an entry that can no longer be committed. But its client may send the write again, and
  * a recording does not say whether it will. */
 static void past_does_not_report_writes_as_lost(void **state)
@@ -394,6 +414,7 @@ int main(void)
         cmocka_unit_test(dashboard_moves_to_a_typed_time),
         cmocka_unit_test(timeline_marks_writes_but_not_reads),
         cmocka_unit_test(past_does_not_report_writes_as_lost),
+        cmocka_unit_test(timeline_shows_the_term_of_the_leader),
         cmocka_unit_test(shortened_plan_step_keeps_its_command),
         cmocka_unit_test(key_that_replays_an_election_is_shown),
     };

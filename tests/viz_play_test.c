@@ -186,7 +186,7 @@ static void playback_does_not_affect_the_cluster(void **state)
     assert_int_equal(view->playback.rate_ppm, PPM / 5);
     assert_int_equal(view->message[0], 0);
     char *frame = frame_text(viewer.past, view, 80, 24);
-    assert_non_null(strstr(frame, "..0.2x"));
+    assert_non_null(strstr(frame, "playing 0.2x"));
     assert_non_null(strstr(frame, "end live"));
     free(frame);
     frame_after(&viewer, 50 * NS_PER_MS);
@@ -233,7 +233,7 @@ static void last_election_can_be_watched(void **state)
         assert_true(recording_event(viewer.recording, at, &event) &&
                     event.kind != TRACE_BECAME_LEADER);
     char *frame = frame_text(viewer.past, view, 80, 24);
-    assert_non_null(strstr(frame, "playing <0.001..0.1x"));
+    assert_non_null(strstr(frame, "playing 0.1x, messages slower"));
     free(frame);
     viewer.now_ns = view->playback.real_ns;
     while (view->playback.on) frame_after(&viewer, 50 * NS_PER_MS);

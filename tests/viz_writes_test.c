@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 #include "viz/model/entries.h"
@@ -27,14 +28,14 @@ static const struct writes_row {
     /* the term of the entry that peer 3 commits at index 16, or 0 if it commits none */
     uint64_t committed_term;
     const char *waits, *parted, *healed; /* the status after each of these steps */
-} writes_rows[] = {
+} outcome_rows[] = {
     { "a replaced entry is lost",
       "put a b on 1",
       { "put a b" },
       1,
       5,
       "waiting: entry 16 is on 1 of 5 peers, but needs 3",
-      "will be lost: the new leader has other entries",
+      "will be lost: it is on only 1 of 5 peers; the new leader has other entries",
       "lost: a new leader replaced its uncommitted entry 16" },
     { "a committed entry is reported",
       "put a b on 1",
@@ -66,7 +67,7 @@ static const struct writes_row {
       1,
       5,
       "waiting: entry 17 is on 1 of 5 peers, but needs 3",
-      "will be lost: the new leader has other entries",
+      "will be lost: it is on only 1 of 5 peers; the new leader has other entries",
       "lost: a new leader replaced its uncommitted entry 17" },
     { "another leader may get the write",
       "put a b",
@@ -243,6 +244,23 @@ static void fast_write_is_shown_next_to_a_waiting_one(void **state)
     free(model);
 }
 
+/* Small screens have one row for writes. After a partition, the older write is lost last. */
+static void write_that_changed_last_is_shown(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    view->writes =
+        (struct writes){ .next = 2,
+                         .write = { { .line = "put a lost", .visible = true, .changed_ns = 9 },
+                                    { .line = "put a kept", .visible = true, .changed_ns = 5 } } };
+    char *text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, "sent: put a lost"));
+    free(text);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest others[] = {
@@ -252,9 +270,13 @@ int main(void)
         cmocka_unit_test(follower_names_its_leader),
         cmocka_unit_test(fast_write_is_shown_next_to_a_waiting_one),
         cmocka_unit_test(paused_leader_is_named),
+        cmocka_unit_test(write_that_changed_last_is_shown),
         cmocka_unit_test(reply_is_shown_in_the_row_of_its_write),
     };
-    GROUP_ROWS(writes_rows, name, outcome_of_write_is_shown);
+    GROUP_ROWS(outcome_rows, name, outcome_of_write_is_shown);
     GROUP_TESTS(others);
-    return group_run("writes");
+    frames_open();
+    int failed = group_run("writes");
+    frames_close();
+    return failed;
 }

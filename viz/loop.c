@@ -195,8 +195,9 @@ static void open_replay(struct view *view, const struct scene *scene,
     if (view->at == past_initial_position(scene->recording) && options->at_ns == 0)
         past_show_failure(view, scene->recording);
     view_show_pane(view, PANE_EVENTS);
-    /* a plan often polls with many reads before it fails, so hide routine events */
-    view->hide_routine = event.kind == TRACE_PLAN_FAILED;
+    /* Hide routine events. A plan often polls with many reads before it fails, and replication
+     * would push the operations of a wrong history off the screen. */
+    view->hide_routine = event.kind == TRACE_PLAN_FAILED || event.a == invariant_encode("LZ");
     view_show_message(view, false, failure_hint(&event, view));
 }
 

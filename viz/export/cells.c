@@ -1,6 +1,8 @@
 /* viz/export/cells.c - reads cells from curses, and encodes text. */
 #include "viz/export/cells.h"
 
+enum { DIM_GRAY = 241 }; /* replaces the terminal's dim attribute */
+
 wchar_t cell_read(WINDOW *window, int y, int x, struct style *style)
 {
     cchar_t cell;
@@ -12,6 +14,7 @@ wchar_t cell_read(WINDOW *window, int y, int x, struct style *style)
         getcchar(&cell, text, &attributes, &pair, NULL) == ERR)
         return L' ';
     if (pair > 0) ink_colors((enum ink)(pair - 1), &style->foreground, &style->background);
+    if ((attributes & A_DIM) != 0 && pair > 0) style->foreground = DIM_GRAY;
     style->bold = (attributes & A_BOLD) != 0;
     style->underlined = (attributes & A_UNDERLINE) != 0;
     style->reversed = (attributes & A_REVERSE) != 0;

@@ -53,6 +53,7 @@ static void expand_alias(char *line, size_t size)
                  { "q", "quit" },
                  { "exit", "quit" },
                  { "read", "get" },
+                 { "export", "save" },
                  { "split vote", "timeout all" },
                  { "split the vote", "timeout all" } };
     for (size_t i = 0; i < COUNT(rows); i++) {

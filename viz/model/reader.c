@@ -247,7 +247,9 @@ void reader_read(struct reader *reader, uint64_t now_ns)
     cluster->leaderless_ns = cluster->time_ns - MIN_OF(cluster->last_leader_ns, cluster->time_ns);
     uint64_t position = model->recording != NULL ? recording_end(model->recording) : 0;
     struct timeline_cell cell = { .begin_ns = cluster->time_ns,
-                                  .term = cluster->term,
+                                  .term = cluster->leader != 0
+                                              ? cluster->peer[cluster->leader].page.term
+                                              : cluster->term,
                                   .position = position,
                                   .has_leader = cluster->leader != 0 };
     timeline_step(&model->timeline, now_ns, cluster->clock.rate_ppm == 0, &cell);

@@ -26,7 +26,8 @@ enum timeline_mark {
 };
 struct timeline_cell {
     uint64_t begin_ns; /* cluster time */
-    /* `position` is the number of the cell's first event in the recording */
+    /* `term` is that of the leader, or the newest term if there is no leader. `position` is the
+     * number of the cell's first event in the recording */
     uint64_t term, position;
     bool has_leader; /* there was a leader for the cell's whole duration */
     enum timeline_mark mark;

@@ -20,6 +20,7 @@ static void paint_votes_or_timer(const struct area *area, int y, int x, int widt
     /* If the vote symbols don't fit, draw a count for a candidate, and nothing for a leader. */
     bool fits = (int)model->cluster.peers <= width;
     bool is_known = peer->page.votes != 0; /* users' nodes do not report their votes */
+    if (summary_is_stale_leader(&model->cluster, id)) return; /* its votes no longer count */
     if (is_known && (fits || peer->page.role == CANDIDATE))
         put_votes(area, y, x, width, model, id, 1);
 }
@@ -30,8 +31,8 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
     const struct model_peer *peer = &model->cluster.peer[id];
     bool has_box = badge->rows == BADGE_BOX_ROWS;
     const char *role = summary_peer(&model->cluster, id);
-    int width =
-        has_box ? MIN_OF(ROLE_COLUMN + (int)strlen(role) + 1, badge->columns - 2) : badge->columns;
+    int label = ROLE_COLUMN + (int)strlen(role), inner = badge->columns - 2;
+    int width = has_box && label <= inner ? MIN_OF(label + 2, inner) : badge->columns;
     struct area name = area_part(badge, 0, (badge->columns - width) / 2, 1, width);
     enum ink ink = peer_ink(model, id);
     for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
@@ -49,20 +50,45 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
     if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
 }
 
+/* Assign a place in a grid to each peer. Each side of a partition begins a new row. Return the
+ * number of rows. */
+static int place_in_rows(const struct cluster_state *cluster, int per_row, int place[PEER_MAX + 1],
+                         peer_set *after_wall)
+{
+    peer_set groups[PEER_MAX];
+    uint32_t count = summary_partition(cluster, groups);
+    int next = 0;
+    if (count == 0) groups[count++] = peers_up_to(cluster->peers);
+    for (uint32_t i = 0; i < count; i++) {
+        if (i > 0) *after_wall |= peer_bit((uint32_t)__builtin_ctzll(groups[i]));
+        for (uint32_t id = 1; id <= cluster->peers; id++)
+            if (peer_in(groups[i], id)) place[id] = next++;
+        next = (next + per_row - 1) / per_row * per_row;
+    }
+    return next / per_row;
+}
+
 void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view)
 {
-    int per_row = MAX_OF(area->columns / (BADGE_COLUMNS + 1), 1);
-    int total_rows = ((int)model->cluster.peers + per_row - 1) / per_row;
-    /* leave an empty row between the badges, if there is room */
-    int height = MAX_OF(MIN_OF(area->rows / total_rows, 4), 1);
-    int visible = MAX_OF(area->rows / height, 1), chosen = (int)(view->selected - 1) / per_row;
+    int per_row = MAX_OF(area->columns / (BADGE_COLUMNS + 1), 1), place[PEER_MAX + 1] = { 0 };
+    peer_set after_wall = 0;
+    int total_rows = MAX_OF(place_in_rows(&model->cluster, per_row, place, &after_wall), 1);
+    /* leave an empty row between the badges, if there is room or a wall needs it */
+    int height = MAX_OF(MIN_OF(area->rows / total_rows, 4), after_wall != 0 ? 2 : 1);
+    int badge_rows = height >= BADGE_BOX_ROWS + (after_wall != 0) ? BADGE_BOX_ROWS : 1;
+    int visible = MAX_OF((area->rows + height - badge_rows) / height, 1),
+        chosen = place[view->selected] / per_row;
     int first =
         (int)first_visible((uint32_t)chosen + 1, (uint32_t)visible, (uint32_t)total_rows) - 1;
-    for (int i = 0; i < visible * per_row; i++) {
-        int id = first * per_row + i + 1;
-        if (id > (int)model->cluster.peers) return;
-        struct area badge = area_part(area, i / per_row * height, i % per_row * (BADGE_COLUMNS + 1),
-                                      height >= BADGE_BOX_ROWS ? BADGE_BOX_ROWS : 1, BADGE_COLUMNS);
-        paint_badge(&badge, model, view, (uint32_t)id);
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        int row = place[id] / per_row - first;
+        if (row < 0 || row >= visible) continue;
+        struct area badge = area_part(area, row * height, place[id] % per_row * (BADGE_COLUMNS + 1),
+                                      badge_rows, BADGE_COLUMNS);
+        paint_badge(&badge, model, view, id);
+        if (!peer_in(after_wall, id)) continue;
+        put_fill(area, row * height - 1, 0, area->columns, INK_DEAD,
+                 glyph_char(area->theme, GLYPH_RULE));
+        put_text(area, row * height - 1, 2, INK_BAD, " partition ");
     }
 }

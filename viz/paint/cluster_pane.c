@@ -37,6 +37,7 @@ struct circle {
     bool *occupied;        /* for each cell, whether a badge or a label is already drawn there */
     struct canvas *canvas; /* contains the links, and the tails of messages */
     bool is_still;         /* messages are stopped or slow, so users have time to read labels */
+    bool is_busy;          /* clients write all the time, so entries get no labels */
     uint32_t messages;
     struct drawn_message message[IN_FLIGHT_MAX + IN_FLIGHT_ENDED];
 };
@@ -334,10 +335,12 @@ static bool reserve_cells(const struct circle *circle, struct point p, int width
 /* Return an arrowhead that points to the receiver. */
 static enum glyph arrow_of(const struct path *path)
 {
-    static const enum glyph arrows[] = { GLYPH_MESSAGE, GLYPH_MESSAGE_DOWN, GLYPH_MESSAGE_LEFT,
-                                         GLYPH_MESSAGE_UP };
+    static const enum glyph arrows[] = { GLYPH_MESSAGE,      GLYPH_MESSAGE_DOWN_RIGHT,
+                                         GLYPH_MESSAGE_DOWN, GLYPH_MESSAGE_DOWN_LEFT,
+                                         GLYPH_MESSAGE_LEFT, GLYPH_MESSAGE_UP_LEFT,
+                                         GLYPH_MESSAGE_UP,   GLYPH_MESSAGE_UP_RIGHT };
     /* a cell is twice as high as it is wide */
-    return arrows[lround(atan2(2 * path->dy, path->dx) / M_PI_2) & 3];
+    return arrows[lround(atan2(2 * path->dy, path->dx) / M_PI_4) & 7];
 }
 
 /* Draw the arrowheads of all messages that stand still, or of all that move. Moving arrowheads pass
@@ -413,6 +416,7 @@ static bool needs_label(const struct circle *circle, const struct drawn_message 
         circle->model->cluster.link[sent->from][sent->to].rule.cut)
         return false;
     if (circle->is_still) return true;
+    if (circle->is_busy && sent->kind == MESSAGE_APPEND_REQUEST) return false;
     return !message->is_lost && !is_heartbeat(sent) && !is_acknowledgment(sent);
 }
 
@@ -465,7 +469,8 @@ static void draw_tail(const struct circle *circle, const struct drawn_message *m
     enum ink ink = message_ink(message);
     if (is_acknowledgment(&message->transit->sent) && !circle->is_still) return;
     bool is_thin = is_heartbeat(&message->transit->sent) ||
-                   is_acknowledgment(&message->transit->sent) || circle->is_small;
+                   is_acknowledgment(&message->transit->sent) || circle->is_small ||
+                   circle->is_busy;
     if (is_thin) canvas_line(circle->canvas, ink, 1, &message->path, from, message->progress);
     else canvas_bar(circle->canvas, ink, 2, &message->path, from, message->progress);
 }
@@ -517,7 +522,7 @@ static void paint_legend(const struct circle *circle, int y)
         const char *meaning;
     } marks[] = {
         { has_unlabeled_heartbeats && cluster->leader != 0, INK_LEADER, GLYPH_MESSAGE,
-          "heartbeat" },
+          circle->is_busy ? "entries" : "heartbeat" },
         { circle->shows_wall, INK_BAD, GLYPH_WALL, "partition" },
         { cut && !circle->has_walls, INK_BAD, GLYPH_LINK_CUT, "cut link" },
         { faulty, INK_FAULT, GLYPH_LINK_FAULTY, "faulty link" },
@@ -551,6 +556,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     circle.canvas = canvas_new(inside.rows, inside.columns);
     circle.is_still =
         model->past ? !view->playback.on : model->cluster.clock.rate_ppm <= PPM / SLOW_CLOCK;
+    circle.is_busy = !circle.is_still && model->commits_per_s >= 2;
     place_peers(&circle);
     reserve_badges(&circle);
     find_messages(&circle);

@@ -282,14 +282,14 @@ static void shorten(char *text, uint32_t kind, size_t width)
     if (kind == TRACE_BECAME_CANDIDATE && strlen(text) > width) shorten_timeout(text);
 }
 
-/* Shorten the text to one row. Use a second row if the reason for rejecting a vote request needs
+/* Shorten the text to one row. Use a second row if the reason for a rejection needs
  * it. */
 static void shorten_sentence(struct sentence *sentence, uint32_t kind, size_t width)
 {
     char full[SENTENCE_MAX];
     snprintf(full, sizeof(full), "%s", sentence->text);
     shorten(sentence->text, kind, width);
-    if (trace_topic(kind) != TOPIC_VOTE || !feed_is_problem(kind)) return;
+    if (trace_topic(kind) == TOPIC_DROP || !feed_is_problem(kind)) return;
     if (strstr(full, ": ") == NULL || strstr(sentence->text, ": ") != NULL) return;
     snprintf(sentence->text, sizeof(sentence->text), "%s", full);
     shorten(sentence->text, kind, 2 * width);
@@ -427,6 +427,8 @@ void paint_events(const struct area *area, const struct model *model, const stru
         if (skip > 0 && skip-- > 0) continue;
         if (is_brief && sentence->ink != INK_BAD)
             shorten_sentence(sentence, line->event.kind, width);
+        if (sentence->ink == INK_BAD && view->pane != PANE_EVENTS)
+            text_shorten(sentence->text, 2 * width); /* paint_latest shows the whole failure */
         sentence->rows = rows_of(sentence->text, width);
         rows += sentence->rows;
         *same_kind += sentence->rows;
@@ -496,6 +498,21 @@ static bool has_subject(const struct trace_event *event)
     return event->self != 0 ? event->kind != TRACE_HELD : event->kind == TRACE_PLAN_STEP;
 }
 
+/* Draw a failure across the whole area. If it does not fit, omit the rule. */
+static void paint_failure(const struct area *area, char *text)
+{
+    size_t width = (size_t)area->columns - 2;
+    char *rule = strstr(text, ". Rule ");
+    if (rule != NULL && rows_of(text, width) > area->rows) *rule = '\0';
+    const char *rest = text;
+    for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
+        const char *row = text_wrap_next(&rest, width, &length);
+        put_text(area, y, 1, INK_BAD, "%.*s", length, row);
+    }
+    if (*rest != '\0')
+        put_glyph(area, area->rows - 1, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+}
+
 void paint_latest(const struct area *area, const struct model *model, const struct view *view)
 {
     struct feed_line recorded = { .others = peer_bit(0), .count = 1 };
@@ -512,6 +529,10 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     }
     if (line == NULL) return;
     make_sentence(&sentence, line, model);
+    if (sentence.ink == INK_BAD && area->rows > 1) {
+        paint_failure(area, sentence.text);
+        return;
+    }
     int x = put_text(area, 0, 1, INK_TITLE, line == &recorded ? "event" : "latest event") + 1;
     if (line == &recorded)
         x = put_text(area, 0, x, INK_TITLE, "%" PRIu64 " of %" PRIu64, view->at,
@@ -521,16 +542,6 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     if (has_subject(&line->event)) x = put_actors(area, x, &sentence, model) + 1;
     if (sentence.ink != INK_BAD)
         shorten(sentence.text, line->event.kind, (size_t)(area->columns - x));
-    else if (area->rows > 1) { /* for a failure, show the whole reason */
-        const char *rest = sentence.text;
-        char *rule = strstr(sentence.text, ". Rule ");
-        if (rule != NULL && rows_of(rest, (size_t)(area->columns - x)) > area->rows) *rule = '\0';
-        for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
-            const char *row = text_wrap_next(&rest, (size_t)(area->columns - x), &length);
-            put_text(area, y, x, sentence.ink, "%.*s", length, row);
-        }
-        return;
-    }
     if (line->event.kind == TRACE_PLAN_FAILED)
         shorten_plan_line(sentence.text, (size_t)(area->columns - x));
     if (put_text(area, 0, x, sentence.ink, "%s", sentence.text) > area->columns)

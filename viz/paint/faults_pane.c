@@ -27,14 +27,15 @@ static void paint_bar(const struct area *area, int y, enum slider slider, uint32
 static void paint_slider(const struct area *area, int y, enum slider slider,
                          const struct model *model, const struct view *view)
 {
-    char target[128];
+    char target[128], value[32];
     bool exact, selected = slider == view->slider;
     uint32_t at = slider_step(slider, model, view, &exact);
     enum ink ink = at == slider_zero(slider) && exact ? INK_QUIET : INK_FAULT;
     if (selected) put_glyph(area, y, 1, INK_SELECTED, GLYPH_SELECTED);
     put_hit(area, y, 0, 1, BAR, (struct hit){ HIT_SLIDER, slider, slider_steps(slider) });
     put_text(area, y, TITLE, selected ? INK_SELECTED : INK_PLAIN, "%s", slider_title(slider));
-    put_text(area, y, VALUE, ink, "%s%s", exact ? "" : "~", slider_value_text(slider, at));
+    slider_current_text(slider, model, view, value);
+    put_text(area, y, VALUE, ink, "%s", value);
     paint_bar(area, y, slider, at);
     slider_target(slider, view, target, sizeof(target));
     put_text(area, y, TARGET, INK_QUIET, "%s", target);

@@ -12,6 +12,7 @@ enum {
     LIST_ROWS = 9,     /* minimum height of the events and of the log, with their boxes */
     DIAGRAM_ROWS = 12, /* minimum size of the cluster diagram with its box */
     DIAGRAM_COLUMNS = 59,
+    DIAGRAM_ROOMY_ROWS = 23, /* the diagram does not need more rows than this */
 };
 
 /* Place the table of peers with their logs next to it, and the latest event below. If not all peers
@@ -32,6 +33,11 @@ static int place_peers(struct layout *layout, const struct area *all, const stru
     y += rows + roomy;
     layout->latest = area_part(all, y, 0, 1 + roomy, all->columns);
     return y + 1 + roomy;
+}
+
+static int links_rows(const struct model *model)
+{
+    return (int)model->cluster.peers + 3 + BORDERS;
 }
 
 /* Return the maximum number of rows that a pane and its box can use, or 0 if there is no limit. */
@@ -60,7 +66,7 @@ static void place_below(struct layout *layout, enum pane pane, int needed, int m
 static bool stack_panes(struct layout *layout, struct area room, const struct model *model,
                         const struct view *view)
 {
-    const int links = (int)model->cluster.peers + 3 + BORDERS;
+    const int links = links_rows(model);
     const bool has_link = view->link_to != 0;
     const struct {
         enum pane pane;
@@ -71,7 +77,7 @@ static bool stack_panes(struct layout *layout, struct area room, const struct mo
         { PANE_LINKS, links, has_link },
         { PANE_EVENTS, LIST_ROWS, !has_link },
         { PANE_LOG, LIST_ROWS, true },
-        { PANE_LINKS, links, !has_link && room.rows > 3 * LIST_ROWS },
+        { PANE_LINKS, links, !has_link && view->pane != PANE_CLUSTER && room.rows > 3 * LIST_ROWS },
     };
     int rows = room.rows;
     bool has_log = false;
@@ -111,6 +117,10 @@ static void place_more_panes(struct layout *layout, const struct model *model,
     pane->columns -= columns;
     if (!stack_panes(layout, room, model, view) && view->pane != PANE_LOG)
         place_below(layout, PANE_LOG, rows_needed(model, view), LIST_ROWS);
+    int links = links_rows(model); /* a very tall diagram would be mostly empty */
+    if (view->pane == PANE_CLUSTER && view->link_to == 0 &&
+        pane->rows - links >= DIAGRAM_ROOMY_ROWS)
+        place_below(layout, PANE_LINKS, pane->rows - links, links);
 }
 
 /* Place the keys, the user's writes, the timeline and the lesson, from the last row upwards. Return

@@ -1,7 +1,6 @@
 /* viz/paint/header.c - the first line: the state of the cluster, its safety and its clock. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
-#include "viz/view/playback.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -53,11 +52,8 @@ static void add_summary(struct header *header, const struct cluster_state *clust
 static void add_speed(struct header *header, const struct model *model, const struct view *view)
 {
     double rate = (double)view->playback.rate_ppm / PPM;
-    double slow_rate = (double)playback_slow_rate(&view->playback) / PPM;
-    if (view->past && view->playback.on && slow_rate < 0.001)
-        add(header, 2, INK_BAR_WARN, "playing <0.001..%gx", rate);
-    else if (view->past && view->playback.on && view->playback.slow_ppm < PPM)
-        add(header, 2, INK_BAR_WARN, "playing %.1g..%gx", slow_rate, rate);
+    if (view->past && view->playback.on && view->playback.slow_ppm < PPM)
+        add(header, 2, INK_BAR_WARN, "playing %gx, messages slower", rate);
     else if (view->past && view->playback.on) add(header, 2, INK_BAR_WARN, "playing %gx", rate);
     else if (view->past) add(header, 2, INK_BAR_WARN, "%s", view->replay ? "recorded" : "PAST");
     else if (model->cluster.page.holding != 0)

@@ -174,15 +174,16 @@ static void fill_two_rows(struct key_bar *bar, const struct area *actions)
     add_clock_key(bar);
     add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
     add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
-    add_keys(bar, "Sf");
+    add_view_key(bar, VIEW_MANUAL, "step by step");
+    add_keys(bar, "f");
     add_view_key(bar, VIEW_VOTE, "replay election");
     add_view_key(bar, VIEW_BIG_TYPE, "big type");
-    add_keys(bar, "z/R");
+    add_keys(bar, "z/");
     begin_row(bar, actions);
     add_peer_keys(bar);
     add_keys(bar, "ZTwH");
     add_leader_key(bar, "select leader");
-    add_keys(bar, "P:m");
+    add_keys(bar, "P:Rm");
 }
 
 /* Add the keys that navigate a recording. */

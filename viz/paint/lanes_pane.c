@@ -47,6 +47,26 @@ static void paint_lane_titles(const struct area *area, const struct model *model
         put_text(area, 0, 1, INK_QUIET, "%u..%u", lanes->first, lanes->first + lanes->count - 1);
 }
 
+/* Add the fields that the receiver of an append request checks [R §5.3]. */
+static void add_append_fields(struct out *out, const struct trace_event *event)
+{
+    struct message_event message;
+    if (!message_event_decode(event, &message) || message.kind != MESSAGE_APPEND_REQUEST) return;
+    if (message.event != TRACE_SENT && message.event != TRACE_RECEIVED) return;
+    out_add(out, " (prev %llu term %llu", U(message.prev_index), U(message.prev_term));
+    if (message.event == TRACE_SENT) out_add(out, ", commit %llu", U(message.detail));
+    out_add(out, ")");
+}
+
+/* Return true if the f key hides a row. Client operations stay visible after a violation, because
+ * they may explain it. */
+static bool is_hidden(const struct space_time_row *row, const struct model *model,
+                      const struct view *view)
+{
+    if (trace_is_operation(row->event.kind) && model->cluster.page.violations > 0) return false;
+    return view->hide_routine && space_time_is_routine(row);
+}
+
 static void paint_row(const struct area *area, int y, const struct model *model,
                       const struct space_time_row *row, uint64_t time_before_ns,
                       const struct visible_lanes *lanes)
@@ -61,6 +81,7 @@ static void paint_row(const struct area *area, int y, const struct model *model,
         if (cells[skip + x].glyph != GLYPH_COUNT)
             put_glyph(area, y, TIME_WIDTH + x, cells[skip + x].ink, cells[skip + x].glyph);
     space_time_text(row, text, sizeof(text));
+    add_append_fields(&(struct out){ text, sizeof(text), strlen(text) }, &row->event);
     int x = TIME_WIDTH + columns + 1, room = area->columns - x;
     text_shorten(text, (size_t)MAX_OF(room, 0));
     bool is_quiet = space_time_is_routine(row) && !trace_is_operation(row->event.kind);
@@ -84,7 +105,7 @@ void paint_space_time(const struct area *area, const struct model *model, const 
     paint_lane_titles(area, model, &lanes);
     for (uint64_t at = diagram->rows; at > oldest && (int)count < rows; at--) {
         const struct space_time_row *row = &diagram->row[(at - 1) % SPACE_TIME_ROWS];
-        if (view->hide_routine && space_time_is_routine(row)) continue;
+        if (is_hidden(row, model, view)) continue;
         if (skip > 0) skip--;
         else shown[count++] = row;
     }

@@ -281,6 +281,7 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
     int x = has_table ? 1 : LABEL, y = 1;
     if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1;
+    else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
     choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);
     if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");

@@ -67,7 +67,7 @@ static void paint_plot(struct rows *rows, const struct numbers *numbers, enum se
             max_value == 0 ? 0 : (uint32_t)((value * (uint64_t)STEPS + max_value - 1) / max_value);
         put_char(rows->area, rows->y, x, ink, rows->area->theme->ascii ? plain[step] : full[step]);
     }
-    put_text(rows->area, rows->y, x + 1, INK_QUIET, "%s%s",
+    put_text(rows->area, rows->y, x + 1, INK_QUIET, "max %s%s",
              text_short((uint64_t)((double)max_value * scale + 0.5), text), unit);
 }
 

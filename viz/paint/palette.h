@@ -19,7 +19,7 @@
     X(PLAIN, -1, -1, 0, -1, -1, 0, 0)                                                              \
     X(STRONG, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                              \
     X(QUIET, 245, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
-    X(FAINT, 241, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
+    X(FAINT, 244, -1, A_DIM, -1, -1, A_DIM, A_DIM)                                                 \
     X(BAR, 252, 237, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                                     \
     X(BAR_STRONG, 231, 237, A_BOLD, COLOR_WHITE, COLOR_BLUE, A_BOLD, A_REVERSE | A_BOLD)           \
     X(BAR_QUIET, 248, 237, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                               \
@@ -56,20 +56,20 @@
     X(TERM_4, 100, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
     X(TERM_5, 105, -1, 0, -1, -1, 0, 0)                                                            \
     X(TERM_6, 199, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
-    X(TERM_7, 30, -1, 0, -1, -1, 0, 0)                                                             \
-    X(BAND_0, 101, 101, 0, COLOR_CYAN, -1, 0, 0)                                                   \
+    X(TERM_7, 73, -1, 0, -1, -1, 0, 0)                                                             \
+    X(BAND_0, 58, 58, 0, COLOR_CYAN, -1, 0, 0)                                                     \
     X(BAND_1, 25, 25, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
     X(BAND_2, 132, 132, 0, -1, -1, 0, 0)                                                           \
     X(BAND_3, 30, 30, 0, COLOR_CYAN, -1, 0, 0)                                                     \
-    X(BAND_4, 58, 58, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
+    X(BAND_4, 100, 100, 0, COLOR_BLUE, -1, A_BOLD, 0)                                              \
     X(BAND_5, 61, 61, 0, -1, -1, 0, 0)                                                             \
     X(BAND_6, 89, 89, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
     X(BAND_7, 23, 23, 0, -1, -1, 0, 0)                                                             \
-    X(COMMITTED_0, 231, 101, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                             \
+    X(COMMITTED_0, 231, 58, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                              \
     X(COMMITTED_1, 231, 25, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
     X(COMMITTED_2, 231, 132, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                            \
     X(COMMITTED_3, 231, 30, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                              \
-    X(COMMITTED_4, 231, 58, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
+    X(COMMITTED_4, 231, 100, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                             \
     X(COMMITTED_5, 231, 61, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                             \
     X(COMMITTED_6, 231, 89, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
     X(COMMITTED_7, 231, 23, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
@@ -96,6 +96,10 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(MESSAGE, L'▶', L'>', "cluster: a message, in the color of its sender's role")                \
     X(MESSAGE_DOWN, L'▼', L'v', NULL)                                                              \
     X(MESSAGE_LEFT, L'◀', L'<', NULL)                                                              \
+    X(MESSAGE_DOWN_RIGHT, L'◢', L'>', NULL)                                                        \
+    X(MESSAGE_DOWN_LEFT, L'◣', L'<', NULL)                                                         \
+    X(MESSAGE_UP_LEFT, L'◤', L'<', NULL)                                                           \
+    X(MESSAGE_UP_RIGHT, L'◥', L'>', NULL)                                                          \
     X(MESSAGE_UP, L'▲', L'^', NULL)                                                                \
     X(WALL, L'⣿', L':', "cluster: a partition; no message crosses this line")                      \
     X(COPY, L'²', L'"', "cluster: the second copy of a duplicated message")                        \

@@ -147,6 +147,8 @@ static void paint_votes(const struct cell *cell, int room)
     put_votes(cell->area, cell->y, cell->x, cell->width, cell->model, cell->id, 1);
     int length = snprintf(words, sizeof(words), "%u yes", yes);
     if (no > 0) length += snprintf(words + length, sizeof(words) - (size_t)length, " %u no", no);
+    if (peer->page.role == LEADER)
+        length = snprintf(words, sizeof(words), "won %u vote%s", yes, yes > 1 ? "s" : "");
     if (summary_is_stale_leader(&cell->model->cluster, cell->id))
         length = snprintf(words, sizeof(words), "in term %" PRIu64, peer->page.term);
     if ((int)peers + 1 + length <= room)

@@ -49,7 +49,10 @@ static void paint_prompt_hint(const struct layout *layout, const struct model *m
         struct out example = { words, sizeof(words), 0 };
         write_example(&example, (enum verb)(verb - verb_rows), &model->cluster, view->selected);
         x = put_text(&row, 0, x, INK_BAR, "%s  ", verb->arguments);
-        if (words[0] != '\0') x = put_text(&row, 0, x, INK_BAR, "%s  ", words);
+        if (words[0] != '\0') {
+            put_text(&row, 0, x, INK_BAR, "%s", words);
+            return;
+        }
         snprintf(words, sizeof(words), "%s", verb->help);
         text_shorten(words, (size_t)MAX_OF(row.columns - x, 0));
         put_if_fits(&row, 0, x, INK_BAR_QUIET, "%s", words);

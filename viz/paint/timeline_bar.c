@@ -62,6 +62,17 @@ static void fit(struct columns *columns, const struct timeline *timeline, bool i
     columns->count = (int)room;
 }
 
+/* Under load, writes would cover the whole timeline. Remove their marks then. */
+static void omit_steady_writes(struct columns *columns, const struct timeline *timeline)
+{
+    enum { WRITES_MAX = 10 };
+    int writes = 0;
+    for (uint64_t i = 0; i < MIN_OF(timeline->count, TIMELINE_CELLS); i++)
+        writes += timeline->cells[i].mark == TIMELINE_WRITE;
+    for (int x = 0; x < columns->count && writes > WRITES_MAX; x++)
+        if (columns->cell[x].mark == TIMELINE_WRITE) columns->cell[x].mark = TIMELINE_NO_MARK;
+}
+
 /* ---- rows ---- */
 
 /* Explain the marks in the order in which they first appear, so that new ones are added at the
@@ -156,6 +167,7 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     if (strip->lesson.state != LESSON_NONE && !explores) return;
     columns.area = area_part(area, 0, left, 1, room);
     fit(&columns, &model->timeline, view->replay);
+    omit_steady_writes(&columns, &model->timeline);
     for (int x = 0; x < columns.count; x++) {
         const struct timeline_cell *cell = &columns.cell[x];
         put_hit(&columns.area, 0, x, 1, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });

@@ -1,4 +1,5 @@
-/* viz/paint/write_list.c - draws one row for each of the user's recent writes. */
+/* viz/paint/write_list.c - draws one row for each of the user's recent writes. If not all fit, it
+ * draws those that changed last. */
 #include "viz/paint/paint.h"
 
 #include <string.h>
@@ -29,12 +30,22 @@ static void paint_write(const struct area *area, int y, const struct write *writ
     put_text(area, y, x + 2, inks[write->state], "%.*s", status, write->status);
 }
 
+/* Return how many visible writes have changed more recently than `write`. */
+static int count_newer(const struct writes *writes, const struct write *write)
+{
+    int count = 0;
+    for (uint32_t i = 0; i < WRITES; i++)
+        count += writes->write[i].visible && writes->write[i].changed_ns > write->changed_ns;
+    return count;
+}
+
 void paint_writes(const struct area *area, const struct view *view)
 {
     const struct writes *writes = &view->writes;
     int y = area->rows; /* the newest write is in the last row */
     for (uint32_t i = 1; i <= WRITES && y > 0; i++) {
         const struct write *write = &writes->write[(writes->next + WRITES - i) % WRITES];
-        if (write->visible) paint_write(area, --y, write);
+        if (write->visible && count_newer(writes, write) < area->rows)
+            paint_write(area, --y, write);
     }
 }

@@ -89,20 +89,24 @@ bool past_last_election(const struct recording *recording, struct past_election 
 
 /* The current leader and term, according to the events so far. */
 struct leadership {
-    uint64_t term;
-    uint32_t leader; /* 0: none */
+    uint64_t term, newest_term; /* `term` is the leader's if there is one, otherwise the newest */
+    uint32_t leader;            /* 0: none */
 };
 
 static void track_leader(struct leadership *leadership, const struct trace_event *event)
 {
     bool has_stopped =
         event->kind == TRACE_KILLED || event->kind == TRACE_DIED || event->kind == TRACE_PAUSED;
-    if (event->kind == TRACE_BECAME_LEADER) leadership->leader = event->self;
+    if (event->kind == TRACE_BECAME_LEADER) {
+        leadership->leader = event->self;
+        leadership->term = event->term;
+    }
     if (has_stopped && event->other == leadership->leader) leadership->leader = 0;
     if (event->kind == TRACE_STEPPED_DOWN && event->self == leadership->leader)
         leadership->leader = 0;
     if (event->self != 0 && event->kind != TRACE_RULE)
-        leadership->term = MAX_OF(leadership->term, event->term);
+        leadership->newest_term = MAX_OF(leadership->newest_term, event->term);
+    if (leadership->leader == 0) leadership->term = leadership->newest_term;
 }
 
 void past_timeline(const struct recording *recording, uint64_t shortest_ns,

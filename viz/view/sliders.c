@@ -115,11 +115,10 @@ static void add_target(struct largest_fault *largest, int64_t value)
     largest->has_value = true;
 }
 
-uint32_t slider_step(enum slider slider, const struct model *model, const struct view *view,
-                     bool *exact)
+static struct largest_fault find_largest(enum slider slider, const struct model *model,
+                                         const struct view *view)
 {
     struct largest_fault largest = { 0 };
-    uint32_t nearest = 0;
     for (uint32_t from = 1; from <= model->cluster.peers; from++) {
         if (!sliders[slider].is_on_links && peer_in(view_targets(view), from))
             add_target(&largest, peer_value(slider, &model->cluster.peer[from].control_page));
@@ -127,6 +126,26 @@ uint32_t slider_step(enum slider slider, const struct model *model, const struct
             if (from != to && is_target_link(view, from, to))
                 add_target(&largest, link_value(slider, &model->cluster.link[from][to].rule));
     }
+    return largest;
+}
+
+void slider_current_text(enum slider slider, const struct model *model, const struct view *view,
+                         char text[32])
+{
+    struct largest_fault largest = find_largest(slider, model, view);
+    char *value = text + largest.differs;
+    text[0] = '~';
+    if (sliders[slider].steps == TIMES) time_print((uint64_t)largest.value, value, 31);
+    else
+        snprintf(value, 31, slider == SLIDER_SKEW ? "%+.3g%%" : "%.3g%%",
+                 (double)largest.value * 100 / PPM);
+}
+
+uint32_t slider_step(enum slider slider, const struct model *model, const struct view *view,
+                     bool *exact)
+{
+    struct largest_fault largest = find_largest(slider, model, view);
+    uint32_t nearest = 0;
     for (uint32_t i = 1; i < sliders[slider].count; i++)
         if (distance(sliders[slider].steps[i].value, largest.value) <
             distance(sliders[slider].steps[nearest].value, largest.value))

@@ -31,6 +31,9 @@ const char *slider_value_text(enum slider slider, uint32_t step);
  * largest fault. *exact is true if all targets have exactly this value. */
 uint32_t slider_step(enum slider slider, const struct model *model, const struct view *view,
                      bool *exact);
+/* Write the current value. If it differs between targets, write the largest fault after a ~. */
+void slider_current_text(enum slider slider, const struct model *model, const struct view *view,
+                         char text[32]);
 /* Return the step that means no fault. */
 uint32_t slider_zero(enum slider slider);
 /* Describe the targets: "all links", "2 > 3", "links of 2 4" or "peer 2". */
