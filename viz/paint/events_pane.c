@@ -530,7 +530,9 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     if (line == NULL) return;
     make_sentence(&sentence, line, model);
     if (sentence.ink == INK_BAD && area->rows > 1) {
-        paint_failure(area, sentence.text);
+        int x = put_text(area, 0, 1, INK_QUIET, "%s", text_time(sentence.time_ns, text));
+        struct area rest = area_part(area, 0, x, area->rows, area->columns - x);
+        paint_failure(&rest, sentence.text);
         return;
     }
     int x = put_text(area, 0, 1, INK_TITLE, line == &recorded ? "event" : "latest event") + 1;
