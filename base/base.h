@@ -1,6 +1,6 @@
 /* base/base.h - CHECK, allocation, units of time, and sets of peers. Every module uses these.
  * Owns   the handling of bugs in Ringside (CHECK), and the maximum number of peers.
- * Leaves all other errors to base/err.h, and the types of Raft to base/raft_types.h. */
+ * Leaves all other errors to base/err.h, and Raft's types to base/raft_types.h. */
 #ifndef BASE_BASE_H
 #define BASE_BASE_H
 
@@ -32,11 +32,11 @@ _Noreturn void check_failed(const char *file, int line, const char *condition);
 /* Write the message for a failed CHECK: "internal error at base/base.c:12: CHECK failed: count >
  * 0". */
 void check_format(const char *file, int line, const char *condition, char *text, size_t size);
-/* Set the prefix of the message for a failed CHECK, such as "peer 3: ", and the name of the bug
- * that the message mentions (or NULL if there is no bug). Neither string is copied. */
+/* Set the prefix for failed-CHECK messages, such as "peer 3: ", and the name of the bug they should
+ * mention (NULL for none). Neither string is copied. */
 void check_set_context(const char *name, const char *bug);
-/* Set a function to call before a failed CHECK aborts. It can prevent the abort with longjmp. The
- * bug museum uses this because it runs wrong code on purpose. NULL removes the handler. */
+/* Set a function to call before a failed CHECK aborts. The handler can longjmp to avoid the abort.
+ * The bug museum uses this because it deliberately runs buggy code. NULL removes the handler. */
 void check_set_handler(void (*handler)(const char *file, int line, const char *condition));
 
 /* Wrappers that abort if out of memory. The error message contains the caller's file and line. */
@@ -55,7 +55,7 @@ void *array_reserve(void *array, uint64_t *capacity, uint64_t index, size_t size
  * time with each input. */
 uint64_t real_now_ns(void);
 /* Return the CPU time that this process has used. Computations measure their time limits in CPU
- * time, so that they get as much work done on a busy machine as on an idle one. */
+ * time, so the amount of work they do is independent of system load. */
 uint64_t cpu_now_ns(void);
 
 /* Peers are numbered from 1. A set of peers is a bit mask in which bit `id` stands for peer `id`;

@@ -2,7 +2,8 @@
 #ifndef BASE_EMBED_H
 #define BASE_EMBED_H
 
-/* Define `embedded_SYMBOL`, which contains the file as it was at build time, and a null byte. */
+/* Define `embedded_SYMBOL`, which holds the file's contents at build time, followed by a null
+ * byte. */
 #define EMBED(symbol, file)                                                                        \
     __asm__(".section .rodata\n"                                                                   \
             ".global embedded_" #symbol "\n"                                                       \

@@ -28,7 +28,7 @@ __attribute__((format(printf, 1, 0))) static void prepend_context(const char *fo
 }
 
 /* If the error was caused by a resource limit, append advice on how to raise it. This is done here
- * because any function that opens or writes a file can reach a limit. */
+ * because any function that opens or writes a file can hit a limit. */
 static void add_remedy(void)
 {
     static const struct remedy {

@@ -1,4 +1,4 @@
-/* base/kill_point.h - the points at which `kill` can kill a peer. */
+/* base/kill_point.h - the points in a turn at which a peer can be killed. */
 #ifndef BASE_KILL_POINT_H
 #define BASE_KILL_POINT_H
 
@@ -23,7 +23,7 @@
 #define KILL_POINT_ENUM(name, word) KILL_##name,
 enum kill_point {
     KILL_NOWHERE,
-    KILL_POINT_LIST(KILL_POINT_ENUM) KILL_OFF /* cancels a kill that has not happened yet */
+    KILL_POINT_LIST(KILL_POINT_ENUM) KILL_OFF /* cancels a pending kill */
 };
 #undef KILL_POINT_ENUM
 

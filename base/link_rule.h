@@ -11,8 +11,8 @@
  * differently.
  *   UNRELIABLE  1 in 10 messages is lost; requests are delayed by 0 to 26 ms and can overtake each
  *               other
- *   LONG        additionally, 2 in 3 replies are delayed by 200 + r ms, with r from 0 to u, and u
- *               from 0 to 1999 */
+ *   LONG        additionally, 2 in 3 replies are delayed by 200 + r ms, where r is random in 0..u
+ *               and u is random in 0..1999 */
 enum unreliable_mode { UNRELIABLE_OFF, UNRELIABLE_ON, UNRELIABLE_LONG, UNRELIABLE_COUNT };
 #define UNRELIABLE_LOSS_PPM (PPM / 10)
 #define UNRELIABLE_REQUEST_MS 26u
@@ -22,7 +22,7 @@ enum unreliable_mode { UNRELIABLE_OFF, UNRELIABLE_ON, UNRELIABLE_LONG, UNRELIABL
 
 /* The faults on one direction of a link. An all-zero rule has no faults. */
 struct link_rule {
-    /* messages are delayed by a random time between these limits, both inclusive */
+    /* each message is delayed by a random time in this range (inclusive) */
     uint64_t delay_min_ns, delay_max_ns;
     uint32_t loss_ppm, dup_ppm, corrupt_ppm;
     uint32_t reorder_ppm; /* probability that a message can overtake others and be overtaken */
@@ -35,7 +35,7 @@ struct link_rule {
 struct link_latency {
     uint64_t min_ns, max_ns;
 };
-/* Return a copy of the rule, with `latency` as its delay if the rule sets none. */
+/* Return a copy of the rule, with `latency` as its delay if it does not specify one. */
 struct link_rule link_rule_with_latency(const struct link_rule *rule,
                                         const struct link_latency *latency);
 bool link_rule_is_faultless(const struct link_rule *rule);

@@ -21,8 +21,7 @@ struct message_event {
      * replies */
     bool granted;
     bool is_copy; /* true for the copy of a duplicated message */
-    /* number of entries after prev_index that the request contains, or that the reply reports as
-     * stored */
+    /* number of entries after prev_index that the request carries or the reply acknowledges */
     uint16_t count;
     /* sequence number of the message on its link; the numbering continues after a restart */
     uint64_t sequence;
@@ -34,8 +33,8 @@ struct message_event {
     uint64_t prev_index, prev_term;
     /* The meaning depends on the event. In a SENT event, this is the leaderCommit of an append
      * request, or the first index of the conflicting term in a rejection. In a HELD event, it is
-     * the cluster time of the delivery (TIME_NEVER for manual delivery). In events after the
-     * message has arrived, it is the cluster time at which the message was sent. */
+     * the cluster time of the delivery (TIME_NEVER for manual delivery). Once the message has
+     * arrived, it is the cluster time at which it was sent. */
     uint64_t detail;
 };
 
@@ -43,16 +42,16 @@ void message_event_encode(const struct message_event *message_event, struct trac
 /* Decode a trace event. Return false if it is not a message event, or if its kind or peers are
  * invalid. */
 bool message_event_decode(const struct trace_event *event, struct message_event *message_event);
-/* Describe the message briefly: "append 3..5, term 2". All events of a message have the same
- * description. It is null-terminated and truncated to `size` bytes. */
+/* Describe the message briefly: "append 3..5, term 2". The description is the same for every event
+ * of a message. It is null-terminated and truncated to `size` bytes. */
 void message_event_text(const struct message_event *message_event, char *text, size_t size);
 /* Describe all fields, using their names from the paper [R Fig.2]. The result is null-terminated
  * and truncated to `size` bytes. */
 void message_event_full_text(const struct message_event *message_event, char *text, size_t size);
-/* Return the last index that an append request contains, or that its reply reports as stored. */
+/* Return the last index carried by an append request, or acknowledged by its reply. */
 uint64_t message_event_last_index(const struct message_event *append);
-/* Store the type of a message between nodes, such as "append_entries", in two words. Only the first
- * 16 bytes are kept. */
+/* Store the type of a message between nodes, such as "append_entries", in two 64-bit words. Only
+ * the first 16 bytes are kept. */
 void message_type_pack(const char *type, uint64_t words[2]);
 /* Return true if the message is an RPC request. For messages between a user's nodes, `granted`
  * marks replies. */

@@ -1,5 +1,5 @@
-/* base/node_problem.h - the mistakes that a user's node (`--node`) can make, except for
- * violations of Raft's rules.
+/* base/node_problem.h - the errors a user's node (`--node`) can make, other than violations of
+ * Raft's rules.
  * Owns   the problems and their descriptions in events, logs and errors.
  * Leaves detecting them to node/external/. */
 #ifndef BASE_NODE_PROBLEM_H

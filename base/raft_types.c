@@ -50,7 +50,7 @@ const struct failure_kind *failure_find(const char *name)
 const char *failure_print(const char *name, const char *how, char *text, size_t size)
 {
     const struct failure_kind *kind = failure_find(name);
-    /* for these two kinds, `how` already says which check failed */
+    /* for these two kinds, `how` already names the failed check */
     if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, "LZ") == 0)
         snprintf(text, size, "%s", how);
     else snprintf(text, size, "%s: %s: %s", kind->name, kind->title, how);

@@ -69,7 +69,7 @@ struct term_run { /* consecutive log entries with the same term */
 };
 
 /* X(name, title, text): the invariants that the checkers verify. `title` says in a few words what
- * went wrong, and `text` states the rule. Users never see a name without one of them. */
+ * went wrong, and `text` states the rule. A name is always shown with its title or text. */
 #define INVARIANT_LIST(X)                                                                          \
     X(ES, "invalid leader", "each term has at most one leader, elected by a majority")             \
     X(V1, "vote changed", "a peer votes at most once in a term, even if it restarts")              \
@@ -79,7 +79,7 @@ struct term_run { /* consecutive log entries with the same term */
     X(LC, "leader lacks an entry", "a new leader has every entry that was committed before")       \
     X(SM, "peers diverge", "all peers apply the same entries in the same order, each entry once")  \
     X(SN, "wrong snapshot",                                                                        \
-      "a snapshot is equal to the entries it replaces, and never moves a peer back")               \
+      "a snapshot is equal to the entries it replaces, and never rolls a peer back")               \
     X(CM, "commit undone",                                                                         \
       "the commit index never decreases, and committed entries are never deleted")                 \
     X(CQ, "unsafe commit",                                                                         \
@@ -93,7 +93,7 @@ struct term_run { /* consecutive log entries with the same term */
     X(ST, "needless election",                                                                     \
       "no peer starts an election while the leader works and can be reached")                      \
     X(NR, "reports conflict", "a node's state reports do not contradict each other")
-/* The other failures that a verdict can name. FAILURE_LV is the string "LV". */
+/* Other failures that can appear in a verdict. FAILURE_LV is the string "LV". */
 #define FAILURE_LIST(X)                                                                            \
     X(LV, "unmet expectation", "an expectation of the plan was not met")                           \
     X(AK, "write lost", "a command that was reported as successful is not committed")              \
@@ -116,8 +116,8 @@ FAILURE_LIST(FAILURE_DECLARATION)
 
 /* Encode an invariant's name (at most 8 characters) as a number, for a field of a trace event. */
 uint64_t invariant_encode(const char *name);
-/* Return the row for the invariant or failure whose name is `name`, or precedes a colon in it. If
- * there is none, return a row for an unknown failure. */
+/* Return the row for the invariant or failure called `name`, ignoring anything from the first colon
+ * on. If there is no match, return a placeholder row. */
 struct failure_kind {
     const char *name, *title, *text;
 };

@@ -32,7 +32,7 @@ static const struct unit {
     const char *name;
     uint64_t ns;
 } units[] = {
-    /* units of time, in ascending order because out_time() requires it */
+    /* time units; out_time() requires ascending order */
     { "ns", 1 },       { "us", NS_PER_US },    { "ms", NS_PER_MS },
     { "s", NS_PER_S }, { "m", 60 * NS_PER_S }, { "h", 3600 * NS_PER_S },
 };

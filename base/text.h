@@ -22,7 +22,7 @@ err_t time_parse(const char *text, uint64_t *ns);
  * completes the error message "expected a time ...". */
 const char *time_parse_bytes(const char *text, size_t length, uint64_t *ns);
 
-/* A string in a buffer. It is truncated to the size of the buffer and always null-terminated.
+/* A string builder over a fixed buffer. The output is truncated to fit and always null-terminated.
  * `length` is the length before truncation, so a buffer of size 0 can be used to measure a
  * string. */
 struct out {
@@ -33,19 +33,20 @@ void out_add(struct out *out, const char *format, ...) __attribute__((format(pri
 /* Print `value` divided by `scale`, without rounding. `scale` must be a power of ten. */
 void out_decimal(struct out *out, uint64_t value, uint64_t scale);
 void out_time(struct out *out, uint64_t ns);
-/* Print the numbers of the peers, such as "1 3 5". */
+/* Print the peer IDs, such as "1 3 5". */
 void out_peers(struct out *out, peer_set peers);
 /* Print a string as a single word. Add quotes and escapes only if necessary. */
 void out_word(struct out *out, const char *word);
-/* Print the string in `count` 64-bit words, up to its first null byte. Characters other than
- * printable ASCII become '?'. */
+/* Print the string packed into `count` 64-bit words, up to its first null byte. Characters other
+ * than printable ASCII become '?'. */
 void out_characters(struct out *out, const uint64_t *words, size_t count);
 /* Format a single value into a buffer. Like snprintf, these return the length before truncation. */
 size_t time_print(uint64_t ns, char *text, size_t size);
 size_t word_print(const char *word, char *text, size_t size);
-/* Return true if `line` begins with `word` and a space, or is equal to `word`. */
+/* Return true if `line` is `word`, or starts with `word` followed by a space. */
 bool text_begins_with_word(const char *line, const char *word);
-/* Replace all bytes that are not printable ASCII with '?'. A terminal could interpret them. */
+/* Replace every byte that is not printable ASCII with '?', so that a terminal cannot interpret
+ * it. */
 void text_make_printable(char *text);
 /* Null-terminate an untrusted string of `size` bytes, and make it printable. */
 void text_sanitize(char *text, size_t size);

@@ -1,4 +1,5 @@
-/* base/trace_event.h - what happens in a cluster, as events that peers and the supervisor write.
+/* base/trace_event.h - the events with which peers and the supervisor record what happens in a
+ * cluster.
  * Owns   the kinds of events with their descriptions, the topics that group them, and their fields.
  * Leaves filling in the descriptions to base/trace_text.h, and storing events to shm/trace.h. */
 #ifndef BASE_TRACE_EVENT_H
@@ -25,8 +26,7 @@
 enum topic { TOPIC_LIST(TOPIC_ENUM) TOPIC_COUNT };
 #undef TOPIC_ENUM
 const char *topic_name(enum topic topic);
-/* The topics that are shown by default. Topics with a high volume of events are shown only on
- * request. */
+/* The topics that are shown by default. High-volume topics are shown only on request. */
 #define TOPICS_DEFAULT (~(1u << TOPIC_LINK | 1u << TOPIC_MESSAGE | 1u << TOPIC_RESET))
 /* Return the topic called `name`, or TOPIC_COUNT if there is none. */
 enum topic topic_find(const char *name);
@@ -95,13 +95,14 @@ enum topic topic_find(const char *name);
     X(SNAPSHOT_SENDING, SNAPSHOT,                                                                  \
       "sends a snapshot to {other}: it needs entry {a}, but the log starts at {b}")                \
     X(SNAPSHOT_RECEIVED, SNAPSHOT, "has received {a}% of a snapshot from {other}")                 \
-    X(SNAPSHOT_FAILED, SNAPSHOT, "cannot write a snapshot (errno {a}); tries again")               \
+    X(SNAPSHOT_FAILED, SNAPSHOT, "cannot write a snapshot (errno {a}); will retry")                \
     X(SNAPSHOT_INSTALLED, SNAPSHOT,                                                                \
       "installs a snapshot up to entry {a} (term {b}, hash {c.hex})")                              \
     X(DISK_FAILED, DISK, "cannot write to disk (errno {a}); pauses until a write succeeds")        \
     X(DISK_RESUMED, DISK, "writes to disk again after {a.ms} ms")                                  \
     X(LOADED, DISK, "loads {entries} of term {c} from disk")                                       \
-    X(WRITING, DISK, "starts writing to disk: a kill before the end can undo the next events")     \
+    X(WRITING, DISK,                                                                               \
+      "starts writing to disk: if killed mid-write, the changes that follow may be lost")          \
     X(STORED, DISK, "has stored term {term}, {stored_vote}, log up to {b} of term {c} ({d.hex})")  \
     X(ON_DISK, DISK, "has term {term} and {stored_vote} on its disk")                              \
     X(PROMISED, DISK, "sends promises for term {term}: {stored_vote}, log up to {a}")              \
@@ -146,21 +147,21 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   STARTED        other: the vote; log_hash: 0 if unknown, UNREPORTED if the peer is a user's
  *                  node that has not reported its state; extra: the number of entries that a
  *                  snapshot has replaced
- *   WRITING        precedes events that are published before their disk write ends. If the peer is
+ *   WRITING        precedes events published before their disk write completes. If the peer is
  *                  killed before the next STORED, these events may be undone (node/peer.h, U4)
  *   STORED         a disk write is done. term, other: the stored term and vote; first_index:
  *                  the first index that was written (0 if none); log_hash: hash of the log up to
  *                  last_index (0 if unknown); extra: duration in microseconds of real time (0 if
  *                  simulated)
  *   ON_DISK        what the disk really holds. A bug can make this differ from STORED, which is
- *                  what the peer believes. Users' nodes do not have this event
+ *                  what the peer believes. Users' nodes do not emit this event
  *   PROMISED       precedes votes and acknowledgments. It shows what must be on the sender's disk:
  *                  the vote, and the log up to index a. It is omitted if nothing new was promised
  *   BECAME_CANDIDATE  waited_ns: how long it has waited for a leader (0 if the election was
  *                  requested or the time is unknown)
  *   BECAME_LEADER  extra: 1 if the leader appends an empty entry at once
  *   LOADED         follows STARTED: one event for each of the log's newest terms, oldest first
- *   APPENDED       entries of several terms cause several events
+ *   APPENDED       one event for each term among the entries
  *   RULE           see base/link_rule.h
  *   TIMER_RESET    cluster times of the next timeout and of the reset
  *   TRUNCATED      entry_term: term of the first deleted entry, or 0 if that is unknown
@@ -248,16 +249,16 @@ struct trace_event {
     };
 };
 _Static_assert(sizeof(struct trace_event) == 56,
-               "with its sequence number, an event must take 64 bytes");
+               "an event plus its sequence number must be 64 bytes");
 
 /* returns "VOTE_GRANTED", for example, or "?" for an unknown kind */
 const char *trace_kind_name(uint32_t kind);
 enum topic trace_topic(uint32_t kind);
-/* Return true for the call or the answer of a client operation. */
+/* Return true if the event is a client operation's call or response. */
 bool trace_is_operation(uint32_t kind);
 /* Return true if the event is only for checkers and recordings, not for users. */
 bool trace_is_hidden(uint32_t kind);
-/* Return true if the event only confirms the death of a peer that a command has killed. */
+/* Return true if the event merely confirms that a peer killed by a command has died. */
 bool trace_confirms_kill(const struct trace_event *event);
 
 #endif

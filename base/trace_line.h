@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-struct trace_column { /* a peer's role and term after all events so far */
+struct trace_column { /* a peer's role and term as of the latest event */
     bool alive;
     uint32_t role;
     uint64_t term;
@@ -25,7 +25,7 @@ struct trace_columns {
 /* Update the columns with an event. Call this for every event, in order, before formatting the
  * event. */
 void trace_columns_update(struct trace_columns *columns, const struct trace_event *event);
-/* Write the event as a line with a newline, and return its length. */
+/* Format the event as a newline-terminated line, and return its length. */
 size_t trace_line_format(const struct trace_columns *columns, const struct trace_event *event,
                          char line[TRACE_LINE_MAX]);
 /* Parse a list of topics such as "vote,term". `all` means all topics, and `default` means

@@ -1,4 +1,4 @@
-/* base/trace_text.c - fills the placeholders in the descriptions of TRACE_LIST. */
+/* base/trace_text.c - expands the placeholders in TRACE_LIST's descriptions. */
 #include "base/trace_text.h"
 
 #include "base/message_event.h"
@@ -159,7 +159,7 @@ void trace_text_make_plural(char *text, size_t size)
 
 size_t trace_event_text(const struct trace_event *event, char *text, size_t size)
 {
-/* The strings are in parentheses, because some consist of several literals. */
+/* The strings are parenthesized because some are concatenated literals. */
 #define TRACE_TEXT(name, topic, text) (text),
     static const char *const texts[] = { TRACE_LIST(TRACE_TEXT) };
 #undef TRACE_TEXT

@@ -10,7 +10,7 @@
 enum {
     APPLY_PER_TURN = 8192,  /* maximum number of entries to apply in one turn */
     APPLIED_INTERVAL = 64,  /* number of entries between two APPLIED events */
-    UNCOMMITTED_MAX = 32768 /* with this many uncommitted entries, new commands are rejected */
+    UNCOMMITTED_MAX = 32768 /* new commands are rejected once this many entries are uncommitted */
 };
 static const uint64_t UNCOMMITTED_BYTES_MAX = 64u << 20, APPLY_BYTES_PER_TURN = 8u << 20;
 
@@ -168,8 +168,8 @@ static void on_start(struct peer *peer, const struct packet *packet, const struc
 }
 
 /* Read applied entries, starting at `*from`, into peer->scratch. If the first of them is no longer
- * in the log, start with the snapshot that has replaced it. If the snapshot and the entries don't
- * fit into one frame, return only the snapshot. */
+ * in the log, start with the snapshot that replaced it. If the snapshot and the entries don't fit
+ * into one frame, return only the snapshot. */
 static uint32_t read_applied(struct peer *peer, uint64_t *from)
 {
     struct entry *entries = peer->scratch->entries;
@@ -192,8 +192,8 @@ static uint32_t read_applied(struct peer *peer, uint64_t *from)
     return count + 1;
 }
 
-/* Send the entries that this peer has applied, starting at the requested index, as many as fit into
- * one frame. The flag in the reply is set if there are more. */
+/* Reply with as many applied entries as fit in one frame, starting at the requested index. The
+ * reply's flag is set if more remain. */
 static void on_applied_query(struct peer *peer, const struct packet *packet)
 {
     struct packet reply = reply_to(packet, MESSAGE_APPLIED_REPLY, peer);

@@ -2,7 +2,7 @@
  * Owns   these descriptions. The dashboard and the `applied` command use them.
  * Always (ET1) a description contains only printable ASCII. Other bytes are shown as \xHH. Words
  *              that are empty or contain a space are in double quotes
- *        (ET2) a description that is too long is truncated between two characters and ends with
+ *        (ET2) a description that is too long is truncated at a character boundary and ends with
  *              "..."
  *        (ET3) bytes that do not fit into the description are not read. */
 #ifndef NODE_ENTRY_TEXT_H

@@ -1,4 +1,4 @@
-/* node/kv.c - the key-value state machine. It encodes commands, and applies each command only
+/* node/kv.c - the key-value state machine. It encodes commands, and applies each one at most
  * once. */
 #include "node/kv.h"
 
@@ -94,10 +94,10 @@ struct session {     /* a client's session: the value of a RECORD_SESSION */
     /* outcomes of the last KV_WINDOW commands, up to number `newest` */
     uint64_t outcomes[KV_WINDOW / OUTCOMES_PER_WORD];
 };
-struct kv_state { /* the state of the whole store: the value of RECORD_STATE */
+struct kv_state { /* store-wide state, kept in RECORD_STATE */
     uint64_t keys;
     uint64_t next_slot;              /* the slot to examine when the next session begins */
-    uint64_t newest_replaced_client; /* highest client ID of all replaced sessions */
+    uint64_t newest_replaced_client; /* highest client ID among evicted sessions */
 };
 struct kv {
     struct kv_table *table;
@@ -112,8 +112,8 @@ static struct bytes bytes_of(const void *data, uint32_t length)
     return (struct bytes){ data, length };
 }
 
-/* Refresh the pointers to records that are modified in place. This is needed after every change of
- * generation, because each one has its own copies. */
+/* Refresh the pointers to records that are modified in place. This is needed after every generation
+ * change, because each generation has its own copies. */
 static void open_records(struct kv *kv)
 {
     kv->state = kv_table_edit(kv->table, RECORD_STATE, bytes_of(NULL, 0), sizeof(*kv->state));
@@ -255,7 +255,7 @@ static void session_record(struct session *session, uint64_t sequence, enum outc
     *word |= (uint64_t)outcome << outcome_shift(sequence);
 }
 
-/* Advance the window to `sequence`, and mark the sequence numbers that enter it as not yet
+/* Advance the window to `sequence`, and mark the sequence numbers that it now covers as not yet
  * applied. */
 static void session_advance(struct session *session, uint64_t sequence)
 {

@@ -17,10 +17,10 @@
  * A client's commands can be in the log in any order, as long as at most KV_WINDOW are outstanding.
  * `get` does not use the window: it changes nothing, so a retry can read again.
  *
- * There are at most KV_SESSIONS sessions, of about 1 KiB each. A new session replaces one that has
+ * There are at most KV_SESSIONS sessions, of about 1 KiB each. A new session evicts one that has
  * not been used recently. Clients that start later must have higher IDs: a command from an unknown
- * session is stale unless its client ID is higher than those of all replaced sessions. So a retry
- * never recreates a replaced session. */
+ * session is stale unless its client ID is higher than that of every evicted session, so a retry
+ * never recreates one. */
 #ifndef NODE_KV_H
 #define NODE_KV_H
 
@@ -63,7 +63,7 @@ size_t kv_encoded_bytes(const struct kv_command *command);
 /* Encode a command. `size` must be at least kv_encoded_bytes. Return the number of bytes
  * written. */
 size_t kv_encode(const struct kv_command *command, uint8_t *to, size_t size);
-/* Decode a command, which then points into `from`. Return ERR_CORRUPT if the lengths, the operation
+/* Decode a command; the result points into `from`. Return ERR_CORRUPT if the lengths, the operation
  * or the sequence number are invalid. */
 err_t kv_decode(const uint8_t *from, size_t bytes, struct kv_command *command);
 
@@ -75,13 +75,13 @@ void kv_free(struct kv *kv);
 void kv_reload(struct kv *kv);
 /* Apply an encoded command (K1..K3). Return ERR_CORRUPT if it is invalid, or ERR_TOO_LARGE if the
  * value would exceed KV_VALUE_MAX. In both cases nothing changes, and a retry has the same result.
- * The error has no context. */
+ * No error context is set. */
 err_t kv_apply(struct kv *kv, const uint8_t *bytes, size_t length, struct kv_answer *answer);
 /* Store opaque data on behalf of a test program that has its own state machine, so that snapshots
  * include it. */
 void kv_set_data(struct kv *kv, const uint8_t *data, uint32_t length);
-/* Find the data that kv_set_data stored last. Return false if there is none. The store owns it
- * until the next change. */
+/* Get the data most recently stored by kv_set_data. Return false if there is none. The store owns
+ * it until the next change. */
 bool kv_get_data(const struct kv *kv, const uint8_t **data, uint32_t *length);
 
 /* Freeze the changes made since the last call, so that a background thread can write them. This

@@ -175,7 +175,7 @@ static struct item *get_active_item(struct kv_table *table, enum record_kind kin
     struct item *item = item_find(&table->active, number, key, hash);
     free_discarded(table, 2);
     if (item != NULL && !item->deleted) return item;
-    if (item != NULL) { /* a record that was deleted and is created again becomes the newest one */
+    if (item != NULL) { /* a deleted record that is recreated becomes the newest */
         HASH_DELETE(hh, table->active.items[number], item);
         item_free(item);
     }

@@ -45,8 +45,8 @@ void kv_table_put(struct kv_table *table, enum record_kind kind, struct bytes ke
 void kv_table_append(struct kv_table *table, enum record_kind kind, struct bytes key,
                      struct bytes value);
 void kv_table_delete(struct kv_table *table, enum record_kind kind, struct bytes key);
-/* Return a record of `size` bytes that the caller can change until kv_table_freeze. A new record
- * contains only zeros. */
+/* Return a record of `size` bytes that the caller can change until kv_table_freeze. A new record is
+ * zero-filled. */
 void *kv_table_edit(struct kv_table *table, enum record_kind kind, struct bytes key, uint32_t size);
 /* Call `each` for all records of this kind, newest changes first, until it returns false. */
 void kv_table_each(const struct kv_table *table, enum record_kind kind,

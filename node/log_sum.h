@@ -1,6 +1,6 @@
 /* node/log_sum.h - the hash and the size of a log.
- * Owns   the hash of an entry. The hash of a log is the sum of its entries' hashes. So after a log
- *        was truncated, only the deleted entries must be read to update its hash.
+ * Owns   the hash of an entry. The hash of a log is the sum of its entries' hashes, so updating it
+ *        after a truncation only requires reading the deleted entries.
  * Leaves the sums of each peer to node/peer.c and node/peer_snapshots.c. */
 #ifndef NODE_LOG_SUM_H
 #define NODE_LOG_SUM_H

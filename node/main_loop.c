@@ -33,7 +33,7 @@ struct main_loop {
     uint32_t events_published; /* number of events published in the current turn */
     struct status_page page;
     struct read_progress progress;
-    uint64_t start_bytes; /* number of bytes that the peer has read from disk during its startup */
+    uint64_t start_bytes; /* number of bytes read from disk during startup */
     /* errno that fail-disk makes disk writes return, or 0 if they succeed */
     _Atomic int disk_errno;
     struct previewer previewer;
@@ -70,8 +70,8 @@ static void publish_log(struct status_page *page, const struct raft *raft)
                                                           raft->followers[id].match_index };
 }
 
-/* Publish the peer's state. Return the real time at which the next call is due, even if nothing
- * happens until then. */
+/* Publish the peer's state. Return the real time at which the next call is due, even if the peer
+ * stays idle. */
 static uint64_t publish(struct main_loop *loop, uint64_t real_ns)
 {
     const struct peer *peer = &loop->peer;
@@ -137,7 +137,7 @@ static void publish_events(struct main_loop *loop)
 }
 
 /* Publish how much data the peer has read during startup. Until startup is complete, the page still
- * shows the log of the previous incarnation. */
+ * shows the previous incarnation's log. */
 static void publish_startup_progress(void *context, uint64_t bytes)
 {
     struct main_loop *loop = context;
@@ -152,7 +152,8 @@ static void publish_startup_progress(void *context, uint64_t bytes)
     latch_write(latch, page, STATUS_PAGE_WORDS);
 }
 
-/* Report what the journal holds. The peer cannot do this, because a bug may change its writes. */
+/* Report what the journal holds. The peer cannot report this itself, because an injected bug may
+ * alter its writes. */
 static void report_disk(struct main_loop *loop, uint64_t term, uint32_t vote)
 {
     loop->page.knows_disk = 1;

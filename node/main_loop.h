@@ -1,5 +1,5 @@
 /* node/main_loop.h - the main loop of a live peer's process.
- * Owns   when the peer takes a turn, when it sleeps, and what it publishes.
+ * Owns deciding when the peer takes a turn, when it sleeps, and what it publishes.
  * Leaves starting and stopping processes to cluster/cluster.c. */
 #ifndef NODE_MAIN_LOOP_H
 #define NODE_MAIN_LOOP_H
@@ -27,8 +27,8 @@ struct main_loop_config {
 
 #define MAIN_LOOP_FAILED 10 /* exit code of a peer that cannot start */
 
-/* Run until the process is killed. Call this in the child after fork. It returns only if the peer
- * cannot start, with MAIN_LOOP_FAILED; the reason is on stderr. */
+/* Run until the process is killed. Call this in the child after fork. It returns (MAIN_LOOP_FAILED)
+ * only if the peer cannot start; the reason is on stderr. */
 int main_loop_run(const struct main_loop_config *config);
 
 #endif

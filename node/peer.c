@@ -189,8 +189,8 @@ struct trace_event *peer_trace(struct peer *peer, enum trace_kind kind)
 }
 
 /* Add a PROMISED event for the safety checker. It covers the votes and acknowledgments in
- * `messages` that belong to the highest term. The event is omitted if there is no vote and
- * everything else is already on disk. */
+ * `messages` that belong to the highest term. The event is omitted if there is no vote and the term
+ * and acknowledged entries are already on disk. */
 static void trace_promises(struct peer *peer, const struct message *messages, uint32_t count)
 {
     uint64_t term = 0, match = 0;
@@ -237,7 +237,8 @@ void peer_reach_kill_point(struct peer *peer, enum kill_point point)
     if (peer->on_kill_point != NULL) peer->on_kill_point(peer->context, point);
 }
 
-/* Compute the sum of the log on disk after `save`. Return false if its hash is unknown. */
+/* Compute the log_sum that the on-disk log will have after `save`. Return false if its hash is
+ * unknown. */
 static bool sum_after_save(struct peer *peer, const struct disk_save *save, struct log_sum *sum)
 {
     bool known = peer->is_disk_sum_known;
@@ -351,8 +352,8 @@ static bool write_if_needed(struct peer *peer, struct input *input)
 
 /* ---- the turn ---- */
 
-/* Add an event if the election timer was reset. Its times are from the peer's own clock; the host
- * converts them to cluster time. */
+/* Add an event if the election timer was reset. The event's times come from the peer's own clock;
+ * the host converts them to cluster time. */
 static void trace_timer(struct peer *peer)
 {
     const struct raft *raft = &peer->raft;
@@ -365,20 +366,21 @@ static void trace_timer(struct peer *peer)
 }
 
 /* Clear the update, but remember what still has to be written to disk. This matters in a
- * single-peer cluster, where the peer becomes leader as soon as its vote is on disk, and then
- * appends an entry. */
+ * single-peer cluster, whose peer becomes leader as soon as its vote is on disk, and then appends
+ * an entry. */
 static void begin_update(struct peer *peer)
 {
     bool save_term_and_vote = peer->update.save_term_and_vote;
     uint64_t from = peer->update.save_log_from;
-    CHECK(peer->update.after_write_count == 0); /* the previous turn has sent all its replies */
+    /* all replies from the previous turn have been sent */
+    CHECK(peer->update.after_write_count == 0);
     update_reset(&peer->update);
     peer->update.save_term_and_vote = save_term_and_vote;
     peer->update.save_log_from = from;
 }
 
 /* Trigger the kill point AFTER_RAFT_COMMIT if the commit index has moved past *known. At this
- * point, no message has announced the new index yet. */
+ * point, the new index has not been announced to any peer. */
 static void reach_commit_kill_point(struct peer *peer, uint64_t *known)
 {
     if (peer->raft.commit_index == *known) return;

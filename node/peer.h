@@ -13,12 +13,12 @@
  *             update.after_write is sent after it
  *        (U2) no call waits for another process, so dead, paused and slow peers do not delay this
  *             one
- *        (U3) after a failed disk write, the peer receives nothing, sends nothing and repeats the
+ *        (U3) after a failed disk write, the peer receives nothing, sends nothing and retries the
  *             write
  *        (U4) the decisions of a turn are durable once its STORED event has been written. If the
  *             peer is killed before that, all of them may be lost, but no message that relies on
- *             them has been sent. A host that publishes events of the turn earlier writes a WRITING
- *             event before them. */
+ *             them has been sent. A host that publishes the turn's events before then must precede
+ *             them with a WRITING event. */
 #ifndef NODE_PEER_H
 #define NODE_PEER_H
 
@@ -46,7 +46,8 @@ enum packing { PACK_TAKE, PACK_STOP, PACK_SKIP };
 /* Decisions in the event loop that some Raft implementations got wrong. node/turn_rules.c has the
  * correct versions. For decisions in the core, see struct rules. */
 struct turn_rules {
-    /* decide whether to add `next` to a frame that has `count` entries with `bytes` bytes */
+    /* decide whether to add `next` to a frame that already holds `count` entries totaling `bytes`
+     * bytes */
     enum packing (*pack)(uint32_t count, size_t bytes, const struct entry *next);
     /* apply a committed command; errors are those of kv_apply */
     err_t (*apply)(struct peer *peer, const struct entry *entry, struct kv_answer *answer);
@@ -58,7 +59,7 @@ extern const struct turn_rules turn_rules_raft;
 struct peer_config {
     struct raft_config raft;
     const struct turn_rules *turn_rules; /* NULL selects turn_rules_raft */
-    uint64_t retry_ns;                   /* delay before a failed disk write or read is repeated */
+    uint64_t retry_ns;                   /* delay before a failed disk write or read is retried */
     /* size of the cache for applied entries, which slow followers may need; 0 selects 4 MiB */
     uint64_t cache_bytes;
     /* The storage for snapshots. If `snapshots.state` is NULL, the log is never compacted. */
@@ -72,9 +73,9 @@ struct peer {
     struct peer_config config;
     struct disk disk;
     struct net net;
-    /* Called at each point at which `kill` can kill a peer. Can be NULL. If a live peer is killed,
-     * the function does not return. In the simulator, it returns true if the peer was killed, and
-     * the rest of the turn then has no effect. */
+    /* Called at each kill point. Can be NULL. If a live peer is killed, the function does not
+     * return. In the simulator, it returns true if the peer was killed, and the rest of the turn
+     * then has no effect. */
     bool (*on_kill_point)(void *context, enum kill_point point);
     void *context;
 
@@ -92,7 +93,7 @@ struct peer {
     /* errno value of the last disk write, or 0 if it succeeded (U3) */
     int disk_errno;
     uint64_t failed_ns;   /* time at which disk writes began to fail */
-    uint64_t retry_at_ns; /* time at which the failed write is repeated */
+    uint64_t retry_at_ns; /* when to retry the failed write */
     /* number and total duration of disk writes; the host updates disk_ns */
     uint64_t disk_writes, disk_ns;
     uint64_t proposals, answers;
@@ -101,14 +102,14 @@ struct peer {
     /* ---- snapshots (node/peer_snapshots.c) ---- */
     struct snapshot_id snapshot; /* the current snapshot */
     struct log_sum snapshot_sum; /* log_sum of the entries in the current snapshot */
-    /* size of the entries that are still in the log although the snapshot contains them */
+    /* size of the entries kept in the log even though the snapshot covers them */
     uint64_t kept_bytes;
     bool snapshot_writing;              /* true while the next snapshot is being written */
     struct snapshot_changes changes;    /* the changes that the next snapshot contains */
-    struct snapshot_id snapshot_failed; /* position of a snapshot that must be written again */
-    /* time at which to write that snapshot again, or 0 if there was no error */
+    struct snapshot_id snapshot_failed; /* position of a failed snapshot to retry */
+    /* when to retry that snapshot, or 0 if none has failed */
     uint64_t snapshot_retry_ns;
-    bool compact_fully;         /* true if the next snapshot also deletes cached entries */
+    bool compact_fully;         /* true if the next snapshot also discards cached entries */
     struct log_sum writing_sum; /* log_sum of the snapshot that is being written */
     struct sent_snapshot {      /* for each follower, the snapshot that is being sent to it */
         uint64_t last_index;    /* last entry that the snapshot includes, or 0 if there is none */
@@ -116,7 +117,7 @@ struct peer {
     } sending[PEER_MAX + 1];
     /* progress of the incoming snapshot at the last trace event, in tenths */
     uint64_t received_tenths;
-    bool snapshot_wanted;    /* true if a user has requested a snapshot as soon as possible */
+    bool snapshot_wanted;    /* true if a user has requested an immediate snapshot */
     bool snapshot_requested; /* true if snapshot_client is waiting for the snapshot */
     struct pending_reply snapshot_client;
     /* buffer for entries that are read from disk or collected for a message */
@@ -125,14 +126,14 @@ struct peer {
 };
 
 /* Read the peer's state from disk and start as a follower. Entries are applied later, when the
- * commit index is known. Call peer_close() when done. On error, there is no need to call it. */
+ * commit index is known. Call peer_close() when done. No cleanup is needed on error. */
 err_t peer_open(struct peer *peer, const struct peer_config *config, const struct disk *disk,
                 const struct net *net, uint64_t now_ns, uint64_t random);
-/* Run one turn at the peer's time `now_ns`. Return the latest time for the next turn, or 0 if there
- * is more to do at once. The update's events remain until the next turn, so that the host can
- * publish them. */
+/* Run one turn at `now_ns` on the peer's clock. Return the deadline for the next turn, or 0 if more
+ * work is pending. The update's events remain until the next turn, so that the host can publish
+ * them. */
 uint64_t peer_turn(struct peer *peer, uint64_t now_ns, uint64_t random);
-/* Return true if this turn has decided something that is not on disk yet (U4). */
+/* Return true if this turn has made changes that are not yet on disk (U4). */
 bool peer_has_unsaved_state(const struct peer *peer);
 void peer_close(struct peer *peer);
 /* Return the size of this peer's stored log, excluding its snapshot. */

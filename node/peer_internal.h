@@ -6,12 +6,12 @@
 #include "node/peer.h"
 
 /* ---- defined in node/peer.c ---- */
-/* Report that the peer has reached a point at which `kill` can kill it. */
+/* Report that the peer has reached a kill point. */
 void peer_reach_kill_point(struct peer *peer, enum kill_point point);
 /* Add a trace event to the update. */
 struct trace_event *peer_trace(struct peer *peer, enum trace_kind kind);
-/* Collect the entries first..last, or as many as fit into one frame, but at least one. Return their
- * number, or 0 if the disk could not be read. The entries are valid until the next call. */
+/* Collect the entries first..last, or as many as fit into one frame, but at least one. Return the
+ * count, or 0 if the disk could not be read. The entries are valid until the next call. */
 uint32_t peer_read_entries(struct peer *peer, uint64_t first, uint64_t last,
                            const struct entry **entries);
 
@@ -20,7 +20,7 @@ uint32_t peer_read_entries(struct peer *peer, uint64_t first, uint64_t last,
 void peer_snapshots_poll(struct peer *peer, const struct input *input);
 /* Store the chunk that the core has accepted. */
 void peer_snapshots_receive(struct peer *peer, const struct packet *packet);
-/* Send the chunk or the heartbeat that the core requests. */
+/* Send the chunk or the heartbeat requested by the core. */
 void peer_snapshots_send(struct peer *peer, const struct message *message);
 /* Take a snapshot if the log has grown enough. */
 void peer_snapshots_take(struct peer *peer);

@@ -25,7 +25,7 @@ static void write_snapshot(struct peer *peer, const struct snapshot_id *id)
     snapshots->write(snapshots->state, id, &peer->changes);
 }
 
-/* Start to write everything that has changed since the last snapshot. */
+/* Start writing everything that has changed since the last snapshot. */
 static void begin_snapshot(struct peer *peer, const struct position *position)
 {
     CHECK(!peer->snapshot_writing);
@@ -78,8 +78,8 @@ void peer_snapshots_take(struct peer *peer)
     begin_snapshot(peer, &applied);
 }
 
-/* Let the disk reuse the space of the entries that the core has compacted. The current snapshot
- * must contain them. */
+/* Let the disk reuse the space taken by entries the core has compacted. The current snapshot must
+ * contain them. */
 static void release_entries(struct peer *peer)
 {
     uint64_t index = peer->raft.log.first_index - 1;
@@ -165,8 +165,8 @@ static void on_snapshot_written(struct peer *peer, const struct snapshot_result 
 
 /* ---- take on request ---- */
 
-/* Start a snapshot up to `index` that contains a test program's own data. The key-value store must
- * be empty, because only then is its current state also valid for an earlier index. */
+/* Start a snapshot up to `index`, containing a test program's own data. The key-value store must be
+ * empty, because only then is its current state also valid for an earlier index. */
 static enum reply_status begin_snapshot_with_data(struct peer *peer, uint64_t index,
                                                   const struct packet *packet)
 {

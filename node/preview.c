@@ -1,5 +1,5 @@
 /* node/preview.c - publishes a peer's newest entries and keys for the dashboard. It regenerates all
- * previews each time, because this costs less than finding out which ones have changed. */
+ * previews each time, because that is cheaper than tracking which ones have changed. */
 #include "node/preview.h"
 
 #include "node/entry_text.h"

@@ -1,5 +1,5 @@
 /* node/preview.h - publishes the newest entries and keys of a peer as text, for the dashboard.
- * Owns   when the page (shm/preview_page.h) is written.
+ * Owns deciding when the page (shm/preview_page.h) is written.
  * Leaves describing entries and keys to node/entry_text.h. The status page says which entries the
  *        log still contains.
  * Always (PV1) each preview has the index and the term of its entry, so it is never shown for a
@@ -21,8 +21,7 @@
 
 struct previewer {
     struct preview_page page;
-    /* the end of the log when the page was last written; `applied` is the last applied index at
-     * that time */
+    /* the last log entry and the last applied index when the page was last written */
     struct entry_id last;
     uint64_t applied;
     /* state of the rate limiter: a real time that advances by PREVIEW_NS with each write */
@@ -31,8 +30,8 @@ struct previewer {
 
 /* Read the newest entries from disk. `previewer` must be all zero, and `peer` must be open. */
 void preview_open(struct previewer *previewer, const struct peer *peer);
-/* Write the page if something has changed and the rate allows it. Return the real time at which
- * to call this again, or TIME_NEVER if that is necessary only after the next change. */
+/* Write the page if something has changed and the rate limit allows it. Return the real time at
+ * which to call this again, or TIME_NEVER if no call is needed until the next change. */
 uint64_t preview_publish(struct previewer *previewer, const struct peer *peer, struct latch *latch,
                          uint64_t real_ns);
 

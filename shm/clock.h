@@ -2,7 +2,7 @@
  * Owns   cluster time = base + rate * (real time - real base). The region contains these values.
  *        Rate 1 is real time, 0.02 is slow motion, and 0 stops the clock.
  * Leaves the choice of the rate to cluster/ and ctl/.
- * Always (C1) cluster time never decreases, whatever the rate is
+ * Always (C1) cluster time never decreases, regardless of the rate
  *        (C2) only the supervisor changes the clock
  *        (C3) for one reader, time never decreases, even if the rate changes while the reader is
  *             interrupted. */
@@ -16,20 +16,19 @@ struct clock_state {
     uint64_t real_ns; /* real time (CLOCK_MONOTONIC) at which cluster time was base_ns */
     /* cluster nanoseconds per million real nanoseconds: PPM is real time, 0 stops the clock */
     uint64_t rate_ppm;
-    /* cluster time at which the clock stops by itself, or 0 if it does not stop */
+    /* cluster time at which the clock stops automatically, or 0 for never */
     uint64_t stop_ns;
 };
 #define CLOCK_WORDS (sizeof(struct clock_state) / sizeof(uint64_t))
 #define CLOCK_RATE_MAX (100 * PPM)
 
-/* Change the rate without a jump in time (C1). Only the supervisor may call this. */
+/* Change the rate without making the clock jump (C1). Only the supervisor may call this. */
 void clock_set_rate(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm);
-/* Move a stopped clock forward to `cluster_ns`, for example to the next deadline. Earlier times
- * have no effect. */
+/* Move a stopped clock forward to `cluster_ns`, for example to the next deadline. Does nothing if
+ * that time has already passed. */
 void clock_step_to(struct latch *latch, uint64_t real_ns, uint64_t cluster_ns);
-/* Make the clock stop by itself at `cluster_ns`, so that it stops exactly there even if the machine
- * is busy. To continue, call this again with a later time, or with 0 to let it run without a
- * limit. */
+/* Make the clock stop automatically at `cluster_ns`, which is exact even on a busy machine. To
+ * continue, call this again with a later time, or with 0 to let it run without a limit. */
 void clock_stop_at(struct latch *latch, uint64_t real_ns, uint64_t cluster_ns);
 /* Start the clock at cluster time 0. */
 void clock_start(struct latch *latch, uint64_t real_ns, uint64_t rate_ppm);
@@ -44,12 +43,12 @@ struct clock_view {
 uint64_t clock_now(struct clock_view *view, uint64_t real_ns);
 
 /* Read the current state. Return false and leave `state` unchanged if the writer kept changing it
- * during the read. */
+ * mid-read. */
 bool clock_read(const struct latch *latch, struct clock_state *state);
 /* Return the cluster time at `real_ns`. */
 uint64_t clock_time_at(const struct clock_state *state, uint64_t real_ns);
-/* Return the real time at which cluster time reaches `cluster_ns`, or TIME_NEVER if the clock is
- * stopped before that. */
+/* Return the real time at which cluster time reaches `cluster_ns`, or TIME_NEVER if the clock stops
+ * before then. */
 uint64_t clock_when(const struct clock_state *state, uint64_t cluster_ns);
 
 #endif

@@ -1,5 +1,5 @@
 /* shm/control_page.h - how the supervisor controls one peer: slow and failing disk, clock skew,
- * where to kill it, and manual delivery of messages. The peer reads the page in each turn. */
+ * kill points, and manual delivery of messages. The peer reads the page in each turn. */
 #ifndef SHM_CONTROL_PAGE_H
 #define SHM_CONTROL_PAGE_H
 
@@ -15,14 +15,15 @@ enum manual_action {
     MANUAL_HOLD /* hold the message until the next command */
 };
 struct manual_command {
-    uint64_t action;         /* enum manual_action */
-    uint64_t from, sequence; /* sender and number of the message, or of its first copy */
+    uint64_t action; /* enum manual_action */
+    /* sender and sequence number of the message; if duplicated, selects the first copy */
+    uint64_t from, sequence;
 };
 #define MANUAL_COMMANDS 16u
 
 struct control_page {
     uint64_t slow_disk_ns; /* delay added to each disk write, in real time */
-    uint64_t fail_disk;    /* errno with which every disk write fails, or 0 if writes succeed */
+    uint64_t fail_disk;    /* errno to inject into every disk write, or 0 for none */
     uint64_t skew_ppm;     /* rate of the peer's clock relative to the cluster clock */
     /* the point at which the peer kills itself with SIGKILL (enum kill_point) */
     uint64_t kill_point;

@@ -20,10 +20,10 @@
 enum doorbell_state { DOORBELL_AWAKE, DOORBELL_SLEEPING, DOORBELL_POLLING };
 
 struct doorbell {
-    _Atomic uint32_t calls;      /* number of calls; every caller increments it */
+    _Atomic uint32_t calls;      /* number of times the doorbell has been rung */
     _Atomic uint32_t state;      /* enum doorbell_state */
     _Atomic uint32_t seen_calls; /* the value of `calls` at the last doorbell_listen() */
-    _Atomic uint32_t timeouts;   /* number of sleeps that ended at their deadline */
+    _Atomic uint32_t timeouts;   /* number of sleeps that timed out */
     uint32_t unused[28];
 };
 
@@ -36,7 +36,7 @@ void doorbell_ring(struct doorbell *doorbell, int eventfd);
  * does not sleep through anything that is published later (B2). */
 void doorbell_listen(struct doorbell *doorbell);
 /* Sleep until the doorbell is rung after doorbell_listen, or until `deadline_ns` (CLOCK_MONOTONIC),
- * but for at most one second. It can also return earlier. */
+ * but for at most one second. Spurious wake-ups are possible. */
 void doorbell_wait(struct doorbell *doorbell, uint64_t deadline_ns);
 
 /* Call this before sleeping without doorbell_wait, and call doorbell_end_sleep afterwards. If this

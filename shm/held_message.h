@@ -12,7 +12,7 @@ struct held_message {
     /* cluster time of the delivery, TIME_NEVER for manual delivery, or 0 if the page is free */
     uint64_t deliver_at_ns;
     uint64_t sent_at_ns;
-    uint64_t sequence; /* number of the message on its link */
+    uint64_t sequence; /* the message's sequence number on its link */
     uint64_t term;
     uint32_t bytes;
     uint8_t from, to, kind, flags;

@@ -1,6 +1,6 @@
 /* shm/latch.c - publishes a page that other processes read without locks. Each word is stored with
- * release order and loaded with acquire order. If a reader sees a word of a newer version, it also
- * sees that the version has changed, and tries again. This costs nothing on x86, and
+ * release ordering and loaded with acquire ordering. If a reader sees a word of a newer version, it
+ * also sees that the version has changed, and tries again. This costs nothing on x86, and
  * ThreadSanitizer supports it, unlike fences. */
 #include "shm/latch.h"
 

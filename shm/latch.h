@@ -25,8 +25,8 @@ size_t latch_bytes(size_t words);
 void latch_write(struct latch *latch, const void *from, size_t words);
 /* Return the number of completed writes. If it has not changed, neither has the page. */
 uint64_t latch_version(const struct latch *latch);
-/* Copy the current page to `to`. Return false if the writer changed it during each of 8 attempts;
- * `to` is then undefined. */
+/* Copy the current page to `to`. Return false if all 8 attempts raced with the writer; `to` is then
+ * undefined. */
 bool latch_read(const struct latch *latch, void *to, size_t words, uint64_t *version);
 
 #endif

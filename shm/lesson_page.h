@@ -8,12 +8,13 @@
 /* In the state LESSON_WAITS, the lesson is paused until the user continues. */
 enum lesson_state { LESSON_NONE, LESSON_WAITS, LESSON_RUNS, LESSON_OVER };
 struct lesson_page {
-    uint64_t state;       /* enum lesson_state */
-    uint64_t number;      /* number of the lesson, from 1 */
-    uint64_t say_count;   /* number of `say` statements so far; `text` belongs to the newest */
-    uint64_t page, pages; /* `text` is page `page` of `pages`, counting all parts of the lesson */
-    uint64_t pane;        /* the pane that the text explains (enum pane) */
-    uint64_t rate_ppm;    /* rate of the cluster clock when the lesson continues */
+    uint64_t state;     /* enum lesson_state */
+    uint64_t number;    /* lesson number, starting at 1 */
+    uint64_t say_count; /* number of `say` statements so far; `text` comes from the latest */
+    /* current page number and total page count, across all parts of the lesson */
+    uint64_t page, pages;
+    uint64_t pane;     /* the pane that the text explains (enum pane) */
+    uint64_t rate_ppm; /* rate of the cluster clock when the lesson continues */
     /* cluster time at which the text appeared */
     uint64_t time_ns;
     char title[96];  /* title of the lesson; all three strings are null-terminated */

@@ -1,8 +1,8 @@
 /* shm/region.c - a cluster's shared memory. This file computes the layout from the configuration,
  * and maps the memory. The creator and all readers use the same function for the layout. Only the
- * header is written when a region is created. New memory is 0, which is an empty ring, an unwritten
- * latch or an idle doorbell. So the large rings of 63 peers take up memory only once they are
- * used. */
+ * header is written when a region is created. Fresh memory is zeroed, which represents an empty
+ * ring, an unwritten latch or an idle doorbell. As a result, the large rings of 63 peers take up
+ * memory only once they are used. */
 #include "shm/region.h"
 
 #include <errno.h>
@@ -135,7 +135,7 @@ static void layout_compute(const struct region_config *config, struct layout *la
     layout->size = reserve(&cursor, 0, AREA_ALIGNMENT);
 }
 
-/* Hash everything that two builds must have in common to share a region. */
+/* Hash everything that two builds must agree on to share a region. */
 static uint64_t layout_hash(const struct layout *layout)
 {
     const uint64_t values[] = {
@@ -444,7 +444,7 @@ struct latch *region_link_rule(const struct region *region, uint32_t from, uint3
 {
     CHECK(is_peer(&region->config, from));
     CHECK(is_peer(&region->config, to));
-    /* the rules for all links to one receiver are adjacent */
+    /* the rules for all links to one receiver are contiguous */
     uint64_t row = to * (region->config.peers + 1);
     return address(region,
                    region->layout.link_rules + (row + from) * latch_stride(LINK_RULE_WORDS));

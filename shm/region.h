@@ -90,7 +90,7 @@ struct latch *region_control_page(const struct region *region, uint32_t peer);
 struct latch *region_cluster_page(const struct region *region);
 struct latch *region_lesson_page(const struct region *region);
 
-/* What happened to messages between two peers. The receiver `to` writes these counters. */
+/* Message counters for the link between two peers. The receiver `to` writes these counters. */
 struct link_counts {
     _Atomic uint64_t delivered, lost, cut, corrupted, duplicated, delayed, held, delay_ns;
     /* number of delivered vote and append requests, which is the number of RPCs */

@@ -1,5 +1,5 @@
 /* shm/ring.c - a lock-free byte ring between two processes. A record is an 8-byte header and its
- * payload, padded to 8 bytes. The header contains the record's position, so that bytes of an
+ * payload, padded to 8 bytes. The header contains the record's position, so that bytes from an
  * earlier lap are never mistaken for a new record. */
 #include "shm/ring.h"
 
@@ -19,8 +19,8 @@ static uint64_t record_header(uint64_t position, uint64_t length)
     return (uint64_t)(RECORD_TAG ^ (uint32_t)(position / 8)) << 32 | length;
 }
 
-/* Return the header at `offset`, which the payload follows. The header is atomic, so that the
- * compiler loads it only once (R4). */
+/* Return the header at `offset`; the payload comes right after it. The header is atomic, so that
+ * the compiler loads it only once (R4). */
 static _Atomic uint64_t *header_at(const struct ring *ring, uint64_t offset)
 {
     return (_Atomic uint64_t *)(void *)(ring->data + (offset & (ring->capacity - 1)));
@@ -119,7 +119,7 @@ void ring_commit(struct ring_writer *writer)
 }
 
 /* Skip everything that has been published so far. The `taken` counter may then be one too high, if
- * the producer is just publishing a record. */
+ * the producer is in the middle of publishing a record. */
 static void discard_all(struct ring_reader *reader)
 {
     const struct ring *ring = &reader->ring;

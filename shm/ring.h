@@ -81,10 +81,10 @@ struct ring_reader {
     uint64_t head, cached_tail, cached_origin;
 };
 
-/* Start a producer. It continues at the published tail (R2). */
+/* Start a producer. It resumes from the published tail (R2). */
 void ring_writer_open(struct ring_writer *writer, const struct ring *ring);
-/* Return the number of the next record. Numbers start at 1 and continue after a restart. Records
- * refused because the ring was full also have numbers. */
+/* Return the number of the next record. Records are numbered from 1, and the numbering continues
+ * across restarts. Records dropped because the ring was full also use up a number. */
 uint64_t ring_next_number(const struct ring_writer *writer);
 /* Reserve `length` bytes (1 .. RING_RECORD_MAX) for a record, and return where to write them,
  * aligned to 8 bytes. Only the producer may call this. Wait-free. A second claim before the commit
@@ -92,7 +92,7 @@ uint64_t ring_next_number(const struct ring_writer *writer);
  * message, because Raft will send it again [R §5.1]. Return ERR_TOO_LARGE if the record can never
  * fit. */
 err_t ring_claim(struct ring_writer *writer, size_t length, void **record);
-/* Publish the claimed record with one release store. Without a claim, do nothing. */
+/* Publish the claimed record with one release store. Does nothing if no record is claimed. */
 void ring_commit(struct ring_writer *writer);
 
 /* Start a consumer, and discard any records that are already in the ring (R5). */

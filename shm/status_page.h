@@ -18,7 +18,7 @@ struct follower_progress { /* the leader's view of a follower [R Fig.2] */
 struct status_page {
     uint64_t published_ns; /* real time (CLOCK_MONOTONIC) at which the page was published */
     uint64_t cluster_ns;
-    uint64_t incarnation; /* number of times that the peer was started */
+    uint64_t incarnation; /* number of times the peer has been started */
     /* number of bytes read from disk so far during startup; 0 once the peer has started */
     uint64_t start_bytes;
     uint64_t role;      /* enum role */
@@ -42,15 +42,15 @@ struct status_page {
     uint64_t heartbeat_deadline_ns;
     uint64_t disk_errno;           /* errno value of the last disk write, or 0 if it succeeded */
     uint64_t disk_writes, disk_ns; /* number of disk writes, and their total duration */
-    /* number of client commands received and answered since the start */
+    /* number of client commands received and answered since startup */
     uint64_t proposals, answers;
     uint64_t held;         /* number of held messages (shm/held_message.h) */
     uint64_t manual_done;  /* number of executed manual commands (shm/control_page.h) */
-    uint64_t node_reports; /* number of state reports from a user's node since the start */
-    /* number of mistakes that a user's node has made (base/node_problem.h) */
+    uint64_t node_reports; /* number of state reports from a user's node since startup */
+    /* number of problems caused by a user's node (base/node_problem.h) */
     uint64_t node_problems;
-    uint64_t node_can_repeat; /* 1 if the user's node recognizes repeated commands */
-    uint64_t term_run_count;  /* number of runs in term_runs */
+    uint64_t node_can_repeat;                 /* 1 if the user's node deduplicates commands */
+    uint64_t term_run_count;                  /* number of runs in term_runs */
     struct term_run term_runs[TERM_RUNS_MAX]; /* the log's newest runs, oldest first */
     /* the state of each follower, by peer ID; only leaders set this */
     struct follower_progress followers[PEER_MAX + 1];

@@ -1,7 +1,7 @@
 /* shm/trace.c - a stream of events from one process. The writer marks a slot as empty, fills it,
- * sets its number and then updates `last`. Words are stored with release order and loaded with
- * acquire order, as in shm/latch.c. If a reader sees a word of a later event, it also sees that the
- * slot's number has changed. */
+ * sets its number and then updates `last`. Words are stored with release ordering and loaded with
+ * acquire ordering, as in shm/latch.c. If a reader sees a word of a later event, it also sees that
+ * the slot's number has changed. */
 #include "shm/trace.h"
 
 #include <string.h>
@@ -17,7 +17,7 @@ static uint64_t newest_number(const struct trace *trace)
     return last <= LAST_MAX ? last : 0;
 }
 
-/* Return the oldest event that the writer cannot be overwriting now. */
+/* Return the oldest event that is not at risk of being overwritten right now. */
 static uint64_t oldest_number(uint64_t last)
 {
     return last < TRACE_EVENTS ? 1 : last - TRACE_EVENTS + 2;
@@ -62,7 +62,7 @@ static bool copy_event(const struct trace *trace, uint64_t wanted, struct trace_
 bool trace_read(struct trace_reader *reader, struct trace_event *event)
 {
     for (;;) {
-        /* Read `last` only if necessary: the writer changes its cache line with each event. */
+        /* Read `last` only if necessary: the writer dirties that cache line with every event. */
         if (reader->next > reader->last) reader->last = newest_number(reader->trace);
         if (reader->next > reader->last) break;
         if (copy_event(reader->trace, reader->next, event)) {
@@ -70,7 +70,7 @@ bool trace_read(struct trace_reader *reader, struct trace_event *event)
             return true;
         }
         reader->last =
-            newest_number(reader->trace); /* the event was overwritten while it was read */
+            newest_number(reader->trace); /* the event was overwritten while it was being read */
         uint64_t next = MAX_OF(reader->next + 1, oldest_number(reader->last));
         reader->missed += next - reader->next;
         reader->next = next;

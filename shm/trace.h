@@ -4,7 +4,7 @@
  * Leaves the meaning of the events to base/trace_event.h.
  * Always (T1) each trace has one writer
  *        (T2) an event is complete or missing, even if the writer is killed
- *        (T3) event numbers start at 1 and continue after a restart. */
+ *        (T3) events are numbered from 1, and the numbering continues across restarts. */
 #ifndef SHM_TRACE_H
 #define SHM_TRACE_H
 
@@ -38,7 +38,7 @@ void trace_write(struct trace *trace, const struct trace_event *event);
 void trace_reader_open(struct trace_reader *reader, const struct trace *trace, bool from_start);
 /* Return roughly how many events are available. The number may already have changed. */
 uint64_t trace_available(const struct trace_reader *reader);
-/* Skip the available events and return their number. */
+/* Skip all available events and return how many were skipped. */
 uint64_t trace_skip(struct trace_reader *reader);
 /* Read the next event. Return false if there is none. If events were overwritten, count them in
  * `missed` and continue with the oldest one. */

@@ -16,8 +16,8 @@ void trace_merge_open(struct trace_merge *trace_merge, const struct region *regi
         trace_reader_open(&trace_merge->reader[peers + i], region_message_trace(region, i), true);
 }
 
-/* Return the position of an event among events with the same time (TE2). All events of a turn have
- * the time at which the turn began. */
+/* Return an event's rank among events with the same timestamp (TE2). Every event in a turn is
+ * stamped with the turn's start time. */
 static int order_at_same_time(const struct trace_event *event)
 {
     if (event->kind == TRACE_SENT) return 2;
@@ -61,8 +61,8 @@ static bool read_next_events(struct trace_merge *trace_merge)
 bool trace_merge_next(struct trace_merge *trace_merge, struct trace_event *event)
 {
     uint32_t first = trace_merge->traces;
-    /* The cause of an event is written before the event. So after reading new events, read once
-     * more to find all causes. */
+    /* A cause is always written before its effect, so after reading new events, a second pass picks
+     * up all their causes. */
     if (read_next_events(trace_merge)) read_next_events(trace_merge);
     for (uint32_t i = 0; i < trace_merge->traces; i++)
         if (trace_merge->has_next[i] &&

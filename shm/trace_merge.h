@@ -19,7 +19,7 @@ struct trace_merge {
     bool has_next[2 * PEER_MAX + 1];
 };
 
-/* Return true if `a` precedes `b`, which is from a different trace (TE2). */
+/* Return true if `a` precedes `b`; the two come from different traces (TE2). */
 bool trace_event_before(const struct trace_event *a, const struct trace_event *b);
 /* Start with the oldest events that are available. Messages are in separate traces, which are read
  * only if `with_messages` is true. */
@@ -31,7 +31,7 @@ bool trace_merge_next(struct trace_merge *trace_merge, struct trace_event *event
  * replace `event` with it. `event` must be the last one that trace_merge_next() returned, and must
  * not be a message event. */
 void trace_merge_last_of_kind(struct trace_merge *trace_merge, struct trace_event *event);
-/* Skip all messages that are available, and return their number. */
+/* Skip all available messages and return how many were skipped. */
 uint64_t trace_merge_skip_messages(struct trace_merge *trace_merge);
 /* Return roughly how many events are available. Peers may write more at any time. */
 uint64_t trace_merge_available(const struct trace_merge *trace_merge);

@@ -6,20 +6,21 @@
 #include <string.h>
 
 static const uint32_t NO_SLOT = UINT32_MAX;
-/* minimum time between two checks of all deadlines */
+/* minimum interval between deadline scans */
 static const uint64_t CHECK_INTERVAL_NS = 5 * NS_PER_MS;
 /* delay before the next attempt after a rejection that does not name the leader */
 static const uint64_t REJECTED_DELAY_NS = 10 * NS_PER_MS;
-/* how long an operation waits while the cluster clock is stopped */
+/* how long an operation waits on a stopped cluster clock */
 static const uint64_t STOPPED_CLOCK_NS = NS_PER_S;
 
 struct slot {
     bool is_used, is_command;
-    /* true for a write that must not be repeated, because a user's node could apply it twice
+    /* true for a write that must not be retried, because a user's node could apply it twice
      * (CL6) */
     bool send_once;
-    uint32_t only_peer;  /* the only peer that may receive the operation, or 0 for any peer */
-    uint32_t generation; /* changes each time the slot is used, so that late replies do not match */
+    uint32_t only_peer; /* the peer the operation is pinned to, or 0 for any peer */
+    /* changes whenever the slot is reused, so that late replies do not match */
+    uint32_t generation;
     uint32_t next_free;
     /* number of sends that may have added the command to a leader's log (CL2) */
     uint32_t uncertain_sends;
@@ -44,8 +45,8 @@ struct client {
     uint32_t slot_count, slot_capacity, first_free, outstanding;
     /* the earliest deadline, and when the last scan of all deadlines began */
     uint64_t next_deadline_ns, checked_ns;
-    uint32_t next_to_check; /* the next slot whose deadline is checked */
-    bool is_checking;       /* true while the check of all deadlines is not complete */
+    uint32_t next_to_check; /* next slot in the deadline scan */
+    bool is_checking;       /* true while a deadline scan is in progress */
     struct packet packet;
 };
 
@@ -56,10 +57,10 @@ struct client *client_open(const struct client_config *config)
     struct client *client = xcalloc(1, sizeof(*client));
     CHECK(config->peers >= 1);
     CHECK(config->peers <= PEER_MAX);
-    /* a client's endpoint number is either 0 or higher than those of the peers */
+    /* a client's endpoint number is either 0 or higher than any peer ID */
     CHECK(config->self > config->peers || config->self == 0);
     client->config = *config;
-    /* let different clients start with different peers */
+    /* spread the clients' first attempts across the peers */
     client->leader = config->self % config->peers + 1;
     client->oldest = 1;
     client->clock_moved_ns = TIME_NEVER;
@@ -82,13 +83,13 @@ static uint64_t request_number(const struct client *client, const struct slot *s
     return (uint64_t)slot->generation << 32 | (uint64_t)(slot - client->slots);
 }
 
-/* Return the first generation of a slot. It is a hash of the session ID, so that late replies to an
- * earlier client of this endpoint do not match this client's requests. */
+/* Return the initial generation for a slot. It is a hash of the session ID, so that late replies to
+ * a previous client on this endpoint do not match this client's requests. */
 static uint32_t first_generation(const struct client *client)
 {
     uint32_t hash = (uint32_t)((client->config.session * 0x9e3779b97f4a7c15ull) >> 32);
-    /* A user's node sees the generation's low bits in message IDs. Clear them to keep the IDs
-     * small. */
+    /* The generation's low bits appear in the message IDs that a user's node sees. Clear them to
+     * keep the IDs small. */
     return client->config.has_user_nodes ? hash & ~0u << 18 : hash;
 }
 
@@ -160,8 +161,7 @@ static void send_to(struct client *client, struct slot *slot, uint32_t peer, enu
                    .body_bytes = slot->length },
         .body = slot->bytes,
     };
-    /* Messages that belong to Raft itself, such as timeout-now, have no request number and get no
-     * reply. */
+    /* Raft's own messages, such as timeout-now, have no request number and get no reply. */
     if (!message_is_raft(kind)) {
         packet.frame.client.request = request_number(client, slot);
         packet.frame.client.index = index;
@@ -175,9 +175,9 @@ static void send_command(struct client *client, struct slot *slot, uint32_t peer
 {
     CHECK(slot->is_command);
     CHECK(!peer_in(slot->awaited, peer)); /* no reply from this peer is pending (CL3) */
-    /* an operation for one particular peer must not go to another (CL5) */
+    /* an operation pinned to one peer must not go to another (CL5) */
     CHECK(slot->only_peer == 0 || slot->only_peer == peer);
-    /* never repeat a write that may have taken effect (CL6) */
+    /* never retry a write that may have taken effect (CL6) */
     CHECK(!slot->send_once || slot->uncertain_sends == 0);
     slot->tried |= peer_bit(peer);
     slot->awaited |= peer_bit(peer);
@@ -201,8 +201,7 @@ static uint32_t choose_peer(const struct client *client, peer_set skipped)
     return 0;
 }
 
-/* Send the command again to the only peer that may receive it, unless that peer may still answer
- * (CL3). */
+/* Resend the command to the peer it is pinned to, unless a reply may still arrive (CL3). */
 static void send_to_only_peer(struct client *client, struct slot *slot, uint64_t now_ns)
 {
     uint64_t wait_ns = client->config.retry_ns;
@@ -237,8 +236,7 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
                  slot->awaited == 0 ? client->config.retry_ns : REJECTED_DELAY_NS);
 }
 
-/* Return true if a new command fits into the session's window, which must contain all outstanding
- * commands. */
+/* Return true if the session's window has room for another outstanding command. */
 static bool has_window_room(struct client *client)
 {
     if (client->sequence - client->oldest < KV_WINDOW / 2) return true;
@@ -310,16 +308,15 @@ static bool is_final_reply(uint32_t status)
     return status != REPLY_NOT_LEADER && status != REPLY_LEADERSHIP_LOST && status != REPLY_BUSY;
 }
 
-/* Return the leader that a rejection names, or 0. */
+/* Return the leader named in a rejection, or 0. */
 static uint32_t leader_hint(const struct client *client, const struct frame *frame)
 {
     uint32_t leader = frame->client.leader;
     return leader <= client->config.peers && leader != frame->from ? leader : 0;
 }
 
-/* Handle a rejection: send the command to the leader that the reply names, or to the next peer
- * after a pause. Return true if the operation has failed, because no other peer may receive it
- * (CL5). */
+/* Handle a rejection: resend the command to the leader named in the reply, or to the next peer
+ * after a pause. Return true if the operation fails because it is pinned to this peer (CL5). */
 static bool handle_rejection(struct client *client, struct slot *slot, const struct frame *frame,
                              uint64_t now_ns)
 {
@@ -390,7 +387,7 @@ static bool is_clock_stopped(const struct client *client, const struct slot *slo
            now_ns >= MAX_OF(slot->started_ns, client->clock_moved_ns) + STOPPED_CLOCK_NS;
 }
 
-/* Return true if a command may have been executed, but can no longer be answered or repeated
+/* Return true if a command may have been executed, but will get no reply and cannot be retried
  * (CL6). */
 static bool is_lost(const struct slot *slot)
 {

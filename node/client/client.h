@@ -1,7 +1,7 @@
-/* node/client/client.h - a client of the cluster. It finds the leader and repeats requests. Live
+/* node/client/client.h - a client of the cluster. It finds the leader and retries requests. Live
  * and simulated clients use the same code.
- * Owns   one session (client ID and sequence numbers), the outstanding operations, and when and to
- *        which peer each one is sent again.
+ * Owns   one session (client ID and sequence numbers), the outstanding operations, and when and
+ *        where each one is retried.
  * Leaves transport to struct net, the clock to its caller (cluster/live_client.h, sim/workload.h),
  *        and the meaning of commands to node/kv.h.
  * Always (CL1) a command always has the same sequence number, so it is applied at most once [R §8]
@@ -10,13 +10,13 @@
  *        (CL3) a command is not sent again to a peer that may still answer. So each write becomes
  *              only one entry in a leader's log, even if disks, messages or the clock are slow
  *        (CL4) an operation is sent to all other peers before it is sent to the same peer again. A
- *              reply that names the leader changes only the order
+ *              leader hint in a reply only affects the order
  *        (CL5) an operation for one particular peer is not sent to any other. It fails at once if
  *              that peer follows a different leader
- *        (CL6) most users' nodes cannot recognize a repeated command. A write is sent to them again
- *              only after a rejection, and its result is UNKNOWN if the peer that received it
- *              restarts. Other operations are sent to them again after a second, despite CL3: a
- *              node that has lost and regained its leadership may never answer
+ *        (CL6) most users' nodes cannot deduplicate commands. A write is retried only after a
+ *              rejection, and its result is UNKNOWN if the peer that received it restarts. Other
+ *              operations are retried after a second, despite CL3: a node that has lost and
+ *              regained its leadership may never answer
  *        (CL7) the caller provides the time, so the same calls send the same packets. */
 #ifndef NODE_CLIENT_CLIENT_H
 #define NODE_CLIENT_CLIENT_H
@@ -47,11 +47,11 @@ struct client_config {
     struct net net;
     uint32_t self; /* the client's own endpoint */
     uint32_t peers;
-    /* the client's ID, higher than those of all clients that have used this cluster's data */
+    /* client ID; must exceed that of every earlier client of this cluster's data */
     uint64_t session;
-    uint64_t retry_ns;   /* time after which the client asks another peer if there is no answer */
+    uint64_t retry_ns;   /* how long to wait for a reply before trying another peer */
     bool has_user_nodes; /* true if each peer runs a user's node (CL6) */
-    /* true if the user's nodes recognize repeated commands; see client_allow_repeats() */
+    /* true if the user's nodes deduplicate commands; see client_allow_repeats() */
     bool can_repeat;
 };
 struct client *client_open(const struct client_config *config);
@@ -64,8 +64,8 @@ struct client_request {
     uint64_t give_up_ns; /* time at which the operation times out */
     void *tag;
 };
-/* Send a command. Return false if too many operations are outstanding; then call client_poll and
- * try again. */
+/* Send a command. Return false if too many operations are outstanding, in which case call
+ * client_poll and retry. */
 bool client_submit(struct client *client, const struct client_request *request, uint64_t now_ns);
 
 /* Send new commands to `leader` first. Otherwise, the client first tries the last leader that it
@@ -79,8 +79,7 @@ struct client_query { /* a request that is not a command, such as `start` or `ap
     const uint8_t *body;
     uint32_t bytes;
     uint64_t index;
-    /* time at which the request times out, or 0 if no answer is expected (there is then no
-     * result) */
+    /* when the request times out, or 0 if no reply (and so no result) is expected */
     uint64_t give_up_ns;
     void *tag;
 };
@@ -89,24 +88,24 @@ struct client_query { /* a request that is not a command, such as `start` or `ap
 bool client_send_query(struct client *client, const struct client_query *query);
 
 /* Call this if messages to or from `peer` may have been lost, or if the peer has restarted.
- * Operations that it has not answered can then be sent to it again (CL3). */
+ * Unanswered operations can then be resent to that peer (CL3). */
 void client_messages_lost(struct client *client, uint32_t peer);
 /* Allow the client to resend writes. Call this once the user's nodes have reported that they
- * recognize repeated commands. */
+ * deduplicate commands. */
 void client_allow_repeats(struct client *client);
 /* Report that the cluster clock last advanced at `moved_ns`. If the clock stays stopped for a
  * second, the client gives up on all waiting commands. Call this only if the client's own clock is
  * not the cluster clock. */
 void client_clock_moved(struct client *client, uint64_t moved_ns);
 
-/* Receive replies and repeat requests if necessary. Return true if *result contains a finished
- * operation; then call this again. */
+/* Process replies and retry requests as needed. Return true if *result holds a completed operation,
+ * in which case call this again. */
 bool client_poll(struct client *client, uint64_t now_ns, struct client_result *result);
 /* Return the time at which client_poll must be called even if nothing arrives, or TIME_NEVER. */
 uint64_t client_deadline(const struct client *client);
 uint64_t client_session(const struct client *client);
 uint32_t client_outstanding(const struct client *client);
-/* Return the reason why a result is not OK. */
+/* Return a description of why a result is not OK. */
 const char *client_result_reason(const struct client_result *result);
 
 #endif

@@ -44,7 +44,7 @@ void on_vote_request(struct raft *raft, const struct message *request, struct up
         trace_rejected_vote(raft, request, decision, update);
         return;
     }
-    /* a repeated request gets the same reply, without another write */
+    /* a duplicate request gets the same reply, without another write */
     if (raft->voted_for != request->from) {
         raft->voted_for = request->from;
         /* the reply is in update->after_write, so it is sent after the vote is on disk */

@@ -13,7 +13,7 @@ void become_leader(struct raft *raft, struct update *update);
 /* Become a follower of the current term's leader. */
 void follow_leader(struct raft *raft, struct update *update, uint32_t leader);
 void reset_election_timer(struct raft *raft);
-/* Add a message to the update. The caller sets the members that depend on its kind. */
+/* Add a message to the update. The caller sets the kind-specific members. */
 struct message *send_before_write(const struct raft *raft, struct update *update,
                                   enum message_kind kind, uint32_t to);
 struct message *send_after_write(const struct raft *raft, struct update *update,

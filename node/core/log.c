@@ -67,7 +67,7 @@ uint64_t log_last_of_term(const struct log *log, uint64_t term)
 void log_append(struct log *log, uint64_t term)
 {
     uint64_t last_term = log->count > 0 ? log->runs[log->count - 1].term : log->base_term;
-    CHECK(term >= last_term); /* terms never decrease along the log (LG1) */
+    CHECK(term >= last_term); /* terms never decrease from one entry to the next (LG1) */
     log->last_index++;
     if (log->count > 0 && last_term == term) return;
     CHECK(log_free_runs(log) >= 1);

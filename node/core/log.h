@@ -41,11 +41,11 @@ uint64_t log_last_of_term(const struct log *log, uint64_t term);
 /* Append one entry. `term` must not be smaller than the term of the last entry. log_free_runs()
  * must be at least 1. */
 void log_append(struct log *log, uint64_t term);
-/* Delete all entries from index `from`, which can be last_index + 1. */
+/* Delete all entries from index `from` onward; `from` may be last_index + 1. */
 void log_truncate(struct log *log, uint64_t from);
-/* Delete all entries up to `index`, which are in a snapshot [R §7]. */
+/* Delete all entries up to `index`, which a snapshot now covers [R §7]. */
 void log_compact(struct log *log, uint64_t index);
-/* Delete all entries. The next one follows `base`, the last entry of a snapshot. */
+/* Delete all entries. The log resumes after `base`, the snapshot's last entry. */
 void log_reset(struct log *log, struct entry_id base);
 
 #endif

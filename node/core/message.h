@@ -23,15 +23,15 @@ struct message {
     };
     uint64_t term; /* current term of the sender */
     union {
-        /* append request: prevLogIndex and prevLogTerm; append reply: a copy from the request,
-         * which identifies it */
+        /* append request: prevLogIndex and prevLogTerm; append reply: echoed from the request to
+         * identify it */
         struct entry_id prev;
         /* vote request: the candidate's last entry; snapshot request and reply: the last entry that
          * the snapshot includes */
         struct entry_id last;
     };
     uint64_t commit_index; /* append request: leaderCommit */
-    /* successful append or snapshot reply: the logs are equal up to this index */
+    /* successful append or snapshot reply: the logs match up to this index */
     uint64_t match_index;
     uint64_t offset; /* snapshot request: offset of the chunk; reply: offset of the next one */
     /* in a rejected append reply, the follower's term at prev.index and the first index of that

@@ -1,5 +1,5 @@
 /* node/core/raft.c - processes inputs, changes roles and handles timeouts. raft_check verifies
- * I1..I6 on entry and exit of each step, and become_follower checks the term (I7). */
+ * I1..I6 before and after each step, and become_follower checks the term (I7). */
 #include "node/core/internal.h"
 
 #include <string.h>
@@ -45,7 +45,7 @@ struct message *send_after_write(const struct raft *raft, struct update *update,
     return init_message(raft, kind, to, &update->after_write[update->after_write_count++]);
 }
 
-/* [R §5.2] Each reset chooses a new timeout "randomly from a fixed interval". */
+/* [R §5.2] Each reset picks a new timeout "randomly from a fixed interval". */
 void reset_election_timer(struct raft *raft)
 {
     struct rng rng = { raft->random };

@@ -3,7 +3,7 @@
  * Leaves clocks, disks, networks, payloads and state machines to the host, which executes the
  *        update. There is no I/O, clock, malloc or random number generator in this folder. Time and
  *        random bits come with each input.
- * Always, on entry and exit of every step (raft_check):
+ * Always, before and after every step (raft_check):
  *        (I1) log.first_index - 1 <= last_applied <= commit_index <= log.last_index
  *        (I2) durable_index <= log.last_index
  *        (I3) no entry has a term above current_term
@@ -42,7 +42,7 @@ struct raft_config {
 
 struct follower {                     /* the leader's view of a follower */
     uint64_t next_index, match_index; /* nextIndex and matchIndex in the paper [R Fig.2] */
-    uint64_t sent_commit_index;       /* the commit index in the newest message to this follower */
+    uint64_t sent_commit_index;       /* the commit index in the latest message to this follower */
     /* true if the leader does not know where the logs match; it then sends one message at a time,
      * without entries */
     bool probing;
@@ -51,11 +51,11 @@ struct follower {                     /* the leader's view of a follower */
     uint64_t chunk_offset; /* offset of the chunk to send next, if the follower needs a snapshot */
 };
 
-struct incoming_snapshot { /* a snapshot that this peer receives from a leader */
-    uint64_t term; /* term of the leader that sends the snapshot, or 0 if there is no snapshot */
+struct incoming_snapshot { /* a snapshot being received from a leader */
+    uint64_t term; /* term of the leader sending the snapshot, or 0 if there is no snapshot */
     struct entry_id last; /* the last entry that the snapshot includes */
     uint64_t offset;      /* offset of the next chunk to receive */
-    bool storing;         /* true while the host stores a chunk; other chunks are then ignored */
+    bool storing; /* true while the host is storing a chunk; other chunks are ignored meanwhile */
 };
 
 /* Hosts can read this struct, but only node/core changes it. There is one exception: for a user's
@@ -89,15 +89,15 @@ enum input_kind {
     INPUT_MESSAGE,     /* a message has arrived */
     INPUT_PROPOSE,     /* append one entry for a client; the result is in update->proposed */
     INPUT_TIMEOUT_NOW, /* the user triggers an election timeout */
-    INPUT_FLUSH,       /* the turn's inputs are complete: create the messages to followers */
-    INPUT_SENT_PARTLY, /* the host has sent `message`, but only with its entries up to `index` */
+    INPUT_FLUSH,       /* no more inputs this turn: generate the messages to followers */
+    INPUT_SENT_PARTLY, /* the host sent `message`, but only included the entries up to `index` */
     INPUT_STORED,      /* the update has been written to disk; the log is durable up to `index` */
     INPUT_APPLIED,     /* the host has applied the entries up to `index` */
-    INPUT_COMPACT,     /* a snapshot has replaced the entries up to `index`, which are applied */
+    INPUT_COMPACT,     /* a snapshot now covers the applied entries up to `index` */
     /* The host has stored a chunk of a snapshot; `index` is the offset of the next one, or 0 to
      * start again. */
     INPUT_CHUNK_STORED,
-    INPUT_INSTALLED /* the host has stored the last chunk and uses the new snapshot */
+    INPUT_INSTALLED /* the host has stored the last chunk and switched to the new snapshot */
 };
 struct input {
     enum input_kind kind;
@@ -151,7 +151,7 @@ void raft_init(struct raft *raft, const struct raft_config *config, uint64_t ter
 void raft_step(struct raft *raft, const struct input *input, struct update *update);
 /* Return the time at which the next INPUT_TICK is due, or TIME_NEVER. */
 uint64_t raft_deadline(const struct raft *raft);
-/* Return true if the update has room for everything that one more step can add. */
+/* Return true if the update has room for the worst-case output of one more step. */
 bool update_has_room(const struct update *update);
 /* Add a trace event about this peer. The host also uses this for its own events. */
 struct trace_event *raft_trace(const struct raft *raft, struct update *update, enum trace_kind kind,

@@ -1,8 +1,8 @@
 /* node/core/replication.c - copies the leader's log to its followers [R §5.3]. For each follower,
  * the leader is in one of two modes. While it is probing, it does not know where the logs match. It
  * sends one request without entries at a time to find out. Otherwise it sends append requests
- * without waiting for replies, up to a window, and never sends an entry twice. Each heartbeat names
- * the last entry that was sent. If the follower has missed an entry, it rejects the heartbeat, and
+ * without waiting for replies, up to a window, and never sends an entry twice. Each heartbeat
+ * refers to the last entry sent. If the follower has missed an entry, it rejects the heartbeat, and
  * the leader starts to probe again. */
 #include "node/core/internal.h"
 
@@ -94,7 +94,7 @@ void on_append_request(struct raft *raft, const struct message *append, struct u
 static void on_rejected_append(struct raft *raft, struct follower *follower,
                                const struct message *reply, struct update *update)
 {
-    /* the reply is outdated, because the follower has stored the missing entry since then */
+    /* the reply is stale: the follower has since stored the missing entry */
     if (reply->prev.index <= follower->match_index) return;
     /* ignore the reply to an earlier probe */
     if (follower->probing && reply->prev.index + 1 != follower->next_index) return;
@@ -189,8 +189,8 @@ void flush_appends(struct raft *raft, struct update *update)
     }
 }
 
-/* Rewind next_index, because the host has sent only some of the entries. A later flush sends the
- * rest, no later than the follower's next reply or the next heartbeat. */
+/* Rewind next_index, because the host has sent only some of the entries. The rest go out in a later
+ * flush, at the latest after the follower's next reply or with the next heartbeat. */
 void on_sent_partly(struct raft *raft, const struct message *append, uint64_t sent_to)
 {
     struct follower *follower = &raft->followers[append->to];

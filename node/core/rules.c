@@ -29,7 +29,7 @@ static uint32_t vote_in_new_term(const struct raft *raft, uint64_t new_term)
 }
 
 /* [R §5.4.1] The log with the later last term is more up to date. If the last terms are equal, the
- * longer log is. */
+ * longer log wins. */
 static bool is_log_up_to_date(struct entry_id theirs, struct entry_id ours)
 {
     if (theirs.term != ours.term) return theirs.term > ours.term;
@@ -88,7 +88,7 @@ static uint64_t acknowledged_index(const struct raft *raft, const struct message
     return append->prev.index + append->count;
 }
 
-/* [R Fig.2] matchIndex "increases monotonically", although replies may be late or duplicated. */
+/* [R Fig.2] matchIndex "increases monotonically", even if replies are late or duplicated. */
 static uint64_t new_match_index(const struct follower *follower, uint64_t acked)
 {
     return MAX_OF(follower->match_index, acked);
@@ -109,8 +109,8 @@ static uint64_t new_next_index(const struct raft *raft, const struct follower *f
     return MAX_OF(next, follower->match_index + 1);
 }
 
-/* [R §5.3] A deposed leader keeps its whole log. Only a conflict with a new leader deletes entries,
- * because entries that this peer has acknowledged may already be committed. */
+/* [R §5.3] A deposed leader keeps its whole log. Entries are deleted only when they conflict with a
+ * new leader's, because entries that this peer has acknowledged may already be committed. */
 static uint64_t last_kept_index(const struct raft *raft)
 {
     return raft->log.last_index;
@@ -124,7 +124,7 @@ static bool needs_snapshot(const struct log *log, const struct follower *followe
     return follower->next_index < log->first_index;
 }
 
-/* Reject a snapshot that ends at or before the commit index. It would move this peer back to an
+/* Reject a snapshot that ends at or before the commit index. It would roll this peer back to an
  * older state. */
 static bool is_newer_snapshot(const struct raft *raft, struct entry_id last)
 {
@@ -181,8 +181,8 @@ static uint64_t apply_limit(const struct raft *raft)
     return raft->commit_index;
 }
 
-/* [R §8] No peer may read without the log: a leader may have been deposed without knowing it, and a
- * new leader does not know yet which entries are committed. */
+/* [R §8] Reads must always go through the log: a leader may have been deposed without knowing it,
+ * and a new leader does not yet know which entries are committed. */
 static bool may_read_without_log(const struct raft *raft)
 {
     UNUSED(raft);

@@ -1,7 +1,7 @@
 /* node/core/rules.h - a table of Raft's decisions: which candidate gets a vote, which entries are
  * committed, and other decisions that some implementations got wrong.
  * Owns   struct rules, and rules_raft, which follows the paper. Each bug in the bug museum (bugs/)
- *        replaces one function with a wrong one.
+ *        replaces one function with a faulty one.
  * Leaves calling the rules to the other files of node/core.
  * Always (RU1) the result of a rule depends only on its arguments. */
 #ifndef NODE_CORE_RULES_H
@@ -40,14 +40,14 @@ struct rules {
     /* Snapshots */
     bool (*needs_snapshot)(const struct log *log, const struct follower *follower);
     bool (*is_newer_snapshot)(const struct raft *raft, struct entry_id last);
-    /* return true if the entries after an installed snapshot stay in the log */
+    /* return true if the entries after an installed snapshot are retained */
     bool (*keeps_later_entries)(const struct log *log, struct entry_id last);
     /* Commitment */
     uint64_t (*own_match_index)(const struct raft *raft);
     uint64_t (*leader_commit_index)(const struct raft *raft);
     uint64_t (*follower_commit_index)(const struct raft *raft, const struct message *append);
     uint64_t (*apply_limit)(const struct raft *raft);
-    /* return true if this peer may answer a read from its own state, without using the log */
+    /* return true if this peer may answer a read from its own state, bypassing the log */
     bool (*may_read_without_log)(const struct raft *raft);
 };
 

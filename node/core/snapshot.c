@@ -1,8 +1,8 @@
-/* node/core/snapshot.c - sends a snapshot to each follower that needs entries that the leader has
- * deleted [R §7, Fig.13 InstallSnapshot RPC]. The snapshot is sent in chunks. The follower asks for
- * each of them: its reply contains the offset of the next chunk. Requests without a chunk are
- * heartbeats. If a message is lost, the reply to the next heartbeat continues the transfer, so the
- * leader never sends more than one chunk to a follower that is down. */
+/* node/core/snapshot.c - sends a snapshot to each follower that needs entries the leader has
+ * already discarded [R §7, Fig.13 InstallSnapshot RPC]. The snapshot is sent in chunks. The
+ * follower requests them one at a time: each reply contains the offset of the next chunk. Requests
+ * without a chunk are heartbeats. If a message is lost, the reply to the next heartbeat resumes the
+ * transfer, so the leader never sends more than one chunk to a follower that is down. */
 #include "node/core/internal.h"
 
 /* ---- leader ---- */
@@ -53,8 +53,8 @@ void on_snapshot_reply(struct raft *raft, const struct message *reply, struct up
     advance_leader_commit(raft, update);
 }
 
-/* Delete the entries up to `index`, which are in a snapshot. If this peer is the leader, it sends
- * the snapshot to each follower that still needs one of them. */
+/* Delete the entries up to `index`, which a snapshot now covers. If this peer is the leader, it
+ * sends the snapshot to each follower that still needs one of them. */
 void on_compact(struct raft *raft, uint64_t index, struct update *update)
 {
     CHECK(index <= raft->last_applied);

@@ -1,4 +1,4 @@
-/* node/network/delay_queue.h - messages that wait for their delivery time, in delivery order.
+/* node/network/delay_queue.h - a queue of delayed messages, ordered by delivery time.
  * Owns   the order of the messages. Live peers and the simulated network use the same queue.
  * Leaves the messages and their memory to the caller, which embeds a struct delayed in each one.
  * Always (DQ1) the message with the earliest delivery time comes first. If two messages have the
@@ -12,7 +12,7 @@ struct delayed {
     uint64_t deliver_at_ns;
     uint64_t order; /* set by the caller; unique in each queue */
 };
-struct delay_queue { /* the queue is empty if all fields are zero */
+struct delay_queue { /* a zero-initialized queue is empty */
     struct delayed **heap;
     size_t count, capacity;
 };

@@ -13,7 +13,7 @@ static struct queued_message *message_at(const struct held_messages *held, size_
     return (struct queued_message *)held->queue.heap[position];
 }
 
-/* Return the message's frame. Bytes that are missing because the message is too short are 0. */
+/* Return the message's frame. If the message is too short, the frame is zero-padded. */
 static struct frame frame_of(const void *bytes, size_t length)
 {
     struct frame frame = { 0 };
@@ -120,7 +120,7 @@ struct queued_message *held_messages_take_due(struct held_messages *held)
 
 /* ---- manual commands ---- */
 
-/* Change when a message is due. The caller sorts the queue afterwards. */
+/* Change when a message is due. The caller must then re-sort the queue. */
 static void reschedule(struct held_messages *held, struct queued_message *message,
                        uint64_t deliver_at_ns)
 {
@@ -150,8 +150,8 @@ static void corrupt_message(struct held_messages *held, struct queued_message *m
     publish_page(held, message);
 }
 
-/* Return the position of a message, or queue.count if it is not held. If copies of it are held,
- * return the one that is due first. */
+/* Return the position of a message, or queue.count if it is not held. If it was duplicated, return
+ * the copy that is due first. */
 static size_t find_message(const struct held_messages *held, uint64_t from, uint64_t sequence)
 {
     size_t found = held->queue.count;

@@ -26,13 +26,12 @@ struct held_messages {
     const struct traffic *traffic;
     struct delay_queue queue;
     uint64_t order;                  /* the highest `order` that has been assigned so far */
-    uint64_t slots[HELD_SLOTS / 64]; /* a bit for each page, which is set if the page is in use */
+    uint64_t slots[HELD_SLOTS / 64]; /* bitmap of the pages in use */
     bool is_manual;                  /* true if new messages wait for a manual command */
     uint64_t commands_done;
 };
 
-/* Initialize `held` and clear the pages that an earlier incarnation of this peer has left
- * behind. */
+/* Initialize `held` and clear the pages left behind by an earlier incarnation of this peer. */
 void held_messages_open(struct held_messages *held, const struct traffic *traffic);
 void held_messages_close(struct held_messages *held);
 /* Copy a message and hold it until `deliver_at_ns`. */
@@ -40,7 +39,7 @@ void held_messages_add(struct held_messages *held, uint32_t from, const void *by
                        uint64_t deliver_at_ns, bool is_copy);
 /* Remove and return the next message that is due, or NULL if there is none. The caller frees it. */
 struct queued_message *held_messages_take_due(struct held_messages *held);
-/* Execute the new manual commands of `page`. In a new incarnation's first turn (`is_first`), skip
+/* Execute any new manual commands on `page`. In a new incarnation's first turn (`is_first`), skip
  * the commands: they were for messages that the previous incarnation held. */
 void held_messages_execute(struct held_messages *held, const struct control_page *page,
                            bool is_first);

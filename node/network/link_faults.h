@@ -4,8 +4,8 @@
  *        random numbers and the time. Live receivers and the simulator both use it.
  * Leaves the faults that a rule can set to base/link_rule.h, storing rules to the region, and
  *        holding messages to node/network/held_messages.h.
- * Always (F1) a rule without faults delivers a message once, at once and unchanged, and uses no
- *             random numbers
+ * Always (F1) a rule without faults delivers a message exactly once, immediately and unchanged, and
+ *             uses no random numbers
  *        (F2) while a link's rule does not change, and neither `reorder` nor `unreliable` is set,
  *             messages arrive in the order in which they were sent
  *        (F3) the same seed, rules and times lead to the same outcomes
@@ -19,14 +19,14 @@
 #include "base/rng.h"
 
 /* Messages can overtake each other only if their delays differ. If the rule has a fixed delay, a
- * message that was selected for reordering is delayed by up to this much more. */
+ * message selected for reordering gets an extra delay of up to this much. */
 #define LINK_REORDER_NS (10 * NS_PER_MS)
 
 enum link_cause { LINK_DELIVERED, LINK_CUT, LINK_LOST };
 struct link_outcome {
     enum link_cause cause;
     uint32_t copies;           /* 0 if the message is dropped, 1 if delivered, 2 if duplicated */
-    uint64_t deliver_at_ns[2]; /* cluster time of each copy, the earlier one first */
+    uint64_t deliver_at_ns[2]; /* delivery time (cluster time) of each copy, earliest first */
     bool corrupt;              /* true if one bit must be flipped before the message is decoded */
 };
 /* State of one link. Its random numbers depend on (seed, from, to). */
@@ -36,7 +36,7 @@ struct link_state {
 };
 
 void link_state_init(struct link_state *state, uint64_t seed, uint32_t from, uint32_t to);
-/* Decide what happens to a message at time `now_ns`, which must not decrease on one link.
+/* Decide what happens to a message at time `now_ns`, which must never decrease for a given link.
  * `is_request` is false for replies (message_is_request). The rule can be invalid, because shared
  * memory can contain any bytes. */
 void link_decide(struct link_state *state, const struct link_rule *rule, bool is_request,

@@ -33,7 +33,7 @@ struct ring_net {
     /* writes events and counters; also contains the time of the current turn */
     struct traffic traffic;
     struct held_messages held;
-    /* the message that `held` delivered last; it is freed at the next delivery */
+    /* the last message delivered from `held`; freed on the next delivery */
     struct queued_message *delivered;
     struct wire_scratch scratch;
     uint8_t record[RECORD_MAX] __attribute__((aligned(8)));
@@ -208,7 +208,7 @@ static bool net_receive(void *state, struct packet *packet)
         net->next_sender = (from + 1) % net->endpoints;
         empty++;
     }
-    return receive_held(net, packet); /* a duplicate of a message may be due at once */
+    return receive_held(net, packet); /* a duplicate may be due immediately */
 }
 
 struct net ring_net_interface(struct ring_net *net)

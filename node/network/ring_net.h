@@ -13,16 +13,17 @@
 
 struct ring_net;
 
-/* Open the network of endpoint `self`. Messages that an earlier incarnation has not read are
- * dropped (R5 of shm/ring.h). `supervisor_eventfd` wakes a supervisor that waits in poll(); it is
- * -1 if there is none. The region's seed determines what happens on each link. */
+/* Open the network of endpoint `self`. Messages left unread by an earlier incarnation are dropped
+ * (R5 of shm/ring.h). `supervisor_eventfd` wakes a supervisor that waits in poll(); it is -1 if
+ * there is none. The region's seed determines what happens on each link. */
 struct ring_net *ring_net_open(struct region *region, uint32_t self, int supervisor_eventfd);
 void ring_net_close(struct ring_net *net);
 /* Return the interface through which a peer or a client uses this network. */
 struct net ring_net_interface(struct ring_net *net);
 
-/* Call this first in a turn, before reading the clock, link rules, the control page or messages.
- * The next sleep ends at once if any of them has changed since then (B2 of shm/doorbell.h). */
+/* Call this first in a turn, before reading the clock, link rules, the control page or messages. If
+ * any of them changes after this call, the next sleep returns immediately (B2 of
+ * shm/doorbell.h). */
 void ring_net_listen(struct ring_net *net);
 /* Begin a turn at cluster time `now_ns`, and read the link rules that have changed. */
 void ring_net_begin_turn(struct ring_net *net, uint64_t now_ns);
@@ -37,8 +38,7 @@ uint64_t ring_net_deadline(const struct ring_net *net);
 /* Return the number of messages that are held. */
 uint64_t ring_net_held_count(const struct ring_net *net);
 /* Sleep until something new has been published for this endpoint since ring_net_listen, or until
- * real time `deadline_ns` (see doorbell_wait). Before calling this, receive everything that has
- * arrived. */
+ * real time `deadline_ns` (see doorbell_wait). Drain all pending messages before calling this. */
 void ring_net_sleep(struct ring_net *net, uint64_t deadline_ns);
 
 #endif

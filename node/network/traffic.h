@@ -23,8 +23,8 @@ void traffic_event(const struct traffic *traffic, enum trace_kind kind, uint32_t
 void traffic_sent(const struct traffic *traffic, const struct frame *frame);
 void traffic_ring_full(const struct traffic *traffic, const struct frame *frame);
 
-/* The receiver calls the remaining functions. `frame` can be damaged, so `from` identifies the
- * sender by the ring on which the message arrived. */
+/* The receiver calls the remaining functions. `frame` can be damaged, so the sender is passed as
+ * `from`, taken from the ring the message arrived on. */
 void traffic_received(const struct traffic *traffic, uint32_t from, const struct frame *frame);
 /* Report a lost message. `cause` is TRACE_LOST_LOSS, TRACE_LOST_CUT or TRACE_LOST_CORRUPT. */
 void traffic_lost(const struct traffic *traffic, uint32_t from, const struct frame *frame,
@@ -34,7 +34,7 @@ void traffic_duplicated(const struct traffic *traffic, uint32_t from);
  * changes. */
 void traffic_held(const struct traffic *traffic, uint32_t from, const struct frame *frame,
                   uint64_t deliver_at_ns, bool is_copy);
-/* Count a message that is now held until `deliver_at_ns`, or one that is no longer held. */
+/* Update the counters when a message is held until `deliver_at_ns`, or is released. */
 void traffic_count_held(const struct traffic *traffic, uint32_t from, uint64_t deliver_at_ns);
 void traffic_count_released(const struct traffic *traffic, uint32_t from);
 

@@ -41,7 +41,7 @@ struct frame {
      * kv_answer.found, or whether the peer is the leader. */
     uint8_t kind, from, to, flag;
     uint32_t count; /* number of entries in the body */
-    /* number of the message on its link; a gap means that messages were dropped */
+    /* per-link sequence number; a gap means messages were dropped */
     uint64_t sequence;
     uint64_t sent_ns; /* cluster time at which the message was sent */
     uint64_t term;
@@ -57,7 +57,7 @@ struct frame {
             uint64_t offset, total_bytes, match_index;
         } snapshot;
         struct {              /* for requests from clients and the supervisor */
-            uint64_t request; /* number of the request; its reply contains the same number */
+            uint64_t request; /* request number, echoed in the reply */
             /* reply to `start`: index of the new entry; reply to `applied`: index of the first
              * entry */
             uint64_t index;
@@ -86,7 +86,7 @@ struct packet {
 
 /* Return the packet's encoded size. Also set frame.body_bytes if the packet has entries. */
 size_t wire_bytes(struct packet *packet);
-/* Encode the packet in `to`, which has room for wire_bytes() bytes and is aligned to 8 bytes. */
+/* Encode the packet into `to`, which must hold wire_bytes() bytes and be 8-byte aligned. */
 void wire_encode(const struct packet *packet, uint8_t *to);
 
 /* Memory for the entries of a decoded packet. */
@@ -94,12 +94,12 @@ struct wire_scratch {
     struct entry entries[WIRE_ENTRIES_MAX];
     uint64_t terms[WIRE_ENTRIES_MAX];
 };
-/* Decode bytes that no other process can change, aligned to 8 bytes. The packet points into them
- * and into `scratch`. `from` and `to` are the endpoints of the ring. Return ERR_CORRUPT if the
- * checksum, magic number, addresses, kind or lengths are wrong. */
+/* Decode a buffer, which must be 8-byte aligned and not writable by other processes. The packet
+ * points into it and into `scratch`. `from` and `to` are the endpoints of the ring. Return
+ * ERR_CORRUPT if the checksum, magic number, addresses, kind or lengths are wrong. */
 err_t wire_decode(const uint8_t *bytes, size_t length, uint32_t from, uint32_t to,
                   struct wire_scratch *scratch, struct packet *packet);
-/* Convert a packet that contains one of the paper's RPCs to a message for the core, and back. */
+/* Convert between a packet carrying one of the paper's RPCs and a message for the core. */
 void message_from_packet(const struct packet *packet, struct message *message);
 void packet_from_message(const struct message *message, struct packet *packet);
 /* Fill in a message event from a frame, which may be damaged. The caller sets `event`, `from`, `to`

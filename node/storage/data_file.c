@@ -30,10 +30,10 @@ err_t directory_sync(const char *directory)
     return ERR_OK;
 }
 
-/* Create `path` and its parents. Their names must also survive a power failure (S2 of
+/* Create `path` and its parents. Their directory entries must also survive a power failure (S2 of
  * node/storage/disk.h). Another process may have created a directory without syncing its parent, so
- * sync all parents. Skip existing parents that this user cannot read, because they are older than
- * the cluster. */
+ * sync all parents. Skip existing parents that this user cannot read, since those predate the
+ * cluster. */
 static err_t create_directories(const char *path, bool durable)
 {
     char part[sizeof(((struct data_file *)NULL)->path)];
@@ -58,8 +58,8 @@ static err_t create_directories(const char *path, bool durable)
     return ERR_OK;
 }
 
-/* Lock the file. Try for a second, because the peers of a supervisor that was just killed may still
- * be exiting. */
+/* Lock the file. Retry for up to a second, because the peers of a supervisor that was just killed
+ * may still be exiting. */
 static bool lock_file(int fd)
 {
     static const struct timespec pause = { 0, 10 * 1000 * 1000 };
@@ -97,7 +97,7 @@ static err_t open_locked(const struct store_config *config, int flags, struct da
     if (fstat(file->fd, &status) != 0) err = storage_error(file->path, strerror(errno));
     else if (!S_ISREG(status.st_mode)) err = storage_error(file->path, "not a regular file");
     else if (config->read_only || lock_file(file->fd)) {
-        /* from now on, only error messages use the path */
+        /* from here on, the path is only used in error messages */
         if (config->directory == NULL) snprintf(file->path, sizeof(file->path), "a temporary file");
         return ERR_OK;
     } else if (errno == EWOULDBLOCK)

@@ -37,10 +37,9 @@ struct store_config {
     uint32_t peer, peers;
     /* segment size for a new log, or 0 for the default; it must be larger than any entry */
     uint32_t segment_bytes;
-    uint64_t cluster; /* random number that identifies the cluster. All its peers store it */
+    uint64_t cluster; /* random number that identifies the cluster; stored by every peer */
     const struct read_progress *progress; /* optional callback for progress reports */
-    /* errno value with which writing a snapshot fails; if this is NULL or points to 0, the snapshot
-     * is written normally */
+    /* errno to inject into snapshot writes; if NULL or pointing to 0, writes proceed normally */
     const _Atomic int *snapshot_errno;
 };
 
@@ -65,7 +64,7 @@ int data_file_write(int fd, const uint8_t *bytes, size_t length, uint64_t positi
  * size and the disk's own cache still need an fdatasync, which is then fast. Return 0 or an errno
  * value. */
 int data_file_flush(int fd, uint64_t position, uint64_t length);
-/* Sync a directory, so that the names of new files survive a power failure. */
+/* Sync a directory, so that new directory entries survive a power failure. */
 err_t directory_sync(const char *directory);
 
 #endif

@@ -4,7 +4,7 @@
  *             them
  *        (S2) after a successful write, the data survives every failure that the durability setting
  *             covers
- *        (S3) after a failed write, nothing has changed, and the same write can be repeated. */
+ *        (S3) after a failed write, nothing has changed, and the same write can be retried. */
 #ifndef NODE_STORAGE_DISK_H
 #define NODE_STORAGE_DISK_H
 
@@ -14,12 +14,12 @@
 
 struct disk_save {
     bool has_term_and_vote;
-    /* if true, skip the sync; a power failure can then undo this write, until a later write is
+    /* if true, skip the sync; this write can then be lost in a power failure until a later one is
      * synced */
     bool skip_sync;
     uint64_t term;
     uint32_t voted_for; /* 0 if the peer has not voted */
-    /* index from which old entries are deleted before new ones are written, or 0 to keep all */
+    /* delete existing entries from this index on before writing new ones; 0 keeps them all */
     uint64_t truncate_from;
     /* Index of entries[0]. It normally follows the last entry that remains after truncation. It can
      * also follow a newly installed snapshot, in which case all older entries are deleted. */
@@ -54,11 +54,11 @@ struct disk {
     err_t (*read)(void *state, uint64_t first, uint64_t last,
                   bool (*each)(void *context, uint64_t index, const struct entry *entry),
                   void *context);
-    /* Allow the disk to reuse the space of the entries up to `index`, which are in the current
-     * snapshot and will not be read again. */
+    /* Allow the disk to reuse the space taken by the entries up to `index`, which are in the
+     * current snapshot and will not be read again. */
     void (*release)(void *state, uint64_t index);
     void (*close)(void *state);
-    /* The first argument of `write`. It is not always `state`, because slow or failing disks and
+    /* The first argument of `write`. It may differ from `state`, because slow or failing disks and
      * the bug museum replace only `write`. */
     void *write_state;
 };

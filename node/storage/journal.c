@@ -3,7 +3,7 @@
  * reads it when the peer starts.
  *
  * With durability `disk`, a transaction is one synchronous write to a part of the file that already
- * contains data or zeros. The file system then has nothing else to write. */
+ * contains data or zeros. The file system then has no metadata to update. */
 #include "node/storage/journal_internal.h"
 
 #include <errno.h>
@@ -62,7 +62,8 @@ static bool oldest_is_free(const struct journal *journal)
     return position < begin || position >= begin + journal->header.segment_bytes;
 }
 
-/* Move `end` to the next free segment: one that was never used, the oldest one, or a new one. */
+/* Move `end` to the next free segment: one that was never used, the oldest one (recycled), or a
+ * newly added one. */
 static void move_to_next_segment(struct journal *journal, struct journal_end *end)
 {
     uint32_t last = journal->segments - 1;
@@ -160,7 +161,7 @@ static void record_encode(const struct journal *journal, struct transaction *tra
     transaction->end.position += journal_aligned(head->bytes);
 }
 
-/* Encode the transaction, and write it with one call for each segment that it needs. */
+/* Encode the transaction, and write it with one call per segment. */
 static int write_transaction(struct journal *journal, struct transaction *transaction,
                              const struct disk_save *save)
 {
@@ -203,8 +204,8 @@ static err_t journal_write(void *state, const struct disk_save *save, int *error
     uint64_t keep = journal->last_index;
     if (save->truncate_from != 0) keep = MIN_OF(keep, save->truncate_from - 1);
     uint64_t first = save->first_index != 0 ? save->first_index : keep + 1;
-    /* If a snapshot has replaced all entries before `first`, a restart must not read them, because
-     * they may differ from those in the snapshot. */
+    /* If a snapshot has replaced all entries before `first`, they must not be loaded after a
+     * restart, because they may differ from those in the snapshot. */
     bool replaces_log = first > keep + 1 || first == journal->released + 1;
     CHECK(!journal->read_only);
     CHECK(first > keep);
@@ -227,7 +228,7 @@ static err_t journal_write(void *state, const struct disk_save *save, int *error
     transaction->end.number++;
     journal_apply(journal, transaction);
     CHECK(journal->last_index + 1 == first + save->count);
-    if (save->skip_sync) return ERR_OK; /* a power failure may undo this transaction */
+    if (save->skip_sync) return ERR_OK; /* a power failure may lose this transaction */
     atomic_store_explicit(journal->last_complete,
                           journal_complete_encode(transaction->end.number - 1),
                           memory_order_release);
@@ -257,7 +258,7 @@ static uint64_t first_index(const struct journal *journal)
     return MAX_OF(journal->log_start, records->items[records->first].first_index);
 }
 
-/* The range of entries that a caller of `read` wants, and the function to call for each. */
+/* The range of entries requested from `read`, and the callback for each. */
 struct visit {
     uint64_t next, last;
     bool (*each)(void *context, uint64_t index, const struct entry *entry);

@@ -9,18 +9,18 @@
 #include "node/storage/disk.h"
 
 /* Create an empty log, and the directory if it is missing. Return ERR_STORAGE if a log that
- * contains data already exists, or there was an error. The context contains the path and the
+ * contains data already exists, or on any other error. The context contains the path and the
  * reason. */
 err_t journal_create(const struct store_config *config);
-/* Open a log that journal_create has created for the same peer of the same cluster. It is locked
- * until it is closed or the process exits. On ERR_STORAGE, the context contains the path and the
- * reason. Open the log after fork, then call disk->load() before any other function. */
+/* Open a log created by journal_create for the same peer of the same cluster. It is locked until it
+ * is closed or the process exits. On ERR_STORAGE, the context contains the path and the reason.
+ * Open the log after fork, then call disk->load() before any other function. */
 err_t journal_open(const struct store_config *config, struct disk *disk);
 
 struct journal_identity {
     uint32_t peers;
     uint64_t cluster;
-    bool is_used; /* false if nothing was ever saved in this log */
+    bool is_used; /* false if nothing has ever been saved to this log */
 };
 /* Find out which cluster a log belongs to. Return ERR_EMPTY if there is no log, or its creation was
  * interrupted. On ERR_STORAGE, the context contains the path and the reason. */

@@ -6,12 +6,12 @@
  * consecutively. Segments whose entries have all been released are reused, oldest first.
  *
  * The checksum of a record covers its position in the file and the checksum of the previous record.
- * So a record is valid only at its own position and after its predecessor. Data that remains from
+ * So a record is valid only at its own position and after its predecessor. Data left over from
  * an earlier use of the segment or from a failed write is not valid.
  *
  * The header page contains the number of the last complete transaction. This number is written
  * after the transaction, without a sync. If that transaction is unreadable, the file is damaged. If
- * a later transaction is unreadable, a crash has interrupted its write, and nothing has relied on
+ * a later transaction is unreadable, its write was interrupted by a crash, and nothing depends on
  * it. */
 #ifndef NODE_STORAGE_JOURNAL_INTERNAL_H
 #define NODE_STORAGE_JOURNAL_INTERNAL_H
@@ -49,7 +49,7 @@ struct journal_record_header {
     uint64_t checksum;
     uint64_t previous; /* checksum of the previous record */
     uint64_t number;   /* number of the transaction */
-    uint32_t part;     /* number of the record in its transaction, starting at 0 */
+    uint32_t part;     /* zero-based position of the record in its transaction */
     uint32_t is_last;
     uint32_t magic;
     uint32_t bytes; /* size of the record without padding */
@@ -85,8 +85,8 @@ struct journal_end {  /* the position at which the next transaction begins */
     uint64_t position;
     uint64_t number, previous;
 };
-/* A transaction that is being written or loaded. It changes the journal only when it is complete
- * (S3 of node/storage/disk.h). */
+/* A transaction that is being written or loaded. It takes effect only once it is complete (S3 of
+ * node/storage/disk.h). */
 struct transaction {
     uint64_t term, first_index, log_start;
     uint32_t voted_for, part;
@@ -104,7 +104,7 @@ struct journal {
 
     uint64_t term;
     uint32_t voted_for;
-    /* entries log_start..last_index are valid, but the space of the first ones may be released */
+    /* entries log_start..last_index are valid, though the oldest may already have been released */
     uint64_t log_start, last_index;
     uint64_t released; /* the current snapshot contains all entries up to this index */
     struct record_list records;

@@ -1,10 +1,10 @@
 /* node/storage/journal_scan.c - reads a journal when a peer starts.
  *
- * The scan follows the records from the oldest to the newest. It ends at the first record that is
- * missing or invalid. If the file contains a later transaction, the log is damaged. Otherwise, a
- * crash has interrupted the last transaction, which is then discarded.
+ * The scan follows the records from oldest to newest. It ends at the first record that is missing
+ * or invalid. If the file contains a later transaction, the log is damaged. Otherwise, the last
+ * transaction was interrupted by a crash and is discarded.
  *
- * If records are missing in the middle, the scan starts again with the segment after them. The
+ * If records are missing in the middle, the scan restarts at the segment after the gap. The
  * missing records may belong to a segment that was about to be reused. journal_load rejects the log
  * if it needs them. */
 #include "node/storage/journal_internal.h"
@@ -109,7 +109,7 @@ struct scan {
     uint8_t *bytes; /* contents of the segment that is being scanned */
     size_t length;
     bool has_records;
-    /* the transaction that is being read, until its last record has been found */
+    /* the transaction being read; incomplete until its last record is found */
     struct transaction transaction;
 };
 
@@ -216,8 +216,8 @@ static void discard_records(struct scan *scan)
     journal->log_start = 0;
 }
 
-/* Follow the segments from the oldest to the newest, and put them into this order. Segments that do
- * not continue the log are free. */
+/* Follow the segments from oldest to newest, and record that order. Segments that do not continue
+ * the log are free. */
 static int scan_segments(struct scan *scan, const struct segment_start *starts)
 {
     struct journal *journal = scan->journal;
@@ -239,8 +239,8 @@ static int scan_segments(struct scan *scan, const struct segment_start *starts)
     return 0;
 }
 
-/* Return true if the segment segment_order[place] has a record of a later transaction than the last
- * one found. Records begin at multiples of JOURNAL_ALIGNMENT. */
+/* Return true if the segment segment_order[place] contains a record from a transaction newer than
+ * the last one found. Records begin at multiples of JOURNAL_ALIGNMENT. */
 static bool has_later_record(struct scan *scan, uint32_t rank)
 {
     const struct journal *journal = scan->journal;
@@ -265,7 +265,7 @@ static err_t check_end(struct scan *scan)
     uint64_t last_complete, next = journal->end.number;
     bool lost = false;
     if (!journal_complete_decode(atomic_load(journal->last_complete), &last_complete))
-        return journal_damaged(journal, "the number of transactions does not match its checksum");
+        return journal_damaged(journal, "the transaction count does not match its checksum");
     for (uint32_t rank = journal->end.segment; !lost && rank < journal->segments; rank++) {
         int error = segment_read(scan, journal_segment_position(journal, rank));
         if (error != 0) return storage_error(journal->file.path, strerror(error));

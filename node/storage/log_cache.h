@@ -23,8 +23,8 @@ void log_cache_init(struct log_cache *cache, uint64_t last_index);
 void log_cache_free(struct log_cache *cache);
 /* Copy an entry to index last_index + 1. */
 void log_cache_append(struct log_cache *cache, const struct entry *entry);
-/* Delete the entries at index `from` and above. If `from` is below first_index, the cache is then
- * empty and continues at `from`. */
+/* Delete the entries at index `from` and above. If `from` is below first_index, the cache becomes
+ * empty and resumes at `from`. */
 void log_cache_truncate(struct log_cache *cache, uint64_t from);
 /* Return an entry, or NULL if the cache does not contain it. It is valid until the next change. */
 const struct entry *log_cache_get(const struct log_cache *cache, uint64_t index);

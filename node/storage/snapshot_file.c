@@ -1,6 +1,6 @@
-/* node/storage/snapshot_file.c - writes a snapshot: copies the database of the last one, and
- * changes the copy in one transaction. Only one thread uses a database while it is written, so LMDB
- * needs no locks. */
+/* node/storage/snapshot_file.c - writes a snapshot: copies the previous snapshot's database and
+ * updates the copy in one transaction. Only one thread uses a database while it is being written,
+ * so LMDB needs no locks. */
 #include "node/storage/snapshot_file.h"
 
 #include <errno.h>
@@ -16,8 +16,8 @@
 #include <xxhash.h>
 
 #define SNAPSHOT_FORMAT 1u
-#define PART_BYTES ((uint64_t)1 << 20) /* number of bytes after which the writer pauses */
-/* initial room for changes in the database; it grows if necessary */
+#define PART_BYTES ((uint64_t)1 << 20) /* number of bytes to write between pauses */
+/* initial headroom for changes to the database; grows as needed */
 #define ROOM_BYTES ((size_t)64 << 20)
 static const uint64_t PAUSE_MAX_NS = 100 * NS_PER_MS;
 static const char MAGIC[16] = "ringside state";
@@ -25,8 +25,8 @@ _Static_assert(sizeof(struct snapshot_footer) <= SNAPSHOT_FOOTER_BYTES, "the foo
 
 /* ---- records ---- */
 
-/* LMDB limits keys to 511 bytes. For a longer key, the LMDB key is its first bytes plus its hash,
- * and the full key is stored in front of the value. */
+/* LMDB limits keys to 511 bytes. For a longer key, the LMDB key is a prefix plus a hash, and the
+ * full key is stored in front of the value. */
 enum { KEY_MAX = 511, KEY_PREFIX_BYTES = KEY_MAX - sizeof(XXH128_canonical_t) };
 
 static bool is_short_key(size_t key_bytes)
@@ -143,7 +143,7 @@ static int database_open(int fd, size_t map_bytes, unsigned flags, MDB_env **env
     return error;
 }
 
-/* Read the footer. Return ERR_EMPTY if the file was not completed. */
+/* Read the footer. Return ERR_EMPTY if the file is incomplete. */
 static err_t footer_load(struct snapshot_file *file)
 {
     struct snapshot_footer *footer = &file->footer;
@@ -239,9 +239,9 @@ err_t snapshot_file_list(const struct snapshot_file *file, uint8_t first,
 
 /* ---- writing ---- */
 
-/* Flush the file to disk in parts. If `from` is not NULL, first copy each part from there. All
- * peers share the disk and the CPUs, so pause after each part for as long as that part took. Return
- * 0 or an errno value. */
+/* Flush the file to disk in pieces. If `from` is not NULL, copy each piece from it first. All peers
+ * share the disk and the CPUs, so pause after each piece for as long as it took to write. Return 0
+ * or an errno value. */
 static int write_in_parts(const struct snapshot_write *write, const uint8_t *from, uint64_t bytes)
 {
     int fd = write->file->fd, error = 0;

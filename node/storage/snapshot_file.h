@@ -37,10 +37,10 @@ struct snapshot_file {
     MDB_txn *txn;
     MDB_dbi dbi;
 };
-/* Load the file if it is complete. `is_checked` is true if this process has just compared the
- * database with its checksum (SF2). `progress` can be NULL. Return ERR_EMPTY if the file is not
- * complete, or ERR_STORAGE if it is damaged, or belongs to a different cluster. The context
- * contains the path. */
+/* Load the file if it is complete. `is_checked` is true if this process has just verified the
+ * database's checksum (SF2). `progress` can be NULL. Return ERR_EMPTY if the file is not complete,
+ * or ERR_STORAGE if it is damaged, or belongs to a different cluster. The context contains the
+ * path. */
 err_t snapshot_file_load(struct snapshot_file *file, uint64_t cluster, bool is_checked,
                          const struct read_progress *progress);
 void snapshot_file_unload(struct snapshot_file *file);
@@ -63,11 +63,11 @@ struct snapshot_write {
     uint64_t cluster, number;
     struct snapshot_id id;
 };
-/* Write a file with the records of `base` and the changes. Return 0 or an errno value; the file is
- * valid only if this returns 0. */
+/* Write a file containing the records of `base` with the changes applied. Return 0 or an errno
+ * value; the file is valid only if this returns 0. */
 int snapshot_file_write(const struct snapshot_write *write, const struct snapshot_changes *changes);
-/* Complete a file that was received from another peer: verify it, and write its footer with the
- * given `number`. Return 0 or an errno value, which is EBADMSG if the file is damaged. */
+/* Finalize a file received from another peer: verify it, and write its footer with the given
+ * `number`. Return 0 or an errno value, which is EBADMSG if the file is damaged. */
 int snapshot_file_accept(struct data_file *file, bool durable, uint64_t cluster, uint64_t number,
                          struct snapshot_footer *footer);
 

@@ -40,11 +40,11 @@ struct store {
     void *context;
     struct snapshot_file files[SNAPSHOT_FILES];
 
-    /* the members that `mutex` protects */
+    /* protected by `mutex` */
     pthread_mutex_t mutex;
     pthread_cond_t changed;
     pthread_t thread;
-    /* reference counts; the background thread clears files that have no users (SS1) */
+    /* reference counts; the background thread clears unreferenced files (SS1) */
     uint32_t user_count[SNAPSHOT_FILES];
     bool must_clear[SNAPSHOT_FILES]; /* true if the contents of the file are no longer needed */
     struct write_job write;
@@ -53,12 +53,12 @@ struct store {
     uint32_t finished_count;
     _Atomic bool closing;
 
-    /* the members that only the peer's thread uses */
+    /* used only by the peer's thread */
     uint32_t current;               /* the file with the current snapshot, or NO_FILE */
     uint32_t sending[PEER_MAX + 1]; /* for each follower, the file that is being sent to it */
     bool is_sending[PEER_MAX + 1];
 
-    /* the members that only the background thread uses */
+    /* used only by the background thread */
     /* the newest complete file; it becomes `current` when `poll` returns the result */
     uint32_t newest;
     uint64_t number; /* number of the newest file */
@@ -72,7 +72,7 @@ static void acquire_file(struct store *store, uint32_t file)
 {
     if (file == NO_FILE) return;
     pthread_mutex_lock(&store->mutex);
-    CHECK(store->user_count[file] > 0); /* a file without users may have been cleared (SS1) */
+    CHECK(store->user_count[file] > 0); /* an unreferenced file may have been cleared (SS1) */
     store->user_count[file]++;
     pthread_mutex_unlock(&store->mutex);
 }
@@ -89,15 +89,15 @@ static void release_file(struct store *store, uint32_t file)
     pthread_mutex_unlock(&store->mutex);
 }
 
-/* Delete the contents of a file without users. This can take a long time for large files. */
+/* Delete the contents of an unreferenced file. This can take a long time for large files. */
 static void clear_file(struct snapshot_file *file)
 {
     snapshot_file_unload(file);
-    /* ignore a failure, because the next write to this file reports it */
+    /* ignore errors; the next write to this file will report them */
     if (ftruncate(file->file.fd, 0) != 0) return;
 }
 
-/* Reserve a free file and return it, or NO_FILE. The file then has one user. */
+/* Reserve a free file and return it, or NO_FILE. The file starts with one reference. */
 static uint32_t reserve_file(struct store *store)
 {
     uint32_t file = 0;
@@ -127,7 +127,7 @@ static int make_newest(struct store *store, uint32_t file)
         return EIO;
     /* after a restart, store_load() chooses the file with the highest number */
     CHECK(store->files[file].footer.number == store->number + 1);
-    acquire_file(store, file); /* the file has two users, `newest` and `current` */
+    acquire_file(store, file); /* two references: `newest` and `current` */
     release_file(store, store->newest);
     store->newest = file;
     store->number++;
@@ -164,8 +164,7 @@ static struct finished_job run_write_job(struct store *store, const struct write
 
 /* ---- the background thread: chunks from the leader ---- */
 
-/* Complete the file after its footer has arrived with the last chunk. Return 0 or an errno
- * value. */
+/* Finalize the file once the last chunk has delivered its footer. Return 0 or an errno value. */
 static int complete_file(struct store *store, const struct snapshot_id *id,
                          struct snapshot_footer *footer)
 {
@@ -178,7 +177,7 @@ static int complete_file(struct store *store, const struct snapshot_id *id,
                                 store->number + 1, footer);
 }
 
-/* Store a chunk, but not the footer at the end of the last one. Return 0 or an errno value. */
+/* Store a chunk, excluding the footer that ends the last chunk. Return 0 or an errno value. */
 static int chunk_write(struct store *store, const struct receive_job *job)
 {
     struct snapshot_footer footer;
@@ -288,7 +287,7 @@ static err_t store_load(void *state, struct snapshot_id *id)
     store->newest = store->current;
     for (uint32_t i = 0; i < SNAPSHOT_FILES; i++) {
         store->must_clear[i] = i != store->current;
-        /* the file has two users, `current` and `newest` */
+        /* two references: `current` and `newest` */
         store->user_count[i] = i == store->current ? 2 : 0;
     }
     int error = pthread_create(&store->thread, NULL, run_thread, store);

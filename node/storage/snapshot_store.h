@@ -5,15 +5,15 @@
  *        Also owns the thread that writes them.
  * Leaves their format to node/storage/snapshot_file.h.
  * Always (SS1) a file in use is not overwritten. If no file is free, the write fails with EBUSY and
- *              can be repeated. */
+ *              can be retried. */
 #ifndef NODE_STORAGE_SNAPSHOT_STORE_H
 #define NODE_STORAGE_SNAPSHOT_STORE_H
 
 #include "node/storage/data_file.h"
 #include "node/storage/snapshots.h"
 
-/* Open the files, which are created if they are missing. `wake` is called by another thread when
- * `poll` has a new result. On ERR_STORAGE, the context contains the path and the reason. */
+/* Open the files, creating any that are missing. `wake` is called by another thread when `poll` has
+ * a new result. On ERR_STORAGE, the context contains the path and the reason. */
 err_t snapshot_store_open(const struct store_config *config, void (*wake)(void *context),
                           void *context, struct snapshots *snapshots);
 

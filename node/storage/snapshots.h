@@ -9,7 +9,7 @@
  *             old one or the new one
  *        (P2) no function waits for a disk write. The work is done in the background, and `poll`
  *             reports when it has finished
- *        (P3) a snapshot that is being sent does not change, whatever is written meanwhile. */
+ *        (P3) a snapshot that is being sent does not change, regardless of later writes. */
 #ifndef NODE_STORAGE_SNAPSHOTS_H
 #define NODE_STORAGE_SNAPSHOTS_H
 
@@ -30,15 +30,15 @@ struct snapshot_record {
     uint32_t key_bytes, value_bytes;
     bool deleted; /* true if the record no longer exists; used only in lists of changes */
 };
-/* Everything that has changed since the last snapshot. A background thread reads it, so it must
- * not change until `poll` has reported the end of the snapshot. */
+/* Everything that has changed since the last snapshot. A background thread reads it, so it must not
+ * change until `poll` has reported that the snapshot has finished. */
 struct snapshot_changes {
     void *context;
     /* Return the next record, or false after the last one. Its key is valid until the next call,
-     * and its value until the end of the snapshot. */
+     * and its value until the snapshot has finished. */
     bool (*next)(void *context, struct snapshot_record *record);
-    /* Begin again with the first record. This is called before the first `next`, and again if the
-     * snapshot must be repeated. */
+    /* Rewind to the first record. This is called before the first `next`, and again if the snapshot
+     * must be retried. */
     void (*restart)(void *context);
 };
 
@@ -78,13 +78,13 @@ struct snapshots {
      * order depends only on the keys. `each` must not call any of these functions. */
     err_t (*list)(void *state, uint8_t first,
                   bool (*each)(void *context, const struct snapshot_record *), void *context);
-    /* Start to write a snapshot: apply `changes` to a copy of the current one in one transaction,
+    /* Start writing a snapshot: apply `changes` to a copy of the current one in one transaction,
      * and set its position to `id`. `changes` is copied, but not what it points to. */
     void (*write)(void *state, const struct snapshot_id *id,
                   const struct snapshot_changes *changes);
-    /* Start to store one chunk of the leader's snapshot `id`. Offset 0 discards an incomplete
-     * snapshot; every other chunk must follow the previous one. The last chunk replaces the
-     * current snapshot (P1). The bytes are copied. */
+    /* Start storing one chunk of the leader's snapshot `id`. Offset 0 discards an incomplete
+     * snapshot; every other chunk must follow the previous one. The last chunk replaces the current
+     * snapshot (P1). The bytes are copied. */
     void (*receive)(void *state, const struct snapshot_id *id, uint64_t offset,
                     const uint8_t *bytes, uint32_t length, bool is_last);
     /* Return the next result of `write` or `receive`, or false if none is ready. `find` and `list`

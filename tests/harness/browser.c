@@ -46,7 +46,7 @@ static void record_event(struct browser *browser, const json_t *message)
     free(text);
 }
 
-/* Call a method without waiting for its result. Return the number of the call. */
+/* Call a method without waiting for its result. Return the call's ID. */
 static int begin_call(struct browser *browser, const char *method, json_t *parameters)
 {
     int id = ++browser->calls;

@@ -29,7 +29,7 @@ void browser_press(struct browser *browser, const char *key);
 void browser_click(struct browser *browser, const char *selector);
 /* Save the visible part of the page as a PNG file. */
 void browser_save_screenshot(struct browser *browser, const char *path);
-/* Return all errors and warnings that the page has caused so far, or "". */
+/* Return all errors and warnings that the page has produced so far, or "". */
 const char *browser_errors(const struct browser *browser);
 
 #endif

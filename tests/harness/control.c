@@ -54,7 +54,8 @@ bool control_send(struct control *control, const char *bytes, size_t length)
     return true;
 }
 
-/* Read more bytes into the buffer. Return false if the connection was closed after a reply. */
+/* Read more bytes into the buffer. Return false if the connection was closed cleanly between
+ * replies. */
 static bool read_more(struct control *control, uint64_t end_ns)
 {
     if (control->size - control->used < READ_BYTES) {

@@ -21,7 +21,8 @@ bool control_open(struct control *control, const char *name);
 void control_close(struct control *control);
 /* Send all of `bytes`. Return false if the other side has closed the connection. */
 bool control_send(struct control *control, const char *bytes, size_t length);
-/* Receive the next line as JSON within PATIENCE_NS. Return NULL if the connection is closed. */
+/* Wait up to PATIENCE_NS for the next line and parse it as JSON. Return NULL if the connection is
+ * closed. */
 json_t *control_receive(struct control *control);
 /* Send one formatted line and return its reply. Free the reply with json_decref. */
 json_t *control_ask(struct control *control, const char *format, ...)
@@ -51,8 +52,8 @@ struct ringside { /* a headless cluster that runs as a child process */
 void ringside_up(struct ringside *ringside, uint32_t peers, const char *const *words);
 /* Stop the cluster with `down`, and return its exit code, as program_wait does. */
 int ringside_down(struct ringside *ringside);
-/* Close the files and connections of a cluster that has stopped or that sandbox_close will stop.
- * Print its stderr if there is any. */
+/* Close the files and connections of a cluster that has stopped or will be stopped by
+ * sandbox_close. Print its stderr if there is any. */
 void ringside_close(struct ringside *ringside);
 /* Return the value of `key` in the status of one peer. */
 long long ringside_peer_number(struct ringside *ringside, uint32_t id, const char *key);
@@ -78,9 +79,9 @@ void ringside_check(struct ringside *ringside);
 void ringside_check_and_stop(struct ringside *ringside);
 /* Return the CPU time that the supervisor has used. */
 long ringside_cpu_ms(struct ringside *ringside);
-/* Set the soft limit (ulimit -n) of the supervisor. */
+/* Set the supervisor's soft limit on open files (ulimit -n). */
 void ringside_limit_descriptors(struct ringside *ringside, unsigned long limit);
-/* Return the lowest file descriptor that the supervisor does not use. If it equals the limit, the
+/* Return the lowest file descriptor that the supervisor is not using. If it equals the limit, the
  * supervisor cannot open any more files. */
 unsigned long ringside_free_descriptor(struct ringside *ringside);
 

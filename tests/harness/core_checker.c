@@ -48,8 +48,8 @@ static uint32_t count_disks(const struct core_checker *checker, const struct tes
     return count;
 }
 
-/* Check invariant LM: two logs that have an entry with the same index and term are equal up to that
- * entry. */
+/* Check invariant LM: two logs that share an entry with the same index and term are identical up to
+ * that entry. */
 static void check_log(struct core_checker *checker, uint32_t id, const struct test_log *log,
                       uint64_t from)
 {
@@ -97,7 +97,7 @@ static void check_leader(struct core_checker *checker, const struct raft *raft,
                 checker, "LC",
                 "peer %u leads term %llu without entry %llu, which was committed in term %llu", id,
                 U(raft->current_term), U(index), U(checker->committed_in[index - 1]));
-        break; /* if this entry is equal, all earlier entries are also equal */
+        break; /* if this entry matches, so do all earlier ones */
     }
 }
 
@@ -207,7 +207,7 @@ void core_checker_saved(struct core_checker *checker, uint32_t id, uint64_t from
         if (2 * holders <= checker->peers)
             report_violation(
                 checker, "CQ",
-                "after a write of peer %u, committed entry %llu is on only %u of %u disks", id,
+                "after a write by peer %u, committed entry %llu is on only %u of %u disks", id,
                 U(index), holders, checker->peers);
     }
 }

@@ -33,8 +33,7 @@ struct core_checker_peer {
     uint64_t length; /* length of the peer's log after its last step */
     /* the match index of each follower while the peer leads `term` */
     uint64_t match[PEER_MAX + 1];
-    /* votes[term] is the peer that received this peer's vote, which may have been sent before a
-     * restart */
+    /* votes[term] is the candidate this peer voted for, possibly before a restart */
     uint32_t *votes;
     uint64_t vote_count;
 };
@@ -57,12 +56,12 @@ struct core_checker {
 
 void core_checker_open(struct core_checker *checker, uint32_t peers, const struct core_disk *disks);
 void core_checker_close(struct core_checker *checker);
-/* Record that peer `id` has started with the content of its disk. */
+/* Record that peer `id` has started from the state on its disk. */
 void core_checker_started(struct core_checker *checker, uint32_t id);
 /* Check a peer after a step that changed its log from index `changed` on. */
 void core_checker_stepped(struct core_checker *checker, const struct raft *raft,
                           const struct test_log *log, uint64_t changed);
-/* Check the committed entries after peer `id` has written its log from index `from` on. */
+/* Check the committed entries after peer `id` has written its log from index `from` onward. */
 void core_checker_saved(struct core_checker *checker, uint32_t id, uint64_t from);
 /* Check a message that a peer is sending. */
 void core_checker_sent(struct core_checker *checker, const struct message *message);

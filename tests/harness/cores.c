@@ -277,7 +277,7 @@ void cores_open(struct cores *cores, const struct raft_config *config, uint64_t 
     CHECK(config->window <= CORES_WINDOW_MAX);
     memset(cores, 0, sizeof(*cores));
     cores->config = *config;
-    /* start above the numbers that cores_set_disk uses */
+    /* start above the entry IDs that cores_set_disk assigns */
     cores->next_id = (uint64_t)1 << 62;
     rng_seed(&cores->rng, seed, 0, 0);
     core_checker_open(&cores->checker, config->peers, cores->disks);

@@ -25,7 +25,7 @@ struct core {
     struct term_run *runs;
     struct test_log log; /* the entries whose terms are in raft.log */
     bool is_running;
-    /* true while writes do not finish, so that messages that depend on them are not sent */
+    /* true while disk writes are blocked, which holds back the messages that depend on them */
     bool disk_held;
     /* true if the peer crashes after its next save, before it sends messages */
     bool dies_after_save;
@@ -49,7 +49,7 @@ struct cores {
 /* Start config->peers cores with empty disks. config->self is ignored. */
 void cores_open(struct cores *cores, const struct raft_config *config, uint64_t seed);
 void cores_close(struct cores *cores);
-/* Restart peer `id` with these terms, vote and entries on its disk. Call this before any other
+/* Restart peer `id` with the given term, vote and entries on its disk. Call this before any other
  * event. */
 void cores_set_disk(struct cores *cores, uint32_t id, uint64_t term, uint32_t voted_for,
                     const uint64_t *terms, uint64_t count);
@@ -63,7 +63,7 @@ bool cores_deliver(struct cores *cores, size_t n);
 void cores_turn(struct cores *cores, uint32_t id);
 
 void cores_drop(struct cores *cores, size_t n);
-/* Duplicate message `n`. The copy is the last message in flight. */
+/* Duplicate message `n`. The copy goes to the end of the in-flight list. */
 void cores_duplicate(struct cores *cores, size_t n);
 void cores_crash(struct cores *cores, uint32_t id);
 void cores_restart(struct cores *cores, uint32_t id);

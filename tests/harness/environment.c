@@ -16,8 +16,8 @@
 
 enum { OPEN_FILES = 1024 };
 
-/* The environment variables that keep their values. A name that ends with '_' stands for all
- * variables with that prefix. */
+/* The environment variables that are preserved. A name that ends with '_' stands for all variables
+ * with that prefix. */
 static const char *const kept_variables[] = {
     "PATH",         "HOME",          "RINGSIDE",     "REWRITE", "ROUNDS", "CMOCKA_",
     "ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS", "LD_",     "PHOTOS",
@@ -27,7 +27,7 @@ static const struct variable {
     const char *name, *value;
 } variables[] = {
     { "LC_ALL", "C.UTF-8" },
-    /* the terminal has 80x24 cells, because LINES and COLUMNS are not set */
+    /* the terminal defaults to 80x24, because LINES and COLUMNS are unset */
     { "TERM", "xterm-256color" },
     { "TZ", "UTC0" },
 };

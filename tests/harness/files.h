@@ -8,7 +8,7 @@ char *file_read_text(const char *path);
 void file_write_text(const char *path, const char *text);
 
 /* Replace standard input with a pipe that contains `text`, which must fit into the pipe's buffer.
- * Return the argument for stdin_restore. */
+ * Return a value to pass to stdin_restore. */
 int stdin_replace(const char *text);
 void stdin_restore(int saved);
 

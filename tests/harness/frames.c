@@ -43,7 +43,7 @@ char *frame_text(const struct model *model, const struct view *view, int columns
     return text;
 }
 
-/* Describe the colors and attributes of a cell as the terminal gets them, such as "231 on 28
+/* Describe the colors and attributes of a cell as sent to the terminal, such as "231 on 28
  * bold". */
 static void describe_cell(WINDOW *window, int y, int x, char text[STYLE_MAX])
 {

@@ -15,8 +15,8 @@ struct view *new_view(const struct model *model, bool ascii);
 void type_keys(struct view *view, const struct model *model, const char *keys);
 /* Return the frame as text. The caller frees it. */
 char *frame_text(const struct model *model, const struct view *view, int columns, int rows);
-/* Return the frame with a letter for the colors of each cell, followed by the meaning of the
- * letters. The caller frees it. */
+/* Return the frame with each cell's colors encoded as a letter, followed by a legend. The caller
+ * frees it. */
 char *frame_colors(const struct model *model, const struct view *view, int columns, int rows);
 /* Check that `text` equals the file tests/screens/NAME.txt. */
 void assert_screen(const char *name, const char *text);

@@ -7,7 +7,7 @@
 #include "tests/harness/cmocka.h"
 
 void group_add_test(const struct CMUnitTest *test);
-/* Add a test for each row of a table. Each test gets the name in its row's `name` member. */
+/* Add a test for each row of a table. Each test is named after its row's `name` member. */
 #define GROUP_ROWS(rows, name, test) GROUP_ROWS_WITH(rows, name, test, NULL, NULL)
 #define GROUP_ROWS_WITH(rows, name, test, setup, teardown)                                         \
     for (size_t row = 0; row < COUNT(rows); row++)                                                 \
@@ -17,7 +17,7 @@ void group_add_test(const struct CMUnitTest *test);
 #define GROUP_TEST(test) group_add_test(&(struct CMUnitTest)cmocka_unit_test(test))
 #define GROUP_TESTS(tests)                                                                         \
     for (size_t row = 0; row < COUNT(tests); row++) group_add_test(&(tests)[row])
-/* Add a test that gets `state`. `name` and `state` must stay valid until group_run returns. */
+/* Add a test that receives `state`. `name` and `state` must stay valid until group_run returns. */
 void group_add(const char *name, void (*test)(void **), void *state);
 /* Add the test once for each mode in test_store_modes (tests/harness/test_store.h). */
 void group_add_in_modes(const char *name, void (*test)(void **));

@@ -32,7 +32,7 @@ struct lab_entry {
     uint64_t index, term;
     const char *kind, *command;
 };
-/* The entries that servers have applied. Each one was reported by the first server that applied
+/* The entries that servers have applied. Each is stored as reported by the first server to apply
  * it. */
 struct lab_log {
     struct lab_entry *entries;
@@ -47,7 +47,8 @@ struct lab_backend {
     uint32_t timeout_factor;
     uint64_t (*now)(struct lab *lab); /* current time in ns */
     void (*sleep)(struct lab *lab, uint64_t ns);
-    /* Cut all links of the server in both directions, or restore those to connected servers. */
+    /* Cut all of the server's links in both directions, or restore its links to the connected
+     * servers. */
     void (*disconnect)(struct lab *lab, uint32_t server);
     void (*connect)(struct lab *lab, uint32_t server);
     void (*kill)(struct lab *lab, uint32_t server);
@@ -61,10 +62,10 @@ struct lab_backend {
     /* Return true if the server is the leader. */
     bool (*get_state)(struct lab *lab, uint32_t server, long long *term);
     /* Call lab_add_applied for each newly applied entry of a live server. lab->applied counts the
-     * earlier entries. */
+     * entries already seen. */
     void (*read_applied)(struct lab *lab);
-    /* Call Snapshot: at the server, `data` replaces the log up to and including `index`. Return
-     * false if the server is too busy. */
+    /* Call Snapshot: `data` replaces the server's log up to and including `index`. Return false if
+     * the server is too busy. */
     bool (*snapshot)(struct lab *lab, uint32_t server, uint64_t index, const char *data);
     /* Return the size of the server's log, excluding its snapshot. */
     long long (*log_bytes)(struct lab *lab, uint32_t server);
@@ -106,7 +107,7 @@ void lab_open(struct lab *lab, const struct lab_test *test, const struct lab_bac
 void lab_close(struct lab *lab);
 /* Run a test. Return NULL if it passed, or the reason for the failure, which is stored in `lab`. */
 const char *lab_run(struct lab *lab, const struct lab_test *test);
-/* Fail the test and stop it. Call this only within lab_run. */
+/* Fail and abort the test. Call this only within lab_run. */
 _Noreturn __attribute__((format(printf, 2, 3))) void lab_fail(struct lab *lab, const char *format,
                                                               ...);
 
@@ -128,7 +129,7 @@ void lab_restart_connected(struct lab *lab, uint32_t server);
 void lab_set_unreliable(struct lab *lab, enum unreliable_mode unreliable);
 
 struct started lab_start(struct lab *lab, uint32_t server, const char *command);
-/* Call Start several times without a pause. *results has `count` elements. */
+/* Call Start several times back to back. *results has `count` elements. */
 void lab_start_all(struct lab *lab, uint32_t server, const char *const *commands, size_t count,
                    struct started *results);
 /* Like lab_start_all, but each command has its own client, so the commands can arrive in any
@@ -149,8 +150,8 @@ struct lab_claim {
  * or to `count` if there is none. */
 const char *lab_leaders_error(const struct lab_claim *claims, size_t count, size_t *leader);
 const char *lab_terms_error(const struct lab_claim *claims, size_t count);
-/* Check the entry that `server` applied after its first *applied entries, and add it to
- * `agreed`. */
+/* Check the next entry applied by `server`, which has applied *applied entries so far, and add it
+ * to `agreed`. */
 const char *lab_entry_error(struct lab_log *agreed, uint64_t *applied, uint32_t server,
                             const struct lab_entry *entry);
 void lab_log_clear(struct lab_log *log);

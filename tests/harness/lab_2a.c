@@ -18,13 +18,13 @@ static void re_election(struct lab *lab)
     uint32_t leader1 = lab_check_one_leader(lab);
     lab_disconnect(lab, leader1);
     lab_check_one_leader(lab);
-    lab_connect(lab, leader1); /* the old leader must not disturb the new one */
+    lab_connect(lab, leader1); /* the old leader must not disrupt the new one */
     uint32_t leader2 = lab_check_one_leader(lab);
 
     lab_disconnect(lab, leader2);
     lab_disconnect(lab, (leader2 + 1) % 3);
     lab_sleep(lab, 2 * ELECTION_TIMEOUT_MS);
-    lab_check_no_leader(lab); /* one of three servers is not a majority */
+    lab_check_no_leader(lab); /* one server out of three is not a majority */
 
     lab_connect(lab, (leader2 + 1) % 3);
     lab_check_one_leader(lab);

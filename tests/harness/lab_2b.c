@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TRIES 5 /* number of attempts: a test starts again if the term changes while it runs */
+#define TRIES 5 /* number of attempts; a test restarts if the term changes midway */
 #define SETTLE_MS 3000
 #define COMMANDS 50
 #define RPC_BYTES 5000

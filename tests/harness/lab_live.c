@@ -302,7 +302,7 @@ int lab_main(const char *group, const struct lab_test *tests, size_t count, int 
                                        .initial_state = (void *)(uintptr_t)&tests[i] };
     if (argc > 1) cmocka_set_test_filter(argv[1]); /* for example TestBackup2B or *2B */
     int failed = _cmocka_run_group_tests(group, rows, count, NULL, NULL);
-    /* the CPU time of all supervisors and peers, which have already exited */
+    /* CPU time of all supervisors and peers; they have all exited by now */
     getrusage(RUSAGE_CHILDREN, &usage);
     print_message("%s: real %.1f s, user %.2f s, sys %.2f s (all processes of all clusters)\n",
                   group, (double)(real_now_ns() - started_ns) / NS_PER_S, seconds(usage.ru_utime),

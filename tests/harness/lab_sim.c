@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Ranges for the parameters that the lab does not define, which are drawn from the seed: how long
- * turns and disk writes take, and how fast the clocks run. */
+/* Ranges for the parameters that the lab leaves unspecified. Values are drawn from the seed: how
+ * long turns and disk writes take, and how fast the clocks run. */
 enum { LAG_MIN_US = 50, LAG_MAX_US = 500, DISK_MAX_US = 2000, SKEW_PPM = PPM / 100 };
 static const uint64_t REPLY_TIMEOUT_NS = 2 * NS_PER_S;
 
@@ -173,7 +173,7 @@ static bool get_state(struct lab *lab, uint32_t server, long long *term)
     return peer->raft.role == LEADER;
 }
 
-/* Read the new entries of each server. A server without new entries gets no request. */
+/* Read the new entries of each server. Servers with no new entries are not queried. */
 static void read_applied(struct lab *lab)
 {
     struct lab_sim *sim = sim_of(lab);

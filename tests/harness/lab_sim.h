@@ -16,7 +16,7 @@ struct lab_sim {
     struct lab lab;
     struct world world;
     const char *failure; /* the reason for the failure, or NULL if the test passed */
-    /* the open requests, numbered from first_request */
+    /* the outstanding requests, numbered from first_request */
     uint64_t first_request;
     size_t request_count, answered;
     /* the results of Start, or NULL if the requests are not calls to Start */

@@ -16,7 +16,7 @@ struct random_saves {
     uint32_t voted_for;
     struct model_entry *log; /* the entry with index i is log[i - 1] */
     uint64_t count, capacity;
-    uint64_t released;     /* the test can set this index; entries up to it are not compared */
+    uint64_t released;     /* entries up to this index are not compared; the test may set it */
     struct disk_save next; /* the result of random_saves_next; owns its data and entries */
     struct entry *entries;
     struct model_entry *additions;

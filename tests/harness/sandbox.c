@@ -61,8 +61,8 @@ void sandbox_open(void)
     CHECK(mkdtemp(root) != NULL);
     CHECK(mkdir(sandbox_path("run"), 0700) == 0);
     CHECK(mkdir(sandbox_path("tmp"), 0700) == 0);
-    /* Restore the default signal handling. If the tests run as a shell's background job, they
-     * ignore some signals, and so would the programs that they start. */
+    /* Restore the default signal handling. When run as a background job, the tests ignore some
+     * signals, and so would the programs that they start. */
     for (size_t i = 0; i < COUNT(termination_signals); i++) signal(termination_signals[i], SIG_DFL);
     setenv("XDG_RUNTIME_DIR", sandbox_path("run"), 1);
     setenv("TMPDIR", sandbox_path("tmp"), 1);
@@ -182,8 +182,8 @@ int sandbox_close_within(uint64_t timeout_ns)
     uint64_t end_ns = real_now_ns() + timeout_ns;
     if (root[0] == '\0') return 0;
     while (reap_children() && real_now_ns() < end_ns) sleep_ns(POLL_INTERVAL_NS);
-    /* kill all children repeatedly, because this process adopts the children of each process that
-     * it kills */
+    /* keep killing children until none remain, because this process adopts the children of each
+     * process that it kills */
     while (reap_children()) {
         left += visit_children(true);
         for (int i = 0; i < KILL_POLLS && reap_children(); i++) sleep_ns(POLL_INTERVAL_NS);

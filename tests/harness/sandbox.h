@@ -17,8 +17,8 @@
 
 /* Create the sandbox, or abort on failure. Only one sandbox can be open at a time. */
 void sandbox_open(void);
-/* Close the sandbox. Print remaining processes and files, and return their number. Processes get
- * some time to exit. Files outside XDG_RUNTIME_DIR and TMPDIR (sandbox_path) do not count. */
+/* Close the sandbox. Print any leftover processes and files, and return the count. Processes get a
+ * grace period to exit. Files outside XDG_RUNTIME_DIR and TMPDIR (sandbox_path) do not count. */
 int sandbox_close(void);
 /* Setup and teardown functions for cmocka. */
 int sandbox_setup(void **state);
@@ -32,7 +32,7 @@ int sandbox_teardown_failed(void **state);
 /* Like sandbox_close, but wait at most `timeout_ns` for processes to exit. Does nothing if no
  * sandbox is open. */
 int sandbox_close_within(uint64_t timeout_ns);
-/* Return ROOT/NAME, a path for a test's own files. The string stays valid during the next three
+/* Return ROOT/NAME, a path for a test's own files. The string stays valid for the next three
  * calls. */
 const char *sandbox_path(const char *name);
 /* Create the file ROOT/NAME, which contains `text`, and return its path (see sandbox_path). */
@@ -55,7 +55,7 @@ struct program {  /* a running `ringside` process */
 void program_start(struct program *program, const char *const *words);
 /* Return the program's path, for tests that run it themselves. It is valid until the next call. */
 const char *program_path(void);
-/* Wait until the program exits. Return its exit code, or the negative signal number. Fail the test
+/* Wait until the program exits. Return its exit code, or the negated signal number. Fail the test
  * after PATIENCE_NS. */
 int program_wait(struct program *program);
 /* Return true if the program has exited. */
@@ -82,14 +82,14 @@ size_t count_matches(const char *text, const char *part);
 /* Fail the test if `text` does not contain `part`. */
 void assert_contains(const char *text, const char *part);
 /* Find `label` in `text`, and return the rest of its line. Fail the test if `label` is missing. The
- * returned string stays valid during the next three calls. */
+ * returned string stays valid for the next three calls. */
 const char *value_after(const char *text, const char *label);
 /* Return a number from the summary of `run` or `sim`. Fail the test if the summary does not contain
  * it. */
 long long summary_number(const char *out, const char *key);
 
-/* The time limit for each wait. It is so long that only a program that hangs exceeds it, even on a
- * busy machine. */
+/* The time limit for each wait. It is generous enough that only a hung program exceeds it, even on
+ * a busy machine. */
 #define PATIENCE_NS (600 * NS_PER_S)
 struct patience {
     uint64_t end_ns;
@@ -98,7 +98,7 @@ struct patience patience_begin(void);
 /* Sleep for 5 ms, or fail the test if the time limit has passed. */
 void patience_wait(const struct patience *patience, const char *condition_text, const char *file,
                    int line);
-/* Check the condition repeatedly until it is true, so that tests need no fixed sleeps. */
+/* Poll until the condition is true, so that tests need no fixed sleeps. */
 #define WAIT_UNTIL(condition)                                                                      \
     for (struct patience patience = patience_begin(); !(condition);)                               \
     patience_wait(&patience, #condition, __FILE__, __LINE__)

@@ -1,4 +1,4 @@
-/* tests/harness/scenes.c - sample clusters for frames of the dashboard. */
+/* tests/harness/scenes.c - sample clusters for rendering dashboard frames. */
 #include "tests/harness/scenes.h"
 
 #include "base/trace_text.h"
@@ -10,7 +10,8 @@
 
 static struct model *new_model(uint32_t peers)
 {
-    static struct entry_texts texts; /* the commands in the entries of the newest sample cluster */
+    /* the commands in the log entries of the most recently built sample cluster */
+    static struct entry_texts texts;
     struct model *model = calloc(1, sizeof(*model));
     CHECK(model != NULL);
     memset(&texts, 0, sizeof(texts));
@@ -32,7 +33,8 @@ static struct model *new_model(uint32_t peers)
     return model;
 }
 
-/* Set the log of peer `id`, which is completely on disk. `terms` has one digit for each entry. */
+/* Set the log of peer `id`, and mark it all as stored on disk. `terms` has one digit for each
+ * entry. */
 static void set_log(struct model *model, uint32_t id, const char *terms, uint64_t commit)
 {
     struct status_page *page = &model->cluster.peer[id].page;
@@ -291,7 +293,8 @@ struct model *scene_timeline(void)
     return model;
 }
 
-/* Add messages with a slow clock: one is about to arrive, one was just sent, and one is late. */
+/* Show messages in flight with the clock slowed down: one is about to arrive, one was just sent,
+ * and one is late. */
 struct model *scene_flight(void)
 {
     struct model *model = scene_steady();
@@ -309,7 +312,7 @@ struct model *scene_flight(void)
     return model;
 }
 
-/* Show step mode: peer 2 is a candidate, and in the last event peer 1 voted for it. */
+/* Show step mode: peer 2 is a candidate, and the last event is peer 1's vote for it. */
 struct model *scene_manual(void)
 {
     struct model *model = scene_candidate();

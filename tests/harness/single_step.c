@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Maximum number of instructions to execute for one operation. In optimized code, operations have
+/* Maximum number of instructions to execute for one operation. In optimized code, operations take
  * up to 280 instructions, and all are tested. With sanitizers or -O0, only every n-th one is
  * tested. */
 enum { STEPS_MAX = 40000 };
@@ -51,8 +51,7 @@ static pid_t start_child(const struct single_step_case *test_case)
     return pid;
 }
 
-/* Execute at most `limit` instructions of the operation. Return the number of executed
- * instructions. */
+/* Execute at most `limit` instructions of the operation. Return the number executed. */
 static uint64_t step(pid_t pid, uint64_t limit)
 {
     uint64_t executed = 0;

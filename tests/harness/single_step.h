@@ -10,7 +10,7 @@
 
 struct single_step_case {
     void (*prepare)(void *context); /* called in the parent before each child starts; may be NULL */
-    /* called in the child, which is killed after a number of instructions */
+    /* called in the child, which is killed after a given number of instructions */
     void (*operate)(void *context);
     /* called in the parent after the kill; returns false if it finds a violation */
     bool (*check)(void *context);
@@ -27,8 +27,9 @@ struct single_step_report {
 
 /* Return false and print a message if the system does not allow ptrace. */
 bool single_step_is_possible(void);
-/* Kill a child after each instruction until a violation is found. In long operations, for example
- * with sanitizers, only every n-th instruction is tested. */
+/* Run the operation repeatedly, killing the child one instruction later each time, until a
+ * violation is found. In long operations, for example with sanitizers, only every n-th instruction
+ * is tested. */
 struct single_step_report single_step_each(const struct single_step_case *test_case);
 
 #endif

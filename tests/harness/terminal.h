@@ -14,11 +14,11 @@ struct terminal {
 };
 /* Run `ringside WORDS...` in a new terminal. */
 void terminal_open(struct terminal *terminal, int columns, int rows, const char *const *words);
-/* Add new output to terminal->output. If there is too much, keep only the newest output. */
+/* Add new output to terminal->output. If the buffer overflows, keep only the most recent output. */
 void terminal_read(struct terminal *terminal);
 /* Send a command to the cluster and return the reply, or NULL if there is none. */
 json_t *terminal_ask(struct terminal *terminal, const char *line);
-/* Wait until the program exits. Return its exit code, or the negative signal number. */
+/* Wait until the program exits. Return its exit code, or the negated signal number. */
 int terminal_close(struct terminal *terminal);
 
 #endif

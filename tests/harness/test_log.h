@@ -10,7 +10,7 @@
 
 struct test_entry {
     uint64_t term;
-    /* a stand-in for the entry's content; every entry that a leader creates has a unique ID */
+    /* a stand-in for the entry's content; unique to each entry a leader creates */
     uint64_t id;
     uint64_t prefix_hash; /* hash of this entry and all entries before it */
 };

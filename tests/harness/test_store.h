@@ -1,6 +1,6 @@
 /* tests/harness/test_store.h - creates a store for a test, and runs code in child processes that
  * may crash.
- * Owns   a temporary directory or an unnamed file. test_store_close removes it with its content. */
+ * Owns   a temporary directory or an unnamed file. test_store_close removes it and its contents. */
 #ifndef TESTS_HARNESS_TEST_STORE_H
 #define TESTS_HARNESS_TEST_STORE_H
 
@@ -25,7 +25,7 @@ void test_store_close(struct test_store *store);
 struct disk test_store_disk(const struct test_store *store, struct restart_state *found);
 /* Write `save` to the disk. Abort with a message on failure. */
 void test_store_save(const struct disk *disk, const struct disk_save *save);
-/* Save a vote for peer 2 and entries first..last of `term`, with `bytes` bytes each. */
+/* Save a vote for peer 2 and entries first..last of `term`, each `bytes` bytes long. */
 void test_store_fill(const struct disk *disk, uint64_t first, uint64_t last, uint64_t term,
                      uint32_t bytes);
 

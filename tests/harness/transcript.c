@@ -137,7 +137,7 @@ static bool run_cluster(struct script *script, char **rest)
         else if (sscanf(word, "notify=%lums", &value) == 1) config.notify_ns = value * NS_PER_MS;
         else if (sscanf(word, "window=%lu", &value) == 1 && value >= 1 && value <= CORES_WINDOW_MAX)
             config.window = (uint32_t)value;
-        else return fail(script, "unknown option '%s' of cluster", word);
+        else return fail(script, "unknown cluster option '%s'", word);
     }
     if (script->cores != NULL) return fail(script, "there is already a cluster");
     script->cores = malloc(sizeof(*script->cores));
@@ -229,8 +229,8 @@ static void duplicate_one(struct script *script, size_t n)
     cores_duplicate(script->cores, n);
 }
 
-/* Call `action` for each message in flight that matches. Messages that are sent in the meantime are
- * not included. */
+/* Call `action` for each matching message in flight. Messages that are sent in the meantime are not
+ * included. */
 static bool for_each_message(struct script *script, char **rest,
                              void (*action)(struct script *, size_t))
 {

@@ -25,7 +25,7 @@ static void print_append(FILE *out, const struct sent_message *sent)
     fprintf(out, ", commit %llu", U(message->commit_index));
 }
 
-/* The message shows entries and the ends of logs in the notation TERM/INDEX. */
+/* Entries and log ends in the message are written as TERM/INDEX. */
 void transcript_format_message(FILE *out, const struct sent_message *sent)
 {
     const struct message *message = &sent->message;
@@ -53,8 +53,8 @@ void transcript_format_message(FILE *out, const struct sent_message *sent)
     }
 }
 
-/* Print the terms of a log. Eight or more equal terms become TERMxCOUNT, and brackets enclose
- * the committed part. */
+/* Print the terms of a log. A run of eight or more equal terms becomes TERMxCOUNT, and brackets
+ * enclose the committed part. */
 static void print_log(FILE *out, const struct test_log *log, uint64_t commit)
 {
     if (log->count == 0) fprintf(out, " empty");
