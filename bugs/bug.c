@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Each macro installs a wrong function, and records where to find its source and that of the
- * correct one. */
+/* Each macro installs a wrong function, and records the source locations of the wrong and correct
+ * versions. */
 #define WITH_RULE(rule, wrong_rule)                                                                \
     .right = "node/core/rules.c " #rule, .wrong = "bugs/wrong_rules.c " #wrong_rule,               \
     .rules.rule = (wrong_rule)
@@ -195,8 +195,8 @@ const struct bug *bug_find(const char *name)
     return NULL;
 }
 
-/* Replace each function in `functions` for which `wrong` has a replacement. Both are structs of
- * function pointers. */
+/* Override each function in `functions` with its counterpart in `wrong`, if there is one. Both are
+ * structs of function pointers. */
 static void replace_functions(void *functions, const void *wrong, size_t bytes)
 {
     static void (*const none)(void);

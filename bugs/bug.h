@@ -25,9 +25,9 @@ const char *bug_group_name(enum bug_group group);
 
 struct bug {
     enum bug_group group;
-    /* number in the catalog of published bugs, or 0 for a common mistake in courses */
+    /* number in the catalog of published bugs, or 0 for a mistake common in course labs */
     uint32_t number;
-    char form;         /* a letter if the bug with this number has several forms; otherwise 0 */
+    char form;         /* a letter that distinguishes variants with the same number, or 0 */
     const char *name;  /* for example "stale-vote-reply" */
     const char *title; /* a one-line description */
     /* the invariants that the bug violates, most likely first, such as "ES V1" */
@@ -57,7 +57,7 @@ void bug_rules(const struct bug *bug, struct rules *rules);
 void bug_turn_rules(const struct bug *bug, struct turn_rules *turn_rules);
 
 /* Install a bug in a peer before peer_open: `config` gets its rules, and `disk` and `net`
- * call its wrong functions. `peer` is the address that the peer will have. Return NULL and change
+ * call its wrong functions. `peer` points to where the peer will be stored. Return NULL and change
  * nothing if `bug` is NULL. Free the result with bug_remove after peer_close. */
 struct bug_hooks *bug_install(const struct bug *bug, const struct peer *peer, struct disk *disk,
                               struct net *net, struct peer_config *config);

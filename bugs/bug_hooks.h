@@ -20,7 +20,7 @@ struct wrong_hooks {
 };
 
 enum { CALLS_MAX = 128 };
-struct rpc_call { /* an encoded request that waits until earlier calls have returned */
+struct rpc_call { /* an encoded request, queued until earlier calls have returned */
     uint32_t to, kind;
     uint64_t term;
     size_t length;
@@ -37,9 +37,9 @@ struct bug_hooks {
     bool write_failed; /* true if a write has failed and the peer does not know it */
     /* a save that was reported as done, but is still pending, or NULL */
     struct disk_save *deferred;
-    /* for each peer, the time of the first request that it has not answered, or 0 */
+    /* for each peer, the time of its oldest unanswered request, or 0 */
     uint64_t request_ns[PEER_MAX + 1];
-    /* the peer at which this round of sending stopped, or 0 if it has not stopped */
+    /* the peer at which this round of sends stopped, or 0 if it has not stopped */
     uint32_t stopped_at;
     /* pending synchronous calls, which are made one at a time */
     struct rpc_call calls[CALLS_MAX];

@@ -8,7 +8,7 @@
 #include <string.h>
 
 EMBED(stories, "bugs/stories.txt")
-EMBED(plans, "bug_plans.txt") /* the Makefile joins the files in plans/bugs */
+EMBED(plans, "bug_plans.txt") /* the Makefile concatenates the files in plans/bugs */
 EMBED(rules, "node/core/rules.c")
 EMBED(election, "node/core/election.c")
 EMBED(turn_rules, "node/turn_rules.c")

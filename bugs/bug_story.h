@@ -17,7 +17,8 @@ struct span { /* a part of an embedded file, not null-terminated */
 bool bug_story(const struct bug *bug, struct span *story, struct span *source);
 /* Return the text of the plan that reproduces the bug. bug->plan must not be NULL. */
 struct span bug_plan(const struct bug *bug);
-/* Get the function `name` of `file`, with the comment before it. Return false if there is none. */
+/* Get the function `name` from `file`, including its leading comment. Return false if there is
+ * none. */
 bool source_function(const char *file, const char *name, struct span *code);
 
 /* Get the next function listed in `code` ("file name,name", as in struct bug). Set *at to `code`

@@ -1,4 +1,4 @@
-/* bugs/wrong_event_loop.c - wrong turn rules, and wrong uses of the disk and the network, taken
+/* bugs/wrong_event_loop.c - incorrect turn rules and misuses of the disk and network, taken
  * from published bugs. They replace the correct code in node/turn_rules.c and node/peer.c. The
  * comments name the wrong idea that may have led to each bug. */
 #include "bugs/wrong_event_loop.h"
@@ -8,7 +8,7 @@
 
 /* ---- turn rules ---- */
 
-/* Wrong idea: this entry does not fit, but the next one may fit. */
+/* Wrong idea: this entry does not fit, but the next one might. */
 enum packing skip_large_entry(uint32_t count, size_t bytes, const struct entry *next)
 {
     if (count == WIRE_ENTRIES_MAX) return PACK_STOP;
@@ -180,7 +180,7 @@ void send_until_one_fails(struct bug_hooks *hooks, struct packet *packet)
     hooks->net.send(hooks->net.state, packet);
 }
 
-/* Receive a packet. Its sender has answered, so it does not count as failed. */
+/* Receive a packet. Its sender has answered, so the sender is not considered failed. */
 bool record_replies(struct bug_hooks *hooks, struct packet *packet)
 {
     bool received = correct_receive(hooks, packet);
@@ -217,7 +217,7 @@ bool take_term_from_snapshot(struct bug_hooks *hooks, struct packet *packet)
     return received;
 }
 
-/* Flush the network, and start the next round of sending with the first peer again. */
+/* Flush the network, and restart the next round of sends from the first peer. */
 void begin_new_round(struct bug_hooks *hooks)
 {
     hooks->stopped_at = 0;
@@ -247,7 +247,7 @@ static void make_call(struct bug_hooks *hooks, struct rpc_call call)
     hooks->call_started_ns = hooks->peer->raft.now_ns;
 }
 
-/* Make the next pending call, or discard it if the peer has reached a later term since then. */
+/* Make the next pending call, or discard it if the peer has since moved to a later term. */
 static void make_next_call(struct bug_hooks *hooks)
 {
     struct rpc_call call = hooks->calls[0];
@@ -257,7 +257,7 @@ static void make_next_call(struct bug_hooks *hooks)
     free(call.bytes);
 }
 
-/* A call ends with its reply, or after a timeout that is much longer than an election. */
+/* A call returns when its reply arrives, or after a timeout much longer than an election. */
 void make_pending_calls(struct bug_hooks *hooks)
 {
     const struct raft *raft = &hooks->peer->raft;

@@ -1,6 +1,6 @@
 /* bugs/wrong_event_loop.h - reproduces published bugs by replacing functions of a peer's event
  * loop: its turn rules, its disk and its network.
- * Owns   the replacements, which are named after what they do wrong, and their state (struct
+ * Owns   the replacements, each named after its mistake, and their state (struct
  *        bug_hooks).
  * Leaves the table of bugs to bugs/bug.c, and the correct functions for disk and network to
  *        bugs/bug_hooks.c. */

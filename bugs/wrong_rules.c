@@ -215,7 +215,7 @@ uint64_t apply_all(const struct raft *raft)
     return raft->log.last_index;
 }
 
-/* Wrong idea: the leader can still send the entry before the start of its log. */
+/* Wrong idea: the leader can still send the entry just before the start of its log. */
 bool needs_older_than_base(const struct log *log, const struct follower *follower)
 {
     return follower->next_index + 1 < log->first_index;
@@ -254,7 +254,7 @@ bool leader_may_read(const struct raft *raft)
     return raft->role == LEADER;
 }
 
-/* Wrong idea: a leader that a majority has answered in this term can answer reads. */
+/* Wrong idea: a leader can serve reads once a majority has responded to it in this term. */
 bool acknowledged_leader_may_read(const struct raft *raft)
 {
     peer_set responders = peer_bit(raft->config.self);

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A history can be larger than memory, so uthash must return an error instead of exiting. */
+/* A history may not fit in memory, so uthash must return an error instead of exiting. */
 #define HASH_NONFATAL_OOM 1
 #define uthash_nonfatal_oom(text) ((text)->add_failed = true)
 #include "base/hash_table.h"
@@ -55,7 +55,7 @@ static bool intern_string(struct history *history, const char **string)
     if (*string == NULL) return true;
     struct interned_string *texts = history->texts, *text = NULL;
     size_t length = strlen(*string);
-    /* uthash cannot store longer strings, because its lengths have 32 bits */
+    /* uthash cannot store longer strings, because it uses 32-bit lengths */
     if (length > UINT32_MAX / 2) return false;
     unsigned hash;
     HASH_VALUE(*string, length, hash);
@@ -238,7 +238,7 @@ static err_t read_operation(const struct fields *line, struct operation *operati
     return read_output(line, operation);
 }
 
-/* Reads a file line by line. A line can have up to LINE_BYTES_MAX bytes. */
+/* Reads a file line by line. Lines can be up to LINE_BYTES_MAX bytes long. */
 struct line_reader {
     FILE *file;
     char *buffer;

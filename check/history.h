@@ -53,7 +53,7 @@ struct operation {
 struct history {
     struct operation *operations;
     size_t count, capacity;
-    void *texts;        /* hash table of the interned strings, which the history owns */
+    void *texts;        /* hash table of the interned strings, owned by the history */
     uint64_t bytes;     /* approximate memory use */
     uint64_t bytes_max; /* maximum value of `bytes`, or 0 for no limit */
     /* Shortens each value before it is stored. Equal values must stay equal, and different values

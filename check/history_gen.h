@@ -13,7 +13,7 @@
 struct history_options {
     const char *name;
     uint64_t seed, operations, clients, keys;
-    uint64_t values; /* number of different values, or 0 if each write has a unique value */
+    uint64_t values; /* number of distinct values, or 0 if each write has a unique value */
     /* fraction of operations with an unknown outcome; half of those take effect */
     uint32_t unknown_ppm;
     uint32_t gets, puts, appends, cas, dels; /* relative frequencies */

@@ -1,5 +1,5 @@
-/* check/history_line.c - parses a line of a history: quickly if it has the plain form, otherwise
- * with jansson. */
+/* check/history_line.c - parses a line of a history: with a fast path for the plain form, and
+ * jansson for everything else. */
 #include "check/history_line.h"
 
 #include "base/text.h"

@@ -50,10 +50,10 @@ struct fields {
     json_t *json; /* the decoded object; NULL if fields_parse_plain() has set the fields */
 };
 
-/* Split a line in the plain form. Return false if it has a different form. The strings are in
- * `line`, where null bytes replace the closing quotes. */
+/* Split a line in the plain form. Return false if it has a different form. The strings point into
+ * `line`, whose closing quotes are overwritten with null bytes. */
 bool fields_parse_plain(char *line, size_t length, struct fields *fields);
-/* Restore the line that fields_parse_plain() has changed. */
+/* Undo the changes that fields_parse_plain() made to the line. */
 void fields_restore_line(struct fields *fields);
 /* Split a line that contains any JSON object. Return ERR_INPUT if it contains something else, and
  * ERR_SYSTEM if out of memory. After ERR_OK, call fields_free(). */

@@ -10,7 +10,7 @@ static bool ends_with(const char *value, const char *suffix)
     return bytes >= suffix_bytes && memcmp(value + bytes - suffix_bytes, suffix, suffix_bytes) == 0;
 }
 
-/* Return true if the key may have this value immediately after the write. Equal strings have the
+/* Return true if the key could hold this value immediately after the write. Equal strings have the
  * same address (history.h H2). */
 static bool can_produce(const struct operation *write, const char *value)
 {
@@ -37,8 +37,8 @@ bool read_answer(const struct operation *subject, const char **value, bool *is_e
 }
 
 /* Among the writes that returned before `subject` was called, return the one that was called last.
- * If `produces` is true, consider only writes after which the key certainly had `value`, otherwise
- * only writes after which it certainly had a different value. */
+ * If `produces` is true, consider only writes known to leave the key at `value`; otherwise, only
+ * writes known to leave it at a different value. */
 static const struct operation *last_write(const struct operation *const *operations, size_t count,
                                           const struct operation *subject, const char *value,
                                           bool produces)
@@ -93,7 +93,8 @@ static const struct operation *last_writer(const struct operation *const *operat
     return last;
 }
 
-/* Explain why no operation had written the value that `subject` saw. */
+/* Explain a read of a value that no operation had written yet: it was written later, its write
+ * failed, or it was never written. */
 static struct reason explain_unwritten(const struct operation *const *operations, size_t count,
                                        const struct operation *subject, const char *value)
 {
@@ -128,7 +129,7 @@ static struct reason explain_equal(const struct operation *const *operations, si
     return reason;
 }
 
-/* `subject` reported that it did not see `value`. Look for a reason why it should have seen that
+/* `subject` reported that it did not see `value`. Look for proof that it must have seen that
  * value. */
 static struct reason explain_different(const struct operation *const *operations, size_t count,
                                        const struct operation *subject, const char *value)
@@ -173,8 +174,8 @@ static struct reason explain_append(const struct operation *const *operations, s
     return reason;
 }
 
-/* Return true if `part` can begin inside `value`, even if it ends in a value that is appended
- * later. */
+/* Return true if an occurrence of `part` can start inside `value`, possibly running on into text
+ * that is appended later. */
 static bool can_begin_in(const char *part, const char *value)
 {
     size_t part_bytes = strlen(part);
@@ -183,8 +184,8 @@ static bool can_begin_in(const char *part, const char *value)
     return false;
 }
 
-/* Find an append that occurs twice in the `value` that `subject` saw, although no other write can
- * have produced a copy. */
+/* Find an append that occurs twice in the `value` that `subject` saw, although no other write could
+ * have produced the second copy. */
 static struct reason explain_repetition(const struct operation *const *operations, size_t count,
                                         const struct operation *subject, const char *value)
 {
@@ -217,7 +218,7 @@ struct reason reason_find(const struct operation *const *operations, size_t coun
     if (!read_answer(subject, &value, &is_equal)) return (struct reason){ 0 };
     if (!is_equal) return explain_different(operations, count, subject, value);
     if (value == NULL) return explain_equal(operations, count, subject, value);
-    /* try this first, because a value with a repeated append can also look like an old value */
+    /* try this first, because a value with a repeated append can also look like a stale value */
     struct reason reason = explain_repetition(operations, count, subject, value);
     if (reason.kind == REASON_NONE) reason = explain_equal(operations, count, subject, value);
     return reason.kind != REASON_NONE ? reason : explain_append(operations, count, subject, value);

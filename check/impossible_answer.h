@@ -14,11 +14,13 @@ enum reason_kind {
     REASON_NEVER_WRITTEN, /* `subject` saw a value that no operation had written */
     REASON_WRITE_FAILED,  /* only `other`, which failed, tried to write what `subject` saw */
     REASON_WRITTEN_LATER, /* `subject` saw a value that `other` had not written yet */
-    REASON_OVERWRITTEN,   /* `subject` saw an old state that `other` had already changed */
-    /* `subject` did not see what `other` had written, although nothing had changed it */
+    REASON_OVERWRITTEN,   /* `subject` saw a stale value that `other` had already overwritten */
+    /* `subject` missed the value that `other` wrote, although nothing had overwritten it */
     REASON_STILL_THERE,
-    REASON_APPEND_LOST,     /* `subject` saw a value that lacks what `other` had appended */
-    REASON_APPEND_REPEATED, /* `subject` saw a value that contains twice what `other` appended */
+    /* `subject` saw a value that is missing the text `other` had appended */
+    REASON_APPEND_LOST,
+    /* `subject` saw a value in which the text appended by `other` occurs twice */
+    REASON_APPEND_REPEATED,
 };
 struct reason {
     enum reason_kind kind;
@@ -30,11 +32,11 @@ struct reason {
     const struct operation *source;
 };
 
-/* Get what the answer of `subject` reveals about the previous value: it was *value or, if *is_equal
- * is false, something else. Return false if the answer reveals nothing. */
+/* Determine what the answer of `subject` reveals about the previous value: it equaled *value if
+ * *is_equal is true, and differed from it otherwise. Return false if the answer reveals nothing. */
 bool read_answer(const struct operation *subject, const char **value, bool *is_equal);
 /* Look for a simple reason why the answer of `subject` is impossible. `operations` are all
- * operations on its key. Return REASON_NONE if there is no such reason. Takes time proportional to
+ * operations on its key. Return REASON_NONE if there is no such reason. Runs in time linear in
  * `count`. */
 struct reason reason_find(const struct operation *const *operations, size_t count,
                           const struct operation *subject);

@@ -5,16 +5,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Base CPU time limits for shortening a counterexample: in total, and for each step. Both are
+/* Base CPU time limits for shortening a counterexample: overall and per step. Both are
  * extended in proportion to the time that the search took. */
 #define SHRINK_NS NS_PER_MS
 #define SHRINK_STEP_NS NS_PER_MS
 #define SEEN_COMPARISONS_MAX 10000000u
 /* how long to search for an order before looking for simple reasons */
 #define QUICK_NS (20 * NS_PER_MS)
-#define REASON_NS 3 /* approximate time that reason_find() needs for each operation */
+#define REASON_NS 3 /* approximate time reason_find() takes per operation */
 
-/* The operations of one key: a part of the list that is sorted by key. */
+/* The operations on one key: a slice of the list sorted by key. */
 struct key_group {
     const struct operation **operations;
     size_t count;
@@ -29,7 +29,7 @@ static int by_call(const void *a, const void *b)
     return left < right ? -1 : left > right;
 }
 
-/* Sort by key, then by call, then by position in the history. */
+/* Sort by key, then by call time, then by position in the history. */
 static int by_key(const void *a, const void *b)
 {
     const struct operation *left = *(const struct operation *const *)a;
@@ -77,8 +77,7 @@ struct minimizer {
 };
 
 /* Shorten the prefix, given that no order explains the operations up to the return of `failed`.
- * Remove the operations that were called after this return, and make those that returned after it
- * optional. */
+ * Drop operations called after that return, and mark any that returned after it as optional. */
 static void remove_later(struct minimizer *minimizer, size_t failed)
 {
     uint64_t end_ns = minimizer->operations[failed]->return_ns;
@@ -94,7 +93,7 @@ static bool is_without_effect(const struct operation *operation)
     return !operation_may_write(operation);
 }
 
-/* Return true if the answer excludes only one state of the key (order_search.h Q7). */
+/* Return true if the answer only rules out a single state of the key (order_search.h Q7). */
 static bool is_negative(const struct operation *operation)
 {
     return (operation->op == OPERATION_CAS && !operation->done) ||
@@ -116,7 +115,7 @@ static void collect_required(struct minimizer *minimizer, bool (*selects)(const 
             minimizer->required[minimizer->required_count++] = i;
 }
 
-/* Make the given operations optional if the rest of the counterexample is still a contradiction.
+/* Make the given operations optional if the rest of the counterexample is still contradictory.
  * Return true on success. */
 static bool make_optional(struct minimizer *minimizer, const size_t *indexes, size_t count)
 {
@@ -136,8 +135,8 @@ static bool make_optional(struct minimizer *minimizer, const size_t *indexes, si
 }
 
 /* Make as many of the operations selected by `selects` optional as possible. Try all of them at
- * once, then groups of half that size, and so on. At the end, try single operations until none can
- * be optional. */
+ * once, then groups of half that size, and so on. Finally, try single operations until no more can
+ * be made optional. */
 static void make_all_optional(struct minimizer *minimizer,
                               bool (*selects)(const struct operation *))
 {
@@ -188,7 +187,7 @@ static void write_counterexample(const struct minimizer *minimizer, const struct
     for (size_t i = 0; i < minimizer->count; i++) {
         bool kept = next < minimizer->required_count && minimizer->required[next] == i;
         next += kept;
-        /* comparing long values can take a long time */
+        /* comparing long values can be slow */
         check_seen = check_seen && cpu_now_ns() < minimizer->deadline_ns + SHRINK_NS;
         if (kept || (check_seen && is_seen(minimizer, i)))
             result->counterexample[result->counterexample_count++] =
@@ -217,7 +216,7 @@ static bool find_counterexample(const struct history *history, const struct key_
         remove_later(&minimizer, failed);
         for (size_t i = 0; i < minimizer.count; i++)
             minimizer.has_appends |= minimizer.operations[i]->op == OPERATION_APPEND;
-        /* begin with the operations that make the search slow */
+        /* start with the operations that slow down the search the most */
         make_all_optional(&minimizer, is_negative);
         make_all_optional(&minimizer, is_without_effect);
         make_all_optional(&minimizer, is_any_operation);
@@ -260,7 +259,7 @@ static enum linearizable_verdict check_group(const struct key_group *group, uint
     return find_order(group->operations, group->count, NULL, memory_bytes, deadline_ns, failed);
 }
 
-/* Fill the counterexample with the operations that prove the reason, sorted by call. */
+/* Fill the counterexample with the operations that prove the reason, sorted by call time. */
 static bool write_reason(const struct history *history, struct linearizable_result *result)
 {
     const struct reason *reason = &result->reason;
@@ -293,7 +292,7 @@ static void check_groups(const struct history *history, const struct key_group *
         /* report the first undecided key */
         if (result->verdict == LINEARIZABLE_YES) result->key = group->operations[0]->key;
         result->verdict = verdict;
-        /* the operations on another key may still prove that the verdict is NO */
+        /* another key may still yield a definite NO */
         if (verdict == LINEARIZABLE_UNDECIDED) continue;
         result->key = group->operations[0]->key;
         result->reason = reason_find(group->operations, group->count, group->operations[failed]);

@@ -14,13 +14,13 @@
  *
  * If an operation's answer is impossible for one of the simple reasons listed in
  * check/impossible_answer.h, the counterexample consists of the operations that prove this.
- * Otherwise, the checker orders the operations by return time and starts with the shortest
- * prefix that cannot be explained. Then it makes operations optional, in smaller and smaller
- * groups, as long as the rest still cannot be explained. An optional read is ignored, and an
- * optional write can take effect at any later time or never. This never turns YES into NO, so the
- * operations that cannot be optional are the contradiction. The counterexample also contains the
- * optional writes of values that these operations saw, to show where the values came from. If time
- * runs out, the counterexample can be longer than necessary, but Z3 still holds. */
+ * Otherwise, the checker orders the operations by return time and starts with the shortest prefix
+ * that cannot be explained. Then it makes operations optional, in smaller and smaller groups, as
+ * long as the rest still cannot be explained. An optional read is ignored, and an optional write
+ * can take effect at any later time or never. This never turns YES into NO, so the operations that
+ * cannot be made optional form the contradiction. The counterexample also contains the optional
+ * writes of values that these operations saw, to show where the values came from. If time runs out,
+ * the counterexample can be longer than necessary, but Z3 still holds. */
 #ifndef CHECK_LINEARIZABLE_H
 #define CHECK_LINEARIZABLE_H
 
@@ -28,7 +28,7 @@
 #include "check/search/order_search.h"
 
 struct linearizable_limits {
-    uint64_t memory_bytes; /* memory limit for the search, without the history itself */
+    uint64_t memory_bytes; /* memory limit for the search, excluding the history itself */
     uint64_t timeout_ns;   /* limit on the CPU time of the check */
 };
 #define LINEARIZABLE_MEMORY_BYTES (1ull << 30) /* default limits */

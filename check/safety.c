@@ -111,7 +111,7 @@ static bool check_election(struct safety *safety, const struct trace_event *even
         U(event->term), U(event->votes), U(event->voters / 2 + 1), U(event->voters));
 }
 
-/* Return the peer for which the event reports a vote, or PEER_NONE if it reports none. */
+/* Return the peer that the event reports a vote for, or PEER_NONE if there is no vote. */
 static uint32_t vote_of(const struct trace_event *event)
 {
     if (event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_STARTED) return event->other;
@@ -191,7 +191,7 @@ static bool check_commit_index(struct safety *safety, const struct trace_event *
                             U(before.index), U(event->index));
 }
 
-/* Between restarts, a peer must apply only committed entries, in order and once each. */
+/* Between restarts, a peer must apply only committed entries, in order and exactly once. */
 static bool check_apply_order(struct safety *safety, const struct trace_event *before,
                               const struct trace_event *event)
 {
@@ -291,7 +291,7 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
     }
     track_writes(safety, event);
     complete_event(safety, event);
-    /* do not stop at a violation, because every check has to remember the event */
+    /* keep going after a violation, because every check must record the event */
     for (size_t i = 0; i < COUNT(checks); i++) checks[i](safety, event);
     remember_disk(safety, event);
     return safety->is_violated;

@@ -21,10 +21,10 @@
  *           on its disk before the message is sent, and still there after a restart [R §5.1,
  *           Fig.2]
  *        NR the state reports of a user's node (--node) do not contradict each other.
- * Leaves reading the events to its users, and some rules to sim/oracle.h, which sees disks and
+ * Leaves reading the events to its callers, and some rules to sim/oracle.h, which sees disks and
  *        messages in their real order: a majority has an entry when it is committed, a match index
  *        was acknowledged, and all entries are equal (LM above compares only the ends of logs).
- *        This checker cannot check these rules, because events from different peers are not
+ *        Those rules cannot be checked here, because events from different peers are not
  *        ordered. It also does not require that a term lasts while its leader reaches a
  *        majority (ST), because Raft without pre-vote does not promise it.
  * Always (Y1) the cost per event does not grow with the log. Elections are kept forever, but only
@@ -40,8 +40,8 @@
  *             and treats nothing as durable until the next STORED. Events of the last turn before a
  *             crash may be missing even if safety_events_missed was not called
  *        (Y6) a user's node does not say who voted for it (BECAME_LEADER with 0 votes), or which
- *             peers have an entry that it commits (COMMITTED with 0 holders). The checker finds
- *             this out from the other nodes' events, which must come first. */
+ *             peers have an entry that it commits (COMMITTED with 0 holders). The checker infers
+ *             this from the other nodes' events, which must come first. */
 #ifndef CHECK_SAFETY_H
 #define CHECK_SAFETY_H
 

@@ -1,6 +1,7 @@
 /* check/safety_internal.h - private declarations of the safety checker. check/safety.c checks
  * terms, votes, commit indexes and states, check/safety_log.c checks logs and promises, and
- * check/safety_node.c completes the events of a user's nodes. Only these files include it. */
+ * check/safety_node.c fills in details missing from the events of a user's nodes. Only these files
+ * include it. */
 #ifndef CHECK_SAFETY_INTERNAL_H
 #define CHECK_SAFETY_INTERNAL_H
 
@@ -8,7 +9,7 @@
 #include "base/text.h"
 #include "check/safety.h"
 
-/* Number of indexes for which the checker remembers log ends, in two terms each. */
+/* Number of indexes for which the checker remembers log ends (up to two terms per index). */
 #define SAFETY_STORED_MAX 16384u
 
 /* A recorded vote. */
@@ -33,12 +34,13 @@ struct leadership {
 };
 
 struct observed_peer {
-    /* true if an event of this incarnation contained the term or the commit index */
+    /* true once an event of this incarnation has reported the term or the commit index,
+     * respectively */
     bool is_term_known, is_commit_known;
     bool has_all_events;       /* true if no event was missed since the peer started */
     struct trace_event term;   /* the last event that contained the peer's current term */
     struct trace_event commit; /* the last commit index of this incarnation */
-    /* the highest commit index of all incarnations; its index is 0 if the peer has committed
+    /* the highest commit across all incarnations; its index is 0 if the peer has committed
      * nothing */
     struct trace_event committed;
     /* the last applied index of this incarnation, or 0 if it has applied nothing */
@@ -50,7 +52,7 @@ struct observed_peer {
 struct observed_disk {
     bool known;
     struct trace_event event;  /* the STORED or STARTED event that reported this state */
-    struct trace_event lowest; /* the event that reports the shortest log in the same term */
+    struct trace_event lowest; /* the event with the shortest log seen in this term */
 };
 
 /* The entries that leaders expect a peer to have, because it acknowledged them before a commit. */
@@ -90,8 +92,8 @@ __attribute__((format(printf, 4, 5))) bool report_violation(struct safety *safet
 /* Return the leadership record of this term. Create it if it does not exist. */
 struct leadership *find_or_add_leadership(struct safety *safety, uint64_t term);
 
-/* Complete the event of a user's node with what other nodes have reported (Y6). Defined in
- * safety_node.c. */
+/* Fill in details missing from the event of a user's node, using other nodes' reports (Y6). Defined
+ * in safety_node.c. */
 void complete_event(const struct safety *safety, struct trace_event *event);
 /* Check rule NR: report a contradiction that the bridge (node/external/bridge.h) found in a node's
  * reports. */

@@ -8,7 +8,7 @@ static bool has_disk_state(const struct trace_event *event)
 }
 
 /* Check rule PR: a restarted peer still has the state that it had stored. The events of its last
- * turn may be missing, so accept every change that this turn may have made. */
+ * turn may be missing, so allow for any change that turn could have made. */
 bool check_restored_state(struct safety *safety, const struct trace_event *event)
 {
     const struct observed_disk *disk = &safety->disks[event->self];
@@ -87,7 +87,7 @@ bool check_commit_quorum(struct safety *safety, const struct trace_event *event)
     return false;
 }
 
-/* Report that a peer that was counted for a commit does not have the entry. One of the two
+/* Report that a peer counted toward a commit is missing the entry. One of the two
  * arguments is the current event. */
 static bool report_missing_entry(struct safety *safety, const struct trace_event *disk,
                                  const struct trace_event *commit)
@@ -100,7 +100,7 @@ static bool report_missing_entry(struct safety *safety, const struct trace_event
         U(disk->last_index), U(disk->term));
 }
 
-/* Record that peer `id` was counted for a commit. It must have the entry in every later term. */
+/* Record that peer `id` was counted toward a commit. It must have the entry in every later term. */
 static bool record_counted_peer(struct safety *safety, uint32_t id,
                                 const struct trace_event *commit)
 {
@@ -120,9 +120,9 @@ static bool record_counted_peer(struct safety *safety, uint32_t id,
     return report_missing_entry(safety, &disk->lowest, commit);
 }
 
-/* Check rule CQ: a peer that was counted for a commit has the entry. The check waits until the peer
- * has reached a later term, because within the term of the commit, the peer's events may be older
- * than its acknowledgment (Y3). */
+/* Check rule CQ: a peer that was counted toward a commit has the entry. The check waits until the
+ * peer has reached a later term, because within the term of the commit, the peer's events may be
+ * older than its acknowledgment (Y3). */
 bool check_counted_peers(struct safety *safety, const struct trace_event *event)
 {
     if (event->kind == TRACE_COMMITTED) {
@@ -143,7 +143,7 @@ bool check_counted_peers(struct safety *safety, const struct trace_event *event)
     return report_missing_entry(safety, event, &previous);
 }
 
-/* Return true if the leader's log ended too early to contain the committed entry [R §5.4.1]. */
+/* Return true if the leader's log was too short to contain the committed entry [R §5.4.1]. */
 static bool lacks_entry(const struct leadership *leadership, const struct trace_event *commit)
 {
     if (leadership->leader.self == 0 || commit->self == 0) return false;
@@ -228,8 +228,8 @@ bool check_log_matching(struct safety *safety, const struct trace_event *event)
                                 U(end.index), U(end.term), other.self, U(ends[i].hash & UINT32_MAX),
                                 event->self, U(end.hash & UINT32_MAX));
     }
-    /* make room by replacing the log end of a different index, or else the one with the lower
-     * term */
+    /* make room by evicting a log end recorded for a different index or, failing that, the one with
+     * the lower term */
     uint32_t oldest =
         ends[0].index == end.index && (ends[1].index != end.index || ends[1].term < ends[0].term);
     slots[oldest] = *event;

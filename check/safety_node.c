@@ -1,5 +1,5 @@
-/* check/safety_node.c - completes the events of a user's node with what other nodes have reported
- * (Y6). */
+/* check/safety_node.c - fills in details missing from the events of a user's node, using other
+ * nodes' reports (Y6). */
 #include "check/safety_internal.h"
 
 #include "base/node_problem.h"

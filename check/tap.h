@@ -1,6 +1,6 @@
 /* check/tap.h - writes the parts of TAP version 14 that `run` and `sim` need.
  * Owns   the format of test points, comments, YAML blocks and subtests, and escaping.
- * Leaves the content to its users. */
+ * Leaves the content to its callers. */
 #ifndef CHECK_TAP_H
 #define CHECK_TAP_H
 
@@ -27,8 +27,8 @@ void tap_yaml_text(struct tap *tap, const char *key, const char *text);
 /* Write a YAML list with one item for each line in `lines`. */
 void tap_yaml_lines(struct tap *tap, const char *key, const char *lines);
 void tap_yaml_number(struct tap *tap, const char *key, uint64_t value);
-/* Write a counter. After a failure, omit zero counters on a terminal, so that the reason does not
- * scroll off the screen. */
+/* Write a counter. After a failure, omit zero counters when writing to a terminal, so that the
+ * failure message does not scroll off the screen. */
 void tap_yaml_count(struct tap *tap, const char *key, uint64_t count);
 void tap_yaml_null(struct tap *tap, const char *key); /* writes "KEY: null" */
 void tap_yaml_end(struct tap *tap);

@@ -1,5 +1,5 @@
 /* check/verdict.c - explains the verdict on a history. It lists the contradicting operations, with
- * times that begin at 0. */
+ * times starting from 0. */
 #include "check/verdict.h"
 
 #include "base/raft_types.h"
@@ -19,7 +19,7 @@ struct report {
 };
 
 /* Write a value as a single word. Long values are shortened. Unprintable characters are escaped,
- * because the output can be a terminal. Values such as "c3-1;" are quoted, because their
+ * because the output may go to a terminal. Values such as "c3-1;" are quoted, because their
  * punctuation would look like part of the sentence. */
 static void write_text(FILE *file, const char *text)
 {
@@ -250,8 +250,8 @@ static void write_empty(FILE *file, const struct history *history)
                 history->count - failed, failed);
 }
 
-/* Return the event for a history that is not linearizable. If there is no simple reason, the last
- * answer in the counterexample counts as wrong. */
+/* Return the event for a history that is not linearizable. If there is no simple reason, blame the
+ * last answer in the counterexample. */
 static struct trace_event violation_of(const struct history *history,
                                        const struct linearizable_result *result)
 {
@@ -261,7 +261,7 @@ static struct trace_event violation_of(const struct history *history,
     for (size_t i = 0; i < result->counterexample_count; i++) {
         const struct operation *operation = &history->operations[result->counterexample[i]];
         if (operation->status == HISTORY_OK) last_ns = MAX_OF(last_ns, operation->return_ns);
-        event.d = event.d << 32 | event.c >> 32; /* keep the last four numbers */
+        event.d = event.d << 32 | event.c >> 32; /* keep the last four operation numbers */
         event.c = event.c << 32 | (uint32_t)(result->counterexample[i] + 1);
     }
     if (result->reason.kind != REASON_NONE) last_ns = result->reason.subject->return_ns;

@@ -186,7 +186,7 @@ struct command_effect {
     peer_set leaders;   /* affected peers that were leaders; `timeout` has no effect on them */
     peer_set unchanged; /* affected peers whose state did not change */
     uint32_t from, to;  /* sender and receiver of the message, for commands on one message */
-    /* For commands on links, the number of links that got a new rule, and the number of links that
+    /* For commands on links, the number of links whose rule changed, and the number of links that
      * are now cut. For rate, hold and load, `changed` is 1 if the command changed the setting. */
     uint32_t changed, cut;
     uint64_t moved_ns; /* how far `step` has advanced the clock */
@@ -229,7 +229,7 @@ struct link_table {
 };
 /* Apply cut, isolate, partition, heal or link faults to `table`. Other verbs change nothing. If
  * groups of a partition overlap, a peer belongs to the first group that names it. Peers in no group
- * keep their links. Return the number of links with a new rule. */
+ * keep their links. Return the number of links whose rule changed. */
 uint32_t command_apply_links(const struct command *command, const struct cluster_view *view,
                              struct rng *rng, struct link_table *table);
 /* Call `each` with a trace event for every rule that differs between the two tables. The callback

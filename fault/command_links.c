@@ -64,7 +64,7 @@ static void heal_link(const struct command *command, struct link_rule *rule, boo
 }
 
 /* Update the set of isolated peers. A link between a healed peer and one that is still isolated
- * stays cut. Healing single links does not end the isolation of a peer. */
+ * stays cut. Healing individual links does not end a peer's isolation. */
 static void update_isolated(const struct link_change *change, peer_set *isolated)
 {
     if (change->command->verb == VERB_ISOLATE) *isolated |= change->group[0];

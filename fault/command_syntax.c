@@ -394,7 +394,7 @@ static void parse_operation(struct line_parser *line, uint32_t peers, struct com
     if (command->verb != VERB_GET && command->verb != VERB_DEL)
         command->value = line_text(line, "a value", 0, TEXT_MAX);
     if (!line_accept(line, "on")) return;
-    /* if another word follows `on PEER`, the error must not suggest that quotes are missing */
+    /* if another word follows `on PEER`, the error must not suggest missing quotes */
     line->has_parsed_text = false;
     selector_parse_one(line, peers, &command->group[0]);
     command->groups = 1;

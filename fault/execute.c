@@ -90,7 +90,7 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
     }
 }
 
-/* Trace a command for which the cluster adds no event of its own. If it failed after some peers had
+/* Trace a command that the cluster does not trace itself. If it failed after some peers had
  * been changed, name only those peers. */
 static void trace_peer_fault(const struct execute_target *target, const struct command *command,
                              const struct command_effect *effect, err_t err)
@@ -129,8 +129,8 @@ static err_t execute_on_peers(const struct execute_target *target, const struct 
 
 /* ---- links and messages ---- */
 
-/* If the command has only one group, replace its words, such as `leader`, with peer numbers. Return
- * the peer if they resolve to exactly one, and otherwise 0. */
+/* If the command has only one group, resolve its selectors, such as `leader`, to peer numbers.
+ * Return the peer if they resolve to exactly one, or 0 otherwise. */
 static uint32_t resolve_words(struct command *command, const struct cluster_view *view,
                               struct rng *rng)
 {

@@ -1,9 +1,9 @@
 /* fault/execute.h - executes commands from plans and users on a live or simulated cluster.
  * Owns   the meaning of each verb: which peers and links a command affects, and its effect.
- * Leaves every change to the cluster to a table of operations. The table for real processes is in
+ * Leaves the actual changes to a table of cluster operations. The table for real processes is in
  *        cluster/live_execute.c, and the one for the simulator in sim/sim_backend.c. Signals are
  *        sent by cluster/cluster_processes.c. put, get, del, append and cas are client operations,
- *        so fault/plan/backend.h contains them. */
+ *        so they are handled in fault/plan/backend.h. */
 #ifndef FAULT_EXECUTE_H
 #define FAULT_EXECUTE_H
 

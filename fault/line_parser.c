@@ -163,7 +163,7 @@ static void scan_bare(struct line_parser *line, char *p)
         }
         p++;
     }
-    if (p == line->word) p++; /* an operator such as > is a word of its own */
+    if (p == line->word) p++; /* an operator such as > is a separate word */
     line->length = (size_t)(p - line->word);
     line->next = p;
 }
@@ -248,7 +248,8 @@ const char *line_text(struct line_parser *line, const char *description, size_t 
         line_expected(line, "%s", description);
         return NULL;
     }
-    if (line->kind == WORD_BARE) { /* in a string, operators are ordinary characters: put k a|b */
+    /* operators are ordinary characters in keys and values: put k a|b */
+    if (line->kind == WORD_BARE) {
         line->next = line->word;
         while (line->next < line->end && !is_blank(*line->next) && !is_control(*line->next))
             line->next++;
@@ -297,7 +298,7 @@ uint64_t line_time(struct line_parser *line, const char *description, uint64_t l
     return 0;
 }
 
-/* Return the edit distance of two words, or 3 if one of them is too long to be a keyword. */
+/* Return the edit distance between two words, or 3 if one of them is too long to be a keyword. */
 static size_t edit_distance(const char *a, size_t a_length, const char *b, size_t b_length)
 {
     size_t row[24];

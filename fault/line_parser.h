@@ -18,7 +18,7 @@
 struct parse_error {
     uint32_t line, column; /* line and column start at 1; the column is counted in bytes */
     char text[512]; /* the message, such as "expected a peer (1..63, leader, ...), found 'lead'" */
-    const char *suggestion; /* an accepted word that resembles the wrong one, or NULL */
+    const char *suggestion; /* a valid word similar to the unrecognized one, or NULL */
 };
 
 /* The current position in a line, with the current word. */
@@ -30,7 +30,7 @@ struct line_parser {
     size_t length;     /* length of the current word */
     /* the kind of the current word; WORD_NONE at the end of the line */
     enum { WORD_NONE, WORD_BARE, WORD_QUOTED } kind;
-    /* true if a string was parsed; the error for an extra word then suggests quotes */
+    /* true if a string was parsed; if an extra word follows, the error suggests quoting */
     bool has_parsed_text;
     bool failed; /* true if an error was reported (N2) */
     struct parse_error *error;

@@ -8,7 +8,7 @@
 #include <string.h>
 
 enum { FILLER = '~' };
-/* Longest value to remember. A cas that expects a longer one might not fit into a log entry. */
+/* Longest value to remember. A cas that expects a longer one might not fit in a log entry. */
 enum { LAST_VALUE_MAX = 512 << 10 };
 
 /* relative frequency of each operation */
@@ -54,7 +54,7 @@ char *load_mix_value(const struct load_mix *mix, uint32_t client, uint64_t opera
 {
     char text[48];
     size_t length = (size_t)snprintf(text, sizeof(text), "c%u-%llu;", client, U(operation));
-    if (mix->has_numbers) /* the number must fit into 32 bits */
+    if (mix->has_numbers) /* the number must fit in 32 bits */
         length = (size_t)snprintf(text, sizeof(text), "%llu", U(operation * 1000 + client % 1000));
     size_t padded_length = mix->has_numbers ? length : MAX_OF(length, bytes);
     char *value = xmalloc(padded_length + 1);
@@ -66,7 +66,7 @@ char *load_mix_value(const struct load_mix *mix, uint32_t client, uint64_t opera
 
 void load_mix_shorten(char *text)
 {
-    /* the part of a value such as "c12-345;" that was matched last: nothing, "c", "12", "-", "345"
+    /* the most recently matched part of a value such as "c12-345;": nothing, "c", "12", "-", "345"
      * or ";" */
     enum { NOTHING, C, CLIENT, DASH, OPERATION, ALL } matched = NOTHING;
     char *to = text;

@@ -14,7 +14,7 @@
 struct load_mix {
     uint32_t ops; /* bit mask of enum load_op */
     uint32_t keys;
-    bool has_numbers; /* true if values are numbers, because many nodes accept nothing else */
+    bool has_numbers; /* true if values are numbers, since many nodes accept only numbers */
     /* for each key, the last value read or written, or NULL if it is unknown or absent */
     char **last_values;
 };
@@ -26,8 +26,8 @@ enum operation_kind load_mix_draw(const struct load_mix *mix, struct rng *rng, u
 /* Return a new value, padded to `bytes` bytes. It contains the client number and the operation
  * number, which make it unique. The caller frees it. */
 char *load_mix_value(const struct load_mix *mix, uint32_t client, uint64_t operation, size_t bytes);
-/* Remove the padding from all values in `text`. There can be several values after an append. This
- * keeps histories with large values small, and equal values remain equal. */
+/* Remove the padding from all values in `text`. Appends can leave several values in one string.
+ * This keeps the history small even when values are large, and equal values remain equal. */
 void load_mix_shorten(char *text);
 /* Return the value that a cas on the key expects. */
 const char *load_mix_expected(const struct load_mix *mix, uint32_t key);

@@ -1,4 +1,4 @@
-/* fault/node_restrictions.c - explains why a command does not work with users' nodes.
+/* fault/node_restrictions.c - explains why a command does not work with a user's nodes.
  * docs/node-protocol.md has the same list. */
 #include "fault/node_restrictions.h"
 

@@ -32,7 +32,7 @@ enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_COUNT };
  *   all        every peer
  *   rest       the peers that no earlier group of the command names; not valid in the first one */
 struct selector {
-    uint32_t words; /* a bit for each enum selector_word; the bit SELECT_SET is never set */
+    uint32_t words; /* one bit per enum selector_word; the SELECT_SET bit is never set */
     peer_set peers; /* the peers given by number */
 };
 
@@ -52,9 +52,9 @@ struct cluster_view {
 peer_set selector_resolve(const struct selector *selector, const struct cluster_view *view,
                           peer_set named, struct rng *rng);
 
-/* Parse one or more names. `peers` is used as in command_parse_line. `first` is true for the first
- * group of a command, in which `rest` is not valid. The names end at the end of the line, at | or
- * >, and before any word in `after`. */
+/* Parse one or more names. `peers` has the same meaning as in command_parse_line. `first` is true
+ * for the first group of a command, in which `rest` is not valid. The names end at the end of the
+ * line, at | or >, and before any word in `after`. */
 void selector_parse(struct line_parser *line, uint32_t peers, bool first, const char *const *after,
                     size_t after_count, struct selector *selector);
 /* Parse exactly one name for a single peer: a number, leader, follower, candidate or random. */

@@ -8,7 +8,7 @@
 #include "base/kill_point.h"
 #include "fault/plan/run_summary.h"
 
-/* X(name, label): the counters that only a simulated run has. Their numbers start after those of
+/* X(name, label): counters specific to simulated runs. They are numbered after
  * enum run_count. */
 #define SIM_COUNT_LIST(X)                                                                          \
     X(VIRTUAL_MS, "virtual_ms")                                                                    \

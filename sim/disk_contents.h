@@ -8,7 +8,7 @@
 #include "node/storage/disk.h"
 
 struct stored_entry {
-    struct entry entry;   /* a log entry, whose data belongs to a struct entry_pool */
+    struct entry entry;   /* a log entry, whose data is owned by a struct entry_pool */
     uint64_t prefix_hash; /* hash of this entry and all entries before it */
 };
 struct disk_contents {
@@ -21,7 +21,8 @@ struct disk_contents {
     uint64_t unsynced_from;
     bool unsynced_vote; /* true if an unsynced write has changed the term or the vote */
 };
-/* The data of all entries. Identical data is stored only once. A zero-initialized pool is empty. */
+/* Storage for the data of all entries. Identical data is stored only once. A zero-initialized pool
+ * is empty. */
 struct entry_pool {
     struct entry_data *table;
 };

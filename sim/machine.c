@@ -47,7 +47,8 @@ void machine_schedule_turn(struct machine *machine, uint64_t at_ns)
     machine->wake_ns = MIN_OF(machine->wake_ns, at_ns);
 }
 
-/* Report what the disk holds. The peer cannot do this, because a bug may change its writes. */
+/* Report the disk's actual contents. The peer cannot be trusted to, because a bug may alter its
+ * writes. */
 static void report_disk(struct machine *machine)
 {
     struct world *world = machine->world;
@@ -71,7 +72,7 @@ void machine_crash_in_turn(struct machine *machine)
 {
     const struct update *update = &machine->peer.update;
     machine->has_crashed = true;
-    /* publish the events of this turn only if the state that they report is on disk */
+    /* publish this turn's events only if the state they report is on disk */
     bool stored = machine->has_saved || (!update->save_term_and_vote && update->save_log_from == 0);
     machine->events_before_crash = stored ? update->trace_count : 0;
 }
@@ -102,7 +103,7 @@ void machine_kill(struct machine *machine)
     bool by_command = !machine->has_crashed;
     interrupt_write(machine);
     peer_close(&machine->peer);
-    /* undo unfinished snapshots if they may rely on an unfinished write */
+    /* roll back unfinished snapshots, which may depend on the interrupted write */
     snapshot_memory_crash(machine->snapshots, writing ? NULL : &machine->world->rng);
     bug_remove(machine->hooks);
     machine->hooks = NULL;

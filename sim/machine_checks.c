@@ -33,8 +33,8 @@ static void check_sleeps(struct machine *machine, uint64_t local_ns, uint64_t du
                       "peer %u has nothing to do, but does not sleep", machine->id);
 }
 
-/* Check that a leader has really sent all entries before each follower's next_index, and has stayed
- * within the limit for one turn. */
+/* Check that a leader has actually sent all entries before each follower's next_index, and has
+ * stayed within the per-turn limit. */
 static void check_sent(struct machine *machine)
 {
     const struct raft *raft = &machine->peer.raft;

@@ -48,7 +48,7 @@ struct machine {
     uint64_t last_sent_index[PEER_MAX + 1];
     struct packet_list inbox;
     struct encoded_packet *last_received;
-    uint64_t bytes_sent[PEER_MAX + 1], bytes_read; /* during the current turn */
+    uint64_t bytes_sent[PEER_MAX + 1], bytes_read; /* bytes sent and read during the current turn */
     struct wire_scratch *scratch;
 };
 

@@ -336,7 +336,7 @@ static void check_newest_leader(struct oracle *oracle, const struct raft *raft, 
                   U(newest), describe_index(&oracle->disks[leader], index).text);
 }
 
-/* Record that `index` is committed; `raft` is the first peer to consider it so. Check that a
+/* Record that `index` is committed; `raft` is the first peer to commit it. Check that a
  * majority has the entry on disk, and apply the entry to the model. */
 static void commit_entry(struct oracle *oracle, const struct raft *raft, uint64_t index,
                          uint64_t term)

@@ -53,7 +53,8 @@ struct oracle {
     struct votes *votes;  /* by peer */
     struct command_outcomes outcomes;
     struct safety *safety;
-    /* Report only harm: two leaders, different committed entries, or a wrong reply to a client. */
+    /* Report only visible damage: two leaders, conflicting committed entries, or a wrong reply to a
+     * client. */
     bool reports_only_harm;
     const char *violated; /* the first violated invariant, or NULL if there is none */
     char text[512];       /* a message that describes the violation */

@@ -96,8 +96,7 @@ __attribute__((format(printf, 2, 3))) static void print_line(struct plan_generat
     fputc('\n', plan->file);
 }
 
-/* Rank the peers at random. The later a peer comes in the ranking, the longer the delay of messages
- * to it. */
+/* Rank the peers at random. The lower a peer's rank, the longer messages to it are delayed. */
 static void print_ranked_delays(struct plan_generator *plan)
 {
     uint32_t order[PEER_MAX + 1];
@@ -152,8 +151,8 @@ static void print_link_faults(struct plan_generator *plan)
 }
 
 /* Delay all messages to one peer for longer than two elections take, and make it start elections
- * repeatedly, so that votes and acknowledgments arrive after their term has ended. If the delay
- * ends first, later messages overtake the delayed ones. */
+ * repeatedly, so that votes and acknowledgments arrive after their term has ended. If the delay is
+ * lifted before they arrive, later messages overtake them. */
 static void print_late_replies(struct plan_generator *plan)
 {
     uint32_t to = random_between(plan, 1, plan->peers), low_ms = random_between(plan, 300, 1200);
@@ -309,7 +308,7 @@ static void print_load(struct plan_generator *plan)
     static const char *const ops[] = { "put+get", "put+get+append", "get+append",
                                        "put+get+del+append+cas", "put+get+cas" };
     static const uint32_t rates[] = { 10, 30, 80, 200 };
-    if (chance(plan, 3)) { /* use values so large that the entries need several frames */
+    if (chance(plan, 3)) { /* use values large enough that the entries span several frames */
         fprintf(plan->file, "load put+get 20/s keys 2 clients 8 bytes %u\n",
                 random_between(plan, 60000, 150000));
         return;

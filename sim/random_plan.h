@@ -11,8 +11,8 @@
  * the same on all links, or depend on a random ranking of the peers that changes from time to time
  * (after Burckhardt et al. 2010). Some votes and acknowledgments arrive several elections later. A
  * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, a majority
- * of the peers is healed, and the faults of the others become permanent. The healed peers must then
- * elect a leader, commit and agree within a time limit. */
+ * of the peers are healed, and the remaining peers' faults become permanent. The healed peers must
+ * then elect a leader, commit and agree within a time limit. */
 #ifndef SIM_RANDOM_PLAN_H
 #define SIM_RANDOM_PLAN_H
 

@@ -37,7 +37,7 @@ struct sim_outcome {
      * expectation was not met, or "CHECK" if a CHECK failed */
     char invariant[16];
     char failure[1024]; /* the failure message, or "" if the run passed */
-    char subject[256];  /* what failed, without details: the plan's line or the CHECK */
+    char subject[256];  /* a short description of what failed: the plan line or the CHECK */
     uint32_t line;      /* line number of the statement that failed, or 0 if there is none */
     enum linearizable_verdict linearizable;
     bool checked; /* true if a history was checked */

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* If more than FEW_LINES lines are left, also try other seeds. If at most PAIR_LINES lines are
- * left, also try to remove pairs of lines. */
+/* If more than FEW_LINES lines remain, also try other seeds. If at most PAIR_LINES lines remain,
+ * also try removing pairs of lines. */
 enum { FEW_LINES = 10, PAIR_LINES = 16, SEEDS_TRIED = 20 };
 
 struct shrink {
@@ -100,14 +100,16 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
         runner_run(shrink->correct, plan, NULL, &correct);
         return correct.end == PLAN_DONE;
     }
-    /* the run has not changed, so the removed lines had no effect */
+    /* the run is unchanged, so the removed lines had no effect */
     if (outcome->hash == shrink->hash) return true;
     /* Correct Raft never violates safety, but it can still fail a plan that never elects a leader.
-     * If the original waits for a leader, this plan must elect one or also wait for one. */
+     * So if the original plan waits for a leader, the candidate plan must either elect one or wait
+     * for one too. */
     if (outcome->end == PLAN_UNSAFE)
         return outcome->counts[COUNT_ELECTIONS] > 0 || waits_for_leader(plan) ||
                !waits_for_leader(&shrink->original);
-    /* removing faults never makes correct Raft fail such a step, so only the other steps matter */
+    /* removing faults never makes correct Raft fail a step that waits for progress, so only the
+     * other steps matter */
     if (!needs_progress(shrink->failed_step)) return false;
     char *non_faults = print_non_faults(plan, outcome->line);
     bool same = strcmp(non_faults, shrink->non_faults) == 0;
@@ -133,8 +135,8 @@ static bool has_reached_limit(const struct shrink *shrink)
 }
 
 /* Run the plan `text`, and keep it if it fails like the original. Takes ownership of `text`.
- * Removing a line changes all later random choices, so other seeds may fail if the plan's own seed
- * does not. */
+ * Removing a line changes all later random choices, so the failure may reappear with another seed
+ * even if the plan's own seed passes. */
 static bool try_plan(struct shrink *shrink, char *text)
 {
     struct plan plan;
@@ -203,8 +205,8 @@ static bool remove_chunks(struct shrink *shrink, size_t chunk)
     return removed;
 }
 
-/* Try to remove pairs of lines, because a fault and the command that ends it can often be removed
- * only together. */
+/* Try to remove pairs of lines, because a fault and the command that ends it often have to be
+ * removed together. */
 static bool remove_pairs(struct shrink *shrink)
 {
     bool removed = false;
@@ -243,7 +245,7 @@ static void remove_commands(struct shrink *shrink)
 
 /* ---- changes within a line ---- */
 
-/* Make one small change to a command. Return false if there is no change with this number. */
+/* Make one small change to a command. Return false if the change number is out of range. */
 static bool weaken_command(struct command *command, uint32_t change)
 {
     uint32_t bit = 1u << change;
@@ -326,7 +328,8 @@ static void weaken_lines(struct shrink *shrink)
         bool improved;
         for (uint32_t change = 0;
              !has_reached_limit(shrink) && weaken(shrink, index, change, &improved);)
-            /* a successful change leaves the next candidate at the same number, so don't advance */
+            /* after a successful change, the same number selects the next candidate, so don't
+             * advance */
             change += !improved;
     }
 }
@@ -348,7 +351,7 @@ static void simplify_cluster(struct shrink *shrink)
 
 static void shrink_all(struct shrink *shrink)
 {
-    /* start by removing the faults but not their times, because correct Raft may need the time to
+    /* first remove the faults but keep their delays, because correct Raft may need that time to
      * make progress */
     if (shrink->correct == NULL) remove_commands(shrink);
     remove_lines(shrink);

@@ -18,9 +18,11 @@ struct sim_backend {
     struct link_table table; /* rules for the links between peers */
     struct rng rng;          /* source of random numbers for selectors such as `random` */
     struct violation violation;
-    struct trace_event wrong_answer; /* from the last check of the history (verdict_write) */
-    uint64_t offset_ns;              /* difference between the plan's clock and the world's clock */
-    uint64_t rate_ppm;               /* rate of the cluster clock; only 0 has an effect */
+    /* the wrong answer found by the last history check (verdict_write) */
+    struct trace_event wrong_answer;
+    uint64_t offset_ns; /* difference between the plan's clock and the world's clock */
+    /* rate of the cluster clock: 0 stops it; other rates do not change its speed */
+    uint64_t rate_ppm;
     uint64_t stopped_since_ns; /* time on the plan's clock at which the cluster clock stopped */
 };
 

@@ -15,7 +15,7 @@ struct snapshot_memory *snapshot_memory_new(void);
 void snapshot_memory_free(struct snapshot_memory *memory);
 /* Return the snapshot interface for a peer that is starting. `now_ns` and `has_crashed` must stay
  * valid. No new work begins once `has_crashed` is true, because the peer crashes at the end of its
- * turn. Each snapshot is sent in about `chunks` chunks. */
+ * turn. Each snapshot is sent in roughly `chunks` chunks. */
 struct snapshots snapshot_memory_open(struct snapshot_memory *memory, const uint64_t *now_ns,
                                       const bool *has_crashed, uint64_t delay_ns, uint32_t chunks);
 /* Return the time at which the next result will be ready, or TIME_NEVER if no work is in

@@ -72,9 +72,8 @@ static void report_losses(struct client_endpoint *endpoint)
     }
 }
 
-/* Submit the client's operation. `value` and `expect` are complete, but the strings in
- * client->operation may lack their padding. Return false if the client has too many pending
- * operations. */
+/* Submit the client's operation. `value` and `expect` include their padding; the strings in
+ * client->operation may not. Return false if the client has too many pending operations. */
 static bool submit(struct sim_client *client, const char *value, const char *expect, uint32_t peer,
                    uint64_t give_up_ns)
 {

@@ -57,7 +57,8 @@ struct workload {
     struct world *world;
     struct rng rng;
     struct load_shape shape;
-    struct client_endpoint *endpoints; /* the first endpoint is for operations in plans */
+    /* the first endpoint is reserved for the plan's own operations */
+    struct client_endpoint *endpoints;
     uint32_t endpoint_count;
     struct sim_client *clients; /* the clients that generate the load */
     uint32_t client_count;
@@ -83,14 +84,14 @@ void workload_close(struct workload *workload);
 void workload_start(struct workload *workload, const struct load_shape *shape);
 /* Stop starting new operations. Pending operations continue. */
 void workload_stop(struct workload *workload);
-/* Let each client finish its operation without a timeout, read all keys, and stop. */
+/* Let each client finish its current operation, with no timeout, then read all keys and stop. */
 void workload_read_all(struct workload *workload);
 /* Return true if all clients have finished after workload_stop() or workload_read_all(). */
 bool workload_is_done(const struct workload *workload);
 
 /* Start one put, get, del, append or cas in addition to the load. If `peer` is not 0, only that
  * peer is asked. The result is valid when the client is no longer pending. Return ERR_TOO_LARGE if
- * the command does not fit into a log entry, and ERR_FULL if too many operations are pending. */
+ * the command does not fit in a log entry, and ERR_FULL if too many operations are pending. */
 err_t workload_submit(struct workload *workload, const struct command *command, uint32_t peer,
                       const struct sim_client **submitted);
 

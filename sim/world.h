@@ -48,7 +48,7 @@ const struct peer *world_peer(const struct world *world, uint32_t id);
 bool world_is_paused(const struct world *world, uint32_t id);
 /* Return the running leader with the highest term, or 0. */
 uint32_t world_leader(const struct world *world);
-/* Return true if a majority of the peers is running and has healthy disks and links. A constant
+/* Return true if a majority of the peers are running with healthy disks and links. A constant
  * delay that is much shorter than an election timeout is not a fault. */
 bool world_is_healthy(struct world *world);
 

@@ -1,12 +1,12 @@
 /* check/search/depth_first.c - searches depth first for a valid order of operations. It walks
- * through a linked list of calls and returns, and removes each move that it has applied. */
+ * through a linked list of calls and returns, and unlinks each move as it is applied. */
 #include "check/search/depth_first.h"
 #include "base/rng.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* Link 0 comes before the first link and after the last one. Move i has two links: 2 * i + 1 is its
+/* Link 0 is the sentinel of the circular list. Move i has two links: 2 * i + 1 is its
  * call, and 2 * i + 2 its return. Optional moves never return. */
 struct move_link {
     uint32_t before, after;
@@ -47,7 +47,7 @@ static void remove_link(struct move_link *links, uint32_t at)
     links[links[at].after].before = links[at].before;
 }
 
-/* Put the link that was removed last back into the list. */
+/* Reinsert the most recently removed link. */
 static void restore_link(struct move_link *links, uint32_t at)
 {
     links[links[at].before].after = at;
@@ -103,7 +103,7 @@ static bool reserve(struct depth_first *search, uint64_t memory_bytes)
     return true;
 }
 
-/* Add the current situation to those that have been tried. Return false if it is already there. */
+/* Mark the current situation as tried. Return false if it was already marked. */
 static bool add_situation(struct depth_first *search)
 {
     uint64_t situation[2] = { search->sum[0] ^ search->state * 0x9e3779b97f4a7c15,

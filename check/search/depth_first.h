@@ -8,14 +8,15 @@
  * called before the first return in the list can take effect next. The search tries the one that
  * was called first. If none is left to try, it undoes the latest move.
  *  (D1) A situation is the set of moves that have taken effect and the state after them. No
- *       situation is tried twice. It is stored as a sum of 128 random bits per move, so a step does
- *       not take longer in a long history. The probability that any two of a billion situations
- *       have the same sum is below 10^-20.
- *  (D2) A read that the state satisfies takes effect at once, because waiting has no advantage.
+ *       situation is tried twice. It is stored as a sum of 128 random bits per move, so the cost of
+ *       a step does not depend on the length of the history. The probability that any two of a
+ *       billion situations have the same sum is below 10^-20.
+ *  (D2) A read that the state satisfies takes effect at once, because nothing is gained by waiting.
  *  (D3) Optional moves of the same kind take effect in the order of their calls, because they
  *       cannot be distinguished.
  *  (D4) If optional_last is true, required moves are tried first, so that optional moves are left
- *       for states that need them. Each of the two orders is much faster for some histories. */
+ *       for states that need them. Either order can be much faster than the other, depending on the
+ *       history. */
 #ifndef CHECK_SEARCH_DEPTH_FIRST_H
 #define CHECK_SEARCH_DEPTH_FIRST_H
 
@@ -26,7 +27,7 @@ struct depth_first {
     bool optional_last;      /* true if required moves are tried first (D4) */
     struct move_link *links; /* list of calls and returns; it begins and ends at links[0] */
     uint32_t next;           /* the link that the search tries next */
-    /* with optional_last: true if all required moves have been tried */
+    /* used with optional_last: true once all required moves have been tried */
     bool only_optional;
     struct applied_move *applied; /* the moves that have taken effect, in order */
     size_t applied_count;
@@ -35,12 +36,12 @@ struct depth_first {
     uint64_t sum[2];      /* sum of the applied moves' random bits (D1) */
     uint64_t (*seen)[2];  /* hash table of situations; an empty entry is {0, 0} */
     size_t seen_count, seen_capacity;
-    size_t furthest; /* the last return in the list that the search has reached */
+    size_t furthest; /* the furthest return that the search has reached */
 };
 
 /* The result of depth_first_run(). FOUND means that there is an order. NONE means that there is
  * none, and that no attempt gets past the return `furthest`. UNDECIDED means that the search needs
- * more steps, and OUT_OF_MEMORY that it cannot continue. */
+ * more steps, and OUT_OF_MEMORY that it ran out of memory. */
 enum depth_first_result {
     DEPTH_FIRST_FOUND,
     DEPTH_FIRST_NONE,

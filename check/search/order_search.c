@@ -7,19 +7,20 @@
 #include <string.h>
 
 #define STEPS_PER_CLOCK 256
-/* Step limit of the first breadth-first search. Each later search has twice the limit. */
+/* Step limit of the first breadth-first search. The limit doubles with each subsequent search. */
 #define INITIAL_STEPS 100
-/* Number of depth-first steps for each breadth-first step. Depth-first steps are cheaper. */
+/* Number of depth-first steps per breadth-first step. Depth-first steps are cheaper. */
 #define DEPTH_FIRST_SHARE 30
 
 struct order_search {
     struct schedule schedule;
-    size_t length;                 /* length of a situation in 64-bit words */
-    uint64_t *current, *successor; /* the current situation, and the one that is built from it */
+    size_t length; /* length of a situation in 64-bit words */
+    /* the current situation, and the successor being built from it */
+    uint64_t *current, *successor;
     /* Three sets of situations: after the previous return, before the current return (including the
-     * moves that were called in between), and after it. */
+     * moves that were called in between), and after the current return. */
     struct situations before_return, at_return, after_return;
-    size_t furthest;                   /* the last return that the search has reached */
+    size_t furthest;                   /* the furthest return that the search has reached */
     struct depth_first depth_first[2]; /* the second search tries optional moves last */
     uint64_t steps, steps_max;
     uint64_t memory_bytes, deadline_ns;
@@ -96,7 +97,7 @@ static bool is_observable(const struct order_search *search, uint64_t *situation
     return false;
 }
 
-/* Mark all blind writes in `situation` that are todo as free (Q3). Return true if there were
+/* Change every blind write in `situation` from todo to free (Q3). Return true if there were
  * any. */
 static bool free_blind_writes(const struct order_search *search, uint64_t *situation)
 {
@@ -112,7 +113,7 @@ static bool free_blind_writes(const struct order_search *search, uint64_t *situa
 }
 
 /* Apply `move` to search->successor, which is a copy of search->current without this move. Return
- * false if it is useless to try this move next. */
+ * false if there is no point in trying this move next. */
 static bool apply_move(struct order_search *search, const struct move *move, bool is_free,
                        bool is_last)
 {
@@ -125,7 +126,7 @@ static bool apply_move(struct order_search *search, const struct move *move, boo
         to[SITUATION_STATE] == STATE_OTHER && !search->schedule.values.has_negatives;
     if (is_free && is_undetectable) return false; /* no operation could detect this write (Q7) */
     if (!is_last && (is_free || move_is_blind(move)))
-        /* skip a write that no open operation could see next (Q4) */
+        /* skip a write that no open operation could observe next (Q4) */
         if (is_undetectable || !is_observable(search, to)) return false;
     apply_unchanging_moves(search, to);
     return true;
@@ -175,10 +176,10 @@ static bool apply_optional(struct order_search *search, const struct move_kind *
 
 /* ---- one return at a time ---- */
 
-/* Queue a situation that was reached while handling return `at`. While the returning operation can
- * still take effect, queue the situation for this return again. Once the operation no longer has to
- * take effect, also queue it for the next return, unless `is_due` is false. In that case, the
- * situation from which it was reached is already queued there. */
+/* Queue a situation that was reached while handling return `at`. If the returning operation can
+ * still take effect, requeue the situation for this return. If the operation is no longer required
+ * to, queue the situation for the next return too, unless `is_due` is false, which means that its
+ * predecessor is already queued there. */
 static bool add_situation(struct order_search *search, uint64_t *situation, size_t at, bool is_due)
 {
     uint32_t last = schedule_return(&search->schedule, at)->slot;
@@ -191,7 +192,7 @@ static bool add_situation(struct order_search *search, uint64_t *situation, size
     return must_apply || !is_due || situations_add(&search->after_return, situation, &added);
 }
 
-/* Continue search->current at return `at`: add the moves that were called since the previous
+/* Advance search->current to return `at` by adding the moves called since the previous
  * return. */
 static bool continue_at_return(struct order_search *search, size_t at)
 {

@@ -7,14 +7,14 @@
  *
  * The search walks through calls and returns in time order. A *situation* is a state of the
  * register and, for each open operation, whether it still has to take effect. If the operation that
- * returns next has not taken effect in a situation, the situation is continued by every sequence of
+ * returns next has not taken effect in a situation, the situation is extended by every sequence of
  * open operations that ends with this operation. If no situation remains, no order explains the
  * history.
  *
  * An open operation is todo (it must take effect), done (it did), or free (it may take effect).
  *  (Q1) `unknown` operations never have to take effect. Unknown reads are ignored.
  *  (Q2) A todo operation that would change nothing now becomes free: it happens here or later. A
- *       read that the state satisfies is done at once, because waiting has no advantage.
+ *       read that the state satisfies is done at once, because nothing is gained by waiting.
  *  (Q3) When a blind overwrite (put, del) takes effect, all blind writes that are todo become free,
  *       because each of them could have happened immediately before it, unseen. So an overwrite can
  *       be useful even if it leaves the value as it was.
@@ -24,16 +24,17 @@
  *  (Q5) If several open operations do the same thing, the one that must return first is used first.
  *       Unknown operations are only counted, and are used last.
  *  (Q6) One situation covers another one with the same state if everything that can follow the
- *       other can also follow it: free covers todo and done, and fewer used unknown operations
- *       cover more. Covered situations are dropped.
+ *       other can also follow it: free covers todo and done, and a situation that has used fewer
+ *       unknown operations covers one that has used more. Covered situations are dropped.
  *
- * A state is the beginning of a value that some client has seen. It is stored as two numbers: the
+ * A state is a prefix of a value that some client has seen. It is stored as two numbers: the
  * first value in the sorted list that begins with it, and its length. All other values are one
  * state, OTHER, because no client can distinguish them. An append finds the next state by binary
  * search, so long chains of appends do not need copies or hashes of their contents.
  *  (Q7) Only a cas that found a different value and a del that found some value can tell OTHER from
- *       the state before it. If a key has none of these, no free write needs to lead to OTHER.
- *  (Q8) Three searches take turns, each time with more steps. The depth-first searches
+ *       the state before it. If a key has none of these, free writes that lead to OTHER can be
+ *       skipped.
+ *  (Q8) Three searches take turns, with a larger step budget each round. The depth-first searches
  *       (check/search/depth_first.h) find an order quickly if there are many. The breadth-first
  *       search described here processes one return at a time. It needs little memory, and is the
  *       best way to prove that there is no order. */
@@ -50,12 +51,12 @@ enum linearizable_verdict {
     LINEARIZABLE_UNDECIDED
 };
 
-/* Search for an order that explains `operations`, which must be on the same key and sorted by call.
- * If optional[i] is true, operation i is treated as unknown; `optional` can be NULL. If the verdict
- * is NO, no order remains when operations[*failed] returns, so the operations called before that
- * return form the shortest prefix that cannot be explained. The verdict is UNDECIDED if the search
- * needs more than `memory_bytes`, or cpu_now_ns() has passed `deadline_ns`; the search has then
- * reached the return of operations[*failed]. */
+/* Search for an order that explains `operations`, which must be on the same key and sorted by call
+ * time. If optional[i] is true, operation i is treated as unknown; `optional` can be NULL. If the
+ * verdict is NO, no order remains when operations[*failed] returns, so the operations called before
+ * that return form the shortest prefix that cannot be explained. The verdict is UNDECIDED if the
+ * search needs more than `memory_bytes`, or cpu_now_ns() has passed `deadline_ns`; the search has
+ * then reached the return of operations[*failed]. */
 enum linearizable_verdict find_order(const struct operation **operations, size_t count,
                                      const bool *optional, uint64_t memory_bytes,
                                      uint64_t deadline_ns, size_t *failed);

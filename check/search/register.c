@@ -18,7 +18,7 @@ bool move_keeps_state(const struct move *move, uint64_t state)
 {
     switch (move->effect) {
     case EFFECT_SET: return state == move->result;
-    /* an append to a value that no client has seen results in another such value */
+    /* appending to a value that no client has seen yields another unseen value */
     case EFFECT_APPEND:
         return state == STATE_OTHER || (move->suffix_bytes == 0 && state != STATE_ABSENT);
     case EFFECT_KEEP: break;
@@ -26,15 +26,15 @@ bool move_keeps_state(const struct move *move, uint64_t state)
     return true;
 }
 
-/* Return the state for a string of `bytes` bytes. `first` is the number of the first value that
+/* Return the state for a string of `bytes` bytes. `first` is the index of the first value that
  * begins with this string. */
 static uint64_t make_state(size_t first, size_t bytes)
 {
     return (uint64_t)(first + 1) << 32 | bytes;
 }
 
-/* Compare value number `at` with the string prefix + suffix. Return 0 if the value begins with this
- * string. */
+/* Compare the value at index `at` with the string prefix + suffix. Return 0 if the value begins
+ * with this string. */
 static int compare_prefix(const struct value_table *table, size_t at, const char *prefix,
                           size_t prefix_bytes, const char *suffix, size_t suffix_bytes)
 {
@@ -49,7 +49,7 @@ static int compare_prefix(const struct value_table *table, size_t at, const char
     return bytes < suffix_bytes ? -1 : 0;
 }
 
-/* Return the state for the string prefix + suffix. No value before number `from` begins with this
+/* Return the state for the string prefix + suffix. No value before index `from` begins with this
  * string. */
 static uint64_t find_state(const struct value_table *table, size_t from, const char *prefix,
                            size_t prefix_bytes, const char *suffix, size_t suffix_bytes)
@@ -85,8 +85,8 @@ uint64_t move_result(const struct value_table *table, const struct move *move, u
                       move->suffix_bytes);
 }
 
-/* Return true if the operation cannot change the verdict: it failed, or it is optional and
- * certainly writes nothing. */
+/* Return true if the operation cannot change the verdict: it failed, or it is optional and is known
+ * to write nothing. */
 static bool is_irrelevant(const struct operation *operation, bool optional)
 {
     return operation->status == HISTORY_FAIL || (optional && !operation_may_write(operation));
@@ -109,7 +109,7 @@ static void classify_operation(const struct operation *operation, struct move *m
         move->need = NEED_EQUAL;
         *expect = operation->output;
         break;
-    case OPERATION_DEL: /* the answer says whether the state was ABSENT */
+    case OPERATION_DEL: /* the answer reveals whether the state was ABSENT */
         if (known && operation->done_known)
             move->need = operation->done ? NEED_DIFFERENT : NEED_EQUAL;
         move->effect = move->need == NEED_EQUAL ? EFFECT_KEEP : EFFECT_SET;
@@ -154,8 +154,8 @@ static size_t state_number(uint64_t state)
 }
 
 /* Drop optional writes that have no visible effect (order_search.h Q7): no client has seen their
- * value, or only other dropped writes need it. Start with the latest write, because later moves see
- * earlier writes. */
+ * value, or only other dropped writes depend on it. Start with the latest write, because later
+ * moves see earlier writes. */
 static size_t drop_unseen_writes(const struct value_table *table, struct move *moves, size_t count)
 {
     size_t kept = 0;

@@ -1,8 +1,8 @@
 /* check/search/register.h - describes one key as a register, and each operation as a move that
  * requires a state and changes it.
- * Owns   the numbers that stand for states, and the effect of each move.
+ * Owns   the numeric encoding of states, and the effect of each move.
  * Leaves the order of the moves to check/search/order_search.h, which also explains states.
- * Always (RG1) if an operation can distinguish two values of the key, they are different states. */
+ * Always (RG1) values that any operation can tell apart map to different states. */
 #ifndef CHECK_SEARCH_REGISTER_H
 #define CHECK_SEARCH_REGISTER_H
 
@@ -19,7 +19,7 @@ enum move_effect { EFFECT_KEEP, EFFECT_SET, EFFECT_APPEND };
 struct move {
     enum move_need need;
     enum move_effect effect;
-    bool optional;      /* true if the move may never take effect */
+    bool optional;      /* true if the move is allowed to never take effect */
     uint64_t expect;    /* the state to compare with, for NEED_EQUAL and NEED_DIFFERENT */
     uint64_t result;    /* the new state, for EFFECT_SET */
     const char *suffix; /* the text to append, for EFFECT_APPEND */
@@ -29,7 +29,7 @@ struct move {
     /* number of the move's kind; moves of the same kind have the same effect
      * (check/search/schedule.h) */
     uint32_t kind;
-    uint32_t slot; /* for required moves: the bit that represents the move while it is open */
+    uint32_t slot;          /* for required moves: the bit assigned to the move while it is open */
     uint32_t return_number; /* for required moves: position in the order of returns */
     const struct move *previous_in_slot;
 };
@@ -57,7 +57,7 @@ void value_table_free(struct value_table *table);
 bool move_is_possible(const struct move *move, uint64_t state);
 /* Return the state after `move`, which must be possible in `state`. */
 uint64_t move_result(const struct value_table *table, const struct move *move, uint64_t state);
-/* Return true if `move` certainly does not change `state`. This is faster than move_result(). */
+/* Return true if `move` is known to leave `state` unchanged. This is faster than move_result(). */
 bool move_keeps_state(const struct move *move, uint64_t state);
 static inline bool move_is_blind(const struct move *move)
 {

@@ -43,7 +43,7 @@ static int by_return(const void *a, const void *b, void *moves)
 #define ORDER_BY(field)                                                                            \
     if (left->field != right->field) return left->field < right->field ? -1 : 1
 
-/* Compare what two moves do, but not when they do it. */
+/* Compare two moves by what they do, ignoring their timing. */
 static int by_effect(const struct move *left, const struct move *right)
 {
     ORDER_BY(need);
@@ -69,7 +69,7 @@ static void sort_returns(struct schedule *schedule)
     qsort_r(schedule->returns, schedule->return_count, sizeof(size_t), by_return, schedule->moves);
     for (size_t i = 0, end = 0; i < schedule->return_count; i++) {
         struct move *move = &schedule->moves[schedule->returns[i]];
-        /* An operation that was called in the same nanosecond as a return may have come first. */
+        /* A call with the same timestamp as a return may have happened first. */
         while (end < schedule->count && schedule->moves[end].call_ns <= move->return_ns) end++;
         schedule->calls_end[i] = end;
         move->return_number = (uint32_t)i;
@@ -115,7 +115,7 @@ static void number_kinds(struct schedule *schedule, size_t *order)
     }
 }
 
-/* Reserve bits for the counter of each kind, and one more bit that stays 0. Return the number of
+/* Reserve bits for the counter of each kind, plus a guard bit that stays 0. Return the number of
  * 64-bit words that the counters need. */
 static size_t assign_counters(struct schedule *schedule)
 {

@@ -17,7 +17,7 @@ struct move_kind {
     const struct move *move; /* a representative move of this kind */
     uint32_t optional;       /* number of optional moves of this kind */
     uint32_t called;         /* number of optional moves of this kind that are open now */
-    /* where a situation counts the used optional moves of this kind */
+    /* position of this kind's counter of used optional moves within a situation */
     uint32_t counter, shift;
     uint64_t mask;
 };
@@ -26,12 +26,12 @@ struct schedule {
     struct value_table values;
     struct move *moves; /* all moves, sorted by call time */
     size_t count;
-    size_t *returns; /* indexes of the required moves in `moves`, sorted by return */
+    size_t *returns; /* indexes of the required moves in `moves`, sorted by return time */
     size_t return_count;
     size_t *calls_end;       /* for each return, the number of calls before it */
     struct move_kind *kinds; /* the kinds that have optional moves */
     size_t kind_count;
-    size_t called;                  /* number of moves whose call has been reached */
+    size_t called;                  /* number of moves called so far */
     const struct move **open_moves; /* for each slot, the open move that uses it */
     uint64_t *blind_slots;          /* slots of the open moves that can take effect in any state */
     uint64_t *guard;
@@ -43,14 +43,14 @@ struct schedule {
 bool schedule_build(struct schedule *schedule, const struct operation **operations, size_t count,
                     const bool *optional);
 void schedule_free(struct schedule *schedule);
-/* Open the moves that were called before return number `at`, and no others. */
+/* Open exactly those moves that were called before return `at`. */
 void schedule_open_moves(struct schedule *schedule, size_t at);
 
 static inline const struct move *schedule_return(const struct schedule *schedule, size_t at)
 {
     return &schedule->moves[schedule->returns[at]];
 }
-/* Return the number of optional moves of a kind that are open, but not used in `situation`. */
+/* Return the number of optional moves of a kind that are open and still unused in `situation`. */
 static inline uint64_t unused_moves(const struct schedule *schedule, const struct move_kind *kind,
                                     uint64_t *situation)
 {

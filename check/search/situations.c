@@ -32,7 +32,7 @@ void situations_clear(struct situations *set)
     set->epoch++;
 }
 
-/* The size of each hash table is twice the set's capacity. */
+/* Each hash table is twice as large as the set's capacity. */
 static size_t table_mask(const struct situations *set)
 {
     return 2 * set->capacity - 1;

@@ -1,5 +1,5 @@
 /* check/search/situations.h - a set of situations that the search for an order has reached.
- * Owns   their layout in memory, and the test of whether one covers another.
+ * Owns   their layout in memory, and the check for whether one covers another.
  * Leaves the meaning of a situation, and the steps from one to the next, to
  *        check/search/order_search.h.
  * Always (SI1) situations_add never adds a situation that the set contains or is known to cover.
@@ -15,7 +15,7 @@
 enum { SITUATION_STATE, SITUATION_BITS };
 
 struct situation_layout {
-    /* number of 64-bit words for the todo bits; the free bits take as many */
+    /* number of 64-bit words in each of the todo and free bit sets */
     size_t words;
     size_t counters;       /* number of 64-bit words for counters */
     const uint64_t *guard; /* the highest bit of each counter, which stays 0 */
@@ -41,13 +41,13 @@ static inline uint64_t *situation_used(const struct situation_layout *layout, ui
 
 struct situations {
     struct situation_layout layout;
-    /* the states of all situations; STATE_NONE if a later situation covers this one */
+    /* the state of each situation, or STATE_NONE if a later situation covers it */
     uint64_t *items;
     uint64_t *by_content; /* hash table of whole situations; each entry is epoch << 32 | item */
     uint64_t *by_state;   /* hash table of states, with the newest situation for each */
     uint32_t *older;      /* for each item, the previously added item with the same hash */
     size_t count, capacity, length;
-    /* table entries from other epochs count as empty, so a new epoch clears the tables */
+    /* table entries from other epochs count as empty, so starting a new epoch clears the tables */
     uint64_t epoch;
 };
 
@@ -57,7 +57,7 @@ void situations_clear(struct situations *set);
 /* Add a situation. `*added` is false if the set already contains or covers it. Return false if out
  * of memory. */
 bool situations_add(struct situations *set, const uint64_t *situation, bool *added);
-/* Return the number of bytes that the set needs for its situations and `about_to_add` more. */
+/* Return the bytes needed to hold the current situations plus `about_to_add` more. */
 size_t situations_bytes(const struct situations *set, size_t about_to_add);
 bool situations_is_empty(const struct situations *set);
 static inline uint64_t *situations_item(const struct situations *set, size_t at)

@@ -39,7 +39,7 @@ struct verdict {
 
 struct backend {
     void *state;
-    /* Return the time on the plan's clock, in ns. It never goes back, and it continues while the
+    /* Return the time on the plan's clock, in ns. It is monotonic, and keeps running while the
      * cluster clock is stopped. Otherwise, `wait 1s` after `rate 0` would never finish. */
     uint64_t (*now)(void *state);
     /* Execute any command except put, get, del, append and cas. On failure, some of its changes may
@@ -55,8 +55,8 @@ struct backend {
                        struct answer *answer);
     /* Read the state of all peers. */
     void (*observe)(void *state, struct expect_view *view);
-    /* Stop the load, wait for its open operations, and check the history of all operations so far.
-     * Return false until the check is done. The next call then starts another check. */
+    /* Stop the load, wait for its outstanding operations, and check the history of all operations
+     * so far. Return false until the check is done. The next call then starts another check. */
     bool (*check_history)(void *state, struct verdict *verdict);
     /* Return the first violation of a safety rule, or NULL. If its events have `self` set to 0,
      * only its `text` is valid. The interpreter calls this on every poll. */

@@ -47,7 +47,7 @@ static peer_set followers_of(const struct expect_view *view, uint32_t leader)
     return set;
 }
 
-/* Describe in `observed` what was found instead of the expected state. Most checks are repeated
+/* Describe in `observed` what was found instead of the expected state. Most checks are retried
  * until they pass, so `size` is 0 in all but the last attempt. */
 __attribute__((format(printf, 3, 4))) static void describe(char *observed, size_t size,
                                                            const char *format, ...)
@@ -59,8 +59,8 @@ __attribute__((format(printf, 3, 4))) static void describe(char *observed, size_
     va_end(arguments);
 }
 
-/* Append the subject of a clause, such as "peer 1 is" or "peers 2 3 are". More than five peers are
- * only counted: "6 peers are". */
+/* Append the subject of a clause, such as "peer 1 is" or "peers 2 3 are". For more than five peers,
+ * give only the count: "6 peers are". */
 static void add_subject(struct out *out, peer_set peers, bool is_first)
 {
     uint32_t count = peer_count(peers);
@@ -324,7 +324,7 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
         return is_below_limit(now->commits - since->commits, number, "entry was committed",
                               "entries were committed", observed, size);
     case EXPECT_ELECTIONS:
-        /* count terms, because some events were missed; a term has at most one leader */
+        /* some events were missed, so count terms instead; each term has at most one leader */
         if (now->missed != since->missed)
             return is_below_limit(now->term - since->term, number, "leader may have been elected",
                                   "leaders may have been elected", observed, size);

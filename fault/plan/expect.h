@@ -27,7 +27,7 @@ struct expect_counts {  /* totals since the cluster started */
     uint64_t elections; /* number of elections won; too low if events were missed */
     /* term of the newest leader, even if it is dead, or 0 if no leader was ever elected */
     uint64_t term;
-    uint64_t commits;   /* number of committed entries, which is the highest commit index so far */
+    uint64_t commits;   /* number of committed entries (the highest commit index so far) */
     uint64_t snapshots; /* number of snapshots taken or installed */
     uint64_t missed;    /* number of lost trace events */
 };
@@ -40,8 +40,8 @@ struct expect_view {
     peer_set starting;
     peer_set kill_pending; /* peers that are alive, and will kill themselves at a kill point */
     bool is_unreported; /* true if the peers are a user's nodes, and none has reported its state */
-    /* For each peer, the live peers that it can reach, including itself. A cut in either direction
-     * of a link means that its ends cannot reach each other. */
+    /* For each peer, the live peers that it can reach, including itself. Two peers cannot reach
+     * each other if their link is cut in either direction. */
     peer_set reaches[PEER_MAX + 1];
     /* the state of each peer, which is valid only for live peers */
     struct expect_peer peer[PEER_MAX + 1];
@@ -51,7 +51,7 @@ struct expect_view {
 /* Fill view->reaches from view->live and the link rules. */
 void expect_view_connect(struct expect_view *view, const struct link_table *links);
 /* Return true if the expectation is met. `since` contains the totals at the start of the period
- * that the step covers. If the expectation is not met, `observed` receives what was found instead,
+ * covered by the step. If the expectation is not met, `observed` receives what was found instead,
  * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */
 bool expect_holds(const struct expect_view *view, const struct step *step,
                   const struct expect_counts *since, char *observed, size_t size);

@@ -6,8 +6,9 @@
 #include <string.h>
 
 enum { STEPS_PER_POLL = 64, BACKGROUND_RUNS_PER_POLL = 16 };
-static const uint64_t GET_INTERVAL_NS = 20 * NS_PER_MS; /* time between two gets of a value */
-/* time between two checks of an expectation */
+/* interval between gets while polling for a value */
+static const uint64_t GET_INTERVAL_NS = 20 * NS_PER_MS;
+/* interval between checks of an expectation */
 static const uint64_t OBSERVE_INTERVAL_NS = 10 * NS_PER_MS;
 
 /* ---- time ---- */
@@ -24,7 +25,8 @@ static bool has_reached(struct interpreter *run, uint64_t plan_ns)
     return false;
 }
 
-/* Poll again soon, because the step waits for a change in the cluster, not for a point in time. */
+/* Poll again soon, because the step is waiting for a change in the cluster rather than a
+ * deadline. */
 static void poll_again_soon(struct interpreter *run)
 {
     run->may_finish_early = true;
@@ -56,7 +58,7 @@ uint64_t interpreter_watch_leader(struct interpreter *run)
 
 /* ---- commands ---- */
 
-/* Execute a command that has no result to wait for. If TAP output is enabled, describe the effect
+/* Execute a command that completes immediately. If TAP output is enabled, describe the effect
  * or the error in `outcome`. */
 static err_t execute(struct interpreter *run, const struct step *step, char outcome[MESSAGE_SIZE])
 {
@@ -89,8 +91,8 @@ static bool get_answer(struct interpreter *run, struct answer *answer)
     return false;
 }
 
-/* Decide whether `expect no answer` is met. An operation that was rejected because of its content
- * was answered, so the step fails. */
+/* Decide whether `expect no answer` is met. Rejecting an operation as invalid counts as an answer,
+ * so the step fails. */
 static void check_no_answer(struct interpreter *run, const struct step *step,
                             const struct answer *answer)
 {
@@ -241,7 +243,7 @@ static void run_backgrounds(struct interpreter *run)
             end_background(run, i);
             continue;
         }
-        /* skip runs whose time has passed */
+        /* skip any missed repetitions */
         background->next_ns = MAX_OF(background->next_ns, run->now_ns + 1);
         wake_at(run, MIN_OF(background->next_ns, background->until_ns));
     }
@@ -295,7 +297,7 @@ static bool run_check(struct interpreter *run, const struct step *step)
 
 /* ---- expectations ---- */
 
-/* Read the key through the log, repeatedly. Return true when a get has returned the expected
+/* Poll the key with reads through the log. Return true once a get returns the expected
  * value. */
 static bool is_value_met(struct interpreter *run, const struct step *step)
 {
@@ -385,7 +387,7 @@ static void run_repeat(struct interpreter *run)
     begin_round(run, 1);
 }
 
-/* End a round of `repeat`. Return the index of the step that follows. */
+/* End a round of `repeat`. Return the index of the next step. */
 static size_t run_end(struct interpreter *run, const struct step *step)
 {
     uint64_t number = run->rounds[run->depth].number;
@@ -504,7 +506,7 @@ static void run_steps(struct interpreter *run)
         if (!run_step(run, &run->plan->steps[run->pc])) return;
     }
     if (run->result.end == PLAN_RUNNING && run->pc < run->plan->count) {
-        /* resume in the next poll, once the new events have been checked */
+        /* resume on the next poll, once the new events have been checked */
         wake_at(run, run->now_ns);
         return;
     }
@@ -517,12 +519,12 @@ static void run_last_check(struct interpreter *run)
 {
     if (run->unchecked || run->checking)
         if (!run_check(run, NULL)) return;
-    /* check once more, to include the events of the last step (IN5) */
+    /* check once more, to cover the events of the last step (IN5) */
     run->phase = PHASE_LAST_EVENTS;
     wake_at(run, run->now_ns);
 }
 
-/* Decide the result of a plan in which no step has failed. A run without an election has tested
+/* Decide the result of a plan in which no step has failed. A run without an election proves
  * nothing, unless the plan expects no election. If the nodes do not report elections, a
  * linearizable history is enough. */
 static void decide_result(struct interpreter *run)

@@ -50,12 +50,12 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
                                      struct tap *tap);
 /* Run the plan as far as possible without blocking. Call this repeatedly, no later than the time
  * that interpreter_wake_ns() returns, until the result is no longer PLAN_RUNNING. A poll is cheap
- * while a step only waits for a point in time. */
+ * while a step is just waiting for a deadline. */
 enum interpreter_end interpreter_poll(struct interpreter *run);
-/* Return the time on the plan's clock at which interpreter_poll has something to do. */
+/* Return the time on the plan's clock at which interpreter_poll next has work to do. */
 uint64_t interpreter_wake_ns(const struct interpreter *run);
 /* Measure how long the cluster has no leader, with a precision of 10 ms. The summary contains the
- * result. Call this between polls. Return the time on the plan's clock for the next call, or
+ * result. Call this between polls. Return when to call it next, on the plan's clock, or
  * TIME_NEVER if there is no summary. */
 uint64_t interpreter_watch_leader(struct interpreter *run);
 /* Return the current step, or NULL after the last one. */

@@ -22,7 +22,7 @@ struct background { /* a command that `every` repeats */
 };
 struct step_effect { /* summary of all executions of a command */
     bool has_effect;
-    /* result of the first execution without an effect, or NULL if there is none */
+    /* result of the first execution that had no effect, or NULL if there is none */
     char *no_effect_text;
     peer_set kill_pending; /* peers that will kill themselves at a kill point */
 };
@@ -41,7 +41,7 @@ struct interpreter {
     size_t background_count;
     uint64_t now_ns, wake_ns;  /* the current time and the next wake-up time, on the plan's clock */
     uint64_t cluster_start_ns; /* time on the cluster's clock at which the plan was started */
-    bool may_finish_early;     /* true if the expected event may happen before wake_ns */
+    bool may_finish_early;     /* true if the awaited condition may be met before wake_ns */
     /* state of the current step */
     bool has_step_begun;
     uint64_t step_start_ns;

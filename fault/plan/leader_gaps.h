@@ -26,8 +26,8 @@ void leader_gaps_begin(struct leader_gaps *gaps, uint64_t now_ns);
  * update. */
 void leader_gaps_advance(struct leader_gaps *gaps, uint64_t now_ns);
 struct expect_view;
-/* Process the new state of the peers. If the leader has changed, assume that there was no leader
- * since the last update. */
+/* Process the new state of the peers. If the leader has changed, assume that there has been no
+ * leader since the last update. */
 void leader_gaps_update(struct leader_gaps *gaps, uint64_t now_ns, const struct expect_view *view);
 
 #endif

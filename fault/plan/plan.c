@@ -63,7 +63,7 @@ static void add_step(struct parser *parser, struct step step)
     plan->steps[plan->count++] = step;
 }
 
-/* Add the command of the current step. The array of commands may still move, so link_commands
+/* Add the command of the current step. The command array may still be reallocated, so link_commands
  * sets the pointers later: the n-th step with a command gets the n-th command. */
 static void add_command(struct parser *parser, const struct command *command)
 {
@@ -114,8 +114,8 @@ static void parse_at(struct parser *parser, struct step *step)
     *last = step->time_ns;
 }
 
-/* Report that the current word is neither a verb nor one of the statements starting at `first`. The
- * error lists all of them. */
+/* Report that the current word is neither a verb nor one of the statements from `first` onward. The
+ * error lists the valid words. */
 static void report_expected_statement(struct line_parser *line, const char *description,
                                       enum step_kind first)
 {
@@ -338,7 +338,7 @@ void plan_free(struct plan *plan)
     *plan = (struct plan){ 0 };
 }
 
-/* Read a whole file. If it is too long for a plan, read only one byte more than the limit. `*text`
+/* Read a whole file. If it is too long for a plan, stop one byte past the limit. `*text`
  * must be NULL and `*length` 0. */
 static err_t read_file(const char *path, char **text, size_t *length)
 {

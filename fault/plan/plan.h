@@ -27,7 +27,7 @@
 #include "base/raft_types.h"
 #include "fault/command.h"
 
-/* STATEMENT(name, word, arguments, help): the words that can start a line, except verbs */
+/* STATEMENT(name, word, arguments, help): the words that can start a line, other than verbs */
 #define STATEMENT_LIST(X)                                                                          \
     X(CLUSTER, "cluster", "N [seed S] [preset lab|watch|fast|hand] [log-limit BYTES]",             \
       "set the number of peers; must be the first statement. Peers take a snapshot after BYTES "   \
@@ -84,7 +84,7 @@ enum expectation { EXPECT_LIST(EXPECT_ENUM) EXPECT_COUNT };
 #undef EXPECT_ENUM
 struct expect_row {
     const char *words, *argument;
-    bool is_waitable; /* true if a plan can wait for this expectation; `within` is then valid */
+    bool is_waitable; /* true if a plan can wait for this expectation; `within` is then allowed */
     const char *help;
 };
 extern const struct expect_row expect_rows[EXPECT_COUNT];
@@ -106,7 +106,7 @@ struct step {
     /* Time limit for an expectation. For EXPECT, 0 means that it must be met immediately. For WAIT,
      * the default is WAIT_WITHIN_NS. */
     uint64_t within_ns;
-    /* how long the expectation, or `no_answer`, must be true; 0 if the line has no `for` */
+    /* how long the expectation, or `no_answer`, must hold; 0 if the line has no `for` */
     uint64_t for_ns;
     enum expectation expect; /* for EXPECT and WAIT: the expectation to check */
     /* for REPEAT, the index of the matching END, and vice versa */
@@ -130,7 +130,7 @@ struct plan {
     uint32_t log_limit;
     struct step *steps;
     size_t count;
-    struct command *commands; /* the commands to which the steps point */
+    struct command *commands; /* the commands that the steps point to */
     char *text;               /* the source text, which contains the keys and values */
 };
 /* Parse `length` bytes of untrusted input. If it is invalid, fill `error` and return ERR_INPUT.

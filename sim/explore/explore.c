@@ -108,8 +108,8 @@ static void count_event(struct state_search *search, struct action action,
     }
 }
 
-/* Add the new children to the next frontier. `more` is true if the same state has further children.
- * Return false if memory runs out. */
+/* Add the new children to the next frontier. `more` is true if the same state has more children to
+ * come. Return false if memory runs out. */
 static bool add_new_children(struct state_search *search, bool more)
 {
     divide_memory(search);

@@ -1,4 +1,4 @@
-/* sim/explore/explore.h - tries all orders of events within given bounds, breadth first, on the
+/* sim/explore/explore.h - tries every ordering of events within given bounds, breadth first, on the
  * real Raft core.
  * Owns   the frontier, the set of visited states, and the path from the first state to each of
  *        them.
@@ -22,7 +22,7 @@
 enum { EXPLORE_DEPTH_MAX = 255 };
 
 struct explore_progress {
-    uint32_t depth; /* depth of the states that are being computed */
+    uint32_t depth; /* depth currently being expanded */
     uint64_t states, frontier;
     uint64_t bytes, elapsed_ns;
 };
@@ -32,7 +32,7 @@ struct explore_options {
     uint32_t depth; /* 1..EXPLORE_DEPTH_MAX */
     bool symmetry;  /* treat states that differ only in peer ids as equal */
     uint64_t memory_bytes;
-    uint64_t progress_ns; /* time between two calls to `progress`, or 0 to disable them */
+    uint64_t progress_ns; /* interval between calls to `progress`, or 0 to disable them */
     void (*progress)(const struct explore_progress *progress, void *context);
     void *context;
 };

@@ -14,9 +14,9 @@
 static const uint64_t LAB_HEARTBEAT_US = 100000, FAST_HEARTBEAT_US = 50000;
 enum {
     BEGIN_US = 100000,
-    SLOT_US = 10000,  /* time between two events in a plan */
-    BEFORE_US = 2000, /* how long before an event the plan opens the links that it needs */
-    /* how long after an event the plan closes these links again; turns may be a little late */
+    SLOT_US = 10000,  /* interval between events in a plan */
+    BEFORE_US = 2000, /* how long before an event the plan opens the links the event needs */
+    /* how long after an event the plan closes those links again; allows for slightly late turns */
     AFTER_US = 2000,
     SLOWDOWN = 100, /* a slow clock runs at 1/100 of the normal speed */
     /* a fast clock runs at ten times the normal speed */
@@ -42,8 +42,8 @@ struct plan_writer {
     struct tracked_message tracked[TRACKED_MAX];
     uint32_t tracked_count;
     uint64_t at_us[EXPLORE_DEPTH_MAX];
-    /* for each leader: how much of its heartbeat interval had passed on its own clock, and when
-     * this was measured */
+    /* for each leader: the elapsed part of its heartbeat interval (on its own clock), and when that
+     * was measured */
     uint64_t since_heartbeat_us[STATE_PEERS + 1], measured_us[STATE_PEERS + 1];
 };
 
@@ -64,7 +64,7 @@ static uint32_t copies_tracked(const struct plan_writer *writer, uint64_t messag
     return n;
 }
 
-/* Return the first record of `message` that has a copy in flight. */
+/* Return the first record of `message` that still has a copy in flight. */
 static struct tracked_message *find_tracked(struct plan_writer *writer, uint64_t message)
 {
     for (uint32_t i = 0; i < writer->tracked_count; i++)
@@ -208,7 +208,7 @@ static void write_action(struct plan_writer *writer, uint32_t event)
     case ACTION_PROPOSE:
         if (!has_highest_term(before, writer->options->bounds.peers, action.target))
             fprintf(writer->file, "# a plan cannot choose the leader of a lower term\n");
-        /* use `every` to send the write once without waiting for the answer */
+        /* use `every` to send the write once, without waiting for a reply */
         write_at(writer, at_us);
         fprintf(writer->file, "every 1s until ");
         write_time(writer, at_us + 1000);

@@ -2,14 +2,14 @@
  * Owns   the conversion of events to verbs and times.
  * Leaves the plan language to fault/plan/plan.h, and running the plan to sim/runner.h.
  *
- * In the plan, links lose all messages except those that the search delivered. Just before a turn
+ * In the plan, links drop all messages except those that the search delivered. Just before a turn
  * sends such a message, the plan opens the link and sets a delay that makes the message arrive at
  * the right time. Clocks run at a hundredth of their normal speed, so that no timer expires
  * unintentionally. If a leader must send a heartbeat, its clock runs faster for a short time.
  * Comments in the plan mark the events that it cannot reproduce exactly: copies of a message that
  * arrive at different times, and proposals to a leader that does not have the highest term. If a
- * leader steps down, its client asks the next leader. This can create an entry that the search did
- * not have. */
+ * leader steps down, its client asks the next leader. This can create an entry that did not exist
+ * in the search. */
 #ifndef SIM_EXPLORE_EXPLORE_PLAN_H
 #define SIM_EXPLORE_EXPLORE_PLAN_H
 

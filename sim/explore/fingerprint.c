@@ -68,7 +68,7 @@ static uint64_t mix(uint64_t word)
     return (word ^ word >> 32) * 0xd6e8feb86659fd93ull;
 }
 
-/* Hash each peer's properties. The hash does not depend on ids, so it stays the same if the peers
+/* Hash each peer's properties. The hash does not depend on ids, so it is unchanged when the peers
  * are renamed. */
 static void hash_peers(const struct symmetry *symmetry, const struct state *state,
                        uint64_t *peer_hash)

@@ -254,7 +254,7 @@ static bool check_commits(const struct turn_view *turn)
     return true;
 }
 
-/* Forget the history that later events cannot contradict. For example, a term that all peers have
+/* Discard any history that later events cannot contradict. For example, a term that all peers have
  * left cannot get a second leader. */
 static void forget_history(const struct turn_view *turn)
 {

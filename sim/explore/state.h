@@ -45,14 +45,14 @@ enum {
     FIELD(TERM, 12, 4),
     FIELD(COMMIT, 16, 4),
     FIELD(APPLIED, 20, 4),
-    FIELD(KNOWN, 24, 4), /* the highest commit index that the peer has ever had */
+    FIELD(KNOWN, 24, 4), /* the highest commit index the peer has ever reached */
     /* the entries' terms; entry i's term is at LOG_AT + 4 * (i - 1), and is 0 if there is no such
      * entry */
     FIELD(LOG, 28, 36),
     /* words in `leadership`, for candidates and leaders: one bit for each vote, and then
      * next_index, match_index, probing and waiting of each follower */
     FIELD(VOTES, 0, 5),
-    /* fields of the first follower; the fields of the other followers come after them */
+    /* fields of the first follower; the other followers' fields come next */
     FIELD(FOLLOWER, 5, 10),
     FIELD(NEXT, 0, 4),
     FIELD(MATCH, 4, 4),
@@ -75,8 +75,9 @@ enum {
     FIELD(SENT_COMMIT, 20, 4), /* this field and the next two are used only in append requests */
     FIELD(ENTRIES, 24, 4),
     FIELD(SENT_LOG, 28, 36),
-    /* The values of ENTRIES in a snapshot request with all data, and in one without data. PREV is
-     * the last entry of the snapshot, and SENT_LOG contains the terms of all its entries. */
+    /* The values of ENTRIES in a snapshot request that carries all the data, and in one that
+     * carries none. PREV is the last entry of the snapshot, and SENT_LOG contains the terms of all
+     * its entries. */
     SNAPSHOT_DATA = 15,
     SNAPSHOT_HEARTBEAT = 14
 };
@@ -89,8 +90,8 @@ struct state {
     uint64_t peer[STATE_PEERS], leadership[STATE_PEERS]; /* peer `id` has the index id - 1 */
     /* The part of the history that later events can contradict. `leaders`: the leader of each term
      * in 3 bits; 0 if all peers have left the term. `committed`: the committed log with 4 bits for
-     * each entry, and above it, the remaining budgets. `commit_terms`: the term in which a leader
-     * first committed each entry; 0 if all peers have left that term. */
+     * each entry, with the remaining budgets in the higher bits. `commit_terms`: the term in which
+     * a leader first committed each entry; 0 if all peers have left that term. */
     uint64_t leaders, committed, commit_terms;
     /* the messages in flight, sorted, with room for those of one more turn */
     uint64_t messages[STATE_MESSAGES + STATE_PEERS];
@@ -137,8 +138,8 @@ static inline uint32_t leader_of(const struct state *state, uint32_t term)
 void state_init(struct state *state, uint32_t peers, const uint32_t budgets[BUDGET_COUNT]);
 
 /* Copy peer `id` from the state to `raft`. Its config must be set, except for `self`, and raft->log
- * must have memory for STATE_ENTRIES + 1 runs. A leader's heartbeats are due when now_ns is at
- * least 1. No other timer expires by itself. */
+ * must have room for STATE_ENTRIES + 1 runs. A leader's heartbeats are due when now_ns is at least
+ * 1. No other timer expires by itself. */
 void state_load(const struct state *state, uint32_t id, struct raft *raft);
 /* Copy `raft` back to the state, except for PROMISED and KNOWN. Abort if a value does not fit. */
 void state_store(struct state *state, uint32_t id, const struct raft *raft);

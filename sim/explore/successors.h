@@ -14,8 +14,8 @@
  *        (A4) there is no event that only announces a new commit_index, because heartbeats
  *             contain it
  *        (A5) the number of messages in flight is limited. If a turn exceeds the limit, the
- *             exploration tries all ways to lose as many messages as necessary, old or new. The
- *             limit therefore counts only the messages that will be delivered
+ *             exploration tries every way of dropping the excess, choosing among both old and new
+ *             messages. The limit therefore counts only the messages that will be delivered
  *        (A6) a snapshot is sent in one message, and installed in the turn that receives it. */
 #ifndef SIM_EXPLORE_SUCCESSORS_H
 #define SIM_EXPLORE_SUCCESSORS_H
@@ -58,7 +58,7 @@ struct bounds {
     bool noop; /* true if a new leader immediately appends an entry */
     bool torn; /* true if peers can also crash before the save of a turn */
 };
-/* Check that all states within the bounds fit into struct state. Return ERR_INPUT if not. */
+/* Check that all states within the bounds fit in struct state. Return ERR_INPUT if not. */
 err_t bounds_check(const struct bounds *bounds);
 
 struct executor { /* working memory for a peer's turn; each thread needs its own */
@@ -89,7 +89,7 @@ enum executed execute_action(struct executor *exec, const struct state *before,
  * decreased, report CM instead of the CHECK. */
 void report_failed_check(struct executor *exec, const char *file, int line, const char *condition);
 
-/* Enumerate the sets of messages to lose if too many are in flight (A5). `lost` is a bit mask of
+/* Enumerate the ways to drop messages when too many are in flight (A5). `lost` is a bit mask of
  * the messages in `after`. losses_first() returns the first mask, or 0 if nothing has to be lost.
  * losses_next() returns the next mask, or 0 after the last one. state_remove_messages() removes the
  * messages. */

@@ -68,7 +68,7 @@ static err_t grow(struct visited *visited, struct table *table)
 err_t visited_add(struct visited *visited, uint64_t fingerprint, bool *added)
 {
     struct table *table = &visited->tables[fingerprint % VISITED_TABLES];
-    /* 0 marks an empty slot, so replace it with another value that belongs to the same table */
+    /* 0 marks an empty slot, so remap a zero fingerprint to another value in the same table */
     if (fingerprint == 0) fingerprint = VISITED_TABLES;
     uint64_t *slot = find_slot(table, fingerprint);
     *added = *slot == 0;

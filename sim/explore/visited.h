@@ -1,7 +1,7 @@
 /* sim/explore/visited.h - the set of fingerprints of all visited states.
  * Owns   many small hash tables with open addressing. Each table grows separately,
- *        so that growing needs little additional memory. Each slot takes up 8 bytes. In a large
- *        set, at least half of them are in use.
+ *        so resizing needs little extra memory. Each slot takes up 8 bytes. In a large
+ *        set, at least half of the slots are in use.
  * Leaves the meaning of fingerprints to sim/explore/fingerprint.h, and the memory limit to its
  *        caller.
  * Always (VS1) no table is more than 3/4 full
