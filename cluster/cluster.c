@@ -224,7 +224,7 @@ static err_t wait_for_start(struct cluster *cluster)
         cluster->children[id].pid = 0;
         exit_reason_describe(cluster->stderr_fd, 0, id, &info, reason, sizeof(reason));
         cluster->stderr_copied = lseek(cluster->stderr_fd, 0, SEEK_END);
-        /* `reason` holds only the last line of stderr */
+        /* `reason` has only the last line of stderr, so keep the full logs if there is more */
         if (node_files_has_long_log(&cluster->node_files, id)) {
             char logs[PATH_MAX];
             node_files_keep(&cluster->node_files, logs, sizeof(logs));

@@ -47,7 +47,7 @@ struct child {
     pid_t pid; /* 0 if there is no process */
     int pidfd; /* -1 if there is no process */
     bool paused;
-    bool killed; /* a command has sent SIGKILL; the process may still be waiting for its disk */
+    bool killed; /* killed by a command, though the process may still be blocked on disk I/O */
     uint64_t incarnation;
     /* real time at which the process was started; a status page published earlier belongs to the
      * previous process */

@@ -158,7 +158,7 @@ static void handle_exit(struct cluster *cluster, uint32_t peer, const siginfo_t 
     child->pidfd = -1;
     child->pid = 0;
     child->paused = child->killed = false;
-    /* clear the kill point, so that it does not apply to the peer's next process */
+    /* clear the kill point, so that it does not apply to the peer's next incarnation */
     if (cluster->control_page[peer].kill_point != KILL_NOWHERE) {
         cluster->control_page[peer].kill_point = KILL_NOWHERE;
         cluster_publish_control_page(cluster, peer);

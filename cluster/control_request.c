@@ -179,7 +179,7 @@ static void on_result(struct peer_request *peer_request, const struct client_res
     request->sent = false;
     live_record_result(request->peer_request.context, &request->command, request->history_number,
                        result);
-    if (request->reply != NULL) return; /* the peer died, so the client already has a reply */
+    if (request->reply != NULL) return; /* already answered when the peer died */
     if (request->peer == 0) reply_to_operation(request, result);
     else if (result->status != RESULT_OK)
         reply_without_answer(request, unresponsive_reason(request));

@@ -30,8 +30,8 @@ struct control_request {
     char *line;      /* a copy of the line; the strings in `command` point into it */
     size_t line_bytes;
     struct command command; /* the parsed command, if the request is a key-value operation */
-    /* The next members describe a request to a single peer. `peer` is 0 for a key-value operation,
-     * which any peer may answer. */
+    /* The following members describe a request to a single peer. `peer` is 0 for a key-value
+     * operation, which any peer may answer. */
     uint32_t peer;
     enum message_kind kind;
     const char *body;
@@ -39,7 +39,7 @@ struct control_request {
     uint64_t incarnation; /* the peer's incarnation when the request was sent */
     uint64_t created_ns;  /* real time */
     bool wants_history;
-    /* version of the history that the requested file must contain; see history_file_get */
+    /* minimum history version that the file must contain; see history_file_get */
     uint64_t history_version;
     size_t history_number; /* number of the operation in the history, or 0 if there is none */
 };

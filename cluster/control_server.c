@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 enum { READ_BYTES = 65536, KEEP_BYTES = 1 << 20, ACCEPTS_MAX = 64 };
-/* Maximum number of requests from one connection that can wait for peers at the same time. All
+/* Maximum number of requests from one connection that can be outstanding at once. All
  * connections share the supervisor's client, which has room for CLIENT_OUTSTANDING_MAX. */
 enum { SENT_MAX = 64 };
 /* Descriptors reserved for recordings, traces and refusing a connection. Each peer's pidfd and each
@@ -37,7 +37,7 @@ struct connection {
     struct output_buffer output;
     struct control_request *first, *last; /* pending requests, oldest first */
     uint32_t request_count;
-    size_t request_bytes; /* memory that the requests use, as computed by send_requests */
+    size_t request_bytes; /* memory used by the requests, as computed by send_requests */
 };
 
 struct control_server {
@@ -103,11 +103,11 @@ static void move_replies(struct control_server *server, struct connection *conne
 
 /* ---- requests ---- */
 
-/* Send requests to the peers. A key-value operation waits for the one before it (CS4). Requests
- * to one peer keep their order. Nothing is sent while earlier replies are unread (CS2). */
+/* Send requests to the peers. A key-value operation waits for the one before it (CS4). Requests to
+ * the same peer are sent in order. Nothing is sent while earlier replies are unread (CS2). */
 static void send_requests(struct control_server *server, struct connection *connection)
 {
-    /* peers with a waiting request; bit 0 stands for key-value operations */
+    /* peers that have an earlier request still waiting; bit 0 stands for key-value operations */
     peer_set waiting = 0;
     size_t unread = output_buffer_pending(&connection->output);
     uint32_t sent = 0;
@@ -165,7 +165,7 @@ static char *line_end(struct connection *connection)
     return end;
 }
 
-/* Execute the next line. Return false if there is none, or no room for its reply. */
+/* Execute the next line. Return false if there is no line or no room for its reply. */
 static bool execute_next_line(struct control_server *server, struct connection *connection)
 {
     if (connection->fd < 0 || !has_room(connection)) return false;
@@ -183,7 +183,7 @@ static bool execute_next_line(struct control_server *server, struct connection *
     return true;
 }
 
-/* Execute one line from each connection in turn, until no line is left or time is up (CS6). */
+/* Execute one line from each connection in turn, until no lines remain or time runs out (CS6). */
 static void execute_lines(struct control_server *server)
 {
     uint64_t end_ns = real_now_ns() + CONTROL_TURN_NS;
@@ -210,8 +210,8 @@ static void reserve_input(struct connection *connection)
     connection->input = xrealloc(connection->input, connection->input_size);
 }
 
-/* If the last line has no newline, add one. But if the client has closed the connection, ignore
- * that line, because the client may have died while it was writing. */
+/* If the last line has no newline, add one. If the client has closed the connection, ignore the
+ * line instead: the client may have died mid-write. */
 static void end_input(struct connection *connection)
 {
     struct pollfd state = { .fd = connection->fd };

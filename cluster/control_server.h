@@ -25,7 +25,7 @@
 /* docs/control-socket.md documents these limits. */
 #define CONTROL_CONNECTIONS_MAX 512u
 #define CONTROL_REQUESTS_MAX 1024u /* maximum number of pending commands from one connection */
-/* maximum size of the pending commands from one connection, and of its unread replies */
+/* per-connection size limits for pending commands and for unread replies */
 #define CONTROL_REPLIES_BYTES (1u << 20)
 /* maximum total size of unread events, divided equally among the subscribers */
 #define CONTROL_EVENTS_BYTES (64u << 20)

@@ -25,7 +25,7 @@
 enum { PATH_SIZE = 512, BACKLOG = 1024, LOCK_RETRY_MS = 2, FAILURES_MAX = 5 };
 #define SOCKET_NAME "control"
 static const uint64_t LOCK_TIMEOUT_NS = 5 * NS_PER_S;
-/* timeout for connecting, because a stopped supervisor accepts no connections */
+/* connect timeout, needed because a stopped supervisor accepts no connections */
 static const struct timeval connect_timeout = { .tv_sec = 2 };
 
 err_t cluster_name_check(const char *name)
@@ -48,7 +48,7 @@ static bool is_own_directory(const char *path)
     return lstat(path, &status) == 0 && S_ISDIR(status.st_mode) && status.st_uid == getuid();
 }
 
-/* Write the path of the directory for all of this user's clusters (CC3). If another user owns
+/* Write the path of the directory that holds this user's clusters (CC3). If another user owns
  * /tmp/ringside-UID, use ~/.ringside instead, and keep using it until its last cluster has stopped,
  * even if the directory in /tmp disappears. */
 static void base_path(char *path, size_t size)
@@ -133,9 +133,10 @@ static err_t connect_by_name(const char *name, int *fd)
     setsockopt(*fd, SOL_SOCKET, SO_SNDTIMEO, &connect_timeout, sizeof(connect_timeout));
     if (connect(*fd, (struct sockaddr *)&address, sizeof(address)) == 0)
         err = check_listener(*fd, address.sun_path);
-    else if (errno == EAGAIN) /* the queue of connections is full */
+    else if (errno == EAGAIN) /* the listen backlog is full */
         err = err_set(ERR_TIMEOUT,
-                      "cluster '%s' accepts no connections; its supervisor may be stopped", name);
+                      "cluster '%s' is not accepting connections; its supervisor may be stopped",
+                      name);
     else err = err_set(ERR_INPUT, "%s: %s", address.sun_path, strerror(errno));
     if (err == ERR_OK) return ERR_OK;
     close(*fd);
@@ -204,8 +205,8 @@ static void remove_directory(const char *name, int directory_fd)
 }
 
 /* Return true if a running cluster has this name. After a cluster has been killed, its socket still
- * accepts connections until its last child has died, and then closes them without a reply. A
- * stopped cluster does not reply either, but keeps the connection open. */
+ * accepts connections until its last child has died, at which point they are closed without a
+ * reply. A stopped cluster does not reply either, but keeps the connection open. */
 static bool is_running(const char *name)
 {
     static const struct timeval timeout = { .tv_sec = LOCK_TIMEOUT_NS / NS_PER_S };
@@ -235,7 +236,7 @@ static err_t lock_directory(const char *name, int *lock_fd)
     base_path(base, sizeof(base));
     do {
         if ((err = make_directory(base)) == ERR_OK) err = make_directory(path);
-        /* another cluster may be removing the directory at this moment: try again */
+        /* another cluster may be removing the directory right now, so retry */
         if (err != ERR_OK && ++failures == FAILURES_MAX) return err;
         *lock_fd = err == ERR_OK ? open(path, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : -1;
         if (*lock_fd >= 0 && flock(*lock_fd, LOCK_EX | LOCK_NB) == 0 &&

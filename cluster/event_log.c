@@ -34,7 +34,7 @@ static const uint64_t CLOSE_TIMEOUT_NS = NS_PER_S;
 
 /* ---- pipes and terminals ---- */
 
-/* Open the same pipe or terminal again, so that O_NONBLOCK does not affect other processes that use
+/* Reopen the pipe or terminal, so that O_NONBLOCK does not affect other processes that use
  * it. If that is not possible, as with a socket, duplicate the descriptor; write_lines() polls
  * before each write. */
 static int reopen(int fd)

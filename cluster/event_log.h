@@ -2,9 +2,9 @@
  * Owns   the file, and the final warning about missing lines.
  * Leaves the format of lines to base/trace_line.h.
  * Always (EL1) a regular file contains every line, or the final warning says why not
- *        (EL2) the cluster of `up` never waits for the reader of a pipe or a terminal. If too many
- *              lines are unread, new lines are dropped. A marker line in the log and the final
- *              warning say how many. */
+ *        (EL2) a cluster started by `up` never waits for the reader of a pipe or a terminal. If too
+ *              many unread lines pile up, new lines are dropped. A marker line in the log and the
+ *              final warning say how many. */
 #ifndef CLUSTER_EVENT_LOG_H
 #define CLUSTER_EVENT_LOG_H
 
@@ -25,8 +25,8 @@ void event_log_flush(struct event_log *log);
 /* Return the descriptor to poll for POLLOUT, or -1 if no line is waiting. */
 int event_log_fd(const struct event_log *log);
 /* Close the log, which may be NULL. A slow reader gets one second to read the remaining lines. If
- * lines are missing, print one line to stderr that names `command`. Return `code`, raised to at
- * least EXIT_INPUT if a write failed. */
+ * lines are missing, print a one-line warning that names `command` to stderr. Return `code`, raised
+ * to at least EXIT_INPUT if a write failed. */
 int event_log_close(struct event_log *log, const char *command, int code);
 
 #endif

@@ -9,12 +9,12 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Write the reason to `text`. `stderr_fd` is the file with the peers' stderr, and `offset` is the
- * size that it had when the peer was started. */
+/* Write the reason to `text`. `stderr_fd` is the file with the peers' stderr, and `offset` is its
+ * size when the peer was started. */
 void exit_reason_describe(int stderr_fd, off_t offset, uint32_t peer, const siginfo_t *info,
                           char *text, size_t size);
 
-/* Write only the signal or the exit code. */
+/* Describe only the signal or exit code, without the peer's last message. */
 void exit_status_describe(const siginfo_t *info, char *text, size_t size);
 
 #endif

@@ -58,7 +58,7 @@ struct job {
     int fd;
 };
 
-/* Write the history. If that fails, the file contains the reason instead. */
+/* Write the history. If that fails, write the error message to the file instead. */
 static int write_history(void *context)
 {
     const struct job *job = context;
@@ -113,7 +113,7 @@ static err_t check_writer(struct history_file *file)
     if (waitpid(file->writer, &status, WNOHANG) == 0) return ERR_EMPTY;
     file->writer = 0;
     if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return ERR_OK;
-    char reason[256] = "the process that writes it was killed";
+    char reason[256] = "the writer process was killed";
     ssize_t length = pread(file->fd, reason, sizeof(reason) - 1, 0);
     if (WIFEXITED(status) && length > 0) reason[length] = '\0';
     close_file(file);

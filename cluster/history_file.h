@@ -15,8 +15,8 @@ struct history_file {         /* initialize with zeros */
     int fd;                   /* 0 if there is no file */
     uint64_t covered_version; /* value of history_file_version() when the writer was started */
     uint64_t change_count;    /* number of calls and results recorded for other clients */
-    /* Operations by other clients on the keys that a load uses. Without them, a correct history
-     * could look wrong. */
+    /* Other clients' operations on the load's keys. Omitting them could make a correct history look
+     * wrong. */
     struct history others;
     bool has_numeric_keys; /* load clients use the keys 1, 2, ... instead of k1, k2, ... */
     /* true while a plan runs: record all keys, with no limit on the number of operations */
@@ -24,8 +24,8 @@ struct history_file {         /* initialize with zeros */
     bool is_incomplete; /* some operations were not recorded, because there were too many */
 };
 
-/* Record the start of an operation by a client other than the load's, unless its key is irrelevant
- * to the history. Return the operation's number, or 0 if it was not recorded. */
+/* Record the start of an operation from a client that is not part of the load, unless its key is
+ * irrelevant to the history. Return the operation's number, or 0 if it was not recorded. */
 size_t history_file_add_call(struct history_file *file, const struct operation *operation);
 /* Record the result of operation `number`. */
 void history_file_add_return(struct history_file *file, size_t number,

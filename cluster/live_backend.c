@@ -146,7 +146,7 @@ static void observe(void *state, struct expect_view *view)
     view->is_unreported = cluster->config.node_command != NULL;
     for (uint32_t id = 1; id <= view->peers; id++) {
         const struct expect_peer *peer = &view->peer[id];
-        /* observe_peer does not set the values of a peer that is not running, so they stay 0 */
+        /* observe_peer leaves these fields at 0 if the peer is not running */
         observe_peer(cluster, id, view);
         if (peer->role == LEADER) live->counts.term = MAX_OF(live->counts.term, peer->term);
         live->counts.commits = MAX_OF(live->counts.commits, peer->commit_index);
@@ -170,8 +170,8 @@ static void observe(void *state, struct expect_view *view)
 err_t live_backend_history(const struct live_backend *live, struct history *history)
 {
     const struct supervisor *supervisor = live->supervisor;
-    /* reports can show the cluster's time only if its rate never changed, because operations are
-     * recorded in real time */
+    /* operations are recorded in real time, so reports can show cluster time only if the clock rate
+     * never changed */
     history->has_origin = trace_monitor_count(supervisor->monitor, TRACE_CLOCK_RATE) == 0;
     history->origin_ns = supervisor->cluster->clock_started_ns;
     err_t err = supervisor->load != NULL ? load_read_history(supervisor->load, history) : ERR_OK;

@@ -32,11 +32,11 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
 /* Free everything. Call this after supervisor_close, because the supervisor's client stores results
  * in the operations. */
 void live_backend_close(struct live_backend *live);
-/* Return the real time at which the plan's clock will show `plan_ns` at the current rate, but at
+/* Return the real time at which the plan's clock will reach `plan_ns` at the current rate, but at
  * most one second from now. */
 uint64_t live_backend_real_ns(const struct live_backend *live, uint64_t plan_ns);
-/* Add all operations to `history`: those of loads, of the plan itself and of clients that use the
- * control socket. The load must have stopped. */
+/* Add all operations to `history`: those from loads, from the plan itself and from control socket
+ * clients. The load must have stopped. */
 err_t live_backend_history(const struct live_backend *live, struct history *history);
 
 #endif

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-/* Interval at which to check the clock and look for lost messages while operations are pending. */
+/* How often to check the clock and look for lost messages while operations are pending. */
 static const uint64_t CHECK_INTERVAL_NS = 5 * NS_PER_MS;
 
 struct live_client {
@@ -17,14 +17,14 @@ struct live_client {
     struct clock_view clock;
     uint64_t clock_moved_ns;            /* real time at which the cluster's clock last advanced */
     uint64_t next_check_ns;             /* real time of the next check for lost messages */
-    uint64_t loss_counts[PEER_MAX + 1]; /* each peer's number of losses at the last check */
+    uint64_t loss_counts[PEER_MAX + 1]; /* each peer's loss count at the last check */
 };
 
 /* ---- losses ---- */
 
 /* Count the events that may have caused messages to or from a peer to be lost: full rings, deaths
- * and starts. Each start counts twice, when the process begins and when it publishes its first
- * status, because the peer loses all messages that arrive in between. */
+ * and starts. Each start counts twice, once when the process begins and once when it publishes its
+ * first status, because the peer loses all messages that arrive in between. */
 static uint64_t count_losses(const struct live_client *live, uint32_t peer)
 {
     struct ring to = region_ring(live->region, live->self, peer);
@@ -127,8 +127,8 @@ void live_client_sleep(struct live_client *live, uint64_t until_ns)
 /* ---- operations ---- */
 
 /* Prepare to send a request, and return the time on the client's clock. Losses are polled only
- * while requests are pending, so an idle client catches up here. Otherwise, old losses would affect
- * the new request. */
+ * while requests are pending, so an idle client catches up here. Otherwise, earlier losses would be
+ * attributed to the new request. */
 static uint64_t prepare_request(struct live_client *live)
 {
     uint64_t real_ns = real_now_ns();

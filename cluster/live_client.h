@@ -19,20 +19,20 @@ struct client_timeouts {
 struct live_client;
 
 /* Return a session number for a new client. The numbers increase over time, as node/kv.h requires.
- * Call this only in the supervisor, or two processes could get the same number. */
+ * Call this only in the supervisor; otherwise, two processes could get the same number. */
 uint64_t live_client_new_session(void);
-/* Open a client at endpoint `self` of the region. `session` must be higher than those of all
- * clients that have ever used this cluster's data. */
+/* Open a client at endpoint `self` of the region. `session` must be higher than any session ever
+ * used with this cluster's data. */
 struct live_client *live_client_open(struct region *region, uint32_t self, uint64_t session,
                                      const struct client_timeouts *timeouts);
 void live_client_close(struct live_client *live);
 
-/* Send a command to the leader, or only to `peer` if that is not 0. Its session and sequence number
- * are set automatically. Return false if too many operations are pending; the caller must then poll
- * and try again. */
+/* Send a command to the leader, or only to `peer` if `peer` is nonzero. Its session and sequence
+ * number are set automatically. Return false if too many operations are pending; the caller must
+ * then poll and try again. */
 bool live_client_submit(struct live_client *live, const struct kv_command *command, uint32_t peer,
                         void *tag);
-/* Set the peer to which new commands are sent first; see client_set_leader. */
+/* Set the peer that new commands try first; see client_set_leader. */
 void live_client_set_leader(struct live_client *live, uint32_t leader);
 /* Send a request to one peer, without retries; see client_send_query. `query->give_up_ns` is
  * relative to the current time. */

@@ -42,7 +42,7 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_
 {
     struct cluster *cluster = ((struct supervisor *)state)->cluster;
     struct control_page *page = &cluster->control_page[peer];
-    uint64_t *member = NULL, no_fault = 0; /* 0 in the control page also means "no fault" */
+    uint64_t *member = NULL, no_fault = 0; /* as in the control page, 0 means "no fault" */
     switch (fault) {
     case FAULT_KILL_POINT:
         member = &page->kill_point;
@@ -104,8 +104,8 @@ static uint64_t next_deadline(const struct cluster *cluster)
     uint64_t next = TIME_NEVER;
     for (uint32_t id = 1; id <= cluster->config.peers; id++) {
         struct status_page page;
-        /* until a restarted peer publishes its status, shared memory describes its previous
-         * process */
+        /* until a restarted peer publishes its status, shared memory still describes its previous
+         * incarnation */
         if (!cluster_peer_has_started(cluster, id) || cluster->children[id].paused) continue;
         if (cluster_read_status(cluster, id, &page))
             next = MIN_OF(next, MIN_OF(page.timer_deadline_ns, page.heartbeat_deadline_ns));
@@ -156,7 +156,7 @@ static bool hold(void *state, bool on)
     return changed;
 }
 
-/* Return ERR_INPUT if `to` does not hold this message. Until a restarted peer has published its
+/* Return ERR_INPUT if this message is not held at `to`. Until a restarted peer has published its
  * status, the region shows the messages of its previous process. */
 static err_t find_held(const struct cluster *cluster, uint32_t from, uint32_t to, uint64_t sequence)
 {

@@ -38,7 +38,8 @@ struct load {
     size_t section_count;
     uint32_t client_count; /* number of clients in the history so far */
     uint32_t start_count;  /* number of loads so far */
-    /* Real time at which the clients are killed, or TIME_NEVER if load_finish was not called. */
+    /* Real time at which the clients will be killed, or TIME_NEVER if load_finish was not
+     * called. */
     uint64_t kill_at_ns;
     uint64_t published_count; /* the operation count last published in cluster->page */
 };
@@ -62,7 +63,7 @@ static err_t record_file_size(const struct load *load, uint32_t index, uint64_t 
 {
     struct stat info;
     if (fstat(load->record_fds[index], &info) != 0)
-        return err_set(ERR_SYSTEM, "cannot read the record of a load client: %s", strerror(errno));
+        return err_set(ERR_SYSTEM, "cannot read a load client's records: %s", strerror(errno));
     *end = (uint64_t)info.st_size;
     return ERR_OK;
 }
@@ -262,8 +263,8 @@ static err_t read_process_records(const struct load *load, uint32_t index, struc
     if (err != ERR_OK || bytes == 0) return err;
     char *text = mmap(NULL, bytes, PROT_READ, MAP_PRIVATE, load->record_fds[index], 0);
     if (text == MAP_FAILED)
-        return err_set(ERR_SYSTEM, "cannot read the record of a load client: %s", strerror(errno));
-    /* Sections are read from the last to the first. `end` is the end of the current one. */
+        return err_set(ERR_SYSTEM, "cannot read a load client's records: %s", strerror(errno));
+    /* Sections are read in reverse order. `end` is the end of the current one. */
     uint64_t end = bytes;
     for (size_t i = load->section_count; err == ERR_OK && i-- > 0;) {
         const struct section *section = &load->sections[i];
@@ -282,8 +283,8 @@ err_t load_read_history(struct load *load, struct history *history)
         if (load->record_fds[index] < 0) continue;
         int error = (int)atomic_load(&load->counts[index].record_errno);
         if (error != 0)
-            return err_set(ERR_STORAGE, "load process %u could not write its record: %s", index + 1,
-                           strerror(error));
+            return err_set(ERR_STORAGE, "load process %u could not write its records: %s",
+                           index + 1, strerror(error));
         const char *death_reason = load->cluster->clients[index].death_reason;
         if (death_reason[0] != '\0')
             return err_set(ERR_SYSTEM, "load process %u died: %s", index + 1, death_reason);

@@ -32,7 +32,7 @@ struct load_process {
     struct load_client clients[LOAD_CLIENTS_MAX];
     /* client that sends the next operation; at a low rate, clients take turns */
     uint32_t next_client;
-    /* cluster time of the next operation; if the period is 0, there is no delay */
+    /* cluster time of the next operation; with a period of 0, operations are sent back to back */
     uint64_t next_ns, period_ns;
     struct load_mix mix;
 };
@@ -103,7 +103,7 @@ static bool start_operation(struct load_process *process, struct load_client *cl
                       (const char *)command.expected))
         return false;
     bool sent = live_client_submit(process->connection, &command, 0, client);
-    CHECK(sent); /* live clients accept more than LOAD_CLIENTS_MAX pending operations */
+    CHECK(sent); /* a live client's capacity exceeds LOAD_CLIENTS_MAX */
     client->is_pending = true;
     return true;
 }
@@ -144,7 +144,8 @@ static bool finish_operation(struct load_process *process, struct load_client *c
 
 /* ---- the loop ---- */
 
-/* Start all operations that are due, and set *wake_ns to the real time of the next one. */
+/* Start all operations that are due, and set *wake_ns to the real time at which the next one is
+ * due. */
 static bool start_due_operations(struct load_process *process, uint64_t now_ns, uint64_t *wake_ns)
 {
     uint64_t cluster_ns = clock_now(&process->clock, now_ns);

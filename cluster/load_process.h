@@ -14,25 +14,25 @@
 #include "shm/region.h"
 
 enum load_record_kind { LOAD_CALL = 1, LOAD_RETURN };
-/* A record in the file of a load process. The operation's value and expected value follow it, each
- * with a terminating 0. */
+/* A record in a load process's file. It is followed by the operation's value and expected value,
+ * each NUL-terminated. */
 struct load_record {
-    uint64_t time_ns;     /* CLOCK_MONOTONIC */
-    uint32_t client;      /* number of the client within its process, from 0 */
-    uint32_t key;         /* number of the key, from 1 */
-    uint32_t value_bytes; /* length of the value that a call writes, or that a get has returned */
+    uint64_t time_ns;        /* CLOCK_MONOTONIC */
+    uint32_t client;         /* zero-based index of the client within its process */
+    uint32_t key;            /* key number, starting at 1 */
+    uint32_t value_bytes;    /* length of the value that a call writes, or that a get returned */
     uint32_t expected_bytes; /* length of the value that a cas expects */
     uint8_t kind;            /* a value of enum load_record_kind */
     uint8_t op, status;      /* values of enum operation_kind and enum history_status */
-    /* in a return: whether the key existed (get, del) or the value was replaced (cas) */
+    /* return records only: whether the key existed (get, del) or the value was replaced (cas) */
     uint8_t found;
-    uint8_t peer; /* in a successful return: the peer that answered */
+    uint8_t peer; /* successful returns only: the peer that answered */
     uint8_t unused[3];
 };
 _Static_assert(sizeof(struct load_record) == 32,
                "records have no padding, because they are written to a file");
 
-/* These counters are shared with the supervisor. Each has one writer. */
+/* Counters shared with the supervisor. Each has a single writer. */
 struct load_counts {
     _Atomic uint64_t ok; /* successful operations */
     /* errno of a failed write to the record file, or 0 if there is none */
@@ -43,9 +43,9 @@ struct load_counts {
 struct load_process_config {
     struct region *region;
     uint32_t endpoint;
-    uint32_t first_client; /* number of this process's first client in the history */
+    uint32_t first_client; /* history ID of this process's first client */
     uint32_t client_count; /* 1 .. LOAD_CLIENTS_MAX */
-    /* number of this process, from 0, and number of processes that share the rate */
+    /* zero-based index of this process, and how many processes share the rate */
     uint32_t index, process_count;
     uint64_t seed, session;
     int record_fd; /* opened with O_APPEND */
@@ -53,7 +53,8 @@ struct load_process_config {
     uint32_t ops, per_second, keys, bytes;
     struct load_counts *counts;
 };
-/* Write the name of key `number` to `text`: "k7", or "7" for users' nodes, which need numbers. */
+/* Write the name of key `number` to `text`: "k7", or "7" for users' nodes, which need numeric
+ * keys. */
 void load_key_name(uint32_t number, bool is_numeric, char text[16]);
 /* Run until SIGTERM, then wait up to a second for pending operations. `config` is a struct
  * load_process_config. Return the exit code. */

@@ -11,7 +11,7 @@
 enum { COMPARED_MAX = 16384 };
 
 struct comparison {
-    uint64_t first, last;          /* range of the compared entries */
+    uint64_t first, last;          /* range of entries to compare */
     uint64_t hashes[COMPARED_MAX]; /* hashes of the first log's entries */
     uint64_t index;                /* index of the first difference, or 0 if there is none yet */
     struct description entry;

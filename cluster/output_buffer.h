@@ -1,6 +1,6 @@
 /* cluster/output_buffer.h - a buffer for a slow reader, so that the writer never waits.
- * Owns   the buffer, which never contains more than its caller allows.
- * Leaves the system call that writes, and the handling of overflow, to its caller. */
+ * Owns   the buffer, which never grows past the caller's limit.
+ * Leaves the write system call and overflow handling to its caller. */
 #ifndef CLUSTER_OUTPUT_BUFFER_H
 #define CLUSTER_OUTPUT_BUFFER_H
 

@@ -1,5 +1,5 @@
 /* cluster/peer_stores.h - the stored data of all peers in a cluster.
- * Owns   the check whether a data directory belongs to a new or an existing cluster, and the
+ * Owns   the check of whether a data directory belongs to a new or an existing cluster, and the
  *        descriptors of unnamed files.
  * Leaves the contents to node/storage/disk.h.
  * Always (PS1) a peer without data is accepted only if no peer in the cluster has data. */

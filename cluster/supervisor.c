@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 enum { OWN_FDS = 3, FDS_MAX = OWN_FDS + PEER_MAX + 1 + CONTROL_CONNECTIONS_MAX };
-static const uint64_t TRACE_INTERVAL_NS = 10 * NS_PER_MS; /* interval at which traces are read */
+static const uint64_t TRACE_INTERVAL_NS = 10 * NS_PER_MS; /* how often traces are read */
 static const struct client_timeouts timeouts = { .retry_ns = 300 * NS_PER_MS,
                                                  .give_up_ns = 8 * NS_PER_S,
                                                  .is_interactive = true };
@@ -115,7 +115,8 @@ static void read_signals(struct supervisor *supervisor)
 
 static nfds_t fill_poll_fds(struct supervisor *supervisor, struct pollfd *fds)
 {
-    nfds_t count = 0; /* control_server_poll expects the descriptors of the control socket first */
+    /* control_server_poll expects the control socket's descriptors to come first */
+    nfds_t count = 0;
     if (supervisor->control != NULL)
         count = (nfds_t)control_server_fds(supervisor->control, fds, FDS_MAX - PEER_MAX - OWN_FDS);
     fds[count++] = (struct pollfd){ .fd = signal_fd, .events = POLLIN };
@@ -140,8 +141,8 @@ static void pause_all_peers(struct supervisor *supervisor)
     trace_monitor_poll(supervisor->monitor);
 }
 
-/* Measure how long this process was ready to run but got no CPU between two wake-ups. `sleep_ns` is
- * how long it intended to sleep. Time spent waiting for signals to take effect (SU1) does not
+/* Measure how long this process was runnable but starved of CPU since the last wake-up. `sleep_ns`
+ * is how long it intended to sleep. Time spent waiting for signals to take effect (SU1) does not
  * count. */
 static void measure_stall(struct supervisor *supervisor, uint64_t sleep_ns)
 {
@@ -177,7 +178,7 @@ void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns)
     if (ready > 0) {
         uint64_t wakeups;
         ssize_t bytes = read(supervisor->cluster->eventfd, &wakeups, sizeof(wakeups));
-        UNUSED(bytes); /* the eventfd may not be the descriptor that is ready */
+        UNUSED(bytes); /* the read fails harmlessly if another descriptor woke us */
     }
     /* handle signals even after a failed poll, because they must always stop the cluster */
     read_signals(supervisor);

@@ -11,7 +11,7 @@
 #include "cluster/supervisor_state.h"
 
 /* Handle SIGINT, SIGTERM and SIGHUP, start the cluster, and open the socket. On error, undo
- * everything. Signals that were ignored before stay ignored. */
+ * everything. Signals that were already ignored stay ignored. */
 err_t supervisor_open(const struct supervisor_config *config, struct supervisor *supervisor);
 /* Handle all pending events. If there are none, wait for one, but not past `until_ns`
  * (CLOCK_MONOTONIC). */

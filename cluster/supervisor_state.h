@@ -13,7 +13,7 @@
 struct control_server;
 struct load;
 
-/* The navigation requests that the user of a lesson has made with the `next` command. */
+/* The reader's navigation requests in a lesson (the `next` command). */
 struct lesson_reader {
     uint64_t continued;       /* number of times that the reader has continued (`next`) */
     bool wants_previous_part; /* true after `next back` */
@@ -21,7 +21,7 @@ struct lesson_reader {
 
 struct supervisor_config {
     struct cluster_config cluster;
-    bool listen;           /* open the control socket of cluster.name */
+    bool listen;           /* open a control socket under cluster.name */
     struct event_log *log; /* log for the selected topics, or NULL */
     FILE *trace;           /* file for events of all topics, or NULL */
     uint32_t topics;
@@ -49,8 +49,8 @@ struct supervisor {
      * first wake-up. */
     uint64_t awake_real_ns, awake_cpu_ns, awake_waited_ns;
     uint64_t longest_stall_ns; /* longest time that the supervisor had to wait for a CPU */
-    /* The recorder of this process, if there is one (ctl/recorder.h). The supervisor polls it, and
-     * stops it before the region disappears. Both functions may be NULL. */
+    /* This process's recorder, if any (ctl/recorder.h). The supervisor polls it, and
+     * stops it before the region is unmapped. Both functions may be NULL. */
     struct {
         void *state;
         void (*poll)(void *state, uint64_t now_ns);

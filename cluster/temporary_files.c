@@ -1,4 +1,4 @@
-/* cluster/temporary_files.c - creates files with unique names, and files without a name. */
+/* cluster/temporary_files.c - creates uniquely named files and unnamed files. */
 #include "cluster/temporary_files.h"
 
 #include <errno.h>

@@ -20,14 +20,14 @@ struct artifacts {
  * and `suffix` is a file extension such as ".log". If that fails, return NULL and write the reason
  * to `path`. */
 FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PATH_MAX]);
-/* Close the file. If it could not be written completely, add the reason to `path`. */
+/* Close the file. If it could not be written completely, append the error message to `path`. */
 void artifact_close(FILE *file, char path[ARTIFACT_PATH_MAX]);
-/* Open a file without a name for reading and writing. It disappears when its last descriptor is
+/* Open an unnamed file for reading and writing. It disappears when its last descriptor is
  * closed, even if the machine crashes. `flags` are additional flags for open. `directory` is NULL
  * for $TMPDIR or /tmp. Return -1 and set errno if that fails. */
 int unnamed_file_open(const char *directory, int flags);
-/* Copy the contents of `fd` from `offset` onward to the stream `to`. Return the offset of the end
- * of `fd`. */
+/* Copy the contents of `fd` from `offset` onward to the stream `to`. Return the end-of-file
+ * offset. */
 off_t file_copy(int fd, off_t offset, FILE *to);
 /* Print the paths as TAP comments. */
 void artifacts_print(const struct artifacts *artifacts, struct tap *tap);

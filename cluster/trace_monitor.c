@@ -47,7 +47,7 @@ uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kin
     return monitor->counts[kind];
 }
 
-/* Write the event to the log, to the trace file, or to both. */
+/* Write the event to the log, the trace file, or both. */
 static void write_event(struct trace_monitor *monitor, const struct trace_event *event)
 {
     char line[TRACE_LINE_MAX];

@@ -93,7 +93,7 @@ static void print_bug(const struct bug *bug)
 static err_t print_plan(const struct bug *bug, bool is_json)
 {
     if (bug == NULL || is_json)
-        return err_set(ERR_INPUT, "--plan requires the name of a bug, without --json");
+        return err_set(ERR_INPUT, "--plan requires a bug name and cannot be used with --json");
     if (bug->plan == NULL)
         return err_set(ERR_INPUT, "this bug has no plan; try: " SEARCH_COMMAND, bug->name);
     struct span plan = bug_plan(bug);

@@ -68,7 +68,7 @@ static void offer_lessons(const struct prefix *prefix)
     }
 }
 
-/* Return true if `word` is in `list`, in which each word is surrounded by spaces. */
+/* Return true if `word` is in `list`. Each word in `list` must be surrounded by spaces. */
 static bool is_one_of(const char *word, const char *list)
 {
     char spaced[64];
@@ -158,7 +158,7 @@ static void offer_option_value(const struct prefix *prefix, const struct argp_op
     offer_values(prefix, name, option->arg);
 }
 
-/* Complete the last of `words`, which follow the name of `command`. */
+/* Complete the last word. `words` are the arguments after the name of `command`. */
 static void complete_command(const struct subcommand *command, int count, char **words)
 {
     const struct argp_option *options = options_list(command->run, command->name), *option = NULL;
@@ -186,7 +186,7 @@ static void complete_command(const struct subcommand *command, int count, char *
     else offer_verb_arguments(&prefix, verb);
 }
 
-/* Complete the last of `words`, which follow `ringside`. */
+/* Complete the last word. `words` are the arguments after `ringside`. */
 static void complete(int count, char **words)
 {
     struct prefix first = { .text = words[0] };

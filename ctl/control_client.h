@@ -18,7 +18,7 @@ struct control_client {
 
 /* Connect to the cluster `name`. Return ERR_INPUT if it is not running. */
 err_t control_client_open(struct control_client *client, const char *name);
-/* Send `line`. Replies arrive in the order of the lines. */
+/* Send `line`. Replies arrive in the order the lines were sent. */
 err_t control_client_send(struct control_client *client, const char *line);
 /* Receive the next reply. If none has arrived yet, block if `wait` is true, and set *reply to NULL
  * otherwise. */

@@ -23,11 +23,10 @@ static struct saved_terminal saved = { .fd = -1 };
 
 /* ---- in the dashboard's process ---- */
 
-/* Key-value operations on the same connection wait for each other. Therefore, each operation uses
- * its own connection, so that a write to a peer that is cut off does not delay writes to other
- * peers. */
+/* Key-value operations on one connection are serialized, so each operation gets its own connection.
+ * That way, a write to an isolated peer does not delay writes to other peers. */
 struct operation_connection {
-    struct control_client client; /* its fd is -1 if the slot is free */
+    struct control_client client; /* fd is -1 if the slot is free */
     char line[48];                /* the command that was sent, possibly shortened */
 };
 enum { OPERATIONS_MAX = 16 };
@@ -37,8 +36,8 @@ struct connection {
     struct control_client client; /* connection for all verbs that are not key-value operations */
     struct operation_connection operations[OPERATIONS_MAX];
     int epoll_fd;     /* an epoll descriptor that becomes readable when a reply arrives */
-    uint64_t sent_ns; /* real time of the last verb */
-    /* number of replies to discard when they arrive, because a timeout error was already shown */
+    uint64_t sent_ns; /* real time at which the last verb was sent */
+    /* number of late replies to discard, because a timeout was already reported */
     uint32_t late_replies;
 };
 static const uint64_t REPLY_TIMEOUT_NS = NS_PER_S;
@@ -272,7 +271,7 @@ void dashboard_stop(pid_t dashboard)
     int status = 0, pidfd = pidfd_open(dashboard, 0);
     struct pollfd ended = { .fd = pidfd, .events = POLLIN };
     kill(dashboard, SIGTERM);
-    /* if the dashboard does not exit, it is stopped or blocked: kill it */
+    /* a dashboard that has not exited by now is stopped or blocked, so kill it */
     if (poll(&ended, 1, EXIT_TIMEOUT_MS) <= 0) kill(dashboard, SIGKILL);
     while (waitpid(dashboard, &status, 0) < 0 && errno == EINTR) continue;
     if (pidfd >= 0) close(pidfd);

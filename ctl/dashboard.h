@@ -19,15 +19,15 @@ struct dashboard_options {
     struct recording *replay; /* show this recording instead of a cluster; may be NULL */
     const char *replay_path;  /* path of the file from which `replay` was loaded */
     uint64_t start_position;  /* number of the event at which `replay` opens */
-    /* cluster time at which `replay` opens, or 0 to open just after that event */
+    /* cluster time at which `replay` opens, or 0 to open just after event `start_position` */
     uint64_t start_ns;
     /* see struct viz_options */
     bool *big_type;
     struct recording *previous_part;
 };
 struct dashboard_options dashboard_defaults(const char *command);
-/* Return the options for every subcommand with a dashboard, the options for live clusters only, and
- * the options that print a single frame. */
+/* Option tables, in order: common dashboard options, options for live clusters only, and options
+ * for printing a single frame. */
 struct option_rows dashboard_option_rows(struct dashboard_options *options);
 struct option_rows dashboard_live_option_rows(struct dashboard_options *options);
 struct option_rows dashboard_dump_option_rows(struct dashboard_options *options);

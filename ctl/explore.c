@@ -47,7 +47,7 @@ static err_t parse_bug(const char *name, void *context)
     bug_rules(line->bug, &line->options.rules);
     if (memcmp(&line->options.rules, &rules_raft, sizeof(rules_raft)) != 0) return ERR_OK;
     return err_set(ERR_INPUT,
-                   "--bug %s: this bug is outside the Raft core, which is all that explore runs; "
+                   "--bug %s: this bug is outside the Raft core, so explore cannot find it; "
                    "use ringside sim",
                    name);
 }
@@ -193,10 +193,9 @@ int explore_main(int argc, char **argv)
     { word, 0, "N", help, .number32 = &bounds->budgets[BUDGET_##kind], .high = 15 },
         BUDGET_LIST(BUDGET_ROW)
 #undef BUDGET_ROW
-            { "messages", 0, "N",
-              "messages that can be in flight at the same time, 1 to 10 (default: 2)",
+            { "messages", 0, "N", "maximum number of messages in flight, 1 to 10 (default: 2)",
               .number32 = &bounds->messages, .low = 1, .high = STATE_MESSAGES },
-        { "depth", 0, "N", "longest sequence of events (default: as long as the bounds allow)",
+        { "depth", 0, "N", "maximum number of events (default: as many as the bounds allow)",
           .number32 = &options->depth, .low = 1, .high = EXPLORE_DEPTH_MAX },
         { "noop", 0, NULL, "a new leader appends an empty entry [R §8]", .flag = &bounds->noop },
         { "crash-before-save", 0, NULL,

@@ -9,7 +9,8 @@
 
 enum { LEFT_COLUMN_WIDTH = 40 };
 
-/* Print "word arguments" as the left column. If it is too long, the help text starts a new line. */
+/* Print "word arguments" as the left column. If it is too long, the help text starts on a new
+ * line. */
 static void print_left_column(FILE *file, const char *word, const char *arguments)
 {
     int length = fprintf(file, "%s%s%s", word, arguments[0] != '\0' ? " " : "", arguments);
@@ -70,7 +71,7 @@ int help_main(int argc, char **argv)
     static char option[] = "--help";
     int first = options_parse(&syntax, NULL, argc, argv);
     if (first < 0) return EXIT_INPUT;
-    char *topic = argv[first]; /* topic is NULL if there are no arguments */
+    char *topic = argv[first]; /* NULL if there are no arguments */
     if (topic == NULL) help_commands(stdout);
     else if (strcmp(topic, "verbs") == 0) help_verbs(stdout);
     else if (strcmp(topic, "plans") == 0) help_plans(stdout);

@@ -177,8 +177,8 @@ int learn_main(int argc, char **argv)
 {
     static const struct syntax syntax = {
         "[N]",
-        "Take guided lessons on a real cluster: an election, a split vote, the trap of synchronous "
-        "RPCs, and more. Start with lesson N (default: 1). The cluster's clock is stopped while "
+        "Take guided lessons on a real cluster: an election, a split vote, the synchronous RPC "
+        "trap, and more. Start with lesson N (default: 1). The cluster's clock is stopped while "
         "you read. Enter continues, and speeds up a running lesson. Backspace returns to the "
         "previous page and shows the cluster as it was then. All other dashboard keys work "
         "as usual. For a projector, enlarge the terminal's font, because every lesson fits in "

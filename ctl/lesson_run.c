@@ -14,7 +14,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
-/* The clock's rate after the reader has pressed Enter while the lesson runs. */
+/* Fast-forward clock rate, used when the reader presses Enter during a running lesson. */
 enum { FAST_PPM = 4 * PPM };
 /* Real time allowed for the peers to finish their turns before a page is recorded. */
 static const uint64_t SETTLE_NS = NS_PER_S / 5;
@@ -31,7 +31,7 @@ struct running_lesson {
     struct lesson_page page;
     struct lesson_reader reader;
     /* The last value of reader.continued that the lesson has handled. If reader.continued is higher
-     * while the lesson runs, the reader has asked to skip ahead to the next page. */
+     * while the lesson is running, the reader has asked to skip ahead to the next page. */
     uint64_t continued;
     const struct step *step;
     /* the backend's own record_failure, which this module wraps */
@@ -54,7 +54,7 @@ static struct latch *lesson_clock(const struct running_lesson *lesson)
     return region_clock(lesson->supervisor.cluster->region);
 }
 
-/* Speed up the clock if the reader has pressed Enter while the lesson runs. Save the plan's own
+/* Speed up the clock if the reader has pressed Enter during a running lesson. Save the plan's own
  * rate in page.rate_ppm, so that it can be restored after the next page. */
 static void speed_up(struct running_lesson *lesson)
 {
@@ -87,7 +87,7 @@ static void mark_running(struct running_lesson *lesson)
     publish_page(lesson);
 }
 
-/* Return true if the reader has turned the page. In that case, restart a stopped clock, but don't
+/* Return true if the reader has turned the page. If so, restart a stopped clock, but don't
  * let it advance until limit_clock has set the limit for the next step. */
 static bool try_continue(struct running_lesson *lesson)
 {
@@ -125,7 +125,7 @@ static void limit_clock(struct running_lesson *lesson, const struct step *step)
     cluster_wake_all(lesson->supervisor.cluster);
 }
 
-/* Execute a verb of the plan. Changes of the clock's rate only set the lesson's pace, so they are
+/* Execute one of the plan's verbs. Clock rate changes only set the lesson's pace, so they are
  * not listed as events. */
 static err_t execute(void *state, const struct command *command, struct command_effect *effect)
 {
@@ -267,7 +267,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     live_backend_open(&lesson->live, &lesson->supervisor);
     lesson->live.backend.say = say;
     lesson->live.backend.execute = execute;
-    lesson->live.backend.trace_step = NULL; /* the reader of a lesson does not see its plan */
+    lesson->live.backend.trace_step = NULL; /* lessons hide the plan's steps */
     lesson->record_failure = lesson->live.backend.record_failure;
     lesson->live.backend.record_failure = record_failure;
     if (config->is_headless) return ERR_OK;

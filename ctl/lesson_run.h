@@ -11,7 +11,7 @@
 
 struct lesson_config {
     struct dashboard_options dashboard;
-    uint32_t number; /* number of the lesson, from 1 */
+    uint32_t number; /* lesson number, starting at 1 */
     const struct lesson_part *part;
     bool is_headless;        /* skip the dashboard, and continue as soon as a page is recorded */
     const char *enter_label; /* what the Enter key does at the end, such as "next lesson" */
@@ -19,9 +19,9 @@ struct lesson_config {
 /* How a part of a lesson ended. */
 enum lesson_end {
     LESSON_END_NEXT,   /* the reader wants the next part */
-    LESSON_END_REPEAT, /* the reader wants the same part again */
+    LESSON_END_REPEAT, /* the reader wants to repeat this part */
     LESSON_END_BACK,   /* the reader wants the previous part */
-    LESSON_END_QUIT,   /* the dashboard has exited with *code, and has printed any error */
+    LESSON_END_QUIT,   /* the dashboard exited with *code; errors are already printed */
     LESSON_END_FAILED, /* the cluster could not be started; see err_context() */
 };
 /* Run one part of a lesson. Store its recording in *recording, which the caller frees. If the

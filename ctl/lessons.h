@@ -12,7 +12,7 @@
 
 enum { LESSON_PARTS = 2 };
 struct lesson_part {
-    /* file name in plans/lessons, and the text of the plan, or NULL if there is no such part */
+    /* the plan's file name in plans/lessons and its text; NULL if the part does not exist */
     const char *file, *plan;
     const char *bug; /* a bug that all peers have, or NULL */
     /* expected exit code of the plan; a plan that switches on a Raft bug must fail */

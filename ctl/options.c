@@ -17,8 +17,8 @@
 
 enum { OPTIONS_MAX = 40, KEY_FIRST = 1000 };
 
-/* The options of the current subcommand, both as table rows and in argp's format. An option without
- * a letter has the key KEY_FIRST plus its index. */
+/* The options of the current subcommand, both as table rows and in argp's format. An option with no
+ * short form has the key KEY_FIRST plus its index. */
 static const struct option_row *options[OPTIONS_MAX];
 static struct argp_option argp_options[OPTIONS_MAX + 1];
 static size_t option_count;
@@ -54,9 +54,10 @@ const struct argp_option *options_list(int (*run)(int argc, char **argv), const 
 
 /* ---- values that look like options: "skew -5%", "put balance -5" ---- */
 
-enum { MASK = '\001' }; /* replaces a value's minus sign, so that argp does not see an option */
-/* The arguments whose minus sign was replaced with MASK. Searching for MASK would not work, because
- * an argument can also contain it. */
+/* replaces a value's leading minus sign, so that argp does not take it for an option */
+enum { MASK = '\001' };
+/* The arguments whose minus sign was replaced with MASK. They are tracked here because an argument
+ * may already contain MASK. */
 static char **masked;
 static int masked_count;
 

@@ -12,7 +12,7 @@
 /* An option. A row without a name terminates a table of options. */
 struct option_row {
     const char *name;  /* the long name, without "--" */
-    int letter;        /* the one-letter name, or 0 */
+    int letter;        /* the short option letter, or 0 */
     const char *value; /* name of the option's value in the help, or NULL if it has no value */
     const char *help;
     /* Pointers to the variables that the option sets, or NULL. */
@@ -28,12 +28,12 @@ struct option_row {
     /* custom parser for the value; on failure, it calls err_set() and returns the error */
     err_t (*parse)(const char *value, void *context);
     void *context;
-    /* the option can be given without a value, and `parse` then gets NULL */
+    /* the value is optional; if it is omitted, `parse` gets NULL */
     bool is_value_optional;
-    /* Insert all rows of another table here. The other members of this row must be empty. */
+    /* Insert all rows of another table here. The other members of this row must be unset. */
     const struct option_row *table;
 };
-/* A table of options, in a struct so that a function can return it. */
+/* A table of options, wrapped in a struct so that a function can return it. */
 struct option_rows {
     struct option_row row[8];
 };
@@ -45,9 +45,9 @@ struct syntax {
 };
 
 /* Parse argv[1..]; argv[0] is the subcommand's name. `rows` is NULL if there are no options. Set
- * the options' variables, move all arguments after the options, and return the index of the first
- * argument. `--help` and `--version` print their text and exit. If the input is bad, print one line
- * to stderr and return -1. */
+ * the options' variables, move the positional arguments to the end, and return the index of the
+ * first one. `--help` and `--version` print their text and exit. If the input is bad, print one
+ * line to stderr and return -1. */
 int options_parse(const struct syntax *syntax, const struct option_row *rows, int argc,
                   char **argv);
 /* Return the options of a subcommand, without running it. The next call overwrites them. */

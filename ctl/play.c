@@ -27,7 +27,7 @@ static err_t load_recording(struct play *play)
         err = past_parse(*recording, play->at, &play->dashboard.start_position,
                          &play->dashboard.start_ns);
     if (is_truncated && err == ERR_OK)
-        fprintf(stderr, "ringside play: %s: the end of the file is missing; the rest is shown\n",
+        fprintf(stderr, "ringside play: %s: the file is truncated; showing what is left\n",
                 play->path);
     return err;
 }

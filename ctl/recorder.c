@@ -166,8 +166,8 @@ static int compare_by_time(const void *left, const void *right)
 }
 
 /* Insert the client operations into the recording. A linearizability violation is detected long
- * after the answer that caused it, so move the violation back to the time of that answer if the
- * recording still covers it. */
+ * after the answer that caused it, so backdate the violation to that answer if the recording still
+ * covers it. */
 static void insert_operations(struct recorder *recorder)
 {
     struct recording *recording = recorder->recording;

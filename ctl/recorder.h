@@ -15,9 +15,9 @@ struct recorder {
     const struct export_options *exports; /* the files to write at the end, or NULL; not owned */
     /* the space-time diagram, or NULL if there is none or its format is SVG */
     struct chart *chart;
-    /* write the diagram while the cluster runs; it then omits client operations */
+    /* write the diagram while the cluster runs; such a diagram omits client operations */
     bool is_streamed;
-    struct trace_event *operations; /* calls and answers, which recorder_end inserts */
+    struct trace_event *operations; /* calls and answers, inserted by recorder_end */
     size_t operation_count;
     /* used only for simulated clusters: the events that share the latest timestamp, in causal
      * order */
@@ -48,20 +48,20 @@ void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index
  * at most once, before recorder_end. */
 void recorder_add_history(struct recorder *recorder, const struct history *history);
 /* Finish the recording. For a live cluster, supervisor_close does this. `invariant` and
- * `description` say why a simulated run failed. Both are NULL if it did not fail, and for a live
- * cluster, which publishes its own violation. */
+ * `description` say why a simulated run failed. Pass NULL for both if the run passed, or if the
+ * cluster is live, since it publishes its own violation. */
 void recorder_end(struct recorder *recorder, const char *invariant, const char *description);
 /* Save the recording of a failed run to a new file, and store the file's name in `path`. If the
- * user has chosen a file, only copy `chosen` to `path`; recorder_close saves the recording there
+ * user has chosen a file, just copy `chosen` to `path`; recorder_close saves the recording there
  * later. Call recorder_end first. */
 void recorder_save(const struct recorder *recorder, const char *chosen,
                    char path[ARTIFACT_PATH_MAX]);
-/* Free everything except the recording, which is returned. */
+/* Return the recording and free everything else. */
 struct recording *recorder_take_recording(struct recorder *recorder);
 /* Return how many events of a live cluster were overwritten before they were read. */
 uint64_t recorder_missed(const struct recorder *recorder);
 /* Save the recording to `path` unless it is NULL, write the exports, and free everything. Return
- * the first error. A recorder that was not opened is ignored. */
+ * the first error. Do nothing if the recorder was never opened. */
 err_t recorder_close(struct recorder *recorder, const char *path);
 
 #endif

@@ -206,7 +206,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
 static struct supervisor_config make_supervisor_config(const struct run_config *config,
                                                        const struct plan *plan)
 {
-    /* a cluster with a name can be used by other programs, which may also start a load */
+    /* other programs can connect to a named cluster, and may start a load */
     bool has_name = config->name != NULL;
     return (struct supervisor_config){
         .cluster = { .name = has_name ? config->name : "run",
@@ -232,7 +232,7 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
     struct recorder recorder = { 0 };
     struct tap subtest = { .file = tap->file, .indent = tap->indent + 4 };
     *code = EXIT_INPUT;
-    /* the file has no name, so it disappears even after SIGKILL */
+    /* the file is unnamed, so it disappears even after SIGKILL */
     supervisor_config.trace = tmpfile();
     if (supervisor_config.trace == NULL) {
         err_set(ERR_SYSTEM, "cannot create a file for the trace: %s", strerror(errno));

@@ -17,9 +17,9 @@ struct run_outcome {
 };
 struct run_config {
     const char *name; /* name of the cluster, or NULL to run without a control socket */
-    /* If no path for a recording is set, a recording is saved only if the plan fails. */
+    /* Without a recording path, a recording is saved only if the plan fails. */
     struct shared_options shared;
-    struct run_outcome *outcome; /* also receives the result of each run; may be NULL */
+    struct run_outcome *outcome; /* if not NULL, receives the result of each run */
     /* the expected exit code; a plan that demonstrates a bug is expected to fail */
     int expected_code;
 };

@@ -22,8 +22,7 @@ struct shared_options {
     const char *node;      /* command that runs a user's node instead of Ringside's own, or NULL */
 };
 struct option_rows shared_option_rows(struct shared_options *options);
-/* Return the name of a given option that works only with a single plan, or NULL if there is
- * none. */
+/* If an option that requires a single plan was given, return its name. Otherwise, return NULL. */
 const char *single_plan_option(const struct shared_options *options);
 
 struct option_row node_option_row(const char **node);

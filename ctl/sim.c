@@ -232,7 +232,7 @@ int sim_main(int argc, char **argv)
         { "no-shrink", 0, NULL, "print a failing seed's plan without shrinking it",
           .flag = &options->no_shrink },
         { "shard", 0, "I/N",
-          "run only part I of N of the seeds; with /N, I is SLURM_ARRAY_TASK_ID or "
+          "run only shard I of N; with /N, I is SLURM_ARRAY_TASK_ID or "
           "JOB_COMPLETION_INDEX",
           .text = &line.shard },
         { "json", 0, "FILE",

@@ -1,5 +1,5 @@
-/* ctl/sim_range.c - runs a range of seeds in parallel. It forks workers that share a counter of
- * seeds and report failures through a pipe. */
+/* ctl/sim_range.c - runs a range of seeds in parallel. It forks workers that share a seed counter
+ * and report failures through a pipe. */
 #include "ctl/sim_range.h"
 
 #include "cluster/process.h"
@@ -35,7 +35,7 @@ struct worker_slot {
     _Atomic uint64_t counts[COUNT_PRINTED];
 };
 struct shared {
-    _Atomic uint64_t next; /* position of the next seed within this shard, from 0 */
+    _Atomic uint64_t next; /* zero-based index of the next seed in this shard */
     _Atomic bool stop;
     struct worker_slot slots[];
 };
@@ -97,9 +97,9 @@ static void report_failure(int fd, uint64_t seed, const struct sim_outcome *outc
     CHECK(written == sizeof(failure));
 }
 
-/* Return the time by which a worker's progress is measured. This is its CPU time, because on a busy
- * machine a seed can take minutes of real time. With users' nodes, which run in other processes, it
- * is real time. */
+/* Read the clock used to detect a hung worker. This is normally the worker's CPU time, because on a
+ * busy machine a seed can take minutes of real time. With users' nodes, which run in other
+ * processes, it is real time. */
 static uint64_t worker_time_ns(const struct sim_range *range, pid_t pid)
 {
     return range->user_nodes != NULL ? real_now_ns() : process_cpu_ns(pid);

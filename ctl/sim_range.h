@@ -1,7 +1,7 @@
 /* ctl/sim_range.h - runs a range of seeds on all CPUs and shows the progress.
  * Owns   the worker processes, which take seeds from a shared counter. A seed that crashes or hangs
  *        its worker counts as a failure (CRASH, HANG).
- * Leaves a single run to sim/random_plan.h and sim/runner.h, and the sums to ctl/sim_result.h.
+ * Leaves a single run to sim/random_plan.h and sim/runner.h, and the totals to ctl/sim_result.h.
  * Always (SR1) the result of a seed does not depend on the worker that runs it
  *        (SR2) workers never outlive their parent. */
 #ifndef CTL_SIM_RANGE_H

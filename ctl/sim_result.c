@@ -1,4 +1,4 @@
-/* ctl/sim_result.c - adds up results and converts them to YAML and JSON. */
+/* ctl/sim_result.c - aggregates results and converts them to YAML and JSON. */
 #include "ctl/sim_result.h"
 
 #include "ctl/options.h"
@@ -178,7 +178,7 @@ err_t sim_result_add_shard(struct sim_result *sum, const struct sim_result *shar
             shard->bug, U(sum->from), U(sum->to), sum->shards, sum->bug[0] != '\0' ? " with " : "",
             sum->bug);
     if (strcmp(shard->plan, sum->plan) != 0)
-        return err_set(ERR_INPUT, "its seeds ran a different plan than those of the first file");
+        return err_set(ERR_INPUT, "its seeds ran a different plan than the first file's");
     if (seen[shard->shard])
         return err_set(ERR_INPUT, "shard %u of %u occurs twice", shard->shard, shard->shards);
     seen[shard->shard] = true;

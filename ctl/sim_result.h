@@ -1,5 +1,5 @@
-/* ctl/sim_result.h - the result of a range of seeds.
- * Owns   the sums, the list of failed seeds, and their JSON format.
+/* ctl/sim_result.h - the results of running a range of seeds.
+ * Owns   the totals, the list of failed seeds, and their JSON format.
  * Leaves running seeds to ctl/sim_range.h. */
 #ifndef CTL_SIM_RESULT_H
 #define CTL_SIM_RESULT_H
@@ -13,7 +13,7 @@ struct sim_failure {
 };
 struct sim_result {
     uint64_t from, to;      /* first and last seed of the whole range */
-    uint32_t shard, shards; /* this is shard number `shard` (from 1) of `shards` */
+    uint32_t shard, shards; /* shard number, starting at 1, and total number of shards */
     char bug[64];           /* name of the bug that all peers have, or "" if there is none */
     char plan[24];          /* hash of the plan, or "" for random plans */
     uint64_t seeds;         /* number of seeds that were run */

@@ -91,7 +91,7 @@ static FILE *open_messages(struct virtual_nodes *nodes, struct artifacts *artifa
     return file;
 }
 
-/* Repeat a failed run with new processes to write its trace and its recording. */
+/* Replay a failed run in fresh processes to produce its trace and recording. */
 static void save_artifacts(const struct sim_options *options, const struct plan *plan,
                            bool reports_only_harm, struct artifacts *artifacts,
                            struct sim_outcome *outcome)
@@ -123,8 +123,8 @@ static void save_artifacts(const struct sim_options *options, const struct plan 
     recorder_close(&output.recorder, NULL);
 }
 
-/* Return true if the user's nodes failed before the plan began. A smaller plan would then fail in
- * the same way. */
+/* Return true if the user's nodes failed before the plan began, in which case any smaller plan
+ * would fail the same way. */
 static bool failed_at_start(const struct sim_outcome *outcome)
 {
     return strcmp(outcome->invariant, FAILURE_NODE) == 0 && outcome->counts[COUNT_VIRTUAL_MS] == 0;
@@ -173,8 +173,8 @@ static void print_outcome(const struct sim_options *options, const struct plan *
     artifacts_print(artifacts, tap);
 }
 
-/* A bug of the museum has broken a rule. Show why the rule matters: repeat the run, but continue
- * until there is harm. This never changes the verdict. */
+/* A museum bug has violated a safety rule. To show why the rule matters, replay the run and
+ * continue past the violation until it causes visible damage. This never changes the verdict. */
 static void print_harm(const struct sim_options *options, const struct plan *plan,
                        const struct sim_outcome *failed, struct tap *tap)
 {
@@ -203,7 +203,7 @@ static uint64_t time_limit_deadline(const struct sim_options *options)
 static void shrink_and_record(const struct sim_options *options, const char *text,
                               const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap)
 {
-    /* omit --record, because its file contains the original run */
+    /* skip --record: that file already holds the original run */
     const struct sim_options rerun = { .range = options->range };
     struct runner_config config = { .bug = rerun.range.bug, .user_nodes = rerun.range.user_nodes };
     struct artifacts artifacts = { 0 };
@@ -350,7 +350,7 @@ bool sim_run_seeds(const struct sim_options *options, const char *title, const s
     *code = EXIT_INPUT;
     if (sim_range_run(&range, &result) != ERR_OK) return false;
     if (result.seeds == 0) {
-        err_set(ERR_INPUT, "no seed was run, because the time limit of --for is too short");
+        err_set(ERR_INPUT, "no seed was run, because the --for limit is too short");
         return false;
     }
     *code = sim_result_exit_code(&result);

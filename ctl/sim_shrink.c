@@ -74,7 +74,7 @@ char *sim_shrink(const struct runner_config *config, const char *text,
     char *smallest = search(config, text, failed, tap);
     FILE *file = artifact_open("smallest", ".plan", path);
     if (file != NULL) {
-        /* the comment comes last, so that the file has the same line numbers as the recording */
+        /* put the comment last, so that line numbers in the file match those in the recording */
         fprintf(file, "%s# before shrinking: %s\n", smallest, failed->failure);
         artifact_close(file, path);
     }

@@ -1,4 +1,4 @@
-/* ctl/sim_twice.h - runs a plan twice and checks that both runs give the same result (W3 of
+/* ctl/sim_twice.h - runs a plan twice and checks that both runs give the same result (W3 in
  * sim/world.h). A user's node can violate this invariant if it uses its own clock, random numbers
  * or threads. */
 #ifndef CTL_SIM_TWICE_H

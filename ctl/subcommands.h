@@ -9,7 +9,7 @@
 #include <stddef.h>
 
 #define RINGSIDE_VERSION "0.4" /* the newest version in CHANGELOG.md */
-/* The end of the help text for all subcommands that run plans. */
+/* Help text footer shared by all subcommands that run plans. */
 #define EXIT_CODES_HELP                                                                            \
     "\n\nExit codes: 0 success, 1 bad input or environment, 2 an expectation was not met, 3 "      \
     "safety was violated or a history is not linearizable."
@@ -22,8 +22,8 @@ extern const struct subcommand subcommands[];
 extern const size_t subcommand_count;
 /* Print err_context() to stderr, prefixed with the subcommand's name. Return EXIT_INPUT. */
 int subcommand_fail(const char *name);
-/* Print a TAP "Bail out!" line with err_context(), then call subcommand_fail(). Return the worse of
- * EXIT_INPUT and `worst`, the worst exit code so far. */
+/* Print a TAP "Bail out!" line with err_context(), then call subcommand_fail(). `worst` is the
+ * worst exit code so far; return it or EXIT_INPUT, whichever is worse. */
 int subcommand_bail_out(const char *name, int worst);
 
 int up_main(int argc, char **argv);         /* ctl/up.c */

@@ -17,7 +17,7 @@ struct up {
     struct dashboard_options dashboard;
     struct shared_options shared;
     uint64_t duration_ns;
-    struct recorder recorder; /* records the run, if there is a path for a recording or a diagram */
+    struct recorder recorder; /* records the run if a recording or a diagram was requested */
     bool is_headless;
 };
 
@@ -123,7 +123,7 @@ static int supervise(struct up *up, struct supervisor *supervisor)
         supervisor_poll(supervisor, end_ns);
         if (dashboard_has_exited(supervisor, &dashboard, &code)) break;
     }
-    /* the dashboard restores the terminal before it exits */
+    /* stop the dashboard first, so that it restores the terminal */
     if (dashboard > 0) dashboard_stop(dashboard);
     if (supervisor->violated) {
         const struct violation *violation = &supervisor->violation;

@@ -29,8 +29,8 @@ struct measured {
     int code;
 };
 
-/* Generate the history. This runs in a process of its own, because the measured children would
- * inherit the memory that it uses. */
+/* Generate the history. This runs in a separate process; otherwise, the children being measured
+ * would inherit its memory. */
 _Noreturn static void run_write(const struct history_options *options, const char *path)
 {
     struct history history;

@@ -77,8 +77,8 @@ err_t bench_wait_for_leader(struct supervisor *supervisor, uint32_t *leader)
     return err_set(ERR_TIMEOUT, "no leader within 30 s");
 }
 
-/* Let signals terminate this process and the cluster immediately. The supervisor blocks these
- * signals, so that it can shut down an ordinary cluster cleanly. */
+/* Let signals terminate this process and the cluster immediately. The supervisor normally blocks
+ * them so that it can shut down cleanly. */
 static void unblock_signals(void)
 {
     sigset_t none;

@@ -5,13 +5,13 @@
 #include "cluster/supervisor.h"
 #include "ctl/bench/bench.h"
 
-#define WARM_UP_NS (NS_PER_S / 2) /* time to wait after the start of a load before measuring */
+#define WARM_UP_NS (NS_PER_S / 2) /* warm-up time between starting a load and measuring */
 
 struct bench_load { /* memory shared with the client process */
     struct cluster *cluster;
     const struct bench *bench;
     uint64_t duration_ns; /* duration of the load, including WARM_UP_NS */
-    /* real time at which the measurement started; 0 before that */
+    /* real time at which the measurement started; 0 until then */
     _Atomic uint64_t measured_from_ns;
     _Atomic uint64_t success_count; /* number of successful operations during the measurement */
     _Atomic uint64_t finished_ns;   /* real time at which the load stops */

@@ -1,6 +1,6 @@
-/* ctl/bench/bench_dashboard.c - measures the cost of the dashboard. A real dashboard on a
- * pseudo-terminal of 120x40 runs next to a cluster under full load. It is repeatedly stopped and
- * continued (SIGSTOP, SIGCONT), so that both figures come from the same run. */
+/* ctl/bench/bench_dashboard.c - measures the cost of the dashboard. A real dashboard on a 120x40
+ * pseudo-terminal runs next to a cluster under full load. It is repeatedly stopped and resumed
+ * (SIGSTOP, SIGCONT), so that both figures come from the same run. */
 #include "ctl/bench/bench.h"
 
 #include "cluster/process.h"
@@ -52,7 +52,7 @@ static uint64_t drain(int terminal)
 
 struct phases {
     uint64_t commits[2], ns[2], cpu_ns, bytes; /* [0] is without the dashboard, [1] is with it */
-    double ratio[PAIRS];                       /* ratio of the speeds in two successive phases */
+    double ratio[PAIRS]; /* ratio of the commit rates in two consecutive phases */
 };
 
 /* Run one phase and return the commits per second. */
@@ -75,7 +75,7 @@ static double run_phase(struct supervisor *supervisor, uint32_t leader, int term
     return (double)commits * 1e9 / (double)ns;
 }
 
-/* Alternate the order within pairs, so that slow changes in the machine's speed cancel out. */
+/* Alternate the order within pairs, so that drift in the machine's speed cancels out. */
 static void run_pairs(struct supervisor *supervisor, uint32_t leader, int terminal, pid_t dashboard,
                       struct phases *phases)
 {
@@ -85,8 +85,8 @@ static void run_pairs(struct supervisor *supervisor, uint32_t leader, int termin
             bool with = (i + half) % 2 == 1;
             speed[with] = run_phase(supervisor, leader, terminal, dashboard, with, phases);
         }
-        /* the speed can be 0, because the cluster sometimes stalls while the kernel writes back
-         * dirty pages */
+        /* the commit rate can be 0, because the cluster sometimes stalls while the kernel writes
+         * back dirty pages */
         phases->ratio[i] = speed[0] > 0 ? speed[1] / speed[0] : HUGE_VAL;
     }
 }

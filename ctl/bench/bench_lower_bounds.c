@@ -42,7 +42,8 @@ static err_t measure(err_t (*step)(void *context), void *context, uint64_t durat
 
 /* ---- a futex ---- */
 
-/* Wait for a turn and give the next turn to the other process. The child takes the odd turns. */
+/* Wait for this process's turn, then hand over to the other process. The child takes the odd
+ * turns. */
 static void take_turn(_Atomic uint32_t *turn, uint32_t odd)
 {
     uint32_t seen;
@@ -117,7 +118,7 @@ err_t bench_pipe(const struct bench *bench, struct figures *figures)
     struct node_pipes pipes;
     pid_t pid;
     if (pipe2(pipes.to, O_CLOEXEC) != 0 || pipe2(pipes.from, O_CLOEXEC) != 0)
-        /* no need to close the first pipe, because the program exits */
+        /* the first pipe may leak, but the program is about to exit */
         return err_set(ERR_SYSTEM, "pipe: %s", strerror(errno));
     err_t err = process_start("ringside-bench", run_node, &pipes, &pid);
     close(pipes.to[0]);
@@ -214,7 +215,7 @@ enum { LEADER_ID = 1 };
 
 struct participant { /* one of the processes that exchange messages */
     struct region *region;
-    /* `self` is the number of this process; the client's number is `peers` + 1 */
+    /* `self` is the number of this process; the client is `peers` + 1 */
     uint32_t self, peers, bytes;
     struct ring_writer writers[PEER_MAX + 1];
     struct ring_reader readers[PEER_MAX + 1];
@@ -229,7 +230,7 @@ static void send_record(struct participant *participant, uint32_t to, const uint
     doorbell_ring(region_doorbell(participant->region, to), -1);
 }
 
-/* Sleep until `count` records that equal `wanted` have arrived from participants `first` to `last`.
+/* Sleep until `count` records matching `wanted` have arrived from participants `first` to `last`.
  * If `wanted` is NULL, count all records. */
 static void wait_for_records(struct participant *participant, uint32_t first, uint32_t last,
                              uint32_t count, const uint8_t *wanted, uint8_t *record)
