@@ -81,8 +81,8 @@ static void same_counts(const char *where, uint32_t id, const struct status_page
     SAME("proposals", page->proposals, peer->proposals);
 }
 
-/* Compare the time of a peer's next timeout, but only if the peer's clock has the normal rate.
- * Rounding adds one nanosecond. */
+/* Compare the time of a peer's next timeout, but only if the peer's clock runs at the normal rate.
+ * Allow one nanosecond for rounding. */
 static void same_timer(const char *where, uint32_t id, const struct status_page *page,
                        const struct machine *machine)
 {

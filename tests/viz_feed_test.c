@@ -41,7 +41,7 @@ static const struct line_row {
         EVENT(2, BECAME_LEADER, 3, 0, 5, .a = 3, .b = 5, .c = 9),
         EVENT(3, COMMITTED, 1, 0, 4, .a = 6) },
       "1 COMMITTED x1 5..0\n3 BECAME_LEADER x1\n1 COMMITTED x1 6..0\n" },
-    { "repeated events of a peer are combined, even if others are between them",
+    { "a peer's repeated events are combined, even with other events in between",
       { EVENT(1, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 9, .b = 4), EVENT(2, VOTE_GRANTED, 4, 2, 3),
         EVENT(3, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 8, .b = 4) },
       "4 VOTE_GRANTED x1\n5 APPEND_REJECTED_SHORT x2\n" },
@@ -74,26 +74,26 @@ static const struct line_row {
       { EVENT(1, DROPPED_CUT, 2, 4, 1), EVENT(1, DROPPED_CUT, 3, 4, 1),
         EVENT(NS_PER_S, DROPPED_CUT, 2, 4, 1) },
       "23 DROPPED_CUT x3\n" },
-    { "the death of a killed peer is shown only once",
+    { "a killed peer's death is shown only once",
       { EVENT(1, KILLED, 0, 3, 0), EVENT(2, DIED, 0, 3, 0, .a = 9, .b = 1) },
       "0 KILLED x1\n" },
     { "a later death of the same peer has its own line",
       { EVENT(1, KILLED, 0, 3, 0), EVENT(2, DIED, 0, 3, 0, .a = 9, .b = 1),
         EVENT(3, RESTARTED, 0, 3, 0, .a = 77), EVENT(4, DIED, 0, 3, 0, .a = 9) },
       "0 KILLED x1\n0 RESTARTED x1\n0 DIED x1\n" },
-    { "the effect of a plan's command is shown only once",
+    { "the effect of a plan command is shown only once",
       { EVENT(1, PLAN_STEP, 0, 0, 7, .a = 8), EVENT(2, LINKS_CHANGED, 0, 3, 7, .a = 8),
         EVENT(3, LINKS_CHANGED, 0, 0, 7, .a = 9) },
       "0 PLAN_STEP x1\n0 LINKS_CHANGED x1\n" },
-    { "a write much later has its own line",
+    { "a write that comes much later gets its own line",
       { EVENT(1, PROPOSED, 2, 0, 1, .a = 2, .b = 2), EVENT(2, PROPOSED, 2, 0, 1, .a = 3, .b = 3),
         EVENT(NS_PER_S, PROPOSED, 2, 0, 1, .a = 4, .b = 4) },
       "2 PROPOSED x2 2..3\n2 PROPOSED x1 4..4\n" },
-    { "writes of different steps have their own lines",
+    { "writes from different steps get separate lines",
       { EVENT(1, PROPOSED, 2, 0, 1, .a = 2, .b = 2), EVENT(2, PLAN_STEP, 0, 0, 7, .a = 8),
         EVENT(3, PROPOSED, 2, 0, 1, .a = 3, .b = 3) },
       "2 PROPOSED x1 2..2\n0 PLAN_STEP x1\n2 PROPOSED x1 3..3\n" },
-    { "a fault of a plan takes one line",
+    { "a fault injected by a plan takes one line",
       { EVENT(1, PLAN_STEP, 0, 0, 0x206c6c696b /* "kill " */), EVENT(2, KILLED, 0, 3, 0),
         EVENT(3, PAUSED, 0, 2, 0) },
       "0 PLAN_STEP x1\n0 PAUSED x1\n" },
@@ -165,7 +165,7 @@ static void feed_drops_the_oldest_events(void **state)
     free(feed);
 }
 
-/* Peer 2 wins the votes of peers 3 and 5 against peers 1 and 4. Its events can arrive before or
+/* Peer 2 wins the votes of peers 3 and 5 and defeats peers 1 and 4. Its events can arrive before or
  * after those of the losers. */
 static void vote_with_a_winner_is_not_split(void **state)
 {

@@ -62,7 +62,8 @@ static void end_of_a_message_may_arrive_first(void **state)
     assert_int_equal(in_flight.count, 1);
 }
 
-/* A restarted peer has empty rings. Messages in them are lost, but held messages are not. */
+/* A restarted peer has empty rings. Messages that were in the rings are lost, but held messages are
+ * not. */
 static void restart_empties_the_rings(void **state)
 {
     UNUSED(state);

@@ -18,32 +18,31 @@ static const struct key_case {
     { "K kills the selected peer", "3K", "kill 3", PPM },
     { "j goes down, k up", "jjjkZ", "pause 3", PPM },
     { "the selection wraps around", "kr", "restart 5", PPM },
-    { "a digit starts a new number if there is no peer with the longer number", "34c", "resume 4",
-      PPM },
+    { "a digit starts a new number if appending it would not name a peer", "34c", "resume 4", PPM },
     { "space stops the clock", " ", "rate 0", PPM },
     { "space starts a stopped clock", " ", "rate 1", 0 },
-    { "plus selects the next of the rates 1, 2, 5, 10", "+", "rate 5", 2 * PPM },
+    { "plus selects the next rate in the sequence 1, 2, 5, 10", "+", "rate 5", 2 * PPM },
     { "plus stops at 100", "+", "rate 100", 100 * PPM },
-    { "minus selects rates below one", "-", "rate 0.5", PPM },
-    { "minus at a rate between two steps selects the lower one", "-", "rate 0.02", 30000 },
+    { "minus can select rates below 1", "-", "rate 0.5", PPM },
+    { "minus rounds down if the rate is between two steps", "-", "rate 0.02", 30000 },
     { "minus stops at 0.001", "-", "rate 0.001", 1000 },
     { "H heals all peers, not only the selected one", "2H", "heal", PPM },
     { "X asks which links to cut if no link is selected", "X3 > 2\n", "cut 3 > 2", PPM },
     { "the prompt accepts any verb", ":skew +5% on 2\n", "skew +5% on 2", PPM },
     { "the prompt accepts words from the help", ":write color red\n", "put color red", PPM },
     { "the `split vote` command makes all timers expire", ":split vote\n", "timeout all", PPM },
-    { "commands for the shell are not sent", ":learn 3\n", "", PPM },
+    { "shell commands are not sent", ":learn 3\n", "", PPM },
     { "Tab completes", ":fai\teio\n", "fail-disk eio", PPM },
     { "Tab completes a verb's arguments", ":kill 2 after-w\t\n", "kill 2 after-write ", PPM },
     { "Tab completes names of peers", ":pause le\t\n", "pause leader ", PPM },
-    { "Tab completes the common beginning of several words", ":re\ts\tu\t\n", "resume ", PPM },
+    { "Tab completes the common prefix of several words", ":re\ts\tu\t\n", "resume ", PPM },
     { "a filter sends nothing", "/kill\n", "", PPM },
     { "filters are not in the history", "/kill\n:\020get a\n", "get a", PPM },
     { "an empty prompt sends nothing", ":\n", "", PPM },
     { "Esc leaves the prompt", ":kill 3\033", "", PPM },
     { "^U ^A ^E ^W ^K edit", ":xx\025put a bb\001\005\027c d\001\013get k\n", "get k", PPM },
     { "^P recalls the last command", ":kill 1\033:get a\n:\020\n", "get a", PPM },
-    { "a key closes the help and has its usual effect", "4?gI", "isolate 2", PPM },
+    { "other keys close the help and then act as usual", "4?gI", "isolate 2", PPM },
     { "j and k scroll the help", "3?jjkK", "kill 3", PPM },
     { "a colon closes the help and opens the prompt", "?:timeout all\n", "timeout all", PPM },
     { "s steps", "s", "step", PPM },
@@ -59,7 +58,7 @@ static const struct key_case {
     { "T can cause a split vote between marked peers", "2m4mT", "timeout 2 4", PPM },
     { "Z, I, r and c also act on all marked peers", "1m5mZIrc", "resume 1 5", PPM },
     { "after a command, the marks stay until a peer is selected", "2m4mTT4K", "kill 4", PPM },
-    { "m keeps the marks after a command", "2m4mTm1mT", "timeout 1 2", PPM },
+    { "marks set with m survive a command", "2m4mTm1mT", "timeout 1 2", PPM },
     { "P asks for the groups if no peer is marked", "P1 | 2\n", "partition 1 | 2", PPM },
     { "g selects the leader", "4gK", "kill 2", PPM },
     { "D asks which messages to drop", "D5% on 2\n", "drop 5% on 2", PPM },
@@ -127,7 +126,7 @@ static void words_on_the_screen_can_be_typed(void **state)
     free(model);
 }
 
-/* Users press these keys to close a help page, so they have no other effect there. */
+/* Users press these keys to close the help, so they do nothing else while it is open. */
 static void some_keys_only_close_the_help(void **state)
 {
     UNUSED(state);
@@ -156,7 +155,7 @@ static void keys_are_unique(void **state)
         assert_false(verb_rows[v].key >= '0' && verb_rows[v].key <= '9');
 }
 
-/* If a key has changed since version 0.3, pressing the old key tells the user the new one. The
+/* If a binding has changed since version 0.3, pressing the old key shows its replacement. The
  * exception is k, which now moves up, as in vi and less. */
 static void moved_keys_name_the_new_key(void **state)
 {
@@ -182,7 +181,7 @@ static void moved_keys_name_the_new_key(void **state)
     free(model);
 }
 
-/* A key never has different functions in different panes. It may do nothing in some of them. */
+/* A key has the same function in every pane, although it may do nothing in some of them. */
 static void keys_mean_the_same_in_all_panes(void **state)
 {
     UNUSED(state);
@@ -266,7 +265,7 @@ static void short_reply_takes_one_line(void **state)
     assert_string_equal(view->outgoing, "");
     char *text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, "refused: kill 3 ?"));
-    type_keys(view, model, "j"); /* pressing any key removes the message */
+    type_keys(view, model, "j"); /* pressing any key dismisses the message */
     assert_int_equal(view->message[0], 0);
     free(text);
     free(view);
@@ -429,7 +428,7 @@ static bool reply_silent_peers(void *context, bool *done, char *answer, size_t s
     return true;
 }
 
-/* Narrow screens show only the beginning of a long reply, but never a part of a word. */
+/* Narrow screens truncate a long reply, but never in the middle of a word. */
 static void reply_to_write_ends_at_a_semicolon(void **state)
 {
     static const struct {

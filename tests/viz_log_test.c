@@ -32,7 +32,7 @@ static const struct move_row {
     { "j, k and the mouse wheel also move the selection", "\xf9kkj", 14, false, { 0 } },
     { "typing a number jumps to that entry", ":7\n", 7, false, { 0 } },
     { "blanks after a number are ignored", ":7  \n", 7, false, { 0 } },
-    { "number 0 selects the first entry", ":0\n", 1, false, { 0 } },
+    { "index 0 selects the first entry", ":0\n", 1, false, { 0 } },
     { "an index beyond the end selects the newest entry", ":16\n", 15, true, { 0 } },
     { "a number that is too large selects the newest entry",
       ":99999999999999999999999\n",
@@ -113,8 +113,8 @@ static void page_keys_move_and_show_the_selected_entry(void **state)
     }
 }
 
-/* Under load, the text of an entry arrives later than the entry itself. The newest entry with a
- * known text then stays selected. */
+/* Under load, the text of an entry arrives later than the entry itself. In that case, the newest
+ * entry whose text is known stays selected. */
 static void selection_waits_for_the_text_of_new_entries(void **state)
 {
     UNUSED(state);
@@ -197,8 +197,8 @@ static void entry_text_belongs_to_index_and_term(void **state)
     assert_null(entries_text(NULL, 1, 7, 2));
 }
 
-/* Each row has entries 1, 2, ... of term 1, and the expected summary of the entries from `first`
- * on. */
+/* Each row lists the commands of entries 1, 2, ... in term 1, and the expected summary of the
+ * entries starting at `first`. */
 static const struct proposed_row {
     const char *name, *commands[8];
     uint64_t first;
@@ -411,7 +411,7 @@ static void log_pane_matches_the_cluster(void **state)
     control_do(&cluster.control, "start %u hello", ringside_leader(&cluster, 0));
     control_do(&cluster.control, "put size \"\\x0a b%060d\"", 7);
     WAIT_UNTIL(frame_contains("", now));
-    /* the frame `then` shows the cluster at the time when peer 3 was resumed */
+    /* `then` is the frame expected at the moment peer 3 was resumed */
     WAIT_UNTIL(frame_contains("{", then));
     assert_int_equal(ringside_down(&cluster), 0);
     ringside_close(&cluster);

@@ -183,7 +183,7 @@ static void numbers_match_the_simulator_counters(void **state)
     assert_true(numbers.lost_loss > 0 && numbers.lost_dead > 0);
     assert_int_equal(numbers.lost_loss, outcome.counts[COUNT_LOST]);
     assert_int_equal(numbers.lost_cut, outcome.counts[COUNT_CUT]);
-    /* the results may differ, because the summary of a run is measured only every 10 ms */
+    /* the results may differ, because the run summary is only sampled every 10 ms */
     assert_in_range(numbers.leader_gaps.longest_ns + 20 * NS_PER_MS, outcome.summary.leaderless_ns,
                     outcome.summary.leaderless_ns + 40 * NS_PER_MS);
 }

@@ -1,5 +1,5 @@
-/* tests/viz_past_test.c - the dashboard shows the past: keys that move in time, keys that need a
- * live cluster, and the timeline. */
+/* tests/viz_past_test.c - the dashboard shows the past: keys that move through time, keys that need
+ * a live cluster, and the timeline. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

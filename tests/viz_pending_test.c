@@ -41,7 +41,7 @@ static const struct key_case {
     { "h holds", "jjh", "keep 1 > 2 message 7" },
     { "C corrupts", "jjC", "corrupt 1 > 2 message 7" },
     { "Enter on the next timer steps the clock", "jjj\r", "step" },
-    { "Enter on a later timer forces a timeout", "jjjjj\r", "timeout 3" },
+    { "Enter on a timer that is not next forces a timeout", "jjjjj\r", "timeout 3" },
     { "the selection stops at the first row", "kkk\r", "deliver 2 > 3 message 41" },
     { "a timer cannot be dropped", "jjjD", "" },
     { "digits select peers", "3K", "kill 3" },
@@ -210,7 +210,7 @@ static void election_and_commit_work_step_by_step(void **state)
         press(&dashboard, row_of(&dashboard, one, two, MESSAGE_APPEND_REQUEST), "\r");
     row_of(&dashboard, two, one, MESSAGE_APPEND_REPLY);
     assert_int_equal(peer[one].page.commit_index, before);
-    /* the reply tells the leader up to which index the logs match */
+    /* the reply tells the leader how far the logs match */
     press(&dashboard, row_of(&dashboard, two, one, MESSAGE_APPEND_REPLY), "\r");
     /* deliver the entry */
     press(&dashboard, row_of(&dashboard, one, two, MESSAGE_APPEND_REQUEST), "\r");

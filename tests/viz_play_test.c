@@ -113,7 +113,7 @@ static void playback_reaches_every_event(void **state)
     open_viewer(&viewer, sample_recording(0, 0), true);
     struct model *jump = recording_model(viewer.recording);
     press_space(&viewer);
-    /* with election timeouts of 150 ms and more, the recording plays at a tenth of its speed */
+    /* with election timeouts of 150 ms and up, the recording plays at one-tenth speed */
     assert_int_equal(viewer.view->playback.rate_ppm, PPM / 10);
     for (; viewer.view->playback.on; frames++) {
         frame_after(&viewer, rng_range(&rng, 1, 60) * NS_PER_MS);
@@ -246,8 +246,8 @@ static void last_election_can_be_watched(void **state)
     close_viewer(&viewer);
 }
 
-/* While a live cluster is recorded, the recording deletes its oldest events, even if the user is
- * looking at them. */
+/* While a live cluster is recorded, the recording drops its oldest events, even those that the user
+ * is viewing. */
 static void playback_skips_deleted_events(void **state)
 {
     UNUSED(state);
@@ -395,7 +395,7 @@ static void messages_in_flight_are_at_their_recorded_position(void **state)
             assert_in_range(place, from + (to - from) * ms / 10 - 1,
                             from + (to - from) * ms / 10 + 1);
     }
-    assert_true(hidden <= 2);           /* text covers the message in at most two frames */
+    assert_true(hidden <= 2);           /* the message is hidden by text in at most two frames */
     recording_show(recording, 8, past); /* the message is visible for 0.4 s */
     recording_advance(past, 154 * NS_PER_MS, PPM / 50);
     assert_in_range(place_of("◀", past, view), (from + to) / 2 - 1, (from + to) / 2 + 1);

@@ -6,8 +6,8 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 
-/* Keys, and the last two lines of the screen afterwards. In partitioned clusters, peer 4 is the
- * leader of peers 3 and 5. In clusters with two leaders, peer 1 still follows peer 2. */
+/* Keys to press, and the expected last two lines of the screen. In partitioned clusters, peer 4 is
+ * the leader of peers 3 and 5. In clusters with two leaders, peer 1 still follows peer 2. */
 static const struct prompt_case {
     const char *name, *keys, *hint, *prompt;
     enum { CONNECTED, ONE_LEADER, TWO_LEADERS } cluster;
@@ -29,7 +29,7 @@ static const struct prompt_case {
       TWO_LEADERS },
     { "the suggested peer disappears when the user keeps typing", "1wcolor blue on ", "",
       ":put color blue on\n", TWO_LEADERS },
-    { "the value can be the word on", "1wlight on", "", ":put light on on 2\n", TWO_LEADERS },
+    { "the word 'on' is a valid value", "1wlight on", "", ":put light on on 2\n", TWO_LEADERS },
     { "w writes to the other leader if the selected peer is on its side", "3w", "",
       ":put KEY VALUE on 4\n", TWO_LEADERS },
     { "a hint says that the selected peer cannot reach the leader", "1w",

@@ -14,7 +14,7 @@ static void scramble_texts(struct model *model, struct rng *rng)
     struct preview_page page;
     uint8_t *bytes = (uint8_t *)&page;
     for (size_t i = 0; i < sizeof(page); i++) bytes[i] = (uint8_t)rng_next(rng);
-    for (uint32_t i = 0; i < PREVIEW_ENTRIES; i++) /* change some of the visible entries */
+    for (uint32_t i = 0; i < PREVIEW_ENTRIES; i++) /* map some entries to visible indexes */
         if (rng_chance(rng, PPM / 2)) page.entries[i].index %= model->cluster.log_end + 1;
     entries_add_page(model->texts, (uint32_t)rng_range(rng, 1, model->cluster.peers), &page);
 }
@@ -28,7 +28,7 @@ static void scramble(struct model *model, struct rng *rng)
         words[rng_range(rng, 0, STATUS_PAGE_WORDS - 1)] =
             rng_chance(rng, PPM / 10) ? UINT64_MAX : value >> (value % 64);
     }
-    /* limit this number in the same way as viz/model/reader.c */
+    /* clamp this number as viz/model/reader.c does */
     peer->page.term_run_count = MIN_OF(peer->page.term_run_count, TERM_RUNS_MAX);
     peer->process = (struct process_page){
         .pid = rng_next(rng), .alive = rng_next(rng) & 1, .paused = rng_next(rng) & 1, .starts = 1

@@ -82,7 +82,7 @@ static void oldest_events_are_deleted_first(void **state)
     struct recording *all = sample_recording(0, 0), *small = sample_recording(1 << 20, 0),
                      *brief = sample_recording(0, NS_PER_S);
     assert_int_equal(recording_first(all), 0);
-    /* deleting events does not change the numbers of the remaining ones */
+    /* deleting events does not renumber the remaining ones */
     assert_int_equal(recording_end(all), recording_end(small));
     assert_true(recording_end(small) - recording_first(small) < (1 << 20) / sizeof(event));
     assert_true(recording_end(small) - recording_first(small) > 4096);
@@ -104,7 +104,7 @@ static void oldest_events_are_deleted_first(void **state)
     recording_free(brief);
 }
 
-/* If events are missing from a recording, playback continues with the state from the status
+/* If events are missing from a recording, playback resumes from the state in the status
  * pages. */
 static void playback_continues_after_a_gap(void **state)
 {
@@ -301,8 +301,8 @@ static void existing_file_is_replaced(void **state)
     recording_free(again);
 }
 
-/* A recording is rejected or shortened, but never shown wrongly, if its file is truncated at any
- * byte or any bit is changed (RC3). */
+/* If a recording's file is truncated at any byte or has any bit flipped, it is either rejected or
+ * shortened, but never displayed incorrectly (RC3). */
 static void damaged_recording_is_refused(void **state)
 {
     UNUSED(state);
@@ -472,7 +472,7 @@ static void enter_speeds_up_a_running_lesson(void **state)
     struct view *view = new_view(live, true);
     live->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .text = "a page" };
     strip_update(view, live);
-    /* the page is new, so the user meant this key for the previous page */
+    /* the page has just appeared, so this key was meant for the previous one */
     type_keys(view, live, "\r");
     assert_string_equal(view->outgoing, "");
     live->lesson.state = LESSON_RUNS;
@@ -488,7 +488,7 @@ static void enter_speeds_up_a_running_lesson(void **state)
     recording_free(recording);
 }
 
-/* The first page offers big type. The timeline appears only on the last page. */
+/* The first page shows the key for big type. The timeline appears only on the last page. */
 static void lesson_pages_omit_the_timeline(void **state)
 {
     UNUSED(state);
@@ -511,7 +511,7 @@ static void lesson_pages_omit_the_timeline(void **state)
     recording_free(recording);
 }
 
-/* A page about logs opens the log pane in full size. */
+/* A page about logs opens the log pane at full size. */
 static void lesson_page_opens_its_pane(void **state)
 {
     UNUSED(state);

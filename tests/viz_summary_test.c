@@ -182,7 +182,7 @@ static const struct summary_row {
       "candidate" },
     { "a split vote", split_vote,
       "No leader for 0.3 s. The vote in term 12 is split. Peer 2 is dead.", 3, "candidate" },
-    { "a vote that is not split, because a peer has won it and died", winner_dead,
+    { "the vote is not split if its winner has died", winner_dead,
       "No leader for 0.3 s. Peers 1 and 3 ask for votes in term 12. Peer 2 is dead.", 3,
       "candidate" },
     { "links that are cut in one direction", cannot_receive,
@@ -203,7 +203,7 @@ static const struct summary_row {
       "No leader: only 2 of 5 peers are working. Peers 3, 4 and 5 are dead. Peer 2 is a stale "
       "leader.",
       2, "stale leader" },
-    { "a leader of a majority, and a peer in a newer term", follower_in_new_term,
+    { "a leader with a majority, and a peer in a newer term", follower_in_new_term,
       "Peer 2 leads term 4.", 2, "leader" },
     { "a partition", partition,
       "Peer 4 leads term 5. Partition: 1 2 | 3 4 5. Peer 2 still leads term 4.", 2,

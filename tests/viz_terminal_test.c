@@ -108,8 +108,8 @@ static void terminal_close(struct terminal *terminal)
     free(terminal);
 }
 
-/* Wait for output for at most `patience_ms`, and add it to terminal->output. Return its length, 0
- * if there is none, or -1 if the terminal has closed. */
+/* Wait up to `patience_ms` for output and append it to terminal->output. Return the number of bytes
+ * read, 0 on timeout, or -1 if the terminal has closed. */
 static ssize_t read_output(struct terminal *terminal, int patience_ms)
 {
     struct pollfd poll_fd = { terminal->master, POLLIN, 0 };
@@ -172,7 +172,7 @@ static void assert_given_back(struct terminal *terminal)
     assert_null(strstr(terminal->output + left, "\033[?1049h"));
     /* the output does not hide the cursor again */
     assert_null(strstr(terminal->output + left, "\033[?25l"));
-    const char *reports = NULL; /* mouse reports are switched off at the end */
+    const char *reports = NULL; /* mouse reporting is turned off on exit */
     for (const char *at = terminal->output; (at = strstr(at, "1000")) != NULL; at++) reports = at;
     assert_non_null(reports);
     assert_int_equal(reports[strcspn(reports, "hl")], 'l');
@@ -268,7 +268,7 @@ static void keys_and_resizes_are_handled(void **state)
     ioctl(terminal->master, TIOCSWINSZ, &small);
     at = expect(terminal, at, "too small");
     ioctl(terminal->master, TIOCSWINSZ, &large);
-    /* the dashboard shows the keys of the panes only on wide screens */
+    /* the dashboard shows pane shortcuts only on wide screens */
     at = expect(terminal, at, "F10");
     type(terminal, "q");
     assert_int_equal(terminal_wait(terminal), 0);
@@ -280,12 +280,12 @@ static void keys_and_resizes_are_handled(void **state)
 static const struct sequence_row {
     const char *name, *keys, *sent;
 } sequence_rows[] = {
-    { "Home and End of tmux", ":ill 1\033[1~k\033[4~ 2\r", "did <kill 1 2>" },
-    { "Home and End of rxvt", ":ill 1\033[7~k\033[8~ 2\r", "did <kill 1 2>" },
+    { "Home and End in tmux", ":ill 1\033[1~k\033[4~ 2\r", "did <kill 1 2>" },
+    { "Home and End in rxvt", ":ill 1\033[7~k\033[8~ 2\r", "did <kill 1 2>" },
     { "Home and End in normal mode", ":ill 1\033[Hk\033[F 2\r", "did <kill 1 2>" },
     { "Home and End in application mode", ":ill 1\033OHk\033OF 2\r", "did <kill 1 2>" },
     { "Delete", ":xkill 1\033[1~\033[3~\r", "did <kill 1>" },
-    { "arrows in both modes", "1\033[B\033OBK", "did <kill 3>" },
+    { "arrow keys in normal and application mode", "1\033[B\033OBK", "did <kill 3>" },
     { "an unknown key has no effect", "2\033[31~K", "did <kill 2>" },
 };
 

@@ -100,7 +100,7 @@ static void use_locale(void)
     if (strcmp(setlocale(LC_CTYPE, NULL), "C") == 0) setlocale(LC_CTYPE, "");
 }
 
-/* The sources of a frame: the live cluster and its recording. */
+/* The data sources for a frame: the live cluster and its recording. */
 struct scene {
     struct reader *reader; /* reads the live cluster; NULL when a file is played */
     struct model *live;    /* the reader's model of the live cluster, or NULL */
@@ -145,7 +145,7 @@ static void close_scene(struct scene *scene)
     recording_free(scene->recording);
 }
 
-/* Return the model for the recording to which view->at refers. */
+/* Return the model of the recording that view->at refers to. */
 static struct model *past_model(const struct scene *scene, const struct view *view)
 {
     bool is_previous =
@@ -171,12 +171,12 @@ static const char *failure_hint(const struct trace_event *event, const struct vi
 {
     if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("LZ") &&
         event->answer_ns != event->time_ns)
-        return "the history was checked here; to see an operation, type its time, as in :1.5s";
+        return "the history check failed here; to see an operation, type its time, e.g. :1.5s";
     if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("LZ"))
         return "this is the failure; F7 shows the calls and answers, Left goes back";
     if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("PR") && view->entry == 0)
         return "this is the failure; F6 shows the term and vote on disk, Left goes back";
-    return "this is the failure; Left goes back by one event, { by one fault";
+    return "this is the failure; Left goes back one event, { one fault";
 }
 
 /* Open a recording. If the first event shown is a failure, switch to the events pane and tell the
@@ -196,7 +196,7 @@ static void open_replay(struct view *view, const struct scene *scene,
         past_show_failure(view, scene->recording);
     view_show_pane(view, PANE_EVENTS);
     /* Hide routine events. A plan often polls with many reads before it fails, and replication
-     * would push the operations of a wrong history off the screen. */
+     * would push the operations of a non-linearizable history off the screen. */
     view->hide_routine = event.kind == TRACE_PLAN_FAILED || event.a == invariant_encode("LZ");
     view_show_message(view, false, failure_hint(&event, view));
 }
@@ -206,7 +206,7 @@ static void read_cluster(struct scene *scene, struct view *view)
     if (scene->live == NULL) return;
     bool first = scene->reader->read_ns == 0;
     reader_read(scene->reader, real_now_ns());
-    if (first) { /* show on the timeline what happened before the dashboard was opened */
+    if (first) { /* backfill the timeline with events from before the dashboard was opened */
         struct timeline *timeline = &scene->live->timeline;
         past_timeline(scene->recording, TIMELINE_CELL_NS, timeline);
         timeline->ran_ns = timeline->count * TIMELINE_CELL_NS;
@@ -220,7 +220,7 @@ static void draw_frame(struct scene *scene, struct view *view)
 {
     paint_frame(stdscr, current_model(scene, view), view, &hits);
     wnoutrefresh(stdscr);
-    doupdate(); /* this is the only call of doupdate, so that a frame is never shown half drawn */
+    doupdate(); /* the only call to doupdate, so a half-drawn frame is never shown */
 }
 
 /* Handle a mouse event. Double clicks are detected here, because curses would delay each click to
@@ -395,7 +395,7 @@ err_t viz_run(const struct viz_options *options)
     set_escdelay(25);
     mousemask(BUTTON1_PRESSED | BUTTON4_PRESSED | BUTTON5_PRESSED, NULL);
     mouseinterval(0);
-    typeahead(-1); /* curses must not look for typed keys while it draws */
+    typeahead(-1); /* disable the typeahead check that curses makes while drawing */
     /* Call endwin once before the first frame. Until then, ncurses 6.4 writes after each cursor
      * movement, about 30 times per frame instead of once, and each write wakes up the terminal. The
      * first frame returns to curses mode. */

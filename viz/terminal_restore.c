@@ -39,7 +39,7 @@ static size_t add(char *text, size_t size, size_t length, const char *found)
     return collected;
 }
 
-/* Return the escape sequence that turns off mouse reports: terminfo's XM with the parameter 0, or
+/* Return the escape sequence that turns off mouse reporting: terminfo's XM with the parameter 0, or
  * xterm's sequence. */
 static const char *mouse_off(void)
 {
@@ -103,8 +103,8 @@ void terminal_restore(const struct saved_terminal *saved)
     sigprocmask(SIG_SETMASK, &before, NULL);
 }
 
-/* Leaving the alternate screen a second time moves the cursor to the saved position, so replace
- * that position with the current one. */
+/* Leaving the alternate screen a second time moves the cursor to the saved position, so save the
+ * current position first. */
 void terminal_save_cursor(const struct saved_terminal *saved)
 {
     if (saved->fd >= 0) put(saved->fd, saved->cursor_text, saved->cursor_length);

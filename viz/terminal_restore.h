@@ -1,6 +1,6 @@
 /* viz/terminal_restore.h - restores the terminal, even if the process that used it has crashed.
  * Owns   the previous settings of the terminal, and the escape sequences (from terminfo) that leave
- *        the alternate screen, show the cursor and reset colors, keys and mouse.
+ *        the alternate screen, show the cursor and reset colors, keypad mode and mouse reporting.
  * Leaves waiting for the child process to its parent.
  * Always (TS1) terminal_restore and terminal_save_cursor are async-signal-safe. */
 #ifndef VIZ_TERMINAL_RESTORE_H
@@ -25,11 +25,11 @@ err_t terminal_check(void);
 /* Save the settings of the terminal on standard output. Call it before fork. If there is no
  * terminal, terminal_restore does nothing. */
 void terminal_save(struct saved_terminal *saved);
-/* Restore the terminal after the child's death or in a signal handler. It can be called
- * repeatedly. */
+/* Restore the terminal after the child has died, or from a signal handler. Safe to call more than
+ * once. */
 void terminal_restore(const struct saved_terminal *saved);
-/* Save the cursor position, so that another terminal_restore does not move the cursor above text
- * that was printed in between. */
+/* Save the cursor position, so that a second terminal_restore does not move the cursor back above
+ * text printed since the first. */
 void terminal_save_cursor(const struct saved_terminal *saved);
 
 #endif

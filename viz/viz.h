@@ -21,8 +21,8 @@ struct viz_options {
     uint64_t recording_minutes, recording_mib;
     enum viz_scheme scheme;
     bool ascii;
-    bool *big_type; /* whether big type is on: read at the start and set at the end; may be NULL */
-    struct recording *previous_part; /* the part of a lesson that was shown before, or NULL */
+    bool *big_type; /* whether big type is on: read at startup, updated on exit; may be NULL */
+    struct recording *previous_part; /* the previous part of the lesson, or NULL */
     uint32_t frames_per_second;      /* 1 to 60 */
     /* Send a command without waiting for its reply. Return false if it was refused, and put the
      * reason into `answer`. This and the next two functions are NULL for a recording. */
@@ -30,13 +30,13 @@ struct viz_options {
     /* Get the next reply, in the order of the commands. Return false if none has arrived. `done` is
      * false if the command failed. */
     bool (*receive)(void *context, bool *done, char *answer, size_t size);
-    /* descriptor that becomes readable when a reply may have arrived; -1: look for replies in each
+    /* descriptor that becomes readable when a reply may have arrived; -1: poll for replies every
      * frame */
     int reply_fd;
     /* Return true if the cluster has ended. Called once per frame. */
     bool (*has_ended)(void *context);
     void *context;
-    struct viz_end *end; /* viz_run fills this when the user quits; NULL if it is not needed */
+    struct viz_end *end; /* filled in by viz_run when the user quits; may be NULL */
 };
 /* What to tell the user after the dashboard has closed. */
 struct viz_end {

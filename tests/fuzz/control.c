@@ -1,7 +1,7 @@
-/* tests/fuzz/control.c - sends random bytes in random pieces over a control connection. Each line
+/* tests/fuzz/control.c - sends random bytes in random chunks over a control connection. Each line
  * gets one reply, a JSON object with "ok", in order (CS1 of cluster/control_server.h). Nothing else
  * arrives unless the client has subscribed. In the first byte, bits 0-2 set how many requests the
- * peers answer after each piece. The other bits are flags. NEVER_READS: the client closes the
+ * peers answer after each chunk. The other bits are flags. NEVER_READS: the client closes the
  * connection without reading. CLOSES_FIRST: the supervisor closes the socket while requests are
  * open. */
 #include "cluster/control_server.h"
@@ -66,7 +66,7 @@ static void send_bytes(struct session *session, const uint8_t *bytes, size_t len
     }
 }
 
-/* Check that there are as many replies as lines, not counting events of a subscription. */
+/* Check that there is one reply per line, not counting subscription events. */
 static void check_answers(const struct session *session, size_t lines)
 {
     size_t answers = 0;

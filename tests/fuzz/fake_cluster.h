@@ -14,7 +14,7 @@ enum { FAKE_PEERS = 3, FAKE_CLIENTS = 1 };
 
 /* Return the cluster in its initial state: all peers alive, clock and status pages reset. */
 struct supervisor *fake_cluster_open(void);
-/* Write to a part of the region. The next fake_cluster_open fills the part with zeros. */
+/* Write to a part of the region. The next fake_cluster_open zeroes that part. */
 void fake_cluster_poke(void *part, size_t bytes, size_t offset, const void *from, size_t length);
 /* Connect to the control socket that was opened last. */
 int fake_cluster_connect(void);

@@ -1,12 +1,12 @@
-/* tests/fuzz/history.c - reads random bytes as a history. A valid history can be written and read
- * again with the same verdict. For an invalid one, the error names the line. */
+/* tests/fuzz/history.c - reads random bytes as a history. A valid history can be written out and
+ * read back with the same verdict. For an invalid one, the error names the line. */
 #include "check/history_line.h"
 #include "check/verdict.h"
 #include "tests/fuzz/fuzz.h"
 
 #include <stdlib.h>
 
-/* There is no time limit, so that the same bytes always give the same steps (FZ1). */
+/* There is no time limit, so that the same bytes always produce the same steps (FZ1). */
 static const struct linearizable_limits limits = { 64 << 10, TIME_NEVER };
 
 static err_t read_bytes(struct history *history, const char *bytes, size_t length)
@@ -24,7 +24,7 @@ static void check_printable(const char *text)
     for (; *text != '\0'; text++) CHECK((*text >= ' ' && *text <= '~') || *text == '\n');
 }
 
-/* Write the verdict as text, in the same way as `ringside check`. */
+/* Write the verdict as text, as `ringside check` does. */
 static void check_report(const struct history *history, enum linearizable_verdict verdict)
 {
     char *text = NULL;

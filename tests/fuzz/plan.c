@@ -1,6 +1,6 @@
-/* tests/fuzz/plan.c - reads random bytes as a plan and as a command. Valid ones don't change if
- * they are printed and parsed again (PL1 of fault/plan/plan.h, CO1 of fault/command.h). Invalid
- * ones cause an error with a valid position (CO2). */
+/* tests/fuzz/plan.c - reads random bytes as a plan and as a command. Valid input survives a
+ * print-and-parse round trip (PL1 of fault/plan/plan.h, CO1 of fault/command.h). Invalid input
+ * causes an error with a valid position (CO2). */
 #include "fault/plan/plan.h"
 #include "tests/fault_equal.h"
 #include "tests/fuzz/fuzz.h"

@@ -37,7 +37,7 @@ static void poke(struct fuzz_input *input, const struct region *region)
                           bytes, length);
         break;
     case 8: fake_cluster_poke(ring.producer, sizeof(*ring.producer), offset, bytes, length); break;
-    /* overwrite the beginning of a trace: the number of its last event, and its first events */
+    /* corrupt the start of a trace: its last event number and its first events */
     case 9:
         fake_cluster_poke(trace, sizeof(*trace) / TRACE_EVENTS * 16, offset, bytes, length);
         break;
@@ -46,8 +46,8 @@ static void poke(struct fuzz_input *input, const struct region *region)
 #undef LATCH
 }
 
-/* Return a window on a terminal without output. Create it only once, because ncurses starts slowly.
- */
+/* Return a window on a terminal whose output is discarded. Create it only once, because ncurses is
+ * slow to initialize. */
 static WINDOW *open_frame(void)
 {
     static WINDOW *frame;

@@ -220,7 +220,7 @@ void fuzz_wire(const uint8_t *bytes, size_t length)
                   .window = 64,
                   .noop_on_election = true },
         .retry_ns = NS_PER_MS,
-        .cache_bytes = 64, /* a small cache, so that the peer must read old entries from the disk */
+        .cache_bytes = 64, /* a small cache, to force the peer to read old entries from disk */
     };
     static const struct disk disk = {
         .load = disk_load, .write = disk_write, .read = disk_read, .release = disk_release

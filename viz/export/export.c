@@ -36,7 +36,7 @@ static void report_omissions(const char *path, const struct export_options *opti
         fprintf(
             stderr,
             "ringside: %s leaves out %s, because there are too many events; to see all of them, "
-            "choose a shorter time with --from and --to\n",
+            "choose a shorter time range with --from and --to\n",
             path, missing[selection->detail]);
 }
 

@@ -1,5 +1,5 @@
 /* viz/export/export.h - writes a recording to the files that the user asked for.
- * Owns   the choice of files, and of the part of a long recording that they show.
+ * Owns the choice of which files to write and which part of a long recording they show.
  * Leaves the options to ctl/shared_options.h, and the formats to viz/export/. */
 #ifndef VIZ_EXPORT_EXPORT_H
 #define VIZ_EXPORT_EXPORT_H
@@ -11,7 +11,7 @@ struct export_options {
     const char *lanes, *format;
     const char *html; /* path of the web page */
     const char *cast; /* path of the asciicast for terminal players */
-    /* the range of cluster time that the files show; if to_ns is 0, the range has no end */
+    /* the cluster time range to export; open-ended if to_ns is 0 */
     uint64_t from_ns, to_ns;
 };
 

@@ -1,4 +1,4 @@
-/* viz/export/export_file.h - opens and closes a file that the user asked for with an option. */
+/* viz/export/export_file.h - opens and closes an output file named by a command-line option. */
 #ifndef VIZ_EXPORT_EXPORT_FILE_H
 #define VIZ_EXPORT_EXPORT_FILE_H
 

@@ -12,19 +12,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Maximum numbers of frames for events, and of frames that show only that time has passed. If there
+/* Limits on the number of event frames, and of filler frames that only show time passing. If there
  * are too many events, the least important ones are left out. All messages of a broadcast share one
  * frame. */
 enum { EVENT_FRAMES = 1500, TIME_FRAMES = 600 };
-#define TICK_NS (NS_PER_S / 10) /* time between frames if nothing happens */
-#define IDLE_MS 1000u           /* the longest time for which a frame is shown */
+#define TICK_NS (NS_PER_S / 10) /* time between frames when nothing is happening */
+#define IDLE_MS 1000u           /* maximum display time of a frame */
 
 struct film {
     struct recording *recording;
     struct model *model;
     struct view *view;
-    uint64_t tick_ns;       /* the longest cluster time between frames */
-    uint64_t hold_ms;       /* the shortest time for which the current frame is shown */
+    uint64_t tick_ns;       /* maximum cluster time between frames */
+    uint64_t hold_ms;       /* minimum display time of the current frame */
     struct space_time rows; /* the rows of a space-time diagram with the selected events */
     bool has_new_row;       /* the newest row has not been painted yet */
     uint32_t pages;         /* number of lesson pages shown so far */
@@ -118,7 +118,7 @@ static void add_event(struct film *film, uint64_t position, const struct trace_e
 /* Show the lesson's pages that appeared before an event. */
 static void paint_pages(struct film *film, uint64_t before)
 {
-    enum { READING_MS = 40 }; /* time to read one character */
+    enum { READING_MS = 40 }; /* reading time allowed per character */
     uint64_t position;
     const struct lesson_page *page;
     struct trace_event event = { 0 };
@@ -188,7 +188,7 @@ err_t film_paint(struct recording *recording, struct selection *selection, bool 
     err_t err = offscreen_open(&offscreen, FILM_ROWS, FILM_COLUMNS);
     if (err != ERR_OK) return err;
     char *locale = strdup(setlocale(LC_CTYPE, NULL));
-    setlocale(LC_CTYPE, "C.UTF-8"); /* the width of characters depends on the locale */
+    setlocale(LC_CTYPE, "C.UTF-8"); /* character widths depend on the locale */
     film.frame.window = offscreen.window;
     selection_fit(selection, recording, EVENT_FRAMES);
     open_film(&film, selection);

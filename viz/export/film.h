@@ -5,7 +5,8 @@
  * Leaves painting to viz/paint/paint.h, and files to viz/export/web_page.h and viz/export/cast.h.
  * Always (FL1) the frame at an event is the frame that `ringside play --at` shows, but the list of
  *              events can reach further back
- *        (FL2) the number of frames is bounded. All elections and faults have a frame if possible.
+ *        (FL2) the number of frames is bounded. Where possible, every election and fault gets a
+ *              frame.
  */
 #ifndef VIZ_EXPORT_FILM_H
 #define VIZ_EXPORT_FILM_H

@@ -1,5 +1,5 @@
 /* viz/export/selection.h - selects the events of a recording that an export shows.
- * Owns   the range of time, and the order in which events are left out if there are too many. */
+ * Owns the time range, and the order in which events are left out if there are too many. */
 #ifndef VIZ_EXPORT_SELECTION_H
 #define VIZ_EXPORT_SELECTION_H
 
@@ -9,7 +9,7 @@
  * failures; votes and other changes; replication of entries; heartbeats. */
 enum detail { DETAIL_MARKS, DETAIL_CHANGES, DETAIL_ENTRIES, DETAIL_ALL };
 struct selection {
-    uint64_t from_ns, to_ns; /* range of cluster time; events at both limits are included */
+    uint64_t from_ns, to_ns; /* cluster time range, inclusive at both ends */
     enum detail detail;
 };
 #define SELECTION_ALL ((struct selection){ 0, TIME_NEVER, DETAIL_ALL })
@@ -18,7 +18,7 @@ struct selection {
 enum detail selection_detail_of(const struct trace_event *event);
 bool selection_contains(const struct selection *selection, const struct trace_event *event);
 /* Reduce the level of detail until at most `limit` events of the recording are selected. If even
- * DETAIL_MARKS has too many events, end the selection earlier. */
+ * DETAIL_MARKS has too many events, shorten the time range. */
 void selection_fit(struct selection *selection, const struct recording *recording, uint64_t limit);
 
 #endif

@@ -44,7 +44,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     case VIEW_HELP:
         view->help = true;
         view->help_top = 0;
-        /* restore the normal layout, because the first help page explains its parts */
+        /* restore the normal layout, because the first help page annotates it */
         view->zoom = view->big_type = false;
         break;
     case VIEW_PROMPT: prompt_open(&view->prompt, L':', ""); break;
@@ -90,7 +90,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     }
 }
 
-/* Return true if the key is one that users press to close a help page. */
+/* Return true for keys that users typically press to close a help page. */
 static bool only_closes_help(bool is_function_key, wint_t key)
 {
     enum view_key found;

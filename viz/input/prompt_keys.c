@@ -73,9 +73,8 @@ static bool explain_shell_command(struct view *view, const char *line)
     char text[128];
     for (size_t i = 0; i < COUNT(words); i++) {
         if (!text_begins_with_word(line, words[i])) continue;
-        snprintf(text, sizeof(text),
-                 "%s is a command for the shell: press q, then type ringside %s", words[i],
-                 words[i]);
+        snprintf(text, sizeof(text), "%s is a shell command: press q, then type ringside %s",
+                 words[i], words[i]);
         view_show_message(view, false, text);
         return true;
     }

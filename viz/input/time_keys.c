@@ -1,4 +1,4 @@
-/* viz/input/time_keys.c - changes the cluster clock, or moves in the recording. */
+/* viz/input/time_keys.c - changes the cluster clock, or moves through the recording. */
 #include "viz/input/time_keys.h"
 
 #include "viz/view/past.h"
@@ -30,7 +30,7 @@ static void change_rate(struct view *view, const struct model *model, bool faste
                                faster));
 }
 
-/* Switch manual delivery on or off. Restore the previous clock rate when switching off. */
+/* Switch manual delivery on or off. Restore the previous clock rate when switching it off. */
 static void toggle_manual_mode(struct view *view, const struct model *model)
 {
     bool on = model->cluster.page.holding == 0;
@@ -67,7 +67,7 @@ static void replay_election(struct view *view, const struct model *model)
         uint64_t slow_ppm = election.vote_duration_ns / (VOTE_REPLAY_NS / PPM);
         playback->slow_ppm = MAX_OF(slow_ppm * PPM / playback->rate_ppm, 1);
         playback->pause_at_ns = election.won_ns + election.vote_duration_ns;
-        /* do not play the time between failed elections in slow motion */
+        /* skip slow motion if the election took several terms, which are far apart */
         if (!election.is_repeated) playback->slow_until_ns = playback->pause_at_ns;
     }
     view_show_message(view, true, "this is the last election, in slow motion");

@@ -8,8 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The keys that these verbs had before version 0.4. Pressing an old key now tells the user the new
- * one. */
+/* The keys for these verbs before version 0.4. Pressing one now shows its replacement. */
 static const struct {
     char key;
     enum verb verb;

@@ -65,8 +65,8 @@ struct entry_copies {
     peer_set deleted;
 };
 enum { ENTRIES_AT_MAX = 8 };
-/* Find all different entries at an index, the leader's first and deleted ones last. Return their
- * number. */
+/* Find the distinct entries at an index, with the leader's first and deleted ones last. Return how
+ * many there are. */
 uint32_t entries_at(const struct model *model, uint64_t index,
                     struct entry_copies found[ENTRIES_AT_MAX]);
 

@@ -6,8 +6,8 @@
 #include <string.h>
 
 static const uint64_t MERGE_WINDOW_NS = 200 * NS_PER_MS;
-/* Only this many of the newest lines are searched for a line to merge with. That is enough for an
- * election with 63 peers. */
+/* Search only this many of the newest lines for one to merge with. That is enough for an election
+ * with 63 peers. */
 enum { MERGE_SEARCH_LINES = 96 };
 
 bool feed_is_routine(uint32_t kind)
@@ -49,7 +49,7 @@ static bool is_repetition(const struct feed_line *line, const struct trace_event
     if (line->event.kind != event->kind || line->event.other != event->other) return false;
     if (!has_equal_values(&line->event, event) || event->kind == TRACE_CONFLICTING) return false;
     if (peer_count(line->others) > 1) return false;
-    /* a much later report gets a new line (FD1) */
+    /* a report that comes much later gets a new line (FD1) */
     if (MAX_OF(line->event.time_ns, event->time_ns) - low > MERGE_WINDOW_NS) return false;
     return !feed_is_milestone(event->kind) || !peer_in(line->peers, event->self);
 }
@@ -69,7 +69,7 @@ static bool is_variation(const struct feed_line *line, const struct trace_event 
     if (line->event.other != event->other && !is_same_rejection(&line->event, event)) return false;
     if (feed_is_milestone(event->kind) || trace_topic(event->kind) == TOPIC_TERM) return false;
     if (event->kind == TRACE_PROPOSED && event->time_ns > line->event.time_ns + MERGE_WINDOW_NS)
-        return false; /* a much later write gets a new line (FD1) */
+        return false; /* a write that comes much later gets a new line (FD1) */
     return feed_is_frequent(event->kind) || line->peers == peer_bit(event->self);
 }
 
@@ -105,7 +105,7 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
                    event->kind != TRACE_APPLIED;
     uint64_t time_ns = repeats ? line->event.time_ns : event->time_ns;
     line->count++;
-    /* A routine line names only the peers that have reached its last entry. */
+    /* A line for a routine event lists only the peers that have reached its last entry. */
     if (feed_is_routine(event->kind) && last_index_of(event) < last_index_of(&line->event))
         return false;
     if (feed_is_routine(event->kind) && last_index_of(event) > last_index_of(&line->event))
@@ -130,9 +130,9 @@ static void restore_order(struct feed *feed, struct feed_line *line)
     *line = moved;
 }
 
-/* Delete old lines to make room. Frequent events and candidacies go first, so that they don't push
- * out rarer events (FD3). Candidacies can be frequent, because an isolated peer keeps starting
- * elections. */
+/* Delete old lines to make room. Frequent events and candidacies are deleted first, so that they
+ * don't push out rarer events (FD3). Candidacies can be frequent, because an isolated peer keeps
+ * starting elections. */
 static void make_room(struct feed *feed)
 {
     enum { EVICT_LINES = FEED_LINES / 4 };
@@ -173,7 +173,7 @@ static const char *verb_of(uint32_t kind)
     }
 }
 
-/* Return the line for the plan's step that has just executed this command, or NULL. */
+/* Return the line for the plan step that just executed this command, or NULL. */
 static struct feed_line *find_step(struct feed *feed, const struct trace_event *event)
 {
     const char *verb = verb_of(event->kind);

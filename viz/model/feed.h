@@ -3,8 +3,8 @@
  * Leaves reading traces to viz/model/reader.h, and the full description of an event to
  *        base/trace_text.h.
  * Always (FD1) lines are sorted by the cluster time of their newest event. If another peer reports
- *              the same event, the line keeps its time. A much later report or write gets a
- *              new line
+ *              the same event, the line keeps its time. A report or write that comes much later
+ *              gets a new line
  *        (FD2) each leader change and each fault gets its own line, which is combined only with the
  *              same event on other peers. Except for lost messages, events of different terms are
  *              never combined
@@ -23,7 +23,7 @@ struct feed_line {
     /* the other peers that these events mention, such as the senders of vote requests */
     peer_set others;
     uint64_t count; /* number of events in this line */
-    /* a step of a plan that caused a fault or ended one; `others` are the affected peers */
+    /* a plan step that injected or cleared a fault; `others` are the affected peers */
     bool is_fault_step;
     bool is_split_vote; /* no candidate can win; `peers` are the candidates */
 };

@@ -26,7 +26,7 @@ static void remove_expired(struct in_flight *in_flight, uint64_t now_ns)
         const struct transit *transit = &in_flight->transit[i];
         if (transit->deliver_at_ns != 0) i++;
         else if (transit->sent.time_ns + EXPIRY_NS < now_ns) remove_at(in_flight, i);
-        else return; /* the list is sorted by sending time */
+        else return; /* the list is sorted by send time */
     }
 }
 

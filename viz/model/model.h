@@ -34,15 +34,15 @@ struct model {
 
     /* These members describe the current moment in a recording (viz/model/recording.h). */
     bool past;            /* the model shows a recording, not a live cluster */
-    uint64_t position;    /* number of the first event that the model does not contain */
-    uint64_t position_ns; /* cluster time of the last event that the model contains */
+    uint64_t position;    /* number of the first event not yet applied to the model */
+    uint64_t position_ns; /* cluster time of the last event applied to the model */
     uint64_t play_ppm;    /* speed of playback; 0: not playing */
 
     /* Changed values are highlighted if the clock is stopped or the model shows the past. */
     bool highlights_changes; /* highlight values that differ from those in `before` */
     struct status_page before[PEER_MAX + 1]; /* the status pages before the last event or command */
 
-    uint32_t held_count; /* number of messages that links hold back, in order of delivery */
+    uint32_t held_count; /* number of messages in `held`, which is sorted by delivery time */
     struct held_message held[HELD_MAX];
     struct feed feed;
     struct timeline timeline;

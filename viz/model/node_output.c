@@ -27,7 +27,7 @@ void node_output_read(const struct region *region, uint32_t peer, struct node_ou
     snprintf(output->path, sizeof(output->path), "%.255s/peer-%u/log",
              region_config(region)->node_files, peer);
     ssize_t end = read_end(output->path, text, sizeof(text));
-    while (end > 0 && output->count < NODE_LINES) { /* read the lines from the last to the first */
+    while (end > 0 && output->count < NODE_LINES) { /* read the lines in reverse order */
         if (text[end - 1] == '\n') end--;
         ssize_t start = end;
         while (start > 0 && text[start - 1] != '\n') start--;

@@ -41,8 +41,7 @@ static struct number_cell *cell_now(struct numbers *numbers)
     return &numbers->cells[numbers->cell % NUMBER_CELLS];
 }
 
-/* Advance to `time_ns`. The skipped cells get no events, but time without a leader is added to
- * them. */
+/* Advance to `time_ns`. Skipped cells have no events, but still accumulate leaderless time. */
 static void advance_time(struct numbers *numbers, uint64_t time_ns)
 {
     if (!numbers->begun) {
@@ -56,7 +55,7 @@ static void advance_time(struct numbers *numbers, uint64_t time_ns)
     uint64_t target = time_ns / NUMBER_CELL_NS, from_ns = numbers->last_ns;
     uint64_t oldest = target > NUMBER_CELLS ? target - NUMBER_CELLS : 0;
     if (numbers->cell < oldest) {
-        /* the last event was so long ago that all cells are too old */
+        /* all cells have expired since the last event */
         memset(numbers->cells, 0, sizeof(numbers->cells));
         numbers->cell = oldest;
         from_ns = MAX_OF(from_ns, oldest * NUMBER_CELL_NS);
@@ -248,7 +247,7 @@ bool numbers_advice(const struct numbers *numbers, uint64_t election_min_ns, cha
         snprintf(
             text, size,
             "messages take %.1f ms (p99) one way, which is too long for election timeouts of %.0f "
-            "ms: healthy leaders may lose their role; use timeouts of at least %.0f ms",
+            "ms: healthy leaders may be deposed; use timeouts of at least %.0f ms",
             round_trip_ms / 2, timeout_ms, round_trip_ms * SAFE_FACTOR);
         return false;
     }

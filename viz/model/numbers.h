@@ -14,7 +14,7 @@ enum { NUMBER_SAMPLES = 512, NUMBER_CELLS = 128, NUMBER_PROPOSALS = 256, NUMBER_
 #define NUMBER_CELLS_PER_S 2
 #define NUMBER_CELL_NS (NS_PER_S / NUMBER_CELLS_PER_S)
 
-struct latencies { /* the newest samples of one kind of latency */
+struct latencies { /* the most recent samples of one kind of latency */
     uint64_t count;
     uint32_t us[NUMBER_SAMPLES]; /* the newest sample is us[(count - 1) % NUMBER_SAMPLES] */
 };
@@ -26,7 +26,7 @@ struct numbers {
     bool begun;
     uint64_t first_ns, last_ns; /* time of the first and last event */
     struct latencies commit, disk, delivery, election;
-    /* Number of elections won, number of terms that they took, and the maximum for one election. */
+    /* Number of elections won, total terms they took, and the most terms any one election took. */
     uint64_t elections, rounds, max_rounds;
     uint64_t sent[MESSAGE_NODE + 1]; /* number of messages of each kind */
     uint64_t lost_loss, lost_cut, lost_corrupt, lost_full, lost_dead;

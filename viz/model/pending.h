@@ -16,7 +16,7 @@ struct pending {
     uint64_t when_ns;
 };
 
-/* List the messages that wait for manual delivery, in the order in which they were sent, then
+/* List the messages awaiting manual delivery in the order they were sent, then
  * everything else by time. Return the number of rows. */
 uint32_t pending_list(const struct model *model, struct pending list[PENDING_MAX]);
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 /* Limits for RD3: the maximum number of events per read, the number of routine events that are
- * always shown, and the rate of events above which messages are skipped. */
+ * always shown, and the event rate above which messages are skipped. */
 enum { EVENTS_PER_READ = 1 << 19, ROUTINE_PER_READ = 2048, EVENTS_PER_S_MAX = 40000 };
 #define RATE_WINDOW_NS NS_PER_S
 /* Short bursts of events, as in an election, do not count as a high rate. */
@@ -138,8 +138,8 @@ static void read_held(struct model *model, const struct region *region)
 /* ---- trace events ---- */
 
 /* Return true if there are too many events to show. Reading all messages would only slow down the
- * peers. Events from before the first read do not count. The limit has hysteresis, so that messages
- * do not flicker on and off. */
+ * peers. Events that predate the first read do not count. The limit has hysteresis, so that
+ * messages do not flicker on and off. */
 static bool is_overloaded(const struct reader *reader, uint64_t waiting)
 {
     uint64_t now_ns = reader->model->now_ns, passed_ns = now_ns - MIN_OF(reader->read_ns, now_ns);

@@ -16,7 +16,7 @@ enum { RATE_SAMPLES = 32 };
 struct reader {
     const struct region *region;
     struct model *model; /* the model that the reader fills and owns */
-    bool record_only;    /* record all messages, however many there are, and show no events */
+    bool record_only;    /* record every message regardless of load, and show no events */
     bool is_busy;        /* the last read found too many events, and skipped messages */
     uint64_t read_ns;    /* real time of the last read; 0: never */
     struct trace_merge trace_merge;

@@ -7,8 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* To show an event at most this far ahead, apply the events in between instead of restoring a
- * keyframe. */
+/* When seeking forward by at most this many events, apply them instead of restoring a keyframe. */
 enum { APPLY_AHEAD_MAX = 4 * BLOCK_EVENTS };
 
 /* ---- keyframes ---- */
@@ -302,7 +301,7 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
     struct block **blocks = recording->blocks;
     uint32_t count = recording->count;
     if (events_left == 0) return;
-    recording->max_bytes = 0; /* the inserted events must not push out others */
+    recording->max_bytes = 0; /* no limit, so that inserted events do not evict others */
     /* add all events again, because the keyframes depend on them */
     recording->blocks = NULL;
     recording->bytes = recording->count = recording->capacity = 0;
@@ -423,7 +422,7 @@ uint64_t recording_find_time(const struct recording *recording, uint64_t time_ns
 }
 
 /* Add the newest events before block `before` to the feed, except for messages and frequent events.
- * Client writes are an exception: the newest few are added. */
+ * The newest few client writes are added anyway. */
 static void add_earlier_events(const struct recording *recording, uint32_t before,
                                struct feed *feed)
 {

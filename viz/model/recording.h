@@ -4,7 +4,7 @@
  * Leaves the effect of events to viz/model/apply_event.h, and navigation to viz/view/past.h.
  * Always (RC1) memory is bounded: the oldest block is dropped first
  *        (RC2) what is shown at an event depends only on the recording and the event
- *        (RC3) a file is checked before it is used. A truncated file is shown as far as it goes
+ *        (RC3) a file is checked before it is used. A truncated file is shown up to where it ends
  *        (RC4) a file is written completely or not at all. */
 #ifndef VIZ_MODEL_RECORDING_H
 #define VIZ_MODEL_RECORDING_H
@@ -71,7 +71,7 @@ void recording_add_page(struct recording *recording, const struct lesson_page *p
 const struct lesson_page *recording_page(const struct recording *recording, uint32_t number,
                                          uint64_t *position);
 
-/* Events have the numbers first .. end - 1. Numbers don't change when older events are dropped. */
+/* Events are numbered first .. end - 1. Numbers don't change when older events are dropped. */
 uint64_t recording_first(const struct recording *recording);
 uint64_t recording_end(const struct recording *recording);
 /* Return false if the recording has no event with this number. */
@@ -94,7 +94,7 @@ struct model *model_new(const struct recording_header *header);
 struct model *recording_model(const struct recording *recording);
 /* Make `model` show the cluster just after an event. */
 void recording_show(const struct recording *recording, uint64_t position, struct model *model);
-/* Advance the model to cluster time `time_ns`, which is before the next event. Only timers and
+/* Advance the model to cluster time `time_ns`, which must precede the next event. Only timers and
  * messages move. `rate_ppm` is the speed of playback. */
 void recording_advance(struct model *model, uint64_t time_ns, uint64_t rate_ppm);
 

@@ -24,7 +24,7 @@ struct file_header {
     uint32_t version, byte_order; /* `byte_order` is the number 1 in the writer's byte order */
     uint64_t layout_hash;         /* hash of the data layout (layout_hash) */
     struct recording_header header;
-    uint64_t hash; /* hash of all members before this one */
+    uint64_t hash; /* hash of all preceding members */
 };
 struct section {
     uint32_t kind, reserved;
@@ -103,11 +103,11 @@ bool recording_write(const struct recording *recording, FILE *file)
 
 /* ---- output file ---- */
 
-/* The file is written without a name and gets its name at the end (RC4). Pipes, devices and file
- * systems without O_TMPFILE are written directly. */
+/* The file is created unnamed and only linked into place once it is complete (RC4). For pipes,
+ * devices and file systems without O_TMPFILE, write directly to the path. */
 struct output {
     int fd;
-    /* `is_created` is true if this process has created the file under its final name, and must
+    /* `is_created` is true if this process created the file under its final name, and must
      * therefore remove it if writing fails. */
     bool is_unnamed, is_created;
 };
@@ -130,7 +130,8 @@ static err_t output_open(struct output *output, const char *path)
     return err_set(ERR_SYSTEM, "%s: %s", path, strerror(errno));
 }
 
-/* Give the file its name. To replace an existing file atomically, use a temporary name first. */
+/* Link the unnamed file to `path`. To replace an existing file atomically, link it to a temporary
+ * name first. */
 static bool link_file(int fd, const char *path)
 {
     char proc_path[64], temporary[4096];

@@ -1,5 +1,5 @@
 /* viz/model/recording_internal.h - data structures that viz/model/recording.c and
- * viz/model/recording_file.c share. No other file includes this one. */
+ * viz/model/recording_file.c share. No other file includes this header. */
 #ifndef VIZ_MODEL_RECORDING_INTERNAL_H
 #define VIZ_MODEL_RECORDING_INTERNAL_H
 
@@ -14,8 +14,7 @@ struct keyframe {
     uint64_t bytes;
     uint64_t cluster_ns, last_leader_ns, rate_ppm, violations;
     uint32_t peers, links, transits;
-    /* 1: the recording lacks events before this keyframe, but the keyframe includes their
-     * effects */
+    /* 1 if events are missing before this keyframe; the keyframe still reflects their effects */
     uint32_t gap;
 };
 struct keyframe_link {
@@ -62,7 +61,7 @@ struct recorded_page {
 struct recording {
     struct recording_header header;
     uint64_t max_bytes, max_ns, bytes;
-    /* Numbers of the events: from `first` up to, but not including, `end`. */
+    /* Event numbers range from `first` up to, but not including, `end`. */
     uint64_t first, end;
     struct block **blocks; /* oldest first */
     uint32_t count, capacity;
@@ -72,7 +71,8 @@ struct recording {
     uint32_t page_count;
 };
 
-/* Start a block with a saved keyframe and take ownership of it. At least one event must follow. */
+/* Start a block with a saved keyframe and take ownership of the keyframe. At least one event must
+ * follow. */
 void recording_restore_keyframe(struct recording *recording, struct keyframe *keyframe);
 /* Append events to the last block. Return false if there is no block or not enough space. */
 bool recording_restore_events(struct recording *recording, const struct trace_event *events,

@@ -40,8 +40,8 @@ static bool same_row(const struct space_time_row *row, const struct trace_event 
            last->a == event->a && last->b == event->b;
 }
 
-/* Return true if this message was received before. A restarted sender counts from 1 again, so the
- * sending time must also match. */
+/* Return true if this message was received before. Sequence numbers start over when the sender
+ * restarts, so the send time must also match. */
 static bool received_before(struct space_time *diagram, const struct message_event *message)
 {
     uint64_t slot =

@@ -30,8 +30,8 @@ struct space_time {
         [SPACE_TIME_ROWS]; /* hash table of recently received messages, to detect duplicates */
 };
 
-/* Return true if this kind of event gets a row. Events that only checkers need get none, nor do
- * events that repeat what another row shows. */
+/* Return true if this kind of event gets a row. Events that only checkers need, or that duplicate
+ * another row, do not. */
 bool space_time_has_row(uint32_t kind);
 /* Add an event. `state` is the state of the cluster after it. Return true if the event started a
  * new row. */

@@ -1,7 +1,7 @@
 /* viz/model/state.c - finds the leader, the term and diverging logs in the peers' pages. */
 #include "viz/model/state.h"
 
-/* Limit for indexes from untrusted pages, so that adding to them does not overflow. */
+/* Upper bound on indexes from untrusted pages, so that arithmetic on them cannot overflow. */
 #define INDEX_MAX (UINT64_MAX - 2)
 
 void state_count_vote(struct cluster_state *state, const struct trace_event *event)
@@ -98,8 +98,8 @@ static uint64_t common_term(const struct cluster_state *state, uint64_t index, p
     return differ ? 0 : seen;
 }
 
-/* Return true if the logs diverge at `index`: they differ there, but not at the entry before it, or
- * a log has ended. */
+/* Return true if the logs start to diverge at `index`: either they agree on the previous entry but
+ * not on this one, or a log ends just before it. */
 static bool logs_diverge_at(const struct cluster_state *state, uint64_t index)
 {
     peer_set missing, missing_before = 0;

@@ -19,16 +19,16 @@ struct model_peer {
      * after it had become the leader. page.votes contains the earlier votes. */
     peer_set rejections, late;
     uint64_t vote_term;
-    /* If this peer leads: the followers whose last matching entry is not known yet. Known
-     * only if the state was derived from trace events. */
+    /* For a leader, the followers whose last matching entry is still unknown. Available only if the
+     * state was derived from trace events. */
     peer_set probing;
-    uint64_t inbox_bytes; /* number of bytes that wait in the rings to this peer */
+    uint64_t inbox_bytes; /* number of bytes queued in this peer's incoming rings */
 };
 struct model_link {
     struct link_rule rule;
-    uint64_t queued_bytes; /* number of bytes that wait in the link's ring */
+    uint64_t queued_bytes; /* number of bytes queued in the link's ring */
     uint64_t held;         /* number of messages that the link currently holds back */
-    uint64_t sent, delivered, dropped, duplicated; /* numbers of messages since the start */
+    uint64_t sent, delivered, dropped, duplicated; /* message counts since the start */
     uint64_t lost, cut, corrupted, refused, down;  /* dropped messages, by cause */
 };
 struct cluster_state {
@@ -65,8 +65,8 @@ enum entry_state { ENTRY_PRESENT, ENTRY_MISSING, ENTRY_UNKNOWN, ENTRY_COMPACTED,
  * *term is set for the last such entry. */
 enum entry_state state_entry(const struct cluster_state *state, uint32_t peer, uint64_t index,
                              uint64_t *term);
-/* Return the first index after `after` at which the logs of two peers begin to differ, because the
- * terms differ or because one log ends. Return 0 if there is none. */
+/* Return the first index after `after` at which two peers' logs diverge, either because their terms
+ * differ or because one log ends. Return 0 if there is none. */
 uint64_t state_divergence(const struct cluster_state *state, uint64_t after);
 /* Return the peers that have granted, or rejected, the vote request of `peer` in its current
  * term. */

@@ -9,8 +9,8 @@
 
 /* ---- states of peers ---- */
 
-/* Return a peer and all peers with which it can exchange messages over its links, even if they are
- * not running. */
+/* Return the set of peers that have uncut links to and from peer `id`, whether or not they are
+ * running. The set includes `id`. */
 static peer_set connected_peers(const struct cluster_state *state, uint32_t id)
 {
     peer_set connected = 0;
@@ -208,7 +208,7 @@ static bool can_win(const struct cluster_state *state, uint32_t id)
     return 2 * votes > state->peers;
 }
 
-/* If no leader is working, return the candidates in their newest term. */
+/* If no leader is working, return the candidates in the newest term that has any. */
 static peer_set find_candidates(const struct cluster_state *state, uint64_t *term)
 {
     bool has_leader = state->leader != 0 && !state->peer[state->leader].process.paused &&
@@ -229,7 +229,7 @@ peer_set summary_split_vote(const struct cluster_state *state, uint64_t *term)
     peer_set candidates = find_candidates(state, term);
     for (uint32_t id = 1; id <= state->peers; id++) {
         const struct status_page *page = &state->peer[id].page;
-        /* a winner counts even if it has died since */
+        /* the vote is not split if a peer won it, even if that peer has since died */
         bool has_won = page->role == LEADER && page->term == *term;
         if (has_won || (peer_in(candidates, id) && can_win(state, id))) return 0;
     }

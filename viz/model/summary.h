@@ -23,15 +23,16 @@ const char *summary_peer(const struct cluster_state *state, uint32_t peer);
 bool summary_is_stale_leader(const struct cluster_state *state, uint32_t id);
 /* Return the running peers that think they are the leader. */
 peer_set summary_leaders(const struct cluster_state *state);
-/* If there are several leaders, or the only one is cut off, return the leader that a peer follows
- * and can reach. A client can then write to this side of the partition. Otherwise, return 0. */
+/* If there are several leaders, or the only one is cut off, return the leader that peer `id`
+ * follows and can reach. A client can then write to that side of the partition. Otherwise, return
+ * 0. */
 uint32_t summary_reachable_leader(const struct cluster_state *state, uint32_t id);
 /* If the vote is split, return its candidates, none of which can win, and set *term. Return 0 if it
  * is not split, or if its term already has a leader. */
 peer_set summary_split_vote(const struct cluster_state *state, uint64_t *term);
 /* If the cut links divide the cluster into groups without any cut links inside, set `groups` to
- * them, ordered by their first peers. Return their number: 1 if no link is cut, and 0 if the cut
- * links do not form a partition. */
+ * them, ordered by lowest peer number. Return the number of groups: 1 if no link is cut, and 0 if
+ * the cut links do not form a partition. */
 uint32_t summary_partition(const struct cluster_state *state, peer_set groups[PEER_MAX]);
 
 #endif

@@ -12,7 +12,7 @@
 #define TIMELINE_CELLS 512
 #define TIMELINE_CELL_NS (500 * NS_PER_MS)
 
-/* Marks on the timeline, from the least to the most important. */
+/* Timeline marks, in increasing order of importance. */
 enum timeline_mark {
     TIMELINE_NO_MARK,
     TIMELINE_WRITE,
@@ -26,7 +26,7 @@ enum timeline_mark {
 };
 struct timeline_cell {
     uint64_t begin_ns; /* cluster time */
-    /* `term` is that of the leader, or the newest term if there is no leader. `position` is the
+    /* `term` is the leader's term, or the newest term if there is no leader. `position` is the
      * number of the cell's first event in the recording */
     uint64_t term, position;
     bool has_leader; /* there was a leader for the cell's whole duration */
@@ -34,7 +34,7 @@ struct timeline_cell {
 };
 struct timeline {
     uint64_t ran_ns;  /* real time during which the clock was running */
-    uint64_t seen_ns; /* real time of the last call of timeline_step */
+    uint64_t seen_ns; /* real time of the last call to timeline_step */
     /* number of cells so far; the newest one is cells[(count - 1) % TIMELINE_CELLS] */
     uint64_t count;
     struct timeline_cell cells[TIMELINE_CELLS];

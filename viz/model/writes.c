@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* show only operations that take longer than this; most replies arrive earlier */
+/* show only operations that take longer than this; most replies arrive sooner */
 static const uint64_t SHOW_AFTER_NS = 3 * NS_PER_S / 10;
 static const uint64_t KEEP_NS = 15 * NS_PER_S; /* how long the outcome of a write is shown */
 
@@ -38,7 +38,7 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
         write->after[id] = model->cluster.peer[id].page.last_index;
 }
 
-/* Look for the operation in the log of one peer, after the entries that were there before. */
+/* Search one peer's log for the operation, skipping entries that predate it. */
 static bool find_in_log(struct write *write, const struct model *model, uint32_t peer)
 {
     uint64_t term, last = model->cluster.peer[peer].page.last_index;
@@ -206,8 +206,8 @@ void writes_update(struct writes *writes, const struct model *model)
     }
 }
 
-/* If a follower has rejected the write, tell the user which peer leads, as the follower tells its
- * client [R §8]. */
+/* If a follower has rejected the write, tell the user which peer leads, just as the follower would
+ * redirect a client [R §8]. */
 static void suggest_leader(struct write *write, const struct cluster_state *cluster)
 {
     uint32_t peer = (uint32_t)__builtin_ctzll(write->peers);

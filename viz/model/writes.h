@@ -1,5 +1,5 @@
 /* viz/model/writes.h - tracks the operations that the user sends until they are committed or lost.
- * Most of them are answered at once. But if too few peers can store an operation, its client gives
+ * Most are answered immediately, but if too few peers can store an operation, its client gives
  * up, and the entry is committed or lost later.
  * Owns   the newest WRITES outstanding operations, their log entries and their status texts.
  * Leaves sending them to viz/input/commands.h, and drawing them to viz/paint/write_list.c.
@@ -34,7 +34,7 @@ struct write {
     uint64_t index, term;
 };
 struct writes {
-    uint32_t next; /* index of the oldest write, which the next one replaces */
+    uint32_t next; /* index of the oldest write, which is overwritten next */
     struct write write[WRITES];
 };
 

@@ -19,7 +19,7 @@ struct path {
 struct canvas *canvas_new(int rows, int columns);
 void canvas_free(struct canvas *canvas);
 /* Draw the part of a line between `from` and `to` (0 to 1), using every `gap`-th dot. With a gap of
- * 1, the dots of a part are also dots of the whole line. */
+ * 1, the part lines up exactly with the whole line. */
 void canvas_line(struct canvas *canvas, enum ink ink, int gap, const struct path *path, double from,
                  double to);
 /* Draw a solid line that is `width` dots wide. */

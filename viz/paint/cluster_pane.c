@@ -9,7 +9,7 @@
 #include <string.h>
 
 enum { CIRCLE_MAX = 11 };
-/* if the clock is this many times slower than usual, users have time to read labels */
+/* labels are readable once the clock is slowed by this factor */
 enum { SLOW_CLOCK = 10 };
 
 struct point {
@@ -20,8 +20,7 @@ struct drawn_message {
     const struct transit *transit;
     struct path path;
     double progress; /* position of the message on its path, from 0 to 1 */
-    /* draw the message as lost; false on a cut link, because the link's mark already shows the
-     * loss */
+    /* draw the message as lost; false on a cut link, where the cut mark already shows the loss */
     bool is_lost;
 };
 struct circle {
@@ -36,8 +35,8 @@ struct circle {
     uint32_t order[CIRCLE_MAX]; /* the peers, clockwise from the top */
     bool *occupied;        /* for each cell, whether a badge or a label is already drawn there */
     struct canvas *canvas; /* contains the links, and the tails of messages */
-    bool is_still;         /* messages are stopped or slow, so users have time to read labels */
-    bool is_busy;          /* clients write all the time, so entries get no labels */
+    bool is_still;         /* messages are stationary or slow enough for their labels to be read */
+    bool is_busy;          /* clients are writing continuously, so entries are not labeled */
     uint32_t messages;
     struct drawn_message message[IN_FLIGHT_MAX + IN_FLIGHT_ENDED];
 };
@@ -78,7 +77,7 @@ static void place_peers(struct circle *circle)
     for (uint32_t i = 0; i < peers; i++) {
         double angle = 2 * M_PI * i / peers;
         double down = lowest > -1 ? (1 - cos(angle)) / (1 + lowest) : 0.5;
-        /* subtract a little, so that both sides of the circle are rounded in the same way */
+        /* subtract an epsilon, so that both sides of the circle round the same way */
         circle->at[circle->order[i]].y = (int)lround(rows * down - 1e-6);
         circle->at[circle->order[i]].x = (int)lround(columns / 2 + width / 2 * sin(angle));
     }
@@ -92,7 +91,7 @@ static int side_badges(uint32_t peers)
 
 int cluster_columns(uint32_t peers)
 {
-    /* with more peers, the badges are closer to each other */
+    /* extra width for larger clusters, whose badges would otherwise be crowded */
     int spare = peers > 7 ? 20 : peers > 5 ? 6 : 2;
     return 3 * BADGE_COLUMNS + spare;
 }
@@ -112,11 +111,12 @@ static enum ink link_ink(const struct circle *circle, uint32_t from, uint32_t to
     return link_rule_is_faultless(rule) ? INK_FAINT : INK_FAULT;
 }
 
-/* Return the straight path between the edges of two badges. If the two directions look different,
- * each is shifted to the right, as seen from the sender. */
+/* Return the straight path between the edges of two badges. If the two directions are drawn
+ * differently, each is shifted to the right, as seen from the sender. */
 static struct path path_of(const struct circle *circle, uint32_t from, uint32_t to)
 {
-    /* Lines start and end in the middle of a row, like the messages on them. */
+    /* Lines start and end in the middle of a row, to line up with the messages that travel along
+     * them. */
     const double half = circle->badge_rows / 2.0;
     const struct point *a = &circle->at[from], *b = &circle->at[to];
     double dy = b->y - a->y, dx = b->x - a->x, length = hypot(2 * dy, dx);
@@ -228,7 +228,7 @@ static bool draw_walls(const struct circle *circle)
  * receiver, so that the labels of a broadcast don't crowd around the sender. */
 static const double LABEL_PROGRESS = 0.6;
 static const double TAIL_LENGTH = 0.35;
-/* On a cut link, messages stop before the mark in the middle, which would cover them. */
+/* On a cut link, messages stop short of the mark in the middle, so that it does not hide them. */
 static const double CUT_PROGRESS = 0.4;
 
 void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX])
@@ -269,7 +269,7 @@ static enum ink message_ink(const struct drawn_message *message)
     return message->is_lost ? INK_BAD : ink_of_message(&message->transit->sent);
 }
 
-/* Return true if a message would only clutter the picture at normal speed: an acknowledgment,
+/* Return true if a message would only clutter the diagram at normal speed: an acknowledgment,
  * or a heartbeat that cannot arrive. */
 static bool is_noise(const struct circle *circle, const struct transit *transit)
 {
@@ -343,7 +343,7 @@ static enum glyph arrow_of(const struct path *path)
     return arrows[lround(atan2(2 * path->dy, path->dx) / M_PI_4) & 7];
 }
 
-/* Draw the arrowheads of all messages that stand still, or of all that move. Moving arrowheads pass
+/* Draw the arrowheads of either the stationary messages or the moving ones. Moving arrowheads pass
  * behind labels. */
 static void paint_arrowheads(const struct circle *circle, bool still)
 {
@@ -411,7 +411,7 @@ static bool needs_label(const struct circle *circle, const struct drawn_message 
     const struct message_event *sent = &message->transit->sent;
     /* messages to dead peers get no label */
     if (!circle->model->cluster.peer[sent->to].process.alive) return false;
-    /* a leader that is cut off sends many heartbeats; the legend explains them */
+    /* don't label a cut-off leader's many heartbeats; the legend explains them */
     if (circle->is_small && is_heartbeat(sent) &&
         circle->model->cluster.link[sent->from][sent->to].rule.cut)
         return false;

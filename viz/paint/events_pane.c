@@ -15,7 +15,7 @@
 #include <wctype.h>
 
 enum { TIME_WIDTH = 10, ACTORS_WIDTH = 7, SENTENCE_MAX = 320, BUSY_EVENTS = 100 };
-enum { ROOMY_ROWS = 16 }; /* with fewer rows, each event gets one row */
+enum { ROOMY_ROWS = 16 }; /* below this height, each event is limited to one row */
 
 struct sentence {
     uint64_t time_ns;
@@ -27,7 +27,7 @@ struct sentence {
 };
 
 /* Return the actors of an event in at most ACTORS_WIDTH columns: "1,3-5", "12 +3" if the list is
- * too long, or the label of an event of the supervisor. */
+ * too long, or the label for a supervisor event. */
 static const char *text_actors(uint32_t kind, peer_set actors, uint32_t peers, char text[32])
 {
     struct out out = { text, 32, 0 };
@@ -111,7 +111,7 @@ static void put_failure(struct out *out, const char *name, const char *descripti
     const struct failure_kind *kind = failure_find(name);
     const char *history = strstr(description, "not linearizable: ");
     out->length = 0;
-    /* omit the line of the plan, because it is not the cause of the violation */
+    /* omit the plan line, because it did not cause the violation */
     if (history != NULL) out_add(out, "SAFETY BROKEN: %s", history);
     else if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) {
         text_plan_failure(description, out->text, out->size);
@@ -198,7 +198,7 @@ static void make_sentence(struct sentence *sentence, const struct feed_line *lin
     explain_election(&out, &model->feed, event);
     if (description != NULL) put_failure(&out, model->cluster.page.first_violation, description);
     if (death != NULL) out_add(&out, "; %s", death);
-    /* in routine events, the indexes already show how much has happened */
+    /* routine events need no repeat count, because they show a range of indexes */
     if (line->count > reports && !feed_is_routine(event->kind))
         out_add(&out, ", %" PRIu64 " times", line->count);
     add_commands(&out, event, model);
@@ -255,7 +255,7 @@ static void shorten_timeout(char *text)
     if (length < (int)strlen(text)) memcpy(text, brief, (size_t)length + 1);
 }
 
-/* Omit details of a plan's step or failure, but keep the first phrase after the line number. */
+/* Shorten a plan step or failure, keeping at least the first phrase after the line number. */
 static void shorten_plan_line(char *text, size_t width)
 {
     char *rest = strstr(text, ": ");
@@ -268,7 +268,7 @@ static void shorten(char *text, uint32_t kind, size_t width)
 {
     char *colon = strstr(text, ": "), *source = strstr(text, " from ");
     if (strlen(text) <= width) return;
-    if (kind == TRACE_PROPOSED) { /* keep the command, but omit a long list of commands */
+    if (kind == TRACE_PROPOSED) { /* keep a single command, but omit a long list */
         if (source != NULL && colon > source) memmove(source, colon, strlen(colon) + 1);
         colon = strstr(text, ": ");
         if (strlen(text) > width && colon != NULL && strstr(colon, ", ") != NULL) *colon = '\0';
@@ -340,8 +340,8 @@ static bool can_be_hidden(uint32_t kind)
 }
 
 /* Return how many rows frequent events may use: the rows that other events leave free, but at least
- * a quarter of all rows. The rest is enough for the other events of an election. If there is a
- * filter, frequent events may use all rows. */
+ * a quarter of all rows. The other three quarters are enough for an election's events. If there is
+ * a filter, frequent events may use all rows. */
 static int room_for_frequent(const struct model *model, const struct view *view, int rows)
 {
     int others = 0;
@@ -377,7 +377,7 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
 }
 
 /* Return how many rows minor events may use. If a plan has just failed, leave room for the faults
- * that led to the failure. After a safety violation, do so only in small panes. */
+ * that led to the failure. After a safety violation, reserve that room only in small panes. */
 static int room_for_minor(const struct model *model, const struct view *view, int rows)
 {
     const struct feed *feed = &model->feed;
@@ -407,7 +407,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
     size_t width = (size_t)(area->columns - indent);
     bool is_brief = !view->zoom || area->rows < ROOMY_ROWS;
     uint32_t skip = view->scroll_offset, combined;
-    int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* the rows that each kind of event uses */
+    int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
     for (uint32_t i = model->feed.count;
          i > 0 && rows < area->rows && count < (int)COUNT(sentences); i -= combined) {
         struct sentence *sentence = &sentences[count];
@@ -438,7 +438,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
     }
     if (count == 0 && view->filter[0] != L'\0')
         put_text(area, 0, 1, INK_QUIET, "no event matches /%ls", view->filter);
-    /* omit the oldest event if only its last rows fit */
+    /* omit the oldest event if it would be cut off at the top */
     if (rows > area->rows && count > 1) rows -= sentences[--count].rows;
     int y = MIN_OF(area->rows - rows, 0);
     for (int i = count - 1; i >= 0; i--) {
@@ -465,7 +465,7 @@ static const struct feed_line *latest_line(const struct feed *feed)
     return found != NULL || feed->count == 0 ? found : &feed->lines[feed->count - 1];
 }
 
-/* Return the newest write, its commit or a snapshot, if that follows `line`. Otherwise, return
+/* Return the newest write, its commit or a snapshot, if it is newer than `line`. Otherwise, return
  * `line`. In lessons, these events are rare enough to be important. */
 static const struct feed_line *latest_in_lesson(const struct feed *feed,
                                                 const struct feed_line *line)

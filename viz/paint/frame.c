@@ -4,13 +4,13 @@
 #include <string.h>
 
 enum {
-    PANE_MIN = 6,      /* minimum height of the selected pane, with its title */
-    ROOMY_ROWS = 34,   /* screens with at least this many rows have boxes around their parts */
+    PANE_MIN = 6,      /* minimum height of the selected pane, including its title */
+    ROOMY_ROWS = 34,   /* screens with at least this many rows draw a box around each section */
     GRID_MIN = 24,     /* minimum width of the log next to the table of peers */
-    ROOMY_TABS = 112,  /* screens with at least this many columns show the key of each pane */
+    ROOMY_TABS = 112,  /* screens with at least this many columns show each pane's shortcut */
     BORDERS = 2,       /* rows or columns that a box takes up */
-    LIST_ROWS = 9,     /* minimum height of the events and of the log, with their boxes */
-    DIAGRAM_ROWS = 12, /* minimum size of the cluster diagram with its box */
+    LIST_ROWS = 9,     /* minimum height of the events and log panes, including their boxes */
+    DIAGRAM_ROWS = 12, /* minimum size of the cluster diagram including its box */
     DIAGRAM_COLUMNS = 59,
     DIAGRAM_ROOMY_ROWS = 23, /* the diagram does not need more rows than this */
 };
@@ -62,7 +62,7 @@ static void place_below(struct layout *layout, enum pane pane, int needed, int m
 }
 
 /* Stack as many other panes as fit in `room`, the most important first. The
- * first one also gets the rows that are left. Return true if one of them is the log. */
+ * first one also gets any leftover rows. Return true if one of them is the log. */
 static bool stack_panes(struct layout *layout, struct area room, const struct model *model,
                         const struct view *view)
 {
@@ -132,7 +132,7 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     layout->bottom = area_part(all, y, 0, 1, columns);
     y -= roomy;
     layout->actions = area_part(all, y, 0, roomy, columns);
-    /* The status rows of writes take their space from the timeline, so that no pane moves when they
+    /* Write status rows take their space from the timeline, so that no pane moves when they
      * appear. */
     int shared = roomy + (view->big_type || view->help || strip > 0 ? 1 : 2);
     int writes = MIN_OF(writes_rows(view), MAX_OF(shared - 1, 1));
@@ -169,7 +169,8 @@ static uint32_t count_waiting(const struct model *model)
     return count;
 }
 
-/* Draw the names of all panes. If panes have no boxes, a bar separates them from the peers. */
+/* Draw the names of all panes. If panes have no boxes, a bar separates the names from the peer
+ * table. */
 static void paint_tabs(const struct layout *layout, const struct model *model,
                        const struct view *view)
 {

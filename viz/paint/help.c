@@ -62,7 +62,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
                      : "The last important event. F2 lists all events.",
         view->replay ? "The whole recording. Click anywhere to jump to that moment."
                      : "The last few minutes. Click anywhere to return to that moment.",
-        view->replay ? "Keys. They play the recording and move in it."
+        view->replay ? "Keys. They control playback and move through the recording."
                      : "Keys. They act on the selected peer. Capital letters cause faults.",
     };
     struct area area = layout->pane;

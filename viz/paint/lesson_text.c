@@ -9,8 +9,7 @@ enum { WIDE = 120, TITLE_MAX = 26, STRIP_ROWS = 7 };
 
 static const char *shown_text(const struct view *view)
 {
-    return strip_is_active(view) ? strip_shown(&view->strip)->page.text
-                                 : "The cluster is being prepared.";
+    return strip_is_active(view) ? strip_shown(&view->strip)->page.text : "Setting up the cluster.";
 }
 
 int strip_rows(const struct view *view, int columns)

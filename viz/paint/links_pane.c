@@ -10,7 +10,7 @@
 
 enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8 };
 
-/* Format a link's faults in a few columns: "cut", "5%", "20ms", or the name of another fault. */
+/* Format a link's faults compactly: "cut", "5%", "20ms", or the name of another fault. */
 static const char *rule_summary(const struct link_rule *rule, char text[32])
 {
     char time[32];

@@ -8,9 +8,9 @@
 #include <string.h>
 
 enum { LABEL = 4, ENTRIES_AFTER = 4, SLOTS_MAX = 128, DIGITS_MAX = 4 };
-enum { ROOMY_COLUMNS = 40 }; /* wide grids have wide cells */
-/* How many of the newest entries get their own column: the minimum, the maximum, and the maximum if
- * the grid is next to the table of peers. */
+enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
+/* Limits on how many of the newest entries get their own column. NEWEST_WITH_TABLE is the maximum
+ * when the grid is next to the peer table. */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 
@@ -37,7 +37,7 @@ struct grid {
     struct slot slot[SLOTS_MAX]; /* columns of the grid, from the newest entries to the oldest */
     int gap;                     /* empty columns at the end of each cell */
     int entry_width;             /* width of a column that shows a single entry */
-    bool is_mixed;               /* the column of the oldest entries contains several terms */
+    bool is_mixed;               /* the column for the oldest entries spans several terms */
     uint32_t seen;               /* one bit for each value of enum content that has been drawn */
 };
 
@@ -51,7 +51,7 @@ static int digits_of(uint64_t number)
 }
 
 /* Return the last index to show: a few entries past the selected one. If no entry is selected, it
- * is the end of the longest log, plus one if a mark for next_index is there. */
+ * is the end of the longest log, plus one if there is a next_index mark just past the end. */
 static uint64_t last_visible_index(const struct model *model, const struct view *view, bool marks)
 {
     uint64_t end = model->cluster.log_end;
@@ -65,8 +65,8 @@ static uint64_t later_start(uint64_t begin, uint64_t start, uint64_t index)
     return start > begin && start <= index ? start : begin;
 }
 
-/* Return the first index of the entries up to `index` that can be collapsed: no log begins, ends
- * or changes to a different term between them, no commit index divides them, and none is
+/* Return the start of the longest collapsible run of entries that ends at `index`. Within a run, no
+ * log begins, ends or changes term, no commit index falls between two entries, and no entry is
  * selected. */
 static uint64_t run_begin(const struct model *model, const struct view *view, uint64_t index)
 {
@@ -118,7 +118,7 @@ static void choose_columns(struct grid *grid, const struct layout *layout,
     uint64_t last_index = last_visible_index(model, view, layout->shows_progress), oldest;
     uint64_t newest = layout->peers.columns > 0 ? NEWEST_WITH_TABLE : NEWEST_MAX;
     uint64_t divergence = state_divergence(&model->cluster, 0);
-    /* 0 means none; subtracting 1 wraps it to UINT64_MAX */
+    /* 0 means none; subtracting 1 wraps around to UINT64_MAX */
     uint64_t needed = MIN_OF(divergence - 1, view->entry - 1);
     int term = digits_of(model->cluster.term) + 2,
         index = MIN_OF(digits_of(last_index), DIGITS_MAX) + 1;
@@ -171,8 +171,8 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
     }
 }
 
-/* The sample cells in the legend show no term, because users would mistake it for a number of
- * entries. */
+/* The sample cells in the legend show no term, because users would mistake it for an entry
+ * count. */
 static const char *const legend_cells[CONTENT_COUNT] = {
     [UNCOMMITTED] = "[ ]", [VOLATILE] = "~ ~"
 };
@@ -289,7 +289,7 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
         uint32_t id = layout->top + i;
         if (!has_table) put_peer(area, y, model, view, id);
         paint_cells(area, y++, &grid, model, id);
-        /* the row below the leader is empty, so omit it if the last follower needs it */
+        /* the row below the leader is empty, so omit it to make room for the last follower */
         if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
         if (layout->shows_progress) paint_progress_marks(area, y++, &grid, model, id);
     }

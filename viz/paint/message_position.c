@@ -2,7 +2,7 @@
  * event, or during playback. */
 #include "viz/paint/message_position.h"
 
-/* Messages that wait for manual delivery are shown near their receiver. */
+/* Messages awaiting manual delivery are shown near their receiver. */
 static const double HELD_PROGRESS = 0.8;
 
 /* Return the fraction (0 to 1) of a trip that is complete after `passed_ns`. */
@@ -67,7 +67,7 @@ bool message_position(const struct model *model, const struct transit *transit, 
     bool lost = transit->end != 0 && transit->end != TRACE_RECEIVED;
     bool slow = is_slow(model, transit);
     bool waits = !lost && !slow && transit->deliver_at_ns != TIME_NEVER && is_reply(transit);
-    /* the request must arrive before its reply starts */
+    /* delay the reply until the request has visibly arrived */
     uint64_t begin_ns = transit->begun_ns + (waits ? FLIGHT_NS : 0);
     double seen = (double)(now_ns - MIN_OF(begin_ns, now_ns)) / (double)FLIGHT_NS;
     if (waits && now_ns < begin_ns) return false;

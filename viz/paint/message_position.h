@@ -1,6 +1,6 @@
 /* viz/paint/message_position.h - how far a message has traveled along its link at the current
  * moment.
- * Owns   the slowing down of fast messages, so that they can be seen.
+ * Owns   the slowdown that makes fast messages visible.
  * Leaves matching the start and end of messages to viz/model/in_flight.h, and drawing to
  *        viz/paint/cluster_pane.c. */
 #ifndef VIZ_PAINT_MESSAGE_POSITION_H

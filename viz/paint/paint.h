@@ -52,7 +52,7 @@ enum { SIDE_PANES = 4 };
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
-    /* Only tall screens have these two: a box around the peers and their logs, and a second row of
+    /* Present only on tall screens: a box around the peers and their logs, and a second row of
      * keys. */
     struct area peers_box, actions;
     bool has_boxes;    /* the area of each pane includes a box around it */
@@ -96,8 +96,8 @@ void put_fill(const struct area *area, int y, int x, int columns, enum ink ink, 
 /* Change the colors of text that is already drawn. */
 void put_colors(const struct area *area, int y, int x, int columns, enum ink ink);
 
-/* Choose which `visible` rows of a list with rows 1 .. all to show, with `chosen` in the middle if
- * possible. Return the first of them. */
+/* Scroll a list with rows 1 .. all so that `chosen` is centered among the `visible` rows, if
+ * possible. Return the first visible row. */
 uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all);
 
 /* Return the next row of `text`, which is wrapped at spaces, and advance `text` past it. At the
@@ -106,7 +106,7 @@ const char *text_wrap_next(const char **text, size_t width, int *length);
 /* Draw wrapped text and return the row after it. */
 int put_wrapped(const struct area *area, int y, enum ink ink, const char *text);
 
-/* A list of rows that begin with a label. `y` is -1 before the first row, or less if the list is
+/* A list of labeled rows. `y` is -1 before the first row, or less if the list is
  * scrolled. */
 struct rows {
     const struct area *area;

@@ -8,10 +8,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* The columns of the table of peers. Each row has a name, a title, a width, true if the column is
- * right-aligned, a rank, a drawing function, the member of the status page to show, and a reference
- * member. The value is dimmed if it equals the reference. If there is not enough room, columns with
- * high ranks are omitted. */
+/* The columns of the table of peers. Each row has a name, a title, a width, a right-alignment flag,
+ * a rank, a drawing function, the member of the status page to show, and a reference member. The
+ * value is dimmed if it equals the reference. If there is not enough room, columns with high ranks
+ * are omitted. */
 #define COLUMN_LIST(X)                                                                             \
     X(ROLE, "role", 13, false, 1, paint_role, FIELD(role), NO_FIELD)                               \
     X(TERM, "term", 4, true, 2, paint_term, FIELD(term), NO_FIELD)                                 \
@@ -34,7 +34,7 @@ enum column { COLUMN_LIST(COLUMN_ENUM) COLUMN_COUNT };
 #undef COLUMN_ENUM
 
 enum { LABEL = 4, GAP = 2, LOW_PERCENT = 20, TIME_WIDTH = 10 /* " in 142 ms" */ };
-enum { ROOMY_COLUMNS = 66, ROOMY_TIMER = 28 }; /* wide tables have long timers */
+enum { ROOMY_COLUMNS = 66, ROOMY_TIMER = 28 }; /* wide tables get a longer timer bar */
 
 struct cell {
     const struct area *area;
@@ -59,7 +59,7 @@ void put_peer(const struct area *area, int y, const struct model *model, const s
     if (selected) put_glyph(area, y, 0, INK_SELECTED, GLYPH_SELECTED);
     else if (id == view->link_to) put_glyph(area, y, 0, INK_SELECTED, GLYPH_OTHER);
     put_text(area, y, 1, selected ? INK_SELECTED : peer_ink(model, id), "%2u", id);
-    /* in front of two digits, there is room for only one symbol */
+    /* a two-digit number leaves room for only one symbol */
     if (peer_in(view->marked, id) && (id < 10 || !selected))
         put_glyph(area, y, id < 10, INK_FAULT, GLYPH_MARKED);
     put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_PEER, id, 0 });
@@ -136,7 +136,7 @@ static void paint_term(const struct cell *cell)
     put_number(cell->area, cell->y, cell->x, ink_of_term(term), cell->width, term);
 }
 
-/* Draw the votes. If there are `room` columns, also write their number, such as "3 yes". */
+/* Draw the votes. If `room` columns are available, also write the count, such as "3 yes". */
 static void paint_votes(const struct cell *cell, int room)
 {
     const struct model_peer *peer = cell->peer;

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-/* Say which leader gets a write, if there are several, and how to choose another one. */
+/* If there are several leaders, say which one will receive the write and how to choose another. */
 static void describe_target(struct out *out, const struct cluster_state *cluster, uint32_t selected)
 {
     uint32_t target = summary_reachable_leader(cluster, selected);
@@ -84,7 +84,7 @@ static void paint_input(const struct layout *layout, const struct model *model,
     for (size_t i = from; i <= prompt->length; i++) {
         wchar_t c = i < prompt->length ? prompt->text[i] : L' ';
         if (i == prompt->cursor && missing[0] != '\0') {
-            /* the cursor covers the first letter of the hint for the missing arguments */
+            /* draw the cursor on the first letter of the missing-argument hint */
             put_text(area, 0, x, INK_QUIET, "%s", missing);
             put_colors(area, 0, x, 1, INK_CURSOR);
             x = put_char(area, 0, x + (int)strlen(missing), INK_PLAIN, c);

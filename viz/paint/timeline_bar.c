@@ -47,7 +47,7 @@ static struct timeline_cell combine(const struct timeline *timeline, uint64_t fi
 
 /* Fit the cells into the columns. If there are more cells than columns, combine them, so that the
  * oldest ones stay visible. If there are fewer, stretch them. A finished recording fills all
- * columns. A growing one is stretched by a whole factor, so that the marks rarely move. */
+ * columns. A growing one is stretched by an integer factor, so that the marks rarely move. */
 static void fit(struct columns *columns, const struct timeline *timeline, bool is_finished)
 {
     enum { STRETCH_MAX = 4 };
@@ -62,7 +62,7 @@ static void fit(struct columns *columns, const struct timeline *timeline, bool i
     columns->count = (int)room;
 }
 
-/* Under load, writes would cover the whole timeline. Remove their marks then. */
+/* Under load, omit the marks for writes, which would cover the whole timeline. */
 static void omit_steady_writes(struct columns *columns, const struct timeline *timeline)
 {
     enum { WRITES_MAX = 10 };
@@ -97,7 +97,8 @@ static enum ink ink_of_cell(const struct timeline_cell *cell, bool has_text)
     return has_text ? ink_of_committed(cell->term) : ink_of_band(cell->term);
 }
 
-/* Return true if the number of `term` may cover column x. It may cover only the marks of writes. */
+/* Return true if the label for `term` may be drawn over column x. Only write marks may be
+ * covered. */
 static bool is_free(const struct columns *columns, int x, uint64_t term)
 {
     return x < columns->count && x != columns->current && columns->cell[x].term == term &&
@@ -124,14 +125,14 @@ static int put_term(const struct columns *columns, int x)
         end++;
     int length = snprintf(text, sizeof(text), " term %" PRIu64 " ", term);
     if (x + length >= end) length = snprintf(text, sizeof(text), "%" PRIu64, term);
-    if (x + length >= end) return x; /* leave a column before the next number */
+    if (x + length >= end) return x; /* keep a blank column before the next number */
     return put_text(&columns->area, 0, x, ink_of_cell(&columns->cell[x], true), "%s", text);
 }
 
 static void paint_line(const struct columns *columns)
 {
     const struct area *area = &columns->area;
-    uint64_t shown = 0; /* the last term whose number was written */
+    uint64_t shown = 0; /* the last term that was labeled */
     for (int x = 0, next; x < columns->count; x = next) {
         const struct timeline_cell *cell = &columns->cell[x];
         enum ink ink = ink_of_cell(cell, cell->mark != TIMELINE_NO_MARK);

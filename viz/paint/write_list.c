@@ -1,5 +1,5 @@
 /* viz/paint/write_list.c - draws one row for each of the user's recent writes. If not all fit, it
- * draws those that changed last. */
+ * draws the most recently changed ones. */
 #include "viz/paint/paint.h"
 
 #include <string.h>

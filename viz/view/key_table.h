@@ -9,7 +9,8 @@
 #include <wchar.h>
 
 /* The dashboard's own keys. Each row has a name, the characters, the keys as shown in the help, the
- * label on the bottom line or NULL, the topic that begins here or NULL, and the help text. */
+ * label on the bottom line or NULL, the heading of the help section that starts at this key or
+ * NULL, and the help text. */
 #define KEY_LIST(X)                                                                                \
     X(DOWN, "j", "down j", NULL, "Select",                                                         \
       "select the next peer, message, log entry or fault; other panes scroll down")                \
@@ -23,7 +24,7 @@
     X(MARK, "m", "m", "mark", NULL,                                                                \
       "mark or unmark this peer; K, Z, I, T, r and c act on all marked peers, P separates them")   \
     X(CLEAR, "\033", "esc", NULL, NULL,                                                            \
-      "clear the selected link, the marks and the filter; end zoom and large letters")             \
+      "clear the selected link, the marks and the filter; end zoom and big type")                  \
     X(CLOCK, " ", "space", "clock", "Time",                                                        \
       "stop or resume the cluster clock; in a recording: play or pause")                           \
     X(STEP, ".s", ". s", "next", NULL,                                                             \
@@ -58,8 +59,8 @@
     X(ZOOM, "z", "z", "zoom", NULL, "enlarge the pane to the whole screen, or restore it")         \
     X(BIG_TYPE, "b", "b", "big", NULL,                                                             \
       "show peers and messages in big type, for projectors, or return to the normal view")         \
-    X(PAGE_UP, "", "pgup", NULL, NULL, "move up by a page in the pane")                            \
-    X(PAGE_DOWN, "", "pgdn", NULL, NULL, "move down by a page in the pane")                        \
+    X(PAGE_UP, "", "pgup", NULL, NULL, "move up one page in the pane")                             \
+    X(PAGE_DOWN, "", "pgdn", NULL, NULL, "move down one page in the pane")                         \
     X(ROUTINE, "f", "f", "detail", NULL,                                                           \
       "events: hide or show appends, commits and lost messages; left and right skip hidden ones")  \
     X(FILTER, "/", "/", "filter", NULL,                                                            \

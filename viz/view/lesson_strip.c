@@ -16,7 +16,7 @@ bool strip_is_active(const struct view *view)
     return view->strip.count > 0;
 }
 
-/* Return true if the lesson waits for the user. */
+/* Return true if the lesson is waiting for the user. */
 static bool is_waiting(const struct lesson_strip *strip)
 {
     return strip->lesson.state == LESSON_WAITS || strip->lesson.state == LESSON_OVER;
@@ -57,7 +57,7 @@ const struct strip_page *strip_shown(const struct lesson_strip *strip)
 }
 
 /* Open the pane that the page is about. The log pane fills the screen, because at its normal size
- * it may have no room for the marks for match_index and next_index. */
+ * the match_index and next_index marks may not fit. */
 static void open_pane(struct view *view)
 {
     view_show_pane(view, (enum pane)strip_shown(&view->strip)->page.pane);
@@ -80,7 +80,7 @@ void strip_update(struct view *view, const struct model *live)
     add_page(strip, &strip->lesson, live->recording,
              live->recording != NULL ? recording_end(live->recording) - 1 : 0);
     if (strip->lesson.rate_ppm != 0) view->previous_rate_ppm = strip->lesson.rate_ppm;
-    if (strip->back > 0) strip->back++; /* if the user went back, stay on the same page */
+    if (strip->back > 0) strip->back++; /* if the user has paged back, stay on that page */
     else open_pane(view);
 }
 

@@ -12,10 +12,10 @@
 uint64_t log_selection(const struct view *view, const struct model *model);
 /* Select the entry at `index`, or the nearest one that exists. */
 void log_selection_set(struct view *view, const struct model *model, uint64_t index);
-/* Move the selection by `entries`, or to the nearest entry that exists. */
+/* Move the selection by `entries`, stopping at either end of the log. */
 void log_selection_move(struct view *view, const struct model *model, int entries);
-/* Select the next index at which logs diverge, and show a message. After the last one, continue
- * with the first. */
+/* Select the next index at which logs diverge, and show a message. After the last one, wrap around
+ * to the first. */
 void log_selection_next_divergence(struct view *view, const struct model *model);
 /* If `line` is a number, select the entry with that index, show the log pane and return true. */
 bool log_selection_parse(struct view *view, const struct model *model, const char *line);

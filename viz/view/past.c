@@ -19,7 +19,7 @@ void past_show(struct view *view, const struct recording *recording, uint64_t po
         (struct playback){ .rate_ppm = rate_ppm, .slow_ppm = PPM }; /* this also stops playback */
     view->past = view->replay || position < end;
     view->at = MIN_OF(MAX_OF(position, first), end - 1);
-    /* show the new current event in panes that list the newest events last */
+    /* scroll to the current event in panes that list the newest events last */
     if (!view_scrolls_from_top(view)) view->scroll_offset = 0;
 }
 
@@ -89,7 +89,7 @@ bool past_last_election(const struct recording *recording, struct past_election 
 
 /* The current leader and term, according to the events so far. */
 struct leadership {
-    uint64_t term, newest_term; /* `term` is the leader's if there is one, otherwise the newest */
+    uint64_t term, newest_term; /* `term`: the leader's term, or the newest if no leader */
     uint32_t leader;            /* 0: none */
 };
 

@@ -11,8 +11,8 @@
 #include "viz/model/recording.h"
 #include "viz/view/view.h"
 
-/* Show the next or previous event of a kind. After the last one, return to the live cluster if
- * there is one. Return false if there is no such event. */
+/* Show the next or previous event that matches `stop`. After the last one, return to the live
+ * cluster if there is one. Return false if there is no such event. */
 bool past_seek(struct view *view, const struct recording *recording, bool back,
                enum recording_stop stop);
 /* Show an event. A position beyond the end returns to the live cluster. */
@@ -27,18 +27,18 @@ struct past_election {
     /* Cluster time at which the election was won, and how long the winner waited for its votes.
      * Both are 0 if there is no winner. */
     uint64_t won_ns, vote_duration_ns;
-    bool is_repeated; /* the votes in an earlier term were split */
+    bool is_repeated; /* an earlier term ended in a split vote */
 };
-/* Find the last election. If elections have failed for a long time, begin with one of the last
- * candidates. Return false if there was no election. */
+/* Find the last election. If elections have failed for a long time, start at one of the most recent
+ * candidacies. Return false if there was no election. */
 bool past_last_election(const struct recording *recording, struct past_election *election);
 /* Create a timeline of the whole recording. Each cell covers at least `shortest_ns`. */
 void past_timeline(const struct recording *recording, uint64_t shortest_ns,
                    struct timeline *timeline);
-/* If `line` is a time such as 1.5s or 00:01.500, show this moment and return true. */
+/* If `line` is a time such as 1.5s or 00:01.500, show that moment and return true. */
 bool past_show_time(struct view *view, const struct recording *recording, const char *line);
-/* Parse the argument of --at: a time, an event number or "end". Return ERR_INPUT for anything
- * else. If nothing happened at this time, *position is the event before it, and *time_ns is the
+/* Parse the argument of --at: a time, an event number or "end". Return ERR_INPUT for anything else.
+ * If no event occurred at exactly that time, *position is the preceding event, and *time_ns is the
  * time; otherwise *time_ns is 0. */
 err_t past_parse(const struct recording *recording, const char *text, uint64_t *position,
                  uint64_t *time_ns);

@@ -19,8 +19,8 @@ void pending_move(struct view *view, const struct model *model, int rows)
     view->pending_row = (uint32_t)MAX_OF(MIN_OF(row, last), 0);
 }
 
-/* Create the command that lets a timer run out. If the timer is next, step the clock. Otherwise,
- * use `timeout` for elections, and advance the clock for heartbeats. */
+/* Create the command that makes a timer expire. If it is the next one due, step the clock.
+ * Otherwise, use `timeout` for elections, and advance the clock for heartbeats. */
 static void timer_command(const struct model *model, const struct pending *chosen, char *line,
                           size_t size)
 {

@@ -4,10 +4,10 @@
 #include "viz/view/past.h"
 #include "viz/view/speed.h"
 
-/* Events recorded while the clock was stopped are played at this interval. */
+/* Playback interval for events that were recorded while the clock was stopped. */
 #define STEP_NS (NS_PER_S / 2)
-/* The longest time by which one frame can advance playback. After a long pause, playback continues
- * where it was. */
+/* Maximum time that playback can advance in one frame, so that it resumes where it left off after a
+ * long stall. */
 #define FRAME_MAX_NS (NS_PER_S / 4)
 
 /* ---- speed ---- */
@@ -17,7 +17,7 @@ uint64_t playback_slow_rate(const struct playback *playback)
     return MAX_OF(playback->rate_ppm * playback->slow_ppm / PPM, 1);
 }
 
-/* Return the median latency of the first NUMBER_SAMPLES delayed messages after `reaches_event`, or
+/* Return the median latency of the first NUMBER_SAMPLES delayed messages from `position` onward, or
  * 0 if there are none. */
 static uint64_t median_latency_ns(const struct recording *recording, uint64_t position)
 {
@@ -63,14 +63,14 @@ void playback_show(const struct view *view, struct model *past)
 
 void playback_freeze(struct view *view, uint64_t time_ns)
 {
-    /* avoid 0, which means the time of the current event */
+    /* avoid 0, which stands for the time of the current event */
     view->playback.time_ns = MAX_OF(time_ns, 1);
     view->playback.slow_ppm = 1;
 }
 
 void playback_toggle(struct view *view, const struct model *past)
 {
-    /* number of past events whose messages may still be in flight */
+    /* how many events to look back for messages that may still be in flight */
     enum { IN_FLIGHT_EVENTS = 256 };
     struct playback *playback = &view->playback;
     const struct recording *recording = past->recording;
@@ -98,8 +98,8 @@ static void step(struct view *view, const struct recording *recording, uint64_t 
     view->playback.real_ns = now_ns;
 }
 
-/* Advance playback by `left_ns` of real time. The speed can change at each event and at the end of
- * slow motion. */
+/* Advance playback by `left_ns` of real time. The speed can change at each event and when slow
+ * motion ends. */
 static void advance(struct view *view, const struct recording *recording, uint64_t left_ns)
 {
     struct playback *playback = &view->playback;

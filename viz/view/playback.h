@@ -21,7 +21,7 @@ void playback_advance(struct view *view, struct model *past, uint64_t now_ns);
 void playback_show(const struct view *view, struct model *past);
 /* Return the speed of playback while messages are in flight. */
 uint64_t playback_slow_rate(const struct playback *playback);
-/* Show exactly the cluster time `time_ns`, without messages that were lost a moment earlier. */
+/* Freeze playback at cluster time `time_ns`, hiding messages that were lost just before it. */
 void playback_freeze(struct view *view, uint64_t time_ns);
 
 #endif

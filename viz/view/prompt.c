@@ -100,7 +100,7 @@ void prompt_missing(const struct prompt *prompt, char *text, size_t size)
     if (verb == NULL || (*cursor != L'\0' && wcsncmp(cursor, L" on ", 4) != 0)) return;
     const wchar_t *at = prompt->text + strlen(verb->word);
     const char *missing = verb->arguments, *end = missing + strcspn(missing, "[");
-    while (at < cursor) { /* for each word before the cursor, skip an argument in the help text */
+    while (at < cursor) { /* skip one argument in the help text for each word before the cursor */
         at += wcsspn(at, L" ");
         if (at >= cursor) break;
         at += wcscspn(at, L" ");
@@ -134,7 +134,7 @@ static void add_completion(struct words *words, const wchar_t *typed, const char
     snprintf(words->word[words->count++], WORD_MAX, "%.*s", (int)length, word);
 }
 
-/* Add the keywords among a command's arguments. They are in lower case. */
+/* Add the keywords (the lowercase words) from a command's argument list. */
 static void add_argument_completions(struct words *words, const wchar_t *typed,
                                      const char *arguments)
 {

@@ -16,21 +16,21 @@ struct prompt {
     wchar_t sign;
     size_t length, cursor;
     wchar_t text[PROMPT_MAX]; /* NUL-terminated */
-    /* Number of lines in the history, and index of the current line. If both are equal, the user is
+    /* Number of lines in the history, and index of the current line. If they are equal, the user is
      * editing a new line. */
     uint32_t history_count, history_index;
     wchar_t history[PROMPT_HISTORY][PROMPT_MAX];
-    /* the new line, which is kept here while a line of the history is shown */
+    /* the line being edited, saved while the user browses the history */
     wchar_t draft[PROMPT_MAX];
 };
 
-/* Open the prompt with an initial line. */
+/* Open the prompt, prefilled with a line. */
 void prompt_open(struct prompt *prompt, wchar_t sign, const char *text);
 /* Return the command that the line starts with, or NULL. */
 const struct verb_row *prompt_verb(const struct prompt *prompt);
 /* Write the required arguments that are missing at the cursor, such as "KEY VALUE". */
 void prompt_missing(const struct prompt *prompt, char *text, size_t size);
-/* List possible completions of the last word, separated by spaces. Return their number. */
+/* List possible completions of the last word, separated by spaces. Return how many there are. */
 uint32_t prompt_candidates(const struct prompt *prompt, char *text, size_t size);
 /* Handle a key as get_wch reports it. `is_function_key` is true for KEY_* codes. Enter and Esc
  * close the prompt; the line stays in `text`. */

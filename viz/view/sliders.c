@@ -100,9 +100,9 @@ static uint64_t distance(int64_t a, int64_t b)
     return a > b ? (uint64_t)a - (uint64_t)b : (uint64_t)b - (uint64_t)a;
 }
 
-/* The largest fault value among a slider's targets. */
+/* The most severe fault among a slider's targets. */
 struct largest_fault {
-    bool has_value; /* false: no target has been added yet */
+    bool has_value; /* false until the first target is added */
     bool differs;   /* the targets have different values */
     int64_t value;
 };

@@ -3,8 +3,8 @@
  *        value.
  * Leaves drawing to viz/paint/faults_pane.c, and the selection to viz/view/view.h. A slider for
  *        links acts on the selected link. If there is none, it acts on all links of the marked
- *        peers or, without marks, on all links. A slider for peers acts on the marked peers or,
- *        without marks, on the selected one. */
+ *        peers or, if none are marked, on all links. A slider for peers acts on the marked peers
+ *        or, if none are marked, on the selected one. */
 #ifndef VIZ_VIEW_SLIDERS_H
 #define VIZ_VIEW_SLIDERS_H
 
@@ -27,14 +27,15 @@ const char *slider_title(enum slider slider);
 uint32_t slider_steps(enum slider slider);
 /* Return the value of a step in the command's syntax: "5%", "10ms", "-20%". */
 const char *slider_value_text(enum slider slider, uint32_t step);
-/* Return the step nearest to the current value. If the value differs between targets, use the
- * largest fault. *exact is true if all targets have exactly this value. */
+/* Return the step nearest to the current value. If the value differs between targets, use the most
+ * severe fault. *exact is true if all targets have exactly this value. */
 uint32_t slider_step(enum slider slider, const struct model *model, const struct view *view,
                      bool *exact);
-/* Write the current value. If it differs between targets, write the largest fault after a ~. */
+/* Write the current value. If it differs between targets, write the most severe fault, prefixed
+ * with ~. */
 void slider_current_text(enum slider slider, const struct model *model, const struct view *view,
                          char text[32]);
-/* Return the step that means no fault. */
+/* Return the step at which the fault is off. */
 uint32_t slider_zero(enum slider slider);
 /* Describe the targets: "all links", "2 > 3", "links of 2 4" or "peer 2". */
 void slider_target(enum slider slider, const struct view *view, char *text, size_t size);

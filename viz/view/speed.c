@@ -1,4 +1,4 @@
-/* viz/view/speed.c - chooses speeds from the series 1, 2, 5, 10 ... */
+/* viz/view/speed.c - chooses speeds from the sequence 1, 2, 5, 10 ... */
 #include "viz/view/speed.h"
 
 /* Election timeouts of this length are easy to follow. The `watch` preset also uses them. */

@@ -1,11 +1,11 @@
-/* viz/view/verb_line.c - fills the placeholders in the lines of VERB_LIST. */
+/* viz/view/verb_line.c - fills in the placeholders in VERB_LIST's command templates. */
 #include "viz/view/verb_line.h"
 
 #include "base/text.h"
 #include "viz/view/pending_selection.h"
 
-/* Insert the selection into the line of a verb (fault/command.h). Return false if the line needs
- * something that is not selected. */
+/* Substitute the selection into a verb's command template (fault/command.h). Return false if the
+ * template needs something that is not selected. */
 static bool fill_line(const struct view *view, const struct model *model, const char *line,
                       char *text, size_t size)
 {

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-/* Time to notice a message, and to read each of its characters. */
+/* Time allowed for noticing a message, and for reading each character. */
 #define NOTICE_NS (2 * NS_PER_S)
 #define READ_NS (60 * NS_PER_MS)
 #define TYPING_NS NS_PER_S /* digits typed within this time form one number */

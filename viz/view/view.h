@@ -22,7 +22,7 @@ struct theme {
 /* The playback of a recording (viz/view/playback.h). */
 struct playback {
     bool on;
-    uint64_t rate_ppm;      /* speed of playback: how much cluster time passes per real time */
+    uint64_t rate_ppm;      /* playback speed, as the ratio of cluster time to real time */
     uint64_t slow_ppm;      /* rate_ppm is multiplied by this factor while messages are in flight */
     uint64_t slow_until_ns; /* cluster time at which slow motion ends */
     /* playback position in cluster time, or 0 if it is just after the current event */
@@ -36,19 +36,18 @@ struct playback {
 enum { STRIP_PAGES = 24 };
 struct strip_page {
     struct lesson_page page;           /* a copy with sanitized strings */
-    const struct recording *recording; /* the recording of its part of the lesson, or NULL */
-    uint64_t position;                 /* the last event of the recording when the page appeared */
+    const struct recording *recording; /* recording of this page's lesson part, or NULL */
+    uint64_t position;                 /* last recorded event when the page appeared */
 };
 struct lesson_strip {
     struct lesson_page lesson; /* the current page, with sanitized strings */
-    /* the recording of the lesson's previous part, whose pages come first; may be NULL */
+    /* recording of the previous lesson part, whose pages are listed first; may be NULL */
     const struct recording *previous_part;
-    /* number of pages, and how many pages the user has gone back from the newest */
+    /* number of pages, and how far the user has paged back from the newest */
     uint32_t count, back;
     /* Real time at which the lesson continued; messages lost before this are not drawn. */
     uint64_t continued_ns;
-    /* Real time at which the user last continued, or at which the lesson continued or showed a new
-     * page. */
+    /* Real time of the last attempt to continue, lesson state change or new page. */
     uint64_t changed_ns;
     bool is_hidden; /* hide the strip, because the web page shows the text separately */
     struct strip_page pages[STRIP_PAGES];
@@ -60,7 +59,7 @@ struct view {
     /* the selected link goes from peer `selected` to this peer; 0: no link is selected */
     uint32_t link_to;
     peer_set marked; /* the marked peers, on which the next command acts */
-    bool marks_used; /* a command has used the marks, so selecting a peer clears them */
+    bool marks_used; /* a command used the marks, so the next selection clears them */
     enum pane pane;
     bool zoom;         /* the selected pane fills the screen between the header and the timeline */
     bool big_type;     /* show only the peers, in big type */
@@ -85,14 +84,14 @@ struct view {
     char next_command[64];             /* the command to send after `outgoing`, or "" */
     char last_command[LINE_MAX_BYTES]; /* the last command sent */
     uint32_t replies_pending;          /* number of commands that have not been answered yet */
-    struct writes writes;              /* writes that wait to be committed */
+    struct writes writes;              /* writes waiting to be committed */
     char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
     wchar_t message[MESSAGE_MAX];      /* a message on the last line, shown instead of the keys */
     bool message_is_error;
     uint64_t message_until_ns;  /* real time at which the message disappears */
     uint64_t previous_rate_ppm; /* clock rate before the user stopped the clock */
     uint32_t typed;             /* the peer number that the user is typing */
-    uint64_t typed_ns;          /* time at which the last digit of `typed` was typed */
+    uint64_t typed_ns;          /* when the last digit of `typed` was entered */
     bool quit;
 };
 
@@ -107,7 +106,7 @@ struct key_row {
 };
 
 void view_init(struct view *view, const struct model *model, struct theme theme);
-/* Select a peer by its number. Ignore numbers without a peer. */
+/* Select a peer by its number. Do nothing if there is no such peer. */
 void view_select_peer(struct view *view, const struct model *model, uint32_t peer);
 /* Clear the selection of a peer or link that the model does not have. */
 void view_limit_selection(struct view *view, const struct model *model);
@@ -117,11 +116,12 @@ void view_move_peer(struct view *view, const struct model *model, int rows);
 peer_set view_targets(const struct view *view);
 /* Show a pane, scrolled to its start. */
 void view_show_pane(struct view *view, enum pane pane);
-/* Return true if the selected pane scrolls down from its top, not back from its end. */
+/* Return true if the selected pane's scroll offset counts from the top rather than the bottom. */
 bool view_scrolls_from_top(const struct view *view);
 /* Show a message on the last line for a few seconds. `ok` is false for errors. */
 void view_show_message(struct view *view, bool ok, const char *message);
-/* If the past is shown, tell the user that commands need the live cluster, and return true. */
+/* If the dashboard is showing the past, tell the user that commands need the live cluster, and
+ * return true. */
 bool view_refuse_command(struct view *view);
 /* Append a digit to the number that the user is typing, and return the number. Start a new number
  * if the result would exceed `max`, or if the previous digit was typed too long ago. */
