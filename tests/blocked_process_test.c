@@ -1,5 +1,5 @@
 /* tests/blocked_process_test.c - commands to a cluster in which a process is stuck or has no free
- * file descriptors. Each command must get a reply that gives the reason. */
+ * file descriptors. Each command must get a reply that explains the problem. */
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
 
@@ -43,7 +43,7 @@ static void command_reports_a_peer_that_does_not_exit(void **unused)
     assert_int_equal(ringside_down(&cluster), 0);
 }
 
-/* The supervisor needs a file descriptor for each peer, to detect that the peer has died. */
+/* The supervisor needs a file descriptor for each peer to detect when it dies. */
 static void peer_that_cannot_be_watched_is_not_started(void **unused)
 {
     UNUSED(unused);
@@ -60,8 +60,8 @@ static void peer_that_cannot_be_watched_is_not_started(void **unused)
     assert_int_equal(program_wait(&cluster.program), 0);
 }
 
-/* If the user has stopped `ringside up` with Ctrl-Z, every other command exits with an error that
- * says so. */
+/* If the user has stopped `ringside up` with Ctrl-Z, every other command exits with an error
+ * explaining this. */
 static void commands_say_that_the_supervisor_is_stopped(void **unused)
 {
     UNUSED(unused);

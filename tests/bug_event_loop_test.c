@@ -107,7 +107,7 @@ static struct bench {
     struct net net;
     struct bug_hooks *hooks;
     bool disk_fails;
-    struct packet arriving; /* the next packet to receive; its sender is 0 if there is none */
+    struct packet arriving; /* the next packet to receive; sender 0 means there is none */
     char calls[512];        /* recorded calls, such as "write term 4 vote 3;send 2;" */
 } bench;
 
@@ -121,7 +121,7 @@ __attribute__((format(printf, 2, 3))) static void record(void *state, const char
     va_end(arguments);
 }
 
-/* Check the calls that were recorded since this function was last called. */
+/* Check the calls recorded since the last check. */
 static void assert_calls(const char *expected)
 {
     assert_string_equal(bench.calls, expected);
@@ -274,7 +274,7 @@ static void without_a_bug_no_function_is_replaced(void **state)
     assert_null(bench.config.raft.rules);
     assert_null(bench.config.turn_rules);
     close_bench();
-    open_bench("commit-goes-back"); /* this bug changes neither writes nor messages */
+    open_bench("commit-goes-back"); /* this bug affects neither writes nor messages */
     assert_int_equal(save(VOTE | ENTRY), ERR_OK);
     send_to(2, MESSAGE_VOTE_REQUEST);
     assert_calls("write term 4 vote 3 entry;send 2;");
@@ -295,7 +295,7 @@ static const struct disk_row {
     { "term-not-stored", FOLLOWER, { VOTE, ENTRY }, "write term 4 vote 3 entry;" },
     { "vote-not-stored", FOLLOWER, { VOTE }, "write term 4 vote 0;" },
     /* The bug writes the vote and the term separately, and the peer may be killed in between. The
-     * second save has no new term, so it needs only one write. */
+     * second save does not change the term, so it needs only one write. */
     { "vote-then-term",
       FOLLOWER,
       { VOTE | ENTRY, VOTE },

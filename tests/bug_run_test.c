@@ -65,7 +65,7 @@ static void printed_plans_reproduce_their_bugs(void **state)
     }
 }
 
-/* A run stops at the first safety violation. The simulator also shows the harm that follows. */
+/* A run stops at the first safety violation. The simulator also shows the resulting harm. */
 static void plans_show_the_harm_of_their_bugs(void **state)
 {
     UNUSED(state);
@@ -85,7 +85,7 @@ static void plans_show_the_harm_of_their_bugs(void **state)
         const char *recording = value_after(output.out, " of the harm: ringside play ");
         assert_contains(RUN("play", recording, "--dump", "--size", "250x40").out, rows[i][2]);
     }
-    /* no separate harm is reported if the first violation already shows it */
+    /* the harm is not reported separately if the first violation already demonstrates it */
     assert_null(strstr(
         RUN("sim", "--bug", "stale-vote-reply", "plans/bugs/stale-vote-reply.plan").out, "# harm"));
 }
@@ -138,7 +138,7 @@ enum { AT_ONCE = 3 };
 
 static struct run {
     const char *name; /* name shared by the bug and its plan */
-    bool with;        /* true if the peers have the bug */
+    bool with;        /* true if the bug is enabled on the peers */
     int code;         /* expected exit code */
     const char *says;
     char title[64];

@@ -107,7 +107,7 @@ static void code_of_every_bug_is_found(void **state)
     assert_true(source_function("bugs/wrong_rules.c", "any_vote_counts", &code));
     const char begin[] = "/* Wrong idea: a granted vote always counts. */\nbool any_vote_counts(";
     assert_memory_equal(code.text, begin, sizeof(begin) - 1);
-    /* the function's name must be complete */
+    /* the function name must not be truncated */
     assert_false(source_function("bugs/wrong_rules.c", "vote_counts", &code));
     assert_false(source_function("bugs/wrong_rules.c", "", &code));
     assert_false(source_function("nowhere.c", "any_vote_counts", &code));
@@ -126,7 +126,7 @@ static void every_named_plan_exists(void **state)
         if (access(path, R_OK) != 0) fail_msg("%s is missing", path);
     }
     assert_int_equal(glob("plans/bugs/*", 0, NULL, &found), 0);
-    assert_int_equal(found.gl_pathc, named); /* the folder contains no other plans */
+    assert_int_equal(found.gl_pathc, named); /* the directory contains no other plans */
     globfree(&found);
 }
 
@@ -200,8 +200,8 @@ struct args { /* the arguments that a test passes to a rule */
     uint64_t terms[4];
 };
 
-/* Peer 3 of 5 is in term 5. The entries in its log have the terms 1, 1, 2 and 4. All entries are on
- * disk, and two of them are committed. */
+/* Peer 3 of 5 is in term 5. Its log entries have terms 1, 1, 2 and 4. All entries are on disk, and
+ * two of them are committed. */
 static void init_args(struct args *args, const struct rules *rules)
 {
     memset(args, 0, sizeof(*args));
@@ -375,7 +375,7 @@ static uint64_t majority_of_an_old_entry(const struct rules *rules, struct args 
     return rules->leader_commit_index(&args->raft);
 }
 
-/* An entry from the leader's own term is on the leader and on one of three followers. */
+/* An entry from the leader's own term is stored on the leader and one of three followers. */
 static uint64_t two_of_four_have_it(const struct rules *rules, struct args *args)
 {
     args->raft.role = LEADER;

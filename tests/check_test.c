@@ -73,7 +73,7 @@ static const struct check_row {
       "nothing to check: the history contains no operations" },
     { "a history of blank lines cannot be checked", "\n \n", NULL, EXIT_UNMET,
       "contains no operations" },
-    { "a history without any successful operation cannot be checked",
+    { "a history with no successful operations cannot be checked",
       UNKNOWN_PUT UNKNOWN_PUT FAILED_PUT, NULL, EXIT_UNMET,
       "0 of 3 operations succeeded (2 unknown, 1 failed)" },
     { "a history with one successful operation can be checked", UNKNOWN_PUT PUT, NULL, EXIT_OK,

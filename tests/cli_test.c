@@ -219,7 +219,7 @@ static void check_words(const struct words_row *row)
     else assert_memory_equal(err, expected, strlen(expected)); /* compare only a prefix */
     if (row->out != NULL) assert_string_equal(output.out, row->out);
     assert_int_equal(output.code, row->code);
-    size_t length = strlen(err); /* an error message has only one line */
+    size_t length = strlen(err); /* an error message is a single line */
     assert_true(length == 0 || strchr(err, '\n') == err + length - 1);
 }
 
@@ -243,7 +243,7 @@ static void do_prints_the_reply(void **unused)
     assert_int_equal(ringside_down(&cluster), 0);
 }
 
-/* A load on a cluster that was started with `up` is recorded, like a load in a plan. */
+/* A load on a cluster started with `up` is recorded just like a load in a plan. */
 static void history_of_a_load_can_be_checked(void **unused)
 {
     UNUSED(unused);

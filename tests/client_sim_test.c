@@ -69,7 +69,7 @@ static void client_finds_the_majority(void **state)
     }
 }
 
-/* The client finds the new leader although 31 of 63 peers never reply. */
+/* The client finds the new leader even though 31 of 63 peers never reply. */
 static void client_finds_a_leader_among_63_peers(void **state)
 {
     char text[256], names[128];
@@ -84,7 +84,7 @@ static void client_finds_a_leader_among_63_peers(void **state)
     run(text, &outcome);
 }
 
-/* The old leader accepts no more commands and replies that it is busy. */
+/* The old leader stops accepting commands and replies that it is busy. */
 static void client_gives_up_on_a_busy_leader(void **state)
 {
     struct sim_outcome outcome;
@@ -199,7 +199,7 @@ static void dead_peer_gets_no_operations(void **state)
 
 /* ---- loads ---- */
 
-/* Run a load with only one kind of operation, and with default values for the other options. */
+/* Run a load with a single kind of operation and defaults for all other options. */
 static void load_sends_only_the_named_operations(void **state)
 {
     UNUSED(state);

@@ -14,8 +14,8 @@ static struct control *control = &cluster.control;
 static const struct row {
     const char *name, *preset, *before[4];
     const char *error; /* the expected error, or NULL if the write succeeds */
-    /* The leader when the write arrives. Its log must contain the entry afterwards. NULL stands
-     * for the first leader. */
+    /* The peer that is leader when the write arrives, or NULL for the first leader. Its log must
+     * contain the entry afterwards. */
     const char *leader;
 } rows[] = {
     { "the clock is slow", "watch", { "rate 0.01" }, NULL, NULL },
@@ -104,7 +104,7 @@ static void each_write_adds_one_entry(void **state)
     }
     json_decref(answer);
     undo_faults();
-    /* once this write has succeeded, all copies of the first write have arrived */
+    /* once this write has succeeded, all retries of the first write have arrived */
     WAIT_UNTIL(put("later"));
     WAIT_UNTIL(count_applied(taker, "put later value") > 0);
     assert_int_equal(count_applied(taker, "put k1 v1"), 1);

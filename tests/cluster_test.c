@@ -153,7 +153,7 @@ static void cluster_leaves_nothing_behind(void **state)
     control_do(&cluster.control, "pause 4");
     control_do(&cluster.control, "kill 5");
     assert_false(sandbox_is_empty(getenv("XDG_RUNTIME_DIR")));
-    /* a running cluster has only unnamed temporary files, so the directory is empty */
+    /* a running cluster uses only unnamed temporary files, so the directory is empty */
     assert_true(sandbox_is_empty(getenv("TMPDIR")));
     ending->end();
 }
@@ -200,7 +200,7 @@ static void leftover_processes_are_detected(void **unused)
     assert_int_equal(sandbox_close_within(0), 2);
 }
 
-/* Interrupt `ringside up` at various moments while it starts. */
+/* Interrupt `ringside up` at various points during startup. */
 static void failed_start_leaves_nothing(void **unused)
 {
     UNUSED(unused);
@@ -256,8 +256,8 @@ static void cluster_of_any_size_works(void **state)
 
 /* ---- names ---- */
 
-/* When a cluster stops, `ringside watch` exits and must print why, because the dashboard is no
- * longer on the screen. */
+/* When a cluster stops, `ringside watch` exits and must print the reason, because the dashboard is
+ * no longer on the screen. */
 static void watch_reports_the_end_of_its_cluster(void **unused)
 {
     UNUSED(unused);
@@ -297,7 +297,7 @@ static void refused(const char *const *words, const char *line)
     assert_int_equal(output.code, 1);
 }
 
-/* Copy `text` into the buffer `to`, and substitute the string `by` for %s. */
+/* Copy `text` into the buffer `to`, replacing %s with `by`. */
 static void replace(char *to, size_t size, const char *text, const char *by)
 {
     const char *at = strstr(text, "%s");
@@ -352,8 +352,8 @@ static void one_of_many_clusters_gets_the_name(void **unused)
     }
 }
 
-/* Return true if the cluster `stale` is running and replies. For a moment, a new connection may get
- * no reply, because killed peers of the previous cluster still have its socket open. */
+/* Return true if the cluster `stale` is running and replies. A new connection may briefly get no
+ * reply because killed peers of the previous cluster still have its socket open. */
 static bool connects_to_live_cluster(void)
 {
     static const char state_request[] = "state 1\n";
@@ -574,7 +574,7 @@ static void changed_data_is_refused(void **unused)
                  "to read it, or choose a different directory\n",
                  old);
     assert_int_equal(unlink(old), 0);
-    create_data(data); /* without the old file, the cluster can start */
+    create_data(data); /* the cluster can start once the old file is gone */
 }
 
 #define TEST(function) cmocka_unit_test_setup_teardown(function, open_arena, close_arena)

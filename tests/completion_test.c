@@ -9,7 +9,7 @@
 
 static struct ringside cluster;
 
-/* Put the program's folder first in PATH, because the scripts call `ringside`. */
+/* Put the program's directory first in PATH, because the scripts call `ringside`. */
 static int open_cluster(void **state)
 {
     char path[8192], program[4096];

@@ -15,8 +15,8 @@
 
 enum { FLOOD_BYTES = 4 << 20, MANY = 5000, IDLE = 256, CROWD = 600, LIMIT = 512 };
 
-/* The memory that the supervisor may use for one client. The limit is higher with a sanitizer,
- * because sanitizers do not reuse freed memory immediately. */
+/* The supervisor's memory limit per client. The limit is higher with a sanitizer, because
+ * sanitizers do not reuse freed memory immediately. */
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define BOUND_KIB (300 << 10)
 #else
@@ -40,13 +40,12 @@ static long peak_kib(void)
     return kib;
 }
 
-/* Pad a request with spaces. Otherwise, tens of thousands of requests would fit into a buffer, and
- * the test would have to read a reply to each of them. */
+/* Pad the request with spaces. Otherwise, tens of thousands of requests would fit into a buffer,
+ * and the test would have to read a reply to each of them. */
 #define PADDED(word) "                                                                " word "\n"
 
-/* Send `line` repeatedly until the supervisor accepts no more, even after it has served another
- * client. Return the number of lines, including an incomplete last one. Set *rest to the part of
- * the last line that was not sent. */
+/* Send `line` repeatedly until the socket is full and stays full. Return the number of lines sent,
+ * counting a partial last line. Set *rest to the unsent part of that line. */
 static long flood(struct control *greedy, const char *line, const char **rest)
 {
     static char lines[30000];
@@ -90,7 +89,7 @@ static void client_that_does_not_read_is_delayed(void **unused)
     assert_true(control_open(&greedy, cluster.name));
     long lines = flood(&greedy, PADDED("status"), &rest);
     assert_in_range(peak_kib() - before, 0, BOUND_KIB);
-    /* a child sends the rest, because the supervisor reads more only while we read its replies */
+    /* send the rest from a child: the supervisor resumes reading only as we drain its replies */
     pid_t sender = fork();
     if (sender == 0) _exit(!control_send(&greedy, rest, strlen(rest)));
     all_are_answered(&greedy, lines);
@@ -99,7 +98,7 @@ static void client_that_does_not_read_is_delayed(void **unused)
     ringside_check_and_stop(&cluster);
 }
 
-/* The memory limit also covers replies that must wait for the reply to an earlier request. */
+/* The memory limit also covers replies queued behind the reply to an earlier request. */
 static void replies_behind_an_open_request_are_limited(void **unused)
 {
     UNUSED(unused);
@@ -165,7 +164,7 @@ static void slow_subscriber_gets_events_in_order(void **unused)
 
 /* ---- many requests ---- */
 
-/* Send more requests than the supervisor can process at the same time. It must not refuse any. */
+/* Send more requests than the supervisor can process at once. It must not refuse any. */
 static void excess_requests_are_queued(void **unused)
 {
     UNUSED(unused);
@@ -179,7 +178,7 @@ static void excess_requests_are_queued(void **unused)
     for (int i = 0; i < MANY; i++) {
         json_t *answer = control_receive(control);
         if (!json_flag(answer, "ok")) fail_msg("%s", json_text(answer, "error"));
-        if (json_flag(answer, "isLeader")) { /* replies come in the order of the requests */
+        if (json_flag(answer, "isLeader")) { /* replies arrive in request order */
             assert_true(json_number(answer, "index") > index);
             index = json_number(answer, "index");
         }

@@ -27,7 +27,7 @@ static pid_t impostor;
 
 /* ---- two users on one machine ---- */
 
-/* Give this process and its children their own /tmp. Return false if the kernel does not allow
+/* Give this process and its children a private /tmp. Return false if the kernel does not allow
  * it. */
 static bool enter_private_tmp(void)
 {
@@ -169,8 +169,8 @@ static void another_users_link_does_not_block_a_cluster(void **unused)
     }
 }
 
-/* Clients reject a socket if its directories belong to this user, but the listening process does
- * not. */
+/* Clients reject a socket if another user owns the listening process, even if this user owns the
+ * directories. */
 static void another_users_process_is_refused(void **unused)
 {
     UNUSED(unused);
@@ -249,7 +249,7 @@ static void cluster_does_not_remove_a_newer_socket(void **unused)
     }
 }
 
-/* If a cluster is killed while it starts, its name can be reused immediately, even though its
+/* If a cluster is killed during startup, its name can be reused immediately, even though its
  * children keep the socket open a moment longer. */
 static void cluster_killed_at_its_start_frees_the_name(void **unused)
 {
@@ -284,7 +284,7 @@ static void closed_socket_leaves_no_descriptors(void **state)
     assert_int_equal(next_free, first_free);
 }
 
-/* Run `ringside history`. The cluster replies after `delay_s` with the path of the file. */
+/* Run `ringside history`. After `delay_s`, the cluster replies with the file's path. */
 static struct output run_history(const char *path, unsigned delay_s)
 {
     static const char *const words[] = { "history", "fake", NULL };

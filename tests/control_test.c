@@ -235,7 +235,7 @@ static void operation_without_an_answer_names_the_peers_that_cannot_reply(void *
     ringside_check_and_stop(&cluster);
 }
 
-/* Read a log in several pages. Each reply says whether more pages follow and where they start. */
+/* Read a log page by page. Each reply says whether more pages follow and where they start. */
 static void applied_entries_come_in_pages(void **unused)
 {
     UNUSED(unused);
@@ -285,7 +285,7 @@ static void large_snapshot_has_its_own_page(void **unused)
     ringside_check_and_stop(&cluster);
 }
 
-/* A reply that is available immediately still waits for the replies to earlier requests. */
+/* A reply that is ready immediately still waits for the replies to earlier requests. */
 static void replies_keep_the_order_of_requests(void **unused)
 {
     UNUSED(unused);
@@ -386,7 +386,7 @@ static void client_may_leave_before_the_reply(void **unused)
     ringside_check_and_stop(&cluster);
 }
 
-/* A slow client gets all replies, however many there are. */
+/* A slow client receives every reply, no matter how many are queued. */
 static void half_closed_connection_gets_all_replies(void **unused)
 {
     UNUSED(unused);
@@ -529,7 +529,8 @@ static void status_has_all_members(void **unused)
     ringside_check_and_stop(&cluster);
 }
 
-/* A leader's status has next_index and match_index for each follower. The keys are peer numbers. */
+/* A leader's status has next_index and match_index for each follower. Both are keyed by peer
+ * number. */
 static void leader_status_lists_its_followers(void **unused)
 {
     UNUSED(unused);

@@ -126,8 +126,8 @@ static void each_timeout_is_random(void **state)
         update_reset(&update);
     }
     assert_true(repeated < 3);
-    /* About 1000 timeouts are expected in each tenth of the range. The limits are more than six
-     * standard deviations (183) away. */
+    /* About 1000 timeouts are expected in each tenth of the range. The bounds allow more than six
+     * standard deviations (183) either way. */
     for (size_t i = 0; i < COUNT(tenths); i++) {
         assert_true(tenths[i] > 800);
         assert_true(tenths[i] < 1200);
@@ -203,16 +203,16 @@ static void make(struct raft *raft, enum role role)
 static const struct corrupt_row {
     const char *name;
     enum role role;
-    size_t offset, size; /* position and size of the struct raft member that the test corrupts */
+    size_t offset, size; /* offset and size of the struct raft member that the test corrupts */
     uint64_t value;
 } corrupt_rows[] = {
     { "I1: last_applied is greater than commit_index", FOLLOWER, MEMBER(last_applied), 1 },
-    { "I1: commit_index is past the log's end", FOLLOWER, MEMBER(commit_index), 3 },
-    { "I2: durable_index is past the log's end", FOLLOWER, MEMBER(durable_index), 3 },
+    { "I1: commit_index is past the end of the log", FOLLOWER, MEMBER(commit_index), 3 },
+    { "I2: durable_index is past the end of the log", FOLLOWER, MEMBER(durable_index), 3 },
     { "I3: the log has an entry from a later term", FOLLOWER, MEMBER(current_term), 2 },
     { "I5: next_index is not greater than match_index", LEADER, MEMBER(followers[2].match_index),
       3 },
-    { "I5: next_index is past the log's end", LEADER, MEMBER(followers[3].next_index), 4 },
+    { "I5: next_index is past the end of the log", LEADER, MEMBER(followers[3].next_index), 4 },
     { "I4: a leader has voted for another peer", LEADER, MEMBER(voted_for), 2 },
     { "I4: a candidate has not voted for itself", CANDIDATE, MEMBER(voted_for), PEER_NONE },
     { "I6: a leader follows another peer", LEADER, MEMBER(leader), 2 },
@@ -226,7 +226,7 @@ static bool stops(void (*act)(void *what), void *what)
     pid_t child = fork();
     assert_true(child >= 0);
     if (child == 0) {
-        int null = open("/dev/null", O_WRONLY); /* discard the message of the failed CHECK */
+        int null = open("/dev/null", O_WRONLY); /* discard the failed CHECK's output */
         if (null >= 0) dup2(null, STDERR_FILENO);
         act(what);
         _exit(0);
@@ -297,12 +297,12 @@ static const struct misuse_row {
     const char *name;
     void (*act)(void *raft);
 } misuse_rows[] = {
-    { "a CHECK fails if the time goes backward", turn_time_back },
-    { "a CHECK fails if an entry past the log's end is stored", store_too_much },
+    { "a CHECK fails if time goes backward", turn_time_back },
+    { "a CHECK fails if an entry past the end of the log is stored", store_too_much },
     { "a CHECK fails if an entry is applied twice", apply_backwards },
     { "a CHECK fails if the terms in the log decrease", append_earlier_term },
     { "a CHECK fails if the log has no room for a new term", append_without_room },
-    { "a CHECK fails if the log is truncated past its end", truncate_past_end },
+    { "a CHECK fails if the truncation index is past the end of the log", truncate_past_end },
 };
 
 static void misuse_fails_a_check(void **state)
@@ -354,7 +354,7 @@ static void invalid_messages_do_not_stop_a_peer(void **state)
         }
     }
     assert_true(leaders >
-                1000); /* the peer must have been the leader for some of the random events */
+                1000); /* the peer must have been leader during some of the random events */
 }
 
 /* ---- all tests ---- */

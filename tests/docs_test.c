@@ -52,12 +52,12 @@ static void documents_describe_the_plan_language(void **state)
     free(text);
 }
 
-/* docs/control-socket.md must contain everything that is needed to write a client. */
+/* docs/control-socket.md must contain everything needed to write a client. */
 static void control_socket_is_documented(void **state)
 {
     UNUSED(state);
     static const struct {
-        bool true_here; /* false if the limit in the code differs from the document */
+        bool true_here; /* true if the documented limit matches the code */
         const char *row;
     } limits[] = {
         { CONTROL_CONNECTIONS_MAX == 512, "| connections to a cluster | 512 |" },

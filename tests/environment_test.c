@@ -1,5 +1,5 @@
-/* tests/environment_test.c - runs Ringside in environments in which it can't work. It must print
- * one line that says why, and exit with 1. */
+/* tests/environment_test.c - runs Ringside in environments where it cannot work. It must print a
+ * one-line explanation and exit with status 1. */
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
@@ -27,11 +27,11 @@ static int shell(const char *command, char *err, size_t size)
 
 #define UP "$R up --headless --name e -n 3 --preset fast --for 100ms"
 static const struct row {
-    /* `says` is part of the expected error, or NULL if the command must succeed silently */
+    /* `says` is a substring of the expected error, or NULL if the command must succeed silently */
     const char *name, *command, *says;
 } rows[] = {
     { "standard output is closed", UP " >&-", "ringside: standard output is closed; " },
-    { "the standard output of `status` is closed", "$R status >&-", "standard output is closed" },
+    { "standard output is closed for `status`", "$R status >&-", "standard output is closed" },
     { "standard output is full", "printf 'cluster 1\nwait leader\n' | $R sim /dev/stdin >/dev/full",
       "cannot write to standard output: " },
     { "standard output is full when the program exits", "$R bugs >/dev/full",
@@ -61,9 +61,9 @@ static const struct row {
     { "a recording path that is a directory", "$R run p --record .", "--record .: Is a directory" },
     { "a history in a missing directory", "$R run p --history none/h",
       "--history none/h: No such file" },
-    { "the history of a simulated run in a missing directory", "$R sim p --history none/h",
+    { "a simulation history in a missing directory", "$R sim p --history none/h",
       "--history none/h: No such file" },
-    { "the recording of a simulated run in a missing directory", "$R sim p --record none/r",
+    { "a simulation recording in a missing directory", "$R sim p --record none/r",
       "--record none/r: No such file" },
     { "JSON output in a missing directory", "$R sim --seeds 1..9 --json none/j",
       "--json none/j: No such file" },

@@ -67,7 +67,7 @@ static const struct end_row {
       { "sim", "plans/election.plan", "--log", "/dev/full" },
       1,
       "ringside sim: " FULL },
-    { "a safety violation determines the exit code, not the write error",
+    { "a safety violation takes precedence over the write error in the exit code",
       { "sim", "--bug", "stale-vote-reply", "plans/bugs/stale-vote-reply.plan", "--log",
         "/dev/full" },
       3,
@@ -159,7 +159,7 @@ static void slow_log_reader_does_not_delay_the_cluster(void **state)
     assert_true(control_send(&cluster.control, "load put 500/s clients 1\n", 25));
     json_decref(control_receive(&cluster.control));
     for (int before = 0, now; (now = unread_bytes(reader)) < PIPE_HALF || now != before;) {
-        /* the pipe is full when its content has stopped growing */
+        /* the pipe is full once the number of unread bytes stops growing */
         before = now;
         usleep(300000);
     }
@@ -171,8 +171,7 @@ static void slow_log_reader_does_not_delay_the_cluster(void **state)
     close(reader);
 }
 
-/* If a program reads the event log too slowly, some lines are missing, and the log says how
- * many. */
+/* If a program reads the event log too slowly, lines are dropped and the log reports how many. */
 static void log_counts_missing_lines(void **state)
 {
     UNUSED(state);

@@ -113,8 +113,8 @@ static void violations_are_detected(void **state)
 
 /* ---- states ---- */
 
-/* Return the new number of peer `id`: 1 becomes 2, 2 becomes 3, ..., and the last number becomes 1.
- * 0 stands for no peer. */
+/* Return the ID of peer `id` after rotation: 1 becomes 2, 2 becomes 3, ..., and the last number
+ * becomes 1. 0 stands for no peer. */
 static uint32_t next_name(uint32_t id, uint32_t peers)
 {
     return id == 0 ? 0 : id % peers + 1;
@@ -164,7 +164,8 @@ static void assert_state_holds(const struct symmetry *symmetry, struct executor 
     assert_memory_equal(back.messages, state->messages, state->count * sizeof(uint64_t));
     assert_true(back.count == state->count && back.leaders == state->leaders);
     assert_true(back.committed == state->committed && back.commit_terms == state->commit_terms);
-    for (uint32_t id = 1; id <= peers; id++) { /* loading and storing a peer changes nothing */
+    for (uint32_t id = 1; id <= peers;
+         id++) { /* loading and then storing a peer leaves it unchanged */
         if (!FIELD_GET(state->peer[id - 1], UP)) continue;
         state_load(state, id, &exec->raft);
         state_store(&copy, id, &exec->raft);

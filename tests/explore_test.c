@@ -47,7 +47,7 @@ static void run(const struct explore_options *options)
     assert_int_equal(explore(options, &result), ERR_OK);
 }
 
-/* Search, and check that the shortest violation has `depth` events and a valid plan. */
+/* Run the search and check that the shortest violation has `depth` events and a valid plan. */
 static void assert_violation(const struct explore_options *options, const char *invariant,
                              uint32_t depth)
 {
@@ -150,7 +150,7 @@ static uint64_t apply_all(const struct raft *raft)
 
 static const struct wrong_row {
     const char *name, *budgets;
-    struct rules rules; /* wrong rules; the correct rule is used if a member is NULL */
+    struct rules rules; /* buggy rules; NULL members default to the correct rule */
     const char *invariant;
     uint32_t depth;
 } wrong_rows[] = {
@@ -216,11 +216,10 @@ static const struct right_row {
     { "four peers", "2 0 1 0 0 0", 4, 2, false, false },
     { "five peers", "1 1 1 0 0 0", 5, 2, false, false },
     { "snapshots", "1 1 2 0 0 1 1", 3, 2, false, true },
-    { "snapshots of two peers", "2 1 2 1 1 0 2", 2, 3, false, false },
+    { "two peers with snapshots", "2 1 2 1 1 0 2", 2, 3, false, false },
 };
 
-/* Visit all states within the bounds twice. Then visit them again, but count symmetric states
- * separately. */
+/* Visit all states within the bounds twice. Then repeat without symmetry reduction. */
 static void correct_rules_pass(void **state)
 {
     const struct right_row *row = *state;
@@ -281,7 +280,7 @@ static const struct command_row {
       "no violation found in any sequence of up to 6 events" },
     { "memory is full", "--memory 1M", EXIT_OK, "incomplete: memory is full (1 MiB" },
     { "no elections", "--timeouts 0", EXIT_INPUT, "nothing was tested: no leader can be elected" },
-    { "the depth limit allows no election", "--depth 2", EXIT_INPUT, "nothing was tested" },
+    { "the depth limit is too low for an election", "--depth 2", EXIT_INPUT, "nothing was tested" },
     { "the search finds a bug", "--bug 6 --drops 0", EXIT_UNSAFE,
       "Shortest violation of ES (7 events): invalid leader\n"
       "  peer 1 became leader of term 2\n"
@@ -289,7 +288,7 @@ static const struct command_row {
       "  1. peer 1 times out: becomes candidate in term 1" },
     { "the counterexample is written as a plan", "--bug stale-vote-reply --plan -", EXIT_UNSAFE,
       "\ncluster 3 seed 1 preset lab\n" },
-    { "a bug in a search with no-op entries", "--bug commit-by-counting --noop --proposals 0",
+    { "a bug is found with no-op entries enabled", "--bug commit-by-counting --noop --proposals 0",
       EXIT_UNSAFE, "Shortest violation of CQ" },
     { "an unknown bug", "--bug nothing", EXIT_INPUT, "unknown bug 'nothing'" },
     { "a bug outside the core", "--bug sync-rpc", EXIT_INPUT, "outside the Raft core" },
@@ -297,7 +296,7 @@ static const struct command_row {
       "invalid --peers '6' (expected a whole number from 1 to 5)" },
     { "an invalid budget", "--crashes many", EXIT_INPUT, "invalid --crashes 'many'" },
     { "an invalid size", "--memory much", EXIT_INPUT, "--memory: invalid size 'much'" },
-    { "too little memory to start", "--memory 1", EXIT_INPUT, "not enough to start the search" },
+    { "not enough memory to start", "--memory 1", EXIT_INPUT, "not enough to start the search" },
     { "too many entries", "--noop --timeouts 9", EXIT_INPUT, "10 entries" },
     { "an unexpected argument", "leader", EXIT_INPUT, "unexpected argument 'leader'" },
     { "an unknown option", "--sideways", EXIT_INPUT, "unrecognized option '--sideways'" },
@@ -321,7 +320,7 @@ static void command_gives_the_expected_result(void **state)
     static char output[65536];
     assert_int_equal(run_command(row->arguments, output, sizeof(output)), row->code);
     if (strstr(output, row->says) == NULL) assert_string_equal(output, row->says);
-    /* an error message has only one line, unless the search has already printed its result */
+    /* an error message is a single line, unless the search has already printed its result */
     if (row->code == EXIT_INPUT && strstr(output, "limits: ") == NULL)
         assert_ptr_equal(strchr(output, '\n'), output + strlen(output) - 1);
 }

@@ -1,4 +1,4 @@
-/* tests/fault_command_test.c - every verb: parsing, printing, and errors with their column. */
+/* tests/fault_command_test.c - every verb: parsing, printing, and errors with column numbers. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,7 +30,7 @@
 
 static const struct good_row {
     const char *line;
-    const char *printed; /* NULL if it equals `line` */
+    const char *printed; /* NULL if identical to `line` */
     struct command command;
 } good_rows[] = {
     { "kill 3", NULL, { .verb = VERB_KILL, .groups = 1, .group = { IDS(1 << 3) } } },
@@ -330,8 +330,7 @@ static void every_verb_has_a_row(void **unused)
     UNUSED(unused);
 }
 
-/* Keys that inject faults are capital letters. Every command that a key sends is valid. No key
- * is used twice. */
+/* Fault keys are uppercase, every key sends a valid command, and no key is bound twice. */
 static void lines_sent_by_keys_can_be_parsed(void **unused)
 {
     for (enum verb verb = 0; verb < VERB_COUNT; verb++) {
@@ -525,7 +524,7 @@ static void strings_up_to_the_limit_are_accepted(void **unused)
 static const struct time_row {
     const char *text;
     uint64_t ns;
-    const char *printed; /* NULL if it equals `text` */
+    const char *printed; /* NULL if identical to `text` */
 } time_rows[] = {
     { "0", 0, "0s" },
     { "0s", 0, NULL },

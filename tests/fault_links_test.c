@@ -1,4 +1,4 @@
-/* tests/fault_links_test.c - tests which peers a selector selects, and how commands change link
+/* tests/fault_links_test.c - tests which peers each selector matches, and how commands change link
  * rules. */
 #include <stdio.h>
 #include <string.h>
@@ -35,7 +35,7 @@ static void picture(const struct link_table *table, uint32_t peers, char *text)
 static const struct apply_row {
     const char *lines; /* separated by semicolons */
     const char *links;
-    uint32_t changed; /* number of links that the last command changed */
+    uint32_t changed; /* number of links changed by the last command */
 } apply_rows[] = {
     { "cut 1 > 2", ".x... ..... ..... ..... .....", 1 },
     { "cut 1 > all", ".xxxx ..... ..... ..... .....", 4 },
@@ -93,7 +93,7 @@ static void commands_change_the_expected_links(void **state)
     picture(&table, PEERS, links);
     assert_string_equal(links, row->links);
     assert_int_equal(changed, row->changed);
-    /* a peer has no link to itself, and no peer has the number 0 */
+    /* a peer has no link to itself, and there is no peer 0 */
     for (uint32_t id = 0; id <= PEER_MAX; id++) {
         assert_true(link_rule_is_faultless(&table.rule[id][id]));
         assert_true(link_rule_is_faultless(&table.rule[0][id]));
@@ -149,7 +149,7 @@ static void other_selectors_use_no_random_numbers(void **unused)
     view.leader = PEER_NONE;
     assert_int_equal(resolve("leader", &view, 0, &rng), 0);
     assert_int_equal(resolve("candidate", &view, 0, &rng), 0);
-    /* the selector matches no peer, so no random number was generated */
+    /* no peer matches, so the RNG was not advanced */
     assert_true(rng.state == 9);
     UNUSED(unused);
 }

@@ -1,4 +1,4 @@
-/* tests/fault_live_test.c - injects faults into real processes. Acknowledged writes are kept,
+/* tests/fault_live_test.c - injects faults into real processes. Acknowledged writes survive,
  * commits continue while a majority is running, and all logs are equal at the end. */
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
@@ -13,7 +13,8 @@ struct scene {
     const struct row *row;
     struct ringside ringside;
     struct control *control; /* connection to the cluster */
-    /* number of writes so far; each has its own key (own-0, own-1, ...), which no load uses */
+    /* number of writes so far; each has its own key (own-0, own-1, ...), which the load never
+     * touches */
     uint32_t puts;
     bool acknowledged[PUTS_MAX];
 };
@@ -43,7 +44,7 @@ static void put_some(struct scene *scene, uint32_t count)
     for (uint32_t done = 0; done < count;) done += put_one(scene);
 }
 
-/* Return the first acknowledged write that is lost or has a different value, or `puts` if there is
+/* Return the first acknowledged write that is lost or has the wrong value, or `puts` if there is
  * none. */
 static uint32_t first_lost(struct scene *scene)
 {
@@ -64,7 +65,8 @@ static uint32_t first_lost(struct scene *scene)
 static void check_puts(struct scene *scene)
 {
     uint32_t lost = first_lost(scene);
-    if (lost < scene->puts) fail_msg("the write to key own-%u was acknowledged, but is lost", lost);
+    if (lost < scene->puts)
+        fail_msg("the write to key own-%u was acknowledged, but was lost", lost);
 }
 
 /* ---- after the faults: all logs are equal ---- */
@@ -90,8 +92,8 @@ static bool settled(struct scene *scene)
     return well;
 }
 
-/* Return the entries that peer `id` has applied, starting with index `from`. One reply may contain
- * only some of them. */
+/* Return the entries that peer `id` has applied, starting with index `from`. A single reply may not
+ * contain them all. */
 static json_t *applied(struct scene *scene, uint32_t id, size_t from)
 {
     json_t *answer = control_ask_ok(scene->control, "applied %u %zu", id, from);
@@ -201,8 +203,8 @@ static void fill_by_votes(struct scene *scene, uint32_t id, uint32_t other, uint
 }
 
 /* Make peer `id` start an election. Return true if more than `before` of its messages to the paused
- * peer have been dropped. If this returns false, call it again: `id` ignores the timeout while it
- * still believes that it is the leader. */
+ * peer have been dropped. Retry on false: `id` ignores the timeout while it still believes that it
+ * is the leader. */
 static bool election_fills_ring(struct scene *scene, uint32_t id, uint32_t stopped,
                                 long long before)
 {
@@ -422,7 +424,8 @@ static void slow_disks(struct scene *scene)
     check_recovery(scene);
 }
 
-/* A leader with a slow disk shows the entries that its followers have already received. */
+/* A leader with a slow disk still publishes the entries that its followers have already
+ * received. */
 static void slow_leader_shows_its_log(struct scene *scene)
 {
     put_some(scene, 3);
@@ -454,7 +457,7 @@ static void skewed_clocks(struct scene *scene)
     put_some(scene, 20);
     long long term = ringside_peer_number(&scene->ringside, fast, "term");
     control_do(scene->control, "skew +900%% on %u",
-               /* with such a fast clock, a peer's election timer expires between two heartbeats */
+               /* at this clock rate, a peer's election timer expires between two heartbeats */
                fast);
     WAIT_UNTIL(ringside_peer_number(&scene->ringside, fast, "term") > term);
     control_do(scene->control, "skew 0%% on all");
@@ -515,11 +518,12 @@ static const struct row rows[] = {
     { "messages are lost, delayed, duplicated and reordered", 5, bad_network, NULL, NULL },
     { "the lab's unreliable network", 5, unreliable_network, NULL, NULL },
     { "corrupted messages are dropped", 3, corrupted_messages, NULL, NULL },
-    { "a leader whose messages do not arrive", 3, one_way_cuts, NULL, NULL },
+    { "a leader whose messages are lost", 3, one_way_cuts, NULL, NULL },
     { "a follower's disk is full", 3, follower_disk_full, NULL, NULL },
     { "the leader's disk is full", 3, leader_disk_full, NULL, NULL },
     { "slow disks", 3, slow_disks, NULL, NULL },
-    { "a leader with a slow disk shows its log", 3, slow_leader_shows_its_log, NULL, NULL },
+    { "a leader with a slow disk still publishes its log", 3, slow_leader_shows_its_log, NULL,
+      NULL },
     { "skewed clocks", 3, skewed_clocks, NULL, NULL },
     { "the test detects deliberately lost writes", 3, planted_losses_are_found, NULL, NULL },
 };

@@ -1,4 +1,4 @@
-/* tests/fault_plan_test.c - plans: parsing, printing, errors, and limits for size and nesting. */
+/* tests/fault_plan_test.c - plans: parsing, printing, errors, and size and nesting limits. */
 #include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,8 +43,8 @@ static const struct good_row {
     { "the example", example, example_printed },
     { "an empty plan", "", HEADER },
     { "only comments", "# one\n\n  # two", HEADER },
-    { "a plan whose last line has no newline", "kill 1", HEADER "kill 1\n" },
-    { "lines that end with CR LF",
+    { "a plan with no trailing newline", "kill 1", HEADER "kill 1\n" },
+    { "CRLF line endings",
       "\xef\xbb\xbf"
       "cluster 3\r\nkill 3\r\n\r\nput k v\r\n",
       "cluster 3 seed 1 preset fast\nkill 3\nput k v\n" },
@@ -62,7 +62,7 @@ static const struct good_row {
       HEADER "expect leader\nexpect one leader\nexpect no leader\nexpect value k v\n"
              "expect commit 7 within 1s\nexpect rpcs < 30\nexpect rpcs < 0\nexpect linearizable\n"
              "expect logs equal within 1s\n" },
-    { "expectations about what must not happen",
+    { "negative expectations",
       "put a 1 expect no answer\ncas a 1 2 expect no answer for 2s\nput expect no expect no "
       "answer\n"
       "expect elections<2\nexpect term 0 for 1s\nexpect commits < 1 for 1500ms\nexpect rpcs < 9 "

@@ -1,5 +1,5 @@
-/* tests/fault_print_test.c - random commands and plans are unchanged after they are printed and
- * parsed again. tests/fuzz/plan.c checks this property for mutated input. */
+/* tests/fault_print_test.c - random commands and plans survive a print/parse round trip.
+ * tests/fuzz/plan.c checks this property for mutated input. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +20,8 @@ static uint64_t below(struct rng *rng, uint64_t limit)
     return rng_range(rng, 0, limit - 1);
 }
 
-/* Choose a number from `low` to `high`. Limits and round numbers are more likely than others. */
+/* Choose a number from `low` to `high`. The choice is biased toward the bounds and round
+ * numbers. */
 static uint64_t number(struct rng *rng, uint64_t low, uint64_t high)
 {
     static const uint64_t round[] = {

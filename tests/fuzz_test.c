@@ -27,7 +27,7 @@ struct corpus {
 
 static int by_name(const struct dirent **a, const struct dirent **b)
 {
-    /* sort the files, because their order in a directory differs between machines */
+    /* sort the files, because directory order differs between machines */
     return strcmp((*a)->d_name, (*b)->d_name);
 }
 
@@ -68,7 +68,7 @@ static void take(const struct target *target, const uint8_t *bytes, size_t lengt
     free(exact);
 }
 
-/* Mutate an input once: change a byte, or move, duplicate, delete or insert a piece. */
+/* Mutate an input once: change a byte, or move, duplicate, delete or insert a chunk. */
 static size_t mutate(struct rng *rng, const struct corpus *corpus, uint8_t *bytes, size_t length)
 {
     static const uint8_t odd[] = { 0, 1, 0x7f, 0x80, 0xff, '\n', '"', '\\' };
@@ -90,7 +90,7 @@ static size_t mutate(struct rng *rng, const struct corpus *corpus, uint8_t *byte
         memmove(bytes + at + run, bytes + at, length - at);
         memcpy(bytes + at, corpus->bytes[other] + from, run);
         return length + run;
-    default: /* replace the end of the input with the end of another one */
+    default: /* splice the tail of another input onto this one */
         run = MIN_OF(corpus->length[other] - from, INPUT_BYTES_MAX - at);
         memcpy(bytes + at, corpus->bytes[other] + from, run);
         return at + run;

@@ -1,5 +1,5 @@
 /* tests/history_test.c - histories as JSON lines: which lines are accepted, and why others are
- * refused. */
+ * rejected. */
 #include "base/rng.h"
 #include "check/history.h"
 #include "fault/load_mix.h"
@@ -46,7 +46,7 @@ static err_t load_text(struct history *history, const char *bytes, size_t length
 
 static const struct error_row {
     const char *name, *text;
-    int line; /* number of the line with the error */
+    int line; /* line number of the error */
     const char *error;
 } error_rows[] = {
     { "not JSON", "what?", 1, "column 4: not JSON: invalid token near 'what'" },
@@ -80,7 +80,7 @@ static const struct error_row {
       "'key' is 1 (expected a string)" },
     { "put without a value", "{'op':'put','status':'ok','key':'k'}", 1,
       "'value' is missing (expected a string)" },
-    { "an append with the value null", "{'op':'append','status':'ok','key':'k','value':null}", 1,
+    { "an append with a null value", "{'op':'append','status':'ok','key':'k','value':null}", 1,
       "'value' is null (expected a string)" },
     { "cas without expect", "{'op':'cas','status':'ok','key':'k','value':'v'}", 1,
       "'expect' is missing (expected a string, or null for an absent key)" },
@@ -90,7 +90,7 @@ static const struct error_row {
       "'call' is 1.5 (expected a whole number of nanoseconds, 0 or more)" },
     { "call is negative", "{'op':'get','status':'ok','key':'k','call':-1}", 1,
       "'call' is -1 (expected a whole number of nanoseconds, 0 or more)" },
-    { "the time of the call is too large", "{'op':'get','call':99999999999999999999}", 1,
+    { "the call time is too large", "{'op':'get','call':99999999999999999999}", 1,
       "column 39: not JSON: too big integer near '99999999999999999999'" },
     { "ok without a return", "{'op':'get','status':'ok','key':'k','call':1}", 1,
       "'return' is missing (expected a whole number of nanoseconds, because 'status' is 'ok')" },
@@ -103,7 +103,7 @@ static const struct error_row {
       "'return' is '9' (expected a whole number of nanoseconds, or null if it never returned)" },
     { "an ok get without an output", "{'op':'get','status':'ok','key':'k','call':1,'return':2}", 1,
       "'output' is missing (expected the string that the get saw, or null for an absent key)" },
-    { "a get with a number as output",
+    { "a get with a numeric output",
       "{'op':'get','status':'ok','key':'k','call':1,'return':2,'output':3}", 1,
       "'output' is 3 (expected the string that the get saw, or null for an absent key)" },
     { "an ok cas without an output",
@@ -257,7 +257,7 @@ static const struct line_row {
         .status = HISTORY_FAIL } },
 };
 
-/* A history stays the same if it is written and read again. */
+/* A history survives a write/read round trip. */
 static void valid_line_is_parsed(void **state)
 {
     const struct line_row *row = *state;
@@ -342,7 +342,7 @@ static void invalid_utf8_is_not_written(void **state)
     free(text);
 }
 
-/* Change some bytes in a valid line. The line must be accepted or rejected without a crash. */
+/* Change some bytes in a valid line. The reader may accept or reject it, but must not crash. */
 static void random_bytes_cause_no_crash(void **state)
 {
     UNUSED(state);
@@ -368,7 +368,7 @@ static void random_bytes_cause_no_crash(void **state)
     assert_true(good < rounds - rounds / 10);
 }
 
-/* The history shortens long values. Otherwise, the values in this test would take 40 MB. */
+/* The history truncates long values. Otherwise, the values in this test would take 40 MB. */
 static void shortened_values_take_little_memory(void **state)
 {
     struct load_mix mix;

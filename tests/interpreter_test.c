@@ -14,14 +14,14 @@ struct pending_operation {
 };
 static struct fake {
     uint64_t now_ns;
-    bool only_time; /* true if the plan waits only for points in time, and not for events */
+    bool only_time; /* true if the plan waits only for fixed times, never for events */
     uint64_t observed, executed, submitted, checked; /* number of calls to each operation */
-    uint64_t leader_ns;                              /* time at which the cluster gets a leader */
+    uint64_t leader_ns;                              /* time at which a leader is elected */
     uint64_t answer_ns;                              /* duration of a request */
     bool is_rejected; /* true if the peer replies that it is not the leader */
-    /* start_ns is the duration of a restart, or 0 if restarts fail because the peer is running */
+    /* start_ns is how long a restart takes; 0 makes restarts fail with "it is running" */
     uint64_t start_ns, started_ns;
-    const char *values[8]; /* the values that successive gets return */
+    const char *values[8]; /* values returned by successive gets */
     struct pending_operation pending[64];
     uint64_t check_ns; /* duration of the linearizability check */
     uint64_t check_end_ns;
@@ -239,7 +239,7 @@ static void wait_succeeds_if_the_candidate_has_already_won(void **state)
     play("cluster 1\nwait 500ms\nrate 2\nwait candidate\nkill 1\n");
     assert_int_equal(played.end, PLAN_DONE);
     assert_string_equal(fake.calls, "0.500 rate 2;0.500 kill 1;");
-    /* elections that `wait leader` has already waited for do not count */
+    /* an election already consumed by `wait leader` does not count */
     play("cluster 1\nwait leader\nwait candidate\n");
     assert_int_equal(played.end, PLAN_UNMET);
     play("cluster 1\nkill 1\nwait candidate\n");
@@ -283,7 +283,7 @@ static void expected_value_is_read_until_it_matches(void **state)
     fake.values[2] = "new";
     play("cluster 1\nexpect value k new within 1s\n");
     assert_int_equal(played.end, PLAN_DONE);
-    /* the plan looks for a reply every 10 ms, and repeats the request 20 ms after a reply */
+    /* the plan polls for a reply every 10 ms and retries 20 ms after a reply */
     assert_string_equal(fake.calls, "0.000 get k;0.030 get k;0.060 get k;0.070 checked;");
     assert_true(played.checked);
     assert_int_equal(played.linearizable, LINEARIZABLE_YES);
@@ -334,7 +334,7 @@ static void refused_command_fails_the_plan(void **state)
     assert_int_equal(played.end, PLAN_UNMET);
     assert_string_equal(played.failure, "line 2: restart 1: it is running");
     assert_int_equal(fake.executed, 1);
-    /* the plan continues although a command of `every` fails */
+    /* the plan continues even if an `every` command fails */
     play("cluster 1\nevery 10ms restart 1\nwait 100ms\n");
     assert_int_equal(played.end, PLAN_DONE);
 }
@@ -352,7 +352,7 @@ static void safety_violation_ends_a_wait(void **state)
     assert_int_equal(fake.checked, 0);
 }
 
-/* The events caused by the last step are also checked (IN5). */
+/* Events caused by the last step are also checked (IN5). */
 static void last_step_can_violate_safety(void **state)
 {
     UNUSED(state);

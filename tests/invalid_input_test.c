@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #if defined(__SANITIZE_THREAD__)
-#define SHADOWS 4 /* ThreadSanitizer uses four more bytes for each byte of memory */
+#define SHADOWS 4 /* ThreadSanitizer adds four bytes of overhead per byte of memory */
 #else
 #define SHADOWS 1
 #endif
@@ -189,7 +189,7 @@ static void input_causes_a_result_or_one_error(void **state)
     if (!WIFEXITED(status)) fail_msg("killed by signal %d: %s", WTERMSIG(status), text);
     if (strstr(text, row->says) == NULL) assert_string_equal(text, row->says);
     assert_int_equal(WEXITSTATUS(status), row->code);
-    if (row->code == EXIT_INPUT) /* an error is a single line that ends with a newline */
+    if (row->code == EXIT_INPUT) /* an error is a single newline-terminated line */
         assert_ptr_equal(strchr(text, '\n'), text + strlen(text) - 1);
     assert_true(usage.ru_maxrss <= MEMORY_KIB);
 }

@@ -1,5 +1,5 @@
 /* tests/journal_crash_test.c - tests the journal with killed processes, full disks and failed
- * writes. Acknowledged entries are kept (S2), and refused ones are not (S3). This program defines
+ * writes. Acknowledged entries survive (S2), and rejected ones do not (S3). This program defines
  * its own pwritev2, so that writes can fail. */
 #include "base/rng.h"
 #include "tests/harness/group.h"
@@ -73,14 +73,14 @@ static struct failure_row {
     long width;
 } failure_rows[] = {
     { "one write fails", FAIL_BEFORE, 1 },
-    { "one write is complete, but reports an error", FAIL_AFTER, 1 },
-    { "one write and all later ones fail", FAIL_BEFORE, 1000000 },
-    { "one write and all later ones are incomplete", FAIL_SHORT, 1000000 },
-    { "one write and all later ones are complete, but report errors", FAIL_AFTER, 1000000 },
+    { "one write completes but reports an error", FAIL_AFTER, 1 },
+    { "all writes fail from some point on", FAIL_BEFORE, 1000000 },
+    { "all writes are short from some point on", FAIL_SHORT, 1000000 },
+    { "all writes complete but report errors from some point on", FAIL_AFTER, 1000000 },
 };
 
-/* Repeat a save, and make its n-th write fail in the n-th attempt. Stop when an attempt completes
- * without a failed write. */
+/* Retry a save, failing its n-th write on the n-th attempt. Stop when an attempt completes without
+ * a failed write. */
 static const char *failures_leave_nothing(const struct test_store_mode *mode,
                                           const struct failure_row *row)
 {
@@ -316,7 +316,7 @@ static bool small_disk(const char *directory)
     return mount("tmpfs", directory, "tmpfs", 0, "size=8m,mode=0700") == 0;
 }
 
-/* Write a file that fills the disk, except for `left` bytes. Return false if less space is free. */
+/* Fill the disk, leaving `left` bytes free. Return false if fewer than that are available. */
 static bool ballast(const char *path, off_t left)
 {
     int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
@@ -398,14 +398,13 @@ static void store_works_after_the_disk_was_full(void **state)
 int main(void)
 {
     GROUP_ROWS(failure_rows, name, failed_write_keeps_the_journal_consistent);
-    group_add_in_modes("a failed save is complete or missing after a crash",
+    group_add_in_modes("a failed save is all-or-nothing after a crash",
                        failed_save_is_complete_or_missing_after_a_crash);
     group_add("an open store continues to work after its file is deleted",
               open_store_works_after_its_file_is_deleted, NULL);
     group_add_in_modes("acknowledged saves are not lost when the process is killed",
                        acknowledged_saves_survive_kills);
     group_add("the test detects lost saves", lost_saves_are_detected, NULL);
-    group_add_in_modes("a store continues to work after the disk was full",
-                       store_works_after_the_disk_was_full);
+    group_add_in_modes("a store recovers from a full disk", store_works_after_the_disk_was_full);
     return group_run("journal crashes");
 }

@@ -52,7 +52,8 @@ static void bench_open(struct bench *bench, uint64_t seed)
 {
     struct restart_state found;
     test_store_open(&bench->place, &test_store_modes[0]);
-    int fd = memfd_create("journal", MFD_CLOEXEC); /* a file in memory is much faster than a disk */
+    int fd = memfd_create("journal",
+                          MFD_CLOEXEC); /* an in-memory file is much faster than one on disk */
     CHECK(fd >= 0);
     snprintf(bench->path, sizeof(bench->path), "/proc/self/fd/%d", fd);
     bench->place.config.directory = NULL;
@@ -82,7 +83,7 @@ static void bench_save(struct bench *bench)
     random_saves_advance(&bench->saves);
 }
 
-/* Open the journal again, and compare it with the model. Return a description of the difference, or
+/* Reopen the journal and compare it with the model. Return a description of the difference, or
  * NULL. */
 static const char *bench_reopen(struct bench *bench)
 {
@@ -98,7 +99,7 @@ static const char *bench_reopen(struct bench *bench)
 
 /* ---- flipped bits ---- */
 
-/* The journal is rejected after any single bit of its header or records is flipped. */
+/* The journal is rejected if any single bit of its header or records is flipped. */
 static void every_flipped_bit_is_detected(void **state)
 {
     UNUSED(state);
@@ -133,7 +134,7 @@ static void every_flipped_bit_is_detected(void **state)
 /* ---- power cuts ---- */
 
 /* Return the bytes on disk after a power cut during the write that changes `before` to `after`. The
- * disk has stored either the first bytes of the write, or an arbitrary subset of its sectors. */
+ * disk has stored either a prefix of the write or an arbitrary subset of its sectors. */
 static struct image image_cut(const struct image *before, const struct image *after,
                               struct rng *rng)
 {
@@ -155,8 +156,8 @@ static struct image image_cut(const struct image *before, const struct image *af
     return cut;
 }
 
-/* Simulate a power cut during every third save, and continue with the bytes that are then on disk.
- * All earlier saves must still be there, and the interrupted save must be complete or missing. */
+/* Simulate a power cut during every third save, and continue with whatever reached the disk. All
+ * earlier saves must survive, and the interrupted save must be all-or-nothing. */
 static void power_cuts_lose_nothing(void **state)
 {
     enum { STEPS = 1500 };

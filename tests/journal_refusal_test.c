@@ -107,7 +107,8 @@ static struct refusal_row {
 } refusal_rows[] = {
     { "a text file", is_text, "not a Ringside log" },
     { "an empty file", is_empty, "the file is empty, so the peer's log is lost" },
-    { "a file cut off in its header", is_short, "the file is empty, so the peer's log is lost" },
+    { "a file truncated within its header", is_short,
+      "the file is empty, so the peer's log is lost" },
     { "a missing file", is_missing, "No such file or directory" },
     { "a directory", is_directory, "Is a directory" },
     { "a fifo", is_fifo, "not a regular file" },
@@ -117,7 +118,7 @@ static struct refusal_row {
       "damaged: transaction 1 is unreadable, but it was complete" },
     { "missing records", has_no_records,
       "damaged: transaction 1 is unreadable, but it was complete" },
-    { "a file cut off in the middle", has_half_of_the_records,
+    { "a file truncated in the middle", has_half_of_the_records,
       "damaged: transaction * is unreadable, but it was complete" },
 };
 
@@ -164,7 +165,7 @@ static void foreign_log_is_refused(void **state)
     test_store_close(&place);
 }
 
-/* If a log is damaged while a peer uses it, the peer detects this when it reads the damaged
+/* If a log is damaged while in use, the peer detects the damage when it reads the affected
  * entry. */
 static void damaged_entry_is_detected_when_read(void **state)
 {
@@ -219,8 +220,8 @@ static void error_names_the_unusable_path(void **state)
     test_store_close(&place);
 }
 
-/* A user's node has no log in Ringside's format. An attempt to open it must fail, and must not read
- * some other file. */
+/* A user's node has no log in Ringside's format. Opening it must fail, and must not read some other
+ * file. */
 static void log_of_a_users_node_cannot_be_opened(void **state)
 {
     UNUSED(state);
@@ -336,7 +337,7 @@ static void second_process_is_refused(void **state)
     assert_string_equal(refusal(&place.config), expected);
     assert_true(child_kill(pid));
     struct disk disk = test_store_disk(&place, &found);
-    /* even the process that uses the log cannot open it again */
+    /* even the process holding the log cannot open it a second time */
     assert_string_equal(refusal(&place.config), expected);
     disk.close(disk.state);
     close(ends[0]);
@@ -347,11 +348,10 @@ static void second_process_is_refused(void **state)
 int main(void)
 {
     GROUP_ROWS(refusal_rows, name, invalid_log_is_refused);
-    group_add("the log of another peer or cluster is refused", foreign_log_is_refused, NULL);
+    group_add("a log from another peer or cluster is rejected", foreign_log_is_refused, NULL);
     group_add("a damaged entry is detected when it is read", damaged_entry_is_detected_when_read,
               NULL);
-    group_add("the error contains the path that cannot be used", error_names_the_unusable_path,
-              NULL);
+    group_add("the error names the unusable path", error_names_the_unusable_path, NULL);
     group_add("the log of a user's node cannot be opened", log_of_a_users_node_cannot_be_opened,
               NULL);
     GROUP_ROWS(permission_rows, name, missing_permission_is_reported);

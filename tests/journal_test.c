@@ -1,4 +1,4 @@
-/* tests/journal_test.c - saved entries can be read again, and the space of released ones is reused.
+/* tests/journal_test.c - saved entries can be read back, and space from released entries is reused.
  * See also tests/journal_damage_test.c, tests/journal_refusal_test.c and
  * tests/journal_crash_test.c. */
 #include "node/storage/journal_internal.h"
@@ -27,7 +27,7 @@
 
 static struct test_store place;
 static struct disk disk;
-static struct restart_state found; /* the state that the last call to `load` returned */
+static struct restart_state found; /* state returned by the last call to `load` */
 
 static void open_store(const struct test_store_mode *mode)
 {
@@ -41,7 +41,7 @@ static void reopen_store(void)
     disk = test_store_disk(&place, &found);
 }
 
-/* Open the store again, as after a restart with a snapshot whose last entry is `last`. */
+/* Reopen the store, simulating a restart with a snapshot whose last entry is `last`. */
 static err_t reopen_after_snapshot(struct entry_id last)
 {
     disk.close(disk.state);
@@ -77,8 +77,8 @@ static void reopening_finds_what_was_saved(void **state)
     test_store_close(&place);
 }
 
-/* Test the comparison with the model: it must fail if the disk has one save fewer or one more than
- * the model. */
+/* Sanity-check the model comparison: it must fail if the disk is one save behind or ahead of the
+ * model. */
 static void comparison_detects_a_difference(void **state)
 {
     UNUSED(state);
@@ -279,8 +279,8 @@ static void missing_directories_are_created(void **state)
     test_store_close(&place);
 }
 
-/* If a peer is killed while it creates its log, it can create the log again, no matter how many
- * bytes it has written. */
+/* If a peer is killed while creating its log, it can start over, no matter how many bytes it had
+ * written. */
 static void interrupted_creation_is_repeated(void **state)
 {
     UNUSED(state);
@@ -322,8 +322,8 @@ static void add_bytes(void *context, uint64_t bytes)
     *(uint64_t *)context += bytes;
 }
 
-/* A peer reports its progress while it starts. Otherwise, the supervisor would stop waiting for a
- * peer with a long log. */
+/* A peer reports progress during startup. Otherwise, the supervisor would give up on a peer with a
+ * long log. */
 static void starting_store_reports_its_progress(void **state)
 {
     uint64_t read_bytes = 0;
@@ -371,7 +371,7 @@ static struct base_row {
     { "the log continues after the snapshot", { 3, 5 }, 20 },
     { "the snapshot and the log end with the same entry", { 4, 20 }, 20 },
     { "the log is dropped if it ends before the snapshot", { 4, 21 }, 21 },
-    { "the log is dropped if its term differs from that of the snapshot", { 4, 7 }, 7 },
+    { "the log is dropped if its term differs from the snapshot's", { 4, 7 }, 7 },
     { "the log is dropped if the snapshot has an older term", { 3, 12 }, 12 },
 };
 
@@ -444,13 +444,12 @@ int main(void)
     group_add("a failed read is not reported as damage", failed_read_is_not_reported_as_damage,
               NULL);
     group_add_in_modes("largest entries fit", largest_entries_fit);
-    group_add("a long part of the log is truncated in one step", long_tail_is_truncated_at_once,
-              NULL);
-    group_add("a store works with little address space", store_needs_little_address_space, NULL);
-    group_add("the creation of a log can be repeated after a kill",
-              interrupted_creation_is_repeated, NULL);
-    group_add_in_modes("a starting peer reports its progress", starting_store_reports_its_progress);
-    group_add_in_modes("the space of released entries is reused", released_space_is_reused);
+    group_add("a long log suffix is truncated in one step", long_tail_is_truncated_at_once, NULL);
+    group_add("a store works with limited address space", store_needs_little_address_space, NULL);
+    group_add("log creation can be retried after a kill", interrupted_creation_is_repeated, NULL);
+    group_add_in_modes("a peer reports progress during startup",
+                       starting_store_reports_its_progress);
+    group_add_in_modes("space from released entries is reused", released_space_is_reused);
     GROUP_ROWS(base_rows, name, log_is_kept_only_if_it_matches_the_snapshot);
     group_add_in_modes("the log continues after an installed snapshot",
                        save_past_the_end_replaces_the_log);

@@ -1,5 +1,5 @@
-/* tests/kv_test.c - the key-value store returns correct results, and repeated commands have no
- * further effect. */
+/* tests/kv_test.c - the key-value store returns correct results, and retries are applied only
+ * once. */
 #include "base/rng.h"
 #include "node/entry_text.h"
 #include "node/kv.h"
@@ -101,7 +101,7 @@ static struct row {
         { 7, 2, OPERATION_APPEND, "a", "y", NULL, "yes" },
         { 7, 1, OPERATION_APPEND, "a", "x", NULL, "yes" },
         { 0, 0, OPERATION_GET, "a", NULL, NULL, "=xy" } } },
-    { "a retry gets the first reply",
+    { "a retry gets the original reply",
       { { 7, 1, OPERATION_PUT, "a", "1", NULL, "yes" },
         { 7, 2, OPERATION_DEL, "a", NULL, NULL, "yes" },
         { 7, 3, OPERATION_CAS, "a", "2", "1", "no" },
@@ -124,7 +124,7 @@ static struct row {
         { 7, 2, OPERATION_APPEND, "a", "2", NULL, "yes" },
         { 7, 1, OPERATION_APPEND, "a", "1", NULL, "yes" },
         { 0, 0, OPERATION_GET, "a", NULL, NULL, "=312" } } },
-    { "commands older than KV_WINDOW sequence numbers are stale",
+    { "commands outside the session window are stale",
       { { 7, KV_WINDOW + 1, OPERATION_APPEND, "a", "n", NULL, "yes" },
         { 7, 1, OPERATION_APPEND, "a", "1", NULL, "stale" },
         { 7, 2, OPERATION_APPEND, "a", "2", NULL, "yes" },
@@ -145,13 +145,13 @@ static struct row {
         { 7, KV_WINDOW + 5, OPERATION_APPEND, "a", "3", NULL, "yes" },
         { 7, KV_WINDOW + 5, OPERATION_APPEND, "a", "3", NULL, "yes" },
         { 0, 0, OPERATION_GET, "a", NULL, NULL, "=123" } } },
-    { "a repeated get is executed again and does not move the window",
+    { "a retried get is re-executed and does not move the window",
       { { 7, 1, OPERATION_PUT, "a", "1", NULL, "yes" },
         { 7, 9999, OPERATION_GET, "a", NULL, NULL, "=1" },
         { 7, 2, OPERATION_PUT, "a", "2", NULL, "yes" },
         { 7, 9999, OPERATION_GET, "a", NULL, NULL, "=2" },
         { 7, 1, OPERATION_GET, "a", NULL, NULL, "=2" } } },
-    { "sequence number 0 is refused",
+    { "sequence number 0 is rejected",
       { { 7, 0, OPERATION_PUT, "a", "1", NULL, "invalid data" },
         { 0, 0, OPERATION_GET, "a", NULL, NULL, "no" } } },
 };
@@ -202,8 +202,8 @@ static void value_stays_within_its_limit(void **state)
     kv_free(kv);
 }
 
-/* If a command was refused because its value would be too large, a copy that arrives later must
- * also be refused. */
+/* If a command was rejected because its value would be too large, a later duplicate must also be
+ * rejected. */
 static void copy_of_a_refused_command_is_refused(void **state)
 {
     UNUSED(state);
@@ -240,7 +240,7 @@ static void stored_kv_close(struct stored_kv *store)
     snapshot_memory_free(store->memory);
 }
 
-/* Replace the store with a new one that starts from the old one's snapshot, as after a restart. */
+/* Simulate a restart: replace the store with a new one loaded from its snapshot. */
 static void stored_kv_restart(struct stored_kv *store)
 {
     struct snapshot_changes changes;
@@ -260,7 +260,7 @@ static const char *append_once(struct stored_kv *store, uint64_t client)
 }
 
 /* Two stores apply the same log, and one of them often restarts. The number of sessions stays
- * limited, and both stores forget the same ones. */
+ * bounded, and both stores evict the same ones. */
 static void session_expiry_depends_only_on_the_log(void **state)
 {
     UNUSED(state);
@@ -273,7 +273,7 @@ static void session_expiry_depends_only_on_the_log(void **state)
             assert_string_equal(append_once(store, client), "yes");
             if (i == 1 && client % 3000 == 0) stored_kv_restart(store);
         }
-        /* the session of client 1 has expired, so a repeated command is refused */
+        /* client 1's session has expired, so its retry is rejected */
         assert_string_equal(append_once(store, 1), "stale");
         stored_kv_restart(store);
         snapshot_memory_id(store->memory, &content[i]);
@@ -447,7 +447,7 @@ static void random_bytes_cause_no_crash(void **state)
     }
     assert_int_equal(kv_key_count(all), kv_key_count(sound));
     assert_true(corrupt > 1000);
-    assert_true(differences > 0); /* the test detects a store that misses entries */
+    assert_true(differences > 0); /* the test detects a store that skips entries */
     kv_free(all);
     kv_free(sound);
     kv_free(lossy);
@@ -484,12 +484,13 @@ int main(void)
     for (size_t i = 0; i < COUNT(rows); i++)
         group_add(rows[i].name, commands_return_the_expected_results, &rows[i]);
     group_add("a value cannot exceed the size limit", value_stays_within_its_limit, NULL);
-    group_add("a copy of a refused command is also refused", copy_of_a_refused_command_is_refused,
+    group_add("a retry of a rejected command is also rejected",
+              copy_of_a_refused_command_is_refused, NULL);
+    group_add("session expiry depends only on the log", session_expiry_depends_only_on_the_log,
               NULL);
-    group_add("the expiry of sessions depends only on the log",
-              session_expiry_depends_only_on_the_log, NULL);
     group_add("the store behaves like the model", store_behaves_like_the_model, NULL);
-    group_add("random bytes cause no crash", random_bytes_cause_no_crash, NULL);
-    group_add("decoding returns the encoded command", decoding_returns_the_encoded_command, NULL);
+    group_add("random bytes do not cause a crash", random_bytes_cause_no_crash, NULL);
+    group_add("a command survives an encode/decode round trip",
+              decoding_returns_the_encoded_command, NULL);
     return group_run("kv");
 }

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* ThreadSanitizer is slow, and finds nothing in a program with a single thread */
+/* ThreadSanitizer is slow, and finds nothing in a single-threaded program */
 #if defined(__SANITIZE_THREAD__)
 #define SEEDS 10
 #elif defined(__SANITIZE_ADDRESS__)
@@ -117,7 +117,7 @@ static void same_seed_gives_the_same_run(void **state)
 
 /* ---- bugs ---- */
 
-/* A bug, the lab's test that detects it, and the beginning of the test's error message. */
+/* A bug, the lab test that detects it, and a prefix of that test's error message. */
 static struct bug_row {
     const char *bug, *test, *says;
 } bug_rows[] = {

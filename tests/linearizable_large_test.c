@@ -9,7 +9,7 @@
 static const struct linearizable_limits plenty = { LINEARIZABLE_MEMORY_BYTES,
                                                    LINEARIZABLE_TIMEOUT_NS };
 
-/* Check that the counterexample is not linearizable on its own (Z3). */
+/* Check that the counterexample is itself non-linearizable (Z3). */
 static void assert_contradiction(const struct history *history,
                                  const struct linearizable_result *result)
 {
@@ -145,11 +145,11 @@ static const struct limit_row {
     bool contradiction; /* true if the history of a second key is not linearizable */
     enum linearizable_verdict verdict;
 } limit_rows[] = {
-    { "too little memory to start",
+    { "not enough memory to start",
       { 1000, LINEARIZABLE_TIMEOUT_NS },
       false,
       LINEARIZABLE_UNDECIDED },
-    { "too little memory to finish",
+    { "not enough memory to finish",
       { 3000000, LINEARIZABLE_TIMEOUT_NS },
       false,
       LINEARIZABLE_UNDECIDED },

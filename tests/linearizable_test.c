@@ -82,7 +82,7 @@ static void parse_history(struct history *history, const char *line)
 static const struct verdict_row {
     const char *name, *history;
     enum linearizable_verdict verdict;
-    /* the numbers of the operations in the counterexample, or NULL if it contains all of them */
+    /* operation numbers in the counterexample, or NULL for all operations */
     const char *counterexample;
 } verdict_rows[] = {
     { "no operations", "", LINEARIZABLE_EMPTY, NULL },
@@ -106,15 +106,15 @@ static const struct verdict_row {
       "put 1 @1-2; put 2 @3-9; get 1 @4-5; get 2 @6-7", LINEARIZABLE_YES, NULL },
     { "concurrent reads can return different values",
       "put 1 @1-2; put 2 @3-9; get 2 @4-7; get 1 @5-8", LINEARIZABLE_YES, NULL },
-    { "operations that end and start at the same time are concurrent", "put 1 @1-3; get - @3-4",
-      LINEARIZABLE_YES, NULL },
+    { "an operation that starts exactly when another ends is concurrent with it",
+      "put 1 @1-3; get - @3-4", LINEARIZABLE_YES, NULL },
     { "operations are not concurrent if one starts after the other has ended",
       "put 1 @1-3; get - @4-5", LINEARIZABLE_NO, NULL },
     { "all reads see the same order of concurrent writes",
       "put 1 @1-5; put 2 @1-5; get 1 @6-7; get 2 @8-9", LINEARIZABLE_NO, NULL },
     { "a write is overwritten by a concurrent one",
       "put 1 @1-5; put 2 @1-5; get 2 @6-7; get 2 @8-9", LINEARIZABLE_YES, NULL },
-    { "an overwritten value can be read during the writes",
+    { "an overwritten value can be read while the writes are in progress",
       "put 1 @1-9; put 2 @1-3; get 2 @4-5; get 1 @6-7", LINEARIZABLE_YES, NULL },
     { "an overwritten value cannot be read after the writes",
       "put 1 @1-5; put 2 @1-3; get 2 @6-7; get 1 @8-9", LINEARIZABLE_NO, NULL },
@@ -128,7 +128,7 @@ static const struct verdict_row {
       "put 1 @1-?; put 2 @3-4; get 2 @5-6; get 1 @7-8", LINEARIZABLE_YES, NULL },
     { "a write with unknown outcome takes effect only once",
       "put 1 @1-?; put 2 @3-4; get 1 @5-6; put 2 @7-8; get 1 @9-10", LINEARIZABLE_NO, "1 3 4 5" },
-    { "two equal writes with unknown outcome can both take effect",
+    { "two identical writes with unknown outcome can both take effect",
       "put 1 @1-?; put 1 @2-?; put 2 @3-4; get 1 @5-6; put 2 @7-8; "
       "get 1 @9-10",
       LINEARIZABLE_YES, NULL },
@@ -173,7 +173,7 @@ static const struct verdict_row {
     { "cas replaces a value", "put 1 @1-2; cas 1 2 yes @3-4; get 2 @5-6", LINEARIZABLE_YES, NULL },
     { "cas succeeds although the value differs", "put 1 @1-2; cas 3 2 yes @3-4", LINEARIZABLE_NO,
       "2" },
-    { "cas fails although the value is as expected", "put 1 @1-2; cas 1 2 no @3-4", LINEARIZABLE_NO,
+    { "cas fails although the value matches", "put 1 @1-2; cas 1 2 no @3-4", LINEARIZABLE_NO,
       NULL },
     { "cas fails because the value differs", "put 1 @1-2; cas 3 2 no @3-4; get 1 @5-6",
       LINEARIZABLE_YES, NULL },
@@ -187,7 +187,7 @@ static const struct verdict_row {
       NULL },
     { "a cas with unknown outcome explains a value", "put 1 @1-2; cas 1 2 x @3-?; get 2 @4-5",
       LINEARIZABLE_YES, NULL },
-    { "a cas with unknown outcome cannot replace another value",
+    { "a cas with unknown outcome cannot replace a mismatched value",
       "put 1 @1-2; cas 3 2 x @3-?; get 2 @4-5", LINEARIZABLE_NO, "2 3" },
     { "a write with unknown outcome explains a failed cas",
       "put 1 @1-2; put 9 @3-?; cas 1 2 no @4-5", LINEARIZABLE_YES, NULL },
@@ -269,22 +269,23 @@ static const struct report_row {
       "put 1 @1-2; del @3-4; del yes @5-6",
       "not linearizable: key k: operation 3 found a value, but the key had been absent since "
       "operation 2\n" },
-    { "report: a cas that fails although the value is as expected",
+    { "report: a cas that fails although the value matches",
       "put 1 @1-2; get 1 @3-4; cas 1 2 no @5-6",
       "not linearizable: key k: operation 3 did not find 1, but operation 1 had written it, and "
       "nothing had changed it\n" },
-    { "report: a cas that fails although the key is absent, as expected", "cas - 2 no @5-6",
+    { "report: a cas that expects an absent key fails although the key is absent",
+      "cas - 2 no @5-6",
       "not linearizable: key k: operation 1 found a value, but the key was absent\n" },
     { "report: lost append", "append a @1-2; append b @3-4; append c @5-6; get ac @7-8",
       "not linearizable: key k: operation 4 read ac, but operation 2 had already appended b\n" },
     { "report: an append that was applied twice", "append a @1-2; append b @3-4; get aba @5-6",
       "not linearizable: key k: operation 3 read aba, but operation 1 appended a only once, and "
       "the value contains it twice\n" },
-    { "report: an append is not blamed if other writes can form a copy of it",
+    { "report: an append is not blamed if other writes could produce the duplicate",
       "append ab @1-2; append a @3-4; append b @5-6; put 1 @7-8; get abab @9-10",
       "not linearizable: key k: operation 5 read abab, but operation 4 had already replaced it "
       "with 1\n" },
-    { "report: a read that is stale because of another read",
+    { "report: a read that an earlier read proves stale",
       "put 1 @1-2; put 2 @3-9; get 2 @4-5; get 1 @6-7",
       "not linearizable: key k: operation 4 read 1, but operation 3 had already read 2\n" },
     { "report: an error that no single operation explains",
@@ -301,7 +302,7 @@ static const struct report_row {
 };
 
 /* Check a history that is not linearizable, and return the report. If `has_origin` is true, the
- * report shows times since the start of the cluster's clock. */
+ * report shows times relative to the cluster clock's origin. */
 static char *report_of(const char *text, bool has_origin)
 {
     struct history history;
@@ -414,13 +415,13 @@ static bool has_order(const struct history *history, uint32_t left, const char *
     return false;
 }
 
-/* Create random operations on one key. Operations often overlap, and many results are possible. */
+/* Create random operations on one key. Operations often overlap, and many of the results are
+ * plausible. */
 static void random_history(struct history *history, struct rng *rng)
 {
     static const char *const values[] = { "a", "b", "ab", "", "ba", "c" };
     uint64_t choice = rng_range(rng, 2, COUNT(values)), span = rng_range(rng, 3, 30);
-    /* the operations besides put and get: none (0), append (1), cas and del (2), or all three
-     * (3) */
+    /* operations besides put and get: 0 = none, 1 = append, 2 = cas and del, 3 = all three */
     uint64_t ops = rng_range(rng, 0, 3);
     history_init(history);
     for (uint64_t n = rng_range(rng, 2, TINY_MAX); n > 0; n--) {

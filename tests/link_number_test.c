@@ -1,5 +1,5 @@
-/* tests/link_number_test.c - a link's counters after one of its peers dies: message numbers
- * continue, and a dead receiver has no queued messages. */
+/* tests/link_number_test.c - a link's counters after one of its peers dies: message numbering
+ * continues, and a dead receiver has no queued messages. */
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
 

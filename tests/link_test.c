@@ -8,7 +8,7 @@
 
 #define SEED 42u
 #define MESSAGES 100000u
-#define GAP_NS (100 * NS_PER_US) /* time between two messages */
+#define GAP_NS (100 * NS_PER_US) /* interval between messages */
 
 /* What happened to MESSAGES messages, which were sent GAP_NS apart. */
 struct counters {
@@ -58,7 +58,7 @@ static void link_without_faults_delivers_immediately(void **unused)
     assert_int_equal(counters.delivered, MESSAGES);
     assert_int_equal(counters.most_ns, 0);
     assert_int_equal(counters.twice + counters.corrupt, 0);
-    assert_true(counters.random == fresh.rng.state); /* no random number was generated (F1) */
+    assert_true(counters.random == fresh.rng.state); /* the RNG was not advanced (F1) */
     UNUSED(unused);
 }
 
@@ -156,7 +156,7 @@ static void delays_are_uniform(void **unused)
         link_decide(&state, &rule, true, 0, &outcome);
         buckets[(outcome.deliver_at_ns[0] - 1000) / (1000 / BUCKETS)]++;
     }
-    for (size_t i = 0; i < BUCKETS; i++) /* five standard deviations are 475 */
+    for (size_t i = 0; i < BUCKETS; i++) /* five standard deviations = 475 */
         assert_in_range(buckets[i], MESSAGES / BUCKETS - 475, MESSAGES / BUCKETS + 475);
     UNUSED(unused);
 }
@@ -196,8 +196,8 @@ struct delays {
     uint32_t lost, prompt, held;
     /* by_ms[N] is the number of messages that were delayed by N ms */
     uint32_t by_ms[UNRELIABLE_HOLD_MS];
-    /* numbers of messages with a delay up to the median (early) or the 90th percentile (later) of
-     * the lab's delays */
+    /* number of messages delayed by at most the lab's median delay (early) or its 90th percentile
+     * (later) */
     uint32_t held_early, held_later;
     uint64_t most_ns;
 };
@@ -215,7 +215,7 @@ static struct delays measure_delays(enum unreliable_mode network, bool is_reques
         if (outcome.copies == 0) continue;
         uint64_t late_ns = outcome.deliver_at_ns[0] - now_ns, late_ms = late_ns / NS_PER_MS;
         assert_int_equal(late_ns % NS_PER_MS, 0);
-        assert_true(late_ns <= link_rule_max_delay_ns(&rule)); /* the rule limits the delay (F4) */
+        assert_true(late_ns <= link_rule_max_delay_ns(&rule)); /* the rule bounds the delay (F4) */
         delays.most_ns = MAX_OF(delays.most_ns, late_ns);
         delays.prompt += late_ns == 0;
         delays.held += late_ms >= UNRELIABLE_HOLD_MS;
@@ -226,8 +226,8 @@ static struct delays measure_delays(enum unreliable_mode network, bool is_reques
     return delays;
 }
 
-/* The lab's unreliable network loses and delays as many messages as the network in the lab's own
- * tester. */
+/* The lab's unreliable network loses and delays messages at the same rates as the network in the
+ * lab's own tester. */
 static void lab_network_matches_the_labs_fault_rates(void **unused)
 {
     struct delays request = measure_delays(UNRELIABLE_LONG, true);
@@ -287,8 +287,8 @@ static void only_replies_have_long_delays(void **state)
     network_close(&network);
 }
 
-/* Link rules are read from shared memory, so they may contain any bytes. A message must still not
- * arrive before it was sent. */
+/* Link rules are read from shared memory, so they may contain any bytes. Even so, a message must
+ * never arrive before it was sent. */
 static void invalid_rules_cause_no_crash(void **unused)
 {
     struct rng rng;

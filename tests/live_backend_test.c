@@ -30,8 +30,8 @@ static uint32_t wait_for_leader(struct interpreter *interpreter)
     return view.leader;
 }
 
-/* Write a false event to a dead peer's trace: the peer became leader in the current leader's
- * term. */
+/* Forge an event in a dead peer's trace, claiming that the peer became leader in the current
+ * leader's term. */
 static void plant_second_leader(uint32_t leader)
 {
     struct status_page page;

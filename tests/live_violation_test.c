@@ -116,7 +116,7 @@ static void violation_pauses_all_peers(void **state)
     assert_contains(status.out, "SAFETY BROKEN");
     assert_contains(status.out, "TM: term decreased: the term of peer ");
     assert_contains(RUN("watch", "--dump", "--name", cluster.name).out, "UNSAFE");
-    /* the peers continue, but the violation stays in the status */
+    /* the peers resume, but the status still reports the violation */
     control_do(&cluster.control, "resume all");
     WAIT_UNTIL(ringside_leader(&cluster, 0) != 0);
     control_do(&cluster.control, "put c d");

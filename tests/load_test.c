@@ -131,7 +131,7 @@ static void values_and_clients_are_unique(void **state)
         assert_int_equal(sscanf(a->value, "c%" SCNu64 "-", &client), 1);
         assert_int_equal(client, a->client);
         long_ones += strlen(a->value) == 100;
-        /* the history stores equal strings only once, so their pointers are equal */
+        /* the history interns strings, so equal strings have the same pointer */
         for (size_t j = i + 1; j < history.count; j++)
             assert_ptr_not_equal(a->value, history.operations[j].value);
     }
@@ -282,7 +282,7 @@ static void load_starts_the_requested_number_of_clients(void **state)
 {
     static const uint64_t counts[] = { 1, 2, 3, 5, 63, 64 };
     UNUSED(state);
-    uint64_t first = 1; /* the clients of a new load get new numbers */
+    uint64_t first = 1; /* a new load assigns new client numbers */
     for (size_t i = 0; i < COUNT(counts); i++) {
         char line[64];
         bool seen[256] = { false };
@@ -328,7 +328,7 @@ static void history_does_not_wait_for_other_clients(void **state)
 }
 
 /* Each new session must have a higher number than all earlier ones, because the key-value store
- * recognizes expired sessions by their low numbers. */
+ * recognizes expired sessions by their lower numbers. */
 static void new_sessions_have_higher_numbers(void **state)
 {
     UNUSED(state);

@@ -1,6 +1,6 @@
-/* tests/message_event_test.c - message events: a written event can be read back, invalid events are
- * rejected, and the trace shows whether each message was received or lost, in live and in simulated
- * clusters. */
+/* tests/message_event_test.c - message events: events can be written and read back, invalid events
+ * are rejected, and the trace shows whether each message was received or lost, in live and in
+ * simulated clusters. */
 #include "base/message_event.h"
 #include "base/rng.h"
 #include "base/text.h"
@@ -284,8 +284,8 @@ static void live_until(struct supervisor *supervisor, struct trace_reader *reade
         struct trace_event event;
         if (real_now_ns() > give_up_ns) fail_msg("no %s event", trace_kind_name(what));
         supervisor_poll(supervisor, real_now_ns() + 5 * NS_PER_MS);
-        /* First read the events for sent messages, then those for received and lost messages.
-         * Otherwise, a message might seem to end before it was sent. */
+        /* Read send events first, then receive and loss events. Otherwise, a message might appear
+         * to be received or lost before it was sent. */
         uint64_t last[PEERS + 1];
         for (uint32_t id = 1; id <= PEERS; id++)
             last[id] = atomic_load_explicit(&readers[2 * id].trace->last, memory_order_acquire);

@@ -1,4 +1,4 @@
-/* tests/node_restrictions_test.c - commands that do not work with a user's nodes are refused. */
+/* tests/node_restrictions_test.c - commands that do not work with user nodes are rejected. */
 #include "fault/node_restrictions.h"
 #include "tests/harness/group.h"
 
@@ -6,9 +6,9 @@
 
 static const struct row {
     const char *line;
-    /* text in the error message if the nodes use real time, or NULL if the command works */
+    /* expected error substring in real time, or NULL if the command works */
     const char *real;
-    /* text in the error message if the nodes use virtual time, or NULL if the command works */
+    /* expected error substring in virtual time, or NULL if the command works */
     const char *virtual;
 } rows[] = {
     { "kill 1", NULL, NULL },

@@ -38,7 +38,7 @@ static void up(const char *node)
     ringside_up(&cluster, 3, words);
 }
 
-/* Return how many lines of the log contain `text`. */
+/* Return the number of log lines that contain `text`. */
 static int count_events(const char *text)
 {
     char line[1024];
@@ -68,7 +68,7 @@ static void client_finds_the_node_that_answers(void **state)
     check_output("get 7", "42");
     control_do(&cluster.control, "cas 7 42 43");
     check_output("get 7", "43");
-    char value[20001]; /* a value that is longer than the buffer of the node's pipe */
+    char value[20001]; /* a value larger than the node's pipe buffer */
     memset(value, 'v', sizeof(value) - 1);
     value[sizeof(value) - 1] = '\0';
     control_do(&cluster.control, "put long %s", value);
@@ -100,7 +100,7 @@ static void nodes_can_forward_requests(void **state)
     assert_int_equal(ringside_down(&cluster), 0);
 }
 
-/* A client repeats a write only if the nodes promise to execute a repeated write only once. */
+/* A client retries a write only if the nodes promise to deduplicate retries. */
 static void writes_are_repeated_if_nodes_allow_it(void **state)
 {
     UNUSED(state);
@@ -110,8 +110,8 @@ static void writes_are_repeated_if_nodes_allow_it(void **state)
     assert_int_equal(ringside_down(&cluster), 0);
 }
 
-/* A client also sends a read to the same node again, because a leader that was deposed and
- * re-elected may have forgotten the request. */
+/* A client also retries a read on the same node, because a leader that was deposed and re-elected
+ * may have forgotten the request. */
 static void reads_are_repeated_at_the_same_node(void **state)
 {
     UNUSED(state);
@@ -182,7 +182,7 @@ static void course_plan_survives_a_lost_first_request(void **state)
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
 }
 
-/* The second plan cannot be run, because node n2 does not start. The exit code must still report
+/* The second plan cannot be run, because node n2 does not start. The exit code must still reflect
  * that the first plan failed. */
 static void plan_that_cannot_run_keeps_the_worst_verdict(void **state)
 {
@@ -337,8 +337,8 @@ static void wait_sleeps_if_stderr_is_closed(void **state)
     child_stop(child);
 }
 
-/* If a node crashes at startup, the error quotes only one line of its stderr, so the complete
- * output must be saved. */
+/* If a node crashes at startup, the error quotes only one line of its stderr, so the full output
+ * must be saved. */
 static void crash_at_startup_keeps_the_log(void **state)
 {
     UNUSED(state);
@@ -350,7 +350,7 @@ static void crash_at_startup_keeps_the_log(void **state)
     assert_int_equal(system(command), 0);
 }
 
-/* A node can report a new term without having received a message. The event then names no
+/* A node can report a new term without having received a message. In that case, the event has no
  * sender. */
 static void unknown_sender_is_not_named(void **state)
 {

@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ThreadSanitizer is slow, and finds nothing in a program with a single thread */
+/* ThreadSanitizer is slow, and finds nothing in a single-threaded program */
 #ifdef __SANITIZE_THREAD__
 #define SEEDS 200
 #else
@@ -51,7 +51,7 @@ struct soak {
     struct rng rng;
     uint32_t weights[ACTION_COUNT], weights_sum;
     uint64_t action_gap_ns; /* average time between two actions */
-    /* when the faults ended, and how long the peers then needed to agree */
+    /* when the faults ended, and how long the peers then took to agree */
     uint64_t faults_end_ns, recovery_ns;
     uint32_t flood; /* number of proposals that a `flood` sends at once */
 };
@@ -100,9 +100,9 @@ static struct load_shape draw_load(struct rng *rng)
 
 /* Counters for replies that the simulator's clients ignore. */
 static struct {
-    /* numbers of replies that report appended entries and applied entries */
+    /* number of replies reporting appended and applied entries, respectively */
     uint64_t started, applied;
-    /* the simulator's own function for receiving replies; the test replaces it */
+    /* the simulator's original reply handler, which the test overrides */
     void (*receive)(void *state, const struct packet *packet);
 } replies;
 
@@ -305,8 +305,8 @@ static void run_with_faults(struct soak *soak)
 
 /* ---- recovery ---- */
 
-/* Propose a command in each new term. If leaders append no empty entry, they need such a command to
- * commit entries from earlier terms. */
+/* Propose a command in each new term. Leaders that do not append a no-op entry need one to commit
+ * entries from earlier terms. */
 static void propose_once(struct soak *soak, uint64_t *in_term)
 {
     uint32_t leader = world_leader(&soak->world);
@@ -393,7 +393,7 @@ static void show(const struct sum *sum)
                   (unsigned long)(sum->recovery_ns / NS_PER_MS), (unsigned long)sum->recovery_seed);
 }
 
-/* These seeds are always tested. Each of them once found the bug that its comment describes. */
+/* Regression seeds, always run. Each one exposed the bug described in its comment. */
 static const uint64_t extra_seeds[] = {
     417,  /* the leader sends more than a ring can hold to a peer that is far behind */
     1092, /* all peers restart with 32768 entries, and then accept no commands */
@@ -412,7 +412,7 @@ static void run_seeds(uint64_t first, uint64_t count, struct sum *sum)
     }
 }
 
-/* Return true if only plans can increment this counter, so that it stays 0 in this test. */
+/* Return true if only plans can increment this counter, in which case it stays 0 in this test. */
 static bool needs_plan(uint32_t count)
 {
     return count == COUNT_COMMITS || count == COUNT_VIRTUAL_MS || count == COUNT_LINK_CHANGES ||
@@ -427,7 +427,7 @@ static void random_schedules_are_safe(void **state)
     run_seeds(1, SEEDS, &sum);
     for (size_t i = 0; i < COUNT(extra_seeds); i++) run_seeds(extra_seeds[i], 1, &sum);
     show(&sum);
-    /* over all seeds, each kind of event must have occurred at least once */
+    /* across all seeds, each kind of event must occur at least once */
     for (uint32_t i = 0; i < COUNT_ALL; i++) {
         bool is_of_operation = i >= COUNT_PUT_OK && i < COUNT_CAS_REPLACED;
         if (is_of_operation && (i - COUNT_PUT_OK) % HISTORY_STATUS_COUNT != HISTORY_OK) continue;

@@ -1,8 +1,8 @@
-/* tests/peer_test.c - the order of a turn (U1..U3 of node/peer.h): a peer stores votes and
- * entries before it confirms them, but a leader sends new entries before it stores them. After a
- * failed commit, the peer sends nothing until a commit succeeds.
- * The fake disk and network record each call as a letter: a append request, r append reply, v vote
- * request, g vote reply, c client reply, D commit, F failed commit. */
+/* tests/peer_test.c - the order of a turn (U1..U3 of node/peer.h): a peer stores votes and entries
+ * before it acknowledges them, but a leader sends new entries before it stores them. After a failed
+ * commit, the peer sends nothing until a commit succeeds. The fake disk and network record each
+ * call as a letter: a append request, r append reply, v vote request, g vote reply, c client reply,
+ * D commit, F failed commit. */
 #include "node/peer.h"
 #include "tests/harness/cmocka.h"
 
@@ -14,7 +14,7 @@ enum { LOG_MAX = 40000, INBOX_MAX = 32 };
 
 struct world {
     char trace[256];
-    int fail; /* the error number with which commits fail, or 0 if they succeed */
+    int fail; /* errno for failing commits, or 0 if commits succeed */
     struct restart_state found;
     struct entry log[LOG_MAX]; /* indexed by log index */
     struct packet inbox[INBOX_MAX];
@@ -199,8 +199,8 @@ static struct packet append_request(struct entry_id prev, const struct entry *en
                             .terms = terms };
 }
 
-/* Run one turn at the time `now_ns`, and compare the recorded calls with `expected`. Return the
- * time of the next turn. */
+/* Run one turn at `now_ns` and compare the recorded calls with `expected`. Return the time of the
+ * next turn. */
 static uint64_t turn(struct world *world, uint64_t now_ns, const char *expected)
 {
     memset(world->trace, 0, sizeof(world->trace));
@@ -288,8 +288,8 @@ static void peer_sends_nothing_after_a_failed_commit(void **state)
     message_arrives(world, MESSAGE_VOTE_REQUEST, 4, false, 0);
     assert_int_equal(turn(world, 1, "F"), 51);
     message_arrives(world, MESSAGE_VOTE_REQUEST, 5, false, 0);
-    /* After a failed commit, the peer accepts no messages. It repeats the commit (U3), and sleeps
-     * between the attempts. */
+    /* After a failed commit, the peer accepts no messages. It retries the commit (U3), sleeping
+     * between attempts. */
     assert_int_equal(turn(world, 60, "F"), 110);
     assert_int_equal(turn(world, 70, ""), 110); /* a new message wakes the peer, but it must wait */
     assert_int_equal(world->taken, 1);
@@ -409,7 +409,7 @@ static void log_hash_matches_the_log(void **state)
 }
 
 /* After a restart, a leader does not know which entries are committed. Unless leaders append empty
- * entries, it can find out only by committing a client's command. It must therefore accept one
+ * entries, it can only find out by committing a client's command. It must therefore accept one
  * command, even if its log is long. */
 static void leader_with_a_long_log_accepts_the_first_command(void **state)
 {
@@ -430,8 +430,8 @@ static void leader_with_a_long_log_accepts_the_first_command(void **state)
     teardown(world);
 }
 
-/* A leader sends large amounts of data in several turns. If it sent everything at once, it would be
- * silent for so long that the followers would elect another leader. */
+/* A leader sends large amounts of data over several turns. If it sent everything at once, it would
+ * be silent for so long that the followers would elect another leader. */
 static void lagging_follower_catches_up_over_several_turns(void **state)
 {
     UNUSED(state);

@@ -1,6 +1,6 @@
 /* tests/plans_test.c - runs each plan in plans/ on real processes, and checks that the plan passes
- * and that its faults really happened. Two plans run at the same time, because plans spend most of
- * their time waiting. */
+ * and that its faults really happened. Plans run two at a time, because they spend most of their
+ * time waiting. */
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/tap.h"
@@ -19,7 +19,7 @@ static struct run {
 } runs[RUNS_MAX];
 static size_t run_count;
 
-/* A counter in a plan's summary, and the minimum that it must reach. */
+/* A counter in a plan's summary, and its required minimum. */
 static const struct minimum {
     const char *plan, *counter;
     long long value;
@@ -120,7 +120,7 @@ int main(void)
 {
     glob_t found;
     if (glob("plans/*.plan", 0, NULL, &found) != 0 || found.gl_pathc > RUNS_MAX) {
-        print_error("no plans/*.plan found, or too many; run this in the source folder\n");
+        print_error("no plans/*.plan found, or too many; run this in the source directory\n");
         return 1;
     }
     for (; run_count < found.gl_pathc; run_count++) {

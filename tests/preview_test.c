@@ -24,18 +24,17 @@ static struct text_row {
     { "text of a del", OPERATION_DEL, "k", "", "", 99, "del k" },
     { "text of an append", OPERATION_APPEND, "k", "more", "", 99, "append k more" },
     { "the load's padding is omitted", OPERATION_PUT, "k", "c1-2;~~~", "", 99, "put k c1-2;" },
-    { "other tildes are kept", OPERATION_PUT, "~", "a~~", "", 99, "put ~ a~~" },
+    { "tildes that are not padding are kept", OPERATION_PUT, "~", "a~~", "", 99, "put ~ a~~" },
     { "text of a cas", OPERATION_CAS, "k", "new", "old", 99, "cas k old new" },
     { "special bytes are escaped", OPERATION_PUT, "\x01\n", "\xff\"\\", "", 99,
       "put \\x01\\x0a \\xff\\x22\\x5c" },
     { "text with spaces is quoted", OPERATION_PUT, "", "a b", "", 99, "put \"\" \"a b\"" },
-    { "text that exactly fits into the buffer", OPERATION_PUT, "key", "value", "", 14,
-      "put key value" },
+    { "text that fits the buffer exactly", OPERATION_PUT, "key", "value", "", 14, "put key value" },
     { "truncated text is marked", OPERATION_PUT, "key", "value", "", 13, "put key v..." },
     { "text is truncated before an escape sequence", OPERATION_PUT, "k\x1b", "v", "", 11,
       "put k..." },
     { "text in a small buffer", OPERATION_PUT, "key", "value", "", 3, ".." },
-    { "text in an empty buffer", OPERATION_PUT, "key", "value", "", 1, "" },
+    { "text in a one-byte buffer", OPERATION_PUT, "key", "value", "", 1, "" },
 };
 
 /* Create an entry with a command. The caller frees its bytes. */
@@ -137,7 +136,7 @@ static void only_the_start_of_a_large_value_is_read(void **state)
 
 /* ---- the page ---- */
 
-/* The parts of a peer that the preview of its log needs. The whole log is on disk. */
+/* The parts of a peer needed to preview its log. The whole log is on disk. */
 struct shown {
     struct peer peer;
     struct term_run runs[16];
@@ -261,7 +260,7 @@ static void deleted_key_is_not_shown(void **state)
     teardown(shown);
 }
 
-/* If an entry has been replaced, its old text is not shown, not even before the preview page is
+/* If an entry has been replaced, its old text is never shown, even before the preview page is
  * updated (PV1). */
 static void a_replaced_entry_loses_its_text(void **state)
 {
@@ -294,7 +293,8 @@ static void page_is_written_after_changes_but_not_too_often(void **state)
     struct shown *shown = setup();
     for (uint64_t i = 1; i <= PREVIEW_BURST + 1; i++) {
         append(shown, 1, "first");
-        assert_int_equal(publish(shown), TIME_NEVER); /* the first changes are published at once */
+        assert_int_equal(publish(shown),
+                         TIME_NEVER); /* the first changes are published immediately */
         assert_int_equal(latch_version(shown->latch), i);
     }
     for (uint64_t i = 0; i < 10; i++) {
@@ -342,14 +342,13 @@ int main(void)
 {
     for (size_t i = 0; i < COUNT(text_rows); i++)
         group_add(text_rows[i].name, command_is_formatted, &text_rows[i]);
-    group_add("text of entries that are not commands", entries_without_a_command_are_formatted,
-              NULL);
+    group_add("text for non-command entries", entries_without_a_command_are_formatted, NULL);
     group_add("text of a key", key_is_formatted, NULL);
     group_add("only the beginning of a large value is read",
               only_the_start_of_a_large_value_is_read, NULL);
     group_add("the newest entries are shown", newest_entries_are_shown, NULL);
     group_add("a deleted key is not shown", deleted_key_is_not_shown, NULL);
-    group_add("a replaced entry loses its text", a_replaced_entry_loses_its_text, NULL);
+    group_add("a replaced entry's text is discarded", a_replaced_entry_loses_its_text, NULL);
     group_add("the preview page is updated after changes, but not too often",
               page_is_written_after_changes_but_not_too_often, NULL);
     group_add("a restarted peer shows the entries on its disk",

@@ -150,10 +150,10 @@ static const struct vote_counts_row {
     uint64_t term; /* the reply's term; this peer is in term 5 */
     bool counts;
 } vote_counts_rows[] = {
-    { "a vote counts for a candidate in its term", CANDIDATE, 5, true },
+    { "a candidate counts a vote from its own term", CANDIDATE, 5, true },
     { "a vote from an earlier term does not count", CANDIDATE, 4, false }, /* [R §5.2] */
-    { "a vote does not count for a follower", FOLLOWER, 5, false },
-    { "a vote does not count for a leader", LEADER, 5, false },
+    { "a follower does not count votes", FOLLOWER, 5, false },
+    { "a leader does not count votes", LEADER, 5, false },
 };
 
 static void only_valid_votes_count(void **state)
@@ -174,7 +174,7 @@ static void quorums_are_majorities(void **state)
     for (peer_set a = 0; a < 64; a += 2) /* for all subsets of peers 1 to 5 */
         for (peer_set b = 0; b < 64; b += 2)
             if (rules_raft.is_quorum(a, 5) && rules_raft.is_quorum(b, 5)) assert_true((a & b) != 0);
-    /* votes of unknown peers are not counted */
+    /* votes from unknown peers are not counted */
     assert_false(rules_raft.is_quorum(~peers_up_to(3), 3));
     assert_false(rules_raft.is_quorum(peer_bit(0) | peer_bit(1), 3));
 }
@@ -192,8 +192,8 @@ static const struct prev_row {
     { "the previous entry is in the middle", "1 1 2", { 1, 1 }, true },
     { "the previous entry has a different term", "1 1 2", { 2, 2 }, false },
     { "the previous entry is missing", "1 1 2", { 2, 4 }, false }, /* [R Fig.2 AppendEntries 2] */
-    { "the previous entry is missing in an empty log", "", { 1, 1 }, false },
-    { "a previous entry with index 0 must not have a term", "1", { 1, 0 }, false },
+    { "the previous entry is missing from an empty log", "", { 1, 1 }, false },
+    { "a previous entry at index 0 must have term 0", "1", { 1, 0 }, false },
     { "a missing previous entry does not match, even with term 0", "1", { 0, 2 }, false },
 };
 
@@ -210,12 +210,12 @@ static const struct truncate_row {
     const char *terms;
     uint64_t from; /* index of the first deleted entry, or 0 */
 } truncate_rows[] = {
-    { "new entries after the end delete nothing", "1 1", 2, "2 2", 0 },
+    { "appending past the last entry deletes nothing", "1 1", 2, "2 2", 0 },
     { "an empty append deletes nothing", "1 1 1", 0, "", 0 }, /* [R Fig.2 AppendEntries 3] */
     { "an empty append in the middle deletes nothing", "1 1 1", 1, "", 0 },
-    { "an append of equal entries keeps all later entries", "1 1 1", 0, "1", 0 },
-    { "an append of the whole log deletes nothing", "1 1 2", 0, "1 1 2", 0 },
-    { "an append of equal and new entries deletes nothing", "1 1 2", 1, "1 2 2", 0 },
+    { "an append of existing entries keeps all later entries", "1 1 1", 0, "1", 0 },
+    { "resending the whole log deletes nothing", "1 1 2", 0, "1 1 2", 0 },
+    { "an append of existing and new entries deletes nothing", "1 1 2", 1, "1 2 2", 0 },
     { "conflict at the first entry", "1 1 1", 1, "2", 2 },
     { "conflict at a later entry", "1 1 2 2", 1, "1 3", 3 },
     { "conflict at the last entry", "1 1 2", 0, "1 1 3 3", 3 },
@@ -261,7 +261,7 @@ static const struct match_row {
     { "a repeated reply changes nothing", 5, 5, 5 },
     /* the match index increases monotonically [R Fig.2] */
     { "a late reply does not lower the match index", 5, 3, 5 },
-    { "a reply that matches no entry changes nothing", 0, 0, 0 },
+    { "a reply that matches no entries changes nothing", 0, 0, 0 },
 };
 
 static void match_index_never_decreases(void **state)
@@ -287,12 +287,22 @@ static const struct next_row {
       { 3, 3 },
       3 }, /* [R §5.3] */
     { "the next index moves to the end of a shared term", "4 4 4 6 6 6", 0, 6, { 4, 2 }, 4 },
-    { "a shared term ends earlier in the leader's log", "2 4 6 6 6", 0, 5, { 4, 2 }, 3 },
+    { "the next index stops where the leader's log ends the shared term",
+      "2 4 6 6 6",
+      0,
+      5,
+      { 4, 2 },
+      3 },
     { "the next index decreases by at least one", "1 1 1 1", 0, 3, { 0, 9 }, 3 },
     { "the next index stays above the match index", "1 1 1 1 1 1", 3, 5, { 0, 1 }, 4 },
     { "a hint cannot move the next index below the match index", "1 1 1 4 4 4", 3, 6, { 3, 2 }, 4 },
-    { "without a hint, the next index moves to the match index", "1 1 1 4 4 4", 2, 6, { 0, 0 }, 3 },
-    { "the next index moves back by one after an impossible hint", "1 1 2 2 2", 0, 3, { 2, 3 }, 3 },
+    { "without a hint, the next index falls back to the match index",
+      "1 1 1 4 4 4",
+      2,
+      6,
+      { 0, 0 },
+      3 },
+    { "the next index backs up by one after an impossible hint", "1 1 2 2 2", 0, 3, { 2, 3 }, 3 },
 };
 
 static void next_index_moves_back_correctly(void **state)
@@ -328,17 +338,17 @@ static const struct commit_row {
       { 3, 3 },
       0 }, /* [R §5.4.2] */
     { "an entry from the current term commits earlier ones", "1 2 4", 3, 0, 3, { 3, 0 }, 3 },
-    { "no entry is committed until a majority has the current term's entry",
+    { "nothing is committed until a current-term entry reaches a majority",
       "1 2 4",
       3,
       0,
       3,
       { 2, 2 },
       0 },
-    { "two of four are not a majority", "4 4", 4, 0, 2, { 2, 0, 0 }, 0 },
-    { "three of four are a majority", "4 4", 4, 0, 2, { 2, 1, 0 }, 1 },
+    { "two of four is not a majority", "4 4", 4, 0, 2, { 2, 0, 0 }, 0 },
+    { "three of four is a majority", "4 4", 4, 0, 2, { 2, 1, 0 }, 1 },
     { "one of two is not a majority", "4 4", 2, 0, 2, { 0 }, 0 },
-    { "two of two are a majority", "4 4", 2, 0, 2, { 1 }, 1 },
+    { "two of two is a majority", "4 4", 2, 0, 2, { 1 }, 1 },
     { "a single peer commits what is on its disk", "4 4 4", 1, 0, 2, { 0 }, 2 },
     { "a leader counts itself only after it has stored the entry",
       "4 4 4",
@@ -347,10 +357,16 @@ static const struct commit_row {
       0,
       { 3, 0 },
       0 }, /* [T §10.2.1] */
-    { "two followers commit without the leader's disk", "4 4 4", 3, 0, 0, { 3, 3 }, 3 },
+    { "an entry stored by two followers commits before the leader stores it",
+      "4 4 4",
+      3,
+      0,
+      0,
+      { 3, 3 },
+      3 },
     { "the leader has stored only some of its entries", "4 4 4", 3, 0, 1, { 3, 0 }, 1 },
     { "median of five match indexes", "4 4 4 4 4", 5, 0, 5, { 4, 3, 2, 1 }, 3 },
-    { "four of six peers are a majority", "4 4 4 4 4", 6, 0, 5, { 4, 3, 2, 1, 0 }, 2 },
+    { "four of six is a majority", "4 4 4 4 4", 6, 0, 5, { 4, 3, 2, 1, 0 }, 2 },
     { "median of seven match indexes", "4 4 4 4 4 4", 7, 0, 6, { 6, 5, 4, 3, 2, 1 }, 4 },
 };
 
@@ -363,7 +379,7 @@ static void leader_computes_its_commit_index(void **state)
     raft.durable_index = row->durable;
     for (uint32_t id = 2; id <= row->peers; id++)
         raft.followers[id].match_index = row->match[id - 2];
-    /* rules must not read the leader's own entry in `followers` */
+    /* rules must not read the leader's own slot in `followers` */
     raft.followers[1].match_index = 99;
     assert_int_equal(rules_raft.leader_commit_index(&raft), row->after);
 }

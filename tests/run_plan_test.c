@@ -11,7 +11,7 @@
 static const struct plan_row {
     const char *name, *plan;
     int code;
-    const char *says[4]; /* expected parts of the output, in any order */
+    const char *says[4]; /* expected output substrings, in any order */
 } plan_rows[] = {
     { "a plan that passes",
       "cluster 3 seed 5\n"
@@ -58,7 +58,7 @@ static const struct plan_row {
       "cluster 3\nwait leader\nput a 1\nexpect commits < 1\n",
       2,
       { " entries were committed\"" } },
-    { "a plan may expect that nothing happens",
+    { "a plan can expect that nothing happens",
       "cluster 3 preset hand\nwait 1s\nexpect elections < 1\nexpect commits < 1\n",
       0,
       { "\n  elections: 0\n" } },
@@ -162,7 +162,7 @@ static void plan_gives_the_expected_result(void **state)
     assert_int_equal(sandbox_teardown_failed(state), 0);
 }
 
-/* A lesson that demonstrates a bug is expected to fail, but a failed command does not count as that
+/* A lesson that demonstrates a bug is expected to fail, but a failed command is not the expected
  * failure. */
 static void failed_command_is_not_the_expected_failure(void **state)
 {

@@ -15,7 +15,7 @@ static void add(struct history *history, uint64_t latency_ns, enum history_statu
 }
 
 /* Successful operations take 100 us, 99 us, ... 1 us. Operations that fail or get no reply do not
- * change the latency in the summary. */
+ * affect the latency in the summary. */
 static void latency_counts_only_successful_operations(void **state)
 {
     struct run_summary summary = { 0 };
@@ -58,7 +58,7 @@ static void summary_without_replies_has_no_latency(void **state)
     free(text);
 }
 
-/* Run a plan. The simulator takes the measurements for the summary only if `has_output` is true. */
+/* Run a plan. The simulator collects summary metrics only if `has_output` is true. */
 static void run_text(const char *text, bool has_output, struct sim_outcome *outcome)
 {
     char *out = NULL;
@@ -82,8 +82,8 @@ static void longest_time_without_a_leader_is_measured(void **state)
     UNUSED(state);
     /* the time before the first election does not count */
     assert_int_equal(leaderless_ms("cluster 3\nwait leader\nwait 2s\n"), 0);
-    /* If a run has two periods without a leader, the summary contains only the longer one, which
-     * lasts 3 to 4 s here. */
+    /* If a run has two leaderless periods, the summary reports only the longer one, which lasts 3
+     * to 4 s here. */
     assert_in_range(leaderless_ms("cluster 3\nwait leader\nkill 1 2\nwait 3s\nrestart all\n"
                                   "wait leader\nkill 1 2\nwait 1s\nrestart all\nwait leader\n"),
                     2900, 4000);
@@ -93,7 +93,7 @@ static void longest_time_without_a_leader_is_measured(void **state)
     assert_in_range(leaderless_ms("cluster 3 preset hand\nwait 4s\n"), 3990, 4000);
 }
 
-/* Measurements for the summary must not change the run. Otherwise, failures could not be
+/* Collecting summary metrics must not affect the run. Otherwise, failures could not be
  * reproduced. */
 static void summary_does_not_change_the_run(void **state)
 {

@@ -57,7 +57,7 @@ static const struct input_row {
 } input_rows[] = {
     { "an unknown word", "cluster 3\n  kil leader\n", { NULL }, "b.plan:2:3: expected " },
     { "a peer that does not exist", "cluster 3\nkill 4\n", { NULL }, "b.plan:2:6: " },
-    { "a repeat without an end",
+    { "`repeat` without `end`",
       "repeat 2\nsay x\n",
       { NULL },
       "b.plan:1:1: 'repeat' without 'end'" },
@@ -253,7 +253,7 @@ static void seed_can_be_set_on_the_command_line(void **state)
     assert_contains(out, "\nok 2 - ");
 }
 
-/* A plan's time starts when all peers have started. Otherwise, on a busy machine, the first peer's
+/* A plan's clock starts once all peers have started. Otherwise, on a busy machine, the first peer's
  * election timeout could expire before the last peer has started. */
 static void time_begins_when_all_peers_have_started(void **state)
 {
@@ -281,8 +281,8 @@ static void worst_plan_determines_the_exit_code(void **state)
     assert_contains(out, "\nok 3 - ");
 }
 
-/* A peer with a full disk cannot finish its snapshot. When the disk works again, the peer finishes
- * the snapshot and dies at its kill point. */
+/* A peer with a full disk cannot finish its snapshot. Once the disk recovers, the peer finishes the
+ * snapshot and dies at its kill point. */
 static void snapshots_wait_for_the_disk(void **state)
 {
     UNUSED(state);

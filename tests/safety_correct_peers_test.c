@@ -1,6 +1,5 @@
 /* tests/safety_correct_peers_test.c - the safety checker finds no violation if all peers are
- * correct, even if their events arrive out of order or are missed. It also needs little CPU
- * time. */
+ * correct, even if their events arrive out of order or are missed. It also uses little CPU time. */
 #include "base/rng.h"
 #include "check/safety.h"
 #include "tests/harness/cmocka.h"
@@ -46,7 +45,7 @@ static void report_disk(uint32_t id, enum trace_kind kind)
                                            .d = peer->last * 0x9e3779b97f4a7c15ull });
 }
 
-/* Make three peers elect the one with the longest log. */
+/* Make three peers elect whichever of them has the longest log. */
 static void elect_leader(void)
 {
     uint32_t best = 1;
@@ -152,7 +151,7 @@ static void do_random_step(void)
     else apply_entries(id);
 }
 
-/* Get the next event from a random peer. The events of each peer keep their order. */
+/* Get the next event from a random peer. Per-peer order is preserved. */
 static bool next_event(struct trace_event *event)
 {
     uint32_t id = (uint32_t)rng_range(&cluster.rng, 1, PEERS);
@@ -207,7 +206,7 @@ static void correct_peers_are_safe_for_any_order_of_events(void **state)
     }
 }
 
-/* The checker needs little time and memory for a million events, even if one peer is dead (Y1). */
+/* The checker uses little time and memory for a million events, even if one peer is dead (Y1). */
 static void long_run_needs_little_memory(void **state)
 {
     UNUSED(state);
@@ -248,7 +247,7 @@ static void missed_events_cause_no_violation(void **state)
     for (int i = 0; i < 200000; i++) {
         do_random_step();
         while (is_behind(20) && next_event(&event)) {
-            /* let the checker miss this event and the following ones */
+            /* hide this event and the following ones from the checker */
             if (rng_chance(&cluster.rng, 20000)) {
                 uint64_t more = rng_range(&cluster.rng, 0, 10);
                 struct correct_peer *peer = &cluster.peers[event.self];

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-/* The n-th event of a row has time n. */
+/* The n-th event of a row occurs at time n. */
 #define EVENT(self_, kind_, ...)                                                                   \
     {                                                                                              \
         .self = self_, .kind = TRACE_##kind_, .term = __VA_ARGS__                                  \
@@ -47,7 +47,7 @@ static const struct safety_row {
         EVENT(1, BECAME_CANDIDATE, 7) },
       NULL,
       NULL },
-    { "V1: the same vote again",
+    { "V1: the same vote is repeated",
       { EVENT(1, VOTE_GRANTED, 5, .other = 2), EVENT(1, VOTE_GRANTED, 5, .other = 2) },
       NULL,
       NULL },
@@ -63,7 +63,7 @@ static const struct safety_row {
       { EVENT(1, BECAME_CANDIDATE, 5), EVENT(1, VOTE_GRANTED, 5, .other = 3) },
       "V1",
       "peer 1 voted for 1 and for 3 in term 5" },
-    { "V1: a vote is lost in a restart",
+    { "V1: a vote is lost across a restart",
       { EVENT(1, VOTE_GRANTED, 5, .other = 2), EVENT(1, STARTED, 5) },
       "V1",
       "peer 1 voted for 2 in term 5, but has no vote after a restart" },
@@ -72,7 +72,7 @@ static const struct safety_row {
         EVENT(1, VOTE_GRANTED, 5, .other = 3) },
       "V1",
       "peer 1 voted for 2 and for 3 in term 5" },
-    { "V1: the first vote is known only from the restart",
+    { "V1: the first vote appears only in the restart event",
       { EVENT(1, STARTED, 5, .other = 2), EVENT(1, VOTE_GRANTED, 5, .other = 3) },
       "V1",
       "peer 1 voted for 2 and for 3 in term 5" },
@@ -110,7 +110,7 @@ static const struct safety_row {
         EVENT(1, STARTED, 0, .d = UNREPORTED), STORES(1, 4, 3, 4) },
       NULL,
       NULL },
-    { "ES: the votes of a node that reports its state late are unknown",
+    { "ES: vote counts are unknown for a node that reports its state late",
       { EVENT(1, STARTED, 0, .d = UNREPORTED), EVENT(1, BECAME_LEADER, 5, .b = 5) },
       NULL,
       NULL },
@@ -152,7 +152,7 @@ static const struct safety_row {
         EVENT(1, STARTED, 7, .other = 2), EVENT(1, VOTE_GRANTED, 7, .other = 3) },
       "V1",
       "peer 1 voted for 2 and for 3 in term 7" },
-    { "V1: a peer finds the vote of an unfinished write after one restart, not after two",
+    { "V1: a vote from an unfinished write survives one restart but not the next",
       { EVENT(1, WRITING, 7), EVENT(1, VOTE_GRANTED, 7, .other = 2),
         EVENT(1, STARTED, 7, .other = 2), EVENT(1, STARTED, 7) },
       "V1",
@@ -239,7 +239,7 @@ static const struct safety_row {
       { EVENT(1, STARTED, 4), EVENT(1, BECAME_LEADER, 5, .a = 2, .b = 4) },
       "ES",
       "peer 1 became leader of term 5 with 2 votes; 3 of 4 are needed" },
-    { "CM: a committed entry is missing on disk",
+    { "CM: a committed entry is missing from disk",
       { EVENT(1, COMMIT_LEARNED, 5, .a = 3), STORES(1, 5, 2, 5) },
       "CM",
       "peer 1 knew that index 3 was committed, but its log on disk ends at 2" },
@@ -262,12 +262,12 @@ static const struct safety_row {
         EVENT(1, COMMIT_LEARNED, 5, .a = 4), STARTS(1, 6, 2, 5) },
       "CM",
       "peer 1 knew that index 3 was committed, but its log on disk ends at 2" },
-    { "LM: equal logs get new entries",
+    { "LM: identical logs are extended",
       { STORES(1, 5, 3, 5), STORES(2, 5, 3, 5), STORES(1, 6, 4, 6), STARTS(2, 6, 3, 5),
         STORES(2, 6, 4, 6) },
       NULL,
       NULL },
-    { "LM: entries at one index have different terms",
+    { "LM: entries at the same index have different terms",
       { STORES(1, 5, 3, 4), STORES(2, 5, 3, 5), STORES(3, 5, 3, 4), STORES(4, 5, 3, 5) },
       NULL,
       NULL },
@@ -280,12 +280,12 @@ static const struct safety_row {
       "LM",
       "the entries up to index 3 term 5 differ: peer 2 had hash 00000131, and peer 3 has "
       "00000007" },
-    { "LM: a log is compared with the log that ends in the same term",
+    { "LM: a log is compared with one whose last entry has the same term",
       { STORES(1, 5, 3, 4), STORES(2, 5, 3, 5), EVENT(3, STORED, 5, .b = 3, .c = 4, .d = 7) },
       "LM",
       "the entries up to index 3 term 4 differ: peer 1 had hash 00000130, and peer 3 has "
       "00000007" },
-    { "SN: a snapshot equals a log",
+    { "SN: a snapshot matches a log",
       { STORES(1, 5, 3, 4), EVENT(2, SNAPSHOT_TAKEN, 5, .a = 3, .b = 4, .c = 0x130),
         EVENT(3, SNAPSHOT_INSTALLED, 5, .a = 3, .b = 4, .c = 0x130) },
       NULL,
@@ -301,7 +301,7 @@ static const struct safety_row {
       "SN",
       "the entries up to index 3 term 4 differ: peer 1 had hash 00000006, and peer 2 has "
       "00000007" },
-    { "LM: a restart finds a different log",
+    { "LM: the log differs after a restart",
       { STORES(1, 5, 3, 5), EVENT(1, STARTED, 5, .b = 3, .c = 5, .d = 7) },
       "LM",
       "the entries up to index 3 term 5 differ: peer 1 had hash 00000131, and peer 1 has "
@@ -339,15 +339,15 @@ static const struct safety_row {
         EVENT(1, STORED, 6, .other = 1, .b = 2, .c = 4), EVENT(1, STARTED, 7, .b = 1, .c = 4) },
       NULL,
       NULL },
-    { "PR: a restart finds no vote",
+    { "PR: the vote is missing after a restart",
       { EVENT(1, STORED, 5, .other = 2, .b = 3, .c = 4), EVENT(1, STARTED, 5, .b = 3, .c = 4) },
       "PR",
       "peer 1 had stored its vote for 2 in term 5, but restarted with no vote" },
-    { "PR: a restart finds an earlier term",
+    { "PR: the term is lower after a restart",
       { EVENT(1, STORED, 5, .b = 3, .c = 4), EVENT(1, STARTED, 4, .b = 3, .c = 4) },
       "PR",
       "peer 1 had stored term 5, but restarted with term 4" },
-    { "PR: a restart finds a shorter log",
+    { "PR: the log is shorter after a restart",
       { STORES(1, 5, 3, 5), STARTS(1, 5, 2, 4) },
       "PR",
       "peer 1 had stored its log up to index 3, but restarted with a log up to index 2" },
@@ -376,7 +376,7 @@ static const struct safety_row {
         STORES(4, 6, 2, 4) },
       NULL,
       NULL },
-    { "CQ: events from a counted peer may be late",
+    { "CQ: events from a counted peer may arrive late",
       { LEADS(1, 5, 2, 4), COMMITS(1, 5, 3), STORES(2, 5, 2, 4), STORES(2, 5, 3, 5) },
       NULL,
       NULL },
@@ -390,7 +390,7 @@ static const struct safety_row {
       "CQ",
       "peer 1 committed index 3 in term 5 and assumed that peer 2 had it, but the log of peer 2 "
       "ended at index 2 in term 8" },
-    { "CQ: the commit event is late",
+    { "CQ: the commit event arrives late",
       { STORES(2, 5, 3, 5), STORES(2, 6, 2, 4), STORES(2, 6, 3, 6), COMMITS(1, 5, 3) },
       "CQ",
       "peer 1 committed index 3 in term 5 and assumed that peer 2 had it, but the log of peer 2 "
@@ -414,12 +414,12 @@ static const struct safety_row {
       "LC",
       "peer 2 became leader of term 7, but its log lacked index 3 term 5, which peer 1 "
       "committed in term 5; the log ended at index 9 term 4" },
-    { "LC: the commit event is late",
+    { "LC: the commit event arrives late",
       { LEADS(1, 5, 2, 4), LEADS(2, 6, 2, 4), LEADS(3, 7, 9, 6), COMMITS(1, 5, 3) },
       "LC",
       "peer 2 became leader of term 6, but its log lacked index 3 term 5, which peer 1 "
       "committed in term 5; the log ended at index 2 term 4" },
-    { "LC: the election event is late",
+    { "LC: the election event arrives late",
       { LEADS(1, 5, 2, 4), COMMITS(1, 5, 3), LEADS(3, 8, 9, 7), COMMITS(3, 8, 10),
         LEADS(2, 6, 2, 5) },
       "LC",
@@ -451,7 +451,7 @@ static void events_get_the_expected_verdict(void **state)
         assert_string_equal(violation.invariant, row->invariant);
         assert_string_equal(violation.text, row->text);
         assert_memory_equal(&violation.second, &event, sizeof(event));
-        /* a violation is reported with its two events, which are the same if a single event
+        /* a violation is reported with its two events, which are identical if a single event
          * violates the invariant */
         bool alone = violation.first.time_ns == event.time_ns;
         assert_true(alone || violation.first.time_ns < event.time_ns);
@@ -464,7 +464,7 @@ static void events_get_the_expected_verdict(void **state)
     safety_free(safety);
 }
 
-/* The checker handles any events that a damaged trace may contain. */
+/* The checker tolerates any events that a damaged trace may contain. */
 static void random_events_cause_no_crash(void **state)
 {
     UNUSED(state);

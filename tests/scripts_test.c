@@ -1,4 +1,4 @@
-/* tests/scripts_test.c - the scripts that run tests fail if they have tested nothing. */
+/* tests/scripts_test.c - the test scripts fail if no tests were run. */
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 

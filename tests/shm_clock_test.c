@@ -49,7 +49,7 @@ static void clock_stops_at_rate_zero(void **state)
     assert_int_equal(at(3000 + YEAR_NS), 2000);
     assert_int_equal(when(2000), 3000); /* the clock has already reached this time */
     assert_true(when(2001) == TIME_NEVER);
-    clock_set_rate(latch, 3000 + YEAR_NS, PPM); /* the clock continues where it stopped */
+    clock_set_rate(latch, 3000 + YEAR_NS, PPM); /* the clock resumes where it stopped */
     assert_int_equal(at(3000 + YEAR_NS), 2000);
     assert_int_equal(at(3007 + YEAR_NS), 2007);
 }
@@ -74,7 +74,7 @@ static void clock_stops_by_itself_at_the_given_time(void **state)
     assert_int_equal(at(9000), 3000);
     assert_int_equal(when(3000), 4000);
     assert_true(when(3001) == TIME_NEVER);
-    clock_set_rate(latch, 9000, PPM / 2); /* a new rate does not restart the clock */
+    clock_set_rate(latch, 9000, PPM / 2); /* changing the rate does not reset the clock */
     assert_int_equal(at(9100), 3000);
     clock_stop_at(latch, 9100, 0);
     assert_int_equal(at(9100), 3000);
@@ -88,7 +88,7 @@ static void older_real_time_does_not_move_the_clock_back(void **state)
     clock_set_rate(latch, 5000, PPM / 2);
     /* a reader may have read the real time before the rate changed */
     assert_int_equal(at(4000), 4000);
-    clock_set_rate(latch, 4000, PPM); /* the writer may also have read the real time earlier */
+    clock_set_rate(latch, 4000, PPM); /* the writer's real time may be stale too */
     assert_int_equal(at(5000), 4000);
 }
 
@@ -163,7 +163,7 @@ static void clock_conversions_are_inverse(void **state)
                                      rates[i % COUNT(rates)], 0 };
         uint64_t cluster = clock.base_ns + rng_range(&rng, 0, NS_PER_S << rng_range(&rng, 0, 10));
         uint64_t real = clock_when(&clock, cluster);
-        /* `real` is the first real time at which the cluster clock has reached `cluster` */
+        /* `real` is the earliest real time at which the cluster clock reaches `cluster` */
         assert_true(clock_time_at(&clock, real) >= cluster);
         if (real > clock.real_ns) assert_true(clock_time_at(&clock, real - 1) < cluster);
     }

@@ -1,5 +1,5 @@
 /* tests/shm_doorbell_test.c - the doorbell: how it wakes a sleeping process, when the process must
- * not sleep, and that every sleep ends. */
+ * not sleep, and that no sleep lasts forever. */
 #include "shm/doorbell.h"
 #include "tests/harness/cmocka.h"
 #include <poll.h>
@@ -91,8 +91,8 @@ static void wait_without_a_ring_times_out(void **state)
     }
 }
 
-/* A process does not sleep if its doorbell was rung while it was still working, or after it has
- * announced its sleep (B2). */
+/* A process does not sleep if its doorbell was rung while it was still working, or after it
+ * announced that it would sleep (B2). */
 static void ring_after_listening_prevents_the_sleep(void **state)
 {
     UNUSED(state);

@@ -140,7 +140,7 @@ static void rings_connect_the_expected_processes(void **state)
     region_close(region);
 }
 
-/* Return the signal that a process gets if it writes to this address, or 0. */
+/* Return the signal that a process receives when it writes to this address, or 0. */
 static int signal_of_write(struct region *region, int protect_for, void *where)
 {
     int status;
@@ -202,8 +202,7 @@ static uint64_t misalignment(uint64_t page_bytes)
     return wrong;
 }
 
-/* Access rights change only at multiples of 64 KiB, because some machines have pages of this
- * size. */
+/* Page protections change only at 64 KiB boundaries, because some machines use 64 KiB pages. */
 static void protection_fits_pages_of_64_kib(void **state)
 {
     UNUSED(state);
@@ -328,7 +327,7 @@ static const struct refusal {
     { "a different size", AT_SIZE, 4096, 8, 0, false, ERR_VERSION, "bytes" },
     { "a file that is too short", 0, 0, 0, -4096, false, ERR_VERSION, "expected" },
     { "a file that is too long", 0, 0, 0, 4096, false, ERR_VERSION, "expected" },
-    { "a file that ends within the header", 0, 0, 0, INT64_MIN, false, ERR_VERSION, "too short" },
+    { "a file truncated within the header", 0, 0, 0, INT64_MIN, false, ERR_VERSION, "too short" },
     { "a file without seals", 0, 0, 0, 0, true, ERR_VERSION, "sealed" },
 };
 
@@ -398,8 +397,8 @@ static void impossible_configurations_are_refused(void **state)
     assert_null(region);
 }
 
-/* Return how many bytes of the region are in memory. The largest cluster uses tens of GiB of
- * address space, but little memory. */
+/* Return the region's resident size in bytes. The largest cluster uses tens of GiB of address
+ * space, but little memory. */
 static uint64_t resident(const struct region *region)
 {
     struct stat status;

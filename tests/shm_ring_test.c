@@ -73,8 +73,7 @@ static err_t put(size_t length, uint64_t number)
     return ERR_OK;
 }
 
-/* Read a record into a buffer of exactly `room` bytes. Writing one more byte would crash the
- * test. */
+/* Read a record into a buffer of exactly `room` bytes. A one-byte overrun would crash the test. */
 static err_t get(size_t room, uint8_t **bytes, size_t *length)
 {
     *bytes = inbox + GUARDED - room;
@@ -191,7 +190,7 @@ static void full_ring_refuses_new_records_and_keeps_old_ones(void **state)
     assert_int_equal(atomic_load(&producer.refused), 11);
     assert_int_equal(ring_depth(&writer.ring), 256);
     expect_record(24, 0);
-    /* the space of a record is free as soon as it has been read */
+    /* a record's space is freed as soon as the record is read */
     assert_int_equal(put(24, n), ERR_OK);
     assert_int_equal(put(1, 0), ERR_FULL);
     for (uint64_t i = 1; i <= n; i++) expect_record(24, i);
@@ -338,7 +337,7 @@ static void an_impossible_head_means_full(void **state)
         assert_int_equal(put(length, 1), ERR_FULL);
     assert_memory_equal(before, writer.ring.data, sizeof(before));
     assert_int_equal(atomic_load(&producer.tail), 512);
-    atomic_store(&consumer.head, 512); /* the consumer writes the correct position again */
+    atomic_store(&consumer.head, 512); /* the consumer restores the correct position */
     assert_int_equal(put(3, 9), ERR_OK);
     expect_record(3, 9);
 }
@@ -379,7 +378,7 @@ static void an_impossible_tail_empties_the_ring(void **state)
 }
 
 /* The reader checks a position before it reads. At these positions, an 8-byte header would extend
- * to the inaccessible page after the ring. */
+ * into the inaccessible page after the ring. */
 static void invalid_position_causes_no_read_outside_the_ring(void **state)
 {
     UNUSED(state);
@@ -419,7 +418,7 @@ static void restart_repairs_an_invalid_tail(void **state)
 }
 
 /* Invalid headers for a 24-byte record at position 512. Each one differs from the correct header in
- * the bits of `xor_with`. */
+ * the bits set in `xor_with`. */
 static const struct header_row {
     const char *name;
     uint64_t xor_with;
@@ -429,7 +428,7 @@ static const struct header_row {
     { "header: the record is longer than the published data", 24 ^ 25, 544 },
     { "header: the record is longer than allowed", 24 ^ 121, 768 },
     { "header: the record is longer than the ring", 24 ^ 257, 768 },
-    { "header: length of 4 GiB", 24 ^ UINT32_MAX, 768 },
+    { "header: 4 GiB length", 24 ^ UINT32_MAX, 768 },
     { "header: one bit of the tag is wrong", 1ull << 40, 544 },
     { "header: left over from the previous pass through the ring", (uint64_t)(256 / 8) << 32, 544 },
     { "header: only half of the record is published", 0, 520 },

@@ -1,6 +1,6 @@
 /* tests/shm_step_test.c - kills a process after each instruction of every operation on shared
  * memory. Other processes must see the old state or the new one, and a restart must work. Each
- * operation also has a broken variant with a typical mistake, which the same check must find. */
+ * operation also has a broken variant with a typical mistake, which the same check must catch. */
 #include "shm/clock.h"
 #include "shm/doorbell.h"
 #include "shm/ring.h"
@@ -106,7 +106,7 @@ static void empty_prepare(void *context)
     take(&reader);
 }
 
-/* Check that the record of put_and_ring is complete or absent, and that the producer can
+/* Check that the record written by put_and_ring is complete or absent, and that the producer can
  * restart. */
 static bool only_put_holds(void *context)
 {
@@ -116,7 +116,7 @@ static bool only_put_holds(void *context)
     if (second != 0 && second != 'b') return false;
     if (second == 0) absent++;
     if (second == 'b') whole++;
-    /* a caller never changes the doorbell's state (B1) */
+    /* ringing never changes the doorbell's state (B1) */
     if (atomic_load(&world->doorbell.state) != DOORBELL_SLEEPING) return false;
     ring_writer_open(&again, &ring);
     put(&again, 'c');
@@ -330,7 +330,7 @@ static uint64_t trace_walk(struct trace_reader *follower)
 static bool trace_holds(void *context)
 {
     struct trace_reader follower;
-    /* the event that this reader reads next is being overwritten */
+    /* the reader's next event is being overwritten */
     struct trace_reader slow = { .trace = &world->trace, .next = 2 };
     UNUSED(context);
     trace_reader_open(&follower, &world->trace, true);
@@ -347,7 +347,7 @@ static bool trace_holds(void *context)
     return trace_walk(&follower) == last + 1; /* numbering continues after a restart (T3) */
 }
 
-/* Sleep until the doorbell rings. Exit with 0 if a record has arrived, or with 1 if the sleep timed
+/* Sleep until the doorbell rings. Exit with status 0 if a record arrived, or 1 if the sleep timed
  * out. */
 static _Noreturn void sleep_until_rung(void)
 {
@@ -453,15 +453,15 @@ static const struct row {
     void (*prepare)(void *);
     void (*operate)(void *);
     bool (*check)(void *);
-    bool wrong; /* true for a broken variant, in which the check must find the mistake */
+    bool wrong; /* true for a broken variant, which the check must catch */
 } rows[] = {
     { "write a record and ring the doorbell", 0, ring_prepare, put_and_ring, put_holds, false },
     { "write a record across the end of the ring", 200, ring_prepare, put_and_ring, put_holds,
       false },
     { "write a record at the start of an empty ring", 200, empty_prepare, put_and_ring,
       only_put_holds, false },
-    { "write a record when the 64-bit position overflows", UINT64_MAX - 39, ring_prepare,
-      put_and_ring, put_holds, false },
+    { "write a record as the 64-bit position wraps", UINT64_MAX - 39, ring_prepare, put_and_ring,
+      put_holds, false },
     { "restart a producer and write a record", 8, ring_prepare, restart_and_put, put_holds, false },
     { "broken: the tail is published before the record is written", 0, ring_prepare,
       put_published_early, put_holds, true },
@@ -478,8 +478,8 @@ static const struct row {
     { "broken: an event is counted before it is written", 0, trace_prepare, trace_counted_early,
       trace_holds, true },
     { "wake a sleeper", 0, doorbell_prepare, put_and_ring, doorbell_holds, false },
-    { "broken: a process clears another one's doorbell", 0, doorbell_prepare, put_and_ring_cleared,
-      doorbell_holds, true },
+    { "broken: a process clears another process's doorbell", 0, doorbell_prepare,
+      put_and_ring_cleared, doorbell_holds, true },
     { "go to sleep", 0, sleep_prepare, go_to_sleep, sleep_holds, false },
 };
 

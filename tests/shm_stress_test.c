@@ -33,7 +33,7 @@ static struct doorbell doorbell;
 static struct trace trace;
 static uint64_t memory[2 + 2 * WORDS];
 static struct latch *const latch = (struct latch *)(void *)memory;
-/* the last round in which the doorbell was rung, and the time at which it was rung */
+/* the last round in which the doorbell was rung, and when */
 static _Atomic uint64_t rung, rung_ns;
 /* In the page tests, `done` is 1 when the writer has finished. In the doorbell test, it is the last
  * round that the sleeper has finished. */
@@ -52,8 +52,9 @@ static void begin(uint64_t capacity)
     end_ns = real_now_ns() + 10 * NS_PER_S;
 }
 
-/* Return true if `number` is the last record or round, because it equals `most` or the test's time
- * is up. The time limit matters on a busy machine, where the threads often wait for each other. */
+/* Return true if `number` is the last record or round, either because it equals `most` or because
+ * time is up. The time limit matters on a busy machine, where the threads often wait for each
+ * other. */
 static bool is_last(uint64_t number, uint64_t most)
 {
     if (number < most && real_now_ns() < end_ns) return false;

@@ -1,5 +1,5 @@
 /* tests/shm_trace_test.c - reading a trace: from the oldest or the newest event, after missed
- * events, and with invalid data. Also tests the latch within one thread. */
+ * events, and with invalid data. Also tests the latch in a single thread. */
 #include "base/rng.h"
 #include "shm/latch.h"
 #include "shm/trace.h"
@@ -113,7 +113,7 @@ static void reader_recovers_from_invalid_data(void **state)
         /* reading must terminate, even if the number of the last event is invalid */
         while (trace_read(&reader, &event)) continue;
     }
-    write_events(3); /* a restarted writer starts at number 1 again */
+    write_events(3); /* a restarted writer numbers events from 1 again */
     expect_event(1);
     expect_event(2);
     expect_event(3);
@@ -143,7 +143,7 @@ static void latch_returns_the_newest_page(void **state)
 {
     uint64_t page[100], copy[100], version = 0;
     UNUSED(state);
-    memset(memory, 0, sizeof(memory)); /* a latch that contains only zeros has never been written */
+    memset(memory, 0, sizeof(memory)); /* an all-zero latch has never been written */
     assert_true(latch_read(latch, copy, 100, &version));
     assert_int_equal(version, 0);
     assert_int_equal(copy[99], 0);

@@ -28,8 +28,8 @@ static void run_text(const char *text, const struct bug *bug, struct sim_outcome
     plan_free(&plan);
 }
 
-/* Find the next seed that makes a plan fail, and return this plan. It has the given `lines`, or
- * random ones if `lines` is NULL. The subject of the failure must start with `subject`. */
+/* Find the next failing seed and return its plan, which consists of `lines`, or of random lines if
+ * that is NULL. The failure's subject must start with `subject`. */
 static char *failing_plan(const struct bug *bug, const char *lines, const char *subject,
                           uint64_t *seed, struct sim_outcome *outcome)
 {
@@ -101,8 +101,8 @@ static void shrunk_plan_fails_for_the_same_reason(void **state)
     char *text = failing_plan(bug, row->lines, row->subject, &seed, &failed);
     for (int known = 0; known <= 1; known++) {
         char *smallest = shrink(bug, known != 0, text, &failed);
-        /* without a correct Raft to compare with, the search may remove only faults, so the plan
-         * may remain long */
+        /* without a correct Raft to compare with, the search can only remove faults, so the plan
+         * may stay long */
         check_shrunk(bug, smallest, &failed, known != 0 || failed.end == PLAN_UNSAFE);
         free(smallest);
     }
@@ -111,25 +111,25 @@ static void shrunk_plan_fails_for_the_same_reason(void **state)
 
 /* ---- lines that are kept or removed ---- */
 
-/* These plans fail even with a correct Raft. The search may therefore remove only faults and lines
+/* These plans fail even with a correct Raft. The search can therefore only remove faults and lines
  * that have no effect (S2 of sim/shrink.h). */
 static const struct line_row {
     const char *name, *plan, *stays, *goes;
 } line_rows[] = {
-    { "shrinking keeps the write of an expected value",
+    { "shrinking keeps the write that produces an expected value",
       "cluster 3\nwait leader\nput k v\nput k w\nkill follower\nwait 4s\n"
       "expect value k v within 5s\n",
       "put k w", "kill" },
-    { "shrinking keeps a fault that the failed line may need",
+    { "shrinking keeps a fault that the failing line may need",
       "cluster 3\nheal\nwait leader\nkill follower\nresume all\nslow-disk 0ms\nexpect no leader\n",
       "kill follower", "resume" },
-    { "shrinking removes a fault that the failed line does not need",
+    { "shrinking removes a fault that the failing line does not need",
       "cluster 3\nload put 20/s\nwait leader\nkill follower\nwait 300ms\nrestart all\n"
       "expect commit 100000 within 1s\n",
       "load put", "kill" },
-    { "shrinking keeps a wait if the failed line counts events during it",
+    { "shrinking keeps a wait whose events the failing line counts",
       "cluster 3\nload put 20/s\nwait 2s\nexpect commits < 5\n", "wait 2s", "\nheal" },
-    { "shrinking removes a log limit that the failed line does not need",
+    { "shrinking removes a log limit that the failing line does not need",
       "cluster 3 log-limit 1000000\nload put 20/s bytes 99\nexpect commit 100000 within 1s\n",
       "load put", "log-limit" },
 };

@@ -6,7 +6,7 @@
 #include <errno.h>
 #include <unistd.h>
 
-static int forks_left; /* number of calls to fork that will still succeed */
+static int forks_left; /* number of forks left before fork starts failing */
 
 /* Replace the C library's fork with one that fails after `forks_left` calls. */
 pid_t fork(void)

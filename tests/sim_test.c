@@ -14,7 +14,7 @@
 
 /* ---- plans ---- */
 
-/* All plans in tests/seeds pass. Each of them once found a bug. */
+/* All plans in tests/seeds pass. Each one exposed a bug in the past. */
 static void every_saved_seed_passes(void **state)
 {
     UNUSED(state);
@@ -111,13 +111,13 @@ static const struct verdict_row {
 } verdict_rows[] = {
     { "a leader is elected", "cluster 3\nexpect leader within 5s\n", PLAN_DONE, "" },
     { "a cluster of one peer", "cluster 1\nput k v\nexpect value k v within 5s\n", PLAN_DONE, "" },
-    { "a cluster of sixty-three peers",
-      "cluster 63\nexpect leader within 9s\nput k v\nexpect commit 2\n", PLAN_DONE, "" },
+    { "a cluster of 63 peers", "cluster 63\nexpect leader within 9s\nput k v\nexpect commit 2\n",
+      PLAN_DONE, "" },
     { "no leader is elected without a majority",
       "cluster 4\nkill 1 2\nwait 3s\nexpect no leader\nrestart all\nexpect leader within 5s\n",
       PLAN_DONE, "" },
-    { "an expectation that is not met", "cluster 3\nwait leader\nexpect commit 99 within 1s\n",
-      PLAN_UNMET, "the highest commit index is" },
+    { "an unmet expectation", "cluster 3\nwait leader\nexpect commit 99 within 1s\n", PLAN_UNMET,
+      "the highest commit index is" },
     { "dead peers are not killed again", "cluster 3\nwait leader\nkill 2\nkill 2\n", PLAN_UNMET,
       "already dead" },
     { "a time limit starts when its line is executed",
@@ -130,7 +130,7 @@ static const struct verdict_row {
       "expect elections < 2: 2 leaders were elected" },
     { "elections are counted from the start of the round",
       "cluster 3\nwait leader\nrepeat 2\nwait 1s\nexpect elections < 1\nend\n", PLAN_DONE, "" },
-    { "elections are counted for a given time",
+    { "elections are counted over a given period",
       "cluster 3\nwait leader\nkill leader\nexpect elections < 1 for 2s\n", PLAN_UNMET,
       "1 leader was elected" },
     { "the term stays the same", "cluster 3\nwait leader\nexpect term 1 for 2s\n", PLAN_DONE, "" },
@@ -141,15 +141,15 @@ static const struct verdict_row {
       PLAN_DONE, "" },
     { "a commit is detected", "cluster 3\nwait leader\nload put 50/s\nexpect commits < 10 for 1s\n",
       PLAN_UNMET, "10 entries were committed" },
-    { "a follower catches up with a snapshot, and logs stay short",
+    { "a follower catches up from a snapshot, and logs stay short",
       "cluster 3 log-limit 2000\nwait leader\nisolate 3\nload put 200/s\nwait snapshots 2\n"
       "load off\nheal\nexpect logs equal within 5s\nexpect log < 60\nexpect snapshots 3\n",
       PLAN_DONE, "" },
-    { "a long log is detected",
+    { "`expect log` fails if a log is too long",
       "cluster 3\nwait leader\nload put 200/s\nwait 1s\nload off\nexpect log < 20\n", PLAN_UNMET,
       "expect log < 20: the log of peer " },
-    { "a missing snapshot is detected", "cluster 1\nwait leader\nexpect snapshots 1\n", PLAN_UNMET,
-      "0 snapshots" },
+    { "`expect snapshots` fails if there is no snapshot",
+      "cluster 1\nwait leader\nexpect snapshots 1\n", PLAN_UNMET, "0 snapshots" },
     { "no operation is answered without a majority",
       "cluster 3\nwait leader\nkill 1 2\nput a 1 expect no answer\nget a expect no answer for 1s\n",
       PLAN_DONE, "" },
@@ -199,7 +199,7 @@ static const struct verdict_row {
       "line 3: pause 2: peer 2 is already paused" },
     { "a plan in which nothing happens", "cluster 3\nwait 1ms\n", PLAN_UNMET,
       "nothing was tested" },
-    { "a power cut on all peers",
+    { "a power cut hits all peers",
       "cluster 3\nput k v\npower-cut all\nwait 1s\nrestart all\n"
       "expect value k v within 5s\n",
       PLAN_DONE, "" },
@@ -211,7 +211,7 @@ static const struct verdict_row {
       "cluster 3\nslow-disk 40ms on all\nput k v\n"
       "expect logs equal within 5s\n",
       PLAN_DONE, "" },
-    { "a client with more unfinished operations than its session can store",
+    { "a client with more unfinished operations than its session can track",
       "cluster 3\nwait leader\npause all\nevery 1ms until 6s put k v\nwait 6s\nresume all\n"
       "wait 2s\nexpect linearizable\n",
       PLAN_DONE, "" },
@@ -428,7 +428,7 @@ static void array_job_finds_its_shard(void **state)
     unsetenv("JOB_COMPLETION_INDEX");
 }
 
-/* Run the command for GNU parallel from docs/simulation.md, but with fewer seeds. */
+/* Run the GNU parallel command from docs/simulation.md, but with fewer seeds. */
 static void gnu_parallel_runs_shards(void **state)
 {
     UNUSED(state);

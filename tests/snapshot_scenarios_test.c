@@ -123,8 +123,8 @@ static void compact(uint32_t id)
     AWAIT(has_compacted_all, id);
 }
 
-/* Set the speed and the size of a peer's snapshots: the peer needs `delay_ns` to store a snapshot
- * or a chunk, and sends its own snapshots in `chunks` chunks. */
+/* Configure a peer's snapshots: it takes `delay_ns` to store a snapshot or a chunk, and sends its
+ * own snapshots in `chunks` chunks. */
 static void set_snapshots(uint32_t id, uint64_t delay_ns, uint32_t chunks)
 {
     struct machine *machine = &world.machines[id];
@@ -167,7 +167,7 @@ static int close_world(void **state)
 }
 
 /* Disconnect peer 3 until the other peers have deleted entries that it lacks. It then begins to
- * receive a snapshot in `chunks` chunks, and needs SLOW_NS to store each of them. */
+ * receive a snapshot in `chunks` chunks, taking SLOW_NS to store each one. */
 static void begin_transfer(uint32_t chunks)
 {
     isolate(3);
@@ -197,8 +197,8 @@ static void slow_follower_catches_up_with_a_snapshot(void **state)
     assert_int_equal(world.counts[COUNT_SNAPSHOTS_INSTALLED], 1);
 }
 
-/* If the leader compacts its log again while it sends its previous snapshot, the follower can still
- * continue after that snapshot. */
+/* If the leader compacts its log again while sending the previous snapshot, the follower can still
+ * catch up from that snapshot. */
 static void older_snapshot_resumes_replication(void **state)
 {
     UNUSED(state);
@@ -228,7 +228,7 @@ static void entries_arrive_during_an_installation(void **state)
 static void failed_snapshot_is_not_written_over_a_newer_one(void **state)
 {
     UNUSED(state);
-    /* peer 3 repeats the failed write only after it has installed the newer snapshot */
+    /* peer 3 retries the failed write only after it has installed the newer snapshot */
     world.machines[3].peer.config.retry_ns = 3 * SLOW_NS;
     machine_fail_disk(&world.machines[3], ENOSPC);
     request(3, MESSAGE_TAKE_SNAPSHOT_REQUEST, NULL, 0);
@@ -273,8 +273,8 @@ static bool has_several_chunks(uint32_t id)
     return peer(id)->raft.incoming_snapshot.offset >= 1000;
 }
 
-/* If messages to and from peer 3 are lost for a few milliseconds, the transfer of a snapshot
- * continues afterwards. */
+/* If messages to and from peer 3 are lost for a few milliseconds, the snapshot transfer resumes
+ * afterwards. */
 static void transfer_resumes_after_message_loss(void **state)
 {
     UNUSED(state);
@@ -294,7 +294,8 @@ static void transfer_resumes_after_message_loss(void **state)
     all_agree();
 }
 
-/* A snapshot is installed correctly even if each chunk arrives twice and the copies are late. */
+/* A snapshot is installed correctly even if each chunk arrives twice and the duplicates arrive
+ * late. */
 static void repeated_snapshot_messages_change_nothing(void **state)
 {
     UNUSED(state);

@@ -209,13 +209,13 @@ static void snapshots_survive_reopening(void **state)
         assert_null(difference(&bench, &model));
         if (i % 5 == 0) assert_null(reopened_difference(&bench, &model));
     }
-    assert_true(read_bytes > 0); /* the store reports its progress while it starts */
+    assert_true(read_bytes > 0); /* the store reports progress during startup */
     model.versions[7]++;         /* the comparison must find this difference */
     assert_non_null(difference(&bench, &model));
     bench_close(&bench);
 }
 
-/* Snapshots become small again after most records have been deleted. */
+/* Snapshots shrink again once most records are deleted. */
 static void deleted_records_take_no_space(void **state)
 {
     static struct step step;
@@ -256,8 +256,8 @@ static struct snapshot_result transfer(struct bench *from, struct bench *to, uin
     return bench_wait(to);
 }
 
-/* The sender writes snapshots during a transfer, but the receiver installs the state that the
- * sender had at the first chunk (P3). Some transfers start over, and some chunks are damaged. */
+/* The sender writes snapshots during a transfer, but the receiver installs the sender's state as of
+ * the first chunk (P3). Some transfers start over, and some chunks are damaged. */
 static void snapshots_are_installed(void **state)
 {
     static struct step step;
@@ -273,7 +273,7 @@ static void snapshots_are_installed(void **state)
             assert_int_equal(bench_write(&from, &step), 0);
             step_apply(&step);
         }
-        /* sometimes, restart the transfer, as after the election of a new leader */
+        /* occasionally restart the transfer, as a newly elected leader would */
         if (rng_chance(&model.rng, PPM / 20)) offset = 0;
         if (offset == 0) sent = model;
         bool damage = rng_chance(&model.rng, PPM / 10);
@@ -389,8 +389,8 @@ static void killed_process_leaves_a_complete_snapshot(void **state)
     bench_close(&bench);
 }
 
-/* If a random bit in a snapshot file is flipped, the store detects this, unless the bit is outside
- * all records. */
+/* The store detects a random bit flip in a snapshot file, unless the bit lies outside all
+ * records. */
 static void flipped_bits_are_detected(void **state)
 {
     static struct step step;
@@ -460,7 +460,7 @@ int main(void)
     group_add_in_modes("snapshots are installed", snapshots_are_installed);
     group_add("files that are being sent are not overwritten", new_snapshot_waits_for_a_free_file,
               NULL);
-    group_add_in_modes("a killed process leaves a complete snapshot",
+    group_add_in_modes("a killed process leaves a complete snapshot behind",
                        killed_process_leaves_a_complete_snapshot);
     group_add("flipped bits are detected", flipped_bits_are_detected, NULL);
     group_add("old file names are accepted", old_file_names_are_accepted, NULL);

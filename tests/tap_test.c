@@ -1,4 +1,4 @@
-/* tests/tap_test.c - the tests' TAP parser finds errors. */
+/* tests/tap_test.c - the harness's TAP parser detects malformed output. */
 #include "base/base.h"
 #include "base/err.h"
 #include "check/tap.h"
@@ -23,7 +23,7 @@ static const struct tap_row {
     { "a subtest without a plan", "TAP version 14\n1..1\n    ok 1 - y\nok 1 - x\n", "subtest" },
     { "a subtest without a test point", "TAP version 14\n1..0\n    ok 1 - y\n    1..1\n",
       "subtest" },
-    { "a block without an end", "TAP version 14\n1..1\nok 1 - x\n  ---\n", "block" },
+    { "an unterminated block", "TAP version 14\n1..1\nok 1 - x\n  ---\n", "block" },
     { "a line that is not TAP", "TAP version 14\n1..1\nhello\nok 1 - x\n", "line" },
 };
 

@@ -60,7 +60,7 @@ static void transcript_matches(void **state)
         fail_msg("%s:%ld\n  expected: %s\n  actual:   %s", path, line, written_line, real_line);
 }
 
-/* If a transcript's output differs, the error contains the number of the first different line. */
+/* If a transcript's output differs, the error gives the number of the first differing line. */
 static void error_names_the_line(void **state)
 {
     UNUSED(state);
@@ -101,7 +101,7 @@ static const struct mistake_row {
     { "logs on disk that Raft cannot produce", "cluster 2\ndisk 1 log 1 2\ndisk 2 log 2 2\n",
       "SAFETY BROKEN (LM): peer 2 has entry 2 of term 2, but another log with this entry is "
       "different before it (line 3)" },
-    { "a disk without an earlier vote", "cluster 3\ntimeout 2\ndeliver\ndisk 1\ntimeout 1\n",
+    { "a disk that has lost an earlier vote", "cluster 3\ntimeout 2\ndeliver\ndisk 1\ntimeout 1\n",
       "SAFETY BROKEN (V1): peer 1 votes for 1 in term 1, but has already voted for 2 (line 5)" },
 };
 
@@ -120,7 +120,8 @@ int main(void)
 {
     glob_t files;
     if (glob("tests/core/*.txt", 0, NULL, &files) != 0 || files.gl_pathc < FILES_MIN) {
-        fprintf(stderr, "no tests/core/*.txt found, or too few; run this in the source folder\n");
+        fprintf(stderr,
+                "no tests/core/*.txt found, or too few; run this in the source directory\n");
         return 1;
     }
     for (size_t i = 0; i < files.gl_pathc; i++)

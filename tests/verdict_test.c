@@ -84,7 +84,7 @@ static const struct failure_row {
       KILLS_DURING_WRITES,
       "SAFETY BROKEN: ",
       { NULL } },
-    { "sim: an operation without an answer names the missing majority",
+    { "sim: an unanswered operation reports the missing majority",
       "sim",
       NULL,
       "cluster 3 seed 1\nwait leader\nkill 1 2\nput a b\n",
@@ -164,8 +164,7 @@ static void play_says_how_to_return_to_an_event(void **state)
     assert_null(strstr(play(path, "q"), "ringside play"));
 }
 
-/* The times of operations are measured from the start of the cluster, not from the start of the
- * clients. */
+/* Operation times are relative to cluster startup, not client startup. */
 static void operations_are_shown_on_the_clusters_clock(void **state)
 {
     UNUSED(state);
@@ -344,7 +343,7 @@ static void long_shrunk_plan_is_saved_but_not_printed(void **state)
 
 static const struct message_row {
     const char *name, *command, *bug;
-    const char *says[3]; /* expected parts of the output, including the entries of both peers */
+    const char *says[3]; /* expected output substrings, including both peers' entries */
     const char *plan;    /* NULL for the bug's own plan */
 } message_rows[] = {
     { "run: a violation shows the entries of both peers",
@@ -352,7 +351,7 @@ static const struct message_row {
       "skip-large-entry",
       { "the entries up to index ", " has index ", "), peer " },
       NULL },
-    { "sim: a forgotten vote is not called a vote for 0",
+    { "sim: a forgotten vote is not reported as a vote for 0",
       "sim",
       "vote-forgotten",
       { "V1: vote changed: peer ", " had stored a vote for ", ", but now erases it" },
@@ -394,8 +393,8 @@ static void a_failed_check_is_explained(void **state)
                     "\nringside: this is caused by the bug apply-all, which is switched on\n");
 }
 
-/* Two of four peers are not a majority. A peer that cannot write counts as unavailable, like a dead
- * peer. */
+/* Two out of four peers is not a majority. A peer that cannot write counts as unavailable, like a
+ * dead peer. */
 static void missing_majority_is_reported(void **state)
 {
     UNUSED(state);

@@ -75,7 +75,7 @@ static void example_plans_pass(void **state)
 }
 
 /* The course's plans pass with examples/raft.py. This test runs only three of them, because the
- * others take longer and find fewer mistakes. */
+ * others take longer and catch fewer bugs. */
 static void course_plans_pass(void **state)
 {
     UNUSED(state);
@@ -84,8 +84,7 @@ static void course_plans_pass(void **state)
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
 }
 
-/* The course's plans detect the mistake of moving next_index back by only one entry per
- * heartbeat. */
+/* The course's plans detect a leader that moves next_index back by only one entry per heartbeat. */
 static void course_plans_detect_slow_log_backtracking(void **state)
 {
     UNUSED(state);
@@ -120,7 +119,7 @@ static void nodes_can_use_snapshots(void **state)
     if (strstr(output.out, "\n  snapshots_installed: 0\n") != NULL) fail_msg("%s", output.out);
 }
 
-/* Each node is killed during a turn. Its log must keep what the node had stored. */
+/* Each node is killed during a turn. Its log must keep everything the node had stored. */
 static void nodes_die_at_kill_points(void **state)
 {
     UNUSED(state);
@@ -169,7 +168,7 @@ static void first_difference_is_named(void **state)
     assert_contains(output.out, ", but in the second run at 0 ms, n1 writes ");
 }
 
-/* A mistake that `sed` adds to examples/raft.py, and the expected error message. */
+/* A bug that `sed` injects into examples/raft.py, and the expected error message. */
 static struct mistake {
     const char *name, *sed, *plan, *message;
 } mistakes[] = {
@@ -263,7 +262,7 @@ static void node_without_virtual_time_is_refused(void **state)
     assert_contains(output.out, "does not support virtual time");
 }
 
-/* A wrong value that node 2 reports, and the expected error. Even an index near 2^61 must not cost
+/* A wrong value that node 2 reports, and the expected error. Even an index near 2^61 must not use
  * much memory or time. */
 static struct false_report {
     const char *name, *node, *failure;

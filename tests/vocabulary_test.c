@@ -1,6 +1,6 @@
 /* tests/vocabulary_test.c - the code uses the terms from docs/glossary.md. The script
- * tests/vocabulary.sh finds no old word in the code, but detects each old word that this test
- * adds. */
+ * tests/vocabulary.sh must find no obsolete terms in the code, and must flag each one that this
+ * test plants. */
 #include "base/base.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/sandbox.h"
@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* A line of code with an old word, and the term that replaces it. */
+/* A line of code with an obsolete term, and its replacement. */
 static const struct row {
     const char *line, *term;
 } rows[] = {

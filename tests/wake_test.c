@@ -1,4 +1,4 @@
-/* tests/wake_test.c - a peer never sleeps while it has new work: a message, or a change to its
+/* tests/wake_test.c - a peer never sleeps while it has pending work: a message, or a change to its
  * control page or to the clock. The test wakes a peer, stops it after a random number of
  * instructions, publishes new work, and lets it continue. The "hand" preset has no timers that
  * could hide a lost wake-up. */
@@ -98,8 +98,8 @@ static const struct row {
 
 /* ---- counting wrong sleeps ---- */
 
-/* Measure how long this process was not running. During such a gap, a correct sleep may seem too
- * long. */
+/* Measure how long this process was not running. During such a gap, even a correct peer may appear
+ * to oversleep. */
 static void trace_gap(void)
 {
     uint64_t now_ns = real_now_ns();
@@ -119,7 +119,7 @@ static void wait_for_stop(pid_t pid)
     assert_true(WIFSTOPPED(status));
 }
 
-/* Wake the peer, and publish new work when it has executed `steps` instructions or is about to
+/* Wake the peer, and publish new work once it has executed `steps` instructions or is about to
  * sleep. */
 static void publish_during_a_turn(const struct row *row, uint64_t number, uint64_t steps)
 {

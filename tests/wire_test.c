@@ -1,5 +1,5 @@
-/* tests/wire_test.c - encoding and decoding messages: decoding returns the encoded message, and
- * invalid bytes are rejected without reading past the end (WI1..WI3 of node/network/wire.h). */
+/* tests/wire_test.c - encoding and decoding messages: messages survive a round trip, and invalid
+ * bytes are rejected without reading past the end (WI1..WI3 of node/network/wire.h). */
 #include "node/network/wire.h"
 #include "tests/harness/group.h"
 
@@ -103,12 +103,13 @@ static const struct invalid_row {
     { "wrong magic number", offsetof(struct frame, magic), 4, 0 },
     { "the message contains fewer entries than it claims", offsetof(struct frame, count), 4, 2 },
     { "the message contains more entries than it claims", offsetof(struct frame, count), 4, 0 },
-    { "the message claims to have 2^32 - 1 entries", offsetof(struct frame, count), 4, UINT32_MAX },
+    { "the message claims to contain 2^32 - 1 entries", offsetof(struct frame, count), 4,
+      UINT32_MAX },
     { "a body that is too long", offsetof(struct frame, body_bytes), 4, 4096 },
     { "term 0", offsetof(struct frame, term), 8, 0 },
     { "a message whose entry has a later term", offsetof(struct frame, term), 8, 4 },
-    { "the highest 64-bit term", offsetof(struct frame, term), 8, UINT64_MAX },
-    { "the highest 64-bit index", offsetof(struct frame, raft.prev.index), 8, UINT64_MAX },
+    { "the maximum 64-bit term", offsetof(struct frame, term), 8, UINT64_MAX },
+    { "the maximum 64-bit index", offsetof(struct frame, raft.prev.index), 8, UINT64_MAX },
     { "a previous entry from a later term", offsetof(struct frame, raft.prev.term), 8, 8 },
     { "an entry with an earlier term than the previous one", sizeof(struct frame), 8, 2 },
     { "an entry with term 0", sizeof(struct frame), 8, 0 },
