@@ -36,7 +36,7 @@ uint64_t invariant_encode(const char *name)
 const struct failure_kind *failure_find(const char *name)
 {
 #define FAILURE_ROW(name, title, text) { #name, title, text },
-    static const struct failure_kind kinds[] = { INVARIANT_LIST(FAILURE_ROW)
+    static const struct failure_kind kinds[] = { SAFETY_RULE_LIST(FAILURE_ROW)
                                                      FAILURE_LIST(FAILURE_ROW) };
 #undef FAILURE_ROW
     static const struct failure_kind unknown = { "?", "rule broken", "unknown" };

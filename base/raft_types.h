@@ -70,7 +70,7 @@ struct term_run { /* consecutive log entries with the same term */
 
 /* X(name, title, text): the invariants that the checkers verify. `title` says in a few words what
  * went wrong, and `text` states the rule. A name is always shown with its title or text. */
-#define INVARIANT_LIST(X)                                                                          \
+#define SAFETY_RULE_LIST(X)                                                                        \
     X(ES, "invalid leader", "each term has at most one leader, elected by a majority")             \
     X(V1, "vote changed", "a peer votes at most once in a term, even if it restarts")              \
     X(TM, "term decreased", "a peer's term never decreases")                                       \

@@ -183,7 +183,8 @@ struct trace_event {
     /* The meaning depends on `kind`. For PLAN_STEP, this is the line number in the plan. See
      * base/message_event.h for SENT .. LOST_DEAD, and base/link_rule.h for RULE. */
     uint32_t extra;
-    uint64_t term; /* current term of `self` after the event */
+    /* current term of `self` after the event; RULE events and commands store other data here */
+    uint64_t term;
     /* the general-purpose fields a..d, with aliases that show what they mean for each kind of
      * event */
     union {

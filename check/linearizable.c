@@ -12,7 +12,7 @@
 #define SEEN_COMPARISONS_MAX 10000000u
 /* how long to search for an order before looking for simple reasons */
 #define QUICK_NS (20 * NS_PER_MS)
-#define REASON_NS 3 /* approximate time reason_find() takes per operation */
+#define REASON_NS 3 /* approximate time reason_find() takes per pair of operations */
 
 /* The operations on one key: a slice of the list sorted by key. */
 struct key_group {

@@ -3,7 +3,7 @@
 #include "cluster/checker_process.h"
 
 #include "check/verdict.h"
-#include "cluster/process.h"
+#include "cluster/spawn.h"
 
 #include <errno.h>
 #include <stdlib.h>

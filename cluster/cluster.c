@@ -1,11 +1,11 @@
 /* cluster/cluster.c - starts and stops a cluster, reads the state of its peers, and publishes the
- * supervisor's state in shared memory. cluster/cluster_processes.c controls the processes. */
+ * supervisor's state in shared memory. cluster/peer_processes.c controls the processes. */
 #include "cluster/cluster_internal.h"
 
 #include "bugs/bug.h"
 #include "cluster/exit_reason.h"
 #include "cluster/peer_stores.h"
-#include "cluster/process.h"
+#include "cluster/spawn.h"
 #include "cluster/temporary_files.h"
 
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-/* cluster/cluster_internal.h - functions of cluster/cluster_processes.c that only cluster/cluster.c
+/* cluster/cluster_internal.h - functions of cluster/peer_processes.c that only cluster/cluster.c
  * calls. */
 #ifndef CLUSTER_CLUSTER_INTERNAL_H
 #define CLUSTER_CLUSTER_INTERNAL_H

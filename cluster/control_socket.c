@@ -3,7 +3,7 @@
 #include "cluster/control_socket.h"
 
 #include "base/base.h"
-#include "cluster/process.h"
+#include "cluster/spawn.h"
 
 #include <ctype.h>
 #include <dirent.h>

@@ -1,7 +1,7 @@
 /* cluster/history_file.c - writes the history in a child process, and polls for its exit. */
 #include "cluster/history_file.h"
 
-#include "cluster/process.h"
+#include "cluster/spawn.h"
 #include "cluster/temporary_files.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
-/* cluster/live_execute.c - implements the cluster operations for real processes. It calls
- * cluster/cluster_processes.c to kill, pause, resume or restart a peer. */
+/* cluster/live_execute.c - implements the cluster driver for real processes. It calls
+ * cluster/peer_processes.c to kill, pause, resume or restart a peer. */
 #include "cluster/live_execute.h"
 
 #include "cluster/load_generator.h"
@@ -202,7 +202,7 @@ static err_t decide_message(void *state, const struct command *command, uint32_t
 
 /* ---- commands ---- */
 
-static const struct cluster_operations operations = {
+static const struct cluster_driver driver = {
     .view = view,
     .trace = trace,
     .change_process = change_process,
@@ -220,7 +220,7 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
                    struct command_effect *effect)
 {
     struct cluster *cluster = supervisor->cluster;
-    struct execute_target target = { &operations, supervisor, &cluster->links, &cluster->rng };
+    struct execute_target target = { &driver, supervisor, &cluster->links, &cluster->rng };
     err_t err =
         cluster->config.node_command != NULL ? node_restrictions_check(command, false) : ERR_OK;
     if (err == ERR_OK) err = execute_command(&target, command, effect);

@@ -4,7 +4,7 @@
 #ifndef CLUSTER_TEMPORARY_FILES_H
 #define CLUSTER_TEMPORARY_FILES_H
 
-#include "check/tap.h"
+#include "check/tap_output.h"
 #include <stddef.h>
 #include <stdio.h>
 #include <sys/types.h>

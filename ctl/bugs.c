@@ -16,7 +16,7 @@
 static void print_legend(const struct bug *first, size_t count)
 {
 #define LEGEND_ROW(name, title, text) { #name, text },
-    static const char *const rows[][2] = { INVARIANT_LIST(LEGEND_ROW) FAILURE_LIST(LEGEND_ROW) };
+    static const char *const rows[][2] = { SAFETY_RULE_LIST(LEGEND_ROW) FAILURE_LIST(LEGEND_ROW) };
 #undef LEGEND_ROW
     for (size_t row = 0; row < COUNT(rows); row++) {
         size_t i = 0;

@@ -4,7 +4,7 @@
 
 #include "base/base.h"
 #include "cluster/control_socket.h"
-#include "cluster/process.h"
+#include "cluster/spawn.h"
 
 #include <errno.h>
 #include <poll.h>

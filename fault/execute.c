@@ -1,5 +1,5 @@
 /* fault/execute.c - finds the peers and links that a command affects, and calls the cluster's
- * operations for each of them. For `pause`, this is change_process() in cluster/live_execute.c or
+ * driver for each of them. For `pause`, this is change_process() in cluster/live_execute.c or
  * sim/sim_backend.c. */
 #include "fault/execute.h"
 
@@ -18,7 +18,7 @@ static bool is_affected(const struct execute_target *target, enum verb verb,
          paused = peer_in(view->paused, peer);
     switch (verb) {
     case VERB_RESTART: return !peer_in(view->alive, peer);
-    case VERB_POWER_CUT: return is_running || target->operations->loses_writes;
+    case VERB_POWER_CUT: return is_running || target->driver->loses_writes;
     case VERB_KILL:
     case VERB_PROPOSE:
     case VERB_SNAPSHOT:
@@ -39,7 +39,7 @@ static void trace(const struct execute_target *target, enum trace_kind kind, uin
                   uint64_t a, uint64_t b)
 {
     struct trace_event event = { .kind = (uint16_t)kind, .other = (uint8_t)peer, .a = a, .b = b };
-    target->operations->trace(target->state, &event);
+    target->driver->trace(target->state, &event);
 }
 
 /* Add the command to the trace, as a user would type it. `peer` is the peer that a selector such as
@@ -51,41 +51,41 @@ static void trace_command(const struct execute_target *target, enum trace_kind k
     char text[64];
     command_print(command, text, sizeof(text));
     trace_event_set_command(&event, text);
-    target->operations->trace(target->state, &event);
+    target->driver->trace(target->state, &event);
 }
 
 static err_t execute_on_peer(const struct execute_target *target, const struct command *command,
                              uint32_t peer, bool *changed)
 {
-    const struct cluster_operations *operations = target->operations;
+    const struct cluster_driver *driver = target->driver;
     void *state = target->state;
     switch (command->verb) {
     case VERB_KILL:
         if (command->kill_point == KILL_NOWHERE)
-            return operations->change_process(state, PROCESS_KILL, peer);
-        *changed = operations->set_fault(state, FAULT_KILL_POINT, peer, command->kill_point);
+            return driver->change_process(state, PROCESS_KILL, peer);
+        *changed = driver->set_fault(state, FAULT_KILL_POINT, peer, command->kill_point);
         return ERR_OK;
-    case VERB_POWER_CUT: return operations->change_process(state, PROCESS_POWER_CUT, peer);
-    case VERB_RESTART: return operations->change_process(state, PROCESS_RESTART, peer);
-    case VERB_PAUSE: return operations->change_process(state, PROCESS_PAUSE, peer);
-    case VERB_RESUME: return operations->change_process(state, PROCESS_RESUME, peer);
-    case VERB_TIMEOUT_NOW: return operations->send(state, MESSAGE_TIMEOUT_NOW, peer, "");
-    case VERB_SNAPSHOT: return operations->send(state, MESSAGE_TAKE_SNAPSHOT_REQUEST, peer, "");
+    case VERB_POWER_CUT: return driver->change_process(state, PROCESS_POWER_CUT, peer);
+    case VERB_RESTART: return driver->change_process(state, PROCESS_RESTART, peer);
+    case VERB_PAUSE: return driver->change_process(state, PROCESS_PAUSE, peer);
+    case VERB_RESUME: return driver->change_process(state, PROCESS_RESUME, peer);
+    case VERB_TIMEOUT_NOW: return driver->send(state, MESSAGE_TIMEOUT_NOW, peer, "");
+    case VERB_SNAPSHOT: return driver->send(state, MESSAGE_TAKE_SNAPSHOT_REQUEST, peer, "");
     case VERB_PROPOSE:
         if (strlen(command->value) > ENTRY_BYTES_MAX)
             return err_set(ERR_INPUT, "the entry is larger than 1 MiB");
-        return operations->send(state, MESSAGE_START_REQUEST, peer, command->value);
+        return driver->send(state, MESSAGE_START_REQUEST, peer, command->value);
     case VERB_SLOW_DISK:
         trace(target, TRACE_SLOW_DISK, peer, command->time_ns, 0);
-        *changed = operations->set_fault(state, FAULT_SLOW_DISK, peer, command->time_ns);
+        *changed = driver->set_fault(state, FAULT_SLOW_DISK, peer, command->time_ns);
         return ERR_OK;
     case VERB_FAIL_DISK:
-        *changed = operations->set_fault(state, FAULT_FAIL_DISK, peer, command->disk_errno);
+        *changed = driver->set_fault(state, FAULT_FAIL_DISK, peer, command->disk_errno);
         return ERR_OK;
     default:
         CHECK(command->verb == VERB_SKEW);
         trace(target, TRACE_SKEWED, peer, command->rate_ppm, 0);
-        *changed = operations->set_fault(state, FAULT_CLOCK_RATE, peer, command->rate_ppm);
+        *changed = driver->set_fault(state, FAULT_CLOCK_RATE, peer, command->rate_ppm);
         return ERR_OK;
     }
 }
@@ -107,7 +107,7 @@ static err_t execute_on_peers(const struct execute_target *target, const struct 
 {
     struct cluster_view view;
     const struct selector *group = &command->group[0];
-    target->operations->view(target->state, &view);
+    target->driver->view(target->state, &view);
     peer_set peers = selector_resolve(group, &view, 0, target->rng);
     err_t err = ERR_OK;
     for (uint32_t peer = 1; peer <= view.peers; peer++) {
@@ -147,14 +147,14 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
     struct command resolved = *command;
     struct cluster_view view;
     before = *target->links;
-    target->operations->view(target->state, &view);
+    target->driver->view(target->state, &view);
     uint32_t peer = resolve_words(&resolved, &view, target->rng);
     effect->changed = command_apply_links(&resolved, &view, target->rng, target->links);
     for (uint32_t from = 1; from <= view.peers; from++)
         for (uint32_t to = 1; to <= view.peers; to++)
             effect->cut += target->links->rule[from][to].cut != 0;
-    target->operations->publish_links(target->state);
-    link_table_events(&before, target->links, view.peers, target->operations->trace, target->state);
+    target->driver->publish_links(target->state);
+    link_table_events(&before, target->links, view.peers, target->driver->trace, target->state);
     trace_command(target, TRACE_LINKS_CHANGED, command, peer);
     return ERR_OK;
 }
@@ -164,7 +164,7 @@ static err_t execute_on_message(const struct execute_target *target, const struc
 {
     struct cluster_view view;
     uint32_t ends[2];
-    target->operations->view(target->state, &view);
+    target->driver->view(target->state, &view);
     for (uint32_t i = 0; i < 2; i++) {
         peer_set peers = selector_resolve(&command->group[i], &view, 0, target->rng);
         if (peer_count(peers) != 1)
@@ -174,7 +174,7 @@ static err_t execute_on_message(const struct execute_target *target, const struc
     }
     effect->from = ends[0];
     effect->to = ends[1];
-    err_t err = target->operations->decide_message(target->state, command, ends[0], ends[1]);
+    err_t err = target->driver->decide_message(target->state, command, ends[0], ends[1]);
     if (err == ERR_OK && command_is_fault(command))
         trace_command(target, TRACE_INJECTED, command, 0);
     return err;
@@ -185,26 +185,25 @@ static err_t execute_on_message(const struct execute_target *target, const struc
 err_t execute_command(const struct execute_target *target, const struct command *command,
                       struct command_effect *effect)
 {
-    const struct cluster_operations *operations = target->operations;
+    const struct cluster_driver *driver = target->driver;
     err_t err = ERR_OK;
     bool changed = false;
     *effect = (struct command_effect){ 0 };
-    if ((command->verb == VERB_HOLD || command_targets_message(command)) &&
-        operations->hold == NULL)
+    if ((command->verb == VERB_HOLD || command_targets_message(command)) && driver->hold == NULL)
         return err_set(ERR_INPUT,
                        "the simulator cannot hold messages: it derives delivery times from the "
                        "seed");
     if (verb_rows[command->verb].flags & ON_PEERS) return execute_on_peers(target, command, effect);
     switch (command->verb) {
     case VERB_RATE:
-        changed = operations->set_rate(target->state, command->rate_ppm);
+        changed = driver->set_rate(target->state, command->rate_ppm);
         trace(target, TRACE_CLOCK_RATE, 0, command->rate_ppm, 0);
         break;
     case VERB_STEP:
-        if (operations->step(target->state, command->time_ns, &effect->moved_ns)) return ERR_OK;
+        if (driver->step(target->state, command->time_ns, &effect->moved_ns)) return ERR_OK;
         return err_set(ERR_INPUT, "nothing to step to: no timer is running and no message is held");
-    case VERB_LOAD: err = operations->load(target->state, command, &changed); break;
-    case VERB_HOLD: changed = operations->hold(target->state, command->is_on); break;
+    case VERB_LOAD: err = driver->load(target->state, command, &changed); break;
+    case VERB_HOLD: changed = driver->hold(target->state, command->is_on); break;
     default:
         if (command_targets_message(command)) return execute_on_message(target, command, effect);
         return execute_on_links(target, command, effect);

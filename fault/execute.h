@@ -1,9 +1,9 @@
 /* fault/execute.h - executes commands from plans and users on a live or simulated cluster.
  * Owns   the meaning of each verb: which peers and links a command affects, and its effect.
- * Leaves the actual changes to a table of cluster operations. The table for real processes is in
- *        cluster/live_execute.c, and the one for the simulator in sim/sim_backend.c. Signals are
- *        sent by cluster/cluster_processes.c. put, get, del, append and cas are client operations,
- *        so they are handled in fault/plan/backend.h. */
+ * Leaves the actual changes to a driver, which is a table of functions. The driver for real
+ *        processes is in cluster/live_execute.c, and the one for the simulator in
+ *        sim/sim_backend.c. Signals are sent by cluster/peer_processes.c. put, get, del, append and
+ *        cas are client operations, so they are handled in fault/plan/backend.h. */
 #ifndef FAULT_EXECUTE_H
 #define FAULT_EXECUTE_H
 
@@ -27,7 +27,7 @@ enum peer_fault {
 
 /* Functions that return bool return false if nothing changed. Functions that return err_t leave a
  * message in err_context() if they fail. */
-struct cluster_operations {
+struct cluster_driver {
     void (*view)(void *state, struct cluster_view *view);
     /* Set the event's time and add the event to the trace. */
     void (*trace)(void *state, struct trace_event *event);
@@ -54,7 +54,7 @@ struct cluster_operations {
 };
 
 struct execute_target {
-    const struct cluster_operations *operations;
+    const struct cluster_driver *driver;
     void *state;
     struct link_table *links;
     struct rng *rng; /* source of random numbers for selectors such as `random` */

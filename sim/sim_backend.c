@@ -1,4 +1,4 @@
-/* sim/sim_backend.c - implements the plan backend and the cluster operations for simulated
+/* sim/sim_backend.c - implements the plan backend and the cluster driver for simulated
  * peers. */
 #include "sim/sim_backend.h"
 
@@ -335,7 +335,7 @@ static void observe(void *state, struct expect_view *view)
 
 /* ---- commands ---- */
 
-static const struct cluster_operations operations = {
+static const struct cluster_driver driver = {
     .view = view,
     .trace = trace,
     .change_process = change_process,
@@ -354,7 +354,7 @@ static err_t execute(void *state, const struct command *command, struct command_
 {
     struct sim_backend *backend = state;
     struct world *world = backend->world;
-    struct execute_target target = { &operations, backend, &backend->table, &backend->rng };
+    struct execute_target target = { &driver, backend, &backend->table, &backend->rng };
     err_t err = world->user_nodes != NULL ? node_restrictions_check(command, true) : ERR_OK;
     if (err == ERR_OK) err = execute_command(&target, command, effect);
     if (command->verb == VERB_LOAD) return err;

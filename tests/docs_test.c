@@ -144,7 +144,7 @@ static void documents_list_every_invariant_and_failure(void **state)
 #define INVARIANT_CHECK(name, title, text)                                                         \
     if (strstr(verdicts, "| " #name " | " title " | " text " |") == NULL)                          \
         fail_msg("docs/verdicts.md lacks this row: | %s | %s | %s |", #name, title, text);
-    INVARIANT_LIST(INVARIANT_CHECK)
+    SAFETY_RULE_LIST(INVARIANT_CHECK)
     FAILURE_LIST(INVARIANT_CHECK)
 #undef INVARIANT_CHECK
     free(verdicts);

@@ -61,16 +61,16 @@ static const struct row {
 
 static void trace_contains_what_was_injected(void **state)
 {
-    static const struct cluster_operations operations = { .view = view,
-                                                          .trace = trace,
-                                                          .set_fault = set_fault,
-                                                          .hold = hold,
-                                                          .decide_message = decide_message };
+    static const struct cluster_driver driver = { .view = view,
+                                                  .trace = trace,
+                                                  .set_fault = set_fault,
+                                                  .hold = hold,
+                                                  .decide_message = decide_message };
     const struct row *row = *state;
     struct cluster cluster = { 0 };
     struct rng rng;
     rng_seed(&rng, 1, 0, 0);
-    struct execute_target target = { .operations = &operations, .state = &cluster, .rng = &rng };
+    struct execute_target target = { .driver = &driver, .state = &cluster, .rng = &rng };
     struct command command;
     struct command_effect effect;
     struct parse_error error;

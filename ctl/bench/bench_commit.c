@@ -1,7 +1,7 @@
 /* ctl/bench/bench_commit.c - measures commits, failover, idle clusters and the largest cluster. */
 #include "ctl/bench/bench_cluster.h"
 
-#include "cluster/process.h"
+#include "cluster/spawn.h"
 
 #include <sys/mman.h>
 

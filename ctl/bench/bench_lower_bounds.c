@@ -2,7 +2,7 @@
  * the same rings, doorbells and disk, but without Raft. */
 #include "ctl/bench/bench.h"
 
-#include "cluster/process.h"
+#include "cluster/spawn.h"
 #include "cluster/temporary_files.h"
 #include "shm/region.h"
 

@@ -20,7 +20,7 @@
 #define FAULT_PLAN_INTERPRETER_H
 
 #include "base/exit_code.h"
-#include "check/tap.h"
+#include "check/tap_output.h"
 #include "fault/plan/backend.h"
 #include "fault/plan/plan.h"
 #include "fault/plan/run_summary.h"

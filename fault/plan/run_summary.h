@@ -7,7 +7,7 @@
 
 #include "base/trace_event.h"
 #include "check/history.h"
-#include "check/tap.h"
+#include "check/tap_output.h"
 #include "fault/plan/plan.h"
 
 /* one counter for each enum history_status */

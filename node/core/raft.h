@@ -1,9 +1,9 @@
-/* node/core/raft.h - the Raft algorithm, as one pure function.
+/* node/core/raft.h - the Raft algorithm, as a deterministic state machine without side effects.
  * Owns   elections, replication and commitment for one peer: raft_step(raft, input, update).
  * Leaves clocks, disks, networks, payloads and state machines to the host, which executes the
  *        update. There is no I/O, clock, malloc or random number generator in this folder. Time and
  *        random bits come with each input.
- * Always, before and after every step (raft_check):
+ * Always, before and after every step (raft_check verifies all except the last one):
  *        (I1) log.first_index - 1 <= last_applied <= commit_index <= log.last_index
  *        (I2) durable_index <= log.last_index
  *        (I3) no entry has a term above current_term

@@ -36,7 +36,7 @@ static uint64_t arrival_time(struct link_state *state, const struct link_rule *r
         return add_time(now_ns, rng_range(&state->rng, min, max));
     }
     uint64_t at = add_time(now_ns, min == max ? min : rng_range(&state->rng, min, max));
-    /* Deliver messages in order (F2), but not later than F4 allows. */
+    /* Deliver messages in order (F2), but never later than the link's maximum delay (F4). */
     uint64_t previous_ns = MIN_OF(state->last_deliver_ns, add_time(now_ns, max));
     state->last_deliver_ns = MAX_OF(at, previous_ns);
     return state->last_deliver_ns;

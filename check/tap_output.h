@@ -1,8 +1,8 @@
-/* check/tap.h - writes the parts of TAP version 14 that `run` and `sim` need.
+/* check/tap_output.h - writes the parts of TAP version 14 that `run` and `sim` need.
  * Owns   the format of test points, comments, YAML blocks and subtests, and escaping.
  * Leaves the content to its callers. */
-#ifndef CHECK_TAP_H
-#define CHECK_TAP_H
+#ifndef CHECK_TAP_OUTPUT_H
+#define CHECK_TAP_OUTPUT_H
 
 #include <stdbool.h>
 #include <stdint.h>

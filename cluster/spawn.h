@@ -1,7 +1,7 @@
-/* cluster/process.h - starts child processes and reads the state of any process.
+/* cluster/spawn.h - starts child processes and reads the state of any process.
  * Always (PO1) a child is killed if its parent exits for any reason. */
-#ifndef CLUSTER_PROCESS_H
-#define CLUSTER_PROCESS_H
+#ifndef CLUSTER_SPAWN_H
+#define CLUSTER_SPAWN_H
 
 #include "base/err.h"
 #include <stddef.h>

@@ -1,11 +1,11 @@
-/* cluster/cluster_processes.c - starts and restarts the processes of a cluster (fork), kills them
+/* cluster/peer_processes.c - starts and restarts the processes of a cluster (fork), kills them
  * (SIGKILL), pauses them (SIGSTOP) and resumes them (SIGCONT). See CU1..CU3 in
  * cluster/cluster.h. */
 #include "cluster/cluster_internal.h"
 
 #include "bugs/bug.h"
 #include "cluster/exit_reason.h"
-#include "cluster/process.h"
+#include "cluster/spawn.h"
 #include "cluster/temporary_files.h"
 #include "node/external/bridge.h"
 #include "node/main_loop.h"

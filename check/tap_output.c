@@ -1,5 +1,5 @@
-/* check/tap.c - writes TAP output, escaping characters that are special in TAP or YAML. */
-#include "check/tap.h"
+/* check/tap_output.c - writes TAP output, escaping characters that are special in TAP or YAML. */
+#include "check/tap_output.h"
 
 #include "base/base.h"
 #include "base/control_character.h"

@@ -1,5 +1,5 @@
-/* cluster/process.c - forks child processes, waits for them, and closes descriptors. */
-#include "cluster/process.h"
+/* cluster/spawn.c - forks child processes, waits for them, and closes descriptors. */
+#include "cluster/spawn.h"
 
 #include "base/base.h"
 #include "base/process_stat.h"
