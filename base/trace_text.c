@@ -42,7 +42,7 @@ struct trace_event plan_failed_event(uint32_t line, const char *failure)
     return event;
 }
 
-/* Print the value of a placeholder that is not a number. Return false if there is no such
+/* Print the value of a non-numeric placeholder. Return false if there is no such
  * placeholder. */
 static bool out_text_placeholder(struct out *out, const struct trace_event *event, const char *name)
 {

@@ -66,7 +66,7 @@ const struct bug bugs[] = {
       "asked-is-contact.plan", WITH_RULE(resets_election_timer, any_request_resets_timer) },
 
     { BUG_REPLICATION, 24, 0, "truncate-on-overlap",
-      "entries after prevLogIndex are deleted without a conflict", "CM CQ",
+      "entries after prevLogIndex are deleted even if they match", "CM CQ",
       "truncate-on-overlap.plan", WITH_RULE(first_conflict, truncate_always) },
     { BUG_REPLICATION, 25, 0, "commit-own-tail",
       "a follower commits entries that it has not verified", "SM", "commit-own-tail.plan",

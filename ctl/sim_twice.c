@@ -62,6 +62,6 @@ void sim_twice(const struct runner_config *config, const struct plan *plan,
     if (difference[0] == '\0') return;
     outcome->end = PLAN_UNSAFE;
     snprintf(outcome->invariant, sizeof(outcome->invariant), "%s", FAILURE_W3);
-    snprintf(outcome->failure, sizeof(outcome->failure), "two runs of the seed differ: %s",
+    snprintf(outcome->failure, sizeof(outcome->failure), "two runs with the same seed differ: %s",
              difference);
 }

@@ -35,8 +35,9 @@ struct header {
 /* Offsets in the region. Arrays are indexed by the endpoint at the other end. */
 struct area {
     uint64_t start, end;
-    uint64_t producers, consumers; /* offsets of this endpoint's halves of its rings */
-    uint64_t link_counts;          /* only peers have counters for incoming links */
+    uint64_t producers,
+        consumers; /* offsets of the producer and consumer ring state that this endpoint owns */
+    uint64_t link_counts; /* only peers have counters for incoming links */
     uint64_t status_page, preview_page, held_messages; /* only peers have these pages */
     /* only the supervisor and the peers have a trace */
     uint64_t trace;

@@ -34,7 +34,7 @@ struct machine {
     uint64_t wake_ns;
     uint64_t paused_ns;     /* time until which the peer is paused */
     uint64_t write_done_ns; /* end of the slow write in progress, or TIME_NEVER if there is none */
-    struct disk_save *pending_save; /* the data of the slow write */
+    struct disk_save *pending_save; /* data that the slow write is saving */
     struct packet_list outbox;      /* packets to send when the slow write is done */
     /* a reading of the peer's clock, and the world time at which it was taken */
     uint64_t clock_base_local_ns, clock_base_world_ns;

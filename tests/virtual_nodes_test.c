@@ -163,8 +163,9 @@ static void first_difference_is_named(void **state)
     const char *node = changed_template("'s/random.Random(seed)$/random.Random()/'");
     struct output output = RUN("sim", "--node", node, "--seeds", "1..1", "--twice");
     assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out,
-                    "W3: not deterministic: two runs of the seed differ: at 0 ms, n1 writes ");
+    assert_contains(
+        output.out,
+        "W3: not deterministic: two runs with the same seed differ: at 0 ms, n1 writes ");
     assert_contains(output.out, ", but in the second run at 0 ms, n1 writes ");
 }
 

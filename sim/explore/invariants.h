@@ -21,7 +21,7 @@
 
 struct finding {
     const char *invariant; /* "ES" ... or "CHECK" */
-    /* the two contradicting facts, the older one first */
+    /* the two conflicting facts, the older one first */
     char first[160], second[160];
 };
 

@@ -1,4 +1,4 @@
-/* tests/harness/lab_sim.c - translates the lab's calls to functions of the simulator, and requests
+/* tests/harness/lab_sim.c - translates lab calls into simulator calls, and requests
  * to packets. */
 #include "tests/harness/lab_sim.h"
 

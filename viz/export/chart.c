@@ -134,7 +134,7 @@ static void free_chart(struct chart *chart)
     free(chart);
 }
 
-/* Create a chart for an open file, which chart_close closes. */
+/* Create a chart for an open file. chart_close() closes the file. */
 static err_t create(FILE *file, const char *path, const struct chart_format *format,
                     const struct recording_header *header, const struct selection *selection,
                     struct chart **chart)

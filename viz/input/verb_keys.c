@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The keys for these verbs before version 0.4. Pressing one now shows its replacement. */
+/* Key bindings that changed in version 0.4. Pressing an old key tells the user the new one. */
 static const struct {
     char key;
     enum verb verb;

@@ -6,7 +6,7 @@
  * Always (IF1) memory is bounded: if there are too many messages, the oldest are forgotten.
  *              Messages whose end was not traced are forgotten after a few seconds, unless a link
  *              holds them
- *        (IF2) events with any content are accepted in any order, even a delivery without a SENT
+ *        (IF2) arbitrary events are accepted in any order, even a delivery without a SENT
  *              event. */
 #ifndef VIZ_MODEL_IN_FLIGHT_H
 #define VIZ_MODEL_IN_FLIGHT_H

@@ -28,7 +28,7 @@ struct circle {
     const struct model *model;
     const struct view *view;
     int badge_rows;
-    bool is_small;                   /* there are so few rows that badges have no boxes */
+    bool is_small;                   /* too few rows to draw boxes around the badges */
     struct point at[CIRCLE_MAX + 1]; /* the upper left cell of each peer's badge */
     bool has_walls;             /* the cluster is partitioned, so walls replace the cut links */
     bool shows_wall;            /* a wall is drawn; a single isolated peer has only a label */
