@@ -360,13 +360,30 @@ static void on_down(struct supervisor *supervisor, struct control_request *reque
     reply(request, json_pack("{s:b}", "ok", 1));
 }
 
+static const char no_lesson[] = "no lesson is running; start one with: ringside learn";
+
+static void on_lesson(struct supervisor *supervisor, struct control_request *request, char *rest)
+{
+    struct lesson_reader *reader = supervisor->lesson_reader;
+    char *end;
+    unsigned long number = strtoul(rest, &end, 10);
+    if (reader == NULL) reply_error(request, NULL, "%s", no_lesson);
+    else if (*end != '\0' || number < 1 || number > reader->lesson_count)
+        reply_error(request, NULL, "unknown lesson '%.40s' (expected 1-%u)", rest,
+                    reader->lesson_count);
+    else {
+        reader->wanted_lesson = (uint32_t)number;
+        reply(request, json_pack("{s:b,s:s}", "ok", 1, "done", "starts the lesson"));
+    }
+}
+
 static void on_next(struct supervisor *supervisor, struct control_request *request, char *rest)
 {
     bool back = strcmp(rest, "back") == 0;
     if (*rest != '\0' && !back) {
         reply_unexpected_text(request, rest);
     } else if (supervisor->lesson_reader == NULL) {
-        reply_error(request, NULL, "no lesson is running; start one with: ringside learn");
+        reply_error(request, NULL, "%s", no_lesson);
     } else {
         supervisor->lesson_reader->wants_previous_part = back;
         supervisor->lesson_reader->continued += !back;
@@ -434,6 +451,7 @@ const struct control_command control_commands[] = {
       on_subscribe },
     { "history", "", "write the history of all loads to a file and report its path", on_history },
     { "next", "[back]", "continue a lesson that is waiting for you (ringside learn)", on_next },
+    { "lesson", "N", "leave the running lesson and start lesson N", on_lesson },
     { "down", "", "stop the cluster", on_down },
     { "help", "", "list all commands", on_help },
 };

@@ -13,10 +13,12 @@
 struct control_server;
 struct load;
 
-/* The navigation requests that the user of a lesson has made with the `next` command. */
+/* The navigation requests that the user of a lesson has made with `next` and `lesson`. */
 struct lesson_reader {
     uint64_t continued;       /* number of times that the reader has continued (`next`) */
     bool wants_previous_part; /* true after `next back` */
+    uint32_t lesson_count;    /* the highest number that `lesson` accepts */
+    uint32_t wanted_lesson;   /* N after `lesson N`, otherwise 0 */
 };
 
 struct supervisor_config {

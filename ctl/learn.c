@@ -108,6 +108,10 @@ static int show_lessons(const struct learn *learn, struct shown_parts *shown)
             config.dashboard.previous_part = NULL;
             while (index > 0 && part_at(--index)->plan == NULL) continue;
             break;
+        case LESSON_END_JUMP:
+            config.dashboard.previous_part = NULL;
+            index = (config.number - 1) * LESSON_PARTS;
+            break;
         case LESSON_END_QUIT:
             if (code == EXIT_OK)
                 printf("To return to this lesson: ringside learn %u\n", config.number);
@@ -180,7 +184,9 @@ int learn_main(int argc, char **argv)
         "Take guided lessons on a real cluster: an election, a split vote, the trap of synchronous "
         "RPCs, and more. Start with lesson N (default: 1). The cluster's clock is stopped while "
         "you read. Enter continues, and speeds up a running lesson. Backspace returns to the "
-        "previous page and shows the cluster as it was then. All other dashboard keys work "
+        "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
+        "so a presentation clicker works. :lesson N jumps to lesson N. All other dashboard keys "
+        "work "
         "as usual. For a projector, enlarge the terminal's font, because every lesson fits in "
         "80x24. The b key shows roles, messages and logs in even bigger type.",
         0, 1

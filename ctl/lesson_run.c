@@ -160,6 +160,7 @@ static bool dashboard_has_exited(struct running_lesson *lesson)
 static bool reader_has_left(struct running_lesson *lesson)
 {
     return lesson->supervisor.stop || lesson->reader.wants_previous_part ||
+           lesson->reader.wanted_lesson != 0 ||
            (!lesson->config->is_headless && dashboard_has_exited(lesson));
 }
 
@@ -220,7 +221,7 @@ static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const
     interpreter_close(interpreter);
     if (!has_left) return is_as_planned ? LESSON_END_NEXT : LESSON_END_REPEAT;
     if (lesson->reader.wants_previous_part) return LESSON_END_BACK;
-    return LESSON_END_QUIT;
+    return lesson->reader.wanted_lesson != 0 ? LESSON_END_JUMP : LESSON_END_QUIT;
 }
 
 /* Count all pages of the lesson, and the pages that precede the current part. */
@@ -278,12 +279,11 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     return err_set(ERR_SYSTEM, "fork: %s", strerror(errno));
 }
 
-enum lesson_end lesson_run(const struct lesson_config *config, int *code,
-                           struct recording **recording)
+enum lesson_end lesson_run(struct lesson_config *config, int *code, struct recording **recording)
 {
     static struct running_lesson lesson; /* static, because it is too large for the stack */
     struct plan plan;
-    lesson = (struct running_lesson){ .config = config };
+    lesson = (struct running_lesson){ .config = config, .reader.lesson_count = lesson_count };
     if (lesson_parse(config->part, &plan) != ERR_OK) return LESSON_END_FAILED;
     enum lesson_end end = LESSON_END_FAILED;
     if (open_lesson(&lesson, &plan) == ERR_OK) {
@@ -291,6 +291,7 @@ enum lesson_end lesson_run(const struct lesson_config *config, int *code,
         end = run_plan_with_reader(&lesson, &plan);
         if (lesson.dashboard > 0) dashboard_stop(lesson.dashboard);
         *code = lesson.code;
+        if (end == LESSON_END_JUMP) config->number = lesson.reader.wanted_lesson;
         supervisor_close(&lesson.supervisor);
         live_backend_close(&lesson.live);
         *recording = recorder_take_recording(&lesson.recorder);

@@ -21,12 +21,12 @@ enum lesson_end {
     LESSON_END_NEXT,   /* the reader wants the next part */
     LESSON_END_REPEAT, /* the reader wants the same part again */
     LESSON_END_BACK,   /* the reader wants the previous part */
+    LESSON_END_JUMP,   /* the reader wants the lesson that is now in config->number */
     LESSON_END_QUIT,   /* the dashboard has exited with *code, and has printed any error */
     LESSON_END_FAILED, /* the cluster could not be started; see err_context() */
 };
 /* Run one part of a lesson. Store its recording in *recording, which the caller frees. If the
  * cluster cannot be started, *recording is left unchanged. */
-enum lesson_end lesson_run(const struct lesson_config *config, int *code,
-                           struct recording **recording);
+enum lesson_end lesson_run(struct lesson_config *config, int *code, struct recording **recording);
 
 #endif

@@ -420,7 +420,7 @@ static void await_page(struct terminal *terminal, const char *state, uint32_t pa
 }
 
 /* Press `key` until the lesson leaves its page, because the dashboard ignores the key for a moment
- * after each new page. */
+ * after the previous press. */
 static void leave_page(struct terminal *terminal, const char *key, const char *state, uint32_t page)
 {
     WAIT_UNTIL(!shows_page(terminal, state, page, "") || (type(terminal, key), false));

@@ -472,9 +472,9 @@ static void enter_speeds_up_a_running_lesson(void **state)
     struct view *view = new_view(live, true);
     live->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .text = "a page" };
     strip_update(view, live);
-    /* the page is new, so the user meant this key for the previous page */
-    type_keys(view, live, "\r");
-    assert_string_equal(view->outgoing, "");
+    type_keys(view, live, "\r"); /* a new page accepts the key at once */
+    assert_string_equal(view->outgoing, "next");
+    view->outgoing[0] = '\0';
     live->lesson.state = LESSON_RUNS;
     strip_update(view, live);
     /* ignore this key, because the user has probably pressed it twice by accident */
@@ -483,6 +483,30 @@ static void enter_speeds_up_a_running_lesson(void **state)
     live->view_ns += NS_PER_S;
     type_keys(view, live, "\r");
     assert_string_equal(view->outgoing, "next");
+    free(view);
+    model_free(live);
+    recording_free(recording);
+}
+
+static void page_keys_turn_lesson_pages(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = sample_recording(0, 0);
+    struct model *live = recording_model(recording);
+    struct view *view = new_view(live, true);
+    for (uint64_t page = 1; page <= 2; page++) {
+        live->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = page };
+        strip_update(view, live);
+    }
+    keys_handle(view, live, true, KEY_NPAGE);
+    assert_string_equal(view->outgoing, "next");
+    keys_handle(view, live, true, KEY_PPAGE);
+    assert_int_equal(view->strip.back, 1);
+    type_keys(view, live, "?");
+    char *help = frame_text(live, view, 80, 24);
+    assert_non_null(strstr(help, ":lesson N jumps to lesson N."));
+    assert_null(strstr(help, "in a shell"));
+    free(help);
     free(view);
     model_free(live);
     recording_free(recording);
@@ -551,6 +575,7 @@ int main(void)
         cmocka_unit_test(contradictory_events_are_shown),
         cmocka_unit_test(backspace_shows_the_previous_lesson_page),
         cmocka_unit_test(enter_speeds_up_a_running_lesson),
+        cmocka_unit_test(page_keys_turn_lesson_pages),
         cmocka_unit_test(lesson_pages_omit_the_timeline),
         cmocka_unit_test(lesson_page_opens_its_pane),
     };

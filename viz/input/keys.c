@@ -128,18 +128,21 @@ static void handle_typed_label(struct view *view, const struct model *model)
     else view_key(view, model, key);
 }
 
-/* Handle Enter, n and Backspace during a lesson. Return false for all other keys. */
+/* Handle the keys that turn the pages of a lesson, and return false for all other keys.
+ * Presentation clickers send PageDown and PageUp. */
 static bool handle_lesson_key(struct view *view, const struct model *model, bool is_function_key,
                               wint_t key)
 {
     bool is_enter = is_function_key ? key == KEY_ENTER : key == '\r' || key == '\n';
-    bool is_backspace = is_function_key ? key == KEY_BACKSPACE : key == 0x7f || key == '\b';
+    bool is_next = key == (is_function_key ? KEY_NPAGE : 'n');
+    bool is_back =
+        is_function_key ? key == KEY_BACKSPACE || key == KEY_PPAGE : key == 0x7f || key == '\b';
     if (!strip_is_active(view)) return false;
-    if (is_backspace) {
+    if (is_back) {
         strip_back(view);
         return true;
     }
-    if (!(is_enter && strip_uses_enter(view)) && (is_function_key || key != 'n')) return false;
+    if (!(is_enter && strip_uses_enter(view)) && !is_next) return false;
     strip_forward(view, model);
     return true;
 }

@@ -2,6 +2,7 @@
 #include "viz/view/key_table.h"
 
 #include "viz/paint/panes.h"
+#include "viz/view/lesson_strip.h"
 
 #include "fault/command.h"
 
@@ -80,7 +81,8 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     y += roomy;
     put_text(&area, y++, KEY, INK_STRONG, "Five things to try");
     put_text(&area, y - 1, KEY + 20, INK_QUIET,
-             "Lessons explain more: type \"ringside learn\" in a shell.");
+             strip_is_active(view) ? "PgDn and PgUp turn pages. :lesson N jumps to lesson N."
+                                   : "Lessons explain more: type \"ringside learn\" in a shell.");
     for (size_t i = 0; i < TIPS; i++)
         explain(&area, &y, KEY + 6, tips[view->replay][i].key, tips[view->replay][i].text);
     y += roomy;

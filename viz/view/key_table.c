@@ -19,7 +19,7 @@ const char *key_help(enum view_key key, bool replay)
         /* keys whose help text is different without a live cluster */
         { VIEW_LINK, "select the next link of this peer" },
         { VIEW_MARK, NULL },
-        { VIEW_CLEAR, "clear the selected link and the filter; end zoom and large letters" },
+        { VIEW_CLEAR, "clear the selected link and the filter; end zoom and big type" },
         { VIEW_CLOCK, "play or pause the recording" },
         { VIEW_STEP, NULL },
         { VIEW_MANUAL, NULL },

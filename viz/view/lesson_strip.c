@@ -7,9 +7,9 @@
 
 #include <string.h>
 
-/* Ignore Enter for this long after the lesson has continued or shown a new page. Such a key press
- * is probably an accidental repeat, or was meant for the previous page. */
-static const uint64_t DOUBLE_PRESS_NS = NS_PER_S / 4;
+/* Ignore Enter for this long after the user has continued. Such a key press is probably an
+ * accidental repeat. */
+static const uint64_t DOUBLE_PRESS_NS = NS_PER_S / 5;
 
 bool strip_is_active(const struct view *view)
 {
@@ -70,8 +70,6 @@ void strip_update(struct view *view, const struct model *live)
     uint64_t say_count = strip->lesson.say_count;
     if (live->lesson.state == LESSON_NONE) return;
     if (is_waiting(strip) && live->lesson.state == LESSON_RUNS) strip->continued_ns = live->view_ns;
-    if (live->lesson.state != strip->lesson.state || live->lesson.say_count != say_count)
-        strip->changed_ns = live->view_ns;
     strip->lesson = live->lesson;
     sanitize(&strip->lesson);
     if (!view->past) strip->back = 0;
@@ -106,8 +104,8 @@ void strip_forward(struct view *view, const struct model *model)
     struct lesson_strip *strip = &view->strip;
     if (strip->back > 0) show_page(view, strip->back - 1);
     else if (view->past) show_page(view, 0);
-    else if (model->view_ns >= strip->changed_ns + DOUBLE_PRESS_NS) {
-        strip->changed_ns = model->view_ns;
+    else if (model->view_ns >= strip->ignores_until_ns) {
+        strip->ignores_until_ns = model->view_ns + DOUBLE_PRESS_NS;
         snprintf(view->outgoing, sizeof(view->outgoing), "next");
     }
 }

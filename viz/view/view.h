@@ -47,10 +47,8 @@ struct lesson_strip {
     uint32_t count, back;
     /* Real time at which the lesson continued; messages lost before this are not drawn. */
     uint64_t continued_ns;
-    /* Real time at which the user last continued, or at which the lesson continued or showed a new
-     * page. */
-    uint64_t changed_ns;
-    bool is_hidden; /* hide the strip, because the web page shows the text separately */
+    uint64_t ignores_until_ns; /* real time until which Enter counts as a double press */
+    bool is_hidden;            /* hide the strip, because the web page shows the text separately */
     struct strip_page pages[STRIP_PAGES];
 };
 
