@@ -27,8 +27,8 @@ static int list_lessons(void)
     return EXIT_OK;
 }
 
-/* The parts of all lessons are numbered from 0. Each lesson has two slots; in a lesson with one
- * part, the second slot has no plan. */
+/* The parts of all lessons are numbered from 0. Each lesson has LESSON_PARTS slots, and
+ * unused slots have no plan. */
 static const struct lesson_part *part_at(uint32_t index)
 {
     return &lessons[index / LESSON_PARTS].parts[index % LESSON_PARTS];

@@ -17,6 +17,7 @@ EMBED(lesson_old_leader, "plans/lessons/06-old-leader.plan")
 EMBED(lesson_log_repair, "plans/lessons/07-log-repair.plan")
 EMBED(lesson_counting, "plans/lessons/08-counting.plan")
 EMBED(lesson_own_term, "plans/lessons/08-own-term.plan")
+EMBED(lesson_safe_commit, "plans/lessons/08-safe-commit.plan")
 EMBED(lesson_one_way, "plans/lessons/09-one-way.plan")
 EMBED(lesson_paused_leader, "plans/lessons/10-paused-leader.plan")
 EMBED(lesson_snapshot, "plans/lessons/11-snapshot.plan")
@@ -49,7 +50,8 @@ const struct lesson lessons[] = {
     { "a majority is not enough",
       "Figure 8, with the rule switched off, then on",
       { { "08-counting.plan", embedded_lesson_counting, "commit-by-counting", EXIT_UNSAFE },
-        { "08-own-term.plan", embedded_lesson_own_term, NULL, EXIT_OK } } },
+        { "08-own-term.plan", embedded_lesson_own_term, NULL, EXIT_OK },
+        { "08-safe-commit.plan", embedded_lesson_safe_commit, NULL, EXIT_OK } } },
     { "a one-way cut",
       "why terms keep rising",
       { { "09-one-way.plan", embedded_lesson_one_way, NULL, EXIT_OK } } },

@@ -1,4 +1,4 @@
-/* ctl/lessons.h - the table of guided lessons. Each lesson consists of one or two plans in
+/* ctl/lessons.h - the table of guided lessons. Each lesson consists of up to three plans in
  * plans/lessons, which are built into the program.
  * Owns   the order and titles of lessons, and the bug and the expected exit code of each part. All
  *        other text is in the plans. The last `say` in a plan is shown when the plan ends, even if
@@ -10,7 +10,7 @@
 #include "bugs/bug.h"
 #include "fault/plan/plan.h"
 
-enum { LESSON_PARTS = 2 };
+enum { LESSON_PARTS = 3 };
 struct lesson_part {
     /* file name in plans/lessons, and the text of the plan, or NULL if there is no such part */
     const char *file, *plan;

@@ -474,17 +474,17 @@ static void a_reader_can_finish_a_lesson(void **state)
     leave_page(&terminal, "\r", "over", 5); /* Enter starts the second part */
     await_page(&terminal, "waits", 1, "with the correct rule");
     /* Backspace shows the last page of the first part, and the cluster as it was then */
-    await_text(&terminal, "6/10");
+    await_text(&terminal, "6/13");
     type(&terminal, "\x7f");
-    await_text(&terminal, "5/10");
+    await_text(&terminal, "5/13");
     await_text(&terminal, "UNSAFE: unsafe commit");
     assert_true(shows_page(&terminal, "waits", 1, "with the correct rule"));
     type(&terminal, "\r");
-    await_text(&terminal, "6/10");
+    await_text(&terminal, "6/13");
     assert_null(strstr(terminal.output, "UNSAFE"));
     json_decref(terminal_ask(&terminal, "next back\n")); /* restart the first part */
     await_page(&terminal, "waits", 1, "it is a bug");
-    await_text(&terminal, "1/10");
+    await_text(&terminal, "1/13");
     terminal.length = 0;
     type(&terminal, "q");
     assert_int_equal(terminal_close(&terminal), 0);

@@ -259,7 +259,7 @@ static void page_contains_the_text_of_a_lesson(void **state)
                  "It is over.");
 }
 
-/* Lesson 8 has two parts with five pages each. */
+/* Lesson 8 has three parts with 13 pages in total. */
 static void recorded_lesson_can_be_read_on_a_phone(void **state)
 {
     char url[512];
@@ -273,22 +273,22 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     browser_visit(
         browser, url,
         "document.title.startsWith('Raft lesson 8') && typeof current == 'number' && current >= 0");
-    assert_value("byId('number').textContent", "page 1 of 10");
+    assert_value("byId('number').textContent", "page 1 of 13");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
     assert_value("screenBox.textContent.includes('Figure 8 (a)')", "false");
     assert_value("screenBox.children[3].textContent.slice(0, PHONE_COLUMNS).includes('[2]')",
                  "true");
     browser_click(browser, "[data-do=page-back]");
-    assert_value("byId('number').textContent", "page 1 of 10");
+    assert_value("byId('number').textContent", "page 1 of 13");
     assert_page_fits_a_small_window();
     /* Enter shows the next page, even after a click on Back */
     browser_click(browser, "[data-do=page-back]");
     browser_press(browser, "Enter");
-    assert_value("byId('number').textContent", "page 2 of 10");
+    assert_value("byId('number').textContent", "page 2 of 13");
     /* a page does not show messages that were lost before it */
     browser_click(browser, "#chapters li:nth-child(5) button");
-    assert_value("byId('number').textContent", "page 5 of 10");
+    assert_value("byId('number').textContent", "page 5 of 13");
     assert_value("screenBox.textContent.includes('+1 entry')", "false");
 }
 
