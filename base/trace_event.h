@@ -120,7 +120,7 @@ enum topic topic_find(const char *name);
     X(CLOCK_RATE, FAULT, "sets the cluster clock to {a.x}")                                        \
     X(SLOW_DISK, FAULT, "slow-disk {a.ms}ms on {other}")                                           \
     X(SKEWED, FAULT, "skew {a.skew} on {other}")                                                   \
-    X(UNSAFE, FAULT, "SAFETY BROKEN: {a.invariant}")                                               \
+    X(UNSAFE, FAULT, "UNSAFE: {a.invariant}")                                                      \
     X(PLAN_STEP, PLAN, "line {extra}: {command}")                                                  \
     X(PLAN_FAILED, FAULT, "PLAN FAILED{line}: {command}")                                          \
     X(CALLED, PLAN, "client calls {command} (operation {extra})")                                  \

@@ -240,7 +240,7 @@ void status_print(json_t *status, FILE *file)
     const char *bug = json_string_value(json_object_get(status, "bug"));
     fprintf(file, "%s: %s%s%s, clock %gx, supervisor pid %lld\n",
             json_string_value(json_object_get(status, "name")),
-            json_is_true(json_object_get(status, "safe")) ? "safe" : "SAFETY BROKEN",
+            json_is_true(json_object_get(status, "safe")) ? "safe" : "UNSAFE",
             bug != NULL ? ", with the bug " : "", bug != NULL ? bug : "",
             json_number_value(json_object_get(json_object_get(status, "clock"), "rate")),
             integer(status, "pid"));

@@ -113,7 +113,7 @@ static void violation_pauses_all_peers(void **state)
     snprintf(part, sizeof(part), "the term of peer %u went back", restored);
     reports("TM", part);
     struct output status = RUN("status", "--name", cluster.name);
-    assert_contains(status.out, "SAFETY BROKEN");
+    assert_contains(status.out, "UNSAFE");
     assert_contains(status.out, "TM: term decreased: the term of peer ");
     assert_contains(RUN("watch", "--dump", "--name", cluster.name).out, "UNSAFE");
     /* the peers continue, but the violation stays in the status */

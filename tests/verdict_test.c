@@ -76,13 +76,13 @@ static const struct failure_row {
       "run",
       "vote-not-stored",
       KILLS_DURING_WRITES,
-      "SAFETY BROKEN: ",
+      "UNSAFE: peer ",
       { NULL } },
     { "sim: a recording opens at a violation",
       "sim",
       "vote-not-stored",
       KILLS_DURING_WRITES,
-      "SAFETY BROKEN: ",
+      "UNSAFE: peer ",
       { NULL } },
     { "sim: an operation without an answer names the missing majority",
       "sim",
@@ -193,7 +193,7 @@ static void recording_opens_at_the_wrong_answer(void **state)
             RUN(commands[i], "--bug", "read-without-quorum", "plans/bugs/read-without-quorum.plan");
         if (i > 0 && failed.code != 3) skip(); /* on real processes, the bug depends on timing */
         const char *peer = value_after(failed.out, " on peer ");
-        snprintf(time, sizeof(time), " 00:%06.3f SAFETY BROKEN: not linearizable",
+        snprintf(time, sizeof(time), " 00:%06.3f UNSAFE: not linearizable",
                  atof(value_after(peer, " at ")));
         const char *frame =
             RUN("play", value_after(failed.out, "ringside play "), "--dump", "--size", "250x40")

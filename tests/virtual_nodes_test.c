@@ -42,7 +42,10 @@ static void seeds_find_the_bug(void **state)
     if (strcmp(invariant, "NODE") == 0 || found.code < EXIT_UNMET) fail_msg("%s", found.out);
     const char *recording = value_after(found.out, "# recording: ringside play ");
     struct output frame = RUN("play", "--dump", "--size", "120x40", recording);
-    assert_contains(frame.out, strcmp(invariant, "LV") == 0 ? "PLAN FAILED" : "SAFETY BROKEN");
+    /* look for the event, which says more than the verdict in the header */
+    if (strcmp(invariant, "LV") == 0) assert_contains(frame.out, "PLAN FAILED");
+    else if (strstr(frame.out, "UNSAFE: not linearizable: ") == NULL)
+        assert_contains(frame.out, "UNSAFE: peer ");
 
     assert_int_equal(sscanf(value_after(found.out, "raft.py' "), "%511[^`]", smallest), 1);
     struct output repeated = RUN("sim", "--node", node, smallest);

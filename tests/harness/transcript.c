@@ -498,7 +498,7 @@ static bool run_line(struct script *script, const char *line, size_t length)
         const char *extra = next_word(&rest);
         if (extra != NULL) return fail(script, "unexpected word '%s'", extra);
         if (script->cores->checker.violated == NULL) return true;
-        snprintf(script->error, script->error_size, "SAFETY BROKEN (%s): %s",
+        snprintf(script->error, script->error_size, "UNSAFE (%s): %s",
                  script->cores->checker.violated, script->cores->checker.text);
         return false;
     }

@@ -84,9 +84,7 @@ static void paint_row(struct film *film, uint64_t back)
         char *caption = film->frame.caption;
         if (strncmp(violation, "LV: ", 4) == 0)
             text_plan_failure(description + 2, caption, sizeof(film->frame.caption));
-        else
-            snprintf(caption, sizeof(film->frame.caption), "SAFETY BROKEN: %.200s",
-                     description + 2);
+        else snprintf(caption, sizeof(film->frame.caption), "UNSAFE: %.200s", description + 2);
     }
     paint(film, row->event.time_ns);
     film->hold_ms = hold_ms[selection_detail_of(&row->event)];

@@ -112,11 +112,11 @@ static void put_failure(struct out *out, const char *name, const char *descripti
     const char *history = strstr(description, "not linearizable: ");
     out->length = 0;
     /* omit the line of the plan, because it is not the cause of the violation */
-    if (history != NULL) out_add(out, "SAFETY BROKEN: %s", history);
+    if (history != NULL) out_add(out, "UNSAFE: %s", history);
     else if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) {
         text_plan_failure(description, out->text, out->size);
         out->length = strlen(out->text);
-    } else out_add(out, "SAFETY BROKEN: %s. Rule %s: %s", description, kind->name, kind->text);
+    } else out_add(out, "UNSAFE: %s. Rule %s: %s", description, kind->name, kind->text);
 }
 
 /* Change "vote request from 4" to "vote requests from 1 3 4". */
