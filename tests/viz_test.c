@@ -77,6 +77,8 @@ static const struct screen screens[] = {
     { "large-messages-80x24", scene_messages_in_flight, 80, 24, false, "b" },
     { "large-unsafe-160x50", scene_unsafe, 160, 50, false, "b" },
     { "large-snapshots-120x40", scene_snapshots, 120, 40, false, "b" },
+    { "large-partition-120x40", scene_partition, 120, 40, false, "b" },
+    { "large-candidate-120x40", scene_candidate, 120, 40, false, "b" },
     { "large-many-80x24", scene_many, 80, 24, false, "40b" },
     { "failed-80x24", scene_failed, 80, 24, false, "\xf2" },
     { "failed-100x40", scene_failed, 100, 40, false, "\xf2" },

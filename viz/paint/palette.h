@@ -141,6 +141,7 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(FULL, L'█', L'#', NULL)                                                                      \
     X(UPPER_HALF, L'▀', L'"', NULL)                                                                \
     X(LOWER_HALF, L'▄', L'o', NULL)                                                                \
+    X(BASELINE, L'▁', L'_', NULL)                                                                  \
     X(MORE_LEFT, L'…', L'<', NULL)                                                                 \
     X(MORE_RIGHT, L'…', L'>', NULL)
 #define GLYPH_ENUM(name, ...) GLYPH_##name,
