@@ -259,6 +259,30 @@ static void page_contains_the_text_of_a_lesson(void **state)
                  "It is over.");
 }
 
+/* Check all pages of lesson 8 on a phone, and return to the current page. */
+static void assert_nothing_is_clipped(void)
+{
+    free(browser_evaluate(browser, "window.start = current"));
+    assert_value("marks('p').filter(i => (show(i), screenBox.scrollWidth > screenBox.clientWidth "
+                 "|| /Enter|press /i.test(byId('text').textContent))).join()",
+                 "");
+    assert_value("show(marks('p')[3]) ?? screenBox.children[1].textContent.includes('safe')",
+                 "true");
+    assert_value("show(marks('p')[4]) ?? screenBox.children[1].textContent.includes('UNSAFE')",
+                 "true");
+    assert_value(
+        "screenBox.innerText.replace(/\\s+/g, ' ').includes('once a majority has stored it')",
+        "true");
+    assert_value("show(marks('p')[9]) ?? byId('exercise').textContent.includes('Restart peer 1')",
+                 "true");
+    assert_value("showMessages(true) ?? [...diagram.querySelectorAll('tspan')].map(line => "
+                 "line.getBoundingClientRect().right <= "
+                 "byId('diagram').getBoundingClientRect().right).reduce((a, b) => a && b)",
+                 "true");
+    assert_value("markUp('two `leader`s')[1].textContent", "leaders");
+    free(browser_evaluate(browser, "showMessages(false), show(window.start)"));
+}
+
 /* Lesson 8 has three parts with 13 pages in total. */
 static void recorded_lesson_can_be_read_on_a_phone(void **state)
 {
@@ -279,6 +303,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_value("screenBox.textContent.includes('Figure 8 (a)')", "false");
     assert_value("screenBox.children[3].textContent.slice(0, PHONE_COLUMNS).includes('[2]')",
                  "true");
+    assert_nothing_is_clipped();
     browser_click(browser, "[data-do=page-back]");
     assert_value("byId('number').textContent", "page 1 of 13");
     assert_page_fits_a_small_window();

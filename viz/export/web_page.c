@@ -65,7 +65,8 @@ static char *row_text(struct page *page, WINDOW *window, int y)
     return text;
 }
 
-/* Add the title and the text of a lesson's page. */
+/* Add the title and the text of a lesson's page. A closing page may end with an exercise, so also
+ * add the number with which the reader can start the lesson. */
 static void put_lesson(FILE *file, const struct lesson_page *page)
 {
     const char *const texts[] = { page->title, page->text };
@@ -76,10 +77,7 @@ static void put_lesson(FILE *file, const struct lesson_page *page)
         for (size_t at = 0; at < sizes[i] && texts[i][at] != '\0'; at++)
             fputc(texts[i][at] >= ' ' && texts[i][at] <= '~' ? texts[i][at] : ' ', file);
     }
-    if (page->state == LESSON_OVER)
-        fprintf(file,
-                " (To control the cluster yourself, run `ringside learn %llu` in a terminal.)",
-                U(page->number));
+    if (page->state == LESSON_OVER) fprintf(file, "\t%llu", U(page->number));
 }
 
 static void add_frame(void *context, const struct film_frame *frame)

@@ -1,12 +1,13 @@
 "use strict";
 const byId = id => document.getElementById(id);
 const screenBox = byId("screen"), slider = byId("slider"), speed = byId("speed"), caption = byId("caption");
-const COLUMNS = 120, ROWS = 35 /* visible rows */, PHONE_COLUMNS = 56, FIRST_STYLE = 0xe000;
-const TOP = 48, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
+const COLUMNS = 120, ROWS = 35 /* visible rows */, PHONE_COLUMNS = 62, FIRST_STYLE = 0xe000;
+const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
 const button = action => document.querySelector(`[data-do=${action}]`);
 const isPhone = () => innerWidth < 600;
+const rowHeight = () => isPhone() ? 2 * ROW_HEIGHT : ROW_HEIGHT;
 
 /* ---- frames ---- */
 
@@ -16,6 +17,16 @@ async function unpack(text) {
   return new Response(stream).text();
 }
 
+/* The closing page of a lesson may end with an exercise for the terminal. It begins with the first
+ * sentence that tells the reader to use the cluster. */
+function readPage(title, text, closes) {
+  const sentences = text.split(/(?<=[.!?]) /);
+  const first = closes ? sentences.findIndex(s => /\b(press|try it|yourself|you control)\b|type `|` selects/i.test(s)) : -1;
+  if (first < 0) return { title, text };
+  return { title, text: sentences.slice(0, first).join(" ") || "This is the end of the lesson.",
+    exercise: `Run \`ringside learn ${closes}\` and go to this page. ${sentences.slice(first).join(" ")}` };
+}
+
 /* The format is described in web_page.c. An empty row is the same as in the previous frame. */
 function readRecordings(text) {
   let rows = [], lastCaption = "", lesson = null, begin = 0;
@@ -23,10 +34,10 @@ function readRecordings(text) {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, ...lines] = frame.split("\n");
-      const [time, at, mark, row, event, caption, title, text] = head.split("\t");
+      const [time, at, mark, row, event, caption, title, text, closes] = head.split("\t");
       rows = lines.map((line, y) => line || rows[y]);
       lastCaption = text ? "" : caption || lastCaption;
-      if (text) lesson = { title, text };
+      if (text) lesson = readPage(title, text, closes);
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption,
         lesson, rows, part: diagrams.length });
     }
@@ -63,30 +74,72 @@ function drawRow(row) {
   });
 }
 
-/* Return the rows of a frame for a phone. The table of peers loses the columns between the terms and the logs,
- * so that the logs are visible without scrolling. */
-function narrowRows(rows) {
-  const texts = rows.map(row => row.replace(/[\ue000-\ue0ff]/g, "")), middle = texts[2].match(/voted for.*committed  /);
-  if (!middle) return rows;
-  const end = texts.findIndex(text => /^ (latest )?event /.test(text));
-  const isKept = x => x < middle.index - 1 || x >= middle.index + middle[0].length;
-  const narrow = (row, x = 0) => row.replace("possibly uncommitted", "not yet ".padEnd(20, "─"))
-    .replace(/[^\ue000-\ue0ff]/g, character => isKept(x++) ? character : "");
-  return rows.map((row, y) => y > 0 && y < end ? narrow(row) : row);
+/* ---- frames on a phone ---- */
+
+/* A cell is a style and a character. */
+const toCells = (row, style) => [...row].flatMap(c => c >= "\ue000" ? (style = c, []) : style + c);
+const toRow = cells => cells.map((cell, x) => cell[0] === cells[x - 1]?.[0] ? cell[1] : cell).join("");
+const toText = cells => cells.map(cell => cell[1]).join("");
+const trimEnd = cells => cells.slice(0, toText(cells).trimEnd().length + 1); /* a log entry ends with a space */
+
+/* Wrap cells into exactly `count` rows, so that the parts below them don't move. */
+function wrap(cells, count) {
+  const text = toText(cells), rest = cells.filter((_, x) => !text.startsWith("   ", x));
+  const lines = [...toText(rest).matchAll(new RegExp(`\\S.{0,${PHONE_COLUMNS - 3}}(?<! [\\^o])(?= |$)`, "g"))];
+  return Array.from({ length: count }, (_, y) =>
+    lines[y] ? [cells[0], ...rest.slice(lines[y].index, lines[y].index + lines[y][0].trimEnd().length)] : []);
+}
+
+/* Split the header into two rows: the summary, and the verdict without the time. The end of a long
+ * summary goes in front of the verdict if it fits. */
+function narrowHeader(cells) {
+  const text = toText(cells), status = text.search(/(bug \S+ · )?recorded ·|\S+ · /);
+  const verdict = cells.slice(status, text.lastIndexOf("· ")), extra = toText(verdict).match(/recorded · /);
+  if (extra) verdict.splice(extra.index, extra[0].length);
+  const [first, second] = wrap(cells.slice(0, status), 2);
+  const join = (left, right) => [...left, ...Array(Math.max(PHONE_COLUMNS - left.length - right.length, 0)).fill(cells[0]), ...right];
+  return [join(first, []), join(second.length + verdict.length < PHONE_COLUMNS ? second : [], verdict)];
+}
+
+/* Keep the roles and terms of the table of peers, and the logs. If the logs are empty, keep the votes and timers. */
+function narrowTable(table) {
+  const titles = toText(table[1]), middle = titles.match(/voted for.*committed +/), term = titles.indexOf("term");
+  if (!middle) return table;
+  const hasLogs = !titles.includes("no log entries");
+  const [from, to] = hasLogs ? [middle.index + middle[0].length - 1, -1] : [middle.index - 1, PHONE_COLUMNS - 6];
+  const legend = table.at(-1).filter(cell => !"╰─╯".includes(cell[1]));
+  return [...table.slice(1, -1).map(row => trimEnd([...row.slice(1, term - 2), ...row.slice(term, term + 4), ...row.slice(from, to)])),
+    ...wrap(legend, 1)];
+}
+
+/* Rearrange a frame for a phone. Long lines are wrapped, and only the first pane remains. */
+function narrowRows(frameRows) {
+  const rows = frameRows.map(row => toCells(row)), texts = rows.map(toText);
+  const tabs = texts.findIndex(text => text.startsWith(" F2 events"));
+  const latest = texts.findIndex(text => /^ (latest )?event /.test(text));
+  const paneEnd = texts[tabs + 1].indexOf("╮") + 1 || COLUMNS;
+  const pane = rows.slice(tabs + 1, ROWS).map(row => trimEnd(row.slice(0, paneEnd)));
+  const body = latest < 0 ? [...wrap(pane[0], 2), ...pane.slice(1)]
+    : [...narrowTable(rows.slice(1, latest)), ...wrap(rows.slice(latest, tabs).flat(), 4), ...pane];
+  return [...narrowHeader(rows[0]), ...body].map(toRow).concat(frameRows.slice(ROWS));
 }
 
 function drawScreen() {
-  const { rows } = frames[current];
-  (isPhone() ? narrowRows(rows) : rows).forEach((row, y) => {
-    const line = screenBox.children[y];
+  const { rows } = frames[current], shown = isPhone() ? narrowRows(rows) : rows;
+  while (screenBox.children.length > shown.length) screenBox.lastChild.remove();
+  drawn.length = screenBox.children.length;
+  shown.forEach((row, y) => {
+    const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
     if (drawn[y] === row) return;
     drawn[y] = row;
     line.replaceChildren(...drawRow(row));
     /* hide the terminal's tab bar, whose keys don't work here */
     line.className = line.textContent.startsWith(" F2 events") ? "tabs" : "";
   });
-  screenBox.className = screenBox.children[1].className === "tabs" ? "logs" : "";
+  screenBox.className = toText(toCells(rows[1])).startsWith(" F2 events") ? "logs" : "";
 }
+
+/* ---- the current frame ---- */
 
 function show(number) {
   const next = Math.max(0, Math.min(number, frames.length - 1)), frame = frames[next], before = frames[current];
@@ -112,7 +165,10 @@ function followChapters() {
   }
 }
 
-/* Text in `backquotes` is a key or appears on the screen. */
+/* Text in `backquotes` is a key or appears on the screen. A plural ending belongs to the marked word. */
+const markUp = text => text.replace(/`([^`]*)`(s\b)?/g, "`$1$2`").split("`").map((part, i) =>
+  Object.assign(document.createElement(i % 2 ? "kbd" : "span"), { textContent: part }));
+
 function showLesson(lesson) {
   byId("lesson").hidden = !lesson;
   if (!lesson) return;
@@ -121,21 +177,49 @@ function showLesson(lesson) {
   button("page").setAttribute("aria-disabled", current >= all.at(-1));
   if (lesson === shownLesson) return;
   shownLesson = lesson;
-  const parts = lesson.text.split("`").map((text, i) => {
-    const part = document.createElement(i % 2 ? "kbd" : "span");
-    part.textContent = text;
-    return part;
-  });
   byId("number").textContent = `page ${pages.filter(i => i <= current).length} of ${pages.length}`;
   document.title = document.querySelector("h1").textContent = lesson.title;
-  byId("text").replaceChildren(...parts);
+  byId("text").replaceChildren(...markUp(lesson.text));
+  byId("exercise").hidden = !lesson.exercise;
+  byId("exercise").lastChild.replaceChildren(...markUp(lesson.exercise ?? ""));
 }
 
 /* ---- diagram ---- */
 
+/* Fit the diagram to a phone: omit the times, move the lanes together, and wrap the text of each row. */
+function narrowDiagram(drawing) {
+  const lanes = drawing.querySelectorAll(".h"), width = byId("stage").clientWidth - 16;
+  const lanesWidth = Math.min(26 * lanes.length, width / 2), end = +lanes[lanes.length - 1].getAttribute("x");
+  const newX = x => 4 + (x - LEFT) * (lanesWidth - 14) / (end - LEFT), newY = y => TOP + (y - TOP) * rowHeight() / ROW_HEIGHT;
+  const move = (node, name, to) => node.setAttribute(name, to(+node.getAttribute(name)));
+  drawing.setAttribute("width", width);
+  move(drawing, "height", newY);
+  for (const node of lanes) move(node, "x", newX);
+  for (const node of drawing.querySelectorAll("circle")) { move(node, "cx", newX); move(node, "cy", newY); }
+  for (const node of drawing.querySelectorAll(":scope > path")) {
+    const path = node.getAttribute("d"), half = path.includes("l") ? 4 : 0; /* a cross begins at its corner */
+    node.setAttribute("d", path.replace(/([ML])(\d+) (\d+)/g, (_, to, x, y) => `${to}${newX(+x + half) - half} ${newY(+y + half) - half}`)
+      .replace(/V(\d+)/, (_, y) => "V" + newY(y)).replace(/H(\d+)/, (_, x) => "H" + newX(x)));
+  }
+  for (const node of drawing.querySelectorAll(".t")) node.remove();
+  for (const node of drawing.querySelectorAll("text:not(.h)")) {
+    const room = Math.floor((width - lanesWidth) / 6.7), y = newY(node.getAttribute("y") - 4) + 4;
+    const lines = node.textContent.trim().match(new RegExp(`\\S.{0,${room - 1}}(?= |$)|\\S+`, "g")) ?? [];
+    node.style.fontSize = "11px";
+    node.replaceChildren(...lines.map((line, i) => {
+      const span = document.createElementNS(drawing.namespaceURI, "tspan");
+      span.setAttribute("x", lanesWidth);
+      span.setAttribute("y", y + 12 * i - 6 * (lines.length - 1));
+      span.textContent = line;
+      return span;
+    }));
+  }
+}
+
 function drawDiagram(part) {
   diagram.innerHTML = `${diagrams[part]}<style>svg{background:none;display:block}#now{fill:#58a6ff;opacity:.3}` +
     "#peers{position:sticky;top:0;height:32px;margin-bottom:-32px;background:var(--screen)}</style>";
+  if (isPhone()) narrowDiagram(diagram.firstElementChild);
   /* keeps the peer numbers fixed while the diagram scrolls */
   const drawing = diagram.firstElementChild, peers = drawing.cloneNode();
   peers.id = "peers";
@@ -144,21 +228,21 @@ function drawDiagram(part) {
   const marker = document.createElementNS("http://www.w3.org/2000/svg", "rect");
   marker.id = "now";
   marker.setAttribute("width", "100%");
-  marker.setAttribute("height", ROW_HEIGHT);
+  marker.setAttribute("height", rowHeight());
   drawing.append(marker);
 }
 
 function clickDiagram(event) {
   if (event.target.closest("#peers")) return;
   const y = event.clientY - diagram.querySelector("#peers + svg").getBoundingClientRect().top;
-  const row = Math.round((y - TOP) / ROW_HEIGHT), { part } = frames[current];
+  const row = Math.round((y - TOP) / rowHeight()), { part } = frames[current];
   go(frames.findIndex(frame => frame.row === row && frame.part === part));
 }
 
 /* Mark the row of the current frame, and scroll there. */
 function followDiagram(frame) {
-  const y = TOP + frame.row * ROW_HEIGHT, box = byId("diagram");
-  diagram.querySelector("#now").setAttribute("y", y - ROW_HEIGHT / 2);
+  const y = TOP + frame.row * rowHeight(), box = byId("diagram");
+  diagram.querySelector("#now").setAttribute("y", y - rowHeight() / 2);
   box.scrollTop = y - box.clientHeight / 2;
 }
 
@@ -233,7 +317,7 @@ const actions = {
 const keys = {
   " ": "play", ArrowLeft: "back", ArrowRight: "step", "<": "election-back", ">": "election", "{": "fault-back",
   "}": "fault", "!": "failure", Enter: "page", Backspace: "page-back", ",": "back", ".": "step", Home: "first", End: "last",
-  "+": "faster", "-": "slower",
+  PageDown: "page", PageUp: "page-back", "+": "faster", "-": "slower",
 };
 
 function listen() {
@@ -247,20 +331,21 @@ function listen() {
   document.addEventListener("keydown", event => {
     const action = actions[keys[event.key]], on = event.target;
     if (!action || event.ctrlKey || event.altKey || event.metaKey || on === speed) return;
-    if ((event.key === " " || event.key === "Enter") && on.closest("button")) return;
+    if (event.key.startsWith("Page") && marks("p").length === 0) return;
+    if ((event.key === " " || event.key === "Enter") && on.closest("button, summary")) return;
     event.preventDefault();
     action();
   });
   diagram.addEventListener("click", clickDiagram);
-  addEventListener("resize", () => { fit(); drawScreen(); });
+  addEventListener("resize", () => { fit(); drawScreen(); drawDiagram(frames[current].part); followDiagram(frames[current]); });
 }
 
 /* ---- page ---- */
 
-/* Choose the font size at which the dashboard fits into the window. On a phone, only half of its
- * columns fit. */
+/* Choose the font size at which the dashboard fits into the window. A phone shows fewer
+ * columns. */
 function fit() {
-  const probe = document.createElement("span"), stage = byId("stage"), PADDING = 16;
+  const probe = document.createElement("span"), stage = byId("stage"), PADDING = isPhone() ? 8 : 16;
   probe.textContent = "0".repeat(100);
   probe.style.cssText = "position:fixed;font:100px var(--mono)";
   stage.append(probe);
@@ -268,7 +353,7 @@ function fit() {
   probe.remove();
   const height = innerWidth < 900 ? Infinity : stage.clientHeight - PADDING;
   const size = Math.min((stage.clientWidth - PADDING) / (isPhone() ? PHONE_COLUMNS : COLUMNS) / ratio, height / ROWS / 1.25);
-  screenBox.style.fontSize = Math.floor(size * 10) / 10 + "px";
+  screenBox.style.fontSize = (isPhone() ? Math.floor(size * 1.25) / 1.25 : Math.floor(size * 10) / 10) + "px";
 }
 
 const firstSentence = text => text.replaceAll("`", "").match(/^.*?[.?!](?= |$)|^.*/)[0];
@@ -304,7 +389,6 @@ function addChapters() {
 
 unpack(byId("frames").textContent).then(text => {
   readRecordings(text);
-  screenBox.append(...frames[0].rows.map(() => document.createElement("div")));
   slider.max = frames.length - 1;
   addMarks();
   addChapters();
