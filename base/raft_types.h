@@ -75,7 +75,8 @@ struct term_run { /* consecutive log entries with the same term */
     X(V1, "vote changed", "a peer votes at most once in a term, even if it restarts")              \
     X(TM, "term decreased", "a peer's term never decreases")                                       \
     X(LA, "leader lost entries", "a leader never changes or deletes entries of its own log")       \
-    X(LM, "logs do not match", "if two logs have the same entry, they are equal up to that entry") \
+    X(LM, "logs do not match",                                                                     \
+      "if two logs have the same entry, they are identical up to that entry")                      \
     X(LC, "leader lacks an entry", "a new leader has every entry that was committed before")       \
     X(SM, "peers diverge", "all peers apply the same entries in the same order, each entry once")  \
     X(SN, "wrong snapshot",                                                                        \

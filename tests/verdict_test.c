@@ -310,9 +310,8 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_contains(terminal.output, "\n# failed: line 5: ");
     words[0] = "run";
     run(words);
-    assert_contains(
-        out,
-        "\n  kills: 0\n"); /* if stdout is not a terminal, counters that are zero are also printed */
+    /* if stdout is not a terminal, counters that are zero are also printed */
+    assert_contains(out, "\n  kills: 0\n");
     assert_contains(out, "\n# failed: line 5: ");
 }
 

@@ -22,7 +22,7 @@ static const struct prompt_case {
     { "the prompt suggests nothing if the cursor is before the arguments",
       ":kill 3\001\006\006\006\006", "", ":kill 3\n", CONNECTED },
     { "w writes to the leader that the selected peer can reach", "1w",
-      "goes to stale leader 2; for peer 4, add: on 4", ":put KEY VALUE on 2\n", TWO_LEADERS },
+      "goes to stale leader 2; for peer 4, end with: on 4", ":put KEY VALUE on 2\n", TWO_LEADERS },
     { "Enter does not use the suggested peer as a value", "1w\n", "", ":put KEY VALUE on 2\n",
       TWO_LEADERS },
     { "a typed peer replaces the suggested one", "1wcolor blue on 1", "", ":put color blue on 1\n",

@@ -219,6 +219,21 @@ static void steady_writes_leave_room_for_the_election(void **state)
     free(model);
 }
 
+static void filter_applies_to_the_lanes(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_messages_in_flight();
+    struct view *view = new_view(model, true);
+    type_keys(view, model, "\xf7/VOTE?\n");
+    char *text = frame_text(model, view, 80, 24);
+    assert_int_equal(view->pane, PANE_LANES);
+    assert_non_null(strstr(text, "4 > 3 vote?"));
+    assert_null(strstr(text, "heartbeat"));
+    free(text);
+    free(view);
+    free(model);
+}
+
 /* A long filter is fully visible, and so are the names of the panes. */
 static void filter_is_visible(void **state)
 {
@@ -531,6 +546,7 @@ int main(void)
                                          cmocka_unit_test(all_color_schemes_show_the_same_text),
                                          cmocka_unit_test(empty_lanes_are_explained),
                                          cmocka_unit_test(filter_is_visible),
+                                         cmocka_unit_test(filter_applies_to_the_lanes),
                                          cmocka_unit_test(
                                              steady_writes_leave_room_for_the_election),
                                          cmocka_unit_test(writes_and_faults_move_no_pane),

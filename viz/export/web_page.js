@@ -116,7 +116,7 @@ function narrowTable(table) {
 function narrowRows(frameRows) {
   const rows = frameRows.map(row => toCells(row)), texts = rows.map(toText);
   const tabs = texts.findIndex(text => text.startsWith(" F2 events"));
-  const latest = texts.findIndex(text => /^ (latest )?event /.test(text));
+  const latest = tabs - 2; /* the latest event takes two rows; a zoomed pane hides it */
   const paneEnd = texts[tabs + 1].indexOf("╮") + 1 || COLUMNS;
   const pane = rows.slice(tabs + 1, ROWS).map(row => trimEnd(row.slice(0, paneEnd)));
   const body = latest < 0 ? [...wrap(pane[0], 2), ...pane.slice(1)]

@@ -49,7 +49,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
         break;
     case VIEW_PROMPT: prompt_open(&view->prompt, L':', ""); break;
     case VIEW_FILTER:
-        view_show_pane(view, PANE_EVENTS);
+        view_show_pane(view, view->pane == PANE_LANES ? PANE_LANES : PANE_EVENTS);
         view->filter[0] = L'\0';
         prompt_open(&view->prompt, L'/', "");
         break;

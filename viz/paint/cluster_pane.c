@@ -108,7 +108,7 @@ static enum ink link_ink(const struct circle *circle, uint32_t from, uint32_t to
     const struct link_rule *rule = &circle->model->cluster.link[from][to].rule;
     if (from == circle->view->selected && to == circle->view->link_to) return INK_SELECTED;
     if (rule->cut) return INK_DEAD;
-    return link_rule_is_faultless(rule) ? INK_FAINT : INK_FAULT;
+    return link_rule_is_faultless(rule) ? INK_QUIET : INK_FAULT;
 }
 
 /* Return the straight path between the edges of two badges. If the two directions are drawn
@@ -164,7 +164,7 @@ static bool is_drawn(const struct circle *circle, uint32_t a, uint32_t b)
     enum ink forward = link_ink(circle, a, b), back = link_ink(circle, b, a);
     if (circle->has_walls && forward == INK_DEAD && back == INK_DEAD) return false;
     if (is_active(circle, a) || is_active(circle, b) || forward != back) return true;
-    return forward != INK_FAINT && (forward != INK_FAULT || !is_all_faulty(cluster));
+    return forward != INK_QUIET && (forward != INK_FAULT || !is_all_faulty(cluster));
 }
 
 /* Draw a link. The line is dotted if the link is cut or ends at a dead peer. */
@@ -335,12 +335,10 @@ static bool reserve_cells(const struct circle *circle, struct point p, int width
 /* Return an arrowhead that points to the receiver. */
 static enum glyph arrow_of(const struct path *path)
 {
-    static const enum glyph arrows[] = { GLYPH_MESSAGE,      GLYPH_MESSAGE_DOWN_RIGHT,
-                                         GLYPH_MESSAGE_DOWN, GLYPH_MESSAGE_DOWN_LEFT,
-                                         GLYPH_MESSAGE_LEFT, GLYPH_MESSAGE_UP_LEFT,
-                                         GLYPH_MESSAGE_UP,   GLYPH_MESSAGE_UP_RIGHT };
+    static const enum glyph arrows[] = { GLYPH_MESSAGE, GLYPH_MESSAGE_DOWN, GLYPH_MESSAGE_LEFT,
+                                         GLYPH_MESSAGE_UP };
     /* a cell is twice as high as it is wide */
-    return arrows[lround(atan2(2 * path->dy, path->dx) / M_PI_4) & 7];
+    return arrows[lround(atan2(2 * path->dy, path->dx) / M_PI_2) & 3];
 }
 
 /* Draw the arrowheads of either the stationary messages or the moving ones. Moving arrowheads pass

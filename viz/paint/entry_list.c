@@ -12,7 +12,7 @@ enum { INDEX = 1, INDEX_WIDTH = 7, TERM = 10, COMMAND = 16, COMMAND_MAX = 48, GA
 /* in clusters with more peers, show the size of a set instead of its members */
 enum { DIGITS_MAX = 9 };
 enum { ITEMS_MIN = 24 }; /* screen columns needed for the list of keys and values */
-enum { NARROW = 72 };    /* below this width, only two peer sets are shown */
+enum { NARROW = 78 };    /* below this width, only two peer sets are shown */
 
 /* The columns on the right. Each shows a set of peers, such as those that have stored the entry. */
 static const struct {

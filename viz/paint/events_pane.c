@@ -8,11 +8,9 @@
 #include "base/text.h"
 #include "viz/view/lesson_strip.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <string.h>
-#include <wctype.h>
 
 enum { TIME_WIDTH = 10, ACTORS_WIDTH = 7, SENTENCE_MAX = 320, BUSY_EVENTS = 100 };
 enum { ROOMY_ROWS = 16 }; /* below this height, each event is limited to one row */
@@ -197,6 +195,9 @@ static void make_sentence(struct sentence *sentence, const struct feed_line *lin
     name_others(&out, line->others);
     explain_election(&out, &model->feed, event);
     if (description != NULL) put_failure(&out, model->cluster.page.first_violation, description);
+    bool is_own_raft = model->cluster.bug[0] == '\0' && model->output[1].path[0] == '\0';
+    if (event->kind == TRACE_COMMITTED && is_own_raft && !model->past)
+        out_add(&out, ": a majority has it");
     if (death != NULL) out_add(&out, "; %s", death);
     /* routine events need no repeat count, because they show a range of indexes */
     if (line->count > reports && !feed_is_routine(event->kind))
@@ -243,7 +244,7 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     return combined;
 }
 
-/* Change "becomes candidate in term 6 after 158 ms without a leader" to "times out, becomes
+/* Change "becomes candidate in term 6 after 158 ms without a heartbeat" to "times out, becomes
  * candidate in term 6". */
 static void shorten_timeout(char *text)
 {
@@ -317,26 +318,18 @@ static bool matches_filter(const struct sentence *sentence, const struct feed_li
                            const wchar_t *filter, uint32_t peers)
 {
     char all[SENTENCE_MAX + 64], actors[32];
-    int length = snprintf(all, sizeof(all), "%s %s %s",
-                          text_actors(line->event.kind, line->peers, peers, actors), sentence->text,
-                          topic_name(trace_topic(line->event.kind)));
-    size_t wanted = wcslen(filter);
-    for (size_t at = 0; at + wanted <= (size_t)length; at++) {
-        size_t i = 0;
-        while (i < wanted &&
-               towlower((wint_t)filter[i]) == (wint_t)tolower((unsigned char)all[at + i]))
-            i++;
-        if (i == wanted) return true;
-    }
-    return false;
+    snprintf(all, sizeof(all), "%s %s %s",
+             text_actors(line->event.kind, line->peers, peers, actors), sentence->text,
+             topic_name(trace_topic(line->event.kind)));
+    return text_matches(all, filter);
 }
 
-/* Return true if this kind of event may be hidden to make room for others. Client writes stay
- * visible because they explain the entries in the logs; the feed combines many writes into one
- * line. */
+/* Return true if this kind of event may be hidden to make room for others. Client writes and the
+ * leader's commits stay visible because they explain the entries in the logs; the feed combines
+ * many of them into one line. */
 static bool can_be_hidden(uint32_t kind)
 {
-    return feed_is_frequent(kind) && kind != TRACE_PROPOSED;
+    return feed_is_frequent(kind) && kind != TRACE_PROPOSED && kind != TRACE_COMMITTED;
 }
 
 /* Return how many rows frequent events may use: the rows that other events leave free, but at least
@@ -394,6 +387,8 @@ static int room_for_minor(const struct model *model, const struct view *view, in
 static int room_for_kind(const struct view *view, uint32_t kind, int rows)
 {
     if (feed_is_milestone(kind)) return rows;
+    if (kind == TRACE_COMMITTED && view->hide_routine) return 0;
+    if (kind == TRACE_COMMITTED) return MAX_OF(rows / 6, 1);
     return kind == TRACE_PROPOSED && !view->replay ? MAX_OF(rows / 4, 3) : rows / 2 + 1;
 }
 
@@ -466,9 +461,8 @@ static const struct feed_line *latest_line(const struct feed *feed)
 }
 
 /* Return the newest write, its commit or a snapshot, if it is newer than `line`. Otherwise, return
- * `line`. In lessons, these events are rare enough to be important. */
-static const struct feed_line *latest_in_lesson(const struct feed *feed,
-                                                const struct feed_line *line)
+ * `line`. Without a load, these events are rare enough to be important. */
+static const struct feed_line *latest_write(const struct feed *feed, const struct feed_line *line)
 {
     if (line == NULL || line->event.kind == TRACE_UNSAFE) return line;
     for (const struct feed_line *later = line; later < feed->lines + feed->count; later++) {
@@ -519,7 +513,8 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     const struct feed_line *line = latest_line(&model->feed);
     struct sentence sentence;
     char text[32];
-    if (strip_is_active(view)) line = latest_in_lesson(&model->feed, line);
+    if (strip_is_active(view) || (!view->past && model->commits_per_s < 2))
+        line = latest_write(&model->feed, line);
     /* During playback and between two events, keep showing the last important event. */
     if (view->past && !view->playback.on && view->playback.time_ns == 0 &&
         recording_event(model->recording, view->at, &recorded.event)) {

@@ -35,11 +35,6 @@ static int place_peers(struct layout *layout, const struct area *all, const stru
     return y + 1 + roomy;
 }
 
-static int links_rows(const struct model *model)
-{
-    return (int)model->cluster.peers + 3 + BORDERS;
-}
-
 /* Return the maximum number of rows that a pane and its box can use, or 0 if there is no limit. */
 static int rows_needed(const struct model *model, const struct view *view)
 {
@@ -64,9 +59,9 @@ static void place_below(struct layout *layout, enum pane pane, int needed, int m
 /* Stack as many other panes as fit in `room`, the most important first. The
  * first one also gets any leftover rows. Return true if one of them is the log. */
 static bool stack_panes(struct layout *layout, struct area room, const struct model *model,
-                        const struct view *view)
+                        const struct view *view, bool wants_log)
 {
-    const int links = links_rows(model);
+    const int links = (int)model->cluster.peers + 3 + BORDERS;
     const bool has_link = view->link_to != 0;
     const struct {
         enum pane pane;
@@ -75,9 +70,8 @@ static bool stack_panes(struct layout *layout, struct area room, const struct mo
     } others[] = {
         { PANE_CLUSTER, DIAGRAM_ROWS, true },
         { PANE_LINKS, links, has_link },
-        { PANE_EVENTS, LIST_ROWS, !has_link },
-        { PANE_LOG, LIST_ROWS, true },
-        { PANE_LINKS, links, !has_link && view->pane != PANE_CLUSTER && room.rows > 3 * LIST_ROWS },
+        { PANE_EVENTS, LIST_ROWS, !has_link || !wants_log },
+        { PANE_LOG, LIST_ROWS, wants_log },
     };
     int rows = room.rows;
     bool has_log = false;
@@ -115,12 +109,12 @@ static void place_more_panes(struct layout *layout, const struct model *model,
     if (pane->rows < MAX_OF(LIST_ROWS, pane_rows[view->pane].rows + BORDERS)) return;
     struct area room = area_part(pane, 0, pane->columns - columns, pane->rows, columns);
     pane->columns -= columns;
-    if (!stack_panes(layout, room, model, view) && view->pane != PANE_LOG)
-        place_below(layout, PANE_LOG, rows_needed(model, view), LIST_ROWS);
-    int links = links_rows(model); /* a very tall diagram would be mostly empty */
-    if (view->pane == PANE_CLUSTER && view->link_to == 0 &&
-        pane->rows - links >= DIAGRAM_ROOMY_ROWS)
-        place_below(layout, PANE_LINKS, pane->rows - links, links);
+    /* a very tall diagram would be mostly empty, so the log goes below it */
+    bool has_log_below = view->pane == PANE_CLUSTER && pane->rows >= DIAGRAM_ROOMY_ROWS + LIST_ROWS;
+    int needed =
+        has_log_below ? MAX_OF(DIAGRAM_ROOMY_ROWS, pane->rows * 2 / 3) : rows_needed(model, view);
+    if (!stack_panes(layout, room, model, view, !has_log_below) && view->pane != PANE_LOG)
+        place_below(layout, PANE_LOG, needed, LIST_ROWS);
 }
 
 /* Place the keys, the user's writes, the timeline and the lesson, from the last row upwards. Return
@@ -212,13 +206,18 @@ static bool put_hidden_events(const struct area *area, int x, const struct model
     return x > begin;
 }
 
+static bool has_filter(enum pane pane)
+{
+    return pane == PANE_EVENTS || pane == PANE_LANES;
+}
+
 static void paint_boxed_pane(const struct area *box, enum pane pane, const struct model *model,
                              const struct view *view)
 {
     struct area inside = put_box(box, INK_FAINT);
     struct area edge = area_part(box, 0, 0, 1, box->columns - 1);
     int x = put_title(box, 1, pane_titles[pane], NULL);
-    if (pane != PANE_EVENTS || !put_hidden_events(&edge, x, model, view))
+    if (!has_filter(pane) || !put_hidden_events(&edge, x, model, view))
         put_title(box, 1, pane_titles[pane], pane_rows[pane].subtitle);
     put_hit(box, 0, 1, 1, box->columns, (struct hit){ HIT_PANE, pane, 0 });
     pane_rows[pane].paint(&inside, model, view);
@@ -231,7 +230,7 @@ static void paint_panes(const struct layout *layout, const struct model *model,
     paint_tabs(layout, model, view);
     if (layout->has_boxes) paint_boxed_pane(pane, view->pane, model, view);
     else {
-        int y = view->pane == PANE_EVENTS && put_hidden_events(pane, 0, model, view);
+        int y = has_filter(view->pane) && put_hidden_events(pane, 0, model, view);
         struct area body = area_part(pane, y, 0, pane->rows - y, pane->columns);
         pane_rows[view->pane].paint(&body, model, view);
     }

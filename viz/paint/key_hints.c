@@ -182,7 +182,8 @@ static void fill_two_rows(struct key_bar *bar, const struct area *actions)
     begin_row(bar, actions);
     add_peer_keys(bar);
     add_keys(bar, "ZTwH");
-    add_leader_key(bar, "select leader");
+    add_view_key(bar, VIEW_DIGITS, "select");
+    add_leader_key(bar, "leader");
     add_keys(bar, "P:Rm");
 }
 

@@ -58,13 +58,21 @@ static void add_append_fields(struct out *out, const struct trace_event *event)
     out_add(out, ")");
 }
 
-/* Return true if the f key hides a row. Client operations stay visible after a violation, because
- * they may explain it. */
+/* Return true if the filter or the f key hides a row. Client operations stay visible after a
+ * violation, because they may explain it. */
 static bool is_hidden(const struct space_time_row *row, const struct model *model,
                       const struct view *view)
 {
+    struct message_event message;
+    char text[256];
+    if (view->filter[0] != L'\0') {
+        space_time_text(row, text, sizeof(text));
+        return !text_matches(text, view->filter);
+    }
     if (trace_is_operation(row->event.kind) && model->cluster.page.violations > 0) return false;
-    return view->hide_routine && space_time_is_routine(row);
+    bool is_append =
+        message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST;
+    return view->hide_routine && (is_append || space_time_is_routine(row));
 }
 
 static void paint_row(const struct area *area, int y, const struct model *model,
@@ -111,9 +119,10 @@ void paint_space_time(const struct area *area, const struct model *model, const 
     }
     if (count == 0)
         put_text(area, 1, 1, INK_QUIET, "%s",
-                 diagram->rows == 0 ? "nothing has happened yet"
-                                    : "only routine events; press f to show them");
-    else if (view->hide_routine && oldest > 0 && (int)count < rows)
+                 diagram->rows == 0         ? "nothing has happened yet"
+                 : view->filter[0] != L'\0' ? "no recent event matches the filter; Esc clears it"
+                                            : "only routine events; press f to show them");
+    else if (view->hide_routine && view->filter[0] == L'\0' && oldest > 0 && (int)count < rows)
         put_text(area, 1 + (int)count, 1, INK_QUIET,
                  "routine events are hidden; press f to show them");
     for (uint32_t i = 0; i < count; i++) {

@@ -251,7 +251,7 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
                                                           : VOLATILE;
         else if (!is_mixed) continue; /* this log ends before the column's entries */
         if (is_mixed && page->last_index < slot->last) { /* show how far the peer is behind */
-            put_text(area, y, slot->x, INK_PLAIN, "1..%" PRIu64, page->last_index);
+            put_text(area, y, slot->x, INK_PLAIN, "to %" PRIu64, page->last_index);
             continue;
         }
         put_cell(area, y, slot->x, slot->width - grid->gap, content, term);

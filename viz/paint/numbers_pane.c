@@ -49,7 +49,7 @@ static uint32_t value_of(const struct number_cell *cell, enum series series)
 static void paint_plot(struct rows *rows, const struct numbers *numbers, enum series series,
                        enum ink ink, const char *unit, double scale)
 {
-    static const wchar_t full[] = L" ▁▂▃▄▅▆▇█", plain[] = L" .:-=+*#@";
+    static const wchar_t full[] = L" ▁▁▂▃▄▅▆▆", plain[] = L" .:-=+*#@";
     enum { STEPS = 8 };
     char text[32];
     uint32_t max_value = 0;
@@ -67,8 +67,9 @@ static void paint_plot(struct rows *rows, const struct numbers *numbers, enum se
             max_value == 0 ? 0 : (uint32_t)((value * (uint64_t)STEPS + max_value - 1) / max_value);
         put_char(rows->area, rows->y, x, ink, rows->area->theme->ascii ? plain[step] : full[step]);
     }
-    put_text(rows->area, rows->y, x + 1, INK_QUIET, "max %s%s",
-             text_short((uint64_t)((double)max_value * scale + 0.5), text), unit);
+    if (unit != NULL)
+        put_text(rows->area, rows->y, x + 1, INK_QUIET, "max %s%s",
+                 text_short((uint64_t)((double)max_value * scale + 0.5), text), unit);
 }
 
 /* ---- rows ---- */
@@ -147,7 +148,7 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     paint_samples(&rows, "one way", &numbers->delivery, "no message has arrived yet");
     paint_elections(&rows, numbers);
     paint_leaderless(&rows, numbers);
-    paint_plot(&rows, numbers, SERIES_LEADERLESS, INK_WARN, " ms", 1);
+    paint_plot(&rows, numbers, SERIES_LEADERLESS, INK_WARN, NULL, 1);
     paint_messages(&rows, numbers);
     paint_plot(&rows, numbers, SERIES_SENT, INK_TIMER, "/s", NUMBER_CELLS_PER_S);
     paint_lost(&rows, numbers);

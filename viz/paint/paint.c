@@ -122,6 +122,8 @@ void row_add(struct rows *rows, enum ink ink, const char *format, ...)
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
     rows->x = put_text(rows->area, rows->y, rows->x, ink, "%s", text);
+    if (rows->x > rows->area->columns + 2) /* trailing spaces may be cut off */
+        put_glyph(rows->area, rows->y, rows->area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 
 int put_number(const struct area *area, int y, int x, enum ink ink, int width, uint64_t number)
@@ -202,6 +204,12 @@ const struct hit *hits_find(const struct hits *hits, int y, int x)
             return &hits->place[i - 1].hit;
     }
     return NULL;
+}
+
+bool text_matches(const char *text, const wchar_t *filter)
+{
+    char wanted[256];
+    return snprintf(wanted, sizeof(wanted), "%ls", filter) >= 0 && strcasestr(text, wanted) != NULL;
 }
 
 const char *text_count(uint64_t number, char text[32])

@@ -96,10 +96,6 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(MESSAGE, L'▶', L'>', "cluster: a message, in the color of its sender's role")                \
     X(MESSAGE_DOWN, L'▼', L'v', NULL)                                                              \
     X(MESSAGE_LEFT, L'◀', L'<', NULL)                                                              \
-    X(MESSAGE_DOWN_RIGHT, L'◢', L'>', NULL)                                                        \
-    X(MESSAGE_DOWN_LEFT, L'◣', L'<', NULL)                                                         \
-    X(MESSAGE_UP_LEFT, L'◤', L'<', NULL)                                                           \
-    X(MESSAGE_UP_RIGHT, L'◥', L'>', NULL)                                                          \
     X(MESSAGE_UP, L'▲', L'^', NULL)                                                                \
     X(WALL, L'⣿', L':', "cluster: a partition; no message crosses this line")                      \
     X(COPY, L'²', L'"', "cluster: the second copy of a duplicated message")                        \

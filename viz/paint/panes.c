@@ -41,7 +41,7 @@ const struct pane_row pane_rows[PANE_COUNT] = {
                      .subtitle = "a space-time diagram; time runs downwards",
                      .columns = 100,
                      .paint = paint_space_time,
-                     .hints = "z" },
+                     .hints = "f/z" },
     [PANE_NUMBERS] = { .function_key = 8,
                        .subtitle = "rates, latencies and elections",
                        .columns = 100,

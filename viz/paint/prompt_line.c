@@ -14,7 +14,7 @@ static void describe_target(struct out *out, const struct cluster_state *cluster
     if (target == 0) target = cluster->leader;
     peer_set others = summary_leaders(cluster) & ~peer_bit(target);
     if (target != 0 && others != 0)
-        out_add(out, "goes to %s %u; for peer %d, add: on %d", summary_peer(cluster, target),
+        out_add(out, "goes to %s %u; for peer %d, end with: on %d", summary_peer(cluster, target),
                 target, __builtin_ctzll(others), __builtin_ctzll(others));
     else if (target != 0 && cluster->link[selected][target].rule.cut)
         out_add(out, "goes to leader %u, which peer %u cannot reach", target, selected);

@@ -115,14 +115,17 @@ static bool awaits_leader(const struct columns *columns, int x)
 }
 
 /* Write the number of a term at x, if it fits. Return the column after it. */
-static int put_term(const struct columns *columns, int x)
+static int put_term(const struct columns *columns, int x, bool is_repeated)
 {
+    enum { REPEAT_MIN = 24 }; /* a term's number is repeated after a mark only on a long band */
     uint64_t term = columns->cell[x].term;
     char text[32];
     int end = x;
     while (is_free(columns, end, term) &&
            columns->cell[end].has_leader == columns->cell[x].has_leader)
         end++;
+    if (is_repeated && (columns->cell[x - 1].mark <= TIMELINE_WRITE || end - x < REPEAT_MIN))
+        return x;
     int length = snprintf(text, sizeof(text), " term %" PRIu64 " ", term);
     if (x + length >= end) length = snprintf(text, sizeof(text), "%" PRIu64, term);
     if (x + length >= end) return x; /* keep a blank column before the next number */
@@ -136,7 +139,9 @@ static void paint_line(const struct columns *columns)
     for (int x = 0, next; x < columns->count; x = next) {
         const struct timeline_cell *cell = &columns->cell[x];
         enum ink ink = ink_of_cell(cell, cell->mark != TIMELINE_NO_MARK);
-        next = cell->term == shown || awaits_leader(columns, x) ? x : put_term(columns, x);
+        next = cell->term == 0 || awaits_leader(columns, x)
+                   ? x
+                   : put_term(columns, x, cell->term == shown);
         if (next > x) shown = cell->term;
         else if (cell->has_leader || cell->mark != TIMELINE_NO_MARK)
             next = put_glyph(area, 0, x, ink, marks[cell->mark].glyph);

@@ -64,7 +64,7 @@
     X(ROUTINE, "f", "f", "detail", NULL,                                                           \
       "events: hide or show appends, commits and lost messages; left and right skip hidden ones")  \
     X(FILTER, "/", "/", "filter", NULL,                                                            \
-      "events: show only those that match a filter; Esc clears it")                                \
+      "events, lanes: show only rows that match a filter; Esc clears it")                          \
     X(DIVERGENCE, "d", "d", "difference", NULL,                                                    \
       "log: go to the next index at which logs differ; :500 goes to entry 500")                    \
     X(LESS, "(", "(", "less", NULL,                                                                \
