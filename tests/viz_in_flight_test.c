@@ -184,6 +184,29 @@ static void messages_do_not_cover_each_other(void **state)
     free(model);
 }
 
+/* A request that waited for a dead peer is discarded when the peer restarts. */
+static void old_message_does_not_reappear_after_a_restart(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    struct message_event message = {
+        .event = TRACE_SENT, .from = 2, .to = 5, .kind = MESSAGE_VOTE_REQUEST
+    };
+    model->cluster.clock.rate_ppm = 0; /* lost messages have labels only if the clock is slow */
+    for (int is_lost = 0; is_lost <= 1; is_lost++) {
+        struct trace_event event;
+        if (is_lost) message.event = TRACE_LOST_DEAD;
+        message_event_encode(&message, &event);
+        model_event(model, &event, &model->cluster, 0);
+        char *frame = frame_text(model, view, 80, 24);
+        assert_int_equal(strstr(frame, " vote? ") == NULL, is_lost);
+        free(frame);
+    }
+    free(view);
+    free(model);
+}
+
 static void message_of_a_users_node_shows_its_type(void **state)
 {
     UNUSED(state);
@@ -242,6 +265,7 @@ int main(void)
         cmocka_unit_test(each_copy_of_a_message_has_its_own_end),
         cmocka_unit_test(dead_peer_loses_its_held_messages),
         cmocka_unit_test(messages_do_not_cover_each_other),
+        cmocka_unit_test(old_message_does_not_reappear_after_a_restart),
         cmocka_unit_test(message_of_a_users_node_shows_its_type),
         cmocka_unit_test(random_events_cause_no_crash),
     };

@@ -512,7 +512,7 @@ void paint_big_type(const struct area *area, const struct model *model, const st
         paint_log_pane(area, model, view); /* the lesson needs all logs and their marks */
         put_fill(&latest, 0, 0, latest.columns, INK_WARN, L' ');
         put_text(&latest, 0, 1, INK_WARN,
-                 "big type needs %d more rows for these logs; enlarge the window",
+                 "big type needs %d more rows; a larger terminal font also works",
                  peers * (BIG_ROWS + 1) + 1 - room);
         return;
     }

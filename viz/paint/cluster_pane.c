@@ -297,10 +297,11 @@ static void add_message(struct circle *circle, const struct transit *transit)
         return; /* the message would seem to cross the wall */
     if (is_noise(circle, transit) || !message_position(circle->model, transit, &message->progress))
         return;
-    bool has_arrived = transit->end == 0 ? message->progress >= 1 : transit->end == TRACE_LOST_DEAD;
     bool is_event = circle->model->past && circle->model->play_ppm == 0;
-    if (has_arrived && !is_event && !circle->model->cluster.peer[sent->to].process.alive)
-        return; /* messages to a dead peer disappear when they arrive */
+    bool is_to_dead = transit->end == 0 && !circle->model->cluster.peer[sent->to].process.alive;
+    /* Messages to a dead peer disappear when they arrive, and do not reappear when it restarts. */
+    if (!is_event && (transit->end == TRACE_LOST_DEAD || (is_to_dead && message->progress >= 1)))
+        return;
     bool is_stopped = transit->end == TRACE_LOST_CUT && !is_event;
     if (is_stopped && message->progress >= 0.5) return;
     if (circle->model->cluster.link[sent->from][sent->to].rule.cut && message->progress < 0.5)

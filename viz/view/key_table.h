@@ -58,7 +58,7 @@
     X(PANE_BACK, "", "shift+tab", NULL, NULL, "show the previous pane")                            \
     X(ZOOM, "z", "z", "zoom", NULL, "enlarge the pane to the whole screen, or restore it")         \
     X(BIG_TYPE, "b", "b", "big", NULL,                                                             \
-      "show peers and messages in big type, for projectors, or return to the normal view")         \
+      "turn big type on or off; for a projector, also enlarge the terminal's font")                \
     X(PAGE_UP, "", "pgup", NULL, NULL, "move up one page in the pane")                             \
     X(PAGE_DOWN, "", "pgdn", NULL, NULL, "move down one page in the pane")                         \
     X(ROUTINE, "f", "f", "detail", NULL,                                                           \
