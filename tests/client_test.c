@@ -58,6 +58,20 @@ static bool leads(uint32_t id)
     return ringside_leader(&cluster, id == leader ? 0 : leader) == id;
 }
 
+/* Find the leader, and return true if all peers know it. A peer that is still in the previous term
+ * would start an election in the leader's term and lose it. A stopped clock allows no retry. */
+static bool all_know_the_leader(void)
+{
+    leader = ringside_leader(&cluster, 0);
+    json_t *status = control_ask_ok(control, "status");
+    bool is_known = leader != 0;
+    for (uint32_t id = 1; id <= 3; id++)
+        is_known = is_known &&
+                   json_integer_value(json_object_get(status_peer(status, id), "leader")) == leader;
+    json_decref(status);
+    return is_known;
+}
+
 /* Remove the faults that a row's commands have injected. */
 static void undo_faults(void)
 {
@@ -89,7 +103,7 @@ static int count_applied(uint32_t id, const char *command)
 static void each_write_adds_one_entry(void **state)
 {
     const struct row *row = *state;
-    WAIT_UNTIL((leader = ringside_leader(&cluster, 0)) != 0);
+    WAIT_UNTIL(all_know_the_leader());
     other = leader % 3 + 1;
     for (size_t i = 0; i < COUNT(row->before) && row->before[i] != NULL; i++)
         execute(row->before[i]);
