@@ -223,7 +223,9 @@ static err_t wait_for_start(struct cluster *cluster)
                            id);
         cluster->children[id].pid = 0;
         exit_reason_describe(cluster->stderr_fd, 0, id, &info, reason, sizeof(reason));
-        cluster->stderr_copied = lseek(cluster->stderr_fd, 0, SEEK_END);
+        /* Discard the rest, because other peers may still be writing the same message. */
+        close(cluster->stderr_fd);
+        cluster->stderr_fd = -1;
         /* `reason` has only the last line of stderr, so keep the full logs if there is more */
         if (node_files_has_long_log(&cluster->node_files, id)) {
             char logs[PATH_MAX];

@@ -305,14 +305,18 @@ static void false_report_is_a_violation(void **state)
     assert_int_equal(count_events(event), 1);
 }
 
-static void missing_program_is_reported(void **state)
+/* All peers fail, and some of them do so while the supervisor is reporting the first failure. The
+ * repetitions make that likely. */
+static void missing_program_is_reported_once(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("up", "--headless", "--node", "./missing -x");
-    assert_int_equal(output.code, EXIT_INPUT);
-    assert_contains(output.err, "the node exited with code 127");
-    assert_contains(output.err, "./missing");
-    assert_ptr_equal(strchr(output.err, '\n') + 1, output.err + strlen(output.err));
+    for (int i = 0; i < 40; i++) {
+        struct output output = RUN("up", "--headless", "-n", "15", "--node", "./missing -x");
+        assert_int_equal(output.code, EXIT_INPUT);
+        assert_contains(output.err, "the node exited with code 127");
+        assert_contains(output.err, "./missing");
+        assert_string_equal(strchr(output.err, '\n'), "\n");
+    }
 }
 
 static bool has_slept(struct node_child *child)
@@ -440,7 +444,7 @@ int main(void)
         NODE_TEST(incomplete_utf8_character_is_removed),
         NODE_TEST(grade_reports_each_plan),
         NODE_TEST(plan_that_cannot_run_keeps_the_worst_verdict),
-        NODE_TEST(missing_program_is_reported),
+        NODE_TEST(missing_program_is_reported_once),
         NODE_TEST(wait_sleeps_if_stderr_is_closed),
         NODE_TEST(crash_at_startup_keeps_the_log),
         NODE_TEST(course_plan_survives_a_lost_first_request),
