@@ -435,6 +435,8 @@ static void on_verb(struct supervisor *supervisor, struct control_request *reque
         if (err != ERR_OK) reply_error(request, NULL, "%s", err_context());
         else reply(request, json_pack("{s:b,s:s}", "ok", 1, "done", text));
     }
+    if (err == ERR_OK && request->command.verb != VERB_RATE && supervisor->lesson_reader != NULL)
+        supervisor->lesson_reader->has_changed_cluster = true;
 }
 
 const struct control_command control_commands[] = {

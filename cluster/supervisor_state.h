@@ -13,10 +13,11 @@
 struct control_server;
 struct load;
 
-/* The navigation requests that the user of a lesson has made with `next` and `lesson`. */
+/* The requests that the user of a lesson has made with `next`, `lesson` and verbs. */
 struct lesson_reader {
     uint64_t continued;       /* number of times that the reader has continued (`next`) */
     bool wants_previous_part; /* true after `next back` */
+    bool has_changed_cluster; /* true after any verb except `rate` */
     uint32_t lesson_count;    /* the highest number that `lesson` accepts */
     uint32_t wanted_lesson;   /* N after `lesson N`, otherwise 0 */
 };

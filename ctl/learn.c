@@ -186,8 +186,8 @@ int learn_main(int argc, char **argv)
         "you read. Enter continues, and speeds up a running lesson. Backspace returns to the "
         "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
         "so a presentation clicker works. :lesson N jumps to lesson N. All other dashboard keys "
-        "work "
-        "as usual. For a projector, enlarge the terminal's font, because every lesson fits in "
+        "work as usual. If you change the cluster, Enter undoes your changes and returns to your "
+        "page. For a projector, enlarge the terminal's font, because every lesson fits in "
         "80x24. The b key shows roles, messages and logs in even bigger type.",
         0, 1
     };

@@ -18,6 +18,8 @@
 enum { FAST_PPM = 4 * PPM };
 /* Real time allowed for the peers to finish their turns before a page is recorded. */
 static const uint64_t SETTLE_NS = NS_PER_S / 5;
+/* Real time that a long `wait TIME` takes while a lesson returns to a page. */
+static const uint64_t REPLAYED_WAIT_NS = NS_PER_S / 4;
 
 struct running_lesson {
     /* This must be the first member: the backend's callbacks receive a pointer to it and cast that
@@ -34,6 +36,7 @@ struct running_lesson {
      * while the lesson is running, the reader has asked to skip ahead to the next page. */
     uint64_t continued;
     const struct step *step;
+    uint64_t plan_rate_ppm; /* the clock rate that the plan has set last */
     /* the backend's own record_failure, which this module wraps */
     uint64_t (*record_failure)(void *state, const char *invariant, uint32_t line,
                                const char *description);
@@ -72,12 +75,18 @@ static void show_page(struct running_lesson *lesson, enum lesson_state state, co
     lesson->continued = lesson->reader.continued;
     page->state = state;
     page->say_count++;
-    page->page++;
+    page->page += !page->is_on_hold;
     page->time_ns = lesson->live.cluster_ns;
     page->pane = pane;
     snprintf(page->text, sizeof(page->text), "%s", text);
     snprintf(page->enter, sizeof(page->enter), "%s", enter);
     publish_page(lesson);
+}
+
+/* Return true if the lesson is on its way back to the page on which the reader left it. */
+static bool is_returning(const struct running_lesson *lesson)
+{
+    return lesson->page.page < lesson->config->first_page && !lesson->page.is_on_hold;
 }
 
 static void mark_running(struct running_lesson *lesson)
@@ -106,7 +115,8 @@ static bool say(void *state, const char *text, enum pane pane)
     struct running_lesson *lesson = state;
     if (text == lesson->closing->value) return true;
     if (lesson->page.state == LESSON_WAITS) return try_continue(lesson);
-    if (lesson->reader.continued == lesson->continued)
+    if (is_returning(lesson)) lesson->page.rate_ppm = lesson->plan_rate_ppm;
+    else if (lesson->reader.continued == lesson->continued)
         lesson->page.rate_ppm = cluster_clock_rate(lesson->supervisor.cluster);
     cluster_set_clock_rate(lesson->supervisor.cluster, 0);
     show_page(lesson, LESSON_WAITS, text, pane, "continues");
@@ -122,6 +132,10 @@ static void limit_clock(struct running_lesson *lesson, const struct step *step)
     bool waits = step != NULL && step->kind == STEP_WAIT && step->time_ns > 0;
     clock_stop_at(lesson_clock(lesson), real_now_ns(),
                   waits ? lesson->live.cluster_ns + step->time_ns : 0);
+    if (is_returning(lesson) && lesson->page.state == LESSON_RUNS) {
+        uint64_t fast_ppm = waits ? MIN_OF(step->time_ns * PPM / REPLAYED_WAIT_NS, FAST_PPM) : 0;
+        cluster_set_clock_rate(lesson->supervisor.cluster, MAX_OF(lesson->plan_rate_ppm, fast_ppm));
+    }
     cluster_wake_all(lesson->supervisor.cluster);
 }
 
@@ -132,6 +146,7 @@ static err_t execute(void *state, const struct command *command, struct command_
     struct running_lesson *lesson = state;
     if (command->verb != VERB_RATE) return live_execute(&lesson->supervisor, command, effect);
     *effect = (struct command_effect){ 0 };
+    lesson->plan_rate_ppm = command->rate_ppm;
     cluster_set_clock_rate(lesson->supervisor.cluster, command->rate_ppm);
     return ERR_OK;
 }
@@ -164,42 +179,60 @@ static bool reader_has_left(struct running_lesson *lesson)
            (!lesson->config->is_headless && dashboard_has_exited(lesson));
 }
 
+/* Return true if the reader has changed the cluster, or has started the clock on a page. The next
+ * page might then contradict the screen. */
+static bool reader_improvises(const struct running_lesson *lesson)
+{
+    return lesson->reader.has_changed_cluster ||
+           (lesson->page.state == LESSON_WAITS &&
+            cluster_clock_rate(lesson->supervisor.cluster) != 0);
+}
+
 /* Supervise the cluster until something happens, or until real time `until_ns`. If there is no
- * dashboard, record the current page and turn it automatically. */
+ * dashboard or the lesson is returning to a later page, record the current page and turn it. */
 static void supervise(struct running_lesson *lesson, uint64_t until_ns)
 {
-    if (!lesson->config->is_headless || lesson->page.state == LESSON_RUNS) {
+    bool turns_page = lesson->config->is_headless || is_returning(lesson);
+    if (!turns_page || lesson->page.state == LESSON_RUNS) {
         supervisor_poll(&lesson->supervisor, until_ns);
         return;
     }
     uint64_t end_ns = real_now_ns() + SETTLE_NS;
     while (real_now_ns() < end_ns) supervisor_poll(&lesson->supervisor, end_ns);
     recorder_read(&lesson->recorder, real_now_ns());
-    lesson->reader.continued++;
+    lesson->reader.continued = lesson->continued + 1;
 }
 
-/* Show the closing text. The clock keeps running, so that the reader can experiment. Return false
- * if the lesson did not go as planned. */
-static bool show_closing_page(struct running_lesson *lesson,
+/* Show the closing text, or put the lesson on hold if its plan did not end as expected. The reader
+ * can then experiment. */
+static void show_closing_page(struct running_lesson *lesson,
                               const struct interpreter_result *result)
 {
     const struct lesson_config *config = lesson->config;
-    const struct step *closing = lesson->closing;
-    char text[sizeof(lesson->page.text)];
-    bool is_as_planned = interpreter_exit_code(result->end) == config->part->expected_code;
-    lesson->page.rate_ppm = PPM;
+    struct lesson_page *page = &lesson->page;
+    char text[sizeof(page->text)], enter[sizeof(page->enter)];
+    bool improvises = result->end == PLAN_RUNNING;
+    page->rate_ppm = PPM;
     clock_stop_at(lesson_clock(lesson), real_now_ns(), 0);
-    cluster_set_clock_rate(lesson->supervisor.cluster, PPM);
-    if (is_as_planned) {
-        show_page(lesson, LESSON_OVER, closing->value, closing->pane, config->enter_label);
-        return true;
+    if (!improvises) cluster_set_clock_rate(lesson->supervisor.cluster, PPM);
+    if (!improvises && interpreter_exit_code(result->end) == config->part->expected_code) {
+        show_page(lesson, LESSON_OVER, lesson->closing->value, lesson->closing->pane,
+                  config->enter_label);
+        return;
     }
-    snprintf(
-        text, sizeof(text),
-        "The lesson did not go as planned, perhaps because of something that you did. (%.250s)",
-        result->failure[0] != '\0' ? result->failure : "the bug had no effect");
-    show_page(lesson, LESSON_OVER, text, closing->pane, "starts again");
-    return false;
+    page->is_on_hold = true;
+    page->page = MAX_OF(page->page + (page->say_count == 0), config->first_page);
+    snprintf(enter, sizeof(enter), "to page %llu", U(page->page));
+    if (improvises)
+        snprintf(text, sizeof(text),
+                 "The lesson is on hold while you try things out. `Space` starts or stops the "
+                 "clock. `Enter` undoes your changes and returns to page %llu.",
+                 U(page->page));
+    else
+        snprintf(text, sizeof(text),
+                 "The lesson did not go as planned, perhaps because the machine is busy. (%.250s)",
+                 result->failure[0] != '\0' ? result->failure : "the bug had no effect");
+    show_page(lesson, LESSON_OVER, text, (enum pane)page->pane, enter);
 }
 
 static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const struct plan *plan)
@@ -207,19 +240,20 @@ static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const
     lesson->closing = &plan->steps[plan->count - 1];
     CHECK(lesson->closing->kind == STEP_SAY);
     struct interpreter *interpreter = interpreter_open(&lesson->live.backend, plan, NULL);
-    bool has_left = false, is_as_planned = true;
-    while (!(has_left = reader_has_left(lesson)) && interpreter_poll(interpreter) == PLAN_RUNNING) {
+    bool has_left = false;
+    while (!(has_left = reader_has_left(lesson)) && !reader_improvises(lesson) &&
+           interpreter_poll(interpreter) == PLAN_RUNNING) {
         limit_clock(lesson, interpreter_current_step(interpreter));
         if (lesson->page.state == LESSON_RUNS) speed_up(lesson);
         supervise(lesson, live_backend_real_ns(&lesson->live, interpreter_wake_ns(interpreter)));
     }
-    if (!has_left) is_as_planned = show_closing_page(lesson, interpreter_result(interpreter));
+    if (!has_left) show_closing_page(lesson, interpreter_result(interpreter));
     while (!has_left && !try_continue(lesson)) {
         supervise(lesson, real_now_ns() + NS_PER_S);
         has_left = reader_has_left(lesson);
     }
     interpreter_close(interpreter);
-    if (!has_left) return is_as_planned ? LESSON_END_NEXT : LESSON_END_REPEAT;
+    if (!has_left) return lesson->page.is_on_hold ? LESSON_END_REPEAT : LESSON_END_NEXT;
     if (lesson->reader.wants_previous_part) return LESSON_END_BACK;
     return lesson->reader.wanted_lesson != 0 ? LESSON_END_JUMP : LESSON_END_QUIT;
 }
@@ -283,7 +317,9 @@ enum lesson_end lesson_run(struct lesson_config *config, int *code, struct recor
 {
     static struct running_lesson lesson; /* static, because it is too large for the stack */
     struct plan plan;
-    lesson = (struct running_lesson){ .config = config, .reader.lesson_count = lesson_count };
+    lesson = (struct running_lesson){ .config = config,
+                                      .plan_rate_ppm = PPM,
+                                      .reader.lesson_count = lesson_count };
     if (lesson_parse(config->part, &plan) != ERR_OK) return LESSON_END_FAILED;
     enum lesson_end end = LESSON_END_FAILED;
     if (open_lesson(&lesson, &plan) == ERR_OK) {
@@ -291,6 +327,7 @@ enum lesson_end lesson_run(struct lesson_config *config, int *code, struct recor
         end = run_plan_with_reader(&lesson, &plan);
         if (lesson.dashboard > 0) dashboard_stop(lesson.dashboard);
         *code = lesson.code;
+        config->first_page = end == LESSON_END_REPEAT ? lesson.page.page : 0;
         if (end == LESSON_END_JUMP) config->number = lesson.reader.wanted_lesson;
         supervisor_close(&lesson.supervisor);
         live_backend_close(&lesson.live);

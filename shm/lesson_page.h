@@ -17,6 +17,9 @@ struct lesson_page {
     uint64_t rate_ppm; /* rate of the cluster clock when the lesson continues */
     /* cluster time at which the text appeared */
     uint64_t time_ns;
+    /* 1 if the lesson stopped early, for example because the user changed the cluster. The state is
+     * then LESSON_OVER, and continuing returns to page number `page`. */
+    uint64_t is_on_hold;
     char title[96];  /* title of the lesson; all three strings are null-terminated */
     char enter[96];  /* what the Enter key does, such as "continues" */
     char text[1024]; /* the lesson text; words in `backquotes` refer to something on the screen */

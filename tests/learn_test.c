@@ -495,23 +495,6 @@ static void a_reader_can_finish_a_lesson(void **state)
     assert_int_equal(count_in_file(sandbox_path("lesson.html"), "</html>"), 1);
 }
 
-/* If the reader forces a timeout early, the candidate wins before the lesson waits for it. The
- * lesson must continue. */
-static void lesson_continues_if_events_happen_early(void **state)
-{
-    UNUSED(state);
-    static struct terminal terminal;
-    open_lesson(&terminal, "1", "learn");
-    for (uint32_t page = 1; page < 7; page++) {
-        await_page(&terminal, "waits", page, "");
-        json_decref(terminal_ask(&terminal, "next\n"));
-        if (page == 2) json_decref(terminal_ask(&terminal, "timeout 3\n"));
-    }
-    await_page(&terminal, "over", 7, "you control the cluster");
-    json_decref(terminal_ask(&terminal, "down\n"));
-    assert_int_equal(terminal_close(&terminal), 0);
-}
-
 static bool peer_1_has(struct terminal *terminal, const char *member, long long value)
 {
     json_t *status = terminal_ask(terminal, "status\n");
@@ -585,7 +568,6 @@ int main(int argc, char **argv)
         IN_SANDBOX(writes_do_not_wait_for_each_other),
         cmocka_unit_test(lesson_texts_fit_a_small_screen),
         IN_SANDBOX(a_reader_can_finish_a_lesson),
-        IN_SANDBOX(lesson_continues_if_events_happen_early),
         IN_SANDBOX(dashboard_crash_is_reported),
         IN_SANDBOX(lesson_cluster_ends_with_its_program),
         IN_SANDBOX(small_terminal_is_refused),

@@ -77,7 +77,7 @@ static void put_lesson(FILE *file, const struct lesson_page *page)
         for (size_t at = 0; at < sizes[i] && texts[i][at] != '\0'; at++)
             fputc(texts[i][at] >= ' ' && texts[i][at] <= '~' ? texts[i][at] : ' ', file);
     }
-    if (page->state == LESSON_OVER) fprintf(file, "\t%llu", U(page->number));
+    if (page->state == LESSON_OVER && !page->is_on_hold) fprintf(file, "\t%llu", U(page->number));
 }
 
 static void add_frame(void *context, const struct film_frame *frame)

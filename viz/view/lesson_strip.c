@@ -79,7 +79,7 @@ void strip_update(struct view *view, const struct model *live)
              live->recording != NULL ? recording_end(live->recording) - 1 : 0);
     if (strip->lesson.rate_ppm != 0) view->previous_rate_ppm = strip->lesson.rate_ppm;
     if (strip->back > 0) strip->back++; /* if the user has paged back, stay on that page */
-    else open_pane(view);
+    else if (!strip->lesson.is_on_hold) open_pane(view);
 }
 
 /* ---- moving between pages ---- */
