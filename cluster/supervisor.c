@@ -188,7 +188,8 @@ void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns)
     trace_monitor_poll(supervisor->monitor);
     if (supervisor->recorder.poll != NULL)
         supervisor->recorder.poll(supervisor->recorder.state, real_now_ns());
-    if (supervisor->violated && !supervisor->peers_paused) pause_all_peers(supervisor);
+    if (supervisor->violated && !supervisor->peers_paused && !supervisor->config.runs_if_unsafe)
+        pause_all_peers(supervisor);
     if (supervisor->control != NULL) control_server_poll(supervisor->control, fds, count);
 }
 

@@ -4,7 +4,8 @@
  *        cluster/control_server.h, and plans to ctl/run_plan.h.
  * Always (SU1) the loop never waits for a peer's reply. After it has killed or paused a process, it
  *              waits at most two seconds for the signal to take effect
- *        (SU2) the first safety violation pauses all peers (SIGSTOP); later ones do not. */
+ *        (SU2) the first safety violation pauses all peers (SIGSTOP); later ones do not. Lessons
+ *              turn this off, to show the consequences. */
 #ifndef CLUSTER_SUPERVISOR_H
 #define CLUSTER_SUPERVISOR_H
 

@@ -25,6 +25,7 @@ struct lesson_reader {
 struct supervisor_config {
     struct cluster_config cluster;
     bool listen;           /* open a control socket under cluster.name */
+    bool runs_if_unsafe;   /* do not pause the peers after a violation (SU2) */
     struct event_log *log; /* log for the selected topics, or NULL */
     FILE *trace;           /* file for events of all topics, or NULL */
     uint32_t topics;

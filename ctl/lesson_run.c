@@ -29,6 +29,7 @@ struct running_lesson {
     struct recorder recorder;
     const struct lesson_config *config;
     const struct step *closing; /* the plan's last step, which contains the closing text */
+    bool has_reached_closing;
     struct preset preset;
     struct lesson_page page;
     struct lesson_reader reader;
@@ -113,7 +114,8 @@ static bool try_continue(struct running_lesson *lesson)
 static bool say(void *state, const char *text, enum pane pane)
 {
     struct running_lesson *lesson = state;
-    if (text == lesson->closing->value) return true;
+    lesson->has_reached_closing = text == lesson->closing->value;
+    if (lesson->has_reached_closing) return true;
     if (lesson->page.state == LESSON_WAITS) return try_continue(lesson);
     if (is_returning(lesson)) lesson->page.rate_ppm = lesson->plan_rate_ppm;
     else if (lesson->reader.continued == lesson->continued)
@@ -158,6 +160,15 @@ static uint64_t record_failure(void *state, const char *invariant, uint32_t line
     struct running_lesson *lesson = state;
     if (strcmp(invariant, FAILURE_LV) == 0) return lesson->live.cluster_ns;
     return lesson->record_failure(state, invariant, line, description);
+}
+
+/* Hide a violation from the interpreter until the last step, so that the lesson can go on and show
+ * the harm. */
+static const struct violation *get_violation(void *state)
+{
+    const struct running_lesson *lesson = state;
+    const struct supervisor *supervisor = &lesson->supervisor;
+    return supervisor->violated && lesson->has_reached_closing ? &supervisor->violation : NULL;
 }
 
 /* ---- running ---- */
@@ -289,6 +300,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
                      .preset = &lesson->preset,
                      .log_limit = plan->log_limit },
         .listen = !config->is_headless,
+        .runs_if_unsafe = true,
         .topics = TOPICS_DEFAULT,
     };
     err_t err = supervisor_open(&supervisor_config, &lesson->supervisor);
@@ -302,6 +314,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     live_backend_open(&lesson->live, &lesson->supervisor);
     lesson->live.backend.say = say;
     lesson->live.backend.execute = execute;
+    lesson->live.backend.get_violation = get_violation;
     lesson->live.backend.trace_step = NULL; /* lessons hide the plan's steps */
     lesson->record_failure = lesson->live.backend.record_failure;
     lesson->live.backend.record_failure = record_failure;

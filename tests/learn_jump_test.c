@@ -1,4 +1,4 @@
-/* tests/learn_jump_test.c - the reader leaves the running lesson: for another one, or to improvise. */
+/* tests/learn_jump_test.c - the reader jumps to another lesson, or improvises. */
 #include <string.h>
 #include <unistd.h>
 

@@ -159,6 +159,8 @@ static const struct figure {
         "1 1 1 4 4 5 5 6 6 6 7 7", "1 1 1 4 4 4 4", "1 1 1 4 4 5 5 6 6 6" } },
     { "Figure 8 (a)", { "1 2", "1 2", "1", "1", "1" } },
     { "Figure 8 (b)", { "1 2", "1 2", "1", "1", "1 3" } },
+    { "lacks the committed `2`", { "1 2", "1 2", "1 2", "1", "1 3" } },
+    { "overwritten the committed `2`", { "1 2", "1 3", "1 3", "1 3", "1 3" } },
     { "have its old `2`", { "1 2", "1 2", "1 2", "1", "1 3" } },
     { "has replaced the `2`", { "1 2", "1 3", "1 3", "1 3", "1 3" } },
 };
@@ -470,28 +472,32 @@ static void a_reader_can_finish_a_lesson(void **state)
     leave_page(&terminal, "n", "waits", 3); /* n has the same effect as Enter */
     await_page(&terminal, "waits", 4, "(c)");
     leave_page(&terminal, "\r", "waits", 4);
-    await_page(&terminal, "over", 5, "UNSAFE");
-    leave_page(&terminal, "\r", "over", 5); /* Enter starts the second part */
+    for (uint32_t page = 5; page < 7; page++) {
+        await_page(&terminal, "waits", page, "");
+        leave_page(&terminal, "\r", "waits", page);
+    }
+    await_page(&terminal, "over", 7, "the harm");
+    leave_page(&terminal, "\r", "over", 7); /* Enter starts the second part */
     await_page(&terminal, "waits", 1, "with the correct rule");
     /* Backspace shows the last page of the first part, and the cluster as it was then */
-    await_text(&terminal, "6/13");
+    await_text(&terminal, "8/15");
     type(&terminal, "\x7f");
-    await_text(&terminal, "5/13");
+    await_text(&terminal, "7/15");
     await_text(&terminal, "UNSAFE: unsafe commit");
     assert_true(shows_page(&terminal, "waits", 1, "with the correct rule"));
     type(&terminal, "\r");
-    await_text(&terminal, "6/13");
+    await_text(&terminal, "8/15");
     assert_null(strstr(terminal.output, "UNSAFE"));
     json_decref(terminal_ask(&terminal, "next back\n")); /* restart the first part */
     await_page(&terminal, "waits", 1, "it is a bug");
-    await_text(&terminal, "1/13");
+    await_text(&terminal, "1/15");
     terminal.length = 0;
     type(&terminal, "q");
     assert_int_equal(terminal_close(&terminal), 0);
     /* the output ends with the command that continues the lesson */
     assert_non_null(strstr(terminal.output, "ringside learn 8"));
-    /* the asciicast has a marker for each of the seven new pages that were shown */
-    assert_int_equal(count_in_file(sandbox_path("lesson.cast"), lessons[7].title), 7);
+    /* the asciicast has a marker for each of the nine new pages that were shown */
+    assert_int_equal(count_in_file(sandbox_path("lesson.cast"), lessons[7].title), 9);
     assert_int_equal(count_in_file(sandbox_path("lesson.html"), "</html>"), 1);
 }
 

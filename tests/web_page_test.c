@@ -270,10 +270,7 @@ static void assert_nothing_is_clipped(void)
                  "true");
     assert_value("show(marks('p')[4]) ?? screenBox.children[1].textContent.includes('UNSAFE')",
                  "true");
-    assert_value(
-        "screenBox.innerText.replace(/\\s+/g, ' ').includes('once a majority has stored it')",
-        "true");
-    assert_value("show(marks('p')[9]) ?? byId('exercise').textContent.includes('Restart peer 1')",
+    assert_value("show(marks('p')[11]) ?? byId('exercise').textContent.includes('Restart peer 1')",
                  "true");
     assert_value("showMessages(true) ?? [...diagram.querySelectorAll('tspan')].map(line => "
                  "line.getBoundingClientRect().right <= "
@@ -283,7 +280,7 @@ static void assert_nothing_is_clipped(void)
     free(browser_evaluate(browser, "showMessages(false), show(window.start)"));
 }
 
-/* Lesson 8 has three parts with 13 pages in total. */
+/* Lesson 8 has three parts with 15 pages in total. */
 static void recorded_lesson_can_be_read_on_a_phone(void **state)
 {
     char url[512];
@@ -297,7 +294,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     browser_visit(
         browser, url,
         "document.title.startsWith('Raft lesson 8') && typeof current == 'number' && current >= 0");
-    assert_value("byId('number').textContent", "page 1 of 13");
+    assert_value("byId('number').textContent", "page 1 of 15");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
     assert_value("screenBox.textContent.includes('Figure 8 (a)')", "false");
@@ -305,15 +302,15 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
                  "true");
     assert_nothing_is_clipped();
     browser_click(browser, "[data-do=page-back]");
-    assert_value("byId('number').textContent", "page 1 of 13");
+    assert_value("byId('number').textContent", "page 1 of 15");
     assert_page_fits_a_small_window();
     /* Enter shows the next page, even after a click on Back */
     browser_click(browser, "[data-do=page-back]");
     browser_press(browser, "Enter");
-    assert_value("byId('number').textContent", "page 2 of 13");
+    assert_value("byId('number').textContent", "page 2 of 15");
     /* a page does not show messages that were lost before it */
     browser_click(browser, "#chapters li:nth-child(5) button");
-    assert_value("byId('number').textContent", "page 5 of 13");
+    assert_value("byId('number').textContent", "page 5 of 15");
     assert_value("screenBox.textContent.includes('+1 entry')", "false");
 }
 
