@@ -309,6 +309,8 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     snprintf(lesson->page.title, sizeof(lesson->page.title), "%s",
              lessons[config->number - 1].title);
     count_pages(&lesson->page, config);
+    const char *letters = strstr(config->part->plan, "\n# letters: ");
+    if (letters != NULL) sscanf(letters, "\n# letters: %7s", lesson->page.peer_letters);
     lesson->supervisor.lesson_reader = &lesson->reader;
     mark_running(lesson);
     live_backend_open(&lesson->live, &lesson->supervisor);

@@ -2,7 +2,7 @@
  * plans/lessons, which are built into the program.
  * Owns   the order and titles of lessons, and the bug and the expected exit code of each part. All
  *        other text is in the plans. The last `say` in a plan is shown when the plan ends, even if
- *        it has failed.
+ *        it has failed. A comment such as "# letters: -ab" labels peers 2 and 3 as (a) and (b).
  * Leaves running a lesson to ctl/lesson_run.h. */
 #ifndef CTL_LESSONS_H
 #define CTL_LESSONS_H

@@ -20,6 +20,8 @@ struct lesson_page {
     /* 1 if the lesson stopped early, for example because the user changed the cluster. The state is
      * then LESSON_OVER, and continuing returns to page number `page`. */
     uint64_t is_on_hold;
+    /* for each peer from 1, its letter in a figure of the paper, or "-"; see strip_peer_label */
+    char peer_letters[8];
     char title[96];  /* title of the lesson; all three strings are null-terminated */
     char enter[96];  /* what the Enter key does, such as "continues" */
     char text[1024]; /* the lesson text; words in `backquotes` refer to something on the screen */

@@ -12,7 +12,9 @@
 static bool page_shows(struct model *model, enum pane pane, const char *text)
 {
     struct view *view = new_view(model, false);
-    model->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = pane };
+    model->lesson = (struct lesson_page){
+        .state = LESSON_WAITS, .say_count = 1, .pane = pane, .peer_letters = "-abcdef"
+    };
     strip_update(view, model);
     type_keys(view, model, "b");
     char *frame = frame_text(model, view, 80, 24);
@@ -22,11 +24,13 @@ static bool page_shows(struct model *model, enum pane pane, const char *text)
     return shows;
 }
 
-static void lesson_says_if_big_type_does_not_fit(void **state)
+static void figure_7_has_wide_cells_and_letters_on_a_small_screen(void **state)
 {
     UNUSED(state);
     struct model *model = scene_figure_7();
-    assert_true(page_shows(model, PANE_LOG, "big type needs 14 more rows"));
+    state_derive(&model->cluster);
+    assert_true(page_shows(model, PANE_LOG, " index    1     2     3 "));
+    assert_true(page_shows(model, PANE_LOG, " 7 (f)    1     1     1    [2]   [2] "));
     free(model);
 }
 
@@ -61,7 +65,7 @@ static void only_cuts_in_both_directions_are_a_partition(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(lesson_says_if_big_type_does_not_fit),
+        cmocka_unit_test(figure_7_has_wide_cells_and_letters_on_a_small_screen),
         cmocka_unit_test(logs_with_commands_take_the_space_of_roles),
         cmocka_unit_test(only_cuts_in_both_directions_are_a_partition),
     };

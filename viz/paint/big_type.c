@@ -13,7 +13,7 @@ enum { LINE_MIN_WIDTH = 80 /* minimum width of a peer's line */, LEFT = 4 };
 /* The arrows of messages and their labels are to the left of the peers. */
 enum { LABEL_COLUMN = 2, ARROWHEAD = 11, ROLE_COLUMN = 15 };
 enum { RECENT_ENTRIES = 8 };
-enum { SMALL_ROLE_WIDTH = 15 }; /* width of a role in normal type */
+enum { SMALL_ROLE_WIDTH = 22 }; /* width of a role in normal type */
 enum { LOG_MIN = 24 };          /* minimum width of a log in big type */
 enum { HEADLINE_ROWS = 5 };     /* height of the headline, with empty rows around it */
 /* sizes at scale 1: the rows of a letter, and the columns of a digit and of a vote symbol */
@@ -50,7 +50,7 @@ static bool is_log_in_first_line(const struct area *area, const struct block *bl
 static int log_column(const struct area *area, const struct block *block)
 {
     int number = big_width(block->peers > 9 ? "44 " : "4 ", 1);
-    if (block->only_log) return LEFT + number;
+    if (block->only_log) return LEFT + number + 1;
     if (block->small_log_end > 0) return term_column(block) + 1;
     if (block->has_small_role) return ROLE_COLUMN + number + SMALL_ROLE_WIDTH - 1;
     return is_log_in_first_line(area, block) ? term_column(block) + 2 * DIGIT_WIDTH + block->margin
@@ -80,18 +80,21 @@ static struct block choose_block(int rows, int columns, const struct model *mode
 {
     static const int sizes[][3] = { { 3, BIG_ROWS, 1 }, { 2, BIG_ROWS, 1 }, { 1, BIG_ROWS, 1 },
                                     { 1, 1, 1 },        { 1, 1, 0 },        { 1, 0, 0 } };
-    int peers = (int)model->cluster.peers,
-        digits = snprintf(NULL, 0, "%" PRIu64, model->cluster.term);
-    struct block block = { 1, peers * (BIG_ROWS + 1) < rows, 0, peers, 0, only_log, false, 0 };
+    int peers = (int)model->cluster.peers, has_row = peers * (BIG_ROWS + 1) < rows;
+    int digits = snprintf(NULL, 0, "%" PRIu64, model->cluster.term);
+    struct block block = { 1, has_row, 0, peers, 0, only_log, false, 0 };
     for (size_t i = 0; i < COUNT(sizes) && !only_log; i++) {
         int spare = columns - sizes[i][0] * LINE_MIN_WIDTH;
         block = (struct block){ sizes[i][0],           sizes[i][1], sizes[i][2], peers,
                                 MIN_OF(spare / 20, 4), false,       false,       0 };
         if (spare >= 0 && peers * rows_of(&block) <= rows) break;
     }
-    if (only_log || block.lower_rows > 0 || columns >= LINE_MIN_WIDTH + LOG_MIN) return block;
+    if (only_log || block.lower_rows == BIG_ROWS || columns >= LINE_MIN_WIDTH + LOG_MIN)
+        return block;
     /* there is room for a big role or for a big log, but not for both */
     int end = columns - digits * DIGIT_WIDTH - 1;
+    block.lower_rows = 0;
+    block.gap = has_row;
     block.has_small_role = end - term_column(&block) <= DIGIT_WIDTH || has_commands(model);
     if (!block.has_small_role) block.small_log_end = end;
     return block;
@@ -140,7 +143,7 @@ static void paint_votes_or_timer(const struct area *area, const struct model *mo
     const struct model_peer *peer = &model->cluster.peer[id];
     int peers = (int)model->cluster.peers;
     uint32_t left;
-    if (!peer->process.alive || peer->process.paused) return;
+    if (!peer->process.alive || peer->process.paused || area->rows == 0) return;
     if (peer->page.role == FOLLOWER) {
         if (state_timer_left_ppm(&model->cluster, id, &left)) put_big_timer(area, left);
     } else if (2 * peers <= area->columns) put_big_votes(area, model, id);
@@ -151,7 +154,8 @@ static void paint_votes_or_timer(const struct area *area, const struct model *mo
 static struct area log_area(const struct area *area, int y, const struct block *block)
 {
     int x = log_column(area, block), columns = area->columns - x;
-    if (block->small_log_end > 0) return area_part(area, y + 1, x, 1, block->small_log_end - x);
+    if (block->small_log_end > 0)
+        return area_part(area, y + 1 + block->gap, x, 1, block->small_log_end - x);
     if (is_log_in_first_line(area, block)) return area_part(area, y, x, BIG_ROWS, columns);
     return area_part(area, y + rows_of(block) - block->gap - block->lower_rows, x,
                      block->lower_rows, columns);
@@ -177,29 +181,26 @@ static void paint_progress_marks(const struct area *log, const struct cluster_st
     if (cluster->leader == 0 || cluster->leader == id) return;
     for (int x = width / 2 - 1; x < row.columns; x += width, index++) {
         if (index != follower->match_index && index != follower->next_index) continue;
-        put_fill(&row, 0, x - 1, 3, INK_CURSOR, L' ');
-        put_glyph(&row, 0, x, INK_CURSOR, index == follower->next_index ? GLYPH_NEXT : GLYPH_MATCH);
+        put_glyph(&row, 0, x, INK_STRONG, index == follower->next_index ? GLYPH_NEXT : GLYPH_MATCH);
     }
 }
 
-/* Draw the term of an entry in the middle of its cell. The digits are as high as the cell, so they
- * interrupt the upper and lower edges of the outline. */
-static void put_entry_term(const struct area *cell, enum ink ink, const char *text,
-                           bool is_outlined)
+/* Draw the term of an entry in the middle of its cell, in brackets unless it is solid. */
+static void put_entry_term(const struct area *cell, enum ink ink, const char *text, bool is_solid)
 {
-    int width = big_width(text, 1) - 1, x = (cell->columns - width + 1) / 2;
-    if (is_outlined) {
-        put_box(cell, ink);
-        put_fill(cell, 0, x, width, ink, L' ');
-        put_fill(cell, cell->rows - 1, x, width, ink, L' ');
+    static const enum glyph open[] = { GLYPH_OPEN_TOP, GLYPH_OPEN_MIDDLE, GLYPH_UPPER_HALF };
+    static const enum glyph close[] = { GLYPH_CLOSE_TOP, GLYPH_CLOSE_MIDDLE, GLYPH_UPPER_HALF };
+    for (int y = 0; y < BIG_ROWS && !is_solid; y++) {
+        put_glyph(cell, y, 0, ink, open[y]);
+        put_glyph(cell, y, cell->columns - 1, ink, close[y]);
     }
-    put_big(cell, 0, x, ink, 1, text);
+    put_big(cell, 0, (cell->columns - big_width(text, 1) + 2) / 2, ink, 1, text);
 }
 
 /* Draw the terms of the newest entries that fit. Committed entries are solid, and others are
- * outlined. If the next log begins in the next row, a line separates the solid cells. */
+ * in brackets. With `fills_all`, those are also solid, which makes long logs easier to compare. */
 static void paint_newest_entries(const struct area *area, const struct model *model, uint32_t id,
-                                 bool touches_next_log)
+                                 bool fills_all)
 {
     const struct cluster_state *cluster = &model->cluster;
     bool is_big = area->rows == BIG_ROWS;
@@ -218,14 +219,16 @@ static void paint_newest_entries(const struct area *area, const struct model *mo
         }
         if (found != ENTRY_PRESENT) continue;
         bool committed = index <= cluster->peer[id].page.commit_index;
-        enum ink ink = committed ? ink_of_committed(term) : ink_of_term(term);
+        bool is_solid = committed || fills_all;
+        enum ink ink = is_solid ? ink_of_committed(term) : ink_of_term(term);
         snprintf(text, sizeof(text), "%llu", (unsigned long long)term);
         struct area cell = area_part(area, 0, x, area->rows, width - is_big);
-        for (int y = 0; y < area->rows && committed; y++) put_fill(&cell, y, 0, width, ink, L' ');
-        if (committed && is_big && touches_next_log)
-            put_fill(&cell, BIG_ROWS - 1, 0, width, ink, glyph_char(area->theme, GLYPH_BASELINE));
+        for (int y = 0; y < area->rows && is_solid; y++) put_fill(&cell, y, 0, width, ink, L' ');
         if (!is_big) put_text(&cell, 0, committed ? 1 : 0, ink, committed ? "%s" : "[%s]", text);
-        else put_entry_term(&cell, ink, text, !committed);
+        else put_entry_term(&cell, ink, text, is_solid);
+        if (!is_solid || committed) continue;
+        put_char(&cell, 1, 0, ink, L'[');
+        put_char(&cell, 1, cell.columns - 1, ink, L']');
     }
 }
 
@@ -294,6 +297,7 @@ static void find_messages(struct exchange exchanges[], const struct model *model
 struct order {
     int y[PEER_MAX + 1]; /* the first row of each peer's block */
     peer_set above_wall; /* the last peer of each side, except for the last side */
+    bool has_wall_rows;  /* each wall has a row of its own, below the block */
 };
 
 /* Draw one layer of the arrows between peer `id` and other peers: the horizontal lines and the
@@ -328,9 +332,10 @@ static void paint_arrows(const struct area *area, const struct exchange *exchang
 
 /* ---- partitions ---- */
 
-/* Place the peers, so that the selected peer is among the `visible` ones that begin in row 0. */
+/* Place the peers, so that the selected peer is among the `visible` ones that begin in row 0.
+ * Walls can use `spare` rows. */
 static struct order order_peers(const struct cluster_state *cluster, const struct view *view,
-                                const struct block *block, int visible)
+                                const struct block *block, int visible, int spare)
 {
     struct order order = { 0 };
     peer_set groups[PEER_MAX];
@@ -347,15 +352,19 @@ static struct order order_peers(const struct cluster_state *cluster, const struc
         (int)first_visible((uint32_t)order.y[view->selected], (uint32_t)visible, cluster->peers);
     for (uint32_t id = 1; id <= cluster->peers; id++)
         order.y[id] = (order.y[id] - top) * rows_of(block);
+    order.has_wall_rows = block->gap == 0 && (int)count - 1 <= spare;
+    for (uint32_t i = 0; i < count && order.has_wall_rows; i++)
+        for (uint32_t id = 1; id <= cluster->peers; id++)
+            if (peer_in(groups[i], id)) order.y[id] += (int)i;
     return order;
 }
 
-/* Draw the line between two sides of a partition in the last row of a block. Unless that row is
- * empty, the line is at its lower edge. */
-static void paint_wall(const struct area *area, int y, const struct block *block)
+/* Draw the line between two sides of a partition below a block or in its last row. Unless
+ * that row is empty, the line is at its lower edge. */
+static void paint_wall(const struct area *area, int y, const struct block *block, bool is_below)
 {
-    enum glyph line = block->gap > 0 ? GLYPH_TIMER : GLYPH_BASELINE;
-    y += rows_of(block) - 1;
+    enum glyph line = block->gap > 0 || is_below ? GLYPH_TIMER : GLYPH_BASELINE;
+    y += rows_of(block) - !is_below;
     put_fill(area, y, 0, area->columns, INK_BAD, glyph_char(area->theme, line));
     put_text(area, y, LABEL_COLUMN, INK_BAD, " partition ");
 }
@@ -382,17 +391,17 @@ static void put_words(const struct area *area, enum ink ink, int scale, const ch
     put_if_fits(area, 2, put_big(area, 0, 0, ink, scale, first), ink, "%s", text + length);
 }
 
-/* Draw a peer's role, term, and timer or votes in normal type, in one row each. */
+/* Draw a peer's role in normal type, and below it the term and the timer or a candidate's votes. */
 static void paint_small_role(const struct area *area, const struct model *model, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    struct area votes = area_part(area, 2, 0, 1, area->columns);
     put_fill(area, 0, 0, area->columns, badge_ink(model, id), L' ');
     const char *role = summary_peer(&model->cluster, id);
     put_text(area, 0, (int)strlen(role) < area->columns, badge_ink(model, id), "%s", role);
     if (!peer->published) return;
-    put_text(area, 1, 0, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term);
-    paint_votes_or_timer(&votes, model, id);
+    int x = put_text(area, 1, 1, INK_STRONG, "term %" PRIu64 "  ", peer->page.term);
+    struct area votes = area_part(area, 1, x, 1, area->columns - x);
+    if (peer->page.role != LEADER) paint_votes_or_timer(&votes, model, id);
 }
 
 /* Draw a peer's term, and its timer or votes. */
@@ -407,10 +416,10 @@ static void paint_term_and_votes(const struct area *area, int y, const struct mo
                                   MIN_OF(log, term) - ROLE_COLUMN - 2);
     struct area entries = log_area(area, y, block);
     bool has_free_log = model->cluster.log_end == 0 && entries.rows == BIG_ROWS;
-    if (block->small_log_end > 0) { /* the timer, the log and the word "term" share the columns */
-        votes = area_part(area, y, log, 1, entries.columns);
+    if (block->small_log_end > 0) { /* the timer is above the log, and the term after them */
+        votes = area_part(area, y, log, peer->page.role != LEADER, entries.columns - 1);
         end = area->columns;
-        term = MAX_OF(block->small_log_end + 1 - DIGIT_WIDTH, term);
+        term = block->small_log_end + 1;
     } else if (has_free_log && (block->lower_rows == 0 || peer->page.role != FOLLOWER))
         votes = entries;
     struct area middle = area_part(area, y, term, upper, end - term);
@@ -425,13 +434,16 @@ static void paint_block(const struct area *area, int y, const struct model *mode
     enum ink ink = peer_ink(model, id);
     char number[16];
     /* draw only the selection marker, because the number is in big type */
-    struct area marks = area_part(area, y, 0, 1, 1), log = log_area(area, y, block);
+    struct area marks = area_part(area, y, block->only_log ? 0 : ROLE_COLUMN - 1, 1, 1),
+                log = log_area(area, y, block);
     put_peer(&marks, 0, model, view, id);
     put_hit(area, y, 0, rows_of(block), area->columns, (struct hit){ HIT_PEER, id, 0 });
     snprintf(number, sizeof(number), "%u ", id);
-    int x = put_big(area, y, block->only_log ? LEFT - 1 : ROLE_COLUMN, ink, block->scale, number);
-    if (is_published) paint_newest_entries(&log, model, id, rows_of(block) == BIG_ROWS);
+    int x = put_big(area, y, block->only_log ? LEFT + 1 : ROLE_COLUMN, ink, block->scale, number);
+    x += (id == 1) * block->scale; /* the 1 is narrower than other digits */
+    if (is_published) paint_newest_entries(&log, model, id, block->only_log);
     if (block->only_log) {
+        put_text(area, y + 1, 1, INK_STRONG, "%s", strip_peer_label(view, id, number));
         if (is_published && block->lower_rows > 0) paint_progress_marks(&log, &model->cluster, id);
     } else if (block->has_small_role) {
         x = log_column(area, block) - SMALL_ROLE_WIDTH;
@@ -448,82 +460,86 @@ static void paint_block(const struct area *area, int y, const struct model *mode
 /* Draw the sentences that describe the cluster, as many as fit in big type. */
 static void paint_headline(const struct area *area, const struct model *model)
 {
+    static const char *const details[] = { ", but ", " for ", " term ",
+                                           " yet" }; /* can be cut off */
     struct summary summary;
     int x = LEFT;
     summary_write(&model->cluster, &summary);
     enum ink ink = model->cluster.leader != 0 ? INK_STRONG : INK_WARN;
     if (model->cluster.page.violations > 0) x = put_big(area, 1, x, INK_BAD, 1, "unsafe.") + LEFT;
     for (uint32_t i = 0; i < summary.count; i++) {
-        char *text = summary.sentence[i], *details = strstr(text, ", but ");
-        if (x + big_width(text, 1) > area->columns && details != NULL) memcpy(details, ".", 2);
+        char *text = summary.sentence[i];
+        for (size_t d = 0; d < (i == 0 ? COUNT(details) : 1); d++) {
+            char *detail = strstr(text, details[d]);
+            if (x + big_width(text, 1) > area->columns && detail != NULL) memcpy(detail, ".", 2);
+        }
         if (x + big_width(text, 1) > area->columns) break;
         x = put_big(area, 1, x, ink, 1, text) + LEFT;
     }
-    if (x == LEFT) put_text(area, 2, x, ink, "%s", summary.sentence[0]);
 }
 
-/* Draw the entry indexes: in big type if the area is higher than one row. */
-static void paint_indexes(const struct area *area, const struct area *log,
-                          const struct cluster_state *cluster, int x)
+/* Draw the index above each column of entries. `log` is the area of any log. */
+static void paint_indexes(const struct area *area, int y, const struct area *log,
+                          const struct cluster_state *cluster)
 {
-    char text[24];
-    int width;
+    int width, x = log->x - area->x;
     if (cluster->log_end == 0) return;
-    if (area->rows > 1) put_big(area, 0, x - big_width("index ", 1), INK_TITLE, 1, "index");
-    else put_text(area, 0, x - 6, INK_TITLE, "index");
-    for (uint64_t index = first_entry(log, cluster, &width); index <= cluster->log_end;
-         index++, x += width) {
-        snprintf(text, sizeof(text), "%" PRIu64, index);
-        if (area->rows > 1)
-            put_big(area, 0, x + (width - big_width(text, 1) + 1) / 2, INK_TITLE, 1, text);
-        else put_number(area, 0, x, INK_STRONG, (width + 1) / 2, index);
-    }
+    uint64_t first = first_entry(log, cluster, &width);
+    put_text(area, y, x + width / 2 - snprintf(NULL, 0, "index%" PRIu64, first), INK_TITLE,
+             "index");
+    for (uint64_t index = first; index <= cluster->log_end; index++, x += width)
+        put_text(area, y, x + width / 2 + 1 - snprintf(NULL, 0, "%" PRIu64, index), INK_STRONG,
+                 "%" PRIu64, index);
 }
 
-/* Draw the headline and the indexes in at most `spare` rows. Return the number of rows used. Big
- * indexes take priority, because the header repeats the headline, unless the cluster is unsafe. */
+/* Draw the headline and the indexes in at most `spare` rows. Return the first row for the peers,
+ * which are centered in the remaining space. */
 static int paint_titles(const struct area *area, int spare, const struct model *model,
                         const struct block *block)
 {
-    const struct cluster_state *cluster = &model->cluster;
     struct area log = log_area(area, 0, block);
-    int x = log_column(area, block), big_rows = BIG_ROWS + 1;
-    /* two digits would touch the next index */
-    bool can_be_big = log.rows == BIG_ROWS && cluster->log_end > 0 && cluster->log_end < 10 &&
-                      x >= big_width("index ", 1) && spare >= big_rows;
-    int needed = can_be_big && cluster->page.violations == 0 ? big_rows : 1;
-    int y = spare >= HEADLINE_ROWS + needed ? HEADLINE_ROWS : 0;
+    int y = spare >= HEADLINE_ROWS ? HEADLINE_ROWS - 1 : 0;
     if (y > 0) paint_headline(area, model);
-    int rows = can_be_big && spare - y >= big_rows ? big_rows : spare > y;
-    y += y == 0 && spare > rows; /* an empty row below the header */
-    struct area indexes = area_part(area, y, 0, rows, area->columns);
-    paint_indexes(&indexes, &log, cluster, x);
-    return y + rows;
+    y += (spare - y + 1) / 2;
+    if (y > 0) paint_indexes(area, y - 1, &log, &model->cluster);
+    if (y > 0 && block->small_log_end > 0)
+        put_text(area, y - 1, block->small_log_end + 1, INK_TITLE, "term");
+    return y;
+}
+
+void paint_big_header(const struct area *area, const struct model *model)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    put_colors(area, 0, 0, area->columns,
+               cluster->page.violations > 0 ? INK_BAR_BAD
+               : cluster->leader == 0       ? INK_BADGE_CANDIDATE
+                                            : badge_ink(model, cluster->leader));
 }
 
 void paint_big_type(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
-    int peers = (int)cluster->peers, room = area->rows - 1;
-    struct area latest = area_part(area, room, 0, 1, area->columns);
+    /* in a lesson, the text takes the place of the latest event */
+    int peers = (int)cluster->peers, room = area->rows - !strip_is_active(view);
+    struct area latest = area_part(area, room, 0, area->rows - room, area->columns);
     struct block block = choose_block(room, area->columns, model, view->pane == PANE_LOG);
     int rows = rows_of(&block), visible = MIN_OF(MAX_OF(room / rows, 1), peers);
-    if (block.only_log && block.lower_rows == 0 && strip_is_active(view)) {
-        paint_log_pane(area, model, view); /* the lesson needs all logs and their marks */
-        put_fill(&latest, 0, 0, latest.columns, INK_WARN, L' ');
-        put_text(&latest, 0, 1, INK_WARN,
-                 "big type needs %d more rows; a larger terminal font also works",
-                 peers * (BIG_ROWS + 1) + 1 - room);
+    if (block.only_log && block.lower_rows == 0 && room > 2 * peers) {
+        struct area logs = area_part(area, 0, 0, room, area->columns);
+        paint_wide_logs(&logs, model, view);
+        paint_latest(&latest, model, view);
         return;
     }
     int y = paint_titles(area, room - visible * rows, model, &block);
-    struct area table = area_part(area, y, 0, visible * rows, area->columns);
-    struct order order = order_peers(cluster, view, &block, visible);
+    struct area table =
+        area_part(area, y, 0, visible < peers ? visible * rows : room - y, area->columns);
+    struct order order = order_peers(cluster, view, &block, visible, table.rows - visible * rows);
     struct exchange exchanges[PEER_MAX + 1] = { 0 };
     if (!block.only_log) find_messages(exchanges, model, view);
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         if (order.y[id] < 0 || order.y[id] >= table.rows) continue;
-        if (peer_in(order.above_wall, id)) paint_wall(&table, order.y[id], &block);
+        if (peer_in(order.above_wall, id))
+            paint_wall(&table, order.y[id], &block, order.has_wall_rows);
         if (order.above_wall == 0 && !block.only_log && is_cut_off(cluster, id))
             put_text(&table, order.y[id] + 2, LABEL_COLUMN, INK_BAD, "links cut");
         paint_block(&table, order.y[id], model, view, id, &block);

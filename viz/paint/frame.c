@@ -130,6 +130,7 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
      * appear. */
     int shared = roomy + (view->big_type || view->help || strip > 0 ? 1 : 2);
     int writes = MIN_OF(writes_rows(view), MAX_OF(shared - 1, 1));
+    if (view->big_type && strip > 0) shared = writes; /* a slide has no timeline */
     layout->writes = area_part(all, y - writes, 0, writes, columns);
     y -= shared;
     layout->timeline = area_part(all, y, 0, shared - writes, columns);
@@ -265,8 +266,10 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         paint_help(&all, view);
     } else {
         paint_timeline(&layout.timeline, model, view);
-        if (view->big_type) paint_big_type(&layout.pane, model, view);
-        else if (!view->zoom) {
+        if (view->big_type) {
+            paint_big_header(&layout.header, model);
+            paint_big_type(&layout.pane, model, view);
+        } else if (!view->zoom) {
             put_box(&layout.peers_box, INK_FAINT);
             put_title(&layout.peers_box, 1, "peers", NULL);
             put_title(&layout.peers_box, layout.log.x, "logs", "the term of each entry");

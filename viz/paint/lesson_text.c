@@ -5,11 +5,18 @@
 
 #include <string.h>
 
-enum { WIDE = 120, TITLE_MAX = 26, STRIP_ROWS = 7 };
+enum { WIDE = 120, TITLE_MAX = 26, STRIP_ROWS = 7, CAPTION_COLUMNS = 104 };
 
 static const char *shown_text(const struct view *view)
 {
     return strip_is_active(view) ? strip_shown(&view->strip)->page.text : "Setting up the cluster.";
+}
+
+/* Return the number of empty columns on each side of the text. In big type, a wide screen has short
+ * lines, with an empty row above and below them. */
+static int margin_of(const struct view *view, int columns)
+{
+    return view->big_type && columns >= WIDE ? (columns - CAPTION_COLUMNS) / 2 : 1;
 }
 
 int strip_rows(const struct view *view, int columns)
@@ -18,10 +25,10 @@ int strip_rows(const struct view *view, int columns)
     const char *text = shown_text(view);
     /* if possible, use the same height for all pages, so that the rest of the screen does not
      * move */
-    int rows = 1, length;
+    int rows = 1, length, margin = margin_of(view, columns);
     for (; *text != '\0' && rows < STRIP_ROWS; rows++)
-        text_wrap_next(&text, (size_t)columns - 2, &length);
-    return MAX_OF(rows, columns < WIDE ? 5 : 4);
+        text_wrap_next(&text, (size_t)(columns - 2 * margin), &length);
+    return MAX_OF(rows, columns < WIDE ? 5 : 4) + 2 * (margin > 1);
 }
 
 static int put_key(const struct area *area, int x, const char *name, const char *word,
@@ -57,15 +64,23 @@ static void paint_title(const struct area *area, const struct view *view)
     else if (!view->big_type) put_key(area, x, "b", "big type", key_hit(VIEW_BIG_TYPE));
 }
 
-/* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. */
-static void paint_text(const struct area *area, const char *text)
+/* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. In big
+ * type, the text is the caption of a slide: bold, on a solid background. */
+static void paint_text(const struct area *area, const struct view *view)
 {
-    bool marked = false;
-    for (int y = 1, length; *text != '\0'; y++) {
-        const char *row = text_wrap_next(&text, (size_t)area->columns - 2, &length);
-        for (int i = 0, x = 1; i < length; i++)
-            if (row[i] == '`') marked = !marked;
-            else x = put_char(area, y, x, marked ? INK_KEY : INK_PLAIN, (wchar_t)row[i]);
+    const char *text = shown_text(view);
+    enum ink plain = view->big_type ? INK_CAPTION : INK_PLAIN;
+    enum ink marked = view->big_type ? INK_STRONG : INK_KEY, ink = plain;
+    int margin = margin_of(view, area->columns);
+    for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, plain, L' ');
+    for (int y = 1 + (margin > 1), length; *text != '\0'; y++) {
+        const char *row = text_wrap_next(&text, (size_t)(area->columns - 2 * margin), &length);
+        for (int i = 0, x = margin; i < length; i++)
+            if (row[i] == '`') ink = ink == plain ? marked : plain;
+            else { /* a plural ending belongs to the marked word */
+                bool is_ending = i > 0 && row[i - 1] == '`' && row[i] == 's';
+                x = put_char(area, y, x, is_ending ? marked : ink, (wchar_t)row[i]);
+            }
     }
 }
 
@@ -73,5 +88,5 @@ void paint_strip(const struct area *area, const struct view *view)
 {
     if (area->rows == 0) return;
     paint_title(area, view);
-    paint_text(area, shown_text(view));
+    paint_text(area, view);
 }

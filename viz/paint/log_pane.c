@@ -280,11 +280,13 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
 {
     const struct area *area = &layout->log;
     struct grid grid = { 0 };
+    char label[4];
     /* the table of peers is next to the grid, so the grid needs no peer numbers */
     bool has_table = layout->peers.columns > 0;
     int x = has_table ? 1 : LABEL, y = 1;
     if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
-        x = put_text(area, 0, 1, INK_TITLE, "index") + 1;
+        x = put_text(area, 0, 1, INK_TITLE, "index") + 1 +
+            (view->strip.lesson.peer_letters[0] != '\0');
     else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
     choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);
@@ -292,6 +294,8 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
         if (!has_table) put_peer(area, y, model, view, id);
+        if (x > LABEL + 2)
+            put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
         paint_cells(area, y++, &grid, model, id);
         /* the row below the leader is empty, so omit it to make room for the last follower */
         if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;

@@ -200,6 +200,10 @@ void paint_faults(const struct area *area, const struct model *model, const stru
 void paint_peer(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the peers and their messages in big type, for projectors. */
 void paint_big_type(const struct area *area, const struct model *model, const struct view *view);
+/* Draw each log as a row of wide cells. The area needs two rows per peer, and one more. */
+void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
+/* Give the header the color of the cluster's state, so that it stands out in big type. */
+void paint_big_header(const struct area *area, const struct model *model);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */
 void paint_help_overview(const struct layout *layout, const struct model *model,
                          const struct view *view);

@@ -48,6 +48,7 @@
     X(BAD, 167, -1, A_BOLD, COLOR_RED, -1, A_BOLD, A_BOLD)                                         \
     X(FAULT, 134, -1, 0, COLOR_MAGENTA, -1, 0, 0)                                                  \
     X(CURSOR, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                                     \
+    X(CAPTION, -1, -1, A_REVERSE | A_BOLD, -1, -1, A_REVERSE, A_REVERSE)                           \
     X(KEY, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                                 \
     X(TERM_0, 101, -1, 0, COLOR_CYAN, -1, 0, 0)                                                    \
     X(TERM_1, 69, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
@@ -141,6 +142,10 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(FULL, L'█', L'#', NULL)                                                                      \
     X(UPPER_HALF, L'▀', L'"', NULL)                                                                \
     X(LOWER_HALF, L'▄', L'o', NULL)                                                                \
+    X(OPEN_TOP, L'▛', L'[', NULL)                                                                  \
+    X(OPEN_MIDDLE, L'▌', L'[', NULL)                                                               \
+    X(CLOSE_TOP, L'▜', L']', NULL)                                                                 \
+    X(CLOSE_MIDDLE, L'▐', L']', NULL)                                                              \
     X(BASELINE, L'▁', L'_', NULL)                                                                  \
     X(MORE_LEFT, L'…', L'<', NULL)                                                                 \
     X(MORE_RIGHT, L'…', L'>', NULL)

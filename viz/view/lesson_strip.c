@@ -5,6 +5,7 @@
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /* Ignore Enter for this long after the user has continued. Such a key press is probably an
@@ -54,6 +55,16 @@ static void add_previous_part(struct lesson_strip *strip)
 const struct strip_page *strip_shown(const struct lesson_strip *strip)
 {
     return &strip->pages[strip->count - 1 - strip->back];
+}
+
+const char *strip_peer_label(const struct view *view, uint32_t id, char label[4])
+{
+    const struct lesson_page *page =
+        strip_is_active(view) ? &strip_shown(&view->strip)->page : &view->strip.lesson;
+    char letter = id - 1 < sizeof(page->peer_letters) ? page->peer_letters[id - 1] : '\0';
+    if (letter < 'a' || letter > 'z') return "";
+    snprintf(label, 4, "(%c)", letter);
+    return label;
 }
 
 /* Open the pane that the page is about. The log pane fills the screen, because at its normal size

@@ -13,6 +13,8 @@ void strip_update(struct view *view, const struct model *live);
 bool strip_is_active(const struct view *view);
 /* Return the page that is shown. The strip must be active. */
 const struct strip_page *strip_shown(const struct lesson_strip *strip);
+/* Return a peer's label in the lesson's figure, such as "(a)", or "" if it has none. */
+const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]);
 /* Show the next page, or let the lesson continue. */
 void strip_forward(struct view *view, const struct model *model);
 /* Show the previous page, and the cluster as it was then. */
