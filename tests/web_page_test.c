@@ -263,13 +263,12 @@ static void page_contains_the_text_of_a_lesson(void **state)
 static void assert_nothing_is_clipped(void)
 {
     free(browser_evaluate(browser, "window.start = current"));
-    assert_value("marks('p').filter(i => (show(i), screenBox.scrollWidth > screenBox.clientWidth "
-                 "|| /Enter|press /i.test(byId('text').textContent))).join()",
-                 "");
-    assert_value("show(marks('p')[3]) ?? screenBox.children[1].textContent.includes('safe')",
-                 "true");
-    assert_value("show(marks('p')[4]) ?? screenBox.children[1].textContent.includes('UNSAFE')",
-                 "true");
+    assert_value(
+        "marks('p').filter(i => (show(i), byId('phone').scrollWidth > byId('phone').clientWidth "
+        "|| /Enter|press /i.test(byId('text').textContent))).join()",
+        "");
+    assert_value("show(marks('p')[3]) ?? byId('phone').innerText.includes('safe')", "true");
+    assert_value("show(marks('p')[4]) ?? byId('phone').innerText.includes('UNSAFE')", "true");
     assert_value("show(marks('p')[11]) ?? byId('exercise').textContent.includes('Restart peer 1')",
                  "true");
     assert_value("showMessages(true) ?? [...diagram.querySelectorAll('tspan')].map(line => "
@@ -297,13 +296,19 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_value("byId('number').textContent", "page 1 of 15");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
-    assert_value("screenBox.textContent.includes('Figure 8 (a)')", "false");
-    assert_value("screenBox.children[3].textContent.slice(0, PHONE_COLUMNS).includes('[2]')",
-                 "true");
+    assert_value("document.querySelector('#logs .log').textContent === '1 1[2]'", "true");
     assert_nothing_is_clipped();
+    /* the menu lists all pages */
+    assert_value("byId('pages').selectedIndex + ' of ' + byId('pages').length", "1 of 15");
+    free(browser_evaluate(
+        browser,
+        "byId('pages').selectedIndex = 6, byId('pages').dispatchEvent(new Event('change'))"));
+    assert_value("byId('number').textContent", "page 7 of 15");
+    free(browser_evaluate(browser, "show(marks('p')[1])"));
     browser_click(browser, "[data-do=page-back]");
     assert_value("byId('number').textContent", "page 1 of 15");
     assert_page_fits_a_small_window();
+    assert_value("screenBox.textContent.includes('When is an entry safe')", "false");
     /* Enter shows the next page, even after a click on Back */
     browser_click(browser, "[data-do=page-back]");
     browser_press(browser, "Enter");

@@ -190,6 +190,8 @@ err_t film_paint(struct recording *recording, struct selection *selection, bool 
     film.frame.window = offscreen.window;
     selection_fit(selection, recording, EVENT_FRAMES);
     open_film(&film, selection);
+    film.frame.model = film.model;
+    film.frame.view = film.view;
     film.view->strip.is_hidden = !with_lesson_text;
     paint_all(&film, selection);
     model_free(film.model);

@@ -12,13 +12,16 @@
 #define VIZ_EXPORT_FILM_H
 
 #include "viz/export/selection.h"
+#include "viz/view/view.h"
 #include <ncursesw/curses.h>
 
 enum { FILM_ROWS = 40, FILM_COLUMNS = 120 };
 
 enum film_mark { FILM_NO_MARK, FILM_ELECTION, FILM_FAULT, FILM_FAILURE, FILM_PAGE };
 struct film_frame {
-    WINDOW *window;    /* the dashboard */
+    WINDOW *window;            /* the dashboard */
+    const struct model *model; /* what the dashboard shows */
+    const struct view *view;
     uint64_t position; /* position of the newest event in the recording */
     uint64_t time_ns;  /* cluster time */
     uint64_t at_ms;    /* playback time at which the frame appears */

@@ -4,7 +4,8 @@
  *     text    = recording { \v recording }
  *     recording = frame { \f frame } \v diagram, as SVG
  *     frame   = time \t time in the film \t mark \t row of the diagram \t number of the event
- *              \t caption { \n row }
+ *              \t caption \n state { \n row }
+ *     state   = the cluster as JSON (viz/export/web_state.h)
  *     row     = nothing, if it is the same as in the previous frame, or { style text }
  *     style   = a character from U+E000: the number of a CSS class */
 #include "viz/export/web_page.h"
@@ -14,6 +15,7 @@
 #include "viz/export/chart.h"
 #include "viz/export/export_file.h"
 #include "viz/export/film.h"
+#include "viz/export/web_state.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -21,6 +23,7 @@
 
 EMBED(page_html, "viz/export/web_page.html")
 EMBED(page_css, "viz/export/web_page.css")
+EMBED(phone_js, "viz/export/web_phone.js")
 EMBED(page_js, "viz/export/web_page.js")
 
 enum { STYLES_MAX = 256, FIRST_STYLE = 0xe000 };
@@ -92,6 +95,8 @@ static void add_frame(void *context, const struct film_frame *frame)
             (unsigned long long)frame->row, (unsigned long long)frame->position, frame->caption);
     page->is_first = false;
     if (frame->mark == FILM_PAGE) put_lesson(page->text, frame->page);
+    fputc('\n', page->text);
+    web_state_write(page->text, frame->model, frame->view);
     for (int y = 0; y < FILM_ROWS; y++) {
         char *row = row_text(page, frame->window, y);
         bool same = page->row[y] != NULL && strcmp(page->row[y], row) == 0;
@@ -169,7 +174,8 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
 {
     if (strncmp(name, "style", 5) == 0) fputs(embedded_page_css, file);
     else if (strncmp(name, "colors", 6) == 0) put_colors(file, page);
-    else if (strncmp(name, "script", 6) == 0) fputs(embedded_page_js, file);
+    else if (strncmp(name, "script", 6) == 0)
+        fprintf(file, "%s%s", embedded_phone_js, embedded_page_js);
     else if (strncmp(name, "frames", 6) == 0) put_compressed(file, frames, size);
     else if (strncmp(name, "name", 4) == 0) put_escaped(file, page->header->name);
     else if (strncmp(name, "about", 5) == 0) put_summary(file, page);

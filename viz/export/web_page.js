@@ -1,7 +1,7 @@
 "use strict";
 const byId = id => document.getElementById(id);
 const screenBox = byId("screen"), slider = byId("slider"), speed = byId("speed"), caption = byId("caption");
-const COLUMNS = 120, ROWS = 35 /* visible rows */, PHONE_COLUMNS = 62, FIRST_STYLE = 0xe000;
+const COLUMNS = 120, ROWS = 35 /* visible rows */, FIRST_STYLE = 0xe000;
 const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
@@ -33,13 +33,13 @@ function readRecordings(text) {
   text.split("\v").forEach((part, i) => {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
-      const [head, ...lines] = frame.split("\n");
+      const [head, state, ...lines] = frame.split("\n");
       const [time, at, mark, row, event, caption, title, text, closes] = head.split("\t");
       rows = lines.map((line, y) => line || rows[y]);
       lastCaption = text ? "" : caption || lastCaption;
       if (text) lesson = readPage(title, text, closes);
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption,
-        lesson, rows, part: diagrams.length });
+        lesson, rows, state, part: diagrams.length });
     }
     begin = frames.at(-1).at + 1000;
   });
@@ -74,61 +74,10 @@ function drawRow(row) {
   });
 }
 
-/* ---- frames on a phone ---- */
-
-/* A cell is a style and a character. */
-const toCells = (row, style) => [...row].flatMap(c => c >= "\ue000" ? (style = c, []) : style + c);
-const toRow = cells => cells.map((cell, x) => cell[0] === cells[x - 1]?.[0] ? cell[1] : cell).join("");
-const toText = cells => cells.map(cell => cell[1]).join("");
-const trimEnd = cells => cells.slice(0, toText(cells).trimEnd().length + 1); /* a log entry ends with a space */
-
-/* Wrap cells into exactly `count` rows, so that the parts below them don't move. */
-function wrap(cells, count) {
-  const text = toText(cells), rest = cells.filter((_, x) => !text.startsWith("   ", x));
-  const lines = [...toText(rest).matchAll(new RegExp(`\\S.{0,${PHONE_COLUMNS - 3}}(?<! [\\^o])(?= |$)`, "g"))];
-  return Array.from({ length: count }, (_, y) =>
-    lines[y] ? [cells[0], ...rest.slice(lines[y].index, lines[y].index + lines[y][0].trimEnd().length)] : []);
-}
-
-/* Split the header into two rows: the summary, and the verdict without the time. The end of a long
- * summary goes in front of the verdict if it fits. */
-function narrowHeader(cells) {
-  const text = toText(cells), status = text.search(/(bug \S+ · )?recorded ·|\S+ · /);
-  const verdict = cells.slice(status, text.lastIndexOf("· ")), extra = toText(verdict).match(/recorded · /);
-  if (extra) verdict.splice(extra.index, extra[0].length);
-  const [first, second] = wrap(cells.slice(0, status), 2);
-  const join = (left, right) => [...left, ...Array(Math.max(PHONE_COLUMNS - left.length - right.length, 0)).fill(cells[0]), ...right];
-  return [join(first, []), join(second.length + verdict.length < PHONE_COLUMNS ? second : [], verdict)];
-}
-
-/* Keep the roles and terms of the table of peers, and the logs. If the logs are empty, keep the votes and timers. */
-function narrowTable(table) {
-  const titles = toText(table[1]), middle = titles.match(/voted for.*committed +/), term = titles.indexOf("term");
-  if (!middle) return table;
-  const hasLogs = !titles.includes("no log entries");
-  const [from, to] = hasLogs ? [middle.index + middle[0].length - 1, -1] : [middle.index - 1, PHONE_COLUMNS - 6];
-  const legend = table.at(-1).filter(cell => !"╰─╯".includes(cell[1]));
-  return [...table.slice(1, -1).map(row => trimEnd([...row.slice(1, term - 2), ...row.slice(term, term + 4), ...row.slice(from, to)])),
-    ...wrap(legend, 1)];
-}
-
-/* Rearrange a frame for a phone. Long lines are wrapped, and only the first pane remains. */
-function narrowRows(frameRows) {
-  const rows = frameRows.map(row => toCells(row)), texts = rows.map(toText);
-  const tabs = texts.findIndex(text => text.startsWith(" F2 events"));
-  const latest = tabs - 2; /* the latest event takes two rows; a zoomed pane hides it */
-  const paneEnd = texts[tabs + 1].indexOf("╮") + 1 || COLUMNS;
-  const pane = rows.slice(tabs + 1, ROWS).map(row => trimEnd(row.slice(0, paneEnd)));
-  const body = latest < 0 ? [...wrap(pane[0], 2), ...pane.slice(1)]
-    : [...narrowTable(rows.slice(1, latest)), ...wrap(rows.slice(latest, tabs).flat(), 4), ...pane];
-  return [...narrowHeader(rows[0]), ...body].map(toRow).concat(frameRows.slice(ROWS));
-}
-
 function drawScreen() {
-  const { rows } = frames[current], shown = isPhone() ? narrowRows(rows) : rows;
-  while (screenBox.children.length > shown.length) screenBox.lastChild.remove();
-  drawn.length = screenBox.children.length;
-  shown.forEach((row, y) => {
+  const { rows, state } = frames[current];
+  if (isPhone()) return byId("phone").replaceChildren(...drawPhone(JSON.parse(state)));
+  rows.forEach((row, y) => {
     const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
     if (drawn[y] === row) return;
     drawn[y] = row;
@@ -136,7 +85,7 @@ function drawScreen() {
     /* hide the terminal's tab bar, whose keys don't work here */
     line.className = line.textContent.startsWith(" F2 events") ? "tabs" : "";
   });
-  screenBox.className = toText(toCells(rows[1])).startsWith(" F2 events") ? "logs" : "";
+  screenBox.className = screenBox.children[1].className === "tabs" ? "logs" : "";
 }
 
 /* ---- the current frame ---- */
@@ -178,7 +127,11 @@ function showLesson(lesson) {
   if (lesson === shownLesson) return;
   shownLesson = lesson;
   byId("number").textContent = `page ${pages.filter(i => i <= current).length} of ${pages.length}`;
-  document.title = document.querySelector("h1").textContent = lesson.title;
+  byId("pages").replaceChildren(...pages.map((i, n) => new Option(`${n + 1}. ${firstSentence(frames[i].lesson.text)}`, i)));
+  byId("pages").value = pages.findLast(i => i <= current);
+  byId("lessons").value = pages[0];
+  document.title = lesson.title;
+  document.querySelector("h1").textContent = isPhone() ? lesson.title.replace("Raft lesson ", "") : lesson.title;
   byId("text").replaceChildren(...markUp(lesson.text));
   byId("exercise").hidden = !lesson.exercise;
   byId("exercise").lastChild.replaceChildren(...markUp(lesson.exercise ?? ""));
@@ -289,7 +242,7 @@ function go(number) {
 
 /* Show the space-time diagram or the dashboard. */
 function showMessages(on) {
-  screenBox.hidden = on;
+  screenBox.hidden = byId("phone").hidden = on;
   byId("lanes").hidden = !on;
   button("cluster").setAttribute("aria-pressed", !on);
   button("messages").setAttribute("aria-pressed", on);
@@ -322,6 +275,7 @@ const keys = {
 
 function listen() {
   slider.addEventListener("input", () => go(+slider.value));
+  for (const menu of [byId("lessons"), byId("pages")]) menu.addEventListener("change", () => { go(+menu.value); menu.blur(); });
   document.addEventListener("click", event => {
     const target = event.target.closest("button");
     if (!target) return;
@@ -330,7 +284,7 @@ function listen() {
   });
   document.addEventListener("keydown", event => {
     const action = actions[keys[event.key]], on = event.target;
-    if (!action || event.ctrlKey || event.altKey || event.metaKey || on === speed) return;
+    if (!action || event.ctrlKey || event.altKey || event.metaKey || on.tagName === "SELECT") return;
     if (event.key.startsWith("Page") && marks("p").length === 0) return;
     if ((event.key === " " || event.key === "Enter") && on.closest("button, summary")) return;
     event.preventDefault();
@@ -342,18 +296,17 @@ function listen() {
 
 /* ---- page ---- */
 
-/* Choose the font size at which the dashboard fits into the window. A phone shows fewer
- * columns. */
+/* Choose the font size at which the dashboard fits into the window. */
 function fit() {
-  const probe = document.createElement("span"), stage = byId("stage"), PADDING = isPhone() ? 8 : 16;
+  const probe = document.createElement("span"), stage = byId("stage"), PADDING = 16;
   probe.textContent = "0".repeat(100);
   probe.style.cssText = "position:fixed;font:100px var(--mono)";
   stage.append(probe);
   const ratio = probe.getBoundingClientRect().width / 10000;
   probe.remove();
   const height = innerWidth < 900 ? Infinity : stage.clientHeight - PADDING;
-  const size = Math.min((stage.clientWidth - PADDING) / (isPhone() ? PHONE_COLUMNS : COLUMNS) / ratio, height / ROWS / 1.25);
-  screenBox.style.fontSize = (isPhone() ? Math.floor(size * 1.25) / 1.25 : Math.floor(size * 10) / 10) + "px";
+  const size = Math.min((stage.clientWidth - PADDING) / COLUMNS / ratio, height / ROWS / 1.25);
+  screenBox.style.fontSize = Math.floor(size * 10) / 10 + "px";
 }
 
 const firstSentence = text => text.replaceAll("`", "").match(/^.*?[.?!](?= |$)|^.*/)[0];
@@ -378,6 +331,8 @@ function addChapters() {
     const item = document.createElement("li"), { time, caption, mark: kind, lesson } = frames[i];
     if (lesson?.title !== title) {
       title = lesson.title;
+      byId("lessons").hidden = false;
+      byId("lessons").append(new Option(title.replace("Raft lesson ", ""), i));
       byId("chapters").append(Object.assign(document.createElement("li"), { className: "title", textContent: title }));
     }
     item.innerHTML = `<button class="${kind}" value="${i}"><time></time><span></span></button>`;

@@ -1,0 +1,83 @@
+"use strict";
+/* Draws a frame's state (web_state.c) for a phone: a headline, the peers in a ring, and their logs. */
+const RING = { width: 360, height: 250, x: 128, y: 100, peers: 9 }, BOX = { width: 96, height: 46 }, TIMER_STEPS = 20;
+
+function make(tag, attributes, ...children) {
+  const node = /^(svg|g|rect|path|text)$/.test(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) node.setAttribute(name, value);
+  node.append(...children);
+  return node;
+}
+
+const roleClass = role => "role " + (role.match(/dead|disk|paused|stale|leader|candidate/)?.[0] ?? "");
+
+function placeOf(id, count) {
+  const angle = 2 * Math.PI * (id - 1) / count, lowest = -Math.cos(2 * Math.PI * Math.floor(count / 2) / count);
+  const down = count > 1 ? (1 - Math.cos(angle)) / (1 + lowest) : 0.5;
+  return [RING.width / 2 + RING.x * Math.sin(angle), RING.height / 2 + RING.y * (2 * down ** 0.75 - 1)];
+}
+
+/* Return a transform whose origin is a part of the way from one peer to another, and whose x axis points there. */
+function along([x, y], [toX, toY], part) {
+  const angle = Math.atan2(toY - y, toX - x) * 180 / Math.PI;
+  return { angle, transform: `translate(${x + (toX - x) * part} ${y + (toY - y) * part}) rotate(${angle})` };
+}
+
+function drawPeer(peer, id, [x, y], count) {
+  const left = -BOX.width / 2, top = -BOX.height / 2, name = `${id} ${peer.role}`;
+  return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${count > 6 ? 0.75 : 1})` },
+    make("rect", { x: left, y: top, ...BOX, rx: 8 }),
+    make("text", { y: -6, class: "name", ...name.length > 10 && { textLength: BOX.width - 8, lengthAdjust: "spacingAndGlyphs" } }, name),
+    make("text", { y: 9 }, `term ${peer.term}`),
+    peer.votes ? make("text", { y: 20, class: "votes" }, "●".repeat(peer.votes).padEnd(count, "○")) :
+    make("rect", { class: "timer", x: left + 8, y: 16, height: 3, width: (BOX.width - 16) * (peer.timer ?? 0) / TIMER_STEPS }));
+}
+
+/* A link is drawn if it carries a message, or if it is cut. Each direction shows only its newest message. */
+function drawRing({ peers, messages }) {
+  const place = id => placeOf(id, peers.length), lines = [], marks = [];
+  const line = (from, to, style) => lines.push(make("path", { class: style, d: `M${place(from)}L${place(to)}` }));
+  peers.forEach((peer, i) => peer.cut.forEach(to => {
+    const isMutual = peers[to - 1].cut.includes(i + 1);
+    const isAlone = !messages.some(message => message[0] === to && message[1] === i + 1);
+    if (isMutual && to < i + 1) return;
+    line(i + 1, to, "cut");
+    marks.push(make("path", { class: "cross", d: "M-4-4l8 8m0-8l-8 8" + (isMutual ? "" : "M-17-4l6 4-6 4"),
+      transform: along(place(i + 1), place(to), 0.5).transform + (isAlone ? "" : " translate(0 10)") }));
+  }));
+  for (const [from, to, label] of new Map(messages.map(message => [`${message[0]} ${message[1]}`, message])).values()) {
+    const isShared = peers[to - 1].cut.includes(from) || messages.some(other => other[0] === to && other[1] === from);
+    const { angle, transform } = along(place(from), place(to), isShared ? 0.58 : 0.5), half = 4 + 3.6 * label.length;
+    const tip = Math.min(half / Math.abs(Math.cos(angle * Math.PI / 180)), 9 / Math.abs(Math.sin(angle * Math.PI / 180)));
+    line(from, to, "link");
+    marks.push(make("g", { class: "message", transform: transform + (isShared ? " translate(0 10)" : "") },
+      make("path", { d: `M${tip - 2} -7l13 7-13 7z` }),
+      make("g", { transform: `rotate(${-angle})` },
+        make("rect", { x: -half, y: -9, width: 2 * half, height: 18, rx: 9 }), make("text", { y: 4 }, label))));
+  }
+  return make("svg", { viewBox: `0 0 ${RING.width} ${RING.height}`, role: "img", "aria-label": "Peers and messages" },
+    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, place(i + 1), peers.length)), ...marks);
+}
+
+function drawEntry(term, isCommitted) {
+  if (!term) return make("span", term === 0 ? { class: "entry role" } : {}, term === 0 ? "≡" : "");
+  return make("span", { class: `entry t${term % 8} ${isCommitted ? "committed" : ""}` }, isCommitted ? term : `[${term}]`);
+}
+
+/* Without a ring, the logs also show the roles. The leader's match_index and next_index go below a log. */
+function drawLogs({ peers, first, onlyLogs }, hasRing) {
+  const count = Math.max(peers[0].log.length, onlyLogs ? 12 : 6), columns = [...Array(count).keys()];
+  const row = (style, ...cells) => make("div", { class: style, style: `--count:${count}` }, ...cells);
+  const head = row("", make("span", {}, "index"), ...columns.map(x => make("span", {}, String(first + x).slice(-3))));
+  return make("div", { id: "logs", class: peers[0].log.length > 0 || onlyLogs ? "" : "empty" }, head, ...peers.flatMap((peer, i) => [
+    row("log", make("span", { class: roleClass(peer.role), title: peer.role }, `${i + 1} ${peer.label}`),
+      ...peer.log.map((term, x) => drawEntry(term, x <= peer.commit))),
+    ...hasRing ? [] : [row("marks", make("span", {}),
+      ...columns.map(x => make("span", {}, ["o", "^"].filter((_, mark) => peer.marks?.[mark] === x).join(""))))]]));
+}
+
+function drawPhone(state) {
+  const hasRing = !state.onlyLogs && state.peers.length <= RING.peers;
+  return [make("p", {}, make("b", { class: state.verdict }, state.verdict), state.summary.slice(0, 2).join(" ")),
+    ...hasRing ? [drawRing(state)] : [], drawLogs(state, hasRing)];
+}

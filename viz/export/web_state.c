@@ -1,0 +1,100 @@
+/* viz/export/web_state.c - writes the peers, their logs and their messages as JSON. */
+#include "viz/export/web_state.h"
+
+#include "viz/model/summary.h"
+#include "viz/paint/message_position.h"
+#include "viz/paint/paint.h"
+#include "viz/view/lesson_strip.h"
+
+#include <jansson.h>
+
+enum { ENTRIES_MAX = 12, MESSAGES_MAX = 24 };
+enum { TIMER_STEPS = 20 }; /* coarse timers compress well */
+
+/* Return the terms of a peer's entries from index `first`. 0 stands for an entry in a snapshot, and
+ * null for a missing or unknown one. */
+static json_t *log_json(const struct cluster_state *cluster, uint32_t id, uint64_t first)
+{
+    json_t *log = json_array();
+    for (uint64_t index = first, term = 0; index <= cluster->log_end; index++) {
+        enum entry_state found = state_entry(cluster, id, index, &term);
+        json_array_append_new(log, found == ENTRY_PRESENT     ? json_integer((json_int_t)term)
+                                   : found == ENTRY_COMPACTED ? json_integer(0)
+                                                              : json_null());
+    }
+    return log;
+}
+
+/* Return an index relative to `first`, limited to the visible entries and their neighbors. */
+static int column_of(uint64_t index, uint64_t first)
+{
+    return index < first ? -1 : (int)MIN_OF(index - first, ENTRIES_MAX);
+}
+
+static json_t *peer_json(const struct cluster_state *cluster, const struct view *view, uint32_t id,
+                         uint64_t first)
+{
+    const struct model_peer *peer = &cluster->peer[id];
+    char label[4];
+    uint32_t left_ppm;
+    json_t *cut = json_array();
+    for (uint32_t to = 1; to <= cluster->peers; to++)
+        if (to != id && cluster->link[id][to].rule.cut)
+            json_array_append_new(cut, json_integer(to));
+    json_t *json = json_pack("{s:s,s:s,s:I,s:o,s:i,s:o}", "role", summary_peer(cluster, id),
+                             "label", strip_peer_label(view, id, label), "term",
+                             (json_int_t)peer->page.term, "log", log_json(cluster, id, first),
+                             "commit", column_of(peer->page.commit_index, first), "cut", cut);
+    if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
+        json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
+    if (peer->page.role == CANDIDATE && peer->page.votes != 0)
+        json_object_set_new(json, "votes", json_integer(peer_count(state_votes(peer))));
+    if (view->pane == PANE_LOG && cluster->leader != 0 && cluster->leader != id) {
+        const struct follower_progress *marks = &cluster->peer[cluster->leader].page.followers[id];
+        json_object_set_new(json, "marks",
+                            json_pack("[i,i]", column_of(marks->match_index, first),
+                                      column_of(marks->next_index, first)));
+    }
+    return json;
+}
+
+/* Return the messages that can still arrive, each as [from, to, label]. */
+static json_t *messages_json(const struct model *model)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    json_t *messages = json_array();
+    char label[LABEL_MAX];
+    double progress;
+    for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, MESSAGES_MAX); i++) {
+        const struct transit *transit = &cluster->in_flight.transit[i];
+        uint32_t from = transit->sent.from, to = transit->sent.to;
+        if (MIN_OF(from, to) == 0 || MAX_OF(from, to) > cluster->peers || from == to ||
+            cluster->link[from][to].rule.cut || !cluster->peer[to].process.alive ||
+            !message_position(model, transit, &progress))
+            continue;
+        transit_text(transit, false, label);
+        json_array_append_new(messages, json_pack("[i,i,s]", (int)from, (int)to, label));
+    }
+    return messages;
+}
+
+void web_state_write(FILE *file, const struct model *model, const struct view *view)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    uint64_t first = cluster->log_end > ENTRIES_MAX ? cluster->log_end - ENTRIES_MAX + 1 : 1;
+    json_t *peers = json_array(), *sentences = json_array();
+    struct summary summary;
+    summary_write(cluster, &summary);
+    for (uint32_t i = 0; i < summary.count; i++)
+        json_array_append_new(sentences, json_string(summary.sentence[i]));
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        json_array_append_new(peers, peer_json(cluster, view, id, first));
+    const char *verdict = cluster->page.violations > 0 ? "UNSAFE"
+                          : cluster->page.missed > 0   ? "unverified"
+                                                       : "safe";
+    json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
+                              "onlyLogs", view->pane == PANE_LOG, "first", (json_int_t)first,
+                              "peers", peers, "messages", messages_json(model));
+    json_dumpf(state, file, JSON_COMPACT | JSON_ENSURE_ASCII);
+    json_decref(state);
+}
