@@ -50,6 +50,17 @@ static void logs_with_commands_take_the_space_of_roles(void **state)
     free(model);
 }
 
+static void snapshots_take_the_space_of_roles(void **state)
+{
+    UNUSED(state);
+    static struct entry_texts texts;
+    struct model *model = scene_snapshots();
+    state_derive(&model->cluster);
+    model->texts = &texts;
+    assert_true(page_shows(model, PANE_CLUSTER, " follower   "));
+    free(model);
+}
+
 static void only_cuts_in_both_directions_are_a_partition(void **state)
 {
     UNUSED(state);
@@ -67,6 +78,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(figure_7_has_wide_cells_and_letters_on_a_small_screen),
         cmocka_unit_test(logs_with_commands_take_the_space_of_roles),
+        cmocka_unit_test(snapshots_take_the_space_of_roles),
         cmocka_unit_test(only_cuts_in_both_directions_are_a_partition),
     };
     frames_open();

@@ -63,11 +63,13 @@ static int rows_of(const struct block *block)
     return FONT_HEIGHT * block->scale / 2 + 1 + block->lower_rows + block->gap;
 }
 
-/* Return true if the newest entries include a command from a client. */
+/* Return true if the newest entries include a command from a client, or if a log has a snapshot. */
 static bool has_commands(const struct model *model)
 {
     struct entry_copies found[ENTRIES_AT_MAX];
     uint64_t newest = entries_newest(model);
+    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+        if (model->cluster.peer[id].page.first_index > 1) return true;
     for (uint64_t index = newest; index > 0 && newest - index < RECENT_ENTRIES; index--)
         if (entries_at(model, index, found) > 0 && found[0].text != NULL &&
             strcmp(found[0].text, "noop") != 0)
@@ -417,7 +419,7 @@ static void paint_term_and_votes(const struct area *area, int y, const struct mo
     struct area entries = log_area(area, y, block);
     bool has_free_log = model->cluster.log_end == 0 && entries.rows == BIG_ROWS;
     if (block->small_log_end > 0) { /* the timer is above the log, and the term after them */
-        votes = area_part(area, y, log, peer->page.role != LEADER, entries.columns - 1);
+        votes = area_part(area, y, log, peer->page.role != LEADER, entries.columns);
         end = area->columns;
         term = block->small_log_end + 1;
     } else if (has_free_log && (block->lower_rows == 0 || peer->page.role != FOLLOWER))
@@ -469,6 +471,7 @@ static void paint_headline(const struct area *area, const struct model *model)
     if (model->cluster.page.violations > 0) x = put_big(area, 1, x, INK_BAD, 1, "unsafe.") + LEFT;
     for (uint32_t i = 0; i < summary.count; i++) {
         char *text = summary.sentence[i];
+        if (strncmp(text, "There is ", 9) == 0) text += 9;
         for (size_t d = 0; d < (i == 0 ? COUNT(details) : 1); d++) {
             char *detail = strstr(text, details[d]);
             if (x + big_width(text, 1) > area->columns && detail != NULL) memcpy(detail, ".", 2);
