@@ -168,7 +168,7 @@ static const struct figure {
 /* Read the terms in a peer's log from a frame, such as "1 1 2" from " 1  1 [2]". */
 static void read_log(const char *frame, uint32_t id, char log[COLUMNS])
 {
-    const char label[] = { ' ', (char)('0' + id), ' ' };
+    const char label[] = { (char)('0' + id), ' ' };
     const char *line = strstr(frame, " index ");
     size_t used = 0;
     log[0] = '\0';
@@ -176,7 +176,7 @@ static void read_log(const char *frame, uint32_t id, char log[COLUMNS])
     while (line[-1] != '\n') line--;
     size_t column = strcspn(line, "0123456789") - 2; /* the first cell may begin with a bracket */
     do line = strchr(line + 1, '\n');
-    while (line != NULL && (line[1] == '\n' || memmem(line, 6, label, 3) == NULL));
+    while (line != NULL && (line[1] == '\n' || memmem(line, 6, label, 2) == NULL));
     if (line++ == NULL) return;
     for (const char *c = line + MIN_OF(column, strcspn(line, "\n")); *c != '\n'; c++)
         if (*c >= '0' && *c <= '9' && used + 3 <= COLUMNS)

@@ -75,8 +75,9 @@ function drawRow(row) {
 }
 
 function drawScreen() {
-  const { rows, state } = frames[current];
-  if (isPhone()) return byId("phone").replaceChildren(...drawPhone(JSON.parse(state)));
+  const { rows } = frames[current], state = JSON.parse(frames[current].state);
+  byId("stage").className = state.onlyLogs ? "logs" : "";
+  if (isPhone() || state.onlyLogs) return byId("phone").replaceChildren(...drawPhone(state));
   rows.forEach((row, y) => {
     const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
     if (drawn[y] === row) return;
@@ -85,7 +86,6 @@ function drawScreen() {
     /* hide the terminal's tab bar, whose keys don't work here */
     line.className = line.textContent.startsWith(" F2 events") ? "tabs" : "";
   });
-  screenBox.className = screenBox.children[1].className === "tabs" ? "logs" : "";
 }
 
 /* ---- the current frame ---- */

@@ -330,10 +330,15 @@ static int paint_grid(const struct area *area, const struct model *model, const 
 
 void paint_log_pane(const struct area *area, const struct model *model, const struct view *view)
 {
+    /* lessons about logs don't need the list of commands, unless the reader selects an entry */
+    bool is_figure = view->zoom && strip_is_active(view) && view->entry == 0;
+    if (is_figure && area->rows > 2 * (int)model->cluster.peers) {
+        paint_wide_logs(area, model, view);
+        return;
+    }
     bool roomy = area->rows >= 2 + 2 * (int)model->cluster.peers + LIST_ROWS;
     int rows = view->zoom || roomy ? paint_grid(area, model, view) : 0;
-    /* lessons about logs don't need the list of commands, unless the reader selects an entry */
-    if (view->zoom && strip_is_active(view) && view->entry == 0) return;
+    if (is_figure) return;
     struct area list = area_part(area, rows, 0, area->rows - rows, area->columns);
     if (list.rows > 1) paint_entries(&list, model, view);
 }

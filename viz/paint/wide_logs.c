@@ -1,5 +1,5 @@
-/* viz/paint/wide_logs.c - the logs as rows of wide cells, like Figure 7 of the Raft paper. Big type
- * uses them if its digits are too high for all peers. */
+/* viz/paint/wide_logs.c - the logs as rows of wide cells, like Figure 7 of the Raft paper. Lessons
+ * use them, and so does big type if its digits are too high for all peers. */
 #include "viz/paint/paint.h"
 
 #include "viz/view/lesson_strip.h"
@@ -34,7 +34,7 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
     put_text(row, 0, 1, badge_ink(model, id), "%u %s", id, strip_peer_label(view, id, text));
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
-        if (found == ENTRY_COMPACTED) put_cell(row, cells, index, INK_BADGE, true, "=");
+        if (found == ENTRY_COMPACTED) put_cell(row, cells, index, INK_BADGE, true, "snap");
         if (found != ENTRY_PRESENT) continue;
         bool is_committed = index <= model->cluster.peer[id].page.commit_index;
         snprintf(text, sizeof(text), is_committed ? "%" PRIu64 : "[%" PRIu64 "]", term);
