@@ -298,14 +298,16 @@ int dashboard_run(const struct dashboard_options *options)
 static err_t parse_scheme(const char *text, void *scheme)
 {
     static const char *const names[] = {
-        [VIZ_AUTO] = "auto", [VIZ_256] = "256", [VIZ_8] = "8", [VIZ_MONO] = "mono"
+        [VIZ_AUTO] = "auto", [VIZ_256] = "256",   [VIZ_8] = "8",
+        [VIZ_MONO] = "mono", [VIZ_DARK] = "dark", [VIZ_LIGHT] = "light"
     };
     for (size_t i = 0; i < COUNT(names); i++) {
         if (strcmp(names[i], text) != 0) continue;
         *(enum viz_scheme *)scheme = (enum viz_scheme)i;
         return ERR_OK;
     }
-    return err_set(ERR_INPUT, "invalid --colors '%.32s' (expected auto, 256, 8 or mono)", text);
+    return err_set(ERR_INPUT,
+                   "invalid --colors '%.32s' (expected auto, dark, light, 256, 8 or mono)", text);
 }
 
 static err_t parse_size(const char *text, void *context)
@@ -358,7 +360,7 @@ struct dashboard_options dashboard_defaults(const char *command)
 struct option_rows dashboard_option_rows(struct dashboard_options *options)
 {
     return (struct option_rows){ {
-        { "colors", 0, "SCHEME", "color scheme: auto (default), 256, 8 or mono",
+        { "colors", 0, "SCHEME", "auto (default), dark, light, 256, 8 or mono",
           .parse = parse_scheme, .context = &options->scheme },
         { "ascii", 0, NULL, "use only ASCII characters", .flag = &options->ascii },
         { "fps", 0, "N", "frames per second, 1 to 60 (default: 20)",

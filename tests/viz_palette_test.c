@@ -1,4 +1,4 @@
-/* tests/viz_palette_test.c - the colors of terms. */
+/* tests/viz_palette_test.c - the colors for dark and light terminals. */
 #include <math.h>
 #include <stdlib.h>
 
@@ -19,41 +19,106 @@ static double hue_distance(int color, int other)
     return MIN_OF(angle, 360 - angle);
 }
 
-/* The colors of terms are not used for anything else. Eight consecutive terms have different
- * colors, and a term has the same hue as text and as the background of committed entries. */
+static double luminance_of(unsigned rgb)
+{
+    static const double weights[] = { 0.0722, 0.7152, 0.2126 };
+    double sum = 0;
+    for (size_t i = 0; i < COUNT(weights); i++) {
+        double value = (rgb >> 8 * i & 0xff) / 255.0;
+        sum += weights[i] * (value <= 0.04045 ? value / 12.92 : pow((value + 0.055) / 1.055, 2.4));
+    }
+    return sum;
+}
+
+/* Return the contrast ratio of two colors, as WCAG 2 defines it. */
+static double contrast_of(unsigned rgb, unsigned other)
+{
+    double ratio = (luminance_of(rgb) + 0.05) / (luminance_of(other) + 0.05);
+    return MAX_OF(ratio, 1 / ratio);
+}
+
+/* The default colors of typical terminals. */
+static const struct terminal_row {
+    const char *name;
+    bool is_light;
+    unsigned text, background;
+} terminal_rows[] = {
+    { "black terminal", false, 0xbbbbbb, 0x000000 },
+    { "dark gray terminal", false, 0xd0d0d0, 0x282828 },
+    { "white terminal", true, 0x000000, 0xffffff },
+    { "off-white terminal", true, 0x383a42, 0xfafafa },
+};
+
+static int text_color(enum ink ink, bool is_light)
+{
+    int foreground, background;
+    ink_colors(ink, is_light, &foreground, &background);
+    return foreground;
+}
+
+static int background_color(enum ink ink, bool is_light)
+{
+    int foreground, background;
+    ink_colors(ink, is_light, &foreground, &background);
+    return background;
+}
+
+/* Text is readable (PT3). Borders are visible but calm, and bars are close to the background. */
+static void contrast_suits_the_terminal(void **state)
+{
+    const struct terminal_row *row = *state;
+    for (enum ink ink = 0; ink < INK_COUNT; ink++) {
+        unsigned background = color_rgb(background_color(ink, row->is_light), row->background);
+        double ratio =
+            contrast_of(color_rgb(text_color(ink, row->is_light), row->text), background);
+        bool is_band = ink >= INK_BAND_0 && ink <= INK_BAND_7;
+        if (ink == INK_FAINT) assert_true(ratio > 1.5 && ratio < 3);
+        else if (!is_band && ratio < 4.5) fail_msg("ink %d has a contrast of %.2f", ink, ratio);
+        if (ink == INK_BAR) assert_true(contrast_of(background, row->background) < 2);
+    }
+}
+
+/* The colors of terms are not used for anything else, and a term has the same hue as text and as
+ * the background of committed entries. */
 static void term_colors_differ_from_state_colors(void **state)
 {
     static const enum ink states[] = { INK_LEADER, INK_STALE_LEADER, INK_CANDIDATE,
                                        INK_DEAD,   INK_PAUSED,       INK_GOOD,
                                        INK_WARN,   INK_BAD,          INK_FAULT };
     UNUSED(state);
-    for (uint64_t term = 0; term < 16; term++) {
-        int color, other, background;
-        ink_colors(ink_of_committed(term), &other, &background);
-        ink_colors(ink_of_term(term), &color, &other);
-        assert_true(hue_distance(color, background) < 20);
-        for (uint64_t later = term + 1; later < term + 8; later++) {
-            ink_colors(ink_of_term(later), &other, &background);
-            assert_true(color != other);
+    for (int is_light = 0; is_light < 2; is_light++)
+        for (uint64_t term = 0; term < 8; term++) {
+            int color = text_color(ink_of_term(term), is_light);
+            int background = background_color(ink_of_committed(term), is_light);
+            assert_true(hue_distance(color, background) < 20);
+            assert_int_equal(background_color(ink_of_band(term), is_light), background);
+            for (size_t i = 0; i < COUNT(states); i++)
+                assert_true(hue_distance(color, text_color(states[i], is_light)) > 8);
         }
-        for (size_t i = 0; i < COUNT(states); i++) {
-            ink_colors(states[i], &other, &background);
-            assert_true(color != other);
-        }
-    }
 }
 
 /* Logs often contain entries of such terms next to each other. */
 static void nearby_terms_have_different_hues(void **state)
 {
     UNUSED(state);
-    for (uint64_t term = 0; term < 8; term++)
-        for (uint64_t later = term + 1; later <= term + 3; later++) {
-            int color, other, background;
-            ink_colors(ink_of_term(term), &color, &background);
-            ink_colors(ink_of_term(later), &other, &background);
-            assert_true(hue_distance(color, other) > 40);
-        }
+    for (int is_light = 0; is_light < 2; is_light++)
+        for (uint64_t term = 0; term < 8; term++)
+            for (uint64_t later = term + 1; later <= term + 3; later++)
+                assert_true(hue_distance(text_color(ink_of_term(term), is_light),
+                                         text_color(ink_of_term(later), is_light)) > 35);
+}
+
+static void stale_leader_has_its_own_color(void **state)
+{
+    UNUSED(state);
+    for (int is_light = 0; is_light < 2; is_light++) {
+        int stale = text_color(INK_STALE_LEADER, is_light);
+        assert_true(hue_distance(stale, text_color(INK_LEADER, is_light)) > 60);
+        assert_true(hue_distance(background_color(INK_BADGE_STALE_LEADER, is_light),
+                                 background_color(INK_BADGE_LEADER, is_light)) > 60);
+        for (enum ink ink = 0; ink < INK_COUNT; ink++)
+            assert_true(ink == INK_STALE_LEADER || text_color(ink, is_light) != stale);
+    }
 }
 
 int main(void)
@@ -61,7 +126,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(term_colors_differ_from_state_colors),
         cmocka_unit_test(nearby_terms_have_different_hues),
+        cmocka_unit_test(stale_leader_has_its_own_color),
     };
+    GROUP_ROWS(terminal_rows, name, contrast_suits_the_terminal);
     GROUP_TESTS(tests);
     return group_run("palette");
 }

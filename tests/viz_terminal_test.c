@@ -21,6 +21,7 @@ struct terminal {
     int master, slave;
     pid_t pid;
     struct region *region;
+    enum viz_scheme scheme;
     struct termios before;
     struct saved_terminal saved; /* settings that the parent process has saved */
     size_t length;
@@ -64,6 +65,7 @@ static bool at_once(void *context)
 static _Noreturn void dashboard(struct terminal *terminal, const char *term, bool (*ended)(void *))
 {
     struct viz_options options = { .region = terminal->region,
+                                   .scheme = terminal->scheme,
                                    .frames_per_second = 20,
                                    .send = send_line,
                                    .receive = answer_line,
@@ -276,6 +278,82 @@ static void keys_and_resizes_are_handled(void **state)
     terminal_close(terminal);
 }
 
+/* ---- light and dark terminals ---- */
+
+#define QUERY "\033]11;?\033\\\033[c"
+#define WHITE "\033]11;rgb:ffff/ffff/ffff\033\\"
+#define ATTRIBUTES "\033[?62;22c"
+#define LIGHT_BAR "48;5;254m"
+#define DARK_BAR "48;5;236m"
+
+static const struct background_row {
+    const char *name, *variable, *reply, *bar;
+} background_rows[] = {
+    { "white background", "", WHITE ATTRIBUTES, LIGHT_BAR },
+    { "short reply that ends with BEL", "", "\033]11;rgb:fd/f6/e3\a" ATTRIBUTES, LIGHT_BAR },
+    { "reply overrides COLORFGBG", "0;15", "\033]11;rgb:0000/2b2b/3636\a" ATTRIBUTES, DARK_BAR },
+    { "light COLORFGBG", "0;default;15", ATTRIBUTES, LIGHT_BAR },
+    { "dark COLORFGBG", "15;0", ATTRIBUTES, DARK_BAR },
+    { "invalid reply", "", "\033]11;rgb:ffff\a" ATTRIBUTES, DARK_BAR },
+    { "no reply", "", "", DARK_BAR },
+};
+
+/* The reply arrives in the middle of a command. No key is lost, and none is added. */
+static void colors_match_the_background(void **state)
+{
+    const struct background_row *row = *state;
+    struct terminal *terminal = terminal_open(80, 24);
+    setenv("COLORFGBG", row->variable, 1);
+    type(terminal, ":ki");
+    terminal_start(terminal, "xterm-256color", never);
+    unsetenv("COLORFGBG");
+    size_t at = expect(terminal, 0, QUERY);
+    type(terminal, row->reply);
+    type(terminal, "ll 2\r");
+    expect(terminal, at, "did <kill 2>");
+    expect(terminal, at, row->bar);
+    type(terminal, "q");
+    assert_int_equal(terminal_wait(terminal), 0);
+    terminal_close(terminal);
+}
+
+/* Each piece arrives after the dashboard has read the previous one. */
+static void late_reply_in_pieces_is_not_taken_for_keys(void **state)
+{
+    static const char *const pieces[] = { ":kill\033]11;rgb:ff", "ff/ffff/ffff\033", "\\\033[?6",
+                                          "2c 2\r" };
+    UNUSED(state);
+    struct terminal *terminal = terminal_open(80, 24);
+    terminal_start(terminal, "xterm-256color", never);
+    size_t at = expect(terminal, expect(terminal, 0, DARK_BAR), "help");
+    for (size_t i = 0; i < COUNT(pieces); i++) {
+        int unread;
+        type(terminal, pieces[i]);
+        do read_output(terminal, 50);
+        while (ioctl(terminal->slave, FIONREAD, &unread) == 0 && unread > 0);
+    }
+    expect(terminal, at, "did <kill 2>");
+    expect(terminal, at, LIGHT_BAR);
+    type(terminal, "q");
+    assert_int_equal(terminal_wait(terminal), 0);
+    terminal_close(terminal);
+}
+
+static void explicit_scheme_needs_no_query(void **state)
+{
+    UNUSED(state);
+    struct terminal *terminal = terminal_open(80, 24);
+    terminal->scheme = VIZ_LIGHT;
+    terminal_start(terminal, "xterm-256color", never);
+    expect(terminal, 0, LIGHT_BAR);
+    assert_null(strstr(terminal->output, QUERY));
+    type(terminal, "q");
+    assert_int_equal(terminal_wait(terminal), 0);
+    terminal_close(terminal);
+}
+
+/* ---- keys ---- */
+
 /* TERM is xterm-256color, but tmux and other terminals send different escape sequences. */
 static const struct sequence_row {
     const char *name, *keys, *sent;
@@ -286,6 +364,8 @@ static const struct sequence_row {
     { "Home and End in application mode", ":ill 1\033OHk\033OF 2\r", "did <kill 1 2>" },
     { "Delete", ":xkill 1\033[1~\033[3~\r", "did <kill 1>" },
     { "arrow keys in normal and application mode", "1\033[B\033OBK", "did <kill 3>" },
+    { "Esc before a reply is a key", ":x\033" WHITE ATTRIBUTES "2K", "did <kill 2>" },
+    { "Alt and a key have no effect", "2\0333K", "did <kill 2>" },
     { "an unknown key has no effect", "2\033[31~K", "did <kill 2>" },
 };
 
@@ -363,13 +443,17 @@ int main(void)
         cmocka_unit_test(dashboard_ends_with_the_cluster),
         cmocka_unit_test(error_is_visible_after_a_crash),
         cmocka_unit_test(keys_and_resizes_are_handled),
+        cmocka_unit_test(late_reply_in_pieces_is_not_taken_for_keys),
+        cmocka_unit_test(explicit_scheme_needs_no_query),
         cmocka_unit_test(mouse_selects_items),
         cmocka_unit_test(missing_terminal_is_refused),
     };
     GROUP_ROWS(end_rows, name, terminal_is_restored);
     GROUP_ROWS(sequence_rows, name, escape_sequence_is_recognized);
+    GROUP_ROWS(background_rows, name, colors_match_the_background);
     GROUP_ROWS(refusal_rows, name, unusable_terminal_is_refused);
     unsetenv("NO_COLOR");
+    unsetenv("COLORFGBG");
     GROUP_TESTS(others);
     return group_run("terminal");
 }

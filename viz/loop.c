@@ -8,6 +8,7 @@
 #include "viz/paint/offscreen.h"
 #include "viz/paint/panes.h"
 #include "viz/stderr_buffer.h"
+#include "viz/terminal_input.h"
 #include "viz/terminal_restore.h"
 #include "viz/view/key_table.h"
 #include "viz/view/lesson_strip.h"
@@ -26,6 +27,7 @@
 #define DOUBLE_CLICK_NS (3 * NS_PER_S / 10)
 
 static struct saved_terminal saved;
+static struct terminal_input input;
 static struct hits hits; /* mouse targets in the frame that is on the screen */
 static volatile sig_atomic_t end_requested;
 
@@ -256,27 +258,13 @@ static void wait_for_reply(struct view *view, const struct model *live,
     commands_show_replies(view, live, options);
 }
 
-/* Skip the rest of an escape sequence. `key` is the character after Esc. The sequence is Alt+key or
- * a function key that curses does not know, such as ESC [ 31 ~. */
-static void skip_sequence(wint_t key)
-{
-    if (key != '[' && key != 'O') return;
-    int kind;
-    do kind = get_wch(&key);
-    while (kind == OK && (key < '@' || key > '~'));
-}
-
 /* Handle all keys that were pressed, and send their commands. */
 static void handle_keys(struct view *view, struct scene *scene, const struct viz_options *options)
 {
-    wint_t key, next;
+    wint_t key;
     int kind;
     bool first = true;
-    while (!view->quit && !end_requested && (kind = get_wch(&key)) != ERR) {
-        if (kind == OK && key == '\033' && get_wch(&next) != ERR) {
-            skip_sequence(next);
-            continue;
-        }
+    while (!view->quit && !end_requested && (kind = terminal_read_key(&input, &key)) != ERR) {
         /* read the cluster again, because it may have changed since the last frame */
         if (first) read_cluster(scene, view);
         first = false;
@@ -316,16 +304,32 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         read_cluster(scene, view);
         playback_advance(view, past_model(scene, view), now_ns);
         if (now_ns >= view->message_until_ns) view->message[0] = L'\0';
-        draw_frame(scene, view);
+        /* the first frame waits for the background color, so that it has the right colors */
+        if (!terminal_reply_is_due(&input)) draw_frame(scene, view);
         /* under heavy load, halve the frame rate: drawing takes CPU time from the peers, and the
          * screen changes too fast to read anyway */
         uint64_t pause_ns =
             scene->reader != NULL && scene->reader->is_busy ? 2 * period_ns : period_ns;
         if (!sleep_until(now_ns + pause_ns, view->replies_pending > 0 ? options->reply_fd : -1))
             break;
+        bool was_light = input.is_light;
         handle_keys(view, scene, options);
+        if (input.is_light != was_light) theme_define_colors(&view->theme, input.is_light);
         commands_show_replies(view, scene->live, options);
     }
+}
+
+/* Choose the colors. If they depend on the terminal's background, ask the terminal. */
+static struct theme open_theme(const struct viz_options *options)
+{
+    struct theme theme = theme_choose(options->scheme, options->ascii);
+    input = (struct terminal_input){ 0 };
+    if (theme.scheme != VIZ_256 || options->scheme == VIZ_DARK || options->scheme == VIZ_LIGHT)
+        return theme;
+    refresh(); /* return to curses mode, in which the reply is not echoed */
+    terminal_ask_background(&input);
+    theme_define_colors(&theme, input.is_light);
+    return theme;
 }
 
 /* Run the dashboard after curses has opened the screen. */
@@ -335,8 +339,7 @@ static void run_scene(const struct viz_options *options)
     struct view *view = calloc(1, sizeof(*view));
     CHECK(view != NULL);
     open_scene(&scene, options);
-    struct theme theme = theme_choose(options->scheme, options->ascii);
-    view_init(view, scene.live != NULL ? scene.live : scene.past, theme);
+    view_init(view, scene.live != NULL ? scene.live : scene.past, open_theme(options));
     if (scene.live == NULL) open_replay(view, &scene, options);
     view->strip.previous_part = options->previous_part;
     if (options->big_type != NULL) view->big_type = *options->big_type;

@@ -11,7 +11,8 @@
 
 struct recording;
 
-enum viz_scheme { VIZ_AUTO, VIZ_256, VIZ_8, VIZ_MONO };
+/* VIZ_DARK and VIZ_LIGHT are VIZ_256 without asking the terminal for its background color. */
+enum viz_scheme { VIZ_AUTO, VIZ_256, VIZ_8, VIZ_MONO, VIZ_DARK, VIZ_LIGHT };
 struct viz_options {
     struct region *region;    /* shared memory of the live cluster; NULL if `replay` is set */
     struct recording *replay; /* the recording to show instead of a live cluster, or NULL */

@@ -1,20 +1,21 @@
 /* viz/export/cells.c - reads cells from curses, and encodes text. */
 #include "viz/export/cells.h"
 
-enum { DIM_GRAY = 241 }; /* replaces the terminal's dim attribute */
-
 wchar_t cell_read(WINDOW *window, int y, int x, struct style *style)
 {
     cchar_t cell;
     wchar_t text[CCHARW_MAX + 1] = { 0 };
     attr_t attributes = 0;
     short pair = 0;
-    *style = (struct style){ .foreground = -1, .background = -1 };
+    *style = (struct style){
+        .foreground = -1, .background = -1, .light_foreground = -1, .light_background = -1
+    };
     if (mvwin_wch(window, y, x, &cell) == ERR ||
         getcchar(&cell, text, &attributes, &pair, NULL) == ERR)
         return L' ';
-    if (pair > 0) ink_colors((enum ink)(pair - 1), &style->foreground, &style->background);
-    if ((attributes & A_DIM) != 0 && pair > 0) style->foreground = DIM_GRAY;
+    enum ink ink = pair > 0 ? (enum ink)(pair - 1) : INK_PLAIN;
+    ink_colors(ink, false, &style->foreground, &style->background);
+    ink_colors(ink, true, &style->light_foreground, &style->light_background);
     style->bold = (attributes & A_BOLD) != 0;
     style->underlined = (attributes & A_UNDERLINE) != 0;
     style->reversed = (attributes & A_REVERSE) != 0;
@@ -23,7 +24,9 @@ wchar_t cell_read(WINDOW *window, int y, int x, struct style *style)
 
 bool style_equal(const struct style *a, const struct style *b)
 {
-    return a->foreground == b->foreground && a->background == b->background && a->bold == b->bold &&
+    return a->foreground == b->foreground && a->background == b->background &&
+           a->light_foreground == b->light_foreground &&
+           a->light_background == b->light_background && a->bold == b->bold &&
            a->underlined == b->underlined && a->reversed == b->reversed;
 }
 

@@ -7,7 +7,8 @@
 #include "viz/paint/palette.h"
 
 struct style {
-    int foreground, background; /* one of 256 colors; -1: the default color */
+    int foreground, background; /* one of 256 colors for a dark screen; -1: the default color */
+    int light_foreground, light_background; /* the same for a light screen */
     bool bold, underlined, reversed;
 };
 

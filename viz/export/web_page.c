@@ -132,22 +132,31 @@ static void put_compressed(FILE *file, const char *text, size_t size)
     free(bytes);
 }
 
-static void put_colors(FILE *file, const struct page *page)
+static void put_styles(FILE *file, const struct page *page, bool is_light)
 {
     for (uint32_t i = 0; i < page->styles; i++) {
         const struct style *style = &page->style[i];
         const char *text = style->reversed ? "background" : "color";
         const char *background_property = style->reversed ? "color" : "background";
+        int foreground = is_light ? style->light_foreground : style->foreground;
+        int background = is_light ? style->light_background : style->background;
         fprintf(file, ".s%u{", i);
-        if (style->foreground >= 0)
-            fprintf(file, "%s:#%06x;", text, color_rgb(style->foreground, 0));
+        if (foreground >= 0) fprintf(file, "%s:#%06x;", text, color_rgb(foreground, 0));
         else if (style->reversed) fputs("background:var(--text);", file);
-        if (style->background >= 0)
-            fprintf(file, "%s:#%06x;", background_property, color_rgb(style->background, 0));
+        if (background >= 0)
+            fprintf(file, "%s:#%06x;", background_property, color_rgb(background, 0));
         else if (style->reversed) fputs("color:var(--screen);", file);
         fprintf(file, "%s%s}\n", style->bold ? "font-weight:bold;" : "",
                 style->underlined ? "text-decoration:underline" : "");
     }
+}
+
+static void put_colors(FILE *file, const struct page *page)
+{
+    put_styles(file, page, true);
+    fputs("@media (prefers-color-scheme: dark) {\n", file);
+    put_styles(file, page, false);
+    fputs("}\n", file);
 }
 
 /* Describe the recording in one line. */

@@ -13,12 +13,12 @@ _Static_assert(INK_TERM_7 - INK_TERM_0 == TERM_COLORS - 1,
                "ink_of_term expects consecutive colors from INK_TERM_0 on");
 
 static const struct {
-    short rich_foreground, rich_background;
+    short dark_foreground, dark_background, light_foreground, light_background;
     attr_t rich;
     short plain_foreground, plain_background;
     attr_t plain, mono;
 } inks[] = {
-#define INK_ROW(name, f256, b256, a256, f8, b8, a8, mono) { f256, b256, a256, f8, b8, a8, mono },
+#define INK_ROW(name, ...) { __VA_ARGS__ },
     INK_LIST(INK_ROW)
 #undef INK_ROW
 };
@@ -41,20 +41,25 @@ static enum viz_scheme best_scheme(enum viz_scheme wanted)
     return COLORS >= 256 && wanted != VIZ_8 ? VIZ_256 : VIZ_8;
 }
 
+void theme_define_colors(const struct theme *theme, bool is_light)
+{
+    if (theme->scheme == VIZ_MONO) return;
+    bool has_default = use_default_colors() != ERR;
+    for (int i = 0; i < INK_COUNT; i++) {
+        int foreground = inks[i].plain_foreground, background = inks[i].plain_background;
+        if (theme->scheme == VIZ_256)
+            ink_colors((enum ink)i, is_light && has_default, &foreground, &background);
+        if (!has_default && foreground == -1) foreground = COLOR_WHITE;
+        if (!has_default && background == -1) background = COLOR_BLACK;
+        init_pair((short)(i + 1), (short)foreground, (short)background);
+    }
+}
+
 struct theme theme_choose(enum viz_scheme wanted, bool ascii)
 {
     struct theme theme = { best_scheme(wanted),
                            ascii || strcmp(nl_langinfo(CODESET), "UTF-8") != 0 };
-    if (theme.scheme == VIZ_MONO) return theme;
-    bool has_default = use_default_colors() != ERR;
-    for (int i = 0; i < INK_COUNT; i++) {
-        bool rich = theme.scheme == VIZ_256;
-        short foreground = rich ? inks[i].rich_foreground : inks[i].plain_foreground;
-        short background = rich ? inks[i].rich_background : inks[i].plain_background;
-        if (!has_default && foreground == -1) foreground = COLOR_WHITE;
-        if (!has_default && background == -1) background = COLOR_BLACK;
-        init_pair((short)(i + 1), foreground, background);
-    }
+    theme_define_colors(&theme, wanted == VIZ_LIGHT);
     return theme;
 }
 
@@ -71,11 +76,11 @@ short ink_pair(const struct theme *theme, enum ink ink)
     return theme->scheme == VIZ_256 || theme->scheme == VIZ_8 ? (short)(ink + 1) : 0;
 }
 
-void ink_colors(enum ink ink, int *foreground, int *background)
+void ink_colors(enum ink ink, bool is_light, int *foreground, int *background)
 {
-    bool known = (unsigned)ink < INK_COUNT;
-    *foreground = known ? inks[ink].rich_foreground : -1;
-    *background = known ? inks[ink].rich_background : -1;
+    if ((unsigned)ink >= INK_COUNT) ink = INK_PLAIN;
+    *foreground = is_light ? inks[ink].light_foreground : inks[ink].dark_foreground;
+    *background = is_light ? inks[ink].light_background : inks[ink].dark_background;
 }
 
 enum ink ink_of_term(uint64_t term)

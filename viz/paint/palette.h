@@ -1,9 +1,11 @@
 /* viz/paint/palette.h - colors and glyphs by role, one table each.
- * Owns   three color schemes (256 colors, 8 colors, none) and two character sets (Unicode, ASCII).
+ * Owns   the color schemes (256 colors for dark and for light terminals, 8 colors, none) and two
+ *        character sets (Unicode, ASCII).
  * Leaves their use to viz/paint/paint.h.
  * Always (PT1) the screen is complete without colors and Unicode: every state has its own
  *              glyph or word
- *        (PT2) the legend on the help page is generated from the table of glyphs. */
+ *        (PT2) the legend on the help page is generated from the table of glyphs
+ *        (PT3) with 256 colors, text has a contrast ratio of at least 4.5. FAINT is for lines. */
 #ifndef VIZ_PAINT_PALETTE_H
 #define VIZ_PAINT_PALETTE_H
 
@@ -11,68 +13,71 @@
 #include "viz/view/view.h"
 #include <ncursesw/curses.h>
 
-/* The colors of each role. Each row has a name; the foreground, background and attributes with 256
- * colors; the same three with 8 colors; and the attributes without colors. -1 is the terminal's
- * default color. Grays near 245 are readable on dark and light terminals. Terms cycle through
- * yellow, blue, pink and turquoise, so any four consecutive terms have clearly different hues. */
+/* The colors of each role. Each row has a name; with 256 colors, the foreground and background on a
+ * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
+ * background and attributes; and the attributes without colors. -1 is the terminal's default color.
+ * States are green, yellow, orange, red and violet. Terms cycle through olive, blue, pink and
+ * turquoise, so any four consecutive terms have clearly different hues. */
 #define INK_LIST(X)                                                                                \
-    X(PLAIN, -1, -1, 0, -1, -1, 0, 0)                                                              \
-    X(STRONG, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                              \
-    X(QUIET, 245, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
-    X(FAINT, 244, -1, A_DIM, -1, -1, A_DIM, A_DIM)                                                 \
-    X(BAR, 252, 237, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                                     \
-    X(BAR_STRONG, 231, 237, A_BOLD, COLOR_WHITE, COLOR_BLUE, A_BOLD, A_REVERSE | A_BOLD)           \
-    X(BAR_QUIET, 248, 237, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                               \
-    X(BAR_GOOD, 114, 237, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE)                          \
-    X(BAR_WARN, 221, 237, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0, A_REVERSE | A_BOLD)                \
-    X(BAR_BAD, 231, 160, A_BOLD, COLOR_WHITE, COLOR_RED, A_BOLD, A_REVERSE | A_BOLD | A_BLINK)     \
-    X(TAB, 16, 252, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_BOLD | A_UNDERLINE)                     \
-    X(TITLE, 245, -1, 0, -1, -1, A_DIM, A_DIM)                                                     \
-    X(SELECTED, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                            \
-    X(LEADER, 71, -1, A_BOLD, COLOR_GREEN, -1, A_BOLD, A_BOLD)                                     \
-    X(STALE_LEADER, 65, -1, 0, COLOR_GREEN, -1, A_UNDERLINE, A_DIM | A_UNDERLINE)                  \
-    X(CANDIDATE, 172, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_UNDERLINE)                           \
-    X(BADGE, 231, 240, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                                   \
-    X(BADGE_LEADER, 231, 28, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE | A_BOLD)              \
-    X(BADGE_STALE_LEADER, 231, 65, 0, COLOR_BLACK, COLOR_WHITE, 0,                                 \
+    X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
+    X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
+    X(QUIET, 246, -1, 242, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
+    X(FAINT, 240, -1, 250, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
+    X(BAR, 253, 236, 236, 254, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                           \
+    X(BAR_STRONG, 231, 236, 16, 254, A_BOLD, COLOR_WHITE, COLOR_BLUE, A_BOLD, A_REVERSE | A_BOLD)  \
+    X(BAR_QUIET, 248, 236, 240, 254, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(BAR_GOOD, 114, 236, 22, 254, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE)                 \
+    X(BAR_WARN, 221, 236, 94, 254, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0, A_REVERSE | A_BOLD)       \
+    X(BAR_BAD, 231, 160, 231, 160, A_BOLD, COLOR_WHITE, COLOR_RED, A_BOLD,                         \
+      A_REVERSE | A_BOLD | A_BLINK)                                                                \
+    X(TAB, 16, 252, 16, 250, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_BOLD | A_UNDERLINE)            \
+    X(TITLE, 246, -1, 242, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
+    X(SELECTED, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                    \
+    X(LEADER, 77, -1, 28, -1, A_BOLD, COLOR_GREEN, -1, A_BOLD, A_BOLD)                             \
+    X(STALE_LEADER, 208, -1, 130, -1, A_BOLD, COLOR_YELLOW, -1, A_UNDERLINE, A_DIM | A_UNDERLINE)  \
+    X(CANDIDATE, 220, -1, 94, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_UNDERLINE)                   \
+    X(BADGE, 255, 239, 235, 253, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                         \
+    X(BADGE_LEADER, 16, 77, 231, 28, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE | A_BOLD)      \
+    X(BADGE_STALE_LEADER, 16, 208, 16, 215, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0,                   \
       A_REVERSE | A_DIM | A_UNDERLINE)                                                             \
-    X(BADGE_CANDIDATE, 16, 172, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0, A_REVERSE | A_UNDERLINE)     \
-    X(BADGE_PAUSED, 231, 97, 0, COLOR_WHITE, COLOR_MAGENTA, 0, A_REVERSE | A_DIM)                  \
-    X(BADGE_DEAD, 231, 124, 0, COLOR_WHITE, COLOR_RED, 0, A_DIM)                                   \
-    X(DEAD, 167, -1, 0, COLOR_RED, -1, 0, A_DIM)                                                   \
-    X(PAUSED, 134, -1, 0, COLOR_MAGENTA, -1, 0, A_UNDERLINE)                                       \
-    X(TIMER, -1, -1, 0, -1, -1, 0, 0)                                                              \
-    X(TIMER_LOW, 172, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_BOLD)                                \
-    X(GOOD, 71, -1, 0, COLOR_GREEN, -1, 0, 0)                                                      \
-    X(WARN, 172, -1, 0, COLOR_YELLOW, -1, 0, 0)                                                    \
-    X(BAD, 167, -1, A_BOLD, COLOR_RED, -1, A_BOLD, A_BOLD)                                         \
-    X(FAULT, 134, -1, 0, COLOR_MAGENTA, -1, 0, 0)                                                  \
-    X(CURSOR, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                                     \
-    X(KEY, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                                 \
-    X(TERM_0, 101, -1, 0, COLOR_CYAN, -1, 0, 0)                                                    \
-    X(TERM_1, 69, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
-    X(TERM_2, 169, -1, 0, -1, -1, 0, 0)                                                            \
-    X(TERM_3, 37, -1, 0, COLOR_CYAN, -1, 0, 0)                                                     \
-    X(TERM_4, 100, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
-    X(TERM_5, 105, -1, 0, -1, -1, 0, 0)                                                            \
-    X(TERM_6, 199, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                               \
-    X(TERM_7, 73, -1, 0, -1, -1, 0, 0)                                                             \
-    X(BAND_0, 58, 58, 0, COLOR_CYAN, -1, 0, 0)                                                     \
-    X(BAND_1, 25, 25, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
-    X(BAND_2, 132, 132, 0, -1, -1, 0, 0)                                                           \
-    X(BAND_3, 30, 30, 0, COLOR_CYAN, -1, 0, 0)                                                     \
-    X(BAND_4, 100, 100, 0, COLOR_BLUE, -1, A_BOLD, 0)                                              \
-    X(BAND_5, 61, 61, 0, -1, -1, 0, 0)                                                             \
-    X(BAND_6, 89, 89, 0, COLOR_BLUE, -1, A_BOLD, 0)                                                \
-    X(BAND_7, 23, 23, 0, -1, -1, 0, 0)                                                             \
-    X(COMMITTED_0, 231, 58, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                              \
-    X(COMMITTED_1, 231, 25, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
-    X(COMMITTED_2, 231, 132, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                            \
-    X(COMMITTED_3, 231, 30, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                              \
-    X(COMMITTED_4, 231, 100, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                             \
-    X(COMMITTED_5, 231, 61, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                             \
-    X(COMMITTED_6, 231, 89, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                              \
-    X(COMMITTED_7, 231, 23, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
+    X(BADGE_CANDIDATE, 16, 220, 16, 220, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0,                     \
+      A_REVERSE | A_UNDERLINE)                                                                     \
+    X(BADGE_PAUSED, 231, 97, 16, 183, 0, COLOR_WHITE, COLOR_MAGENTA, 0, A_REVERSE | A_DIM)         \
+    X(BADGE_DEAD, 231, 124, 231, 160, 0, COLOR_WHITE, COLOR_RED, 0, A_DIM)                         \
+    X(DEAD, 203, -1, 160, -1, 0, COLOR_RED, -1, 0, A_DIM)                                          \
+    X(PAUSED, 141, -1, 91, -1, 0, COLOR_MAGENTA, -1, 0, A_UNDERLINE)                               \
+    X(TIMER, 250, -1, 241, -1, 0, -1, -1, 0, 0)                                                    \
+    X(TIMER_LOW, 220, -1, 94, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_BOLD)                        \
+    X(GOOD, 114, -1, 28, -1, 0, COLOR_GREEN, -1, 0, 0)                                             \
+    X(WARN, 221, -1, 94, -1, 0, COLOR_YELLOW, -1, 0, 0)                                            \
+    X(BAD, 203, -1, 160, -1, A_BOLD, COLOR_RED, -1, A_BOLD, A_BOLD)                                \
+    X(FAULT, 141, -1, 91, -1, 0, COLOR_MAGENTA, -1, 0, 0)                                          \
+    X(CURSOR, -1, -1, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                             \
+    X(KEY, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                         \
+    X(TERM_0, 187, -1, 58, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
+    X(TERM_1, 111, -1, 27, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
+    X(TERM_2, 212, -1, 162, -1, 0, -1, -1, 0, 0)                                                   \
+    X(TERM_3, 80, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
+    X(TERM_4, 144, -1, 58, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
+    X(TERM_5, 147, -1, 62, -1, 0, -1, -1, 0, 0)                                                    \
+    X(TERM_6, 213, -1, 127, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
+    X(TERM_7, 116, -1, 23, -1, 0, -1, -1, 0, 0)                                                    \
+    X(BAND_0, 58, 58, 186, 186, 0, COLOR_CYAN, -1, 0, 0)                                           \
+    X(BAND_1, 25, 25, 153, 153, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
+    X(BAND_2, 89, 89, 218, 218, 0, -1, -1, 0, 0)                                                   \
+    X(BAND_3, 23, 23, 116, 116, 0, COLOR_CYAN, -1, 0, 0)                                           \
+    X(BAND_4, 58, 58, 187, 187, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
+    X(BAND_5, 61, 61, 147, 147, 0, -1, -1, 0, 0)                                                   \
+    X(BAND_6, 96, 96, 219, 219, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
+    X(BAND_7, 23, 23, 152, 152, 0, -1, -1, 0, 0)                                                   \
+    X(COMMITTED_0, 231, 58, 16, 186, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
+    X(COMMITTED_1, 231, 25, 16, 153, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_2, 231, 89, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_3, 231, 23, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
+    X(COMMITTED_4, 231, 58, 16, 187, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_5, 231, 61, 16, 147, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_6, 231, 96, 16, 219, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_7, 231, 23, 16, 152, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink { INK_LIST(INK_ENUM) INK_COUNT };
 #undef INK_ENUM
@@ -151,16 +156,18 @@ enum glyph { GLYPH_LIST(GLYPH_ENUM) GLYPH_COUNT };
 /* Choose the best scheme for the current terminal and locale, and define its color pairs. If
  * NO_COLOR is set, use no colors. If the locale does not use UTF-8, use ASCII. */
 struct theme theme_choose(enum viz_scheme wanted, bool ascii);
+/* Redefine the color pairs for a light or a dark terminal. */
+void theme_define_colors(const struct theme *theme, bool is_light);
 /* Return the attributes and the color pair of an ink. An ink is a color named after its purpose. */
 attr_t ink_attributes(const struct theme *theme, enum ink ink);
 short ink_pair(const struct theme *theme, enum ink ink);
 /* Get the colors of an ink in the 256-color scheme. A color is -1 if it is the terminal's default,
  * or if the ink is invalid. */
-void ink_colors(enum ink ink, int *foreground, int *background);
+void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
 /* Return the color of a term: one of eight, or of three if the terminal has 8 colors. These colors
  * have no other meaning. */
 enum ink ink_of_term(uint64_t term);
-/* Return the colors of a committed entry: white on a dark shade of its term's color. */
+/* Return the colors of a committed entry: plain text on a shade of its term's color. */
 enum ink ink_of_committed(uint64_t term);
 /* Return the colors of a term's band on the timeline. With 256 colors, the band is solid and
  * matches the background of ink_of_committed. With fewer colors, it is a plain line. */

@@ -1,0 +1,106 @@
+/* viz/terminal_input.c - asks for the background color with OSC 11, and then for the device
+ * attributes with DA1. Nearly all terminals answer the second question, and they answer in order.
+ * Its reply therefore shows that no other reply will follow. */
+#include "viz/terminal_input.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define REPLY_DUE_NS (NS_PER_S / 5)   /* a later reply changes the colors after the first frame */
+#define REPLY_LATE_NS (10 * NS_PER_S) /* after this time, assume that the terminal never replies */
+
+enum { ESC = '\033' };
+
+void terminal_ask_background(struct terminal_input *input)
+{
+    /* COLORFGBG ends with the number of the background color: 7 is light gray and 15 is white */
+    const char *colors = getenv("COLORFGBG"), *last = colors != NULL ? strrchr(colors, ';') : NULL;
+    input->is_light = last != NULL && (strcmp(last, ";7") == 0 || strcmp(last, ";15") == 0);
+    input->query_ns = real_now_ns();
+    fputs("\033]11;?\033\\\033[c", stdout);
+    fflush(stdout);
+}
+
+static bool is_query_newer(const struct terminal_input *input, uint64_t time_ns)
+{
+    return input->query_ns != 0 && real_now_ns() - input->query_ns < time_ns;
+}
+
+bool terminal_reply_is_due(const struct terminal_input *input)
+{
+    return is_query_newer(input, REPLY_DUE_NS);
+}
+
+/* Parse a reply such as "]11;rgb:ffff/ffff/dddd". Each component has 1 to 4 digits. */
+static void parse_background(struct terminal_input *input)
+{
+    static const double weights[] = { 0.299, 0.587, 0.114 };
+    char digits[3][5];
+    double brightness = 0;
+    if (sscanf(input->sequence, "]11;%*[rgba]:%4[0-9a-fA-F]/%4[0-9a-fA-F]/%4[0-9a-fA-F]", digits[0],
+               digits[1], digits[2]) != 3)
+        return;
+    for (size_t i = 0; i < COUNT(weights); i++)
+        brightness +=
+            weights[i] * (double)strtoul(digits[i], NULL, 16) / ((1u << 4 * strlen(digits[i])) - 1);
+    input->is_light = brightness > 0.5;
+}
+
+/* Add a character to the current sequence. Return false if it cannot be a part of it. */
+static bool add_character(struct terminal_input *input, wint_t c)
+{
+    bool is_first = input->length == 0, is_color = !is_first && input->sequence[0] == ']';
+    if (is_first) input->in_sequence = c == '[' || c == ']' || (c == 'O' && input->may_be_key);
+    else if (is_color)
+        input->in_sequence =
+            c > 0 && c < 128 && strchr("0123456789abcdefABCDEFrg;:/#", (int)c) != NULL;
+    else input->in_sequence = c >= ' ' && c < '@';
+    if (input->in_sequence) {
+        if (input->length + 1 < sizeof(input->sequence)) input->sequence[input->length++] = (char)c;
+        input->sequence[input->length] = '\0';
+        return true;
+    }
+    /* skip Alt+key, and the end of a reply */
+    if (is_first) return input->may_be_key || (input->ends_color && c == '\\');
+    if (is_color) parse_background(input);
+    else if (input->sequence[1] == '?' && c == 'c') input->query_ns = 0;
+    return is_color ? c == '\a' : c >= '@' && c <= '~';
+}
+
+/* Begin a sequence. Return true if the previous character was the Esc key. */
+static bool begin_sequence(struct terminal_input *input)
+{
+    bool follows_key = input->in_sequence && input->length == 0 && input->may_be_key;
+    input->ends_color = input->in_sequence && input->length > 0 && input->sequence[0] == ']';
+    if (input->ends_color) parse_background(input);
+    input->in_sequence = true;
+    input->may_be_key = !input->ends_color;
+    input->length = 0;
+    return follows_key;
+}
+
+/* Handle the end of the available input. Only a reply may continue later (TI1). Return true if the
+ * last character was the Esc key. */
+static bool pause_sequence(struct terminal_input *input)
+{
+    bool is_key = input->in_sequence && input->length == 0 && input->may_be_key;
+    bool is_reply = input->length > 1 && (input->sequence[0] == ']' || input->sequence[1] == '?');
+    bool may_be_reply = input->length <= 1 && is_query_newer(input, REPLY_LATE_NS);
+    if (!is_reply && !may_be_reply && !input->ends_color) input->in_sequence = false;
+    input->may_be_key = false;
+    return is_key;
+}
+
+int terminal_read_key(struct terminal_input *input, wint_t *key)
+{
+    for (int kind; (kind = get_wch(key)) != ERR;) {
+        if (kind == OK && *key == ESC) {
+            if (begin_sequence(input)) return OK;
+        } else if (kind != OK) {
+            if (input->length == 0) input->in_sequence = false; /* Alt and a function key */
+            return kind;
+        } else if (!input->in_sequence || !add_character(input, *key)) return OK;
+    }
+    *key = ESC;
+    return pause_sequence(input) ? OK : ERR;
+}
