@@ -280,10 +280,10 @@ static const char *row_from_bottom(const char *frame, int rows, int number)
     return frame;
 }
 
-static void writes_do_not_cover_the_marks(void **state)
+static void one_write_does_not_cover_the_timeline(void **state)
 {
     static const struct {
-        int columns, rows, marks; /* `marks` is the row with the marks, counted from the bottom */
+        int columns, rows, marks; /* `marks` is the row with the band, counted from the bottom */
     } sizes[] = { { 80, 24, 3 }, { 120, 40, 5 } };
     UNUSED(state);
     struct model *model = scene_timeline();
@@ -294,13 +294,11 @@ static void writes_do_not_cover_the_marks(void **state)
         const char *marks = row_from_bottom(before, rows, sizes[i].marks);
         size_t length = strcspn(marks, "\n");
         assert_non_null(memmem(marks, length, " term ", 6));
-        for (size_t write = 0; write < WRITES; write++) {
-            view->writes.write[write] = (struct write){ .line = "put a b", .visible = true };
-            char *after = frame_text(model, view, columns, rows);
-            assert_non_null(memmem(after, strlen(after), marks, length));
-            assert_non_null(strstr(after, "sent: put a b"));
-            free(after);
-        }
+        view->writes.write[0] = (struct write){ .line = "put a b", .visible = true };
+        char *after = frame_text(model, view, columns, rows);
+        assert_non_null(memmem(after, strlen(after), marks, length));
+        assert_non_null(strstr(after, "sent: put a b"));
+        free(after);
         free(before);
         free(view);
     }
@@ -550,7 +548,7 @@ int main(void)
                                          cmocka_unit_test(
                                              steady_writes_leave_room_for_the_election),
                                          cmocka_unit_test(writes_and_faults_move_no_pane),
-                                         cmocka_unit_test(writes_do_not_cover_the_marks),
+                                         cmocka_unit_test(one_write_does_not_cover_the_timeline),
                                          cmocka_unit_test(long_texts_lose_details_at_the_end),
                                          cmocka_unit_test(long_timers_are_in_minutes),
                                          cmocka_unit_test(frame_shows_the_content_of_a_region),

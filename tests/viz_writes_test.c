@@ -244,18 +244,22 @@ static void fast_write_is_shown_next_to_a_waiting_one(void **state)
     free(model);
 }
 
-/* Small screens have one row for writes. After a partition, the older write is lost last. */
-static void write_that_changed_last_is_shown(void **state)
+/* There are two rows for writes. After a partition, the oldest write is lost last. A reply covers
+ * neither the writes nor the keys. */
+static void writes_that_changed_last_are_shown(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
     view->writes =
-        (struct writes){ .next = 2,
+        (struct writes){ .next = 3,
                          .write = { { .line = "put a lost", .visible = true, .changed_ns = 9 },
+                                    { .line = "put a old", .visible = true, .changed_ns = 2 },
                                     { .line = "put a kept", .visible = true, .changed_ns = 5 } } };
+    view_show_message(view, true, "kill 4");
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "sent: put a lost"));
+    assert_non_null(strstr(text, "\n kill 4\n sent: put a lost\n sent: put a kept\n ? help"));
+    assert_non_null(strstr(text, "P partition  w write  : command"));
     free(text);
     free(view);
     free(model);
@@ -270,7 +274,7 @@ int main(void)
         cmocka_unit_test(follower_names_its_leader),
         cmocka_unit_test(fast_write_is_shown_next_to_a_waiting_one),
         cmocka_unit_test(paused_leader_is_named),
-        cmocka_unit_test(write_that_changed_last_is_shown),
+        cmocka_unit_test(writes_that_changed_last_are_shown),
         cmocka_unit_test(reply_is_shown_in_the_row_of_its_write),
     };
     GROUP_ROWS(outcome_rows, name, outcome_of_write_is_shown);

@@ -117,8 +117,8 @@ static void place_more_panes(struct layout *layout, const struct model *model,
         place_below(layout, PANE_LOG, needed, LIST_ROWS);
 }
 
-/* Place the keys, the user's writes, the timeline and the lesson, from the last row upwards. Return
- * the first row that they use. */
+/* Place the keys, the user's writes, the message, the timeline and the lesson, from the last row
+ * upwards. Return the first row that they use. */
 static int place_bottom(struct layout *layout, const struct area *all, const struct view *view)
 {
     int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
@@ -126,13 +126,16 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     layout->bottom = area_part(all, y, 0, 1, columns);
     y -= roomy;
     layout->actions = area_part(all, y, 0, roomy, columns);
-    /* Write status rows take their space from the timeline, so that no pane moves when they
-     * appear. */
+    /* Writes and the message cover the timeline, so that no pane moves when they appear. They must
+     * not cover the text of a lesson. */
     int shared = roomy + (view->big_type || view->help || strip > 0 ? 1 : 2);
-    int writes = MIN_OF(writes_rows(view), MAX_OF(shared - 1, 1));
+    int writes = MIN_OF(writes_rows(view), view->big_type || view->help ? 1 : 2);
+    int covered = writes + (view->message[0] != L'\0' && !view->prompt.open);
+    if (strip > 0) shared = MAX_OF(shared, covered);
     layout->writes = area_part(all, y - writes, 0, writes, columns);
+    layout->message = area_part(all, y - covered, 0, covered - writes, columns);
     y -= shared;
-    layout->timeline = area_part(all, y, 0, shared - writes, columns);
+    layout->timeline = area_part(all, y, 0, covered < shared ? shared : 0, columns);
     layout->strip = area_part(all, y - strip, 0, strip, columns);
     return y - strip;
 }

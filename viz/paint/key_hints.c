@@ -11,6 +11,7 @@
 #include <string.h>
 
 enum { GAP = 2 }; /* spaces between two keys */
+enum { ROOMY_COLUMNS = 90 };
 
 /* A row that is filled from left to right. Keys that don't fit are omitted. */
 struct key_bar {
@@ -125,7 +126,10 @@ static void add_peer_keys(struct key_bar *bar)
     bool marked = view->marked != 0;
     enum ink ink = marked ? INK_BADGE_PAUSED : badge_ink(bar->model, view->selected);
     out_peers(&out, view_targets(view));
-    out_add(&out, " %s ", marked ? "marked" : summary_peer(&bar->model->cluster, view->selected));
+    const char *state = marked ? "marked" : summary_peer(&bar->model->cluster, view->selected);
+    /* on a narrow screen, the key that selects the leader is more useful than this word */
+    if (bar->area->columns >= ROOMY_COLUMNS || strcmp(state, role_name(FOLLOWER)) != 0)
+        out_add(&out, " %s ", state);
     if (bar->x + 1 + (int)(out.length + strlen(" K kill")) > bar->area->columns) return;
     bar->x = put_glyph(bar->area, 0, bar->x, ink, marked ? GLYPH_MARKED : GLYPH_SELECTED);
     bar->x = put_text(bar->area, 0, bar->x, ink, "%s", peers) + 1;
@@ -160,11 +164,12 @@ static void fill_single_row(struct key_bar *bar)
 {
     add_pane_keys(bar);
     add_peer_keys(bar);
-    add_keys(bar, "wHq");
+    /* 80 columns have room for only one of H and P */
+    add_keys(bar, state_is_faultless(&bar->model->cluster) ? "Pw:" : "Hw:");
     add_leader_key(bar, "leader");
-    add_keys(bar, "vZT");
+    add_keys(bar, "qPvZT");
     add_clock_key(bar);
-    add_keys(bar, "Sf:/zPDL");
+    add_keys(bar, "Sf/zDL");
 }
 
 static void fill_two_rows(struct key_bar *bar, const struct area *actions)
@@ -209,11 +214,8 @@ static void fill_playback_rows(struct key_bar *bar, const struct area *actions)
 void paint_keys(const struct layout *layout, const struct model *model, const struct view *view)
 {
     struct key_bar bar = { .model = model, .view = view };
-    struct area bottom = layout->bottom;
     if (view->prompt.open) return;
-    if (view->message[0] != L'\0')
-        bottom.rows = 0; /* a click on the message must not press a key */
-    begin_row(&bar, &bottom);
+    begin_row(&bar, &layout->bottom);
     if (view->big_type) add_view_key(&bar, VIEW_BIG_TYPE, "small type");
     add_keys(&bar, "?");
     if (view->past && model->recording != NULL) fill_playback_rows(&bar, &layout->actions);

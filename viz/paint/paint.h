@@ -52,6 +52,7 @@ enum { SIDE_PANES = 4 };
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
+    struct area message; /* the last row of the message */
     /* Present only on tall screens: a box around the peers and their logs, and a second row of
      * keys. */
     struct area peers_box, actions;
@@ -210,7 +211,7 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
 /* Return the height of the strip that shows a lesson; 0 without a lesson. */
 int strip_rows(const struct view *view, int columns);
 void paint_strip(const struct area *area, const struct view *view);
-/* Draw the prompt or a message, if there is one. It hides the key hints. */
+/* Draw the prompt in place of the keys, or a message above them. */
 void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view);
 
 /* Erase `window` and draw a whole frame. `hits` receives the mouse targets, or is NULL. */

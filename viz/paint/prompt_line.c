@@ -103,7 +103,7 @@ static size_t message_row(const wchar_t *text, size_t width)
     return width;
 }
 
-/* Draw a message. A long one also covers rows above the last line. */
+/* Draw a message. A long one also covers the rows above its area. */
 static void paint_message(const struct area *area, const struct view *view)
 {
     enum { ROWS = 6 };
@@ -129,5 +129,5 @@ static void paint_message(const struct area *area, const struct view *view)
 void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view)
 {
     if (view->prompt.open) paint_input(layout, model, view);
-    else if (view->message[0] != L'\0') paint_message(&layout->bottom, view);
+    else if (layout->message.rows > 0) paint_message(&layout->message, view);
 }

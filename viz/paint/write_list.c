@@ -21,6 +21,7 @@ static void paint_write(const struct area *area, int y, const struct write *writ
                                      [WRITE_DONE] = INK_GOOD,
                                      [WRITE_FAILED] = INK_BAD };
     int length = (int)strlen(write->line), status = (int)strlen(write->status);
+    put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
     int x = put_text(area, y, 1, INK_TITLE, "sent:") + 1;
     for (int i = status; i > 0 && x + length + 2 + status > area->columns; i--)
         if (write->status[i] == ';') status = i;

@@ -85,7 +85,7 @@ struct view {
     uint32_t replies_pending;          /* number of commands that have not been answered yet */
     struct writes writes;              /* writes waiting to be committed */
     char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
-    wchar_t message[MESSAGE_MAX];      /* a message on the last line, shown instead of the keys */
+    wchar_t message[MESSAGE_MAX];      /* a message that is shown above the keys */
     bool message_is_error;
     uint64_t message_until_ns;  /* real time at which the message disappears */
     uint64_t previous_rate_ppm; /* clock rate before the user stopped the clock */
@@ -117,7 +117,7 @@ peer_set view_targets(const struct view *view);
 void view_show_pane(struct view *view, enum pane pane);
 /* Return true if the selected pane's scroll offset counts from the top rather than the bottom. */
 bool view_scrolls_from_top(const struct view *view);
-/* Show a message on the last line for a few seconds. `ok` is false for errors. */
+/* Show a message above the keys for a few seconds. `ok` is false for errors. */
 void view_show_message(struct view *view, bool ok, const char *message);
 /* If the dashboard is showing the past, tell the user that commands need the live cluster, and
  * return true. */
