@@ -526,7 +526,7 @@ static void lesson_pages_omit_the_timeline(void **state)
         strip_update(view, live);
         char *small = frame_text(live, view, 80, 24), *large = frame_text(live, view, 120, 40);
         assert_int_equal(strstr(small, "b big type") != NULL, page == 1);
-        assert_int_equal(strstr(large, " timeline: ") != NULL, page == 2);
+        assert_int_equal(strstr(large, "\n 0") != NULL, page == 2);
         free(small);
         free(large);
     }

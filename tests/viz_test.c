@@ -305,6 +305,26 @@ static void one_write_does_not_cover_the_timeline(void **state)
     free(model);
 }
 
+/* Faults are marked below the band, and an isolated peer's elections have only one mark. */
+static void marks_do_not_break_the_band(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    model->timeline.count = 40;
+    for (size_t i = 0; i < model->timeline.count; i++)
+        model->timeline.cells[i] = (struct timeline_cell){
+            .term = 4, .has_leader = true, .mark = i >= 20 ? TIMELINE_ELECTION : TIMELINE_NO_MARK
+        };
+    model->timeline.cells[2].mark = TIMELINE_LINKS;
+    char *text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, "  term 4 -------------------------------- 00:12\n"
+                                 "         / links           e election\n"));
+    free(text);
+    free(view);
+    free(model);
+}
+
 static void long_texts_lose_details_at_the_end(void **state)
 {
     UNUSED(state);
@@ -549,6 +569,7 @@ int main(void)
                                              steady_writes_leave_room_for_the_election),
                                          cmocka_unit_test(writes_and_faults_move_no_pane),
                                          cmocka_unit_test(one_write_does_not_cover_the_timeline),
+                                         cmocka_unit_test(marks_do_not_break_the_band),
                                          cmocka_unit_test(long_texts_lose_details_at_the_end),
                                          cmocka_unit_test(long_timers_are_in_minutes),
                                          cmocka_unit_test(frame_shows_the_content_of_a_region),

@@ -241,6 +241,20 @@ static void paint_panes(const struct layout *layout, const struct model *model,
         paint_boxed_pane(&layout->side_panes[i].area, layout->side_panes[i].pane, model, view);
 }
 
+/* Draw the box around the peers. Small screens have only its top edge, which holds the legend. */
+static void paint_peers_box(const struct layout *layout)
+{
+    const struct area *box = &layout->peers_box;
+    if (box->rows == 0) {
+        box = &layout->legend;
+        put_fill(box, 0, 0, box->columns, INK_FAINT, glyph_char(box->theme, GLYPH_RULE));
+    } else {
+        put_box(box, INK_FAINT);
+        put_if_fits(box, 0, layout->log.x, INK_TITLE, " the term of each log entry ");
+    }
+    put_title(box, 1, "peers", NULL);
+}
+
 static void paint_too_small(const struct area *all)
 {
     char text[80];
@@ -270,9 +284,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         paint_timeline(&layout.timeline, model, view);
         if (view->big_type) paint_big_type(&layout.pane, model, view);
         else if (!view->zoom) {
-            put_box(&layout.peers_box, INK_FAINT);
-            put_title(&layout.peers_box, 1, "peers", NULL);
-            put_title(&layout.peers_box, layout.log.x, "logs", "the term of each entry");
+            paint_peers_box(&layout);
             layout.marks_changes = paint_peers(&layout, model, view);
             paint_log_grid(&layout, model, view);
             paint_latest(&layout.latest, model, view);

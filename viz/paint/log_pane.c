@@ -197,15 +197,19 @@ static void paint_legend(const struct layout *layout, int x, uint32_t seen)
     const char *title = layout->peers_box.rows > 0 ? "" : "terms in the log:  ";
     static const enum content optional[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
     static const char changed[] = "changed";
+    /* above the table of peers, the legend is part of a line that begins with a title */
+    bool is_on_top = layout->peers.columns > 0 && layout->peers_box.rows == 0;
+    int left = is_on_top ? (int)strlen("- peers -") : 0, room = area->columns - left - is_on_top;
     seen |= 1u << COMMITTED | 1u << UNCOMMITTED;
-    if (legend_width(title, seen) >= area->columns) title = "log:  ";
-    for (size_t i = 0; i < COUNT(optional) && legend_width(title, seen) >= area->columns; i++)
+    int marker = is_on_top && layout->marks_changes ? (int)sizeof(changed) + 3 : 0;
+    if (legend_width(title, seen) + marker >= room) title = "log:  ";
+    for (size_t i = 0; i < COUNT(optional) && legend_width(title, seen) >= room; i++)
         seen &= ~(1u << optional[i]);
-    x = MAX_OF(MIN_OF(x, area->columns - legend_width(title, seen)), 1);
-    if (layout->marks_changes && x > (int)sizeof(changed) + 2) {
-        put_char(area, 0, 0, INK_PLAIN, L' ');
-        put_glyph(area, 0, 1, INK_WARN, GLYPH_CHANGED);
-        put_text(area, 0, 2, INK_TITLE, " %s ", changed);
+    x = MAX_OF(MIN_OF(x, left + room - legend_width(title, seen)), left + 1);
+    if (layout->marks_changes && x > left + (int)sizeof(changed) + 2) {
+        put_char(area, 0, left, INK_PLAIN, L' ');
+        put_glyph(area, 0, left + 1, INK_WARN, GLYPH_CHANGED);
+        put_text(area, 0, left + 2, INK_TITLE, " %s ", changed);
     }
     put_fill(area, 0, x - 1, legend_width(title, seen) + 1, INK_PLAIN, L' ');
     x = put_text(area, 0, x, INK_TITLE, "%s", title);
