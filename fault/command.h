@@ -189,6 +189,7 @@ struct command_effect {
     /* For commands on links, the number of links whose rule changed, and the number of links that
      * are now cut. For rate, hold and load, `changed` is 1 if the command changed the setting. */
     uint32_t changed, cut;
+    uint32_t hub; /* if exactly the links to and from one peer have changed, that peer; else 0 */
     uint64_t moved_ns; /* how far `step` has advanced the clock */
     bool holding;      /* true if messages are held */
 };

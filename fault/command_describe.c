@@ -20,8 +20,8 @@ static void describe_timeout(struct out *out, const struct command_effect *effec
         out_add(out, "timeout ");
         out_peers(out, timed_out);
     }
-    if (effect->leaders == 0) return;
-    if (timed_out != 0) out_add(out, "; ");
+    /* mention leaders only to explain why nothing happened */
+    if (timed_out != 0) return;
     bool is_single = peer_count(effect->leaders) == 1;
     out_add(out, is_single ? "leader " : "leaders ");
     out_peers(out, effect->leaders);
@@ -78,7 +78,9 @@ static void describe_links(struct out *out, const struct command *command,
     const char *result = is_cut && effect->changed > 0 ? "cut" : "changed";
     if (command->verb == VERB_HEAL) result = "healed";
     if (effect->changed == 0) out_add(out, "no link %s", result);
-    else out_add(out, "%u link%s %s", effect->changed, effect->changed == 1 ? "" : "s", result);
+    else if (effect->changed == 1) out_add(out, "1 link %s", result);
+    else if (effect->hub != 0) out_add(out, "all links of peer %u %s", effect->hub, result);
+    else out_add(out, "%u one-way links %s", effect->changed, result);
     if (effect->cut > (is_cut ? effect->changed : 0)) out_add(out, ", %u cut now", effect->cut);
 }
 

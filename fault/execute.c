@@ -140,6 +140,21 @@ static uint32_t resolve_words(struct command *command, const struct cluster_view
     return peer_count(group->peers) == 1 ? (uint32_t)__builtin_ctzll(group->peers) : 0;
 }
 
+/* Return the first peer whose links have all changed in both directions, or 0. */
+static uint32_t find_hub(const struct link_table *before, const struct link_table *after,
+                         uint32_t peers)
+{
+    const size_t size = sizeof(struct link_rule);
+    for (uint32_t id = 1; id <= peers; id++) {
+        uint32_t changed = 0;
+        for (uint32_t other = 1; other <= peers; other++)
+            changed += memcmp(&before->rule[id][other], &after->rule[id][other], size) != 0 &&
+                       memcmp(&before->rule[other][id], &after->rule[other][id], size) != 0;
+        if (changed == peers - 1) return id;
+    }
+    return 0;
+}
+
 static err_t execute_on_links(const struct execute_target *target, const struct command *command,
                               struct command_effect *effect)
 {
@@ -150,6 +165,8 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
     target->driver->view(target->state, &view);
     uint32_t peer = resolve_words(&resolved, &view, target->rng);
     effect->changed = command_apply_links(&resolved, &view, target->rng, target->links);
+    if (view.peers > 2 && effect->changed == 2 * (view.peers - 1))
+        effect->hub = find_hub(&before, target->links, view.peers);
     for (uint32_t from = 1; from <= view.peers; from++)
         for (uint32_t to = 1; to <= view.peers; to++)
             effect->cut += target->links->rule[from][to].cut != 0;

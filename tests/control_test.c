@@ -103,7 +103,7 @@ static void verbs_report_their_effect(void **unused)
     check_reply(line, done_text);
     check_reply("slow-disk 2ms on 1 2", "disk of 1 2: 2ms slower");
     check_reply("kill 1 off", "kill 1 off");
-    check_reply("drop 5%", "6 links changed");
+    check_reply("drop 5%", "6 one-way links changed");
     check_reply("hold on", "messages are held until you deliver them");
     check_reply("rate 0", "clock stopped, messages are held");
     check_reply("hold off", "messages are delivered normally");

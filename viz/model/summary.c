@@ -277,9 +277,12 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     describe(summary, dead, "is dead", "are dead");
     if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
     uint32_t first = stale != 0 ? (uint32_t)__builtin_ctzll(stale) : 0;
-    snprintf(still_leads, sizeof(still_leads), "%s leads term %" PRIu64,
-             summary_is_stale_leader(state, first) ? "still" : "also",
-             state->peer[first].page.term);
+    uint64_t term = state->peer[first].page.term;
+    if (!summary_is_stale_leader(state, first))
+        snprintf(still_leads, sizeof(still_leads), "also leads term %" PRIu64, term);
+    else if (summary->count > 1) /* after several sentences, only a short one fits in 80 columns */
+        snprintf(still_leads, sizeof(still_leads), "thinks it leads");
+    else snprintf(still_leads, sizeof(still_leads), "still thinks it leads term %" PRIu64, term);
     describe(summary, stale, state->leader != 0 ? still_leads : "is a stale leader",
              "are stale leaders");
     describe(summary, failing, "cannot write to its disk", "cannot write to their disks");
