@@ -317,9 +317,12 @@ static void marks_do_not_break_the_band(void **state)
             .term = 4, .has_leader = true, .mark = i >= 20 ? TIMELINE_ELECTION : TIMELINE_NO_MARK
         };
     model->timeline.cells[2].mark = TIMELINE_LINKS;
+    model->timeline.cells[3].mark = TIMELINE_KILL;
+    model->timeline.cells[4].mark = TIMELINE_RESTART;
     char *text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, "  term 4 -------------------------------- 00:12\n"
-                                 "         / links           e election\n"));
+                                 "   links /x+ restart       e election   "));
+    assert_non_null(strstr(text, "   x: death\n"));
     free(text);
     free(view);
     free(model);

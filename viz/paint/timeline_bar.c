@@ -97,6 +97,23 @@ static bool has_no_marks(const struct columns *columns, int x, int count)
     return true;
 }
 
+/* Explain the marks without a label at the right edge, as far as they fit after column `used`. */
+static void explain_marks(const struct area *area, const struct columns *columns, bool *is_labeled,
+                          int used)
+{
+    int x = area->columns - 1;
+    for (int i = 0; i < columns->count; i++) {
+        enum timeline_mark mark = columns->cell[i].mark;
+        int width = 3 + (int)strlen(marks[mark].meaning);
+        if (mark == TIMELINE_NO_MARK || is_labeled[mark] || x - width - 3 < used) continue;
+        x -= width;
+        put_text(area, 1, put_glyph(area, 1, x, INK_QUIET, marks[mark].glyph), INK_TITLE, ": %s",
+                 marks[mark].meaning);
+        x -= 2;
+        is_labeled[mark] = true;
+    }
+}
+
 /* Draw the marks in the second row. Label each kind once, at the first mark that has room for it on
  * the right or on the left. */
 static void paint_marks(const struct area *area, const struct columns *columns)
@@ -118,6 +135,7 @@ static void paint_marks(const struct area *area, const struct columns *columns)
         if (fits_right) used += 1 + length;
         is_labeled[mark] = true;
     }
+    explain_marks(area, columns, is_labeled, left + used);
 }
 
 /* Return true if the mark of column x is drawn on the band. Failures always are, because a message
