@@ -404,7 +404,7 @@ static void messages_in_flight_are_at_their_recorded_position(void **state)
     recording_show(recording, 10, past);
     recording_advance(past, 190 * NS_PER_MS, PPM / 50);
     int held = from + (to - from) * 4 / 5; /* a held message waits near its receiver */
-    assert_in_range(place_of("‖", past, view), held - 1, held + 1);
+    assert_in_range(place_of("◁", past, view), held - 1, held + 1);
     recording_advance(past, 200 * NS_PER_MS, PPM / 50);
     assert_int_equal(place_of("◀", past, view), -1);
     assert_true(state_timer_left_ppm(&past->cluster, 1, &left_ppm));

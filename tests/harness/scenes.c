@@ -112,6 +112,13 @@ static void set_leader(struct model *model, uint32_t leader, uint64_t term, cons
     }
 }
 
+struct model *scene_led_by(uint32_t leader, uint32_t peers)
+{
+    struct model *model = new_model(peers);
+    set_leader(model, leader, 1, "11", 2);
+    return model;
+}
+
 struct model *scene_fresh(void)
 {
     struct model *model = new_model(5);

@@ -6,6 +6,7 @@
 
 #include "viz/model/model.h"
 
+struct model *scene_led_by(uint32_t leader, uint32_t peers);
 struct model *scene_fresh(void);
 struct model *scene_candidate(void);
 struct model *scene_split_vote(void);

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-enum { CELL_WIDTH = 8, CELL_HEIGHT = 16, BASELINE = 12, MARGIN = 8, BRAILLE = 0x2800 };
+enum { CELL_WIDTH = 8, CELL_HEIGHT = 16, BASELINE = 12, MARGIN = 8 };
 enum { FOREGROUND = 0xd0d0d0, BACKGROUND = 0x1c1c1c };
 
 struct colors {
@@ -26,27 +26,9 @@ static bool read_cell(WINDOW *window, int y, int x, wchar_t *character, struct c
     return *character != L' ' || colors->background != BACKGROUND || style.underlined;
 }
 
-static bool is_braille(wchar_t character)
-{
-    return character >= BRAILLE && character < BRAILLE + 256;
-}
-
-/* Write a Braille character as dots in a path, because few fonts have Braille characters of the
- * right width. */
-static void put_dots(FILE *file, int x, int y, wchar_t character)
-{
-    static const uint8_t column[8] = { 0, 0, 0, 1, 1, 1, 0, 1 },
-                         row[8] = { 0, 1, 2, 0, 1, 2, 3, 3 };
-    for (int bit = 0; bit < 8; bit++)
-        if (((character - BRAILLE) >> bit & 1) != 0)
-            fprintf(file, "M%d %dh2v2h-2z", x + 1 + column[bit] * CELL_WIDTH / 2,
-                    y + 1 + row[bit] * CELL_HEIGHT / 4);
-}
-
 static void put_character(FILE *file, wchar_t character)
 {
-    if (is_braille(character)) fputc(' ', file);
-    else if (character == L'<') fputs("&lt;", file);
+    if (character == L'<') fputs("&lt;", file);
     else if (character == L'&') fputs("&amp;", file);
     else if (character == L'>') fputs("&gt;", file);
     else if (character < 0x80) fputc((int)character, file);
@@ -65,23 +47,15 @@ static void put_run(FILE *file, WINDOW *window, int y, int x, int end, const str
 {
     int left = MARGIN + x * CELL_WIDTH, top = MARGIN + y * CELL_HEIGHT;
     int width = (end - x) * CELL_WIDTH;
-    bool has_text = colors->underlined, has_dots = false;
+    bool has_text = colors->underlined;
     if (colors->background != BACKGROUND)
         fprintf(file, "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"#%06x\"/>\n", left,
                 top, width, CELL_HEIGHT, colors->background);
     for (int i = x; i < end; i++) {
         wchar_t character;
         struct colors ignored;
-        if (!read_cell(window, y, i, &character, &ignored) || character == L' ') continue;
-        if (!is_braille(character)) {
-            has_text = true;
-            continue;
-        }
-        if (!has_dots) fputs("<path d=\"", file);
-        has_dots = true;
-        put_dots(file, MARGIN + i * CELL_WIDTH, top, character);
+        if (read_cell(window, y, i, &character, &ignored) && character != L' ') has_text = true;
     }
-    if (has_dots) fprintf(file, "\" fill=\"#%06x\"/>\n", colors->text);
     if (!has_text) return;
     fprintf(file, "<text x=\"%d\" y=\"%d\" textLength=\"%d\" fill=\"#%06x\"%s%s>", left,
             top + BASELINE, width, colors->text, colors->bold ? " font-weight=\"bold\"" : "",

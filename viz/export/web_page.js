@@ -45,23 +45,10 @@ function readRecordings(text) {
   });
 }
 
-/* Braille characters are drawn as dots, because few fonts have them in the right width. */
-function dots(character) {
-  const bits = character.codePointAt(0) - 0x2800;
-  const places = [[0, 0], [0, 1], [0, 2], [1, 0], [1, 1], [1, 2], [0, 3], [1, 3]];
-  const path = places.filter((_, i) => bits >> i & 1).map(([x, y]) => `M${x * 4 + 1} ${y * 4 + 1}h2v2h-2z`).join("");
-  return `url("data:image/svg+xml,<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 8 16' ` +
-    `preserveAspectRatio='none'><path d='${path}'/></svg>")`;
-}
-
 function cell(character) {
   const box = document.createElement("i");
   box.textContent = character;
-  if ("│├╭╮╰╯".includes(character)) box.className = "line";
-  if (character >= "\u2800" && character <= "\u28ff") {
-    box.className = "dots";
-    box.style.maskImage = box.style.webkitMaskImage = dots(character);
-  }
+  if ("│┃├┤┬┴┼╭╮╰╯".includes(character)) box.className = "line";
   return box;
 }
 

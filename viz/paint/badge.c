@@ -6,8 +6,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { ROLE_COLUMN = 4 }; /* column of the role in the label */
-
 /* Draw the votes of a candidate or leader, or the remaining time of a follower's timer. */
 static void paint_votes_or_timer(const struct area *area, int y, int x, int width,
                                  const struct model *model, uint32_t id)
@@ -25,29 +23,51 @@ static void paint_votes_or_timer(const struct area *area, int y, int x, int widt
         put_votes(area, y, x, width, model, id, 1);
 }
 
+/* Draw the peer's number and role in the middle of the first row. */
+static void paint_title(const struct area *badge, const struct model *model,
+                        const struct view *view, uint32_t id)
+{
+    char text[32];
+    int length = snprintf(text, sizeof(text), "%u %s", id, summary_peer(&model->cluster, id));
+    int x = (badge->columns - length) / 2;
+    bool has_box = badge->rows > 1;
+    /* don't color the title of a follower's box, so that the other roles stand out */
+    enum ink ink = has_box && peer_ink(model, id) == INK_PLAIN ? INK_PLAIN : badge_ink(model, id);
+    if (has_box) put_fill(badge, 0, x - 1, length + 2, ink, L' ');
+    else put_fill(badge, 0, 0, badge->columns, ink, L' ');
+    put_text(badge, 0, x, ink, "%s", text);
+    if (id == view->selected) put_glyph(badge, 0, x - 1, ink, GLYPH_SELECTED);
+    else if (id == view->link_to) put_glyph(badge, 0, x - 1, ink, GLYPH_OTHER);
+    if (peer_in(view->marked, id)) put_glyph(badge, 0, x + length, ink, GLYPH_MARKED);
+}
+
+/* Draw the rows below the term in a large box: the timer or votes, and the log. */
+static void paint_details(const struct area *inside, const struct model *model, uint32_t id)
+{
+    const struct status_page *page = &model->cluster.peer[id].page;
+    char last[32], committed[32];
+    paint_votes_or_timer(inside, 1, 0, inside->columns, model, id);
+    int x = put_text(inside, 2, 0, INK_QUIET, "log %s", text_short(page->last_index, last));
+    text_short(page->commit_index, committed);
+    if (put_if_fits(inside, 2, x, INK_QUIET, ", committed %s", committed) == x)
+        put_if_fits(inside, 2, x, INK_QUIET, ", commit %s", committed);
+}
+
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    bool has_box = badge->rows == BADGE_BOX_ROWS;
-    const char *role = summary_peer(&model->cluster, id);
-    int label = ROLE_COLUMN + (int)strlen(role), inner = badge->columns - 2;
-    int width = has_box && label <= inner ? MIN_OF(label + 2, inner) : badge->columns;
-    struct area name = area_part(badge, 0, (badge->columns - width) / 2, 1, width);
     enum ink ink = peer_ink(model, id);
     for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
-    if (has_box) put_box(badge, ink == INK_PLAIN ? INK_QUIET : ink);
-    put_fill(&name, 0, 0, name.columns, INK_PLAIN, L' ');
-    put_peer(&name, 0, model, view, id);
-    put_text(&name, 0, ROLE_COLUMN, INK_PLAIN, "%s", role);
-    /* don't color the label on a follower's box, so that the other roles stand out */
-    if (!has_box || ink != INK_PLAIN) put_colors(&name, 0, 0, name.columns, badge_ink(model, id));
+    if (badge->rows > 1) put_box(badge, ink == INK_PLAIN ? INK_QUIET : ink);
+    paint_title(badge, model, view, id);
     put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
-    if (!has_box || !peer->published) return;
-    struct area inside = area_part(badge, 1, 2, 1, badge->columns - 4);
+    if (badge->rows == 1 || !peer->published) return;
+    struct area inside = area_part(badge, 1, 2, badge->rows - 2, badge->columns - 4);
     int x =
         put_text(&inside, 0, 0, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term) + 1;
-    if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
+    if (badge->rows == BADGE_LARGE_ROWS) paint_details(&inside, model, id);
+    else if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
 }
 
 /* Assign a place in a grid to each peer. Each side of a partition begins a new row. Return the
@@ -88,7 +108,7 @@ void paint_badge_rows(const struct area *area, const struct model *model, const 
         paint_badge(&badge, model, view, id);
         if (!peer_in(after_wall, id)) continue;
         put_fill(area, row * height - 1, 0, area->columns, INK_DEAD,
-                 glyph_char(area->theme, GLYPH_RULE));
+                 glyph_char(area->theme, GLYPH_WALL));
         put_text(area, row * height - 1, 2, INK_BAD, " partition ");
     }
 }

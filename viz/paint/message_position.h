@@ -2,7 +2,7 @@
  * moment.
  * Owns   the slowdown that makes fast messages visible.
  * Leaves matching the start and end of messages to viz/model/in_flight.h, and drawing to
- *        viz/paint/cluster_pane.c. */
+ *        viz/paint/diagram_messages.c. */
 #ifndef VIZ_PAINT_MESSAGE_POSITION_H
 #define VIZ_PAINT_MESSAGE_POSITION_H
 

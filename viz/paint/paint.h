@@ -182,9 +182,9 @@ void paint_latest(const struct area *area, const struct model *model, const stru
  * or has just been committed or lost. */
 int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
-enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3 };
+enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3, BADGE_LARGE_COLUMNS = 24, BADGE_LARGE_ROWS = 5 };
 /* Draw a peer's number and role. If the area is BADGE_BOX_ROWS high, also draw a box that contains
- * the peer's term and its timer or votes. */
+ * the peer's term and its timer or votes. A large box also describes the peer's log. */
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id);
 /* Draw badges in rows, for clusters that are too large for a circle. */

@@ -97,9 +97,12 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(MESSAGE_DOWN, L'▼', L'v', NULL)                                                              \
     X(MESSAGE_LEFT, L'◀', L'<', NULL)                                                              \
     X(MESSAGE_UP, L'▲', L'^', NULL)                                                                \
-    X(WALL, L'⣿', L':', "cluster: a partition; no message crosses this line")                      \
+    X(WALL, L'═', L'=', "cluster: a partition; no message crosses this line")                      \
     X(COPY, L'²', L'"', "cluster: the second copy of a duplicated message")                        \
-    X(HELD, L'‖', L'|', "cluster: a message that waits for manual delivery")                       \
+    X(HELD, L'▷', L')', "cluster: a message that waits for manual delivery")                       \
+    X(HELD_DOWN, L'▽', L'u', NULL)                                                                 \
+    X(HELD_LEFT, L'◁', L'(', NULL)                                                                 \
+    X(HELD_UP, L'△', L'n', NULL)                                                                   \
     X(COMMITTED, L'■', L'#', "log: a filled cell is a committed entry")                            \
     X(OLDER, L'…', L':', "log: older entries")                                                     \
     X(UNKNOWN, L'·', L'.', "log: an entry that is too old to be known")                            \
@@ -138,6 +141,14 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(TOP_RIGHT, L'╮', L'+', NULL)                                                                 \
     X(BOTTOM_LEFT, L'╰', L'+', NULL)                                                               \
     X(BOTTOM_RIGHT, L'╯', L'+', NULL)                                                              \
+    X(BRANCH_DOWN, L'┬', L'+', NULL)                                                               \
+    X(BRANCH_UP, L'┴', L'+', NULL)                                                                 \
+    X(BRANCH_RIGHT, L'├', L'+', NULL)                                                              \
+    X(BRANCH_LEFT, L'┤', L'+', NULL)                                                               \
+    X(DASHED_RULE, L'╌', L'.', NULL)                                                               \
+    X(DASHED_DIVIDER, L'╎', L':', NULL)                                                            \
+    X(HEAVY_RULE, L'━', L'=', NULL)                                                                \
+    X(HEAVY_DIVIDER, L'┃', L'H', NULL)                                                             \
     X(FULL, L'█', L'#', NULL)                                                                      \
     X(UPPER_HALF, L'▀', L'"', NULL)                                                                \
     X(LOWER_HALF, L'▄', L'o', NULL)                                                                \

@@ -16,7 +16,7 @@ const struct pane_row pane_rows[PANE_COUNT] = {
                       .hints = "f/" },
     [PANE_CLUSTER] = { .function_key = 3,
                        .subtitle = "peers and the messages between them",
-                       .columns = 56,
+                       .columns = 59,
                        .paint = paint_cluster,
                        .move_selection = view_move_peer,
                        .hints = "" },

@@ -1,0 +1,155 @@
+/* tests/viz_diagram_test.c - the geometry of the cluster diagram at every size: badges don't touch,
+ * wires go around them, and faults are drawn where they are. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/cmocka.h"
+#include "tests/harness/frames.h"
+#include "tests/harness/scenes.h"
+#include "viz/paint/placement.h"
+
+static bool contains(struct rectangle box, struct point p)
+{
+    return p.y >= box.y && p.y < box.y + box.rows && p.x >= box.x && p.x < box.x + box.columns;
+}
+
+/* Separate the peers 1 to `size` from the others. */
+static void partition(struct model *model, uint32_t size)
+{
+    for (uint32_t a = 1; a <= model->cluster.peers; a++)
+        for (uint32_t b = 1; b <= model->cluster.peers; b++)
+            model->cluster.link[a][b].rule.cut = (a <= size) != (b <= size);
+}
+
+static void assert_separate(const struct placement *placement, uint32_t peers, int rows,
+                            int columns)
+{
+    for (uint32_t i = 1; i <= peers; i++) {
+        struct rectangle a = placement->badge[i];
+        assert_in_range(a.y, 0, rows - a.rows);
+        assert_in_range(a.x, 0, columns - a.columns);
+        for (uint32_t j = 1; j < i; j++) {
+            struct rectangle b = placement->badge[j];
+            assert_true(abs(a.y - b.y) > a.rows || abs(a.x - b.x) > a.columns);
+        }
+        for (uint32_t side = 0, is_below = true; side + 1 < placement->sides; side++) {
+            is_below = is_below && !peer_in(placement->side[side], i);
+            int wall_y = placement->wall_y[side];
+            assert_true(is_below ? a.y > wall_y : a.y + a.rows <= wall_y);
+        }
+    }
+}
+
+/* PM1 */
+static void badges_are_separate_and_on_their_side(void **state)
+{
+    UNUSED(state);
+    int placed = 0;
+    for (uint32_t peers = 1; peers <= PLACED_MAX; peers++)
+        for (uint32_t size = 0; size < peers; size++) {
+            struct model *model = scene_led_by(1, peers);
+            struct placement placement;
+            partition(model, size);
+            for (int rows = 0; rows < 50; rows++)
+                for (int columns = 0; columns < 200; columns += 7) {
+                    if (!placement_choose(&model->cluster, rows, columns, &placement)) continue;
+                    assert_separate(&placement, peers, rows, columns);
+                    placed++;
+                }
+            free(model);
+        }
+    assert_true(placed > 10000);
+}
+
+static void assert_wires_of(const struct placement *placement, uint32_t leader, uint32_t peers,
+                            const struct area *area)
+{
+    struct wires *wires = wires_new(area);
+    for (uint32_t id = 1; id <= peers; id++) wires_avoid(wires, placement->badge[id]);
+    for (uint32_t to = 1; to <= peers; to++) {
+        if (to == leader) continue;
+        struct wire wire = wires_add(wires, placement->badge[leader], placement->badge[to],
+                                     peer_bit(leader) | peer_bit(to));
+        int length = wire_length(&wire);
+        assert_true(contains(placement->badge[leader], wire_cell(&wire, 0)));
+        assert_true(contains(placement->badge[to], wire_cell(&wire, length + 1)));
+        for (int step = 1; step <= length; step++) {
+            struct point p = wire_cell(&wire, step), before = wire_cell(&wire, step - 1);
+            assert_int_equal(abs(p.y - before.y) + abs(p.x - before.x), 1);
+            for (uint32_t id = 1; id <= peers; id++)
+                if (contains(placement->badge[id], p))
+                    fail_msg("%dx%d, %u peers: wire %u > %u passes under %u", area->columns,
+                             area->rows, peers, leader, to, id);
+        }
+    }
+    wires_free(wires);
+}
+
+static void wires_connect_their_badges_and_avoid_all_others(void **state)
+{
+    UNUSED(state);
+    for (uint32_t peers = 2; peers <= 7; peers++) {
+        struct model *model = scene_led_by(1, peers);
+        struct placement placement;
+        for (struct area area = { .rows = 5 }; area.rows < 32; area.rows++)
+            for (area.columns = cluster_columns(peers); area.columns < 130; area.columns += 11) {
+                if (!placement_choose(&model->cluster, area.rows, area.columns, &placement))
+                    continue;
+                for (uint32_t leader = 1; leader <= peers; leader++)
+                    assert_wires_of(&placement, leader, peers, &area);
+            }
+        free(model);
+    }
+}
+
+/* Assert that the frame contains `text` if and only if `is_expected` is true. */
+static void assert_shows(struct model *model, const char *text, bool is_expected)
+{
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    char *frame = frame_text(model, view, 80, 24);
+    if ((strstr(frame, text) != NULL) != is_expected) fail_msg("'%s' in:\n%s", text, frame);
+    free(frame);
+    free(view);
+}
+
+static void faulty_link_shows_its_direction_and_rate(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    model->cluster.link[2][5].rule.loss_ppm = PPM / 4;
+    assert_shows(model, " 2>5 drop 25% ", true);
+    for (uint32_t a = 1; a <= 5; a++)
+        for (uint32_t b = 1; b <= 5; b++) model->cluster.link[a][b].rule.loss_ppm = PPM / 4;
+    assert_shows(model, "2>5", false);
+    assert_shows(model, "all links: drop 25%", true);
+    free(model);
+}
+
+static void wall_says_whether_a_majority_is_running(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(4, 5);
+    partition(model, 1);
+    assert_shows(model, " isolated ", true);
+    assert_shows(model, "═", false);
+    partition(model, 2);
+    assert_shows(model, "═ partition: the upper side has a majority ═", true);
+    model->cluster.peer[5].process.alive = 0;
+    assert_shows(model, "═ partition: no side has a majority ═", true);
+    free(model);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(badges_are_separate_and_on_their_side),
+        cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
+        cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
+        cmocka_unit_test(wall_says_whether_a_majority_is_running),
+    };
+    frames_open();
+    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    frames_close();
+    return failed;
+}

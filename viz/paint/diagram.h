@@ -1,0 +1,72 @@
+/* viz/paint/diagram.h - the cluster diagram while it is being drawn, and the steps that draw it.
+ * Owns   which cells are still free for marks and labels.
+ * Leaves the order of the steps to viz/paint/cluster_pane.c. */
+#ifndef VIZ_PAINT_DIAGRAM_H
+#define VIZ_PAINT_DIAGRAM_H
+
+#include "viz/paint/placement.h"
+
+/* A visible message. */
+struct drawn_message {
+    const struct transit *transit;
+    struct wire wire;
+    int step; /* position of the message on its wire */
+    /* draw the message as lost; false on a cut link, where the cut mark already shows the loss */
+    bool is_lost;
+};
+struct diagram {
+    const struct area *area;
+    const struct model *model;
+    const struct view *view;
+    struct placement placement;
+    struct wires *wires;
+    peer_set wired[PLACED_MAX + 1];                   /* the peers to which each peer has a wire */
+    struct wire wire[PLACED_MAX + 1][PLACED_MAX + 1]; /* indexed by sender and receiver */
+    bool *occupied; /* for each cell, whether a badge or a label is already drawn there */
+    bool is_still;  /* messages are stationary or slow enough for their labels to be read */
+    bool is_busy;   /* clients are writing continuously, so entries are not labeled */
+    /* the faults of every link, as after "drop 10%"; NULL if links differ or have no faults */
+    const struct link_rule *common_rule;
+    uint32_t messages;
+    struct drawn_message message[IN_FLIGHT_MAX + IN_FLIGHT_ENDED];
+};
+
+/* ---- free cells: diagram.c ---- */
+
+/* If `width` cells are free, reserve them and return true. */
+bool diagram_reserve(const struct diagram *diagram, struct point p, int width);
+/* Draw `text` next to a cell of the link `from` > `to`. If there is not enough room, omit the last
+ * words, or the whole label. */
+void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink, char *text,
+                         uint32_t from, uint32_t to);
+/* Return the step closest to `progress` whose cell belongs to no other wire. */
+int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, double progress);
+
+/* ---- links: diagram_links.c ---- */
+
+const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t from, uint32_t to);
+/* Return true if a link is cut, or has faults that not all links have. */
+bool diagram_is_faulty(const struct diagram *diagram, uint32_t from, uint32_t to);
+/* Return true if all links of a peer are cut, and the cluster has more than two peers. */
+bool diagram_is_isolated(const struct diagram *diagram, uint32_t id);
+/* Draw the walls, and add the wires that are shown even without a message. */
+void diagram_add_links(struct diagram *diagram);
+/* Give a link a wire, unless it has one already. */
+void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b);
+void diagram_paint_wires(const struct diagram *diagram);
+/* Draw either the marks or the labels of the faulty links. */
+void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels);
+
+/* ---- messages: diagram_messages.c ---- */
+
+/* Find the visible messages: those in flight, and those that ended a moment ago. */
+void diagram_add_messages(struct diagram *diagram);
+void diagram_paint_tails(const struct diagram *diagram);
+/* Draw the arrowheads of either the stationary messages or the moving ones. Moving arrowheads pass
+ * behind labels. Stationary ones line up behind each other. */
+void diagram_paint_arrowheads(struct diagram *diagram, bool still);
+/* Label only the most important message on each link. While messages move, draw no more labels
+ * than one broadcast needs. If most links carry a message, shorten the labels to one word. */
+void diagram_paint_message_labels(const struct diagram *diagram);
+
+#endif

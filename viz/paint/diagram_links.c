@@ -1,0 +1,224 @@
+/* viz/paint/diagram_links.c - the links of the cluster diagram: wires, faults and partitions. */
+#include "viz/paint/diagram.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* if more peers are active, their links get wires only while they carry a message */
+enum { ACTIVE_MAX = 2 };
+
+const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t from, uint32_t to)
+{
+    return &diagram->model->cluster.link[from][to].rule;
+}
+
+static bool have_same_faults(const struct link_rule *a, const struct link_rule *b)
+{
+    char text_a[128] = "", text_b[128] = "";
+    return strcmp(text_rule(a, text_a, sizeof(text_a)), text_rule(b, text_b, sizeof(text_b))) == 0;
+}
+
+/* Return the faults that all links have in common, apart from those that are cut, or NULL. */
+static const struct link_rule *find_common_rule(const struct diagram *diagram)
+{
+    const struct link_rule *common = NULL;
+    for (uint32_t from = 1; from <= diagram->model->cluster.peers; from++)
+        for (uint32_t to = 1; to <= diagram->model->cluster.peers; to++) {
+            const struct link_rule *rule = diagram_rule(diagram, from, to);
+            if (from == to || rule->cut) continue;
+            if (link_rule_is_faultless(rule)) return NULL;
+            if (common != NULL && !have_same_faults(common, rule)) return NULL;
+            common = rule;
+        }
+    return common;
+}
+
+bool diagram_is_faulty(const struct diagram *diagram, uint32_t from, uint32_t to)
+{
+    const struct link_rule *rule = diagram_rule(diagram, from, to);
+    return rule->cut || (diagram->common_rule == NULL && !link_rule_is_faultless(rule));
+}
+
+static bool is_selected(const struct diagram *diagram, uint32_t a, uint32_t b)
+{
+    uint32_t from = diagram->view->selected, to = diagram->view->link_to;
+    return (from == a && to == b) || (from == b && to == a);
+}
+
+static bool crosses_wall(const struct diagram *diagram, uint32_t a, uint32_t b)
+{
+    for (uint32_t i = 0; i < diagram->placement.sides; i++)
+        if (peer_in(diagram->placement.side[i], a) != peer_in(diagram->placement.side[i], b))
+            return true;
+    return false;
+}
+
+bool diagram_is_isolated(const struct diagram *diagram, uint32_t id)
+{
+    uint32_t peers = diagram->model->cluster.peers;
+    for (uint32_t other = 1; other <= peers; other++)
+        if (other != id &&
+            !(diagram_rule(diagram, id, other)->cut && diagram_rule(diagram, other, id)->cut))
+            return false;
+    return peers > 2;
+}
+
+/* Return true if a peer regularly sends messages to all others, because it leads or asks for
+ * votes. */
+static bool is_active(const struct diagram *diagram, uint32_t id)
+{
+    const struct model_peer *peer = &diagram->model->cluster.peer[id];
+    return peer->published && peer->process.alive && !peer->process.paused &&
+           peer->page.role != FOLLOWER;
+}
+
+void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b)
+{
+    const struct rectangle *badge = diagram->placement.badge;
+    if (a == b || peer_in(diagram->wired[a], b)) return;
+    diagram->wire[a][b] = wires_add(diagram->wires, badge[a], badge[b], peer_bit(a) | peer_bit(b));
+    diagram->wire[b][a] = wire_reversed(&diagram->wire[a][b]);
+    diagram->wired[a] |= peer_bit(b);
+    diagram->wired[b] |= peer_bit(a);
+}
+
+static double slope_between(struct rectangle a, struct rectangle b)
+{
+    return abs(a.y - b.y) / (abs(a.x - b.x) + 1.0);
+}
+
+/* Add the wires of an active peer, from the flattest to the steepest. In this order, they fan out
+ * without crossing each other. */
+static void add_wires_of(struct diagram *diagram, uint32_t id)
+{
+    const struct rectangle *badge = diagram->placement.badge;
+    while (!diagram_is_isolated(diagram, id)) {
+        uint32_t next = 0;
+        for (uint32_t i = 1; i <= diagram->model->cluster.peers; i++) {
+            if (i == id || peer_in(diagram->wired[id], i) || crosses_wall(diagram, id, i)) continue;
+            if (next == 0 ||
+                slope_between(badge[id], badge[i]) < slope_between(badge[id], badge[next]))
+                next = i;
+        }
+        if (next == 0) return;
+        diagram_add_wire(diagram, id, next);
+    }
+}
+
+/* Add wires for the links that carry traffic or differ from the others. The leader comes first, so
+ * that its wires stay in place (WS2). A wall or the word "isolated" replaces many cut links. */
+static void add_wires(struct diagram *diagram)
+{
+    const struct cluster_state *cluster = &diagram->model->cluster;
+    uint32_t active = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++) active += is_active(diagram, id);
+    if (cluster->leader != 0 && is_active(diagram, cluster->leader))
+        add_wires_of(diagram, cluster->leader);
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (is_active(diagram, id) && (active <= ACTIVE_MAX || diagram->placement.sides > 1))
+            add_wires_of(diagram, id);
+    for (uint32_t a = 1; a <= cluster->peers; a++)
+        for (uint32_t b = 1; b <= cluster->peers; b++) {
+            bool is_implied = crosses_wall(diagram, a, b) || diagram_is_isolated(diagram, a) ||
+                              diagram_is_isolated(diagram, b);
+            if (is_selected(diagram, a, b) || (diagram_is_faulty(diagram, a, b) && !is_implied))
+                diagram_add_wire(diagram, a, b);
+        }
+}
+
+/* Return true if messages can travel between two peers, in at least one direction. */
+static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
+{
+    const struct model_peer *peer = diagram->model->cluster.peer;
+    return peer[a].process.alive && peer[b].process.alive &&
+           !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
+}
+
+static enum ink wire_ink(const struct diagram *diagram, uint32_t a, uint32_t b)
+{
+    if (is_selected(diagram, a, b)) return INK_SELECTED;
+    if (diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut) return INK_DEAD;
+    if (diagram_is_faulty(diagram, a, b) || diagram_is_faulty(diagram, b, a)) return INK_FAULT;
+    return is_usable(diagram, a, b) ? INK_QUIET : INK_FAINT;
+}
+
+/* Draw the wires of either the usable links or the others, which are dashed. */
+static void paint_wires(const struct diagram *diagram, bool usable)
+{
+    for (uint32_t a = 1; a <= PLACED_MAX; a++)
+        for (uint32_t b = a + 1; b <= PLACED_MAX; b++) {
+            const struct wire *wire = &diagram->wire[a][b];
+            if (!peer_in(diagram->wired[a], b) || is_usable(diagram, a, b) != usable) continue;
+            wires_put(diagram->wires, wire, 1, wire_length(wire), wire_ink(diagram, a, b),
+                      usable ? WIRE_SOLID : WIRE_DASHED);
+        }
+}
+
+/* Mark a faulty link, or label it. If the other direction differs, the mark is near the receiver,
+ * and the label names the direction. */
+static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint32_t to,
+                             bool is_label)
+{
+    const struct link_rule *rule = diagram_rule(diagram, from, to),
+                           *back = diagram_rule(diagram, to, from);
+    const struct wire *wire = &diagram->wire[from][to];
+    bool is_both = (rule->cut && back->cut) || have_same_faults(rule, back);
+    struct point p = wire_cell(wire, diagram_own_step_at(diagram, wire, is_both ? 0.5 : 0.72));
+    enum ink ink = rule->cut ? INK_BAD : INK_FAULT;
+    char faults[LABEL_MAX] = "", text[2 * LABEL_MAX];
+    if (!is_label) put_hit(diagram->area, p.y, p.x - 1, 1, 3, (struct hit){ HIT_LINK, from, to });
+    if (!diagram_is_faulty(diagram, from, to) || (is_both && from > to)) return;
+    if (!is_label) {
+        if (diagram_reserve(diagram, p, 1))
+            put_glyph(diagram->area, p.y, p.x, ink, rule->cut ? GLYPH_LINK_CUT : GLYPH_LINK_FAULTY);
+    } else if (!is_both || !rule->cut) {
+        text_rule(rule, faults, sizeof(faults));
+        if (is_both) snprintf(text, sizeof(text), "%s", faults);
+        else snprintf(text, sizeof(text), "%u>%u %s", from, to, faults);
+        diagram_paint_label(diagram, p, ink, text, from, to);
+    }
+}
+
+void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels)
+{
+    for (uint32_t from = 1; from <= PLACED_MAX; from++)
+        for (uint32_t to = 1; to <= PLACED_MAX; to++)
+            if (peer_in(diagram->wired[from], to)) paint_link_fault(diagram, from, to, are_labels);
+}
+
+/* Say which side of a partition can still elect a leader and commit. */
+static const char *partition_text(const struct diagram *diagram)
+{
+    const struct cluster_state *cluster = &diagram->model->cluster;
+    uint32_t alive = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        alive += peer_in(diagram->placement.side[0], id) && cluster->peer[id].process.alive;
+    return 2 * alive > cluster->peers ? " partition: the upper side has a majority "
+                                      : " partition: no side has a majority ";
+}
+
+static void paint_walls(const struct diagram *diagram)
+{
+    const struct area *area = diagram->area;
+    for (uint32_t i = 0; i + 1 < diagram->placement.sides; i++) {
+        int y = diagram->placement.wall_y[i];
+        const char *text = i == 0 ? partition_text(diagram) : " partition ";
+        wires_avoid(diagram->wires, (struct rectangle){ y, 0, 1, area->columns });
+        diagram_reserve(diagram, (struct point){ y, 0 }, area->columns);
+        put_fill(area, y, 1, area->columns - 2, INK_DEAD, glyph_char(area->theme, GLYPH_WALL));
+        put_text(area, y, (area->columns - (int)strlen(text)) / 2, INK_BAD, "%s", text);
+    }
+}
+
+void diagram_add_links(struct diagram *diagram)
+{
+    diagram->common_rule = find_common_rule(diagram);
+    paint_walls(diagram);
+    add_wires(diagram);
+}
+
+void diagram_paint_wires(const struct diagram *diagram)
+{
+    paint_wires(diagram, false);
+    paint_wires(diagram, true);
+}

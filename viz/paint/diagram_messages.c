@@ -1,0 +1,201 @@
+/* viz/paint/diagram_messages.c - the messages of the cluster diagram: arrows that move along the
+ * wires, and their labels. */
+#include "viz/paint/diagram.h"
+#include "viz/paint/message_position.h"
+
+#include <string.h>
+
+/* While a message moves, its label stays at this fraction of the wire. The label is closer to the
+ * receiver, so that the labels of a broadcast don't crowd around the sender. */
+static const double LABEL_PROGRESS = 0.6;
+enum { QUEUE_MAX = 3 }; /* how many messages may line up behind one that is in their place */
+/* On a cut link, messages stop short of the mark in the middle, so that it does not hide them. */
+static const double CUT_PROGRESS = 0.4;
+
+void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX])
+{
+    const struct message_event *sent = &transit->sent;
+    const char *word = sent->granted ? "ok" : "refused";
+    switch (sent->kind) {
+    case MESSAGE_VOTE_REQUEST: word = "vote?"; break;
+    case MESSAGE_VOTE_REPLY: word = sent->granted ? "yes" : "no"; break;
+    case MESSAGE_APPEND_REQUEST: word = sent->count == 0 ? "heartbeat" : "entries"; break;
+    case MESSAGE_SNAPSHOT_REQUEST: word = "snapshot"; break;
+    case MESSAGE_SNAPSHOT_REPLY: word = "ok"; break;
+    case MESSAGE_TIMEOUT_NOW: word = "timeout now"; break;
+    case MESSAGE_NODE:
+        message_event_text(sent, text, LABEL_MAX);
+        /* keep only the message type, which precedes the first comma */
+        text[strcspn(text, ",")] = '\0';
+        return;
+    default: break;
+    }
+    if (sent->kind == MESSAGE_APPEND_REQUEST && sent->count > 0 && !several)
+        snprintf(text, LABEL_MAX, "+%u %s", sent->count, sent->count == 1 ? "entry" : "entries");
+    else snprintf(text, LABEL_MAX, "%s", word);
+}
+
+static bool is_heartbeat(const struct message_event *sent)
+{
+    return sent->kind == MESSAGE_APPEND_REQUEST && sent->count == 0;
+}
+
+static bool is_acknowledgment(const struct message_event *sent)
+{
+    return sent->kind == MESSAGE_APPEND_REPLY && sent->granted;
+}
+
+static enum ink message_ink(const struct drawn_message *message)
+{
+    return message->is_lost ? INK_BAD : ink_of_message(&message->transit->sent);
+}
+
+/* Return true if a message would only clutter the diagram at normal speed: an acknowledgment,
+ * or a heartbeat that cannot arrive. */
+static bool is_noise(const struct diagram *diagram, const struct transit *transit)
+{
+    const struct cluster_state *cluster = &diagram->model->cluster;
+    const struct message_event *sent = &transit->sent;
+    if (diagram->is_still || diagram->model->past || transit->deliver_at_ns == TIME_NEVER)
+        return false;
+    const struct link_rule *rule = &cluster->link[sent->from][sent->to].rule;
+    if (is_acknowledgment(sent)) return link_rule_is_faultless(rule);
+    return is_heartbeat(sent) && (rule->cut || !cluster->peer[sent->to].process.alive);
+}
+
+/* Add a message if it is visible, and a wire for it. */
+static void add_message(struct diagram *diagram, const struct transit *transit)
+{
+    const struct message_event *sent = &transit->sent;
+    const struct model *model = diagram->model;
+    uint32_t from = sent->from, to = sent->to, peers = model->cluster.peers;
+    double progress;
+    if (from == 0 || from > peers || to == 0 || to > peers || from == to) return;
+    if (transit->end != 0 && !model->past && transit->ended_ns < diagram->view->strip.continued_ns)
+        return; /* the message was lost before the current page of the lesson appeared */
+    bool is_cut = diagram_rule(diagram, from, to)->cut;
+    if (is_cut && !peer_in(diagram->wired[from], to) && transit->deliver_at_ns != TIME_NEVER)
+        return; /* the message would seem to cross a wall */
+    if (is_noise(diagram, transit) || !message_position(model, transit, &progress)) return;
+    bool is_event = model->past && model->play_ppm == 0;
+    bool is_to_dead = transit->end == 0 && !model->cluster.peer[to].process.alive;
+    /* Messages to a dead peer disappear when they arrive, and do not reappear when it restarts. */
+    if (!is_event && (transit->end == TRACE_LOST_DEAD || (is_to_dead && progress >= 1))) return;
+    bool is_stopped = transit->end == TRACE_LOST_CUT && !is_event;
+    if (is_stopped && progress >= 0.5) return;
+    if (is_cut && progress < 0.5) progress = MIN_OF(progress, CUT_PROGRESS);
+    diagram_add_wire(diagram, from, to);
+    diagram->message[diagram->messages++] = (struct drawn_message){
+        .transit = transit,
+        .wire = diagram->wire[from][to],
+        .step = wire_step_at(&diagram->wire[from][to], progress),
+        .is_lost = transit->end != 0 && transit->end != TRACE_RECEIVED && !is_stopped,
+    };
+}
+
+void diagram_add_messages(struct diagram *diagram)
+{
+    const struct in_flight *in_flight = &diagram->model->cluster.in_flight;
+    for (uint32_t i = 0; i < MIN_OF(in_flight->count, IN_FLIGHT_MAX); i++)
+        add_message(diagram, &in_flight->transit[i]);
+    for (uint64_t i = MIN_OF(in_flight->ended_count, IN_FLIGHT_ENDED); i > 0; i--)
+        add_message(diagram, &in_flight->ended[(in_flight->ended_count - i) % IN_FLIGHT_ENDED]);
+}
+
+void diagram_paint_arrowheads(struct diagram *diagram, bool still)
+{
+    for (uint32_t i = 0; i < diagram->messages; i++) {
+        struct drawn_message *message = &diagram->message[i];
+        const struct transit *transit = message->transit;
+        bool is_held = !message->is_lost && transit->deliver_at_ns == TIME_NEVER;
+        if ((diagram->is_still || message->is_lost || is_held) != still) continue;
+        int step = message->step, last = still ? MAX_OF(step - QUEUE_MAX, 1) : step;
+        while (step >= last && !diagram_reserve(diagram, wire_cell(&message->wire, step), 1))
+            step--;
+        if (step < last) continue;
+        struct point p = wire_cell(&message->wire, message->step = step);
+        put_glyph(diagram->area, p.y, p.x, message_ink(message),
+                  message->is_lost               ? GLYPH_LINK_CUT
+                  : transit->is_copy && !is_held ? GLYPH_COPY
+                                                 : wire_arrow(&message->wire, step, is_held));
+    }
+}
+
+static void paint_message_label(const struct diagram *diagram, const struct drawn_message *message,
+                                bool several, bool is_crowded)
+{
+    const struct transit *transit = message->transit;
+    bool moves = !diagram->is_still && transit->deliver_at_ns != TIME_NEVER;
+    int step = moves ? diagram_own_step_at(diagram, &message->wire, LABEL_PROGRESS) : message->step;
+    char text[LABEL_MAX];
+    transit_text(transit, several, text);
+    if (is_crowded) text[strcspn(text, " ")] = '\0';
+    diagram_paint_label(diagram, wire_cell(&message->wire, step), message_ink(message), text,
+                        transit->sent.from, transit->sent.to);
+}
+
+/* Rank messages by importance: votes and entries first, then heartbeats, then
+ * losses. */
+static int importance(const struct drawn_message *message)
+{
+    if (message->is_lost) return 0;
+    return is_heartbeat(&message->transit->sent) ? 1 : 2;
+}
+
+/* Return true if a message needs a label. Heartbeats, acknowledgments and losses are so frequent
+ * that their labels would flicker. */
+static bool needs_label(const struct diagram *diagram, const struct drawn_message *message)
+{
+    const struct message_event *sent = &message->transit->sent;
+    /* messages to dead peers get no label */
+    if (!diagram->model->cluster.peer[sent->to].process.alive) return false;
+    if (diagram->is_still) return true;
+    if (diagram->is_busy && sent->kind == MESSAGE_APPEND_REQUEST) return false;
+    return !message->is_lost && !is_heartbeat(sent) && !is_acknowledgment(sent);
+}
+
+void diagram_paint_message_labels(const struct diagram *diagram)
+{
+    struct {
+        const struct drawn_message *message;
+        uint32_t count;
+    } links[PLACED_MAX + 1][PLACED_MAX + 1] = { 0 }, *link;
+    uint32_t used = 0;
+    for (uint32_t i = 0; i < diagram->messages; i++) {
+        const struct drawn_message *message = &diagram->message[i];
+        link = &links[message->transit->sent.from][message->transit->sent.to];
+        int now = importance(message);
+        int before = link->count == 0 ? -1 : importance(link->message);
+        used += link->count == 0;
+        if (now < before) continue;
+        link->message = message;
+        link->count = now > before ? 1 : link->count + 1;
+    }
+    bool is_crowded = used > 2 * diagram->model->cluster.peers;
+    uint32_t left = diagram->is_still ? UINT32_MAX : diagram->model->cluster.peers - 1;
+    for (size_t i = 0; i < COUNT(links) * COUNT(links[0]) && left > 0; i++) {
+        link = &links[i / COUNT(links)][i % COUNT(links)];
+        if (link->count == 0 || !needs_label(diagram, link->message)) continue;
+        paint_message_label(diagram, link->message, link->count > 1, is_crowded);
+        left--;
+    }
+}
+
+/* Draw a tail behind a message. The tails of votes and entries are heavy, so that they stand out.
+ * Moving acknowledgments have no tail. */
+static void paint_tail(const struct diagram *diagram, const struct drawn_message *message)
+{
+    const struct message_event *sent = &message->transit->sent;
+    if (is_acknowledgment(sent) && !diagram->is_still) return;
+    bool is_thin = is_heartbeat(sent) || is_acknowledgment(sent) || diagram->is_busy;
+    /* a cell is twice as high as it is wide */
+    struct point head = wire_cell(&message->wire, message->step);
+    int length = wire_cell(&message->wire, message->step - 1).x == head.x ? 2 : 4;
+    wires_put(diagram->wires, &message->wire, message->step - length, message->step,
+              message_ink(message), is_thin ? WIRE_SOLID : WIRE_HEAVY);
+}
+
+void diagram_paint_tails(const struct diagram *diagram)
+{
+    for (uint32_t i = 0; i < diagram->messages; i++) paint_tail(diagram, &diagram->message[i]);
+}

@@ -1,0 +1,24 @@
+/* viz/paint/placement.h - chooses the size and position of the peers' badges in the cluster pane.
+ * Owns   two arrangements: a circle, and one band for each side of a partition.
+ * Leaves the lines between the badges to viz/paint/wires.h.
+ * Always (PM1) badges are inside the area, and don't touch each other or a wall. */
+#ifndef VIZ_PAINT_PLACEMENT_H
+#define VIZ_PAINT_PLACEMENT_H
+
+#include "viz/paint/wires.h"
+
+enum { PLACED_MAX = 11 }; /* more peers are too many for a diagram */
+struct placement {
+    struct rectangle badge[PLACED_MAX + 1]; /* indexed by peer */
+    /* The sides of a partition, from top to bottom and largest first. Without walls, there is one
+     * side that contains all peers. */
+    uint32_t sides;
+    peer_set side[PLACED_MAX];
+    int wall_y[PLACED_MAX]; /* the row below each side, except the last */
+};
+
+/* Place the largest badges that fit in an area of the given size. Return false if none fit. */
+bool placement_choose(const struct cluster_state *cluster, int rows, int columns,
+                      struct placement *placement);
+
+#endif
