@@ -45,9 +45,12 @@ static bool is_acknowledgment(const struct message_event *sent)
     return sent->kind == MESSAGE_APPEND_REPLY && sent->granted;
 }
 
-static enum ink message_ink(const struct drawn_message *message)
+static enum ink message_ink(const struct diagram *diagram, const struct drawn_message *message)
 {
-    return message->is_lost ? INK_BAD : ink_of_message(&message->transit->sent);
+    const struct message_event *sent = &message->transit->sent;
+    enum ink ink = message->is_lost ? INK_BAD : ink_of_message(sent);
+    bool is_stale = peer_ink(diagram->model, sent->from) == INK_STALE_LEADER;
+    return ink == INK_LEADER && is_stale ? INK_STALE_LEADER : ink;
 }
 
 /* Return true if a message would only clutter the diagram at normal speed: an acknowledgment,
@@ -114,7 +117,7 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
             step--;
         if (step < last) continue;
         struct point p = wire_cell(&message->wire, message->step = step);
-        put_glyph(diagram->area, p.y, p.x, message_ink(message),
+        put_glyph(diagram->area, p.y, p.x, message_ink(diagram, message),
                   message->is_lost               ? GLYPH_LINK_CUT
                   : transit->is_copy && !is_held ? GLYPH_COPY
                                                  : wire_arrow(&message->wire, step, is_held));
@@ -130,8 +133,8 @@ static void paint_message_label(const struct diagram *diagram, const struct draw
     char text[LABEL_MAX];
     transit_text(transit, several, text);
     if (is_crowded) text[strcspn(text, " ")] = '\0';
-    diagram_paint_label(diagram, wire_cell(&message->wire, step), message_ink(message), text,
-                        transit->sent.from, transit->sent.to);
+    diagram_paint_label(diagram, wire_cell(&message->wire, step), message_ink(diagram, message),
+                        text, transit->sent.from, transit->sent.to);
 }
 
 /* Rank messages by importance: votes and entries first, then heartbeats, then
@@ -192,7 +195,7 @@ static void paint_tail(const struct diagram *diagram, const struct drawn_message
     struct point head = wire_cell(&message->wire, message->step);
     int length = wire_cell(&message->wire, message->step - 1).x == head.x ? 2 : 4;
     wires_put(diagram->wires, &message->wire, message->step - length, message->step,
-              message_ink(message), is_thin ? WIRE_SOLID : WIRE_HEAVY);
+              message_ink(diagram, message), is_thin ? WIRE_SOLID : WIRE_HEAVY);
 }
 
 void diagram_paint_tails(const struct diagram *diagram)

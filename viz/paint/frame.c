@@ -129,7 +129,7 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     /* Writes and the message cover the timeline, so that no pane moves when they appear. They must
      * not cover the text of a lesson. */
     int shared = roomy + (view->big_type || view->help || strip > 0 ? 1 : 2);
-    int writes = MIN_OF(writes_rows(view), view->big_type || view->help ? 1 : 2);
+    int writes = view->help ? 0 : MIN_OF(writes_rows(view), view->big_type ? 1 : 2);
     int covered = writes + (view->message[0] != L'\0' && !view->prompt.open);
     if (strip > 0) shared = MAX_OF(shared, covered);
     layout->writes = area_part(all, y - writes, 0, writes, columns);

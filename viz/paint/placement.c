@@ -69,11 +69,13 @@ static bool place_band(struct placement *placement, peer_set side, struct rectan
     int spread = count > 1 ? MIN_OF((columns - 2) / (count - 1), SPREAD_MAX) : 0;
     int spare = band.rows - size->rows;
     int rise = count > 2 && spare > size->rows ? MIN_OF(spare, size->rows + 3) : 0;
+    /* round away from the wall, unless wires need the row below the badges */
+    int top = band.y + (spare - rise + (band.y > 0 && count <= 2)) / 2;
     if (spare < (count > 2)) return false;
     for (uint32_t id = 1; id <= PLACED_MAX; id++) {
         if (!peer_in(side, id)) continue;
         placement->badge[id] =
-            (struct rectangle){ band.y + (spare - rise) / 2 + (i % 2 == 0 ? rise : 0),
+            (struct rectangle){ top + (i % 2 == 0 ? rise : 0),
                                 (columns - spread * (count - 1)) / 2 + spread * i, size->rows,
                                 size->columns };
         i++;
