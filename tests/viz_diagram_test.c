@@ -140,6 +140,16 @@ static void wall_says_whether_a_majority_is_running(void **state)
     free(model);
 }
 
+static void many_candidates_show_the_messages_of_one(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_split_vote();
+    assert_shows(model, "only the requests of peer 1", true);
+    model->cluster.peer[1].page.role = FOLLOWER;
+    assert_shows(model, "only the requests of", false);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -147,6 +157,7 @@ int main(void)
         cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
         cmocka_unit_test(wall_says_whether_a_majority_is_running),
+        cmocka_unit_test(many_candidates_show_the_messages_of_one),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

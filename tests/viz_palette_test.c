@@ -108,6 +108,18 @@ static void nearby_terms_have_different_hues(void **state)
                                          text_color(ink_of_term(later), is_light)) > 35);
 }
 
+static void eight_consecutive_terms_have_different_fills(void **state)
+{
+    UNUSED(state);
+    for (int is_light = 0; is_light < 2; is_light++)
+        for (uint64_t term = 0; term < 4; term++) {
+            int a = background_color(ink_of_committed(term), is_light);
+            int b = background_color(ink_of_committed(term + 4), is_light);
+            assert_true(hue_distance(a, b) > 25 ||
+                        contrast_of(color_rgb(a, 0), color_rgb(b, 0)) > 1.3);
+        }
+}
+
 static void stale_leader_has_its_own_color(void **state)
 {
     UNUSED(state);
@@ -126,6 +138,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(term_colors_differ_from_state_colors),
         cmocka_unit_test(nearby_terms_have_different_hues),
+        cmocka_unit_test(eight_consecutive_terms_have_different_fills),
         cmocka_unit_test(stale_leader_has_its_own_color),
     };
     GROUP_ROWS(terminal_rows, name, contrast_suits_the_terminal);

@@ -54,6 +54,8 @@ static void paint_badges(const struct diagram *diagram)
 static void paint_legend(const struct diagram *diagram, const struct area *area)
 {
     bool cut = false, faulty = false, held = false, copy = false;
+    bool has_leader = diagram->model->cluster.leader != 0;
+    bool is_live = !diagram->is_still && !diagram->model->past;
     char text[128] = "";
     int x = 1, y = area->rows - 1;
     for (uint32_t i = 0; i < diagram->messages; i++) {
@@ -73,8 +75,10 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         enum glyph glyph;
         const char *meaning;
     } marks[] = {
-        { !diagram->is_still && diagram->model->cluster.leader != 0, INK_LEADER, GLYPH_MESSAGE,
+        { !diagram->is_still && has_leader, INK_LEADER, GLYPH_MESSAGE,
           diagram->is_busy ? "entries" : "heartbeat" },
+        { is_live && !has_leader && diagram->messages > 0, INK_CANDIDATE, GLYPH_MESSAGE,
+          "in slow motion" },
         { cut, INK_BAD, GLYPH_LINK_CUT, "cut link" },
         { faulty, INK_FAULT, GLYPH_LINK_FAULTY, "faulty link" },
         { held, INK_PLAIN, GLYPH_HELD, "held message" },
@@ -83,6 +87,9 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     for (size_t i = 0; i < COUNT(marks); i++)
         if (marks[i].is_drawn)
             x = put_symbol(area, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
+    if (diagram->focus != 0 && !held)
+        x = put_if_fits(area, y, x, INK_TITLE, "showing only the requests of peer %u ",
+                        diagram->focus);
     if (diagram->common_rule != NULL)
         put_text(area, y, x, INK_FAULT, "all links: %s",
                  text_rule(diagram->common_rule, text, sizeof(text)));

@@ -27,6 +27,8 @@ struct diagram {
     bool is_busy;   /* clients are writing continuously, so entries are not labeled */
     /* the faults of every link, as after "drop 10%"; NULL if links differ or have no faults */
     const struct link_rule *common_rule;
+    /* if there are too many candidates, the only one whose requests are shown; otherwise 0 */
+    uint32_t focus;
     uint32_t messages;
     struct drawn_message message[IN_FLIGHT_MAX + IN_FLIGHT_ENDED];
 };

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* if more peers are active, their links get wires only while they carry a message */
+/* the wires of more peers than this would be a tangle */
 enum { ACTIVE_MAX = 2 };
 
 const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t from, uint32_t to)
@@ -76,10 +76,26 @@ void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b)
 {
     const struct rectangle *badge = diagram->placement.badge;
     if (a == b || peer_in(diagram->wired[a], b)) return;
-    diagram->wire[a][b] = wires_add(diagram->wires, badge[a], badge[b], peer_bit(a) | peer_bit(b));
+    /* on a shared trunk, a cut would seem to affect the other wires */
+    bool is_cut = diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut;
+    peer_set ends = is_cut ? 0 : peer_bit(a) | peer_bit(b);
+    diagram->wire[a][b] = wires_add(diagram->wires, badge[a], badge[b], ends);
     diagram->wire[b][a] = wire_reversed(&diagram->wire[a][b]);
     diagram->wired[a] |= peer_bit(b);
     diagram->wired[b] |= peer_bit(a);
+}
+
+/* If too many peers are active, return the selected one, or else the first. Otherwise, return 0. In
+ * a partition, each side has few wires. A recorded event must always be visible. */
+static uint32_t find_focus(const struct diagram *diagram)
+{
+    uint32_t active = 0, focus = 0;
+    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
+        if (!is_active(diagram, id) || diagram_is_isolated(diagram, id)) continue;
+        if (active++ == 0 || id == diagram->view->selected) focus = id;
+    }
+    bool is_event = diagram->model->past && diagram->model->play_ppm == 0;
+    return active > ACTIVE_MAX && diagram->placement.sides == 1 && !is_event ? focus : 0;
 }
 
 static double slope_between(struct rectangle a, struct rectangle b)
@@ -110,12 +126,10 @@ static void add_wires_of(struct diagram *diagram, uint32_t id)
 static void add_wires(struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
-    uint32_t active = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++) active += is_active(diagram, id);
     if (cluster->leader != 0 && is_active(diagram, cluster->leader))
         add_wires_of(diagram, cluster->leader);
     for (uint32_t id = 1; id <= cluster->peers; id++)
-        if (is_active(diagram, id) && (active <= ACTIVE_MAX || diagram->placement.sides > 1))
+        if (is_active(diagram, id) && (diagram->focus == 0 || diagram->focus == id))
             add_wires_of(diagram, id);
     for (uint32_t a = 1; a <= cluster->peers; a++)
         for (uint32_t b = 1; b <= cluster->peers; b++) {
@@ -213,6 +227,7 @@ static void paint_walls(const struct diagram *diagram)
 void diagram_add_links(struct diagram *diagram)
 {
     diagram->common_rule = find_common_rule(diagram);
+    diagram->focus = find_focus(diagram);
     paint_walls(diagram);
     add_wires(diagram);
 }

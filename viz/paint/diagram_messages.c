@@ -49,6 +49,9 @@ static enum ink message_ink(const struct diagram *diagram, const struct drawn_me
 {
     const struct message_event *sent = &message->transit->sent;
     enum ink ink = message->is_lost ? INK_BAD : ink_of_message(sent);
+    /* a vote has the same color as its symbol in the candidate's box */
+    if (sent->kind == MESSAGE_VOTE_REPLY && !message->is_lost)
+        return sent->granted ? INK_GOOD : INK_DEAD;
     bool is_stale = peer_ink(diagram->model, sent->from) == INK_STALE_LEADER;
     return ink == INK_LEADER && is_stale ? INK_STALE_LEADER : ink;
 }
@@ -76,6 +79,9 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     if (from == 0 || from > peers || to == 0 || to > peers || from == to) return;
     if (transit->end != 0 && !model->past && transit->ended_ns < diagram->view->strip.continued_ns)
         return; /* the message was lost before the current page of the lesson appeared */
+    uint32_t requester = transit_is_reply(transit) ? to : from;
+    if (diagram->focus != 0 && requester != diagram->focus && transit->deliver_at_ns != TIME_NEVER)
+        return;
     bool is_cut = diagram_rule(diagram, from, to)->cut;
     if (is_cut && !peer_in(diagram->wired[from], to) && transit->deliver_at_ns != TIME_NEVER)
         return; /* the message would seem to cross a wall */

@@ -89,8 +89,11 @@ static void paint_command(const struct area *area, int y, int x, const struct en
                  view->replay                            ? "not recorded"
                  : copies->index > entries_newest(model) ? "not known yet"
                                                          : "no longer known");
-    if (copies->text != NULL && strcmp(copies->text, entry_kind_name(ENTRY_NOOP)) == 0)
-        put_if_fits(&cell, y, COMMAND + (int)strlen(copies->text) + 1, INK_QUIET, "(new leader)");
+    if (copies->text != NULL && strcmp(copies->text, entry_kind_name(ENTRY_NOOP)) == 0) {
+        int end = COMMAND + (int)strlen(copies->text) + 1;
+        if (put_if_fits(&cell, y, end, INK_QUIET, "(new leader)") == end)
+            put_if_fits(&cell, y, end, INK_QUIET, "(election)");
+    }
     if (copies->text != NULL && COMMAND + (int)strlen(copies->text) > x)
         put_glyph(&cell, y, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }

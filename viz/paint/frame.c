@@ -130,7 +130,9 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
      * not cover the text of a lesson. */
     int shared = roomy + (view->big_type || view->help || strip > 0 ? 1 : 2);
     int writes = view->help ? 0 : MIN_OF(writes_rows(view), view->big_type ? 1 : 2);
-    int covered = writes + (view->message[0] != L'\0' && !view->prompt.open);
+    int message = view->message[0] != L'\0' && !view->prompt.open;
+    if (roomy && strip == 0) writes = MIN_OF(writes, shared - 1 - message); /* keep the band */
+    int covered = writes + message;
     if (strip > 0) shared = MAX_OF(shared, covered);
     layout->writes = area_part(all, y - writes, 0, writes, columns);
     layout->message = area_part(all, y - covered, 0, covered - writes, columns);

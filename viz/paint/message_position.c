@@ -52,7 +52,7 @@ static bool is_slow(const struct model *model, const struct transit *transit)
     return real_ns >= (double)FLIGHT_NS / 2;
 }
 
-static bool is_reply(const struct transit *transit)
+bool transit_is_reply(const struct transit *transit)
 {
     uint32_t kind = transit->sent.kind;
     return kind == MESSAGE_VOTE_REPLY || kind == MESSAGE_APPEND_REPLY ||
@@ -66,7 +66,8 @@ bool message_position(const struct model *model, const struct transit *transit, 
     uint64_t now_ns = model->view_ns, sent_ns = transit->sent.time_ns;
     bool lost = transit->end != 0 && transit->end != TRACE_RECEIVED;
     bool slow = is_slow(model, transit);
-    bool waits = !lost && !slow && transit->deliver_at_ns != TIME_NEVER && is_reply(transit);
+    bool waits =
+        !lost && !slow && transit->deliver_at_ns != TIME_NEVER && transit_is_reply(transit);
     /* delay the reply until the request has visibly arrived */
     uint64_t begin_ns = transit->begun_ns + (waits ? FLIGHT_NS : 0);
     double seen = (double)(now_ns - MIN_OF(begin_ns, now_ns)) / (double)FLIGHT_NS;

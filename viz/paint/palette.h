@@ -17,7 +17,8 @@
  * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
  * States are green, yellow, orange, red and violet. Terms cycle through olive, blue, pink and
- * turquoise, so any four consecutive terms have clearly different hues. */
+ * turquoise, so any four consecutive terms have clearly different hues. Terms that are four
+ * apart differ in brightness. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -60,24 +61,24 @@
     X(TERM_3, 80, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
     X(TERM_4, 144, -1, 58, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
     X(TERM_5, 147, -1, 62, -1, 0, -1, -1, 0, 0)                                                    \
-    X(TERM_6, 213, -1, 127, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
+    X(TERM_6, 218, -1, 127, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
     X(TERM_7, 116, -1, 23, -1, 0, -1, -1, 0, 0)                                                    \
-    X(BAND_0, 58, 58, 186, 186, 0, COLOR_CYAN, -1, 0, 0)                                           \
+    X(BAND_0, 144, 144, 143, 143, 0, COLOR_CYAN, -1, 0, 0)                                         \
     X(BAND_1, 25, 25, 153, 153, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
     X(BAND_2, 89, 89, 218, 218, 0, -1, -1, 0, 0)                                                   \
     X(BAND_3, 23, 23, 116, 116, 0, COLOR_CYAN, -1, 0, 0)                                           \
     X(BAND_4, 58, 58, 187, 187, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
     X(BAND_5, 61, 61, 147, 147, 0, -1, -1, 0, 0)                                                   \
-    X(BAND_6, 96, 96, 219, 219, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
-    X(BAND_7, 23, 23, 152, 152, 0, -1, -1, 0, 0)                                                   \
-    X(COMMITTED_0, 231, 58, 16, 186, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
+    X(BAND_6, 175, 175, 176, 176, 0, COLOR_BLUE, -1, A_BOLD, 0)                                    \
+    X(BAND_7, 73, 73, 109, 109, 0, -1, -1, 0, 0)                                                   \
+    X(COMMITTED_0, 16, 144, 16, 143, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
     X(COMMITTED_1, 231, 25, 16, 153, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(COMMITTED_2, 231, 89, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_3, 231, 23, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
     X(COMMITTED_4, 231, 58, 16, 187, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(COMMITTED_5, 231, 61, 16, 147, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
-    X(COMMITTED_6, 231, 96, 16, 219, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_7, 231, 23, 16, 152, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
+    X(COMMITTED_6, 16, 175, 16, 176, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_7, 16, 73, 16, 109, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink { INK_LIST(INK_ENUM) INK_COUNT };
 #undef INK_ENUM
