@@ -192,8 +192,7 @@ static void recording_opens_at_the_wrong_answer(void **state)
             RUN(commands[i], "--bug", "read-without-quorum", "plans/bugs/read-without-quorum.plan");
         if (i > 0 && failed.code != 3) skip(); /* on real processes, the bug depends on timing */
         const char *peer = value_after(failed.out, " on peer ");
-        snprintf(time, sizeof(time), " 00:%06.3f UNSAFE: not linearizable",
-                 atof(value_after(peer, " at ")));
+        snprintf(time, sizeof(time), " 00:%06.3f Rule LZ", atof(value_after(peer, " at ")));
         const char *frame =
             RUN("play", value_after(failed.out, "ringside play "), "--dump", "--size", "250x40")
                 .out;
@@ -295,6 +294,56 @@ static void small_screen_shows_the_cause(void **state)
     RUN("sim", "--record", path, sandbox_file("a.plan", plan));
     assert_contains(RUN("play", path, "--dump", "lanes", "--size", "80x200").out,
                     "press f to show them");
+}
+
+/* The lanes mark the rows that explain a violation, and keep them on a small screen. */
+static const struct proof_row {
+    const char *name, *bug, *rows[4];
+} proof_rows[] = {
+    { "the proof of two leaders includes a stale vote",
+      "stale-vote-reply",
+      { "2 votes for 1 in term 3", "1 receives vote from 2", "1 becomes leader of term 4",
+        "2 becomes leader of term 4" } },
+    { "the proof of a changed vote shows both votes",
+      "vote-forgotten",
+      { "3 votes for 1 in term 2", "3 votes for 2 in term 2" } },
+    { "the proof of a lost entry shows its whole life",
+      "rollback-on-step-down",
+      { "1 appends entry 1 from a client: put x 6", "1 commits up to 1", "2 deletes entry 1" } },
+    { "the proof of a stale read shows the operations",
+      "read-without-quorum",
+      { "3 answers put k2 ", "1 answers put k2 ", "client calls get k2", "3 answers get k2 " } },
+};
+
+static void lanes_keep_the_proof(void **state)
+{
+    const struct proof_row *row = *state;
+    const char *path = sandbox_path("a.rec");
+    char plan[128];
+    snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
+    RUN("sim", "--bug", row->bug, "--record", path, plan);
+    const char *frame = RUN("play", path, "--dump", "lanes", "--size", "80x24").out;
+    for (size_t i = 0; i < COUNT(row->rows) && row->rows[i] != NULL; i++) {
+        const char *line = strstr(frame, row->rows[i]);
+        assert_contains(frame, row->rows[i]);
+        while (line[-1] != '\n') line--;
+        assert_memory_equal(line, "▌", strlen("▌"));
+    }
+}
+
+static void failure_is_described_once(void **state)
+{
+    UNUSED(state);
+    static const char *const panes[] = { "events", "cluster" }, *const sizes[] = { "80x24",
+                                                                                   "200x50" };
+    static const char details[] = "peer 1 and peer 2 both lead term 4";
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "stale-vote-reply", "--record", path, "plans/bugs/stale-vote-reply.plan");
+    for (size_t i = 0; i < 4; i++) {
+        const char *frame = RUN("play", path, "--dump", panes[i % 2], "--size", sizes[i / 2]).out;
+        assert_contains(frame, details);
+        assert_null(strstr(strstr(frame, details) + 1, details));
+    }
 }
 
 static void counters_do_not_hide_the_reason(void **state)
@@ -449,6 +498,7 @@ int main(void)
         IN_SANDBOX_FAILED(recording_shows_the_bug_and_the_entry),
         IN_SANDBOX_FAILED(peer_pane_shows_that_a_vote_is_not_on_disk),
         IN_SANDBOX_FAILED(small_screen_shows_the_cause),
+        IN_SANDBOX_FAILED(failure_is_described_once),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
         IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_shrunk_plan),
         IN_SANDBOX_FAILED(long_shrunk_plan_is_saved_but_not_printed),
@@ -461,5 +511,6 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(message_rows, name, message_shows_both_sides, sandbox_setup,
                     sandbox_teardown_failed);
+    GROUP_ROWS_WITH(proof_rows, name, lanes_keep_the_proof, sandbox_setup, sandbox_teardown_failed);
     return group_run("verdicts");
 }

@@ -4,6 +4,7 @@
 #include "viz/input/keys.h"
 #include "viz/input/mouse.h"
 #include "viz/model/entries.h"
+#include "viz/model/proof_search.h"
 #include "viz/model/reader.h"
 #include "viz/paint/offscreen.h"
 #include "viz/paint/panes.h"
@@ -159,6 +160,7 @@ static struct model *current_model(struct scene *scene, struct view *view)
     bool is_past = view->past;
     struct model *model = is_past ? past_model(scene, view) : scene->live;
     view_limit_selection(view, model); /* the previous lesson may have more or fewer peers */
+    proof_search(model);
     if (!is_past) return model;
     playback_show(view, model);
     model->now_ns = real_now_ns();
@@ -176,6 +178,8 @@ static const char *failure_hint(const struct trace_event *event, const struct vi
         return "this is the failure; F7 shows the calls and answers, Left goes back";
     if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("PR") && view->entry == 0)
         return "this is the failure; F6 shows the term and vote on disk, Left goes back";
+    if (event->kind == TRACE_UNSAFE)
+        return "this is the failure; F7 shows the proof, Left goes back one event, { one fault";
     return "this is the failure; Left goes back one event, { one fault";
 }
 
@@ -212,6 +216,10 @@ static void read_cluster(struct scene *scene, struct view *view)
         timeline->ran_ns = timeline->count * TIMELINE_CELL_NS;
         timeline->seen_ns = scene->live->now_ns;
     }
+    /* the past and saved recordings also need the description of a violation */
+    const char *violation = scene->live->cluster.page.first_violation;
+    recording_set_violation(scene->recording, violation);
+    memcpy(scene->past->cluster.page.first_violation, violation, VIOLATION_TEXT);
     strip_update(view, scene->live);
     commands_track_writes(view, scene->live);
 }

@@ -10,6 +10,7 @@
 #include "viz/model/feed.h"
 #include "viz/model/node_output.h"
 #include "viz/model/numbers.h"
+#include "viz/model/proof.h"
 #include "viz/model/space_time.h"
 #include "viz/model/state.h"
 #include "viz/model/timeline.h"
@@ -47,6 +48,7 @@ struct model {
     struct feed feed;
     struct timeline timeline;
     struct space_time space_time;
+    struct proof proof;
     struct numbers numbers;
 };
 

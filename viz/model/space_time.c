@@ -88,6 +88,13 @@ bool space_time_is_routine(const struct space_time_row *row)
            (message.kind == MESSAGE_APPEND_REPLY && message.granted);
 }
 
+bool space_time_is_replication(const struct space_time_row *row)
+{
+    struct message_event message;
+    return space_time_is_routine(row) ||
+           (message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST);
+}
+
 /* ---- text ---- */
 
 void space_time_text(const struct space_time_row *row, char *text, size_t size)

@@ -39,6 +39,8 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
                       const struct trace_event *event, uint64_t position);
 /* Return true if the row shows a normal heartbeat, append, commit or client operation. */
 bool space_time_is_routine(const struct space_time_row *row);
+/* Return true if the row is routine, or shows an append request that was lost. */
+bool space_time_is_replication(const struct space_time_row *row);
 /* Describe the row's event, for example "3 becomes leader of term 4 ...". */
 void space_time_text(const struct space_time_row *row, char *text, size_t size);
 

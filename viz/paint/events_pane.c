@@ -3,26 +3,16 @@
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/model/recording.h"
-#include "viz/paint/paint.h"
+#include "viz/paint/sentence.h"
 
 #include "base/text.h"
 #include "viz/view/lesson_strip.h"
 
 #include <inttypes.h>
-#include <signal.h>
 #include <string.h>
 
-enum { TIME_WIDTH = 10, ACTORS_WIDTH = 7, SENTENCE_MAX = 320, BUSY_EVENTS = 100 };
+enum { TIME_WIDTH = 10, ACTORS_WIDTH = 7, BUSY_EVENTS = 100 };
 enum { ROOMY_ROWS = 16 }; /* below this height, each event is limited to one row */
-
-struct sentence {
-    uint64_t time_ns;
-    uint32_t kind;
-    peer_set peers;
-    enum ink ink;
-    char text[SENTENCE_MAX];
-    int rows;
-};
 
 /* Return the actors of an event in at most ACTORS_WIDTH columns: "1,3-5", "12 +3" if the list is
  * too long, or the label for a supervisor event. */
@@ -46,167 +36,6 @@ static int rows_of(const char *text, size_t width)
         rows++;
     } while (*text != '\0');
     return rows;
-}
-
-/* Write the deleted commands after the indexes of their entries, and before the reason. */
-static void insert_deleted(struct out *out, const struct trace_event *event,
-                           const struct entry_texts *texts)
-{
-    enum { SHOWN = 3 };
-    char reason[SENTENCE_MAX];
-    char *end = strstr(out->text, ": ");
-    if (end == NULL ||
-        entries_text(texts, event->self, event->first_index, event->entry_term) == NULL)
-        return;
-    snprintf(reason, sizeof(reason), "%s", end);
-    out->length = (size_t)(end - out->text);
-    for (uint64_t index = event->first_index;
-         index <= event->last_index && index <= event->first_index + SHOWN; index++) {
-        const char *command = entries_text(texts, event->self, index, event->entry_term);
-        out_add(out, "%s%s", index == event->first_index ? " (" : ", ",
-                command == NULL || index == event->first_index + SHOWN ? "..." : command);
-    }
-    out_add(out, ")%s", reason);
-}
-
-/* Append the commands of the entries that were proposed or deleted. */
-static void add_commands(struct out *out, const struct trace_event *event,
-                         const struct model *model)
-{
-    char commands[SENTENCE_MAX];
-    if (event->kind == TRACE_TRUNCATED) insert_deleted(out, event, model->texts);
-    if (event->kind != TRACE_PROPOSED) return;
-    entries_list_proposed(model->texts, event, commands, sizeof(commands));
-    if (strcmp(commands, "...") != 0) out_add(out, ": %s", commands);
-}
-
-/* Return the reason for a safety violation or a failed plan, or NULL for other events. */
-static const char *failure_description(const struct trace_event *event, const char *violation)
-{
-    char name[sizeof(uint64_t) + 1];
-    const char *description = strstr(violation, ": ");
-    if (description == NULL) return NULL;
-    snprintf(name, sizeof(name), "%.*s", (int)(description - violation), violation);
-    bool known = (event->kind == TRACE_UNSAFE && event->a == invariant_encode(name)) ||
-                 (event->kind == TRACE_PLAN_FAILED && strcmp(name, FAILURE_LV) == 0);
-    return known ? description + 2 : NULL;
-}
-
-/* Return why a peer died without being killed. Return NULL if it was killed or the reason is
- * unknown. */
-static const char *death_reason_of(const struct trace_event *event, const struct model *model)
-{
-    if (event->kind != TRACE_DIED || event->signal_number == SIGKILL ||
-        event->other > model->cluster.peers)
-        return NULL;
-    const char *death_reason = model->cluster.peer[event->other].process.death_reason;
-    return death_reason[0] != '\0' ? death_reason : NULL;
-}
-
-/* Replace the description of a failure with what happened, followed by the rule that was broken. */
-static void put_failure(struct out *out, const char *name, const char *description)
-{
-    const struct failure_kind *kind = failure_find(name);
-    const char *history = strstr(description, "not linearizable: ");
-    out->length = 0;
-    /* omit the line of the plan, because it is not the cause of the violation */
-    if (history != NULL) out_add(out, "UNSAFE: %s", history);
-    else if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) {
-        text_plan_failure(description, out->text, out->size);
-        out->length = strlen(out->text);
-    } else out_add(out, "UNSAFE: %s. Rule %s: %s", description, kind->name, kind->text);
-}
-
-/* Change "vote request from 4" to "vote requests from 1 3 4". */
-static void name_others(struct out *out, peer_set others)
-{
-    char rest[SENTENCE_MAX];
-    char *from = strstr(out->text, " from ");
-    if (from == NULL || peer_count(others) < 2) return;
-    snprintf(rest, sizeof(rest), "%s", from + strcspn(from, ":"));
-    out->length = (size_t)(from - out->text);
-    out_add(out, "s from ");
-    out_peers(out, others);
-    out_add(out, "%s", rest);
-}
-
-/* Return true if a new leader was the only candidate since the previous leader, because its timer
- * ran out first. */
-static bool timed_out_first(const struct feed *feed, const struct trace_event *won)
-{
-    bool timed_out = false, had_rivals = false;
-    for (uint32_t i = 0; i < feed->count; i++) {
-        const struct feed_line *line = &feed->lines[i];
-        const struct trace_event *event = &line->event;
-        if (event->kind == TRACE_BECAME_LEADER && event->term < won->term)
-            timed_out = had_rivals = false;
-        if (event->kind != TRACE_BECAME_CANDIDATE || event->term > won->term) continue;
-        had_rivals |= line->peers != peer_bit(won->self);
-        timed_out |= event->term == won->term && event->c > 0;
-    }
-    return timed_out && !had_rivals;
-}
-
-/* Explain why this peer won: change ": 3 of 5 votes" to ": first to time out; 3 of 5 votes". */
-static void explain_election(struct out *out, const struct feed *feed,
-                             const struct trace_event *event)
-{
-    char votes[64];
-    char *end = strstr(out->text, ": ");
-    if (event->kind != TRACE_BECAME_LEADER || end == NULL || !timed_out_first(feed, event)) return;
-    snprintf(votes, sizeof(votes), "%s", end + 2);
-    out->length = (size_t)(end + 2 - out->text);
-    out_add(out, "first to time out; %s", votes);
-}
-
-/* Name the peers that a command affected, unless the command already ends with their numbers:
- * change "kill leader" to "kill leader (peer 3)". */
-static void add_affected(struct out *out, peer_set peers)
-{
-    char text[SENTENCE_MAX] = " ";
-    struct out names = { text, sizeof(text), 1 };
-    if (peers == 0) return;
-    out_peers(&names, peers);
-    if (out->length > names.length && strcmp(out->text + out->length - names.length, text) == 0)
-        return;
-    out_add(out, " (peer%s%s)", peer_count(peers) > 1 ? "s" : "", text);
-}
-
-/* Replace the text of the last rejection with the result of the election. */
-static void put_split_vote(struct out *out, uint64_t term, uint32_t peers)
-{
-    out->length = 0;
-    out_add(out, "split the vote in term %llu: none of them can get %u of %u votes", U(term),
-            peers / 2 + 1, peers);
-}
-
-static void make_sentence(struct sentence *sentence, const struct feed_line *line,
-                          const struct model *model)
-{
-    struct out out = { .text = sentence->text, .size = sizeof(sentence->text) };
-    const struct trace_event *event = &line->event;
-    const char *description = failure_description(event, model->cluster.page.first_violation),
-               *death = death_reason_of(event, model);
-    feed_describe(&out, event, line->peers);
-    if (line->is_fault_step || event->kind == TRACE_LINKS_CHANGED)
-        add_affected(&out, line->others & ~peer_bit(0));
-    if (line->is_split_vote) put_split_vote(&out, event->term, model->cluster.peers);
-    uint32_t reports = peer_count(line->peers) * peer_count(line->others);
-    name_others(&out, line->others);
-    explain_election(&out, &model->feed, event);
-    if (description != NULL) put_failure(&out, model->cluster.page.first_violation, description);
-    bool is_own_raft = model->cluster.bug[0] == '\0' && model->output[1].path[0] == '\0';
-    if (event->kind == TRACE_COMMITTED && is_own_raft && !model->past)
-        out_add(&out, ": a majority has it");
-    if (death != NULL) out_add(&out, "; %s", death);
-    /* routine events need no repeat count, because they show a range of indexes */
-    if (line->count > reports && !feed_is_routine(event->kind))
-        out_add(&out, ", %" PRIu64 " times", line->count);
-    add_commands(&out, event, model);
-    sentence->time_ns = event->time_ns;
-    sentence->kind = event->kind;
-    sentence->peers = line->peers;
-    sentence->ink = line->is_fault_step ? INK_FAULT : ink_of_event(line->event.kind);
 }
 
 /* Combine the routine events of a busy cluster into one sentence. They are at the end of `lines`.
@@ -241,59 +70,8 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     if (peer_count(sentence->peers) > 1)
         trace_text_make_plural(sentence->text, sizeof(sentence->text));
     sentence->ink = INK_QUIET;
+    sentence->is_proof = false;
     return combined;
-}
-
-/* Change "becomes candidate in term 6 after 158 ms without a heartbeat" to "times out, becomes
- * candidate in term 6". */
-static void shorten_timeout(char *text)
-{
-    char brief[SENTENCE_MAX];
-    const char *after = strstr(text, " after ");
-    if (after == NULL) return;
-    int length = snprintf(brief, sizeof(brief), "time%s out, %.*s",
-                          strncmp(text, "becomes ", 8) == 0 ? "s" : "", (int)(after - text), text);
-    if (length < (int)strlen(text)) memcpy(text, brief, (size_t)length + 1);
-}
-
-/* Shorten a plan step or failure, keeping at least the first phrase after the line number. */
-static void shorten_plan_line(char *text, size_t width)
-{
-    char *rest = strstr(text, ": ");
-    if (rest == NULL || rest + 2 - text >= (ptrdiff_t)width) return;
-    text_shorten(rest + 2, width - (size_t)(rest + 2 - text));
-}
-
-/* Remove details, mostly from the end, until the text fits in one row or no details are left. */
-static void shorten(char *text, uint32_t kind, size_t width)
-{
-    char *colon = strstr(text, ": "), *source = strstr(text, " from ");
-    if (strlen(text) <= width) return;
-    if (kind == TRACE_PROPOSED) { /* keep a single command, but omit a long list */
-        if (source != NULL && colon > source) memmove(source, colon, strlen(colon) + 1);
-        colon = strstr(text, ": ");
-        if (strlen(text) > width && colon != NULL && strstr(colon, ", ") != NULL) *colon = '\0';
-        return;
-    }
-    /* shorten "(has 2 votes, needs 3)" to "(has 2, needs 3)" */
-    char *unit = strstr(text, " votes, needs");
-    if (unit != NULL) memmove(unit, unit + strlen(" votes"), strlen(unit + strlen(" votes")) + 1);
-    if (kind == TRACE_PLAN_STEP) shorten_plan_line(text, width);
-    else text_shorten(text, width);
-    if (kind == TRACE_BECAME_CANDIDATE && strlen(text) > width) shorten_timeout(text);
-}
-
-/* Shorten the text to one row. Use a second row if the reason for a rejection needs
- * it. */
-static void shorten_sentence(struct sentence *sentence, uint32_t kind, size_t width)
-{
-    char full[SENTENCE_MAX];
-    snprintf(full, sizeof(full), "%s", sentence->text);
-    shorten(sentence->text, kind, width);
-    if (trace_topic(kind) == TOPIC_DROP || !feed_is_problem(kind)) return;
-    if (strstr(full, ": ") == NULL || strstr(sentence->text, ": ") != NULL) return;
-    snprintf(sentence->text, sizeof(sentence->text), "%s", full);
-    shorten(sentence->text, kind, 2 * width);
 }
 
 /* Draw an event. Omit its time if the event above it has the same time. */
@@ -309,6 +87,7 @@ static void paint_sentence(const struct area *area, int y, const struct sentence
     int length;
     for (const char *rest = sentence->text; *rest != '\0'; y++) {
         const char *row = text_wrap_next(&rest, width, &length);
+        if (sentence->is_proof) put_glyph(area, y, 0, INK_BAD, GLYPH_PROOF);
         put_text(area, y, x, sentence->ink, "%.*s", length, row);
     }
 }
@@ -359,6 +138,7 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
 {
     const char *rule = failure_find(model->cluster.page.first_violation)->name;
     uint32_t kind = line->event.kind;
+    if (sentence_is_proof(line, model)) return true;
     if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
         return strcmp(rule, "ES") == 0 || strcmp(rule, "V1") == 0;
     if (kind == TRACE_PROPOSED) {
@@ -416,14 +196,15 @@ void paint_events(const struct area *area, const struct model *model, const stru
         uint32_t routine =
             filtered ? 0 : combine_routine(sentence, model->feed.lines, i, model->texts);
         if (routine > 0) combined = routine;
-        else make_sentence(sentence, line, model);
+        else sentence_make(sentence, line, model);
         if (filtered && !matches_filter(sentence, line, view->filter, model->cluster.peers))
             continue;
         if (skip > 0 && skip-- > 0) continue;
         if (is_brief && sentence->ink != INK_BAD)
-            shorten_sentence(sentence, line->event.kind, width);
-        if (sentence->ink == INK_BAD && view->pane != PANE_EVENTS)
-            text_shorten(sentence->text, 2 * width); /* paint_latest shows the whole failure */
+            sentence_shorten(sentence, line->event.kind, width);
+        if (sentence->ink == INK_BAD && !view->zoom)
+            sentence_split_failure(sentence, model,
+                                   view->pane == PANE_EVENTS ? PART_DETAILS : PART_TITLE);
         sentence->rows = rows_of(sentence->text, width);
         rows += sentence->rows;
         *same_kind += sentence->rows;
@@ -507,6 +288,19 @@ static void paint_failure(const struct area *area, char *text)
         put_glyph(area, area->rows - 1, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 
+/* Return true if the selected pane is the event list, and a failure is among its last lines. */
+static bool is_failure_listed(const struct model *model, const struct view *view)
+{
+    enum { LAST_LINES = 3 };
+    const struct feed *feed = &model->feed;
+    if (view->pane != PANE_EVENTS || view->help || view->big_type || view->scroll_offset > 0 ||
+        view->filter[0] != L'\0')
+        return false;
+    for (uint32_t i = feed->count; i > 0 && i + LAST_LINES > feed->count; i--)
+        if (ink_of_event(feed->lines[i - 1].event.kind) == INK_BAD) return true;
+    return false;
+}
+
 void paint_latest(const struct area *area, const struct model *model, const struct view *view)
 {
     struct feed_line recorded = { .others = peer_bit(0), .count = 1 };
@@ -523,9 +317,13 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         line = &recorded;
     }
     if (line == NULL) return;
-    make_sentence(&sentence, line, model);
-    if (sentence.ink == INK_BAD && area->rows > 1) {
-        int x = put_text(area, 0, 1, INK_QUIET, "%s", text_time(sentence.time_ns, text));
+    sentence_make(&sentence, line, model);
+    if (sentence.ink == INK_BAD) {
+        if (is_failure_listed(model, view)) sentence_split_failure(&sentence, model, PART_RULE);
+        /* in a single row, the text needs all columns */
+        int x = area->rows == 1
+                    ? 0
+                    : put_text(area, 0, 1, INK_QUIET, "%s", text_time(sentence.time_ns, text));
         struct area rest = area_part(area, 0, x, area->rows, area->columns - x);
         paint_failure(&rest, sentence.text);
         return;
@@ -537,10 +335,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
             1;
     x = put_text(area, 0, x, INK_QUIET, "%s", text_time(sentence.time_ns, text)) + 1;
     if (has_subject(&line->event)) x = put_actors(area, x, &sentence, model) + 1;
-    if (sentence.ink != INK_BAD)
-        shorten(sentence.text, line->event.kind, (size_t)(area->columns - x));
-    if (line->event.kind == TRACE_PLAN_FAILED)
-        shorten_plan_line(sentence.text, (size_t)(area->columns - x));
+    sentence_shorten_text(sentence.text, line->event.kind, (size_t)(area->columns - x));
     if (put_text(area, 0, x, sentence.ink, "%s", sentence.text) > area->columns)
         put_glyph(area, 0, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }

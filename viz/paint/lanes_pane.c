@@ -1,11 +1,12 @@
 /* viz/paint/lanes_pane.c - the space-time diagram, newest row last. A click on a row shows that
  * moment of the recording. */
-#include "viz/paint/paint.h"
+#include "viz/model/entries.h"
+#include "viz/paint/sentence.h"
 #include "viz/paint/space_time_cells.h"
 
 #include <string.h>
 
-enum { TIME_WIDTH = 11, SENTENCE = 34, LANE_MIN = 2, LANE_MAX_WIDTH = 10 };
+enum { TIME_WIDTH = 11, SENTENCE = 34, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_MAX_WIDTH = 10 };
 
 /* The range of visible lanes, and their width. If not all lanes fit, the lanes around the selected
  * peer are shown. */
@@ -19,6 +20,9 @@ static struct visible_lanes visible_lanes(const struct area *area, const struct 
 {
     uint32_t room = (uint32_t)MAX_OF(area->columns - TIME_WIDTH - SENTENCE, LANE_MIN);
     uint32_t count = MIN_OF(model->cluster.peers, room / LANE_MIN);
+    uint32_t spare = (uint32_t)MAX_OF(area->columns - TIME_WIDTH - ROOMY_SENTENCE, 0);
+    /* lanes shrink to twice their minimum width before the text does */
+    room = MIN_OF(room, MAX_OF(spare, 2 * LANE_MIN * count));
     uint32_t width = MIN_OF(room / MAX_OF(count, 1), (uint32_t)LANE_MAX_WIDTH);
     return (struct visible_lanes){ .first = first_visible(selected, count, model->cluster.peers),
                                    .count = count,
@@ -39,6 +43,7 @@ static void paint_lane_titles(const struct area *area, const struct model *model
         put_hit(area, 0, x - 1, 1, lanes->width, (struct hit){ HIT_PEER, id, 0 });
     }
     int x = TIME_WIDTH + (int)lanes->count * lanes->width + 1;
+    if (model->proof.count > 0) x = put_symbol(area, 0, x, INK_BAD, GLYPH_PROOF, "proof");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_FROM, "sent");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_RIGHT, "arrived");
     x = put_symbol(area, 0, x, INK_DEAD, GLYPH_LINK_CUT, "lost");
@@ -58,21 +63,40 @@ static void add_append_fields(struct out *out, const struct trace_event *event)
     out_add(out, ")");
 }
 
-/* Return true if the filter or the f key hides a row. Client operations stay visible after a
- * violation, because they may explain it. */
+/* Return true if the filter or the f key hides a row. The f key never hides proof. */
 static bool is_hidden(const struct space_time_row *row, const struct model *model,
                       const struct view *view)
 {
-    struct message_event message;
     char text[256];
     if (view->filter[0] != L'\0') {
         space_time_text(row, text, sizeof(text));
         return !text_matches(text, view->filter);
     }
-    if (trace_is_operation(row->event.kind) && model->cluster.page.violations > 0) return false;
-    bool is_append =
-        message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST;
-    return view->hide_routine && (is_append || space_time_is_routine(row));
+    if (proof_contains(&model->proof, &row->event, row->peers)) return false;
+    return view->hide_routine && space_time_is_replication(row);
+}
+
+/* Describe a row, in `width` columns if possible. If a leader appends several entries, and a
+ * violation names one of them, show only that entry's command. */
+static void describe_row(const struct space_time_row *row, const struct model *model, char *text,
+                         size_t size, size_t width)
+{
+    const struct trace_event *event = &row->event;
+    uint64_t index = model->proof.index;
+    space_time_text(row, text, size);
+    struct out out = { text, size, strlen(text) };
+    add_append_fields(&out, event);
+    bool has_named_entry = event->kind == TRACE_PROPOSED &&
+                           event->first_index < event->last_index && event->first_index <= index &&
+                           index <= event->last_index;
+    const char *command =
+        has_named_entry ? entries_text(model->texts, event->self, index, event->term) : NULL;
+    if (command != NULL) out_add(&out, ": %llu is %s", U(index), command);
+    else sentence_add_commands(&out, event, model);
+    if (event->kind == TRACE_UNSAFE)
+        text[strcspn(text, "(")] = '\0'; /* paint_latest has the rule */
+    if (event->kind == TRACE_BECAME_CANDIDATE) text_shorten(text, width);
+    else sentence_shorten_text(text, event->kind, width);
 }
 
 static void paint_row(const struct area *area, int y, const struct model *model,
@@ -88,12 +112,14 @@ static void paint_row(const struct area *area, int y, const struct model *model,
     for (int x = 0; x < columns; x++)
         if (cells[skip + x].glyph != GLYPH_COUNT)
             put_glyph(area, y, TIME_WIDTH + x, cells[skip + x].ink, cells[skip + x].glyph);
-    space_time_text(row, text, sizeof(text));
-    add_append_fields(&(struct out){ text, sizeof(text), strlen(text) }, &row->event);
     int x = TIME_WIDTH + columns + 1, room = area->columns - x;
-    text_shorten(text, (size_t)MAX_OF(room, 0));
-    bool is_quiet = space_time_is_routine(row) && !trace_is_operation(row->event.kind);
+    describe_row(row, model, text, sizeof(text), (size_t)MAX_OF(room, 0));
+    bool is_quiet = space_time_is_replication(row) && !trace_is_operation(row->event.kind);
     enum ink ink = is_quiet ? INK_QUIET : space_time_ink(row);
+    if (proof_contains(&model->proof, &row->event, row->peers)) {
+        put_glyph(area, y, 0, INK_BAD, GLYPH_PROOF);
+        if (ink == INK_QUIET) ink = INK_PLAIN;
+    }
     if ((int)strlen(text) > room && room > 1) {
         put_glyph(area, y, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
         text[room - 1] = '\0';
@@ -102,34 +128,89 @@ static void paint_row(const struct area *area, int y, const struct model *model,
     put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_MOMENT, row->position, 0 });
 }
 
-void paint_space_time(const struct area *area, const struct model *model, const struct view *view)
+/* The rows to draw, newest first. */
+struct shown_rows {
+    const struct space_time_row *row[SPACE_TIME_ROWS + PROOF_MAX];
+    int count;
+    int recent; /* number of consecutive rows; the others are older proof */
+};
+
+/* Return the number of rows of proof that precede a row. */
+static int proof_before(const struct proof *proof, const struct space_time_row *row)
+{
+    uint32_t count = 0;
+    for (; count < proof->count; count++) {
+        const struct space_time_row *own = &proof->row[count];
+        bool is_in_row = own->event.kind == row->event.kind && own->first_ns >= row->first_ns &&
+                         own->event.self != row->event.self && peer_in(row->peers, own->event.self);
+        if (own->position >= row->position || is_in_row) break;
+    }
+    return (int)count;
+}
+
+/* Add the first `count` rows of proof, as far as they fit in `rows`. Omit first what only leads
+ * up to the other rows. */
+static void add_proof(struct shown_rows *shown, const struct proof *proof, int count, int rows)
+{
+    bool is_omitted[PROOF_MAX] = { false };
+    for (int i = 0, excess = shown->count + count - rows; i < count && excess > 0; i++) {
+        uint32_t kind = proof->row[i].event.kind;
+        is_omitted[i] =
+            kind == TRACE_APPENDED || kind == TRACE_CALLED || kind == TRACE_BECAME_CANDIDATE;
+        excess -= is_omitted[i];
+    }
+    while (count-- > 0 && shown->count < rows)
+        if (!is_omitted[count]) shown->row[shown->count++] = &proof->row[count];
+}
+
+/* Choose the newest rows, but leave room for older proof and a line below it. */
+static void choose_rows(struct shown_rows *shown, const struct model *model,
+                        const struct view *view, int rows)
 {
     const struct space_time *diagram = &model->space_time;
-    const struct space_time_row *shown[SPACE_TIME_ROWS];
     uint64_t oldest = diagram->rows > SPACE_TIME_ROWS ? diagram->rows - SPACE_TIME_ROWS : 0;
-    uint32_t count = 0, skip = view->scroll_offset;
-    int rows = area->rows - 1;
-    struct visible_lanes lanes = visible_lanes(area, model, view->selected);
-    paint_lane_titles(area, model, &lanes);
-    for (uint64_t at = diagram->rows; at > oldest && (int)count < rows; at--) {
+    uint32_t skip = view->scroll_offset;
+    int older = 0;
+    shown->count = 0;
+    for (uint64_t at = diagram->rows; at > oldest && shown->count < rows; at--) {
         const struct space_time_row *row = &diagram->row[(at - 1) % SPACE_TIME_ROWS];
-        if (is_hidden(row, model, view)) continue;
-        if (skip > 0) skip--;
-        else shown[count++] = row;
+        if (is_hidden(row, model, view) || (skip > 0 && skip-- > 0)) continue;
+        int before = view->filter[0] == L'\0' ? proof_before(&model->proof, row) : 0;
+        /* away from the failure, the user also needs to see what has just happened */
+        bool is_needed = shown->count == 0 ||
+                         (shown->row[0]->event.kind != TRACE_UNSAFE && shown->count < rows / 3);
+        if (!is_needed && before > 0 && shown->count + before + 2 > rows) break;
+        shown->row[shown->count++] = row;
+        older = before;
     }
-    if (count == 0)
-        put_text(area, 1, 1, INK_QUIET, "%s",
-                 diagram->rows == 0         ? "nothing has happened yet"
-                 : view->filter[0] != L'\0' ? "no recent event matches the filter; Esc clears it"
-                                            : "only routine events; press f to show them");
-    else if (view->hide_routine && view->filter[0] == L'\0' && oldest > 0 && (int)count < rows)
-        put_text(area, 1 + (int)count, 1, INK_QUIET,
-                 "routine events are hidden; press f to show them");
-    for (uint32_t i = 0; i < count; i++) {
-        const struct space_time_row *row = shown[count - 1 - i];
-        uint64_t before_ns = i == 0 ? UINT64_MAX : shown[count - i]->first_ns;
+    shown->recent = shown->count;
+    add_proof(shown, &model->proof, older, rows - 1);
+}
+
+void paint_space_time(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct shown_rows shown;
+    struct visible_lanes lanes = visible_lanes(area, model, view->selected);
+    int y = 1;
+    paint_lane_titles(area, model, &lanes);
+    choose_rows(&shown, model, view, area->rows - 1);
+    for (int i = shown.count - 1; i >= 0; i--) {
+        const struct space_time_row *row = shown.row[i];
+        bool is_first = i + 1 == shown.count || i + 1 == shown.recent;
         if (trace_is_operation(row->event.kind) && lanes.count == model->cluster.peers)
             put_text(area, 0, TIME_WIDTH + 1 - (int)strlen("clients"), INK_QUIET, "clients");
-        paint_row(area, 1 + (int)i, model, row, before_ns, &lanes);
+        paint_row(area, y++, model, row, is_first ? UINT64_MAX : shown.row[i + 1]->first_ns,
+                  &lanes);
+        if (i != shown.recent) continue;
+        put_fill(area, y, 1, area->columns - 2, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
+        put_text(area, y++, TIME_WIDTH, INK_QUIET, " only the proof is shown above this line ");
     }
+    if (shown.count == 0)
+        put_text(area, 1, 1, INK_QUIET, "%s",
+                 model->space_time.rows == 0 ? "nothing has happened yet"
+                 : view->filter[0] != L'\0'  ? "no recent event matches the filter; Esc clears it"
+                                             : "only routine events; press f to show them");
+    else if (view->hide_routine && view->filter[0] == L'\0' &&
+             model->space_time.rows > SPACE_TIME_ROWS)
+        put_text(area, y, 1, INK_QUIET, "routine events are hidden; press f to show them");
 }

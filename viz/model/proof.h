@@ -1,0 +1,22 @@
+/* viz/model/proof.h - the events of a recording that explain its safety violation: the votes of
+ * a term with two leaders, the life of a lost entry, or the operations that contradict each other.
+ * Owns   struct proof.
+ * Leaves filling it to viz/model/proof_search.h, and drawing to viz/paint/lanes_pane.c and
+ *        viz/paint/events_pane.c. */
+#ifndef VIZ_MODEL_PROOF_H
+#define VIZ_MODEL_PROOF_H
+
+#include "viz/model/space_time.h"
+
+enum { PROOF_MAX = 32 };
+struct proof {
+    bool is_known;  /* the recording has been searched */
+    uint64_t index; /* the log index that the violation names, or 0 */
+    uint32_t count;
+    struct space_time_row row[PROOF_MAX]; /* one event in each row, oldest first */
+};
+
+/* Return true if `event`, as reported by one of `peers`, is part of the proof. */
+bool proof_contains(const struct proof *proof, const struct trace_event *event, peer_set peers);
+
+#endif

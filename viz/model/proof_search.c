@@ -1,0 +1,192 @@
+/* viz/model/proof_search.c - reads what a violation names, and searches the recording for it. */
+#include "viz/model/proof_search.h"
+
+#include "viz/model/recording.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { NAMED_MAX = 4 };
+
+struct search {
+    const struct recording *recording;
+    struct trace_event unsafe;
+    uint64_t end; /* position of `unsafe` */
+    /* the numbers in the violation's text, in their order, and then zeros */
+    uint64_t peer[NAMED_MAX], term[NAMED_MAX], index[NAMED_MAX];
+    peer_set committed; /* peers whose commit of the entry has been found */
+    uint32_t count;
+    uint64_t found[PROOF_MAX]; /* positions, oldest first */
+};
+
+/* Append the numbers that follow `word` in `text` to `numbers`. */
+static void read_numbers(const char *text, const char *word, uint64_t numbers[NAMED_MAX])
+{
+    size_t count = 0;
+    while (count < NAMED_MAX && numbers[count] != 0) count++;
+    while (count < NAMED_MAX && (text = strstr(text, word)) != NULL) {
+        text += strlen(word);
+        if (isdigit((unsigned char)*text)) numbers[count++] = strtoull(text, NULL, 10);
+    }
+}
+
+static bool is_named(const uint64_t numbers[NAMED_MAX], uint64_t number)
+{
+    for (size_t i = 0; i < NAMED_MAX; i++)
+        if (number != 0 && numbers[i] == number) return true;
+    return false;
+}
+
+static bool is_rule(const struct search *search, const char *name)
+{
+    return search->unsafe.a == invariant_encode(name);
+}
+
+/* Add an event. If there are too many, forget the oldest one. */
+static void add(struct search *search, uint64_t position)
+{
+    uint64_t *found = search->found;
+    uint32_t at = 0;
+    if (search->count == PROOF_MAX) memmove(found, found + 1, --search->count * sizeof(*found));
+    while (at < search->count && found[at] < position) at++;
+    if (at < search->count && found[at] == position) return;
+    memmove(found + at + 1, found + at, (search->count++ - at) * sizeof(*found));
+    found[at] = position;
+}
+
+/* Add the last event of a kind that peer `self` reports in positions from .. to - 1. If `other` is
+ * not 0, the event must also mention that peer. Of all messages, only append requests count. */
+static void add_last(struct search *search, uint64_t from, uint64_t to, uint32_t kind,
+                     uint64_t self, uint32_t other)
+{
+    struct trace_event event;
+    struct message_event message;
+    while (to > from && recording_event(search->recording, --to, &event)) {
+        if (event.kind != kind || event.self != self || (other != 0 && event.other != other))
+            continue;
+        if (message_event_decode(&event, &message) && message.kind != MESSAGE_APPEND_REQUEST)
+            continue;
+        add(search, to);
+        return;
+    }
+}
+
+static bool is_about_operations(const struct search *search, const struct trace_event *event)
+{
+    uint64_t c = search->unsafe.c, d = search->unsafe.d;
+    const uint64_t operations[NAMED_MAX] = { (uint32_t)c, c >> 32, (uint32_t)d, d >> 32 };
+    return trace_is_operation(event->kind) && is_named(operations, event->extra);
+}
+
+/* Return true if the event is a step in the election of a leader that the violation names. */
+static bool is_about_election(const struct search *search, const struct trace_event *event)
+{
+    if (event->term != search->term[0]) return false;
+    if (event->kind == TRACE_VOTE_COUNTED) return event->other != event->self;
+    return (event->kind == TRACE_BECAME_CANDIDATE || event->kind == TRACE_BECAME_LEADER) &&
+           is_named(search->peer, event->self);
+}
+
+/* Return true if the event changes the term or the vote of the peer that the violation names. */
+static bool is_about_vote(const struct search *search, const struct trace_event *event)
+{
+    return event->self == search->peer[0] && is_named(search->term, event->term) &&
+           (event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_BECAME_CANDIDATE ||
+            event->kind == TRACE_TERM_SEEN);
+}
+
+/* Return true if the event appends, commits or deletes the entry that the violation names, or
+ * elects a leader in one of its terms. */
+static bool is_about_entry(struct search *search, const struct trace_event *event)
+{
+    uint64_t index = search->index[0];
+    switch (event->kind) {
+    case TRACE_PROPOSED:
+    case TRACE_APPENDED:
+    case TRACE_TRUNCATED: return event->first_index <= index && index <= event->last_index;
+    case TRACE_COMMITTED:
+    case TRACE_COMMIT_LEARNED:
+        if (event->index < index || peer_in(search->committed, event->self)) return false;
+        /* of the peers that the violation does not name, only the first to commit matters */
+        if (search->committed != 0 && !is_named(search->peer, event->self)) return false;
+        search->committed |= peer_bit(event->self);
+        return true;
+    case TRACE_BECAME_LEADER: return is_named(search->term, event->term);
+    case TRACE_VOTE_GRANTED:
+        return is_rule(search, "LC") && is_named(search->peer, event->other) &&
+               event->term == MAX_OF(search->term[0], search->term[1]);
+    case TRACE_DISK_FAILED: return event->self == search->peer[0];
+    default: return false;
+    }
+}
+
+static bool is_proof(struct search *search, const struct trace_event *event)
+{
+    if (event->self > PEER_MAX) return false;
+    if (is_rule(search, "LZ")) return is_about_operations(search, event);
+    if (is_rule(search, "ES")) return is_about_election(search, event);
+    return search->index[0] != 0 ? is_about_entry(search, event) : is_about_vote(search, event);
+}
+
+static void search_recording(struct search *search)
+{
+    struct trace_event event;
+    for (uint64_t at = recording_first(search->recording); at < search->end; at++) {
+        if (!recording_event(search->recording, at, &event) || !is_proof(search, &event)) continue;
+        add(search, at);
+        /* the vote that was counted may be from another term */
+        if (event.kind == TRACE_VOTE_COUNTED)
+            add_last(search, 0, at, TRACE_VOTE_GRANTED, event.other, event.self);
+        if (event.kind == TRACE_TRUNCATED)
+            add_last(search, 0, at, TRACE_RECEIVED, event.self, event.other);
+        if (event.kind == TRACE_CONFLICTING)
+            add_last(search, 0, at, TRACE_BECAME_LEADER, event.self, 0);
+    }
+    /* a peer may have forgotten something when it restarted */
+    for (size_t i = 0; i < NAMED_MAX && search->peer[i] != 0 && search->count > 0; i++)
+        add_last(search, search->found[0], search->end, TRACE_STARTED, search->peer[i], 0);
+    /* a follower breaks these rules because of an append request, or for lack of one */
+    if (is_rule(search, "ST") || is_rule(search, "CM") || is_rule(search, "SM") ||
+        (is_rule(search, "PR") && search->index[0] != 0))
+        add_last(search, 0, search->end, TRACE_RECEIVED, search->peer[0], 0);
+}
+
+/* Make a row for each event that was found, with the lanes as they were at that moment. */
+static void make_rows(struct proof *proof, const struct search *search)
+{
+    struct model *model = recording_model(search->recording);
+    const struct space_time *diagram = &model->space_time;
+    for (uint32_t i = 0; i < search->count; i++) {
+        recording_show(search->recording, search->found[i], model);
+        struct space_time_row row = diagram->row[(diagram->rows - 1) % SPACE_TIME_ROWS];
+        if (diagram->rows == 0 || row.position != search->found[i]) continue; /* invalid event */
+        row.peers = peer_bit(row.event.self);
+        row.first_ns = row.event.time_ns;
+        proof->row[proof->count++] = row;
+    }
+    model_free(model);
+}
+
+void proof_search(struct model *model)
+{
+    const char *text = model->cluster.page.first_violation;
+    struct search search = { .recording = model->recording };
+    if (model->proof.is_known || text[0] == '\0' || search.recording == NULL) return;
+    search.end =
+        recording_find(search.recording, recording_first(search.recording), false, STOP_UNSAFE);
+    bool is_unsafe = recording_event(search.recording, search.end, &search.unsafe);
+    /* a live cluster publishes the text before the event */
+    model->proof.is_known = is_unsafe || model->past;
+    if (!is_unsafe) return;
+    read_numbers(text, "peer ", search.peer);
+    read_numbers(text, "peers ", search.peer);
+    read_numbers(text, "leader ", search.peer);
+    read_numbers(text, "term ", search.term);
+    read_numbers(text, "index ", search.index);
+    read_numbers(text, " back from ", is_rule(&search, "TM") ? search.term : search.index);
+    read_numbers(text, " decreased from ", search.index);
+    model->proof.index = search.index[0];
+    search_recording(&search);
+    make_rows(&model->proof, &search);
+}

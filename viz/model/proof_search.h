@@ -1,0 +1,13 @@
+/* viz/model/proof_search.h - finds the proof of a safety violation in a recording.
+ * Owns   the choice of events, based on the peers, terms and index that the violation's text names.
+ * Always (PF1) the proof depends only on the recording, not on the moment that is shown. */
+#ifndef VIZ_MODEL_PROOF_SEARCH_H
+#define VIZ_MODEL_PROOF_SEARCH_H
+
+#include "viz/model/model.h"
+
+/* Fill model->proof if the model's recording contains a violation. Only the first such call
+ * searches the recording. */
+void proof_search(struct model *model);
+
+#endif

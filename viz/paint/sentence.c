@@ -1,0 +1,254 @@
+/* viz/paint/sentence.c - describes events, and shortens the descriptions. */
+#include "viz/paint/sentence.h"
+
+#include "base/trace_text.h"
+#include "viz/model/entries.h"
+
+#include <inttypes.h>
+#include <signal.h>
+#include <string.h>
+
+/* Write the deleted commands after the indexes of their entries, and before the reason. */
+static void insert_deleted(struct out *out, const struct trace_event *event,
+                           const struct entry_texts *texts)
+{
+    enum { SHOWN = 3 };
+    char reason[SENTENCE_MAX];
+    char *end = strstr(out->text, ": ");
+    if (end == NULL ||
+        entries_text(texts, event->self, event->first_index, event->entry_term) == NULL)
+        return;
+    snprintf(reason, sizeof(reason), "%s", end);
+    out->length = (size_t)(end - out->text);
+    for (uint64_t index = event->first_index;
+         index <= event->last_index && index <= event->first_index + SHOWN; index++) {
+        const char *command = entries_text(texts, event->self, index, event->entry_term);
+        out_add(out, "%s%s", index == event->first_index ? " (" : ", ",
+                command == NULL || index == event->first_index + SHOWN ? "..." : command);
+    }
+    out_add(out, ")%s", reason);
+}
+
+void sentence_add_commands(struct out *out, const struct trace_event *event,
+                           const struct model *model)
+{
+    char commands[SENTENCE_MAX];
+    if (event->kind == TRACE_TRUNCATED) insert_deleted(out, event, model->texts);
+    if (event->kind != TRACE_PROPOSED) return;
+    entries_list_proposed(model->texts, event, commands, sizeof(commands));
+    if (strcmp(commands, "...") != 0) out_add(out, ": %s", commands);
+}
+
+/* Return the reason for a safety violation or a failed plan, or NULL for other events. */
+static const char *failure_description(const struct trace_event *event, const char *violation)
+{
+    char name[sizeof(uint64_t) + 1];
+    const char *description = strstr(violation, ": ");
+    if (description == NULL) return NULL;
+    snprintf(name, sizeof(name), "%.*s", (int)(description - violation), violation);
+    bool known = (event->kind == TRACE_UNSAFE && event->a == invariant_encode(name)) ||
+                 (event->kind == TRACE_PLAN_FAILED && strcmp(name, FAILURE_LV) == 0);
+    return known ? description + 2 : NULL;
+}
+
+/* Return why a peer died without being killed. Return NULL if it was killed or the reason is
+ * unknown. */
+static const char *death_reason_of(const struct trace_event *event, const struct model *model)
+{
+    if (event->kind != TRACE_DIED || event->signal_number == SIGKILL ||
+        event->other > model->cluster.peers)
+        return NULL;
+    const char *death_reason = model->cluster.peer[event->other].process.death_reason;
+    return death_reason[0] != '\0' ? death_reason : NULL;
+}
+
+/* Replace the description of a failure with what happened, followed by the rule that was broken. */
+static void put_failure(struct out *out, const char *name, const char *description)
+{
+    const struct failure_kind *kind = failure_find(name);
+    const char *history = strstr(description, "not linearizable: ");
+    out->length = 0;
+    /* omit the line of the plan, because it is not the cause of the violation */
+    if (history != NULL) out_add(out, "UNSAFE: %s", history);
+    else if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) {
+        text_plan_failure(description, out->text, out->size);
+        out->length = strlen(out->text);
+    } else out_add(out, "UNSAFE: %s. Rule %s: %s", description, kind->name, kind->text);
+}
+
+/* Change "vote request from 4" to "vote requests from 1 3 4". */
+static void name_others(struct out *out, peer_set others)
+{
+    char rest[SENTENCE_MAX];
+    char *from = strstr(out->text, " from ");
+    if (from == NULL || peer_count(others) < 2) return;
+    snprintf(rest, sizeof(rest), "%s", from + strcspn(from, ":"));
+    out->length = (size_t)(from - out->text);
+    out_add(out, "s from ");
+    out_peers(out, others);
+    out_add(out, "%s", rest);
+}
+
+/* Change "loses a message" to "loses 14 messages", because a count at the end of the text would be
+ * the first detail to be omitted. Return false if the line is not about several messages. */
+static bool count_messages(struct out *out, const struct feed_line *line)
+{
+    char rest[SENTENCE_MAX];
+    char *one = strstr(out->text, " a message");
+    if (one == NULL || line->count < 2 || trace_topic(line->event.kind) != TOPIC_DROP) return false;
+    snprintf(rest, sizeof(rest), "%s", one + strlen(" a message"));
+    out->length = (size_t)(one - out->text);
+    out_add(out, " %llu messages%s", U(line->count), rest);
+    return true;
+}
+
+/* Return true if a new leader was the only candidate since the previous leader, because its timer
+ * ran out first. */
+static bool timed_out_first(const struct feed *feed, const struct trace_event *won)
+{
+    bool timed_out = false, had_rivals = false;
+    for (uint32_t i = 0; i < feed->count; i++) {
+        const struct feed_line *line = &feed->lines[i];
+        const struct trace_event *event = &line->event;
+        if (event->kind == TRACE_BECAME_LEADER && event->term < won->term)
+            timed_out = had_rivals = false;
+        if (event->kind != TRACE_BECAME_CANDIDATE || event->term > won->term) continue;
+        had_rivals |= line->peers != peer_bit(won->self);
+        timed_out |= event->term == won->term && event->c > 0;
+    }
+    return timed_out && !had_rivals;
+}
+
+/* Explain why this peer won: change ": 3 of 5 votes" to ": first to time out; 3 of 5 votes". */
+static void explain_election(struct out *out, const struct feed *feed,
+                             const struct trace_event *event)
+{
+    char votes[64];
+    char *end = strstr(out->text, ": ");
+    if (event->kind != TRACE_BECAME_LEADER || end == NULL || !timed_out_first(feed, event)) return;
+    snprintf(votes, sizeof(votes), "%s", end + 2);
+    out->length = (size_t)(end + 2 - out->text);
+    out_add(out, "first to time out; %s", votes);
+}
+
+/* Name the peers that a command affected, unless the command already ends with their numbers:
+ * change "kill leader" to "kill leader (peer 3)". */
+static void add_affected(struct out *out, peer_set peers)
+{
+    char text[SENTENCE_MAX] = " ";
+    struct out names = { text, sizeof(text), 1 };
+    if (peers == 0) return;
+    out_peers(&names, peers);
+    if (out->length > names.length && strcmp(out->text + out->length - names.length, text) == 0)
+        return;
+    out_add(out, " (peer%s%s)", peer_count(peers) > 1 ? "s" : "", text);
+}
+
+/* Replace the text of the last rejection with the result of the election. */
+static void put_split_vote(struct out *out, uint64_t term, uint32_t peers)
+{
+    out->length = 0;
+    out_add(out, "split the vote in term %llu: none of them can get %u of %u votes", U(term),
+            peers / 2 + 1, peers);
+}
+
+bool sentence_is_proof(const struct feed_line *line, const struct model *model)
+{
+    const struct trace_event *event = &line->event;
+    uint64_t index = model->proof.index;
+    if (event->kind == TRACE_PROPOSED || event->kind == TRACE_APPENDED)
+        return index != 0 && event->first_index <= index && index <= event->last_index;
+    return proof_contains(&model->proof, event, line->peers);
+}
+
+void sentence_make(struct sentence *sentence, const struct feed_line *line,
+                   const struct model *model)
+{
+    struct out out = { .text = sentence->text, .size = sizeof(sentence->text) };
+    const struct trace_event *event = &line->event;
+    const char *description = failure_description(event, model->cluster.page.first_violation),
+               *death = death_reason_of(event, model);
+    feed_describe(&out, event, line->peers);
+    if (line->is_fault_step || event->kind == TRACE_LINKS_CHANGED)
+        add_affected(&out, line->others & ~peer_bit(0));
+    if (line->is_split_vote) put_split_vote(&out, event->term, model->cluster.peers);
+    uint32_t reports = peer_count(line->peers) * peer_count(line->others);
+    name_others(&out, line->others);
+    explain_election(&out, &model->feed, event);
+    if (description != NULL) put_failure(&out, model->cluster.page.first_violation, description);
+    bool is_own_raft = model->cluster.bug[0] == '\0' && model->output[1].path[0] == '\0';
+    if (event->kind == TRACE_COMMITTED && is_own_raft && !model->past)
+        out_add(&out, ": a majority has it");
+    if (death != NULL) out_add(&out, "; %s", death);
+    /* routine events need no repeat count, because they show a range of indexes */
+    if (!count_messages(&out, line) && line->count > reports && !feed_is_routine(event->kind))
+        out_add(&out, ", %" PRIu64 " times", line->count);
+    sentence_add_commands(&out, event, model);
+    sentence->is_proof = sentence_is_proof(line, model);
+    sentence->time_ns = event->time_ns;
+    sentence->kind = event->kind;
+    sentence->peers = line->peers;
+    sentence->ink = line->is_fault_step ? INK_FAULT : ink_of_event(line->event.kind);
+}
+
+/* Change "becomes candidate in term 6 after 158 ms without a heartbeat" to "times out, becomes
+ * candidate in term 6". */
+static void shorten_timeout(char *text)
+{
+    char brief[SENTENCE_MAX];
+    const char *after = strstr(text, " after ");
+    if (after == NULL) return;
+    int length = snprintf(brief, sizeof(brief), "time%s out, %.*s",
+                          strncmp(text, "becomes ", 8) == 0 ? "s" : "", (int)(after - text), text);
+    if (length < (int)strlen(text)) memcpy(text, brief, (size_t)length + 1);
+}
+
+/* Shorten a plan step or failure, keeping at least the first phrase after the line number. */
+static void shorten_plan_line(char *text, size_t width)
+{
+    char *rest = strstr(text, ": ");
+    if (rest == NULL || rest + 2 - text >= (ptrdiff_t)width) return;
+    text_shorten(rest + 2, width - (size_t)(rest + 2 - text));
+}
+
+void sentence_shorten_text(char *text, uint32_t kind, size_t width)
+{
+    char *colon = strstr(text, ": "), *source = strstr(text, " from ");
+    if (strlen(text) <= width) return;
+    if (kind == TRACE_PROPOSED) { /* keep a single command, but omit a long list */
+        if (source != NULL && colon > source) memmove(source, colon, strlen(colon) + 1);
+        colon = strstr(text, ": ");
+        if (strlen(text) > width && colon != NULL && strstr(colon, ", ") != NULL) *colon = '\0';
+        return;
+    }
+    /* shorten "(has 2 votes, needs 3)" to "(has 2, needs 3)" */
+    char *unit = strstr(text, " votes, needs");
+    if (unit != NULL) memmove(unit, unit + strlen(" votes"), strlen(unit + strlen(" votes")) + 1);
+    if (kind == TRACE_PLAN_STEP) shorten_plan_line(text, width);
+    else text_shorten(text, width);
+    if (kind == TRACE_BECAME_CANDIDATE && strlen(text) > width) shorten_timeout(text);
+}
+
+void sentence_shorten(struct sentence *sentence, uint32_t kind, size_t width)
+{
+    char full[SENTENCE_MAX];
+    snprintf(full, sizeof(full), "%s", sentence->text);
+    sentence_shorten_text(sentence->text, kind, width);
+    if (trace_topic(kind) == TOPIC_DROP || !feed_is_problem(kind)) return;
+    if (strstr(full, ": ") == NULL || strstr(sentence->text, ": ") != NULL) return;
+    snprintf(sentence->text, sizeof(sentence->text), "%s", full);
+    sentence_shorten_text(sentence->text, kind, 2 * width);
+}
+
+void sentence_split_failure(struct sentence *sentence, const struct model *model,
+                            enum failure_part part)
+{
+    const struct failure_kind *kind = failure_find(model->cluster.page.first_violation);
+    char *text = sentence->text, *rule = strstr(text, ". Rule ");
+    if (part == PART_DETAILS) {
+        if (rule != NULL) *rule = '\0';
+    } else if (sentence->kind == TRACE_PLAN_FAILED) text[strcspn(text, ":")] = '\0';
+    else if (model->cluster.page.first_violation[0] == '\0') return;
+    else if (part == PART_TITLE) snprintf(text, sizeof(sentence->text), "UNSAFE: %s", kind->title);
+    else snprintf(text, sizeof(sentence->text), "Rule %s: %s", kind->name, kind->text);
+}
