@@ -32,7 +32,7 @@ static struct recording_header recording_head_of(const struct plan *plan, const 
     const struct preset *preset = preset_find(plan->preset);
     struct recording_header head = { .peers = plan->peers,
                                      .seed = plan->seed,
-                                     .name = "simulated",
+                                     .name = SIMULATED_NAME,
                                      .election_min_ns = preset->election_min_ns,
                                      .election_max_ns = preset->election_max_ns,
                                      .heartbeat_ns = preset->heartbeat_ns };

@@ -128,6 +128,21 @@ static void messages_and_their_latency_are_counted(void **state)
     assert_int_equal(numbers.delivery_buckets[1][2][5], 25); /* 2 ms: above 1024 us */
 }
 
+static void messages_to_a_dead_peer_are_counted_as_lost(void **state)
+{
+    UNUSED(state);
+    add_event(1, 2, TRACE_STARTED, 0, 0, 1, 0);
+    send(2, TRACE_SENT, 0);
+    add_event(3, 0, TRACE_DIED, 2, 0, 9, 1);
+    send(4, TRACE_SENT, 0);
+    assert_int_equal(numbers.lost_dead, 1);
+    /* the simulator reports the loss itself */
+    strcpy(cluster.name, SIMULATED_NAME);
+    send(5, TRACE_SENT, 0);
+    send(6, TRACE_LOST_DEAD, 5);
+    assert_int_equal(numbers.lost_dead, 2);
+}
+
 static void recommended_timeouts_are_shown(void **state)
 {
     UNUSED(state);
@@ -212,6 +227,7 @@ int main(void)
         cmocka_unit_test_setup(election_times_are_measured, begin),
         cmocka_unit_test_setup(commit_times_are_measured, begin),
         cmocka_unit_test_setup(messages_and_their_latency_are_counted, begin),
+        cmocka_unit_test_setup(messages_to_a_dead_peer_are_counted_as_lost, begin),
         cmocka_unit_test_setup(recommended_timeouts_are_shown, begin),
         cmocka_unit_test_setup(numbers_match_the_simulator_counters, begin),
         cmocka_unit_test_setup(random_events_cause_no_crash, begin),

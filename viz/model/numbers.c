@@ -203,6 +203,9 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     if (first || concerns_leader(event)) update_leader(numbers, after);
     if (message_event_decode(event, &message)) {
         count_message(numbers, &message);
+        if (!state_is_lost_silently(after, &message)) return;
+        message.event = TRACE_LOST_DEAD;
+        count_message(numbers, &message);
         return;
     }
     switch (event->kind) {

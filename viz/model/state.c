@@ -1,8 +1,17 @@
 /* viz/model/state.c - finds the leader, the term and diverging logs in the peers' pages. */
 #include "viz/model/state.h"
 
+#include <string.h>
+
 /* Upper bound on indexes from untrusted pages, so that arithmetic on them cannot overflow. */
 #define INDEX_MAX (UINT64_MAX - 2)
+
+bool state_is_lost_silently(const struct cluster_state *state, const struct message_event *message)
+{
+    const struct model_peer *receiver = &state->peer[message->to];
+    return message->event == TRACE_SENT && receiver->published && !receiver->process.alive &&
+           strcmp(state->name, SIMULATED_NAME) != 0;
+}
 
 void state_count_vote(struct cluster_state *state, const struct trace_event *event)
 {

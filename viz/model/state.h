@@ -9,6 +9,8 @@
 #include "shm/region.h"
 #include "viz/model/in_flight.h"
 
+#define SIMULATED_NAME "simulated" /* the name of each simulated cluster */
+
 struct model_peer {
     struct status_page page;
     struct process_page process;
@@ -56,6 +58,9 @@ void state_derive(struct cluster_state *state);
 bool state_is_outdated(const struct cluster_state *state, uint32_t id);
 /* Return true if no link has a fault. */
 bool state_is_faultless(const struct cluster_state *state);
+/* Return true if a real peer sends this message to a dead one. No event reports its loss, because
+ * the message stays in its ring until the receiver restarts. The simulator reports such losses. */
+bool state_is_lost_silently(const struct cluster_state *state, const struct message_event *message);
 /* Remember a rejection or a late vote. Ignore all other events. */
 void state_count_vote(struct cluster_state *state, const struct trace_event *event);
 
