@@ -349,6 +349,43 @@ static void simplify_cluster(struct shrink *shrink)
     plan_free(&plan);
 }
 
+/* ---- the end of the plan ---- */
+
+/* Replace the last line with `line`. Return true if the plan still fails. */
+static bool try_last_line(struct shrink *shrink, const char *line)
+{
+    char *start = text_without(shrink->text, count_lines(shrink->text) - 1, 1), *text;
+    CHECK(asprintf(&text, "%s%s\n", start, line) >= 0);
+    free(start);
+    struct plan plan;
+    bool is_valid = parse_plan(text, &plan);
+    free(text);
+    if (!is_valid) return false;
+    text = print_plan(&plan); /* write the time like those in the other lines */
+    plan_free(&plan);
+    return try_plan(shrink, text);
+}
+
+/* Make the plan end at its failure. A last line such as "at 5s heal" may only be there because it
+ * keeps the run going, or because a plan must not be empty. */
+static void trim_end(struct shrink *shrink)
+{
+    struct plan plan;
+    char line[32];
+    if (!parse_plan(shrink->text, &plan)) return;
+    const struct step *last = plan.count > 0 ? &plan.steps[plan.count - 1] : NULL;
+    bool only_waits = last != NULL && last->kind == STEP_AT && last->command == NULL;
+    uint64_t ms = only_waits ? last->time_ns / NS_PER_MS : 0;
+    plan_free(&plan);
+    if (shrink->failed->end == PLAN_UNSAFE && count_lines(shrink->text) == 2)
+        try_last_line(shrink, "wait leader");
+    for (uint64_t less = ms / 2; less > 0 && !has_reached_limit(shrink);) {
+        snprintf(line, sizeof(line), "at %llums", U(ms - less));
+        if (less < ms && try_last_line(shrink, line)) ms -= less;
+        else less /= 2;
+    }
+}
+
 static void shrink_all(struct shrink *shrink)
 {
     /* first remove the faults but keep their delays, because correct Raft may need that time to
@@ -367,6 +404,8 @@ static void shrink_all(struct shrink *shrink)
     while (remove_pairs(shrink)) remove_lines(shrink);
     remove_commands(shrink);
     simplify_cluster(shrink);
+    remove_lines(shrink); /* with fewer peers, the failure may come earlier */
+    trim_end(shrink);
 }
 
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,

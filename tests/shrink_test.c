@@ -146,6 +146,40 @@ static void line_is_kept_or_removed(void **state)
     free(smallest);
 }
 
+/* The first election fails, long before the only command runs. */
+static void line_after_the_failure_is_removed(void **state)
+{
+    UNUSED(state);
+    static const char plan[] = "cluster 3 seed 1 preset fast\nat 5s pause leader\n";
+    const struct bug *bug = bug_find("ack-before-write");
+    struct sim_outcome failed;
+    run_text(plan, bug, &failed);
+    char *smallest = shrink(bug, true, plan, &failed);
+    assert_contains(smallest, "\nwait leader\n");
+    assert_null(strstr(smallest, "pause"));
+    free(smallest);
+}
+
+static void last_wait_ends_at_the_failure(void **state)
+{
+    UNUSED(state);
+    static const char plan[] = "cluster 4 seed 3 preset fast\n"
+                               "at 4.1s delay 899ms..1.627s on all > 1\nat 9s\n";
+    const struct bug *bug = bug_find("stale-vote-reply");
+    struct sim_outcome failed;
+    run_text(plan, bug, &failed);
+    char *smallest = shrink(bug, true, plan, &failed);
+    struct plan parsed;
+    struct parse_error error;
+    assert_int_equal(plan_parse(smallest, strlen(smallest), &parsed, &error), ERR_OK);
+    run_text(smallest, bug, &failed);
+    assert_int_equal(failed.end, PLAN_UNSAFE);
+    assert_true(parsed.steps[parsed.count - 1].time_ns / NS_PER_MS <=
+                failed.counts[COUNT_VIRTUAL_MS] + 1);
+    plan_free(&parsed);
+    free(smallest);
+}
+
 /* ---- a limited search ---- */
 
 static uint32_t calls;
@@ -228,6 +262,8 @@ int main(void)
     GROUP_ROWS(failure_rows, name, shrunk_plan_fails_for_the_same_reason);
     GROUP_ROWS(line_rows, name, line_is_kept_or_removed);
     const struct CMUnitTest ends[] = {
+        cmocka_unit_test(line_after_the_failure_is_removed),
+        cmocka_unit_test(last_wait_ends_at_the_failure),
         cmocka_unit_test(stopped_search_returns_the_best_so_far),
         IN_SANDBOX_FAILED(shrinking_stops_at_the_time_limit),
         IN_SANDBOX_FAILED(interrupted_search_prints_the_best_plan),
