@@ -364,6 +364,21 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_contains(out, "\n# failed: line 5: ");
 }
 
+static void terminal_gets_few_counters_for_a_range_of_seeds(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal;
+    const char *words[] = { "sim", "--seeds", "1..2", NULL };
+    terminal_open(&terminal, 80, 24, words);
+    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "  ...") != NULL));
+    assert_int_equal(terminal_close(&terminal), 0);
+    assert_contains(terminal.output, "  commits: ");
+    assert_null(strstr(terminal.output, "put_ok"));
+    run(words);
+    assert_contains(out, "\n  put_ok: ");
+    assert_null(strstr(out, "more_counters"));
+}
+
 static void last_line_names_the_recording_of_the_shrunk_plan(void **state)
 {
     UNUSED(state);
@@ -500,6 +515,7 @@ int main(void)
         IN_SANDBOX_FAILED(small_screen_shows_the_cause),
         IN_SANDBOX_FAILED(failure_is_described_once),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
+        IN_SANDBOX_FAILED(terminal_gets_few_counters_for_a_range_of_seeds),
         IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_shrunk_plan),
         IN_SANDBOX_FAILED(long_shrunk_plan_is_saved_but_not_printed),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),
