@@ -171,7 +171,9 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *                  command killed it with this signal
  *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ, or 0 if unknown.
  *                  c, d: the numbers of up to four operations that prove it, 32 bits each
- *   CALLED, ANSWERED  only in recordings, which get them from the history (ctl/recorder.h)
+ *   CALLED, ANSWERED  the supervisor writes them for its own operations; `other` has answered.
+ *                  Recordings have that peer in `self` (viz/model/reader.c). Recordings of
+ *                  plans get all operations from the history instead (ctl/recorder.h)
  *   CONFLICTING    replaces ANSWERED if the operation proves that the history is not linearizable
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 #define UNREPORTED UINT64_MAX

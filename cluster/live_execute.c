@@ -2,6 +2,7 @@
  * cluster/peer_processes.c to kill, pause, resume or restart a peer. */
 #include "cluster/live_execute.h"
 
+#include "check/operation_event.h"
 #include "cluster/load_generator.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"
@@ -237,6 +238,16 @@ err_t live_execute_and_describe(struct supervisor *supervisor, const struct comm
     return err;
 }
 
+/* Write an operation's call or answer to the supervisor's trace, for the space-time diagram. */
+static void trace_operation(struct supervisor *supervisor, const struct operation *operation,
+                            enum trace_kind kind, const struct peer_request *peer_request)
+{
+    struct trace_event event = operation_event(operation, kind, peer_request->operation_number);
+    event.time_ns = cluster_now_ns(supervisor->cluster);
+    event.other = operation->peer;
+    trace_write(region_trace(supervisor->cluster->region, SUPERVISOR), &event);
+}
+
 err_t live_submit_operation(struct supervisor *supervisor, const struct command *command,
                             struct peer_request *peer_request, size_t *number)
 {
@@ -260,6 +271,8 @@ err_t live_submit_operation(struct supervisor *supervisor, const struct command 
     if (view.leader != 0) live_client_set_leader(supervisor->client, view.leader);
     if (!live_client_submit(supervisor->client, &kv, peer, peer_request))
         return err_set(ERR_FULL, "too many operations are outstanding; wait for some replies");
+    peer_request->operation_number = ++supervisor->operation_count;
+    trace_operation(supervisor, &operation, TRACE_CALLED, peer_request);
     *number = history_file_add_call(&supervisor->history, &operation);
     return ERR_OK;
 }
@@ -267,8 +280,14 @@ err_t live_submit_operation(struct supervisor *supervisor, const struct command 
 void live_record_result(struct supervisor *supervisor, const struct command *command, size_t number,
                         const struct client_result *result)
 {
+    const struct peer_request *peer_request = result->tag;
+    if (peer_request->operation_number == 0) return; /* a request to a single peer */
     bool ok = result->status == RESULT_OK;
     struct operation operation = {
+        .op = verb_operation(command->verb),
+        .key = command->key,
+        .value = command->value,
+        .expect = command->expected,
         .return_ns = result->status == RESULT_UNKNOWN ? TIME_NEVER : real_now_ns(),
         .status = (enum history_status)result->status,
         .peer = ok ? result->packet->frame.from : 0,
@@ -276,11 +295,12 @@ void live_record_result(struct supervisor *supervisor, const struct command *com
         .done_known = ok && command->verb == VERB_DEL,
     };
     char *output = NULL;
-    if (number == 0) return;
     if (command->verb == VERB_GET && operation.done) {
         output = xstrndup((const char *)result->packet->body, result->packet->frame.body_bytes);
     }
     operation.output = output;
-    history_file_add_return(&supervisor->history, number, &operation);
+    if (result->status != RESULT_UNKNOWN)
+        trace_operation(supervisor, &operation, TRACE_ANSWERED, peer_request);
+    if (number != 0) history_file_add_return(&supervisor->history, number, &operation);
     free(output);
 }

@@ -37,6 +37,7 @@ struct supervisor {
     struct control_server *control; /* the control socket, or NULL */
     struct load *load; /* the current or last load, or NULL if no load was ever started */
     struct history_file history;
+    uint32_t operation_count;   /* number of operations that the supervisor has submitted */
     struct violation violation; /* the first violation */
     bool violated;
     uint64_t violated_ns; /* cluster time at which the violation was found */
@@ -64,6 +65,7 @@ struct supervisor {
 struct peer_request {
     void (*done)(struct peer_request *peer_request, const struct client_result *result);
     void *context;
+    uint32_t operation_number; /* counts key-value operations from 1; 0 for other requests */
 };
 
 #endif

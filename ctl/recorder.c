@@ -2,8 +2,7 @@
  */
 #include "ctl/recorder.h"
 
-#include "base/text.h"
-#include "base/trace_text.h"
+#include "check/operation_event.h"
 #include "node/entry_text.h"
 #include "viz/model/entries.h"
 
@@ -104,42 +103,16 @@ err_t recorder_open_live(struct recorder *recorder, struct supervisor *superviso
 
 /* ---- client operations ---- */
 
-/* Append a value, in quotes if necessary. If the value is too long, keep its end, which shows the
- * most recent appends. */
-static void add_value(struct out *out, const char *value, size_t bytes_max)
-{
-    size_t bytes = strlen(value), skipped = bytes > bytes_max ? bytes - bytes_max + 3 : 0;
-    const char *quote = bytes == 0 || strpbrk(value, " ;,:") != NULL ? "\"" : "";
-    out_add(out, " %s%s%s%s", quote, skipped > 0 ? "..." : "", value + skipped, quote);
-}
-
 static void add_operation(struct recorder *recorder, const struct history *history, size_t index)
 {
     const struct operation *operation = &history->operations[index];
-    struct trace_event event = { .time_ns = operation->call_ns - history->origin_ns,
-                                 .kind = TRACE_CALLED,
-                                 .extra = (uint32_t)index + 1 };
-    char text[128];
-    struct out out = { text, sizeof(text), 0 };
-    out_add(&out, "%s", operation_name(operation->op));
-    add_value(&out, operation->key, 12);
-    if (operation->expect != NULL) add_value(&out, operation->expect, 10);
-    if (operation->value != NULL) add_value(&out, operation->value, 10);
-    trace_event_set_command(&event, text);
+    struct trace_event event = operation_event(operation, TRACE_CALLED, (uint32_t)index + 1);
+    event.time_ns = operation->call_ns - history->origin_ns;
     recorder->operations[recorder->operation_count++] = event;
     if (operation->status == HISTORY_UNKNOWN) return;
-    out_add(&out, " with");
-    if (operation->status == HISTORY_FAIL) out_add(&out, " an error");
-    else if (operation->op == OPERATION_GET && operation->output == NULL)
-        out_add(&out, " no value");
-    else if (operation->op == OPERATION_GET) add_value(&out, operation->output, 18);
-    else if (operation->op == OPERATION_CAS || operation->done_known)
-        out_add(&out, operation->done ? " true" : " false");
-    else out_add(&out, " ok");
+    event = operation_event(operation, TRACE_ANSWERED, (uint32_t)index + 1);
     event.time_ns = operation->return_ns - history->origin_ns;
-    event.kind = TRACE_ANSWERED;
     event.self = operation->peer;
-    trace_event_set_command(&event, text);
     recorder->operations[recorder->operation_count++] = event;
 }
 

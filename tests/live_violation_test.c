@@ -127,10 +127,25 @@ static void violation_pauses_all_peers(void **state)
         program_has_printed(cluster.program.err, "safety was violated: TM: term decreased: "));
 }
 
+static void lanes_show_operations(void **state)
+{
+    UNUSED(state);
+    WAIT_UNTIL(ringside_leader(&cluster, 0) != 0);
+    control_do(&cluster.control, "put color red");
+    control_do(&cluster.control, "get color");
+    const char *frame =
+        RUN("watch", cluster.name, "--dump", "lanes", "--size", "120x200", "--keys", "f").out;
+    assert_contains(frame, " client calls put color red (operation 1)");
+    assert_contains(frame, " answers get color with red (operation 2)");
+    assert_null(strstr(frame, "cluster answers"));
+    assert_int_equal(ringside_down(&cluster), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(violation_pauses_all_peers, open_cluster, close_cluster),
+        cmocka_unit_test_setup_teardown(lanes_show_operations, open_cluster, close_cluster),
     };
     return cmocka_run_group_tests_name("unsafe", tests, NULL, NULL);
 }

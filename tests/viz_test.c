@@ -190,10 +190,28 @@ static void empty_lanes_are_explained(void **state)
     char *all = frame_text(model, view, 80, 24);
     assert_null(strstr(all, "press f"));
     type_keys(view, model, "f");
+    model->commits_per_s = 100; /* without a load, f keeps the entries of clients */
     char *hidden = frame_text(model, view, 80, 24);
     assert_non_null(strstr(hidden, "only routine events; press f to show them"));
     free(all);
     free(hidden);
+    free(view);
+    free(model);
+}
+
+static void old_rejection_stays_in_the_lanes_with_its_reason(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct trace_event event = { 3 * NS_PER_S, TRACE_VOTE_REJECTED_LOG, 1, 3, 0, 4, 1, 1, 4, 9 };
+    struct view *view = new_view(model, true);
+    model_event(model, &event, &model->cluster, 0);
+    for (event.kind = TRACE_COMMITTED; event.index < 2 * SPACE_TIME_ROWS; event.index++)
+        model_event(model, &event, &model->cluster, 0);
+    type_keys(view, model, "\367f");
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, " 1 rejects 3: 3's log is behind"));
+    free(frame);
     free(view);
     free(model);
 }
@@ -542,22 +560,24 @@ static void dump_works_without_a_terminal(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest others[] = { cmocka_unit_test(colors_match_the_saved_screens),
-                                         cmocka_unit_test(all_color_schemes_show_the_same_text),
-                                         cmocka_unit_test(empty_lanes_are_explained),
-                                         cmocka_unit_test(filter_is_visible),
-                                         cmocka_unit_test(filter_applies_to_the_lanes),
-                                         cmocka_unit_test(
-                                             steady_writes_leave_room_for_the_election),
-                                         cmocka_unit_test(writes_and_faults_move_no_pane),
-                                         cmocka_unit_test(writes_do_not_cover_the_marks),
-                                         cmocka_unit_test(long_texts_lose_details_at_the_end),
-                                         cmocka_unit_test(long_timers_are_in_minutes),
-                                         cmocka_unit_test(frame_shows_the_content_of_a_region),
-                                         cmocka_unit_test(many_events_do_not_hide_rare_ones),
-                                         cmocka_unit_test(too_many_messages_are_omitted),
-                                         cmocka_unit_test(repeated_reports_of_a_turn_are_omitted),
-                                         cmocka_unit_test(held_messages_are_sorted) };
+    const struct CMUnitTest others[] = {
+        cmocka_unit_test(colors_match_the_saved_screens),
+        cmocka_unit_test(all_color_schemes_show_the_same_text),
+        cmocka_unit_test(empty_lanes_are_explained),
+        cmocka_unit_test(old_rejection_stays_in_the_lanes_with_its_reason),
+        cmocka_unit_test(filter_is_visible),
+        cmocka_unit_test(filter_applies_to_the_lanes),
+        cmocka_unit_test(steady_writes_leave_room_for_the_election),
+        cmocka_unit_test(writes_and_faults_move_no_pane),
+        cmocka_unit_test(writes_do_not_cover_the_marks),
+        cmocka_unit_test(long_texts_lose_details_at_the_end),
+        cmocka_unit_test(long_timers_are_in_minutes),
+        cmocka_unit_test(frame_shows_the_content_of_a_region),
+        cmocka_unit_test(many_events_do_not_hide_rare_ones),
+        cmocka_unit_test(too_many_messages_are_omitted),
+        cmocka_unit_test(repeated_reports_of_a_turn_are_omitted),
+        cmocka_unit_test(held_messages_are_sorted)
+    };
     const struct CMUnitTest last[] = { cmocka_unit_test(dump_works_without_a_terminal) };
     make_views();
     frames_open();

@@ -178,6 +178,10 @@ static void read_events(struct reader *reader)
     for (uint64_t taken = 0; taken < EVENTS_PER_READ && trace_merge_next(merge, &event); taken++) {
         /* a peer that applies many entries reports its state often; only the last report matters */
         if (event.kind == TRACE_APPLIED) trace_merge_last_of_kind(merge, &event);
+        if (event.kind == TRACE_ANSWERED) { /* the supervisor reports which peer has answered */
+            event.self = event.other;
+            event.other = 0;
+        }
         if (model->recording != NULL) recording_add(model->recording, &event, model->now_ns);
         /* under load, show only the newest routine events (RD3) */
         bool skip = feed_is_routine(event.kind) && waiting > taken + ROUTINE_PER_READ;

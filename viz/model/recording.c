@@ -316,7 +316,7 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
         for (uint32_t i = 0; i < block->count; i++) {
             for (; events_left > 0 && precedes(events, &block->events[i]); events_left--)
                 recording_add(recording, events++, block->real_ns);
-            if (block->first + i != removed)
+            if (block->first + i != removed && !trace_is_operation(block->events[i].kind))
                 recording_add(recording, &block->events[i], block->real_ns);
         }
         free(block);
@@ -471,7 +471,7 @@ static void rewind_model(const struct recording *recording, uint64_t position, s
     memset(&model->feed, 0, sizeof(model->feed));
     add_earlier_events(recording, at, &model->feed);
     add_earlier_numbers(recording, at, model);
-    model->space_time.rows = 0;
+    model->space_time.rows = model->space_time.kept_rows = 0;
     memset(model->space_time.received, 0, sizeof(model->space_time.received));
     keyframe_restore(block->keyframe, &model->cluster);
     state_derive(&model->cluster);

@@ -49,9 +49,9 @@ struct entry_texts *recording_texts(const struct recording *recording);
 void recording_set_violation(struct recording *recording, const char *sentence);
 /* Append an event. `real_ns` must not decrease. */
 void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns);
-/* Insert events, which must be sorted by time, into a finished recording, and remove the event
- * at position `removed` if there is one. Events that are later than all recorded ones are
- * ignored. */
+/* Insert events, which must be sorted by time, into a finished recording. They replace all client
+ * operations, and the event at position `removed` if there is one. Events that are later than all
+ * recorded ones are ignored. */
 void recording_insert(struct recording *recording, const struct trace_event *events, size_t count,
                       uint64_t removed);
 /* Return the state of the cluster after the last event. */

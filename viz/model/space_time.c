@@ -67,6 +67,8 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     bool new = diagram->rows == 0 || !same_row(row, event);
     if (new) {
         row = &diagram->row[diagram->rows++ % SPACE_TIME_ROWS];
+        if (diagram->rows > SPACE_TIME_ROWS && !space_time_is_replication(row))
+            diagram->kept[diagram->kept_rows++ % SPACE_TIME_KEPT] = *row;
         *row = (struct space_time_row){ .first_ns = event->time_ns };
     }
     row->event = *event;
@@ -76,6 +78,15 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     for (uint32_t id = 1; id <= state->peers; id++)
         row->lanes[id] = (uint8_t)lane_of(&state->peer[id]);
     return new;
+}
+
+const struct space_time_row *space_time_row_at(const struct space_time *diagram, uint64_t age)
+{
+    if (age >= diagram->rows) return NULL;
+    if (age < SPACE_TIME_ROWS) return &diagram->row[(diagram->rows - 1 - age) % SPACE_TIME_ROWS];
+    age -= SPACE_TIME_ROWS;
+    if (age >= MIN_OF(diagram->kept_rows, (uint64_t)SPACE_TIME_KEPT)) return NULL;
+    return &diagram->kept[(diagram->kept_rows - 1 - age) % SPACE_TIME_KEPT];
 }
 
 bool space_time_is_routine(const struct space_time_row *row)
@@ -91,6 +102,7 @@ bool space_time_is_routine(const struct space_time_row *row)
 bool space_time_is_replication(const struct space_time_row *row)
 {
     struct message_event message;
+    if (trace_is_operation(row->event.kind) || row->event.kind == TRACE_PROPOSED) return false;
     return space_time_is_routine(row) ||
            (message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST);
 }

@@ -9,7 +9,7 @@
 #include "base/message_event.h"
 #include "viz/model/state.h"
 
-enum { SPACE_TIME_ROWS = 256 };
+enum { SPACE_TIME_ROWS = 256, SPACE_TIME_KEPT = 128 };
 
 enum lane { LANE_DEAD, LANE_FOLLOWER, LANE_CANDIDATE, LANE_LEADER, LANE_PAUSED };
 struct space_time_row {
@@ -23,6 +23,9 @@ struct space_time_row {
 struct space_time {
     uint64_t rows; /* number of rows so far; the newest one is row[(rows - 1) % SPACE_TIME_ROWS] */
     struct space_time_row row[SPACE_TIME_ROWS];
+    /* Rows that are too old for `row` move here, unless they only show replication. */
+    uint64_t kept_rows;
+    struct space_time_row kept[SPACE_TIME_KEPT];
     struct received_message {
         uint64_t sequence, sent_ns;
         uint32_t from, to;
@@ -37,9 +40,13 @@ bool space_time_has_row(uint32_t kind);
  * new row. */
 bool space_time_event(struct space_time *diagram, const struct cluster_state *state,
                       const struct trace_event *event, uint64_t position);
+/* Return the row that is `age` rows older than the newest one, or NULL if there is none. From the
+ * age SPACE_TIME_ROWS on, rows that only show replication are missing. */
+const struct space_time_row *space_time_row_at(const struct space_time *diagram, uint64_t age);
 /* Return true if the row shows a normal heartbeat, append, commit or client operation. */
 bool space_time_is_routine(const struct space_time_row *row);
-/* Return true if the row is routine, or shows an append request that was lost. */
+/* Return true if the row shows a heartbeat or an append request, even a lost one, or the routine
+ * work that follows. Client operations and the entries that leaders append for them don't count. */
 bool space_time_is_replication(const struct space_time_row *row);
 /* Describe the row's event, for example "3 becomes leader of term 4 ...". */
 void space_time_text(const struct space_time_row *row, char *text, size_t size);

@@ -226,8 +226,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
 }
 
 /* Return the newest fault, candidate, split vote, leader change or deleted entry. If there is none,
- * return the newest event, or NULL. But if safety was violated, return the violation, because the
- * events after it only report that the peers are paused. */
+ * return the newest event, or NULL. But if safety was violated, return the violation. */
 static const struct feed_line *latest_line(const struct feed *feed)
 {
     const struct feed_line *found = NULL;
@@ -282,6 +281,7 @@ static void paint_failure(const struct area *area, char *text)
     const char *rest = text;
     for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
         const char *row = text_wrap_next(&rest, width, &length);
+        if (y + 1 == area->rows && *rest != '\0') length = (int)width; /* fill the last row */
         put_text(area, y, 1, INK_BAD, "%.*s", length, row);
     }
     if (*rest != '\0')

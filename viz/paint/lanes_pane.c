@@ -7,6 +7,7 @@
 #include <string.h>
 
 enum { TIME_WIDTH = 11, SENTENCE = 34, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_MAX_WIDTH = 10 };
+enum { LOAD_PER_S = 10 };
 
 /* The range of visible lanes, and their width. If not all lanes fit, the lanes around the selected
  * peer are shown. */
@@ -63,7 +64,8 @@ static void add_append_fields(struct out *out, const struct trace_event *event)
     out_add(out, ")");
 }
 
-/* Return true if the filter or the f key hides a row. The f key never hides proof. */
+/* Return true if the filter or the f key hides a row. The f key never hides the proof of a
+ * violation, and it hides client operations only if there are many. */
 static bool is_hidden(const struct space_time_row *row, const struct model *model,
                       const struct view *view)
 {
@@ -73,7 +75,28 @@ static bool is_hidden(const struct space_time_row *row, const struct model *mode
         return !text_matches(text, view->filter);
     }
     if (proof_contains(&model->proof, &row->event, row->peers)) return false;
-    return view->hide_routine && space_time_is_replication(row);
+    bool is_load = model->commits_per_s >= LOAD_PER_S && space_time_is_routine(row);
+    return view->hide_routine && (is_load || space_time_is_replication(row));
+}
+
+/* Replace phrases with shorter ones until `text` fits in `width` columns. Unlike text_shorten, this
+ * keeps the details at the end, such as the reason for a rejection. */
+static void abbreviate(char *text, size_t width)
+{
+    static const char *const phrases[][2] = {
+        { " vote request from ", " " },
+        { " append request from ", " " },
+        { " with entries up to ", ", last entry " },
+        { ", with no vote", ", no vote" },
+        { ", with a vote for ", ", voted " },
+        { " after winning the election", " too late" },
+    };
+    for (size_t i = 0; i < COUNT(phrases) && strlen(text) > width; i++) {
+        char *found = strstr(text, phrases[i][0]);
+        if (found == NULL) continue;
+        const char *rest = found + strlen(phrases[i][0]);
+        memmove(mempcpy(found, phrases[i][1], strlen(phrases[i][1])), rest, strlen(rest) + 1);
+    }
 }
 
 /* Describe a row, in `width` columns if possible. If a leader appends several entries, and a
@@ -95,8 +118,11 @@ static void describe_row(const struct space_time_row *row, const struct model *m
     else sentence_add_commands(&out, event, model);
     if (event->kind == TRACE_UNSAFE)
         text[strcspn(text, "(")] = '\0'; /* paint_latest has the rule */
+    abbreviate(text, width);
     if (event->kind == TRACE_BECAME_CANDIDATE) text_shorten(text, width);
     else sentence_shorten_text(text, event->kind, width);
+    char *timeout = strstr(text, " without a heartbeat");
+    if (timeout != NULL && strlen(text) > width) *timeout = '\0';
 }
 
 static void paint_row(const struct area *area, int y, const struct model *model,
@@ -114,8 +140,7 @@ static void paint_row(const struct area *area, int y, const struct model *model,
             put_glyph(area, y, TIME_WIDTH + x, cells[skip + x].ink, cells[skip + x].glyph);
     int x = TIME_WIDTH + columns + 1, room = area->columns - x;
     describe_row(row, model, text, sizeof(text), (size_t)MAX_OF(room, 0));
-    bool is_quiet = space_time_is_replication(row) && !trace_is_operation(row->event.kind);
-    enum ink ink = is_quiet ? INK_QUIET : space_time_ink(row);
+    enum ink ink = space_time_is_replication(row) ? INK_QUIET : space_time_ink(row);
     if (proof_contains(&model->proof, &row->event, row->peers)) {
         put_glyph(area, y, 0, INK_BAD, GLYPH_PROOF);
         if (ink == INK_QUIET) ink = INK_PLAIN;
@@ -130,7 +155,7 @@ static void paint_row(const struct area *area, int y, const struct model *model,
 
 /* The rows to draw, newest first. */
 struct shown_rows {
-    const struct space_time_row *row[SPACE_TIME_ROWS + PROOF_MAX];
+    const struct space_time_row *row[SPACE_TIME_ROWS + SPACE_TIME_KEPT + PROOF_MAX];
     int count;
     int recent; /* number of consecutive rows; the others are older proof */
 };
@@ -168,12 +193,14 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
                         const struct view *view, int rows)
 {
     const struct space_time *diagram = &model->space_time;
-    uint64_t oldest = diagram->rows > SPACE_TIME_ROWS ? diagram->rows - SPACE_TIME_ROWS : 0;
+    const struct space_time_row *row;
+    bool is_filtered = view->hide_routine || view->filter[0] != L'\0';
+    uint64_t ages = SPACE_TIME_ROWS + (is_filtered ? SPACE_TIME_KEPT : 0);
     uint32_t skip = view->scroll_offset;
     int older = 0;
     shown->count = 0;
-    for (uint64_t at = diagram->rows; at > oldest && shown->count < rows; at--) {
-        const struct space_time_row *row = &diagram->row[(at - 1) % SPACE_TIME_ROWS];
+    for (uint64_t age = 0; age < ages && shown->count < rows; age++) {
+        if ((row = space_time_row_at(diagram, age)) == NULL) break;
         if (is_hidden(row, model, view) || (skip > 0 && skip-- > 0)) continue;
         int before = view->filter[0] == L'\0' ? proof_before(&model->proof, row) : 0;
         /* away from the failure, the user also needs to see what has just happened */

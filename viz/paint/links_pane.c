@@ -193,6 +193,6 @@ void paint_links(const struct area *area, const struct model *model, const struc
     if (room <= peers + 1 || width < CELL_DETAILED) return;
     int x = put_symbol(area, peers + 2, 1, INK_QUIET, GLYPH_LINK_FINE, "works") - 1;
     struct area legend = area_part(area, peers + 2, x, 1, area->columns - x);
-    put_legend(&legend, 0, "f: in flight  u: unread bytes  -: lost");
+    put_legend(&legend, 0, "%: drop rate  f: in flight  u: unread bytes  -: lost");
     paint_warning(area, peers + 3, model);
 }

@@ -50,12 +50,12 @@ static void paint_plot(struct rows *rows, const struct numbers *numbers, enum se
                        enum ink ink, const char *unit, double scale)
 {
     static const wchar_t full[] = L" ▁▁▂▃▄▅▆▆", plain[] = L" .:-=+*#@";
-    enum { STEPS = 8 };
+    enum { STEPS = 8, PLOT_MIN = 8 };
     char text[32];
     uint32_t max_value = 0;
     int plot = MIN_OF(MAX_OF(rows->area->columns - 64 - 14, 0), NUMBER_CELLS);
     uint64_t cells = MIN_OF((uint64_t)plot, numbers->cell + 1);
-    if (cells == 0) return;
+    if (plot < PLOT_MIN) return;
     for (uint64_t i = 0; i < cells; i++)
         max_value = MAX_OF(max_value,
                            value_of(&numbers->cells[(numbers->cell - i) % NUMBER_CELLS], series));

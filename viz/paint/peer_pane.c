@@ -88,7 +88,7 @@ static void paint_runs(struct rows *rows, const struct status_page *page)
     for (uint64_t i = page->term_run_count - shown; i < page->term_run_count; i++) {
         uint64_t last = i + 1 < page->term_run_count ? page->term_runs[i + 1].first_index - 1
                                                      : page->last_index;
-        row_add(rows, ink_of_term(page->term_runs[i].term), " %" PRIu64 " ",
+        row_add(rows, ink_of_term(page->term_runs[i].term), "term %" PRIu64 ":",
                 page->term_runs[i].term);
         row_add(rows, INK_PLAIN, " %" PRIu64 "..%" PRIu64 "  ", page->term_runs[i].first_index,
                 last);
@@ -134,14 +134,14 @@ static void paint_clients(struct rows *rows, const struct model *model,
 /* Draw the last events in which the peer rejected or lost something. */
 static void paint_problems(struct rows *rows, const struct model *model, uint32_t id)
 {
-    enum { REASONS = 2 };
+    enum { PROBLEMS = 2 };
     uint32_t shown = 0;
-    for (uint32_t i = model->feed.count; i > 0 && shown < REASONS; i--) {
+    for (uint32_t i = model->feed.count; i > 0 && shown < PROBLEMS; i--) {
         const struct feed_line *line = &model->feed.lines[i - 1];
         char text[256], time[32];
         if (!peer_in(line->peers, id) || !feed_is_problem(line->event.kind)) continue;
         trace_event_text(&line->event, text, sizeof(text));
-        row_begin(rows, shown++ == 0 ? "reasons" : "");
+        row_begin(rows, shown++ == 0 ? "problems" : "");
         row_add(rows, INK_QUIET, "%s ", text_time(line->event.time_ns, time));
         row_add(rows, INK_WARN, "%s", text);
     }
@@ -174,9 +174,10 @@ static void paint_link(struct rows *rows, const struct model *model, uint32_t fr
     char sent[32], lost[32], queued[32], rule[128];
     row_begin(rows, "link");
     row_add(rows, INK_PLAIN, "%2u > %-2u", from, to);
-    row_add(rows, INK_QUIET, "  sent %-6s lost %-6s unread %-6s in flight %-5llu",
-            text_short(link->sent, sent), text_short(link->dropped, lost),
-            model->past ? "-" : text_short(link->queued_bytes, queued), U(link->held));
+    row_add(rows, INK_QUIET, " sent %-5s lost %-5s in flight %-3llu", text_short(link->sent, sent),
+            text_short(link->dropped, lost), U(link->held));
+    if (!model->past) /* recordings do not contain the rings */
+        row_add(rows, INK_QUIET, " unread %-4s", text_short(link->queued_bytes, queued));
     row_add(rows, link->rule.cut ? INK_DEAD : INK_FAULT, " %s",
             text_rule(&link->rule, rule, sizeof(rule)));
 }

@@ -68,7 +68,9 @@ static void paint_due_time(const struct area *area, int y, const struct model *m
     if (message != NULL) paint_progress(area, y, WHEN, remaining_ppm(begin, pending->when_ns, now));
     else if (!pending->is_heartbeat)
         put_timer(area, y, WHEN, BAR, remaining_ppm(begin, pending->when_ns, now));
-    put_text(area, y, WHEN + BAR + 1, INK_QUIET, "%9.1f ms", (double)left / (double)NS_PER_MS);
+    bool is_far = left >= 10 * NS_PER_S;
+    put_text(area, y, WHEN + BAR + 1, INK_QUIET, "%9.1f %s",
+             (double)left / (double)(is_far ? NS_PER_S : NS_PER_MS), is_far ? "s" : "ms");
 }
 
 /* Draw all fields of a message, if the event that recorded them is known. */
