@@ -65,7 +65,7 @@ static void add_append_fields(struct out *out, const struct trace_event *event)
 }
 
 /* Return true if the filter or the f key hides a row. The f key never hides the proof of a
- * violation, and it hides client operations only if there are many. */
+ * violation, and it hides client operations only if there are many, or if there is a proof. */
 static bool is_hidden(const struct space_time_row *row, const struct model *model,
                       const struct view *view)
 {
@@ -75,8 +75,9 @@ static bool is_hidden(const struct space_time_row *row, const struct model *mode
         return !text_matches(text, view->filter);
     }
     if (proof_contains(&model->proof, &row->event, row->peers)) return false;
-    bool is_load = model->commits_per_s >= LOAD_PER_S && space_time_is_routine(row);
-    return view->hide_routine && (is_load || space_time_is_replication(row));
+    bool hides_clients = model->commits_per_s >= LOAD_PER_S || model->proof.count > 0;
+    return view->hide_routine &&
+           (space_time_is_replication(row) || (hides_clients && space_time_is_routine(row)));
 }
 
 /* Replace phrases with shorter ones until `text` fits in `width` columns. Unlike text_shorten, this
@@ -177,11 +178,12 @@ static int proof_before(const struct proof *proof, const struct space_time_row *
  * up to the other rows. */
 static void add_proof(struct shown_rows *shown, const struct proof *proof, int count, int rows)
 {
-    bool is_omitted[PROOF_MAX] = { false };
+    bool is_omitted[PROOF_MAX] = { false }, has_answers = false;
+    for (int i = 0; i < count; i++) has_answers |= proof->row[i].event.kind == TRACE_CONFLICTING;
     for (int i = 0, excess = shown->count + count - rows; i < count && excess > 0; i++) {
         uint32_t kind = proof->row[i].event.kind;
-        is_omitted[i] =
-            kind == TRACE_APPENDED || kind == TRACE_CALLED || kind == TRACE_BECAME_CANDIDATE;
+        is_omitted[i] = has_answers ? kind != TRACE_CONFLICTING
+                                    : kind == TRACE_APPENDED || kind == TRACE_BECAME_CANDIDATE;
         excess -= is_omitted[i];
     }
     while (count-- > 0 && shown->count < rows)
@@ -225,7 +227,8 @@ void paint_space_time(const struct area *area, const struct model *model, const 
         const struct space_time_row *row = shown.row[i];
         bool is_first = i + 1 == shown.count || i + 1 == shown.recent;
         if (trace_is_operation(row->event.kind) && lanes.count == model->cluster.peers)
-            put_text(area, 0, TIME_WIDTH + 1 - (int)strlen("clients"), INK_QUIET, "clients");
+            put_text(area, 0, TIME_WIDTH + (lanes.width >= 4) - (int)strlen("clients"), INK_QUIET,
+                     "clients");
         paint_row(area, y++, model, row, is_first ? UINT64_MAX : shown.row[i + 1]->first_ns,
                   &lanes);
         if (i != shown.recent) continue;

@@ -250,5 +250,5 @@ void sentence_split_failure(struct sentence *sentence, const struct model *model
     } else if (sentence->kind == TRACE_PLAN_FAILED) text[strcspn(text, ":")] = '\0';
     else if (model->cluster.page.first_violation[0] == '\0') return;
     else if (part == PART_TITLE) snprintf(text, sizeof(sentence->text), "UNSAFE: %s", kind->title);
-    else snprintf(text, sizeof(sentence->text), "Rule %s: %s", kind->name, kind->text);
+    else snprintf(text, sizeof(sentence->text), "Broken rule %s: %s", kind->name, kind->text);
 }
