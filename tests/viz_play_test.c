@@ -7,6 +7,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/sample_recording.h"
+#include "tests/harness/scenes.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 
@@ -476,10 +477,28 @@ static const struct screen screens[] = {
     { "past-plays-80x24", scene_past, 80, 24, false, "\xf6, -" },
 };
 
+static void old_rejection_stays_in_the_lanes_with_its_reason(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct trace_event event = { 3 * NS_PER_S, TRACE_VOTE_REJECTED_LOG, 1, 3, 0, 4, 1, 1, 4, 9 };
+    struct view *view = new_view(model, true);
+    model_event(model, &event, &model->cluster, 0);
+    for (event.kind = TRACE_COMMITTED; event.index < 2 * SPACE_TIME_ROWS; event.index++)
+        model_event(model, &event, &model->cluster, 0);
+    type_keys(view, model, "\367f");
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, " 1 rejects 3: 3's log is behind"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(playback_reaches_every_event),
+        cmocka_unit_test(old_rejection_stays_in_the_lanes_with_its_reason),
         cmocka_unit_test(messages_move_in_slow_motion),
         cmocka_unit_test(playback_does_not_affect_the_cluster),
         cmocka_unit_test(last_election_can_be_watched),

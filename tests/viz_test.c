@@ -190,6 +190,7 @@ static void empty_lanes_are_explained(void **state)
     char *all = frame_text(model, view, 80, 24);
     assert_null(strstr(all, "press f"));
     type_keys(view, model, "f");
+    model->commits_per_s = 100; /* without a load, f keeps the entries of clients */
     char *hidden = frame_text(model, view, 80, 24);
     assert_non_null(strstr(hidden, "only routine events; press f to show them"));
     free(all);
