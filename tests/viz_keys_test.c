@@ -494,6 +494,23 @@ static void winner_after_a_failed_election_was_not_the_first(void **state)
     }
 }
 
+/* Peer 5 returns with term 3 and makes the leader of term 1 step down. */
+static void election_names_the_peer_that_deposed_the_leader(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct trace_event event = { .kind = TRACE_BECAME_LEADER, .self = 1, .term = 1 };
+    feed_add(&model->feed, &event);
+    event = (struct trace_event){ 1, TRACE_STEPPED_DOWN, .self = 1, .other = 5, .term = 3, .a = 1 };
+    feed_add(&model->feed, &event);
+    struct view *view = new_view(model, true);
+    char *text = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(text, "term 4: peer 1 was deposed; peer 5 had reached term 3"));
+    free(text);
+    free(view);
+    free(model);
+}
+
 /* The filter shows exactly the events that contain its text. */
 static void filter_hides_other_events(void **state)
 {
@@ -555,6 +572,7 @@ int main(void)
         cmocka_unit_test(unknown_command_gets_a_short_reply),
         cmocka_unit_test(overlong_text_is_truncated),
         cmocka_unit_test(winner_after_a_failed_election_was_not_the_first),
+        cmocka_unit_test(election_names_the_peer_that_deposed_the_leader),
         cmocka_unit_test(filter_hides_other_events),
         cmocka_unit_test(terminal_and_locale_decide_colors_and_characters),
         cmocka_unit_test(click_selects_the_item_under_the_pointer),

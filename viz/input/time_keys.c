@@ -51,8 +51,8 @@ static void go_to_event(struct view *view, const struct model *model, bool back,
     else if (view->past) past_show(view, model->recording, UINT64_MAX);
 }
 
-/* Replay the last election so slowly that each vote is visible. If a peer won, pause after its
- * first messages as leader have arrived. */
+/* Replay the last election so slowly that each vote is visible. If a peer won, pause two round
+ * trips later, when it has usually committed its first entry. */
 static void replay_election(struct view *view, const struct model *model)
 {
     struct playback *playback = &view->playback;
@@ -66,7 +66,7 @@ static void replay_election(struct view *view, const struct model *model)
     if (election.vote_duration_ns > 0) {
         uint64_t slow_ppm = election.vote_duration_ns / (VOTE_REPLAY_NS / PPM);
         playback->slow_ppm = MAX_OF(slow_ppm * PPM / playback->rate_ppm, 1);
-        playback->pause_at_ns = election.won_ns + election.vote_duration_ns;
+        playback->pause_at_ns = election.won_ns + 2 * election.vote_duration_ns;
         /* skip slow motion if the election took several terms, which are far apart */
         if (!election.is_repeated) playback->slow_until_ns = playback->pause_at_ns;
     }

@@ -119,16 +119,36 @@ static bool timed_out_first(const struct feed *feed, const struct trace_event *w
     return timed_out && !had_rivals;
 }
 
+/* If the previous leader stepped down because a peer had skipped several terms, as one does while
+ * it is cut off, return that event. Otherwise, return NULL. */
+static const struct trace_event *find_deposition(const struct feed *feed,
+                                                 const struct trace_event *won)
+{
+    const struct trace_event *found = NULL;
+    uint64_t led_term = 0;
+    for (uint32_t i = 0; i < feed->count && feed->lines[i].event.time_ns < won->time_ns; i++) {
+        const struct trace_event *event = &feed->lines[i].event;
+        if (event->kind == TRACE_BECAME_LEADER) led_term = event->term;
+        if (event->kind == TRACE_STEPPED_DOWN && event->term > event->old_term + 1) found = event;
+    }
+    return found != NULL && found->old_term == led_term ? found : NULL;
+}
+
 /* Explain why this peer won: change ": 3 of 5 votes" to ": first to time out; 3 of 5 votes". */
 static void explain_election(struct out *out, const struct feed *feed,
                              const struct trace_event *event)
 {
     char votes[64];
     char *end = strstr(out->text, ": ");
-    if (event->kind != TRACE_BECAME_LEADER || end == NULL || !timed_out_first(feed, event)) return;
+    if (event->kind != TRACE_BECAME_LEADER || end == NULL) return;
+    const struct trace_event *deposed = find_deposition(feed, event);
+    if (deposed == NULL && !timed_out_first(feed, event)) return;
     snprintf(votes, sizeof(votes), "%s", end + 2);
     out->length = (size_t)(end + 2 - out->text);
-    out_add(out, "first to time out; %s", votes);
+    if (deposed == NULL) out_add(out, "first to time out; %s", votes);
+    else
+        out_add(out, "peer %u was deposed; peer %u had reached term %llu; %s", deposed->self,
+                deposed->other, U(deposed->term), votes);
 }
 
 /* Name the peers that a command affected, unless the command already ends with their numbers:
