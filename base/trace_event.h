@@ -63,7 +63,7 @@ enum topic topic_find(const char *name);
     X(BECAME_LEADER, LEAD, "becomes leader of term {term}{votes}")                                 \
     X(TERM_SEEN, TERM, "updates term from {a} to {term}{sender}")                                  \
     X(STEPPED_DOWN, LEAD, "steps down as leader of term {a}: peer {other} has term {term}")        \
-    X(LEADER_KNOWN, LEAD, "follows {other}, leader of term {term}")                                \
+    X(LEADER_KNOWN, LEAD, "follows {other} in term {term}")                                        \
     X(VOTE_GRANTED, VOTE, "votes for {other} in term {term}")                                      \
     X(VOTE_REJECTED_TERM, VOTE,                                                                    \
       "rejects vote request from {other}: stale term {a}, current term is {term}")                 \

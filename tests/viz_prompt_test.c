@@ -89,8 +89,20 @@ static void help_in_a_recording_names_no_commands(void **state)
     free(model);
 }
 
+static void link_fault_applies_to_the_selected_link(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    type_keys(view, model, "1oD40%\r");
+    assert_string_equal(view->outgoing, "drop 40% on 1 > 2");
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
+    GROUP_TEST(link_fault_applies_to_the_selected_link);
     GROUP_ROWS(prompt_cases, name, prompt_shows_the_expected_hint);
     GROUP_TEST(help_in_a_recording_names_no_commands);
     frames_open();

@@ -27,6 +27,11 @@ static void cannot_receive(struct cluster_state *state)
     for (uint32_t from = 1; from < 5; from++) state->link[from][5].rule.cut = 1;
 }
 
+static void one_lossy_link(struct cluster_state *state)
+{
+    state->link[2][3].rule.loss_ppm = PPM / 2;
+}
+
 static void one_dead(struct cluster_state *state)
 {
     set_dead(state, 5);
@@ -171,6 +176,7 @@ static const struct summary_row {
 } summary_rows[] = {
     { "a leader and its term", nothing, "Peer 2 leads term 4.", 2, "leader" },
     { "a dead peer", one_dead, "Peer 2 leads term 4. Peer 5 is dead.", 5, "dead" },
+    { "a lossy link", one_lossy_link, "Peer 2 leads term 4. Link 2 > 3 is faulty.", 2, "leader" },
     { "two dead peers", two_dead, "Peer 2 leads term 4. Peers 1 and 5 are dead.", 3, "follower" },
     { "a leader without a majority", three_dead,
       "Peer 2 leads term 4, but has no majority. Peers 1, 4 and 5 are dead.", 2, "leader" },

@@ -196,7 +196,7 @@ static void open_replay(struct view *view, const struct scene *scene,
     view->playback.time_ns = options->at_ns;
     recording_event(scene->recording, view->at, &event);
     if (event.kind == TRACE_PLAN_STEP && view->at == past_initial_position(scene->recording))
-        view_show_message(view, false, "no check has failed; Home goes to the start, Space plays");
+        view_show_message(view, true, "no check has failed; Home goes to the start, Space plays");
     if (event.kind != TRACE_UNSAFE && event.kind != TRACE_PLAN_FAILED) return;
     if (view->at == past_initial_position(scene->recording) && options->at_ns == 0)
         past_show_failure(view, scene->recording);

@@ -17,6 +17,9 @@ void prompt_keys_open(struct view *view, const struct model *model, enum verb ve
     size_t cursor = strlen(start);
     if (verb_is_operation(verb) && leader != 0)
         snprintf(start + cursor, sizeof(start) - cursor, " on %u", leader);
+    if (verb_is_link_fault(verb) && view->link_to != 0)
+        snprintf(start + cursor, sizeof(start) - cursor, " on %u > %u", view->selected,
+                 view->link_to);
     prompt_open(&view->prompt, L':', start);
     view->prompt.cursor = cursor;
 }

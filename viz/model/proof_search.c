@@ -56,17 +56,27 @@ static void add(struct search *search, uint64_t position)
 }
 
 /* Add the last event of a kind that peer `self` reports in positions from .. to - 1. If `other` is
- * not 0, the event must also mention that peer. Of all messages, only append requests count. */
+ * not 0, the event must also mention that peer. */
 static void add_last(struct search *search, uint64_t from, uint64_t to, uint32_t kind,
                      uint64_t self, uint32_t other)
 {
     struct trace_event event;
-    struct message_event message;
     while (to > from && recording_event(search->recording, --to, &event)) {
         if (event.kind != kind || event.self != self || (other != 0 && event.other != other))
             continue;
-        if (message_event_decode(&event, &message) && message.kind != MESSAGE_APPEND_REQUEST)
-            continue;
+        add(search, to);
+        return;
+    }
+}
+
+/* Add the last message of a kind that peer `self` has received before position `to`. */
+static void add_last_message(struct search *search, uint64_t to, uint32_t kind, uint64_t self)
+{
+    struct trace_event event;
+    struct message_event message;
+    while (to > 0 && recording_event(search->recording, --to, &event)) {
+        if (event.kind != TRACE_RECEIVED || event.self != self) continue;
+        if (!message_event_decode(&event, &message) || message.kind != kind) continue;
         add(search, to);
         return;
     }
@@ -139,7 +149,10 @@ static void search_recording(struct search *search)
         if (event.kind == TRACE_VOTE_COUNTED)
             add_last(search, 0, at, TRACE_VOTE_GRANTED, event.other, event.self);
         if (event.kind == TRACE_TRUNCATED)
-            add_last(search, 0, at, TRACE_RECEIVED, event.self, event.other);
+            add_last_message(search, at, MESSAGE_APPEND_REQUEST, event.self);
+        /* the acknowledgment that completed the majority may be wrong */
+        if (event.kind == TRACE_COMMITTED)
+            add_last_message(search, at, MESSAGE_APPEND_REPLY, event.self);
         if (event.kind == TRACE_CONFLICTING)
             add_last(search, 0, at, TRACE_BECAME_LEADER, event.self, 0);
     }
@@ -149,7 +162,7 @@ static void search_recording(struct search *search)
     /* a follower breaks these rules because of an append request, or for lack of one */
     if (is_rule(search, "ST") || is_rule(search, "CM") || is_rule(search, "SM") ||
         (is_rule(search, "PR") && search->index[0] != 0))
-        add_last(search, 0, search->end, TRACE_RECEIVED, search->peer[0], 0);
+        add_last_message(search, search->end, MESSAGE_APPEND_REQUEST, search->peer[0]);
 }
 
 /* Make a row for each event that was found, with the lanes as they were at that moment. */
@@ -188,5 +201,9 @@ void proof_search(struct model *model)
     read_numbers(text, " decreased from ", search.index);
     model->proof.index = search.index[0];
     search_recording(&search);
+    uint64_t leader[NAMED_MAX] = { 0 };
+    read_numbers(text, "leader ", leader);
+    if (strstr(text, " match_index ") != NULL) /* an acknowledgment has just set it */
+        add_last_message(&search, search.end, MESSAGE_APPEND_REPLY, leader[0]);
     make_rows(&model->proof, &search);
 }

@@ -196,6 +196,27 @@ static void describe_cut_off(struct summary *summary, const struct cluster_state
     else describe(summary, peers, "is cut off", "are cut off");
 }
 
+/* Describe the links that have faults other than a cut. */
+static void describe_faulty_links(struct summary *summary, const struct cluster_state *state)
+{
+    uint32_t faulty = 0, uncut = 0, sender = 0, receiver = 0;
+    for (uint32_t from = 1; from <= state->peers; from++)
+        for (uint32_t to = 1; to <= state->peers; to++) {
+            const struct link_rule *rule = &state->link[from][to].rule;
+            if (from == to || rule->cut) continue;
+            uncut++;
+            if (link_rule_is_faultless(rule)) continue;
+            faulty++;
+            sender = from;
+            receiver = to;
+        }
+    if (faulty == 0) return;
+    struct out out = begin_sentence(summary);
+    if (faulty == 1) out_add(&out, "Link %u > %u is faulty.", sender, receiver);
+    else if (faulty == uncut) out_add(&out, "All links are faulty.");
+    else out_add(&out, "%u links are faulty.", faulty);
+}
+
 /* Return true if a candidate can still get votes from a majority. */
 static bool can_win(const struct cluster_state *state, uint32_t id)
 {
@@ -287,4 +308,5 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
              "are stale leaders");
     describe(summary, failing, "cannot write to its disk", "cannot write to their disks");
     describe(summary, paused, "is paused", "are paused");
+    describe_faulty_links(summary, state);
 }

@@ -131,9 +131,18 @@ static bool is_major(uint32_t kind)
            kind == TRACE_VOTE_REJECTION_RECEIVED || kind == TRACE_TRUNCATED;
 }
 
-/* Return true if this event helps to explain a failure and should stay visible. Candidacies don't
- * count, because a cluster without a leader produces enough of them to push out the fault that
- * caused them. For the same reason, only the newest writes of a load count. */
+/* Return the number of later lines that have the same kind of event. */
+static int count_later(const struct feed_line *line, const struct feed *feed)
+{
+    int count = 0;
+    for (const struct feed_line *next = line + 1; next < feed->lines + feed->count; next++)
+        count += next->event.kind == line->event.kind;
+    return count;
+}
+
+/* Return true if this event helps to explain a failure and should stay visible. Only the newest
+ * candidacies count, because a cluster without a leader produces enough of them to push out the
+ * fault that caused them. For the same reason, only the newest writes of a load count. */
 static bool explains_failure(const struct feed_line *line, const struct model *model)
 {
     const char *rule = failure_find(model->cluster.page.first_violation)->name;
@@ -141,12 +150,9 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
     if (sentence_is_proof(line, model)) return true;
     if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
         return strcmp(rule, "ES") == 0 || strcmp(rule, "V1") == 0;
-    if (kind == TRACE_PROPOSED) {
-        const struct feed_line *next = line + 1, *end = model->feed.lines + model->feed.count;
-        while (next < end && next->event.kind != TRACE_PROPOSED) next++;
-        return line->count == 1 || next == end;
-    }
-    return is_major(kind) && kind != TRACE_LEADER_KNOWN && kind != TRACE_BECAME_CANDIDATE;
+    if (kind == TRACE_PROPOSED) return line->count == 1 || count_later(line, &model->feed) == 0;
+    if (kind == TRACE_BECAME_CANDIDATE) return count_later(line, &model->feed) < 2;
+    return is_major(kind) && kind != TRACE_LEADER_KNOWN;
 }
 
 /* Return how many rows minor events may use. If a plan has just failed, leave room for the faults
@@ -157,9 +163,9 @@ static int room_for_minor(const struct model *model, const struct view *view, in
     int major = 0;
     uint32_t last = feed->count > 0 ? feed->lines[feed->count - 1].event.kind : TRACE_KIND_COUNT;
     if (last != TRACE_PLAN_FAILED && (last != TRACE_UNSAFE || rows >= ROOMY_ROWS)) return rows;
-    if (view->filter[0] != L'\0') return rows;
+    if (view->filter[0] != L'\0' || view->zoom) return rows;
     for (uint32_t i = 0; i < feed->count; i++) major += explains_failure(&feed->lines[i], model);
-    return MAX_OF(rows - 2 * major, rows / 5); /* most major events need two rows */
+    return MAX_OF(rows - 2 * major, rows / 10); /* most major events need two rows */
 }
 
 /* Return how many rows one kind of event may use. An isolated peer keeps starting elections, and
@@ -172,6 +178,22 @@ static int room_for_kind(const struct view *view, uint32_t kind, int rows)
     return kind == TRACE_PROPOSED && !view->replay ? MAX_OF(rows / 4, 3) : rows / 2 + 1;
 }
 
+/* Draw sentences, which are ordered newest first. Omit those that would be cut off at the top. */
+static void paint_sentences(const struct area *area, const struct sentence *sentences, int count,
+                            const struct model *model, size_t width)
+{
+    int rows = 0;
+    for (int i = 0; i < count; i++) rows += sentences[i].rows;
+    while (rows > area->rows && count > 1) rows -= sentences[--count].rows;
+    int y = MIN_OF(area->rows - rows, 0);
+    for (int i = count - 1; i >= 0; i--) {
+        bool same_time = i + 1 < count &&
+                         sentences[i].time_ns / NS_PER_MS == sentences[i + 1].time_ns / NS_PER_MS;
+        paint_sentence(area, y, &sentences[i], same_time && y > 0, model, width);
+        y += sentences[i].rows;
+    }
+}
+
 void paint_events(const struct area *area, const struct model *model, const struct view *view)
 {
     struct sentence sentences[256];
@@ -180,7 +202,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
     int minor_rows = room_for_minor(model, view, area->rows);
     if (area->rows <= 0 || area->columns < indent + 8) return;
     size_t width = (size_t)(area->columns - indent);
-    bool is_brief = !view->zoom || area->rows < ROOMY_ROWS;
+    bool is_brief = !view->zoom || area->rows < ROOMY_ROWS, has_gaps = false;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
     for (uint32_t i = model->feed.count;
@@ -190,6 +212,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
         bool frequent = can_be_hidden(line->event.kind), filtered = view->filter[0] != L'\0';
         combined = 1;
         bool minor = !explains_failure(line, model);
+        has_gaps = has_gaps || (minor && minor_rows <= 0 && !feed_is_frequent(line->event.kind));
         if ((frequent && frequent_rows <= 0) || (minor && minor_rows <= 0)) continue;
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
@@ -214,15 +237,9 @@ void paint_events(const struct area *area, const struct model *model, const stru
     }
     if (count == 0 && view->filter[0] != L'\0')
         put_text(area, 0, 1, INK_QUIET, "no event matches /%ls", view->filter);
-    /* omit the oldest event if it would be cut off at the top */
-    if (rows > area->rows && count > 1) rows -= sentences[--count].rows;
-    int y = MIN_OF(area->rows - rows, 0);
-    for (int i = count - 1; i >= 0; i--) {
-        bool same_time = i + 1 < count &&
-                         sentences[i].time_ns / NS_PER_MS == sentences[i + 1].time_ns / NS_PER_MS;
-        paint_sentence(area, y, &sentences[i], same_time && y > 0, model, width);
-        y += sentences[i].rows;
-    }
+    struct area list = area_part(area, has_gaps, 0, area->rows - has_gaps, area->columns);
+    if (has_gaps) put_text(area, 0, 1, INK_QUIET, "minor events are left out; z shows them");
+    paint_sentences(&list, sentences, count, model, width);
 }
 
 /* Return the newest fault, candidate, split vote, leader change or deleted entry. If there is none,

@@ -100,6 +100,15 @@ static void abbreviate(char *text, size_t width)
     }
 }
 
+/* Remove the latency from "heartbeat, term 7, 7.83 ms (prev 39 term 1)", because the fields after
+ * it matter more. */
+static void remove_latency(char *text)
+{
+    char *unit = strstr(text, " ms (prev ");
+    char *comma = unit != NULL ? memrchr(text, ',', (size_t)(unit - text)) : NULL;
+    if (comma != NULL) memmove(comma, unit + strlen(" ms"), strlen(unit + strlen(" ms")) + 1);
+}
+
 /* Describe a row, in `width` columns if possible. If a leader appends several entries, and a
  * violation names one of them, show only that entry's command. */
 static void describe_row(const struct space_time_row *row, const struct model *model, char *text,
@@ -119,6 +128,7 @@ static void describe_row(const struct space_time_row *row, const struct model *m
     else sentence_add_commands(&out, event, model);
     if (event->kind == TRACE_UNSAFE)
         text[strcspn(text, "(")] = '\0'; /* paint_latest has the rule */
+    if (strlen(text) > width) remove_latency(text);
     abbreviate(text, width);
     if (event->kind == TRACE_BECAME_CANDIDATE) text_shorten(text, width);
     else sentence_shorten_text(text, event->kind, width);

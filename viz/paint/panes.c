@@ -25,7 +25,7 @@ const struct pane_row pane_rows[PANE_COUNT] = {
                      .columns = 59,
                      .paint = paint_links,
                      .move_selection = view_move_peer,
-                     .hints = "oX" },
+                     .hints = "oXDL" },
     [PANE_PENDING] = { .function_key = 5,
                        .subtitle = "messages and timeouts that come next",
                        .columns = 59,
