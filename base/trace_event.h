@@ -63,7 +63,7 @@ enum topic topic_find(const char *name);
     X(BECAME_LEADER, LEAD, "becomes leader of term {term}{votes}")                                 \
     X(TERM_SEEN, TERM, "updates term from {a} to {term}{sender}")                                  \
     X(STEPPED_DOWN, LEAD, "steps down as leader of term {a}: peer {other} has term {term}")        \
-    X(LEADER_KNOWN, LEAD, "follows {other}, leader of term {term}")                                \
+    X(LEADER_KNOWN, LEAD, "follows {other} in term {term}")                                        \
     X(VOTE_GRANTED, VOTE, "votes for {other} in term {term}")                                      \
     X(VOTE_REJECTED_TERM, VOTE,                                                                    \
       "rejects vote request from {other}: stale term {a}, current term is {term}")                 \
@@ -171,7 +171,9 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *                  command killed it with this signal
  *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ, or 0 if unknown.
  *                  c, d: the numbers of up to four operations that prove it, 32 bits each
- *   CALLED, ANSWERED  only in recordings, which get them from the history (ctl/recorder.h)
+ *   CALLED, ANSWERED  the supervisor writes them for its own operations; `other` has answered.
+ *                  Recordings have that peer in `self` (viz/model/reader.c). Recordings of
+ *                  plans get all operations from the history instead (ctl/recorder.h)
  *   CONFLICTING    replaces ANSWERED if the operation proves that the history is not linearizable
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 #define UNREPORTED UINT64_MAX

@@ -27,6 +27,11 @@ static void cannot_receive(struct cluster_state *state)
     for (uint32_t from = 1; from < 5; from++) state->link[from][5].rule.cut = 1;
 }
 
+static void one_lossy_link(struct cluster_state *state)
+{
+    state->link[2][3].rule.loss_ppm = PPM / 2;
+}
+
 static void one_dead(struct cluster_state *state)
 {
     set_dead(state, 5);
@@ -171,6 +176,7 @@ static const struct summary_row {
 } summary_rows[] = {
     { "a leader and its term", nothing, "Peer 2 leads term 4.", 2, "leader" },
     { "a dead peer", one_dead, "Peer 2 leads term 4. Peer 5 is dead.", 5, "dead" },
+    { "a lossy link", one_lossy_link, "Peer 2 leads term 4. Link 2 > 3 is faulty.", 2, "leader" },
     { "two dead peers", two_dead, "Peer 2 leads term 4. Peers 1 and 5 are dead.", 3, "follower" },
     { "a leader without a majority", three_dead,
       "Peer 2 leads term 4, but has no majority. Peers 1, 4 and 5 are dead.", 2, "leader" },
@@ -195,7 +201,7 @@ static const struct summary_row {
       "Peer 2 leads term 4, but no majority can communicate. Peers 1 and 5 are dead.", 3,
       "follower" },
     { "a leader that was replaced", old_leader_cut_off,
-      "Peer 4 leads term 5. Peer 2 still leads term 4.", 2, "stale leader" },
+      "Peer 4 leads term 5. Peer 2 still thinks it leads term 4.", 2, "stale leader" },
     { "a leader that was replaced by a peer that has died", new_leader_dead,
       "There is no leader. Peer 4 is dead. Peer 2 is a stale leader.", 2, "stale leader" },
     { "a leader that was replaced, but all peers in the newer term are dead",
@@ -206,8 +212,7 @@ static const struct summary_row {
     { "a leader with a majority, and a peer in a newer term", follower_in_new_term,
       "Peer 2 leads term 4.", 2, "leader" },
     { "a partition", partition,
-      "Peer 4 leads term 5. Partition: 1 2 | 3 4 5. Peer 2 still leads term 4.", 2,
-      "stale leader" },
+      "Peer 4 leads term 5. Partition: 1 2 | 3 4 5. Peer 2 thinks it leads.", 2, "stale leader" },
     { "a paused leader", leader_paused, "Peer 2 leads term 4, but is paused.", 2, "paused leader" },
     { "a candidate while the leader is paused", candidate_for_paused_leader,
       "Peer 2 leads term 4, but is paused. Peer 3 asks for votes in term 5.", 3, "candidate" },

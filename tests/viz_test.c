@@ -190,6 +190,7 @@ static void empty_lanes_are_explained(void **state)
     char *all = frame_text(model, view, 80, 24);
     assert_null(strstr(all, "press f"));
     type_keys(view, model, "f");
+    model->commits_per_s = 100; /* without a load, f keeps the entries of clients */
     char *hidden = frame_text(model, view, 80, 24);
     assert_non_null(strstr(hidden, "only routine events; press f to show them"));
     free(all);
@@ -280,10 +281,10 @@ static const char *row_from_bottom(const char *frame, int rows, int number)
     return frame;
 }
 
-static void writes_do_not_cover_the_marks(void **state)
+static void one_write_does_not_cover_the_timeline(void **state)
 {
     static const struct {
-        int columns, rows, marks; /* `marks` is the row with the marks, counted from the bottom */
+        int columns, rows, marks; /* `marks` is the row with the band, counted from the bottom */
     } sizes[] = { { 80, 24, 3 }, { 120, 40, 5 } };
     UNUSED(state);
     struct model *model = scene_timeline();
@@ -294,16 +295,37 @@ static void writes_do_not_cover_the_marks(void **state)
         const char *marks = row_from_bottom(before, rows, sizes[i].marks);
         size_t length = strcspn(marks, "\n");
         assert_non_null(memmem(marks, length, " term ", 6));
-        for (size_t write = 0; write < WRITES; write++) {
-            view->writes.write[write] = (struct write){ .line = "put a b", .visible = true };
-            char *after = frame_text(model, view, columns, rows);
-            assert_non_null(memmem(after, strlen(after), marks, length));
-            assert_non_null(strstr(after, "sent: put a b"));
-            free(after);
-        }
+        view->writes.write[0] = (struct write){ .line = "put a b", .visible = true };
+        char *after = frame_text(model, view, columns, rows);
+        assert_non_null(memmem(after, strlen(after), marks, length));
+        assert_non_null(strstr(after, "sent: put a b"));
+        free(after);
         free(before);
         free(view);
     }
+    free(model);
+}
+
+/* Faults are marked below the band, and an isolated peer's elections have only one mark. */
+static void marks_do_not_break_the_band(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    model->timeline.count = 40;
+    for (size_t i = 0; i < model->timeline.count; i++)
+        model->timeline.cells[i] = (struct timeline_cell){
+            .term = 4, .has_leader = true, .mark = i >= 20 ? TIMELINE_ELECTION : TIMELINE_NO_MARK
+        };
+    model->timeline.cells[2].mark = TIMELINE_LINKS;
+    model->timeline.cells[3].mark = TIMELINE_KILL;
+    model->timeline.cells[4].mark = TIMELINE_RESTART;
+    char *text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, "  term 4 -------------------------------- 00:12\n"
+                                 "   links /x+ restart       e election   "));
+    assert_non_null(strstr(text, "   x: death\n"));
+    free(text);
+    free(view);
     free(model);
 }
 
@@ -550,7 +572,8 @@ int main(void)
                                          cmocka_unit_test(
                                              steady_writes_leave_room_for_the_election),
                                          cmocka_unit_test(writes_and_faults_move_no_pane),
-                                         cmocka_unit_test(writes_do_not_cover_the_marks),
+                                         cmocka_unit_test(one_write_does_not_cover_the_timeline),
+                                         cmocka_unit_test(marks_do_not_break_the_band),
                                          cmocka_unit_test(long_texts_lose_details_at_the_end),
                                          cmocka_unit_test(long_timers_are_in_minutes),
                                          cmocka_unit_test(frame_shows_the_content_of_a_region),

@@ -117,8 +117,8 @@ static void place_more_panes(struct layout *layout, const struct model *model,
         place_below(layout, PANE_LOG, needed, LIST_ROWS);
 }
 
-/* Place the keys, the user's writes, the timeline and the lesson, from the last row upwards. Return
- * the first row that they use. */
+/* Place the keys, the user's writes, the message, the timeline and the lesson, from the last row
+ * upwards. Return the first row that they use. */
 static int place_bottom(struct layout *layout, const struct area *all, const struct view *view)
 {
     int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
@@ -126,14 +126,19 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     layout->bottom = area_part(all, y, 0, 1, columns);
     y -= roomy;
     layout->actions = area_part(all, y, 0, roomy, columns);
-    /* Write status rows take their space from the timeline, so that no pane moves when they
-     * appear. */
+    /* Writes and the message cover the timeline, so that no pane moves when they appear. They must
+     * not cover the text of a lesson. */
     int shared = roomy + (view->big_type || view->help || strip > 0 ? 1 : 2);
-    int writes = MIN_OF(writes_rows(view), MAX_OF(shared - 1, 1));
-    if (view->big_type && strip > 0) shared = writes; /* a slide has no timeline */
+    int writes = view->help ? 0 : MIN_OF(writes_rows(view), view->big_type ? 1 : 2);
+    int message = view->message[0] != L'\0' && !view->prompt.open;
+    if (roomy && strip == 0) writes = MIN_OF(writes, shared - 1 - message); /* keep the band */
+    int covered = writes + message;
+    /* in big type, a lesson is a slide without a timeline */
+    if (strip > 0) shared = view->big_type ? covered : MAX_OF(shared, covered);
     layout->writes = area_part(all, y - writes, 0, writes, columns);
+    layout->message = area_part(all, y - covered, 0, covered - writes, columns);
     y -= shared;
-    layout->timeline = area_part(all, y, 0, shared - writes, columns);
+    layout->timeline = area_part(all, y, 0, covered < shared ? shared : 0, columns);
     layout->strip = area_part(all, y - strip, 0, strip, columns);
     return y - strip;
 }
@@ -239,6 +244,20 @@ static void paint_panes(const struct layout *layout, const struct model *model,
         paint_boxed_pane(&layout->side_panes[i].area, layout->side_panes[i].pane, model, view);
 }
 
+/* Draw the box around the peers. Small screens have only its top edge, which holds the legend. */
+static void paint_peers_box(const struct layout *layout)
+{
+    const struct area *box = &layout->peers_box;
+    if (box->rows == 0) {
+        box = &layout->legend;
+        put_fill(box, 0, 0, box->columns, INK_FAINT, glyph_char(box->theme, GLYPH_RULE));
+    } else {
+        put_box(box, INK_FAINT);
+        put_if_fits(box, 0, layout->log.x, INK_TITLE, " the term of each log entry ");
+    }
+    put_title(box, 1, "peers", NULL);
+}
+
 static void paint_too_small(const struct area *all)
 {
     char text[80];
@@ -270,9 +289,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
             paint_big_header(&layout.header, model);
             paint_big_type(&layout.pane, model, view);
         } else if (!view->zoom) {
-            put_box(&layout.peers_box, INK_FAINT);
-            put_title(&layout.peers_box, 1, "peers", NULL);
-            put_title(&layout.peers_box, layout.log.x, "logs", "the term of each entry");
+            paint_peers_box(&layout);
             layout.marks_changes = paint_peers(&layout, model, view);
             paint_log_grid(&layout, model, view);
             paint_latest(&layout.latest, model, view);
