@@ -201,7 +201,7 @@ static const struct summary_row {
       "Peer 2 leads term 4, but no majority can communicate. Peers 1 and 5 are dead.", 3,
       "follower" },
     { "a leader that was replaced", old_leader_cut_off,
-      "Peer 4 leads term 5. Peer 2 still thinks it leads term 4.", 2, "stale leader" },
+      "Peer 4 leads term 5. Peer 2 thinks it leads term 4.", 2, "stale leader" },
     { "a leader that was replaced by a peer that has died", new_leader_dead,
       "There is no leader. Peer 4 is dead. Peer 2 is a stale leader.", 2, "stale leader" },
     { "a leader that was replaced, but all peers in the newer term are dead",

@@ -200,6 +200,7 @@ static void describe_cut_off(struct summary *summary, const struct cluster_state
 static void describe_faulty_links(struct summary *summary, const struct cluster_state *state)
 {
     uint32_t faulty = 0, uncut = 0, sender = 0, receiver = 0;
+    const char *word = "slow";
     for (uint32_t from = 1; from <= state->peers; from++)
         for (uint32_t to = 1; to <= state->peers; to++) {
             const struct link_rule *rule = &state->link[from][to].rule;
@@ -207,14 +208,17 @@ static void describe_faulty_links(struct summary *summary, const struct cluster_
             uncut++;
             if (link_rule_is_faultless(rule)) continue;
             faulty++;
+            struct link_rule undelayed = *rule;
+            undelayed.delay_min_ns = undelayed.delay_max_ns = 0;
+            if (!link_rule_is_faultless(&undelayed)) word = "faulty";
             sender = from;
             receiver = to;
         }
     if (faulty == 0) return;
     struct out out = begin_sentence(summary);
-    if (faulty == 1) out_add(&out, "Link %u > %u is faulty.", sender, receiver);
-    else if (faulty == uncut) out_add(&out, "All links are faulty.");
-    else out_add(&out, "%u links are faulty.", faulty);
+    if (faulty == 1) out_add(&out, "Link %u > %u is %s.", sender, receiver, word);
+    else if (faulty == uncut) out_add(&out, "All links are %s.", word);
+    else out_add(&out, "%u links are %s.", faulty, word);
 }
 
 /* Return true if a candidate can still get votes from a majority. */
@@ -303,7 +307,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
         snprintf(still_leads, sizeof(still_leads), "also leads term %" PRIu64, term);
     else if (summary->count > 1) /* after several sentences, only a short one fits in 80 columns */
         snprintf(still_leads, sizeof(still_leads), "thinks it leads");
-    else snprintf(still_leads, sizeof(still_leads), "still thinks it leads term %" PRIu64, term);
+    else snprintf(still_leads, sizeof(still_leads), "thinks it leads term %" PRIu64, term);
     describe(summary, stale, state->leader != 0 ? still_leads : "is a stale leader",
              "are stale leaders");
     describe(summary, failing, "cannot write to its disk", "cannot write to their disks");
