@@ -14,7 +14,8 @@ const struct preset presets[PRESET_COUNT] = {
       (notify)*NS_PER_MS,                                                                          \
       (from)*NS_PER_MS,                                                                            \
       (to)*NS_PER_MS,                                                                              \
-      noop },
+      noop,                                                                                        \
+      0 },
     PRESET_LIST(PRESET_ROW)
 #undef PRESET_ROW
 };

@@ -28,6 +28,7 @@ struct preset {
     uint64_t election_min_ns, election_max_ns, heartbeat_ns, notify_ns;
     uint64_t latency_min_ns, latency_max_ns;
     bool noop_on_election;
+    uint64_t timeout_seed; /* see struct raft_config; only lessons set it */
 };
 /* Look up a preset by name. Return NULL if there is none; err_context() then lists all presets. */
 const struct preset *preset_find(const char *name);

@@ -83,7 +83,7 @@ struct term_run { /* consecutive log entries with the same term */
       "a snapshot is equal to the entries it replaces, and never rolls a peer back")               \
     X(CM, "commit undone",                                                                         \
       "the commit index never decreases, and committed entries are never deleted")                 \
-    X(CQ, "unsafe commit",                                                                         \
+    X(CQ, "early commit",                                                                          \
       "a leader commits an entry of its own term once a majority has stored it")                   \
     X(MI, "wrong match index",                                                                     \
       "a leader's match index for a follower is correct and never decreases")                      \
@@ -123,7 +123,7 @@ struct failure_kind {
     const char *name, *title, *text;
 };
 const struct failure_kind *failure_find(const char *name);
-/* Describe a failure: "CQ: unsafe commit: `how`". Return `text`. */
+/* Describe a failure: "CQ: early commit: `how`". Return `text`. */
 const char *failure_print(const char *name, const char *how, char *text, size_t size);
 
 #endif

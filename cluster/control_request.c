@@ -362,19 +362,39 @@ static void on_down(struct supervisor *supervisor, struct control_request *reque
 
 static const char no_lesson[] = "no lesson is running; start one with: ringside learn";
 
+/* Leave the running lesson, and go to the page that `text` names. */
+static void go_to_page(struct lesson_reader *reader, struct control_request *request,
+                       uint32_t lesson, const char *text)
+{
+    char *end;
+    unsigned long page = strtoul(text, &end, 10);
+    uint32_t pages = reader->count_pages(lesson);
+    if (*end != '\0' || page < 1 || page > pages) {
+        reply_error(request, NULL, "unknown page '%.40s' (expected 1-%u)", text, pages);
+        return;
+    }
+    reader->wanted_lesson = lesson;
+    reader->wanted_page = (uint32_t)page;
+    reply(request, json_pack("{s:b,s:s}", "ok", 1, "done", "starts the lesson"));
+}
+
+static void on_page(struct supervisor *supervisor, struct control_request *request, char *rest)
+{
+    struct lesson_reader *reader = supervisor->lesson_reader;
+    if (reader == NULL) reply_error(request, NULL, "%s", no_lesson);
+    else go_to_page(reader, request, reader->lesson, rest);
+}
+
 static void on_lesson(struct supervisor *supervisor, struct control_request *request, char *rest)
 {
     struct lesson_reader *reader = supervisor->lesson_reader;
     char *end;
     unsigned long number = strtoul(rest, &end, 10);
     if (reader == NULL) reply_error(request, NULL, "%s", no_lesson);
-    else if (*end != '\0' || number < 1 || number > reader->lesson_count)
+    else if ((*end != '\0' && *end != ' ') || number < 1 || number > reader->lesson_count)
         reply_error(request, NULL, "unknown lesson '%.40s' (expected 1-%u)", rest,
                     reader->lesson_count);
-    else {
-        reader->wanted_lesson = (uint32_t)number;
-        reply(request, json_pack("{s:b,s:s}", "ok", 1, "done", "starts the lesson"));
-    }
+    else go_to_page(reader, request, (uint32_t)number, *end == '\0' ? "1" : end + 1);
 }
 
 static void on_next(struct supervisor *supervisor, struct control_request *request, char *rest)
@@ -453,7 +473,8 @@ const struct control_command control_commands[] = {
       on_subscribe },
     { "history", "", "write the history of all loads to a file and report its path", on_history },
     { "next", "[back]", "continue a lesson that is waiting for you (ringside learn)", on_next },
-    { "lesson", "N", "leave the running lesson and start lesson N", on_lesson },
+    { "lesson", "N [PAGE]", "leave the running lesson and start lesson N", on_lesson },
+    { "page", "N", "replay the running lesson up to page N", on_page },
     { "down", "", "stop the cluster", on_down },
     { "help", "", "list all commands", on_help },
 };

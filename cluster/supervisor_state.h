@@ -13,13 +13,16 @@
 struct control_server;
 struct load;
 
-/* The requests that the user of a lesson has made with `next`, `lesson` and verbs. */
+/* The requests that the user of a lesson has made with `next`, `lesson`, `page` and verbs. */
 struct lesson_reader {
     uint64_t continued;       /* number of times that the reader has continued (`next`) */
     bool wants_previous_part; /* true after `next back` */
     bool has_changed_cluster; /* true after any verb except `rate` */
     uint32_t lesson_count;    /* the highest number that `lesson` accepts */
     uint32_t wanted_lesson;   /* N after `lesson N`, otherwise 0 */
+    uint32_t wanted_page;     /* the page at which that lesson starts, from 1 */
+    uint32_t lesson;          /* the number of the running lesson */
+    uint32_t (*count_pages)(uint32_t lesson);
 };
 
 struct supervisor_config {

@@ -24,6 +24,7 @@ struct dashboard_options {
     /* see struct viz_options */
     bool *big_type;
     struct recording *previous_part;
+    struct what_if *what_if;
 };
 struct dashboard_options dashboard_defaults(const char *command);
 /* Option tables, in order: common dashboard options, options for live clusters only, and options

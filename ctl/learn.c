@@ -34,6 +34,14 @@ static const struct lesson_part *part_at(uint32_t index)
     return &lessons[index / LESSON_PARTS].parts[index % LESSON_PARTS];
 }
 
+/* Return the index of the part that contains a page of a lesson. */
+static uint32_t find_part(uint32_t number, uint64_t page)
+{
+    uint32_t part = 0;
+    while (part + 1 < LESSON_PARTS && lesson_pages_before(number, part + 1) < page) part++;
+    return (number - 1) * LESSON_PARTS + part;
+}
+
 static bool is_chosen(const struct learn *learn, uint32_t index)
 {
     bool is_chosen_lesson = learn->number == 0 || learn->number == index / LESSON_PARTS + 1;
@@ -109,8 +117,9 @@ static int show_lessons(const struct learn *learn, struct shown_parts *shown)
             while (index > 0 && part_at(--index)->plan == NULL) continue;
             break;
         case LESSON_END_JUMP:
-            config.dashboard.previous_part = NULL;
-            index = (config.number - 1) * LESSON_PARTS;
+            next = find_part(config.number, config.first_page);
+            if (next != index) config.dashboard.previous_part = NULL;
+            index = next;
             break;
         case LESSON_END_QUIT:
             if (code == EXIT_OK)
@@ -167,6 +176,9 @@ static int run_guided(struct learn *learn)
     learn->dashboard.big_type =
         mmap(NULL, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     CHECK(learn->dashboard.big_type != MAP_FAILED);
+    learn->dashboard.what_if = mmap(NULL, sizeof(struct what_if), PROT_READ | PROT_WRITE,
+                                    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    CHECK(learn->dashboard.what_if != MAP_FAILED);
     int code = learn->is_headless ? record_lessons(learn, &shown) : show_lessons(learn, &shown);
     bool should_save = shown.count > 0 && (code == EXIT_OK || !learn->is_headless);
     if (should_save && save_lessons(&learn->exports, &shown) != ERR_OK)
@@ -174,6 +186,7 @@ static int run_guided(struct learn *learn)
     for (size_t i = 0; i < shown.count; i++) recording_free(shown.recordings[i]);
     free(shown.recordings);
     munmap(learn->dashboard.big_type, sizeof(bool));
+    munmap(learn->dashboard.what_if, sizeof(struct what_if));
     return code;
 }
 
@@ -185,8 +198,9 @@ int learn_main(int argc, char **argv)
         "trap, and more. Start with lesson N (default: 1). The cluster's clock is stopped while "
         "you read. Enter continues, and speeds up a running lesson. Backspace returns to the "
         "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
-        "so a presentation clicker works. :lesson N jumps to lesson N. All other dashboard keys "
-        "work as usual. If you change the cluster, Enter undoes your changes and returns to your "
+        "so a presentation clicker works. :lesson N jumps to lesson N, and :page N to page N. "
+        "All other dashboard keys work as usual, also on an earlier page. "
+        "If you change the cluster, Enter undoes your changes and returns to your "
         "page. For a projector, enlarge the terminal's font, because every lesson fits in "
         "80x24. The b key shows roles, messages and logs in even bigger type.",
         0, 1

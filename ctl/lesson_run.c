@@ -269,17 +269,6 @@ static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const
     return lesson->reader.wanted_lesson != 0 ? LESSON_END_JUMP : LESSON_END_QUIT;
 }
 
-/* Count all pages of the lesson, and the pages that precede the current part. */
-static void count_pages(struct lesson_page *page, const struct lesson_config *config)
-{
-    const struct lesson_part *parts = lessons[config->number - 1].parts;
-    for (size_t i = 0; i < LESSON_PARTS && parts[i].plan != NULL; i++) {
-        if (&parts[i] == config->part) page->page = page->pages;
-        for (const char *at = parts[i].plan; (at = strstr(at, "\nsay ")) != NULL; at++)
-            page->pages++;
-    }
-}
-
 static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
 {
     const struct lesson_config *config = lesson->config;
@@ -288,6 +277,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     lesson->preset = *preset_find(plan->preset);
     lesson->preset.latency_min_ns = 9 * NS_PER_MS;
     lesson->preset.latency_max_ns = 11 * NS_PER_MS;
+    lesson->preset.timeout_seed = plan->seed; /* every replay elects the same peers */
     struct supervisor_config supervisor_config = {
         .cluster = { .name = config->dashboard.name,
                      .peers = plan->peers,
@@ -308,7 +298,9 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     lesson->page = (struct lesson_page){ .number = config->number };
     snprintf(lesson->page.title, sizeof(lesson->page.title), "%s",
              lessons[config->number - 1].title);
-    count_pages(&lesson->page, config);
+    uint32_t part = (uint32_t)(config->part - lessons[config->number - 1].parts);
+    lesson->page.page = lesson_pages_before(config->number, part);
+    lesson->page.pages = lesson_count_pages(config->number);
     const char *letters = strstr(config->part->plan, "\n# letters: ");
     if (letters != NULL) sscanf(letters, "\n# letters: %7s", lesson->page.peer_letters);
     lesson->supervisor.lesson_reader = &lesson->reader;
@@ -334,7 +326,9 @@ enum lesson_end lesson_run(struct lesson_config *config, int *code, struct recor
     struct plan plan;
     lesson = (struct running_lesson){ .config = config,
                                       .plan_rate_ppm = PPM,
-                                      .reader.lesson_count = lesson_count };
+                                      .reader = { .lesson_count = lesson_count,
+                                                  .lesson = config->number,
+                                                  .count_pages = lesson_count_pages } };
     if (lesson_parse(config->part, &plan) != ERR_OK) return LESSON_END_FAILED;
     enum lesson_end end = LESSON_END_FAILED;
     if (open_lesson(&lesson, &plan) == ERR_OK) {
@@ -342,7 +336,8 @@ enum lesson_end lesson_run(struct lesson_config *config, int *code, struct recor
         end = run_plan_with_reader(&lesson, &plan);
         if (lesson.dashboard > 0) dashboard_stop(lesson.dashboard);
         *code = lesson.code;
-        config->first_page = end == LESSON_END_REPEAT ? lesson.page.page : 0;
+        config->first_page =
+            end == LESSON_END_REPEAT ? lesson.page.page : lesson.reader.wanted_page;
         if (end == LESSON_END_JUMP) config->number = lesson.reader.wanted_lesson;
         supervisor_close(&lesson.supervisor);
         live_backend_close(&lesson.live);

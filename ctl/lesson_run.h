@@ -23,7 +23,7 @@ enum lesson_end {
     LESSON_END_NEXT,   /* the reader wants the next part */
     LESSON_END_REPEAT, /* the reader wants to return to page config->first_page */
     LESSON_END_BACK,   /* the reader wants the previous part */
-    LESSON_END_JUMP,   /* the reader wants the lesson that is now in config->number */
+    LESSON_END_JUMP,   /* the reader wants config->first_page of lesson config->number */
     LESSON_END_QUIT,   /* the dashboard has exited with *code, and has printed any error */
     LESSON_END_FAILED, /* the cluster could not be started; see err_context() */
 };

@@ -64,6 +64,21 @@ const struct lesson lessons[] = {
 };
 const uint32_t lesson_count = COUNT(lessons);
 
+uint32_t lesson_pages_before(uint32_t number, uint32_t parts)
+{
+    uint32_t pages = 0;
+    for (uint32_t i = 0; i < parts; i++) {
+        const char *at = lessons[number - 1].parts[i].plan;
+        for (; at != NULL && (at = strstr(at, "\nsay ")) != NULL; at++) pages++;
+    }
+    return pages;
+}
+
+uint32_t lesson_count_pages(uint32_t number)
+{
+    return lesson_pages_before(number, LESSON_PARTS);
+}
+
 err_t lesson_parse(const struct lesson_part *part, struct plan *plan)
 {
     struct parse_error error;

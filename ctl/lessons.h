@@ -24,6 +24,10 @@ struct lesson {
 };
 extern const struct lesson lessons[];
 extern const uint32_t lesson_count;
+/* Return the number of pages in the first `parts` parts of a lesson. Lessons start at 1. */
+uint32_t lesson_pages_before(uint32_t number, uint32_t parts);
+/* Return the number of pages in all parts of a lesson. */
+uint32_t lesson_count_pages(uint32_t number);
 /* Parse the part's plan. On ERR_INPUT, err_context() gives the line number. */
 err_t lesson_parse(const struct lesson_part *part, struct plan *plan);
 

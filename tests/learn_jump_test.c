@@ -61,11 +61,89 @@ static void lesson_returns_to_its_page_after_improvising(void **state)
     assert_int_equal(terminal_close(&terminal), 0);
 }
 
+static void type(struct terminal *terminal, const char *keys)
+{
+    assert_int_equal(write(terminal->master, keys, strlen(keys)), (ssize_t)strlen(keys));
+}
+
+/* Wait until the dashboard shows `text`. Ctrl-L redraws the whole screen. */
+static void await_text(struct terminal *terminal, const char *text)
+{
+    terminal_read(terminal);
+    terminal->length = 0;
+    WAIT_UNTIL(has_shown(terminal, text) || (terminal->length = 0, type(terminal, "\f"), false));
+}
+
+static void reader_reaches_pages_of_other_parts(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal = { .name = "learn" };
+    static const char *const words[] = { "learn", "8", NULL };
+    terminal_open(&terminal, 80, 24, words);
+    await_text(&terminal, "1/15");
+    json_t *reply = terminal_ask(&terminal, "page 16\n");
+    assert_string_equal(json_text(reply, "error"), "unknown page '16' (expected 1-15)");
+    json_decref(reply);
+    type(&terminal, ":page 8\r");
+    await_text(&terminal, "8/15");
+    type(&terminal, "\x7f");
+    WAIT_UNTIL(is_on_page(&terminal, "over", "This is the harm"));
+    json_decref(terminal_ask(&terminal, "down\n"));
+    assert_int_equal(terminal_close(&terminal), 0);
+}
+
+static void command_on_an_earlier_page_runs_there(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal = { .name = "learn" };
+    static const char *const words[] = { "learn", "4", NULL };
+    terminal_open(&terminal, 80, 24, words);
+    await_text(&terminal, "1/7");
+    json_decref(terminal_ask(&terminal, "next\n"));
+    await_text(&terminal, "2/7");
+    type(&terminal, "\x7f");
+    type(&terminal, "2K");
+    WAIT_UNTIL(is_on_page(&terminal, "over", "returns to page 1"));
+    json_t *status = terminal_ask(&terminal, "status\n");
+    assert_false(json_flag(status_peer(status, 2), "alive"));
+    assert_int_equal(json_number(status_peer(status, 1), "last_index"), 0);
+    json_decref(status);
+    json_decref(terminal_ask(&terminal, "next\n"));
+    WAIT_UNTIL(is_on_page(&terminal, "waits", "all logs are empty"));
+    json_decref(terminal_ask(&terminal, "down\n"));
+    assert_int_equal(terminal_close(&terminal), 0);
+}
+
+/* The second election of lesson 6 starts by itself. Its winner must not depend on the run. */
+static void replay_elects_the_same_leader(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal = { .name = "learn" };
+    static const char *const words[] = { "learn", "6", NULL };
+    terminal_open(&terminal, 80, 24, words);
+    WAIT_UNTIL(is_on_page(&terminal, "waits", "all logs are equal"));
+    json_decref(terminal_ask(&terminal, "page 3\n"));
+    for (int run = 0; run < 2; run++) {
+        if (run > 0) json_decref(terminal_ask(&terminal, "next\n"));
+        WAIT_UNTIL(is_on_page(&terminal, "waits", "There are two"));
+        json_t *status = terminal_ask(&terminal, "status\n");
+        assert_string_equal(json_text(status_peer(status, 4), "role"), "leader");
+        json_decref(status);
+        json_decref(terminal_ask(&terminal, "kill 4\n"));
+        WAIT_UNTIL(is_on_page(&terminal, "over", "returns to page 3"));
+    }
+    json_decref(terminal_ask(&terminal, "down\n"));
+    assert_int_equal(terminal_close(&terminal), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(lesson_command_starts_another_lesson),
         IN_SANDBOX(lesson_returns_to_its_page_after_improvising),
+        IN_SANDBOX(reader_reaches_pages_of_other_parts),
+        IN_SANDBOX(command_on_an_earlier_page_runs_there),
+        IN_SANDBOX(replay_elects_the_same_leader),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

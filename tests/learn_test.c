@@ -159,10 +159,10 @@ static const struct figure {
         "1 1 1 4 4 5 5 6 6 6 7 7", "1 1 1 4 4 4 4", "1 1 1 4 4 5 5 6 6 6" } },
     { "Figure 8 (a)", { "1 2", "1 2", "1", "1", "1" } },
     { "Figure 8 (b)", { "1 2", "1 2", "1", "1", "1 3" } },
-    { "lacks the committed `2`", { "1 2", "1 2", "1 2", "1", "1 3" } },
-    { "overwritten the committed `2`", { "1 2", "1 3", "1 3", "1 3", "1 3" } },
-    { "have its old `2`", { "1 2", "1 2", "1 2", "1", "1 3" } },
-    { "has replaced the `2`", { "1 2", "1 3", "1 3", "1 3", "1 3" } },
+    { "lacks the committed term-2", { "1 2", "1 2", "1 2", "1", "1 3" } },
+    { "overwritten the committed term-2", { "1 2", "1 3", "1 3", "1 3", "1 3" } },
+    { "have its old term-2", { "1 2", "1 2", "1 2", "1", "1 3" } },
+    { "has replaced the term-2", { "1 2", "1 3", "1 3", "1 3", "1 3" } },
 };
 
 /* Read the terms in a peer's log from a frame, such as "1 1 2" from " 1  1 [2]". */
@@ -367,6 +367,16 @@ static void lesson_texts_fit_a_small_screen(void **state)
     }
 }
 
+static void citation_stays_in_one_row(void **state)
+{
+    UNUSED(state);
+    const char *text = "as the paper says [Raft 5.3].";
+    int length;
+    text_wrap_next(&text, 25, &length);
+    assert_int_equal(length, strlen("as the paper says"));
+    assert_string_equal(text, "[Raft 5.3].");
+}
+
 /* ---- a reader at a terminal ---- */
 
 /* Return true if the dashboard has drawn a frame. Until then, it ignores all keys. */
@@ -483,7 +493,7 @@ static void a_reader_can_finish_a_lesson(void **state)
     await_text(&terminal, "8/15");
     type(&terminal, "\x7f");
     await_text(&terminal, "7/15");
-    await_text(&terminal, "UNSAFE: unsafe commit");
+    await_text(&terminal, "UNSAFE: early commit");
     assert_true(shows_page(&terminal, "waits", 1, "with the correct rule"));
     type(&terminal, "\r");
     await_text(&terminal, "8/15");
@@ -573,6 +583,7 @@ int main(int argc, char **argv)
     const struct CMUnitTest others[] = {
         IN_SANDBOX(writes_do_not_wait_for_each_other),
         cmocka_unit_test(lesson_texts_fit_a_small_screen),
+        cmocka_unit_test(citation_stays_in_one_row),
         IN_SANDBOX(a_reader_can_finish_a_lesson),
         IN_SANDBOX(dashboard_crash_is_reported),
         IN_SANDBOX(lesson_cluster_ends_with_its_program),

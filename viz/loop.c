@@ -266,6 +266,19 @@ static void wait_for_reply(struct view *view, const struct model *live,
     commands_show_replies(view, live, options);
 }
 
+static void send_commands(struct view *view, struct scene *scene, const struct model *model,
+                          const struct viz_options *options)
+{
+    while (view->outgoing[0] != '\0') {
+        /* highlight what the command changes, unless it only turns a lesson page */
+        if (scene->live != NULL && !strip_owns_command(view)) model_set_baseline(scene->live);
+        commands_send(view, model, options);
+        wait_for_reply(view, scene->live, options);
+        /* the effect of the next key may depend on what the command has changed */
+        read_cluster(scene, view);
+    }
+}
+
 /* Handle all keys that were pressed, and send their commands. */
 static void handle_keys(struct view *view, struct scene *scene, const struct viz_options *options)
 {
@@ -280,14 +293,7 @@ static void handle_keys(struct view *view, struct scene *scene, const struct viz
         if (kind == KEY_CODE_YES && key == KEY_MOUSE) handle_mouse(view, model);
         else keys_handle(view, model, kind == KEY_CODE_YES, key);
         if (kind != KEY_CODE_YES && key == '\f') clearok(curscr, TRUE);
-        while (view->outgoing[0] != '\0') {
-            /* highlight what the command changes, unless it only turns a lesson page */
-            if (scene->live != NULL && !strip_owns_command(view)) model_set_baseline(scene->live);
-            commands_send(view, model, options);
-            wait_for_reply(view, scene->live, options);
-            /* the effect of the next key may depend on what the command has changed */
-            read_cluster(scene, view);
-        }
+        send_commands(view, scene, model, options);
     }
 }
 
@@ -310,6 +316,8 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         uint64_t now_ns = real_now_ns();
         getmaxyx(stdscr, view->rows, view->columns);
         read_cluster(scene, view);
+        strip_resume_command(view);
+        send_commands(view, scene, scene->live, options);
         playback_advance(view, past_model(scene, view), now_ns);
         if (now_ns >= view->message_until_ns) view->message[0] = L'\0';
         /* the first frame waits for the background color, so that it has the right colors */
@@ -350,6 +358,7 @@ static void run_scene(const struct viz_options *options)
     view_init(view, scene.live != NULL ? scene.live : scene.past, open_theme(options));
     if (scene.live == NULL) open_replay(view, &scene, options);
     view->strip.previous_part = options->previous_part;
+    view->strip.what_if = options->what_if;
     if (options->big_type != NULL) view->big_type = *options->big_type;
     run_loop(options, &scene, view);
     if (options->big_type != NULL) *options->big_type = view->big_type;

@@ -1,7 +1,7 @@
 /* viz/viz.h - the dashboard, which shows a cluster and sends commands to it.
  * Owns   the screen. All data comes from a read-only mapping of shared memory.
  * Leaves execution of commands to the supervisor, which receives them through `send`.
- * Always (VI1) the dashboard never writes to shared memory
+ * Always (VI1) the dashboard never writes to the cluster's shared memory
  *        (VI2) the terminal is restored, however the dashboard ends. */
 #ifndef VIZ_VIZ_H
 #define VIZ_VIZ_H
@@ -13,6 +13,13 @@ struct recording;
 
 /* VIZ_DARK and VIZ_LIGHT are VIZ_256 without asking the terminal for its background color. */
 enum viz_scheme { VIZ_AUTO, VIZ_256, VIZ_8, VIZ_MONO, VIZ_DARK, VIZ_LIGHT };
+/* A command that the reader gave on an earlier page of a lesson. The lesson replays up to that page
+ * with a new dashboard process, which sends the command. Both dashboards share this memory. */
+struct what_if {
+    uint64_t lesson, page; /* both are 0 if there is no command */
+    uint32_t selected;     /* the selected peer */
+    char command[4096], next_command[64];
+};
 struct viz_options {
     struct region *region;    /* shared memory of the live cluster; NULL if `replay` is set */
     struct recording *replay; /* the recording to show instead of a live cluster, or NULL */
@@ -24,6 +31,7 @@ struct viz_options {
     bool ascii;
     bool *big_type; /* whether big type is on: read at startup, updated on exit; may be NULL */
     struct recording *previous_part; /* the previous part of the lesson, or NULL */
+    struct what_if *what_if;         /* NULL outside of `ringside learn` */
     uint32_t frames_per_second;      /* 1 to 60 */
     /* Send a command without waiting for its reply. Return false if it was refused, and put the
      * reason into `answer`. This and the next two functions are NULL for a recording. */

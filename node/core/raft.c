@@ -49,6 +49,8 @@ struct message *send_after_write(const struct raft *raft, struct update *update,
 void reset_election_timer(struct raft *raft)
 {
     struct rng rng = { raft->random };
+    if (raft->config.timeout_seed != 0)
+        rng_seed(&rng, raft->config.timeout_seed, raft->config.self, raft->current_term);
     uint64_t bits = rng_next(&rng);
     raft->random = rng.state;
     raft->timer_started_ns = raft->now_ns;

@@ -37,6 +37,9 @@ struct raft_config {
     uint32_t window; /* maximum number of entries in flight to one follower */
     /* true if a new leader appends an empty entry [R §8]; false in the lab preset */
     bool noop_on_election;
+    /* If this is not 0, a timeout depends only on this seed, the peer and the term. The same peer
+     * then wins an election in every run, however many messages have reset the timers. */
+    uint64_t timeout_seed;
     const struct rules *rules; /* NULL selects rules_raft */
 };
 

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "viz/model/recording.h"
+#include "viz/view/lesson_strip.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -52,11 +53,23 @@ static void track_operation(struct view *view, const struct model *model, const 
     writes_add(&view->writes, model, line, named != 0 ? (uint32_t)__builtin_ctzll(named) : 0);
 }
 
+static bool is_verb(const struct model *model, const char *line)
+{
+    struct command command;
+    struct parse_error error;
+    char copy[LINE_MAX_BYTES];
+    snprintf(copy, sizeof(copy), "%s", line);
+    return command_parse_line(copy, model->cluster.peers, &command, &error) == ERR_OK;
+}
+
 void commands_send(struct view *view, const struct model *model, const struct viz_options *options)
 {
     char reply[MESSAGE_MAX] = "";
+    if (is_verb(model, view->outgoing)) strip_defer_command(view);
+    bool is_jump = !view->replay && (text_begins_with_word(view->outgoing, "lesson") ||
+                                     text_begins_with_word(view->outgoing, "page"));
     if (text_begins_with_word(view->outgoing, "save")) save(view, model, view->outgoing);
-    else if (view_refuse_command(view)) view->next_command[0] = '\0';
+    else if (!is_jump && view_refuse_command(view)) view->next_command[0] = '\0';
     else if (view->replies_pending >= WAITING_MAX)
         view_show_message(view, false, "too many commands are waiting for a reply");
     else if (options->send(options->context, view->outgoing, reply, sizeof(reply))) {

@@ -81,7 +81,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     y += roomy;
     put_text(&area, y++, KEY, INK_STRONG, "Five things to try");
     put_text(&area, y - 1, KEY + 20, INK_QUIET,
-             strip_is_active(view) ? "PgDn and PgUp turn pages. :lesson N jumps to lesson N."
+             strip_is_active(view) ? "PgDn and PgUp turn pages. :page N and :lesson N jump."
                                    : "Lessons explain more: type \"ringside learn\" in a shell.");
     for (size_t i = 0; i < TIPS; i++)
         explain(&area, &y, KEY + 6, tips[view->replay][i].key, tips[view->replay][i].text);

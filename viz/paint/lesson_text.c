@@ -47,7 +47,8 @@ static void paint_title(const struct area *area, const struct view *view)
     const struct lesson_strip *strip = &view->strip;
     const struct lesson_page *page =
         strip_is_active(view) ? &strip_shown(strip)->page : &strip->lesson;
-    bool forward = strip->back > 0 || view->past, has_previous = strip->back + 1 < strip->count;
+    bool forward = strip->back > 0 || view->past,
+         has_previous = strip->back + 1 < strip->count || page->page > 1;
     const char *enter = strip_uses_enter(view) ? "Enter" : "n";
     const char *word = forward ? "forward" : strip->lesson.enter;
     int keys = (int)(strlen(enter) + strlen(word) + sizeof(back_key) + 10);

@@ -59,9 +59,19 @@ bool transit_is_reply(const struct transit *transit)
            kind == MESSAGE_SNAPSHOT_REPLY;
 }
 
+/* Return true for a lost vote request whose sender has already won. While the clock is stopped, the
+ * request would suggest that the election is still going on. */
+static bool is_stale_request(const struct model *model, const struct transit *transit)
+{
+    const struct message_event *sent = &transit->sent;
+    return model->cluster.clock.rate_ppm == 0 && sent->kind == MESSAGE_VOTE_REQUEST &&
+           transit->end != 0 && sent->from == model->cluster.leader;
+}
+
 bool message_position(const struct model *model, const struct transit *transit, double *progress)
 {
     if (model->past && model->play_ppm == 0) return progress_at_event(model, transit, progress);
+    if (is_stale_request(model, transit)) return false;
     if (model->past) return progress_in_playback(model, transit, progress);
     uint64_t now_ns = model->view_ns, sent_ns = transit->sent.time_ns;
     bool lost = transit->end != 0 && transit->end != TRACE_RECEIVED;

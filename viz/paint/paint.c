@@ -159,6 +159,12 @@ const char *text_wrap_next(const char **text, size_t width, int *length)
     if (end > width) {
         for (end = width; end > width / 2 && row[end] != ' ';) end--;
         if (row[end] != ' ') end = width; /* split a word that is longer than a row */
+        /* keep a citation such as [Raft 5.3] in one row */
+        const char *open = memrchr(row, '[', end);
+        if (open != NULL && open > row + 1 && open[-1] == ' ' &&
+            memchr(open, ']', (size_t)(row + end - open)) == NULL &&
+            (strncmp(open, "[Raft ", 6) == 0 || strncmp(open, "[Thesis ", 8) == 0))
+            end = (size_t)(open - row) - 1;
     }
     *length = (int)end;
     for (*text = row + end; **text == ' ';) ++*text;

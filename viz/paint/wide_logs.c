@@ -8,6 +8,7 @@
 #include <string.h>
 
 enum { LEFT = 8 /* width of a peer's name */, CELLS_MIN = 12, WIDTH_MIN = 6 };
+enum { CELLS_SHORT = 5 };
 
 struct cells {
     uint64_t first; /* the first visible index */
@@ -52,11 +53,31 @@ static void paint_marks(const struct area *row, const struct cells *cells,
     put_cell(row, cells, follower->next_index, INK_STRONG, false, "^");
 }
 
+/* Draw the role of a peer below its name, unless the peer is a running follower. */
+static void paint_role(const struct area *row, const struct model *model, uint32_t id)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    const char *word = !peer->process.alive          ? "dead"
+                       : peer->process.paused        ? "paused"
+                       : peer->page.role == FOLLOWER ? ""
+                                                     : role_name((uint32_t)peer->page.role);
+    put_text(row, 0, 1, peer_ink(model, id), "%s", word);
+}
+
+/* Return true if a lesson is about a few entries, like Figure 8. Its cells are wider, and the marks
+ * for next_index and match_index would distract. */
+static bool is_short_figure(const struct model *model, const struct view *view)
+{
+    return strip_is_active(view) && strip_shown(&view->strip)->page.peer_letters[0] == '\0' &&
+           model->cluster.log_end <= CELLS_SHORT;
+}
+
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
     int peers = (int)cluster->peers, room = area->columns - LEFT;
     struct cells cells = { 1, MAX_OF(room / CELLS_MIN, WIDTH_MIN) };
+    if (is_short_figure(model, view)) cells.width = room / CELLS_SHORT;
     int gap = area->rows > 3 * peers;
     uint64_t count = (uint64_t)(room / cells.width);
     if (cluster->log_end > count) cells.first = cluster->log_end - count + 1;
@@ -72,6 +93,7 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
         row.y += 1 + gap;
         paint_log(&row, &cells, model, view, id);
         row.y++;
-        paint_marks(&row, &cells, cluster, id);
+        paint_role(&row, model, id);
+        if (!is_short_figure(model, view)) paint_marks(&row, &cells, cluster, id);
     }
 }

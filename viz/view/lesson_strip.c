@@ -121,10 +121,51 @@ void strip_forward(struct view *view, const struct model *model)
     }
 }
 
+static void request_page(struct view *view, uint64_t lesson, uint64_t page)
+{
+    snprintf(view->outgoing, sizeof(view->outgoing), "lesson %llu %llu", U(lesson), U(page));
+}
+
 void strip_back(struct view *view)
 {
+    uint64_t page = strip_shown(&view->strip)->page.page;
+    uint64_t lesson = strip_shown(&view->strip)->page.number;
     if (view->strip.back + 1 < view->strip.count) show_page(view, view->strip.back + 1);
-    else view_show_message(view, false, "there is no earlier page");
+    else if (page > 1) request_page(view, lesson, page - 1);
+    else view_show_message(view, false, "this is the first page; :lesson N starts another lesson");
+}
+
+void strip_defer_command(struct view *view)
+{
+    struct what_if *what_if = view->strip.what_if;
+    if (view->strip.back == 0 || what_if == NULL) return;
+    const struct lesson_page *page = &strip_shown(&view->strip)->page;
+    *what_if =
+        (struct what_if){ .lesson = page->number, .page = page->page, .selected = view->selected };
+    snprintf(what_if->command, sizeof(what_if->command), "%s", view->outgoing);
+    snprintf(what_if->next_command, sizeof(what_if->next_command), "%s", view->next_command);
+    view->next_command[0] = '\0';
+    view->strip.what_if = NULL; /* the command now belongs to the next dashboard */
+    request_page(view, page->number, page->page);
+}
+
+void strip_resume_command(struct view *view)
+{
+    struct lesson_strip *strip = &view->strip;
+    struct what_if *what_if = strip->what_if;
+    if (what_if == NULL || what_if->page == 0 || strip->lesson.state == LESSON_NONE) return;
+    bool is_same_lesson = strip->lesson.number == what_if->lesson;
+    if (is_same_lesson && (!is_waiting(strip) || strip->lesson.page < what_if->page)) {
+        view_show_message(view, true, "replaying the lesson; your command will run on its page");
+        return;
+    }
+    what_if->lesson = what_if->page = 0;
+    view->message[0] = L'\0';
+    if (!is_same_lesson || strip->lesson.is_on_hold) return;
+    if (view->past) show_page(view, 0);
+    view->selected = what_if->selected;
+    snprintf(view->outgoing, sizeof(view->outgoing), "%s", what_if->command);
+    snprintf(view->next_command, sizeof(view->next_command), "%s", what_if->next_command);
 }
 
 bool strip_owns_command(const struct view *view)

@@ -1,7 +1,7 @@
 /* viz/view/lesson_strip.h - the pages of a lesson, which appear in a strip below the panes.
  * Owns   view->strip: the pages shown so far, the current page, and which pane a page opens.
  * Leaves keys to viz/input/keys.c, drawing to viz/paint/lesson_text.c, and the lesson itself to the
- *        supervisor, which receives the `next` command. */
+ *        supervisor, which receives the commands `next`, `page` and `lesson`. */
 #ifndef VIZ_VIEW_LESSON_STRIP_H
 #define VIZ_VIEW_LESSON_STRIP_H
 
@@ -17,7 +17,13 @@ const struct strip_page *strip_shown(const struct lesson_strip *strip);
 const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]);
 /* Show the next page, or let the lesson continue. */
 void strip_forward(struct view *view, const struct model *model);
-/* Show the previous page, and the cluster as it was then. */
+/* If an earlier page is shown, save the outgoing command, and replace it with a request to replay
+ * the lesson up to that page. */
+void strip_defer_command(struct view *view);
+/* If the lesson has reached the page of a deferred command, make it the outgoing command. */
+void strip_resume_command(struct view *view);
+/* Show the previous page, and the cluster as it was then. If this dashboard has no recording of
+ * that page, ask the lesson to replay it. */
 void strip_back(struct view *view);
 /* Return true if Enter continues the lesson. In the pending pane, it delivers a message instead. */
 bool strip_uses_enter(const struct view *view);

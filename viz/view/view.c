@@ -93,6 +93,8 @@ void view_show_message(struct view *view, bool ok, const char *message)
 
 bool view_refuse_command(struct view *view)
 {
+    /* the lesson can replay up to an earlier page (strip_defer_command) */
+    if (view->strip.back > 0 && view->strip.what_if != NULL) return false;
     if (view->past)
         view_show_message(view, false,
                           view->replay ? "commands need a live cluster, but this is a recording"

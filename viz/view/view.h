@@ -43,6 +43,7 @@ struct lesson_strip {
     struct lesson_page lesson; /* the current page, with sanitized strings */
     /* recording of the previous lesson part, whose pages are listed first; may be NULL */
     const struct recording *previous_part;
+    struct what_if *what_if; /* see viz/viz.h; may be NULL */
     /* number of pages, and how far the user has paged back from the newest */
     uint32_t count, back;
     /* Real time at which the lesson continued; messages lost before this are not drawn. */
