@@ -177,8 +177,8 @@ static void on_result(struct peer_request *peer_request, const struct client_res
 {
     struct control_request *request = (struct control_request *)peer_request;
     request->sent = false;
-    live_record_result(request->peer_request.context, &request->command, request->history_number,
-                       result);
+    live_record_result(request->peer_request.context, &request->command, peer_request,
+                       request->history_number, result);
     if (request->reply != NULL) return; /* already answered when the peer died */
     if (request->peer == 0) reply_to_operation(request, result);
     else if (result->status != RESULT_OK)

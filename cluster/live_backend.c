@@ -60,7 +60,8 @@ struct pending_operation {
 static void on_result(struct peer_request *peer_request, const struct client_result *result)
 {
     struct pending_operation *pending = peer_request->context;
-    live_record_result(pending->supervisor, &pending->command, pending->history_number, result);
+    live_record_result(pending->supervisor, &pending->command, peer_request,
+                       pending->history_number, result);
     pending->has_result = true;
     pending->unanswered = result->unanswered;
     pending->failure_reason = client_result_reason(result);

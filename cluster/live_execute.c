@@ -277,10 +277,10 @@ err_t live_submit_operation(struct supervisor *supervisor, const struct command 
     return ERR_OK;
 }
 
-void live_record_result(struct supervisor *supervisor, const struct command *command, size_t number,
+void live_record_result(struct supervisor *supervisor, const struct command *command,
+                        const struct peer_request *peer_request, size_t number,
                         const struct client_result *result)
 {
-    const struct peer_request *peer_request = result->tag;
     if (peer_request->operation_number == 0) return; /* a request to a single peer */
     bool ok = result->status == RESULT_OK;
     struct operation operation = {

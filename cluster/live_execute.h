@@ -17,7 +17,8 @@ err_t live_execute_and_describe(struct supervisor *supervisor, const struct comm
 err_t live_submit_operation(struct supervisor *supervisor, const struct command *command,
                             struct peer_request *peer_request, size_t *number);
 /* Record the result of an operation that was submitted. */
-void live_record_result(struct supervisor *supervisor, const struct command *command, size_t number,
+void live_record_result(struct supervisor *supervisor, const struct command *command,
+                        const struct peer_request *peer_request, size_t number,
                         const struct client_result *result);
 
 #endif
