@@ -5,7 +5,6 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
-#include "viz/model/entries.h"
 #include "viz/view/lesson_strip.h"
 
 /* Return true if a lesson page about `pane` shows `text` in big type at 80x24. */
@@ -30,46 +29,41 @@ static void figure_7_has_wide_cells_and_letters_on_a_small_screen(void **state)
     struct model *model = scene_figure_7();
     state_derive(&model->cluster);
     assert_true(page_shows(model, PANE_LOG, " index    1     2     3 "));
-    assert_true(page_shows(model, PANE_LOG, " 7 (f)    1     1     1    [2]   [2] "));
+    assert_true(page_shows(model, PANE_LOG, " 7 (f)   1     1     1   [ 2 ] [ 2 ] "));
     free(model);
 }
 
-static void logs_with_commands_take_the_space_of_roles(void **state)
+static void next_index_has_a_labeled_mark(void **state)
 {
     UNUSED(state);
-    static struct entry_texts texts;
-    struct model *model = scene_steady();
+    struct model *model = scene_figure_7();
     state_derive(&model->cluster);
-    struct preview_entry entry = { .index = model->cluster.log_end, .term = 4, .text = "noop" };
-    model->texts = &texts;
-    entries_add(&texts, 2, &entry);
-    assert_false(page_shows(model, PANE_CLUSTER, " follower   "));
-    entry = (struct preview_entry){ .index = entry.index - 1, .term = 4, .text = "put a b" };
-    entries_add(&texts, 2, &entry);
-    assert_true(page_shows(model, PANE_CLUSTER, " follower   "));
+    assert_true(page_shows(model, PANE_LOG, " ^next"));
     free(model);
 }
 
-static void snapshots_take_the_space_of_roles(void **state)
+static void columns_do_not_depend_on_the_logs(void **state)
 {
     UNUSED(state);
-    static struct entry_texts texts;
-    struct model *model = scene_snapshots();
-    state_derive(&model->cluster);
-    model->texts = &texts;
-    assert_true(page_shows(model, PANE_CLUSTER, " follower   "));
-    free(model);
+    struct model *models[] = { scene_steady(), scene_candidate(), scene_partition() };
+    for (size_t i = 0; i < COUNT(models); i++) {
+        state_derive(&models[i]->cluster);
+        assert_true(page_shows(models[i], PANE_CLUSTER, " peer                  term"));
+        assert_true(page_shows(models[i], PANE_CLUSTER, " FOLLOWER "));
+        free(models[i]);
+    }
 }
 
-static void only_cuts_in_both_directions_are_a_partition(void **state)
+static void peers_without_a_majority_are_labeled(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
     for (uint32_t id = 1; id <= 5; id++) model->cluster.link[id][3].rule.cut = id != 3;
     assert_true(page_shows(model, PANE_CLUSTER, "links cut"));
-    assert_false(page_shows(model, PANE_CLUSTER, " partition "));
     for (uint32_t id = 1; id <= 5; id++) model->cluster.link[3][id].rule.cut = id != 3;
-    assert_true(page_shows(model, PANE_CLUSTER, " partition "));
+    assert_true(page_shows(model, PANE_CLUSTER, " isolated "));
+    model->cluster.link[3][4].rule.cut = model->cluster.link[4][3].rule.cut = false;
+    assert_true(page_shows(model, PANE_CLUSTER, " minority "));
     free(model);
 }
 
@@ -77,9 +71,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(figure_7_has_wide_cells_and_letters_on_a_small_screen),
-        cmocka_unit_test(logs_with_commands_take_the_space_of_roles),
-        cmocka_unit_test(snapshots_take_the_space_of_roles),
-        cmocka_unit_test(only_cuts_in_both_directions_are_a_partition),
+        cmocka_unit_test(next_index_has_a_labeled_mark),
+        cmocka_unit_test(columns_do_not_depend_on_the_logs),
+        cmocka_unit_test(peers_without_a_majority_are_labeled),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

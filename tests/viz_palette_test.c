@@ -67,7 +67,7 @@ static int background_color(enum ink ink, bool is_light)
 static void contrast_suits_the_terminal(void **state)
 {
     const struct terminal_row *row = *state;
-    for (enum ink ink = 0; ink < INK_COUNT; ink++) {
+    for (enum ink ink = 0; ink < INK_EDGE; ink++) {
         unsigned background = color_rgb(background_color(ink, row->is_light), row->background);
         double ratio =
             contrast_of(color_rgb(text_color(ink, row->is_light), row->text), background);
@@ -128,7 +128,7 @@ static void stale_leader_has_its_own_color(void **state)
         assert_true(hue_distance(stale, text_color(INK_LEADER, is_light)) > 60);
         assert_true(hue_distance(background_color(INK_BADGE_STALE_LEADER, is_light),
                                  background_color(INK_BADGE_LEADER, is_light)) > 60);
-        for (enum ink ink = 0; ink < INK_COUNT; ink++)
+        for (enum ink ink = 0; ink < INK_EDGE; ink++)
             assert_true(ink == INK_STALE_LEADER || text_color(ink, is_light) != stale);
     }
 }

@@ -1,10 +1,10 @@
-/* viz/paint/big_font.c - the letters of big type. */
+/* viz/paint/big_font.c - the digits of big type. */
 #include "viz/paint/big_font.h"
 
-#include <ctype.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
-/* Letters, an arrowhead, and two symbols for votes: granted (*) and no reply yet (_). */
 static const struct letter {
     char letter;
     const char *rows[FONT_HEIGHT];
@@ -20,47 +20,12 @@ static const struct letter {
     { '7', { "####", "   #", "  # ", " #  ", " #  " } },
     { '8', { " ## ", "#  #", " ## ", "#  #", " ## " } },
     { '9', { " ## ", "#  #", " ###", "   #", " ## " } },
-    { 'A', { " ## ", "#  #", "####", "#  #", "#  #" } },
-    { 'C', { " ###", "#   ", "#   ", "#   ", " ###" } },
-    { 'D', { "### ", "#  #", "#  #", "#  #", "### " } },
-    { 'E', { "####", "#   ", "### ", "#   ", "####" } },
-    { 'F', { "####", "#   ", "### ", "#   ", "#   " } },
-    { 'G', { " ###", "#   ", "# ##", "#  #", " ###" } },
-    { 'I', { "#", "#", "#", "#", "#" } },
-    { 'K', { "#  #", "# # ", "##  ", "# # ", "#  #" } },
-    { 'L', { "#   ", "#   ", "#   ", "#   ", "####" } },
-    { 'N', { "#  #", "## #", "# ##", "#  #", "#  #" } },
-    { 'O', { " ## ", "#  #", "#  #", "#  #", " ## " } },
-    { 'P', { "### ", "#  #", "### ", "#   ", "#   " } },
-    { 'R', { "### ", "#  #", "### ", "# # ", "#  #" } },
-    { 'S', { " ###", "#   ", " ## ", "   #", "### " } },
-    { 'T', { "###", " # ", " # ", " # ", " # " } },
-    { 'U', { "#  #", "#  #", "#  #", "#  #", " ## " } },
-    { '*', { " ### ", "#####", "#####", "#####", " ### " } },
-    { '>', { "#  ", "## ", "###", "## ", "#  " } },
-    { '+', { "   ", " # ", "###", " # ", "   " } },
-    { '-', { "  ", "  ", "##", "  ", "  " } },
-    { '?', { "### ", "   #", " ## ", "    ", " #  " } },
-    { '_', { "     ", "     ", " ### ", "     ", "     " } },
-    { 'W', { "#   #", "#   #", "# # #", "## ##", "#   #" } },
-    { 'B', { "### ", "#  #", "### ", "#  #", "### " } },
-    { 'H', { "#  #", "#  #", "####", "#  #", "#  #" } },
-    { 'J', { "  ##", "   #", "   #", "#  #", " ## " } },
-    { 'M', { "#   #", "## ##", "# # #", "#   #", "#   #" } },
-    { 'V', { "#   #", "#   #", "#   #", " # # ", "  #  " } },
-    { 'X', { "#   #", " # # ", "  #  ", " # # ", "#   #" } },
-    { 'Y', { "#   #", " # # ", "  #  ", "  #  ", "  #  " } },
-    { '.', { " ", " ", " ", " ", "#" } },
-    { ',', { " ", " ", " ", "#", "#" } },
-    { ';', { " ", "#", " ", "#", "#" } },
-    { ':', { " ", "#", " ", "#", " " } },
-    { '|', { "#", "#", "#", "#", "#" } },
 };
 
 static const struct letter *find_letter(char character)
 {
     for (size_t i = 0; i < COUNT(letters); i++)
-        if (letters[i].letter == toupper((unsigned char)character)) return &letters[i];
+        if (letters[i].letter == character) return &letters[i];
     return &letters[0];
 }
 
@@ -78,7 +43,8 @@ static bool has_pixel(const struct letter *letter, int half_row, int column, int
     return row < FONT_HEIGHT && letter->rows[row][column / scale] == '#';
 }
 
-int put_big(const struct area *area, int y, int x, enum ink ink, int scale, const char *text)
+static void put_big(const struct area *area, int y, int x, enum ink ink, int scale,
+                    const char *text)
 {
     static const enum glyph halves[] = { GLYPH_UPPER_HALF, GLYPH_LOWER_HALF, GLYPH_FULL };
     for (; *text != '\0'; text++) {
@@ -92,5 +58,34 @@ int put_big(const struct area *area, int y, int x, enum ink ink, int scale, cons
             }
         x += columns + scale;
     }
-    return x;
+}
+
+void put_big_number(const struct area *tile, enum ink ink, int scale, uint64_t number)
+{
+    char text[24];
+    snprintf(text, sizeof(text), "%" PRIu64, number);
+    put_big(tile, 0, (tile->columns - big_width(text, scale) + scale + 1) / 2, ink, scale, text);
+}
+
+void put_brackets(const struct area *area, enum ink ink)
+{
+    int right = area->columns - 1, bottom = area->rows - 1;
+    for (int y = 0; y <= bottom; y++) {
+        put_glyph(area, y, 0, ink,
+                  y == 0        ? GLYPH_OPEN_TOP
+                  : y == bottom ? GLYPH_OPEN_BOTTOM
+                                : GLYPH_BRACKET_SIDE);
+        put_glyph(area, y, right, ink,
+                  y == 0        ? GLYPH_CLOSE_TOP
+                  : y == bottom ? GLYPH_CLOSE_BOTTOM
+                                : GLYPH_BRACKET_SIDE);
+    }
+}
+
+void put_edge(const struct area *area, int y, enum ink filled, enum glyph half)
+{
+    int edge = filled >= INK_COMMITTED_0 ? INK_EDGE_0 + (int)filled - INK_COMMITTED_0
+                                         : INK_EDGE + (int)filled - INK_BADGE;
+    if (area->theme->scheme != VIZ_256 || area->theme->ascii) return;
+    put_fill(area, y, 0, area->columns, (enum ink)edge, glyph_char(area->theme, half));
 }

@@ -37,7 +37,7 @@ static enum viz_scheme best_scheme(enum viz_scheme wanted)
     const char *no_color = getenv("NO_COLOR");
     if (wanted == VIZ_AUTO && no_color != NULL && no_color[0] != '\0') return VIZ_MONO;
     if (wanted == VIZ_MONO || !has_colors() || start_color() == ERR) return VIZ_MONO;
-    if (COLORS < 8 || COLOR_PAIRS <= INK_COUNT) return VIZ_MONO;
+    if (COLORS < 8 || COLOR_PAIRS <= INK_EDGE) return VIZ_MONO;
     return COLORS >= 256 && wanted != VIZ_8 ? VIZ_256 : VIZ_8;
 }
 

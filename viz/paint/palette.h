@@ -79,11 +79,27 @@
     X(COMMITTED_4, 231, 58, 16, 187, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(COMMITTED_5, 231, 61, 16, 147, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_6, 16, 175, 16, 176, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_7, 16, 73, 16, 109, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
+    X(COMMITTED_7, 16, 73, 16, 109, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                     \
+    /* the backgrounds of badges and committed entries as foregrounds, in the same order */        \
+    X(EDGE, 239, -1, 253, -1, 0, COLOR_BLUE, -1, 0, 0)                                             \
+    X(EDGE_LEADER, 77, -1, 28, -1, 0, COLOR_GREEN, -1, 0, 0)                                       \
+    X(EDGE_STALE_LEADER, 208, -1, 215, -1, 0, COLOR_WHITE, -1, 0, 0)                               \
+    X(EDGE_CANDIDATE, 220, -1, 220, -1, 0, COLOR_YELLOW, -1, 0, 0)                                 \
+    X(EDGE_PAUSED, 97, -1, 183, -1, 0, COLOR_MAGENTA, -1, 0, 0)                                    \
+    X(EDGE_DEAD, 124, -1, 160, -1, 0, COLOR_RED, -1, 0, 0)                                         \
+    X(EDGE_0, 144, -1, 143, -1, 0, COLOR_CYAN, -1, 0, 0)                                           \
+    X(EDGE_1, 25, -1, 153, -1, 0, COLOR_BLUE, -1, 0, 0)                                            \
+    X(EDGE_2, 89, -1, 218, -1, 0, COLOR_WHITE, -1, 0, 0)                                           \
+    X(EDGE_3, 23, -1, 116, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
+    X(EDGE_4, 58, -1, 187, -1, 0, COLOR_BLUE, -1, 0, 0)                                            \
+    X(EDGE_5, 61, -1, 147, -1, 0, COLOR_WHITE, -1, 0, 0)                                           \
+    X(EDGE_6, 175, -1, 176, -1, 0, COLOR_BLUE, -1, 0, 0)                                           \
+    X(EDGE_7, 73, -1, 109, -1, 0, COLOR_WHITE, -1, 0, 0)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink { INK_LIST(INK_ENUM) INK_COUNT };
 #undef INK_ENUM
-_Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs");
+/* The inks from INK_EDGE on are never used for text, and only with 256 colors. */
+_Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs");
 
 /* The symbols. Each row has a name, the character in Unicode and in ASCII, and the explanation on
  * the help page or NULL. */
@@ -157,14 +173,14 @@ _Static_assert(INK_COUNT < 64, "terminals with 8 colors have only 64 color pairs
     X(DASHED_DIVIDER, L'╎', L':', NULL)                                                            \
     X(HEAVY_RULE, L'━', L'=', NULL)                                                                \
     X(HEAVY_DIVIDER, L'┃', L'H', NULL)                                                             \
+    X(OPEN_TOP, L'┏', L'[', NULL)                                                                  \
+    X(BRACKET_SIDE, L'┃', L'|', NULL)                                                              \
+    X(OPEN_BOTTOM, L'┗', L'[', NULL)                                                               \
+    X(CLOSE_TOP, L'┓', L']', NULL)                                                                 \
+    X(CLOSE_BOTTOM, L'┛', L']', NULL)                                                              \
     X(FULL, L'█', L'#', NULL)                                                                      \
     X(UPPER_HALF, L'▀', L'"', NULL)                                                                \
     X(LOWER_HALF, L'▄', L'o', NULL)                                                                \
-    X(OPEN_TOP, L'▛', L'[', NULL)                                                                  \
-    X(OPEN_MIDDLE, L'▌', L'[', NULL)                                                               \
-    X(CLOSE_TOP, L'▜', L']', NULL)                                                                 \
-    X(CLOSE_MIDDLE, L'▐', L']', NULL)                                                              \
-    X(BASELINE, L'▁', L'_', NULL)                                                                  \
     X(MORE_LEFT, L'…', L'<', NULL)                                                                 \
     X(MORE_RIGHT, L'…', L'>', NULL)
 #define GLYPH_ENUM(name, ...) GLYPH_##name,
