@@ -173,7 +173,10 @@ static void controls_work(const struct browser_screen *look)
     free(browser_evaluate(browser, "byId('diagram').scrollTop += 200"));
     browser_click(browser, "#diagram");
     WAIT_UNTIL(number("current") > before);
-    browser_click(browser, "[data-do=cluster]");
+    browser_click(browser, "[data-do=picture]");
+    assert_value("byId('picture').hidden + ' ' + screenBox.hidden", "false true");
+    if (look->width < 600) return;
+    browser_click(browser, "[data-do=terminal]");
     assert_value("screenBox.hidden", "false");
 }
 
@@ -263,20 +266,33 @@ static void page_contains_the_text_of_a_lesson(void **state)
 static void assert_nothing_is_clipped(void)
 {
     free(browser_evaluate(browser, "window.start = current"));
-    assert_value(
-        "marks('p').filter(i => (show(i), byId('phone').scrollWidth > byId('phone').clientWidth "
-        "|| /Enter|press /i.test(byId('text').textContent))).join()",
-        "");
-    assert_value("show(marks('p')[3]) ?? byId('phone').innerText.includes('safe')", "true");
-    assert_value("show(marks('p')[4]) ?? byId('phone').innerText.includes('UNSAFE')", "true");
+    assert_value("marks('p').filter(i => (show(i), byId('picture').scrollWidth > "
+                 "byId('picture').clientWidth "
+                 "|| /Enter|press /i.test(byId('text').textContent))).join()",
+                 "");
+    assert_value("show(marks('p')[3]) ?? byId('picture').innerText.includes('safe')", "true");
+    assert_value("show(marks('p')[4]) ?? byId('picture').innerText.includes('UNSAFE')", "true");
     assert_value("show(marks('p')[11]) ?? byId('exercise').textContent.includes('Restart peer 1')",
                  "true");
-    assert_value("showMessages(true) ?? [...diagram.querySelectorAll('tspan')].map(line => "
+    assert_value("showView('messages') ?? [...diagram.querySelectorAll('tspan')].map(line => "
                  "line.getBoundingClientRect().right <= "
                  "byId('diagram').getBoundingClientRect().right).reduce((a, b) => a && b)",
                  "true");
     assert_value("markUp('two `leader`s')[1].textContent", "leaders");
-    free(browser_evaluate(browser, "showMessages(false), show(window.start)"));
+    free(browser_evaluate(browser, "showView('picture'), show(window.start)"));
+}
+
+/* On a laptop, each page has the picture and large text, and neither is cut off. */
+static void assert_lesson_is_a_slide(void)
+{
+    browser_set_screen(browser, &looks[2]);
+    assert_value("screenBox.hidden && parseFloat(getComputedStyle(byId('text')).fontSize) > 20",
+                 "true");
+    assert_value("marks('p').filter(i => (show(i), ['stage', 'logs', 'lesson'].map(byId).some(box "
+                 "=> box.scrollHeight > box.clientHeight + 1))).join()",
+                 "");
+    assert_value("slider.min == marks('p')[0] && byId('marks').firstChild.dataset.page", "1");
+    free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
 
 /* Lesson 8 has three parts with 15 pages in total. */
@@ -307,6 +323,8 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     free(browser_evaluate(browser, "show(marks('p')[1])"));
     browser_click(browser, "[data-do=page-back]");
     assert_value("byId('number').textContent", "page 1 of 15");
+    assert_lesson_is_a_slide();
+    browser_click(browser, "[data-do=terminal]");
     assert_page_fits_a_small_window();
     assert_value("screenBox.textContent.includes('When is an entry safe')", "false");
     /* Enter shows the next page, even after a click on Back */

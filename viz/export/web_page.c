@@ -23,7 +23,7 @@
 
 EMBED(page_html, "viz/export/web_page.html")
 EMBED(page_css, "viz/export/web_page.css")
-EMBED(phone_js, "viz/export/web_phone.js")
+EMBED(picture_js, "viz/export/web_picture.js")
 EMBED(page_js, "viz/export/web_page.js")
 
 enum { STYLES_MAX = 256, FIRST_STYLE = 0xe000 };
@@ -184,7 +184,7 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     if (strncmp(name, "style", 5) == 0) fputs(embedded_page_css, file);
     else if (strncmp(name, "colors", 6) == 0) put_colors(file, page);
     else if (strncmp(name, "script", 6) == 0)
-        fprintf(file, "%s%s", embedded_phone_js, embedded_page_js);
+        fprintf(file, "%s%s", embedded_picture_js, embedded_page_js);
     else if (strncmp(name, "frames", 6) == 0) put_compressed(file, frames, size);
     else if (strncmp(name, "name", 4) == 0) put_escaped(file, page->header->name);
     else if (strncmp(name, "about", 5) == 0) put_summary(file, page);

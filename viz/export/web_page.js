@@ -5,6 +5,7 @@ const COLUMNS = 120, ROWS = 35 /* visible rows */, FIRST_STYLE = 0xe000;
 const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
+let chosenView = "terminal"; /* or "picture" or "messages" */
 const button = action => document.querySelector(`[data-do=${action}]`);
 const isPhone = () => innerWidth < 600;
 const rowHeight = () => isPhone() ? 2 * ROW_HEIGHT : ROW_HEIGHT;
@@ -62,9 +63,8 @@ function drawRow(row) {
 }
 
 function drawScreen() {
-  const { rows } = frames[current], state = JSON.parse(frames[current].state);
-  byId("stage").className = state.onlyLogs ? "logs" : "";
-  if (isPhone() || state.onlyLogs) return byId("phone").replaceChildren(...drawPhone(state));
+  const { rows, state } = frames[current];
+  if (screenBox.hidden) return byId("picture").replaceChildren(...drawPicture(JSON.parse(state)));
   rows.forEach((row, y) => {
     const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
     if (drawn[y] === row) return;
@@ -82,6 +82,7 @@ function show(number) {
   if (next === current) return;
   current = next;
   drawScreen();
+  if (!before || before.lesson?.title !== frame.lesson?.title) spanSlider(frame.lesson?.title);
   slider.value = next;
   slider.setAttribute("aria-valuetext", `${clock(frame.time)}, ${frame.caption}`);
   caption.children[0].textContent = clock(frame.time);
@@ -227,18 +228,26 @@ function go(number) {
   location.replace("#" + current);
 }
 
-/* Show the space-time diagram or the dashboard. */
-function showMessages(on) {
-  screenBox.hidden = byId("phone").hidden = on;
-  byId("lanes").hidden = !on;
-  button("cluster").setAttribute("aria-pressed", !on);
-  button("messages").setAttribute("aria-pressed", on);
+/* Show the picture, the terminal or the space-time diagram. A phone is too small for the terminal. */
+function showView(view) {
+  chosenView = view;
+  if (view === "terminal" && isPhone()) view = "picture";
+  for (const [name, box] of Object.entries({ picture: byId("picture"), terminal: screenBox, messages: byId("lanes") })) {
+    box.hidden = name !== view;
+    button(name).setAttribute("aria-pressed", name === view);
+  }
+  document.body.classList.toggle("slide", view === "picture" && marks("p").length > 0);
+  fit();
+  drawScreen();
   followDiagram(frames[current]);
+  followChapters();
 }
 
 const actions = {
-  cluster: () => showMessages(false),
-  messages: () => showMessages(true),
+  picture: () => showView("picture"),
+  terminal: () => showView("terminal"),
+  messages: () => showView("messages"),
+  "full-screen": () => document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen?.(),
   play: () => play(!playing),
   back: () => go(current - 1),
   step: () => go(current + 1),
@@ -257,7 +266,7 @@ const actions = {
 const keys = {
   " ": "play", ArrowLeft: "back", ArrowRight: "step", "<": "election-back", ">": "election", "{": "fault-back",
   "}": "fault", "!": "failure", Enter: "page", Backspace: "page-back", ",": "back", ".": "step", Home: "first", End: "last",
-  PageDown: "page", PageUp: "page-back", "+": "faster", "-": "slower",
+  PageDown: "page", PageUp: "page-back", "+": "faster", "-": "slower", f: "full-screen",
 };
 
 function listen() {
@@ -278,7 +287,7 @@ function listen() {
     action();
   });
   diagram.addEventListener("click", clickDiagram);
-  addEventListener("resize", () => { fit(); drawScreen(); drawDiagram(frames[current].part); followDiagram(frames[current]); });
+  addEventListener("resize", () => { drawDiagram(frames[current].part); showView(chosenView); });
 }
 
 /* ---- page ---- */
@@ -298,13 +307,18 @@ function fit() {
 
 const firstSentence = text => text.replaceAll("`", "").match(/^.*?[.?!](?= |$)|^.*/)[0];
 
-function addMarks() {
-  for (const i of chapters()) {
-    const mark = document.createElement("i");
-    mark.className = frames[i].mark;
-    mark.style.left = `${100 * i / (frames.length - 1)}%`;
-    byId("marks").append(mark);
-  }
+/* Make the slider span the current lesson, or else the whole recording. Number the pages that have room. */
+function spanSlider(title) {
+  const shown = chapters().filter(i => !title || frames[i].lesson.title === title);
+  const first = title ? shown[0] : 0, { part } = frames.at(title ? shown.at(-1) : -1);
+  const last = frames.findLastIndex(frame => frame.part === part && (!title || frame.lesson?.title === title));
+  let numbered = -Infinity;
+  Object.assign(slider, { min: first, max: last });
+  byId("marks").replaceChildren(...shown.map((i, n) => {
+    const left = 100 * (i - first) / Math.max(last - first, 1), hasRoom = title && left - numbered > (isPhone() ? 5 : 2);
+    if (hasRoom) numbered = left;
+    return make("i", { class: frames[i].mark, style: `left:${left}%`, "data-page": hasRoom ? n + 1 : "" });
+  }));
 }
 
 function addChapters() {
@@ -331,11 +345,9 @@ function addChapters() {
 
 unpack(byId("frames").textContent).then(text => {
   readRecordings(text);
-  slider.max = frames.length - 1;
-  addMarks();
   addChapters();
-  fit();
   listen();
   const wanted = location.hash.slice(1);
   show(wanted ? +wanted : marks("p")[0] ?? marks("x")[0] ?? 0);
+  showView(marks("p").length > 0 ? "picture" : "terminal");
 });

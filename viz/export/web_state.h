@@ -1,6 +1,6 @@
 /* viz/export/web_state.h - describes the cluster in a frame as JSON, from which the web page draws
- * a large picture on a phone. The dashboard's own frame would be too small there.
- * Leaves the drawing to viz/export/web_phone.js. */
+ * a large picture for lessons, projectors and phones.
+ * Leaves the drawing to viz/export/web_picture.js. */
 #ifndef VIZ_EXPORT_WEB_STATE_H
 #define VIZ_EXPORT_WEB_STATE_H
 

@@ -1,5 +1,5 @@
 "use strict";
-/* Draws a frame's state (web_state.c) for a phone: a headline, the peers in a ring, and their logs. */
+/* Draws a frame's state (web_state.c) as a picture: a headline, the peers in a ring, and their logs. */
 const RING = { width: 360, height: 250, x: 128, y: 100, peers: 9 }, BOX = { width: 96, height: 46 }, TIMER_STEPS = 20;
 
 function make(tag, attributes, ...children) {
@@ -33,10 +33,14 @@ function drawPeer(peer, id, [x, y], count) {
     make("rect", { class: "timer", x: left + 8, y: 16, height: 3, width: (BOX.width - 16) * (peer.timer ?? 0) / TIMER_STEPS }));
 }
 
-/* A link is drawn if it carries a message, or if it is cut. Each direction shows only its newest message. */
+/* A link is faint unless it carries a message or is cut. Each direction shows only its newest message. */
 function drawRing({ peers, messages }) {
   const place = id => placeOf(id, peers.length), lines = [], marks = [];
   const line = (from, to, style) => lines.push(make("path", { class: style, d: `M${place(from)}L${place(to)}` }));
+  peers.forEach((peer, i) => peers.slice(0, i).forEach((other, j) => {
+    const isDown = peer.cut.includes(j + 1) || other.cut.includes(i + 1) || [peer.role, other.role].includes("dead");
+    if (!isDown) line(i + 1, j + 1, "idle");
+  }));
   peers.forEach((peer, i) => peer.cut.forEach(to => {
     const isMutual = peers[to - 1].cut.includes(i + 1);
     const isAlone = !messages.some(message => message[0] === to && message[1] === i + 1);
@@ -50,7 +54,7 @@ function drawRing({ peers, messages }) {
     const { angle, transform } = along(place(from), place(to), isShared ? 0.58 : 0.5), half = 4 + 3.6 * label.length;
     const tip = Math.min(half / Math.abs(Math.cos(angle * Math.PI / 180)), 9 / Math.abs(Math.sin(angle * Math.PI / 180)));
     line(from, to, "link");
-    marks.push(make("g", { class: "message", transform: transform + (isShared ? " translate(0 10)" : "") },
+    marks.push(make("g", { class: "message", transform: transform + (isShared ? " translate(0 10)" : "") + (label.length > 6 ? " scale(0.8)" : "") },
       make("path", { d: `M${tip - 2} -7l13 7-13 7z` }),
       make("g", { transform: `rotate(${-angle})` },
         make("rect", { x: -half, y: -9, width: 2 * half, height: 18, rx: 9 }), make("text", { y: 4 }, label))));
@@ -60,7 +64,7 @@ function drawRing({ peers, messages }) {
 }
 
 function drawEntry(term, isCommitted) {
-  if (!term) return make("span", term === 0 ? { class: "entry role" } : {}, term === 0 ? "≡" : "");
+  if (!term) return make("span", { class: term === 0 ? "entry role" : "slot" }, term === 0 ? "≡" : "");
   return make("span", { class: `entry t${term % 8} ${isCommitted ? "committed" : ""}` }, isCommitted ? term : `[${term}]`);
 }
 
@@ -69,14 +73,17 @@ function drawLogs({ peers, first, onlyLogs }, hasRing) {
   const count = Math.max(peers[0].log.length, onlyLogs ? 12 : 6), columns = [...Array(count).keys()];
   const row = (style, ...cells) => make("div", { class: style, style: `--count:${count}` }, ...cells);
   const head = row("", make("span", {}, "index"), ...columns.map(x => make("span", {}, String(first + x).slice(-3))));
-  return make("div", { id: "logs", class: peers[0].log.length > 0 || onlyLogs ? "" : "empty" }, head, ...peers.flatMap((peer, i) => [
+  const mark = (peer, x) => peer.marks?.[1] === x ? make("span", { class: "next", title: "next_index" }, "^") :
+    peer.marks?.[0] === x ? make("span", { class: "match", title: "match_index" }, "o") : make("span", {});
+  const legend = make("p", {}, "Each cell shows an entry's term. ", drawEntry(1, true), " committed ", drawEntry(1, false), " possibly uncommitted");
+  const style = `--rows:${peers.length * (hasRing ? 1 : 1.75) + 2}`;
+  return make("div", { id: "logs", class: peers[0].log.length > 0 || onlyLogs ? "" : "empty", style }, head, ...peers.flatMap((peer, i) => [
     row("log", make("span", { class: roleClass(peer.role), title: peer.role }, `${i + 1} ${peer.label}`),
-      ...peer.log.map((term, x) => drawEntry(term, x <= peer.commit))),
-    ...hasRing ? [] : [row("marks", make("span", {}),
-      ...columns.map(x => make("span", {}, ["o", "^"].filter((_, mark) => peer.marks?.[mark] === x).join(""))))]]));
+      ...columns.map(x => drawEntry(peer.log[x], x <= peer.commit))),
+    ...hasRing ? [] : [row("marks", make("span", {}), ...columns.map(x => mark(peer, x)))]]), legend);
 }
 
-function drawPhone(state) {
+function drawPicture(state) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers;
   return [make("p", {}, make("b", { class: state.verdict }, state.verdict), state.summary.slice(0, 2).join(" ")),
     ...hasRing ? [drawRing(state)] : [], drawLogs(state, hasRing)];
