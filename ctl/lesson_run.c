@@ -58,14 +58,21 @@ static struct latch *lesson_clock(const struct running_lesson *lesson)
     return region_clock(lesson->supervisor.cluster->region);
 }
 
+static bool is_timed_wait(const struct step *step)
+{
+    return step != NULL && step->kind == STEP_WAIT && step->time_ns > 0;
+}
+
 /* Speed up the clock if the reader has pressed Enter during a running lesson. Save the plan's own
  * rate in page.rate_ppm, so that it can be restored after the next page. */
 static void speed_up(struct running_lesson *lesson)
 {
     uint64_t rate_ppm = cluster_clock_rate(lesson->supervisor.cluster);
-    if (lesson->reader.continued == lesson->continued || rate_ppm == FAST_PPM) return;
-    lesson->page.rate_ppm = rate_ppm;
-    cluster_set_clock_rate(lesson->supervisor.cluster, FAST_PPM);
+    if (lesson->reader.continued == lesson->continued) return;
+    uint64_t plan_ppm = lesson->page.rate_ppm = lesson->plan_rate_ppm;
+    /* without a limit, a slow rate is there to catch a brief moment */
+    uint64_t wanted_ppm = is_timed_wait(lesson->step) || plan_ppm >= PPM ? FAST_PPM : plan_ppm;
+    if (rate_ppm != wanted_ppm) cluster_set_clock_rate(lesson->supervisor.cluster, wanted_ppm);
 }
 
 /* Show a page until the reader continues. `enter` is the label of the Enter key. */
@@ -131,7 +138,7 @@ static void limit_clock(struct running_lesson *lesson, const struct step *step)
 {
     if (step == lesson->step) return;
     lesson->step = step;
-    bool waits = step != NULL && step->kind == STEP_WAIT && step->time_ns > 0;
+    bool waits = is_timed_wait(step);
     clock_stop_at(lesson_clock(lesson), real_now_ns(),
                   waits ? lesson->live.cluster_ns + step->time_ns : 0);
     if (is_returning(lesson) && lesson->page.state == LESSON_RUNS) {

@@ -136,6 +136,31 @@ static void replay_elects_the_same_leader(void **state)
     assert_int_equal(terminal_close(&terminal), 0);
 }
 
+/* Page 3 of lesson 1 shows the cluster exactly 4 ms after peer 2 has timed out. */
+static void speeding_up_does_not_overshoot_the_next_page(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal = { .name = "learn" };
+    static const char *const words[] = { "learn", "1", NULL };
+    terminal_open(&terminal, 80, 24, words);
+    WAIT_UNTIL(is_on_page(&terminal, "waits", "have just started"));
+    json_decref(terminal_ask(&terminal, "next\n"));
+    WAIT_UNTIL(is_on_page(&terminal, "waits", "running down"));
+    json_decref(terminal_ask(&terminal, "next\n"));
+    WAIT_UNTIL(!is_on_page(&terminal, "waits", "running down"));
+    json_decref(terminal_ask(&terminal, "next\n"));
+    WAIT_UNTIL(is_on_page(&terminal, "waits", ""));
+    json_t *status = terminal_ask(&terminal, "status\n");
+    /* if this test was too slow, the second `next` has turned page 3 instead */
+    if (strstr(json_text(json_object_get(status, "lesson"), "text"), "first timer") != NULL)
+        assert_float_equal(
+            json_number_value(json_object_get(json_object_get(status, "clock"), "now_ms")),
+            1657.767, 0.01);
+    json_decref(status);
+    json_decref(terminal_ask(&terminal, "down\n"));
+    assert_int_equal(terminal_close(&terminal), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -144,6 +169,7 @@ int main(void)
         IN_SANDBOX(reader_reaches_pages_of_other_parts),
         IN_SANDBOX(command_on_an_earlier_page_runs_there),
         IN_SANDBOX(replay_elects_the_same_leader),
+        IN_SANDBOX(speeding_up_does_not_overshoot_the_next_page),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
