@@ -70,6 +70,8 @@ static bool is_variation(const struct feed_line *line, const struct trace_event 
     if (feed_is_milestone(event->kind) || trace_topic(event->kind) == TOPIC_TERM) return false;
     if (event->kind == TRACE_PROPOSED && event->time_ns > line->event.time_ns + MERGE_WINDOW_NS)
         return false; /* a write that comes much later gets a new line (FD1) */
+    if (feed_is_routine(event->kind) && event->time_ns > line->event.time_ns + NS_PER_S)
+        return false; /* otherwise an old entry would seem to be replicated after its commit */
     return feed_is_frequent(event->kind) || line->peers == peer_bit(event->self);
 }
 

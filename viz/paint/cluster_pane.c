@@ -78,7 +78,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         { !diagram->is_still && has_leader, INK_LEADER, GLYPH_MESSAGE,
           diagram->is_busy ? "entries" : "heartbeat" },
         { is_live && !has_leader && diagram->messages > 0, INK_CANDIDATE, GLYPH_MESSAGE,
-          "in slow motion" },
+          "replayed slowly" },
         { cut, INK_BAD, GLYPH_LINK_CUT, "cut link" },
         { faulty, INK_FAULT, GLYPH_LINK_FAULTY, "faulty link" },
         { held, INK_PLAIN, GLYPH_HELD, "held message" },

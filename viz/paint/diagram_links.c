@@ -72,13 +72,21 @@ static bool is_active(const struct diagram *diagram, uint32_t id)
            peer->page.role != FOLLOWER;
 }
 
+/* Return true if messages can travel between two peers, in at least one direction. */
+static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
+{
+    const struct model_peer *peer = diagram->model->cluster.peer;
+    return peer[a].process.alive && peer[b].process.alive &&
+           !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
+}
+
 void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b)
 {
     const struct rectangle *badge = diagram->placement.badge;
     if (a == b || peer_in(diagram->wired[a], b)) return;
-    /* on a shared trunk, a cut would seem to affect the other wires */
+    /* on a shared trunk, a cut or a dead peer would seem to affect the other wires */
     bool is_cut = diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut;
-    peer_set ends = is_cut ? 0 : peer_bit(a) | peer_bit(b);
+    peer_set ends = is_cut || !is_usable(diagram, a, b) ? 0 : peer_bit(a) | peer_bit(b);
     diagram->wire[a][b] = wires_add(diagram->wires, badge[a], badge[b], ends);
     diagram->wire[b][a] = wire_reversed(&diagram->wire[a][b]);
     diagram->wired[a] |= peer_bit(b);
@@ -138,14 +146,6 @@ static void add_wires(struct diagram *diagram)
             if (is_selected(diagram, a, b) || (diagram_is_faulty(diagram, a, b) && !is_implied))
                 diagram_add_wire(diagram, a, b);
         }
-}
-
-/* Return true if messages can travel between two peers, in at least one direction. */
-static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
-{
-    const struct model_peer *peer = diagram->model->cluster.peer;
-    return peer[a].process.alive && peer[b].process.alive &&
-           !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
 }
 
 static enum ink wire_ink(const struct diagram *diagram, uint32_t a, uint32_t b)

@@ -90,6 +90,8 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     bool is_to_dead = transit->end == 0 && !model->cluster.peer[to].process.alive;
     /* Messages to a dead peer disappear when they arrive, and do not reappear when it restarts. */
     if (!is_event && (transit->end == TRACE_LOST_DEAD || (is_to_dead && progress >= 1))) return;
+    /* a message that has really arrived must not seem to leave a dead peer */
+    if (!is_event && transit->end != 0 && !model->cluster.peer[from].process.alive) return;
     bool is_stopped = transit->end == TRACE_LOST_CUT && !is_event;
     if (is_stopped && progress >= 0.5) return;
     if (is_cut && progress < 0.5) progress = MIN_OF(progress, CUT_PROGRESS);
