@@ -11,6 +11,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 
@@ -310,6 +311,9 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     lesson->page.pages = lesson_count_pages(config->number);
     const char *letters = strstr(config->part->plan, "\n# letters: ");
     if (letters != NULL) sscanf(letters, "\n# letters: %7s", lesson->page.peer_letters);
+    const char *watch = strstr(config->part->plan, "\n# watch: ");
+    if (watch != NULL) lesson->page.watched_peer = strtoul(strchr(watch, ':') + 1, NULL, 10);
+    if (config->first_page > lesson->page.page + 1) lesson->page.wanted_page = config->first_page;
     lesson->supervisor.lesson_reader = &lesson->reader;
     mark_running(lesson);
     live_backend_open(&lesson->live, &lesson->supervisor);

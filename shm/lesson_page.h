@@ -20,6 +20,8 @@ struct lesson_page {
     /* 1 if the lesson stopped early, for example because the user changed the cluster. The state is
      * then LESSON_OVER, and continuing returns to page number `page`. */
     uint64_t is_on_hold;
+    uint64_t wanted_page;  /* the lesson turns all pages before this one by itself; 0: none */
+    uint64_t watched_peer; /* the follower that the text is about, or 0 */
     /* for each peer from 1, its letter in a figure of the paper, or "-"; see strip_peer_label */
     char peer_letters[8];
     char title[96];  /* title of the lesson; all three strings are null-terminated */

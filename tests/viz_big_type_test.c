@@ -29,7 +29,7 @@ static void figure_7_has_wide_cells_and_letters_on_a_small_screen(void **state)
     struct model *model = scene_figure_7();
     state_derive(&model->cluster);
     assert_true(page_shows(model, PANE_LOG, " index    1     2     3 "));
-    assert_true(page_shows(model, PANE_LOG, " 7 (f)   1     1     1   [ 2 ] [ 2 ] "));
+    assert_true(page_shows(model, PANE_LOG, " 7 (f)   1     1     1    [2]   [2] "));
     free(model);
 }
 
@@ -39,6 +39,78 @@ static void next_index_has_a_labeled_mark(void **state)
     struct model *model = scene_figure_7();
     state_derive(&model->cluster);
     assert_true(page_shows(model, PANE_LOG, " ^next"));
+    free(model);
+}
+
+static void colors_depend_on_the_watched_peer(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_figure_7();
+    state_derive(&model->cluster);
+    char *frames[2];
+    for (uint32_t i = 0; i < COUNT(frames); i++) {
+        struct view *view = new_view(model, false);
+        model->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1 };
+        model->lesson.pane = PANE_LOG;
+        model->lesson.watched_peer = i == 0 ? 7 : 6;
+        strip_update(view, model);
+        view->selected = model->cluster.leader;
+        frames[i] = frame_colors(model, view, 80, 24);
+        free(view);
+    }
+    assert_string_not_equal(frames[0], frames[1]);
+    for (uint32_t i = 0; i < COUNT(frames); i++) free(frames[i]);
+    free(model);
+}
+
+static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    for (uint32_t id = 1; id <= 5; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        *page = (struct status_page){ .term = 5, .first_index = 1, .last_index = 2 };
+        page->term_runs[page->term_run_count++] = (struct term_run){ 1, 3 };
+        model->cluster.link[id][1].rule.cut = model->cluster.link[1][id].rule.cut = id != 1;
+    }
+    struct model_peer *candidate = &model->cluster.peer[5];
+    candidate->page.role = CANDIDATE;
+    candidate->page.votes = peer_bit(4) | peer_bit(5);
+    candidate->rejections = peer_bit(2) | peer_bit(3);
+    candidate->vote_term = model->cluster.peer[4].page.voted_for = 5;
+    state_derive(&model->cluster);
+    struct trace_event deletion = { .kind = TRACE_TRUNCATED, .self = 2 };
+    deletion.first_index = deletion.last_index = deletion.entry_term = 2;
+    model_event(model, &deletion, &model->cluster, 0);
+    model->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = PANE_LOG };
+    strip_update(view, model);
+    char *frame = frame_text(model, view, 80, 24);
+    static const char *const texts[] = { "candidate      term 5", "yes 4 5  no 2 3", "voted for 5",
+                                         "isolated", "was 2" };
+    for (size_t i = 0; i < COUNT(texts); i++) assert_non_null(strstr(frame, texts[i]));
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void replay_hides_earlier_pages_and_ignores_enter(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    model->lesson = (struct lesson_page){ .state = LESSON_WAITS, .wanted_page = 3, .text = "Hi." };
+    for (uint64_t page = 1; page <= 3; page++) {
+        model->lesson.page = model->lesson.say_count = page;
+        strip_update(view, model);
+        char *frame = frame_text(model, view, 80, 24);
+        assert_int_equal(strstr(frame, "returning to page 3") != NULL, page < 3);
+        assert_int_equal(strstr(frame, "Hi.") != NULL, page == 3);
+        strip_forward(view, model);
+        assert_string_equal(view->outgoing, page < 3 ? "" : "next");
+        free(frame);
+    }
+    free(view);
     free(model);
 }
 
@@ -72,6 +144,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(figure_7_has_wide_cells_and_letters_on_a_small_screen),
         cmocka_unit_test(next_index_has_a_labeled_mark),
+        cmocka_unit_test(colors_depend_on_the_watched_peer),
+        cmocka_unit_test(short_figure_shows_roles_votes_and_overwritten_entries),
+        cmocka_unit_test(replay_hides_earlier_pages_and_ignores_enter),
         cmocka_unit_test(columns_do_not_depend_on_the_logs),
         cmocka_unit_test(peers_without_a_majority_are_labeled),
     };

@@ -89,6 +89,18 @@ const char *summary_peer(const struct cluster_state *state, uint32_t id)
     return role_name((uint32_t)MIN_OF(peer->page.role, ROLE_COUNT));
 }
 
+const char *summary_cut_off(const struct cluster_state *state, uint32_t id)
+{
+    uint32_t cuts = 0, mutual = 0;
+    for (uint32_t from = 1; from <= state->peers; from++) {
+        if (from == id || !state->link[from][id].rule.cut) continue;
+        cuts++;
+        mutual += state->link[id][from].rule.cut;
+    }
+    if (2 * cuts < state->peers) return NULL;
+    return mutual < cuts ? "links cut" : cuts + 1 == state->peers ? "isolated" : "minority";
+}
+
 /* ---- sentences ---- */
 
 static struct out begin_sentence(struct summary *summary)

@@ -17,6 +17,8 @@ void summary_write(const struct cluster_state *state, struct summary *summary);
 /* Return a peer's current state: its role, or a more important state such as "dead", "disk error",
  * "leader (cut)" or "stale leader". The longest result has 13 characters. */
 const char *summary_peer(const struct cluster_state *state, uint32_t peer);
+/* Return a label for a peer that can't receive messages from a majority, or NULL. */
+const char *summary_cut_off(const struct cluster_state *state, uint32_t id);
 /* Return true if peer `id` is a stale leader: either a majority is in a newer term (see
  * state_is_outdated), or a newer term exists and the peer has been replaced or cannot reach a
  * majority. */

@@ -129,19 +129,6 @@ static void paint_exchange(const struct area *area, const struct exchange *excha
     else put_glyph(area, 1, x, ink, GLYPH_MESSAGE_LEFT);
 }
 
-/* Return a label for a peer that can't receive messages from a majority, or NULL. */
-static const char *cut_off_label(const struct cluster_state *cluster, uint32_t id)
-{
-    uint32_t cuts = 0, mutual = 0;
-    for (uint32_t from = 1; from <= cluster->peers; from++) {
-        if (from == id || !cluster->link[from][id].rule.cut) continue;
-        cuts++;
-        mutual += cluster->link[id][from].rule.cut;
-    }
-    if (2 * cuts < cluster->peers) return NULL;
-    return mutual < cuts ? "links cut" : cuts + 1 == cluster->peers ? "isolated" : "minority";
-}
-
 /* ---- peers ---- */
 
 /* Draw a follower's timer, or the votes of a candidate or leader, in the colors of the card. */
@@ -219,7 +206,7 @@ static void paint_row(const struct area *row, const struct table *table, const s
 {
     const struct model_peer *peer = &model->cluster.peer[id];
     struct area messages = area_part(row, row->rows / 2 - 1, 0, BIG_ROWS, MESSAGE_COLUMNS - 1);
-    const char *label = cut_off_label(&model->cluster, id);
+    const char *label = summary_cut_off(&model->cluster, id);
     put_hit(row, 0, 0, row->rows, row->columns, (struct hit){ HIT_PEER, id, 0 });
     paint_exchange(&messages, exchange, id);
     if (label != NULL)

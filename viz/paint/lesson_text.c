@@ -9,6 +9,7 @@ enum { WIDE = 120, TITLE_MAX = 26, STRIP_ROWS = 7, CAPTION_COLUMNS = 104 };
 
 static const char *shown_text(const struct view *view)
 {
+    if (strip_is_returning(view)) return "The lesson is replaying its earlier steps.";
     return strip_is_active(view) ? strip_shown(&view->strip)->page.text : "Setting up the cluster.";
 }
 
@@ -55,6 +56,11 @@ static void paint_title(const struct area *area, const struct view *view)
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
                      TITLE_MAX, page->title);
+    if (strip_is_returning(view)) {
+        put_text(area, 0, x + 2, INK_BAR_WARN, "returning to page %u",
+                 (unsigned)strip->lesson.wanted_page);
+        return;
+    }
     if (!strip_is_active(view)) return;
     put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
              (unsigned)page->page, (unsigned)page->pages);

@@ -17,6 +17,11 @@ bool strip_is_active(const struct view *view)
     return view->strip.count > 0;
 }
 
+bool strip_is_returning(const struct view *view)
+{
+    return view->strip.lesson.page < view->strip.lesson.wanted_page;
+}
+
 /* Return true if the lesson is waiting for the user. */
 static bool is_waiting(const struct lesson_strip *strip)
 {
@@ -113,6 +118,7 @@ bool strip_uses_enter(const struct view *view)
 void strip_forward(struct view *view, const struct model *model)
 {
     struct lesson_strip *strip = &view->strip;
+    if (strip_is_returning(view)) return;
     if (strip->back > 0) show_page(view, strip->back - 1);
     else if (view->past) show_page(view, 0);
     else if (model->view_ns >= strip->ignores_until_ns) {
@@ -130,6 +136,7 @@ void strip_back(struct view *view)
 {
     uint64_t page = strip_shown(&view->strip)->page.page;
     uint64_t lesson = strip_shown(&view->strip)->page.number;
+    if (strip_is_returning(view)) return;
     if (view->strip.back + 1 < view->strip.count) show_page(view, view->strip.back + 1);
     else if (page > 1) request_page(view, lesson, page - 1);
     else view_show_message(view, false, "this is the first page; :lesson N starts another lesson");
