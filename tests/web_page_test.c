@@ -125,6 +125,19 @@ static void keys_match_the_dashboard(void **state)
     assert_value("frames[current].mark", "f");
 }
 
+static void candidate_has_one_vote_mark_per_peer(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_value(
+        "frames.flatMap(frame => JSON.parse(frame.state).peers.flatMap((peer, i) => "
+        "peer.votes ? [peer.votes.length + peer.votes[i]] : [])).reduce((a, b) => a === b && a)",
+        "5y");
+    assert_value("drawPeer({ role: 'candidate', term: 2, votes: 'n?y' }, 3, [0, 0], "
+                 "3).lastChild.textContent",
+                 "×○●");
+}
+
 static void page_plays_at_the_chosen_speed(void **state)
 {
     UNUSED(state);
@@ -288,10 +301,31 @@ static void assert_lesson_is_a_slide(void)
     browser_set_screen(browser, &looks[2]);
     assert_value("screenBox.hidden && parseFloat(getComputedStyle(byId('text')).fontSize) > 20",
                  "true");
-    assert_value("marks('p').filter(i => (show(i), ['stage', 'logs', 'lesson'].map(byId).some(box "
+    assert_value("marks('p').filter(i => (show(i), [...document.querySelectorAll('#stage, #stage "
+                 ".logs, #lesson')].some(box "
                  "=> box.scrollHeight > box.clientHeight + 1))).join()",
                  "");
     assert_value("slider.min == marks('p')[0] && byId('marks').firstChild.dataset.page", "1");
+    free(browser_evaluate(browser, "show(marks('p')[0])"));
+}
+
+/* The picture of lesson 8 says what the terminal says, and has no unused columns or marks. */
+static void assert_picture_matches_lesson(void)
+{
+    assert_value("show(marks('p')[4]) ?? document.querySelector('.badges').textContent",
+                 "bug commit-by-countingUNSAFE: early commit");
+    assert_value("document.querySelector('.log').children.length <= 5", "true");
+    assert_value("document.querySelector('.logs .marks')", "null");
+    assert_value("marks('p').some(i => (show(i), /1 dead/.test(document.querySelector('.logs')"
+                 ".innerText)))",
+                 "true");
+    assert_value("[...byId('marks').children].filter(mark => mark.dataset.page).every((mark, i, "
+                 "all) => i === 0 || mark.offsetLeft - all[i - 1].offsetLeft >= 20)",
+                 "true");
+    assert_value("readPage('', 'Press `T`.', '1').text.endsWith('Press `T`.')", "true");
+    assert_value("dispatchEvent(new Event('beforeprint')) && "
+                 "byId('handout').querySelectorAll('.picture + p').length",
+                 "15");
     free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
 
@@ -312,7 +346,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_value("byId('number').textContent", "page 1 of 15");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
-    assert_value("document.querySelector('#logs .log').textContent === '1 1[2]'", "true");
+    assert_value("document.querySelector('.logs .log').textContent.slice(-4)", "1[2]");
     assert_nothing_is_clipped();
     /* the menu lists all pages */
     assert_value("byId('pages').selectedIndex + ' of ' + byId('pages').length", "1 of 15");
@@ -323,6 +357,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     free(browser_evaluate(browser, "show(marks('p')[1])"));
     browser_click(browser, "[data-do=page-back]");
     assert_value("byId('number').textContent", "page 1 of 15");
+    assert_picture_matches_lesson();
     assert_lesson_is_a_slide();
     browser_click(browser, "[data-do=terminal]");
     assert_page_fits_a_small_window();
@@ -337,6 +372,17 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_value("screenBox.textContent.includes('+1 entry')", "false");
 }
 
+static void key_and_button_toggle_full_screen(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    browser_set_screen(browser, &looks[2]);
+    browser_click(browser, "[data-do=full-screen]");
+    assert_value("document.fullscreenElement !== null", "true");
+    browser_press(browser, "f");
+    assert_value("document.fullscreenElement", "null");
+}
+
 static void page_causes_no_errors(void **state)
 {
     UNUSED(state);
@@ -349,12 +395,14 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(frames_match_the_dashboard),
         cmocka_unit_test(keys_match_the_dashboard),
+        cmocka_unit_test(candidate_has_one_vote_mark_per_peer),
         cmocka_unit_test(page_plays_at_the_chosen_speed),
         cmocka_unit_test(controls_stay_in_place),
         cmocka_unit_test(mouse_and_touch_work),
         cmocka_unit_test(page_fits_a_small_window),
         cmocka_unit_test(page_contains_the_text_of_a_lesson),
         cmocka_unit_test(recorded_lesson_can_be_read_on_a_phone),
+        cmocka_unit_test(key_and_button_toggle_full_screen),
         cmocka_unit_test(page_causes_no_errors),
     };
     return cmocka_run_group_tests(tests, open_page, close_page);

@@ -6,6 +6,7 @@ const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
 let chosenView = "terminal"; /* or "picture" or "messages" */
+const grids = new Map(); /* by lesson title */
 const button = action => document.querySelector(`[data-do=${action}]`);
 const isPhone = () => innerWidth < 600;
 const rowHeight = () => isPhone() ? 2 * ROW_HEIGHT : ROW_HEIGHT;
@@ -24,7 +25,8 @@ function readPage(title, text, closes) {
   const sentences = text.split(/(?<=[.!?]) /);
   const first = closes ? sentences.findIndex(s => /\b(press|try it|yourself|you control)\b|type `|` selects/i.test(s)) : -1;
   if (first < 0) return { title, text };
-  return { title, text: sentences.slice(0, first).join(" ") || "This is the end of the lesson.",
+  if (first === 0) return { title, text: `Exercise for \`ringside learn ${closes}\`: ${text}` };
+  return { title, text: sentences.slice(0, first).join(" "),
     exercise: `Run \`ringside learn ${closes}\` and go to this page. ${sentences.slice(first).join(" ")}` };
 }
 
@@ -62,9 +64,20 @@ function drawRow(row) {
   });
 }
 
+/* A lesson's logs have only the columns that it uses, and marks only if it explains them. */
+function gridOf(title) {
+  if (grids.has(title)) return grids.get(title);
+  const own = frames.filter(frame => frame.lesson?.title === title);
+  const hasMarks = own.some(frame => /next_index|`\^`/.test(frame.lesson.text));
+  const columns = Math.max(...own.map(frame => columnsOf(JSON.parse(frame.state), hasMarks)));
+  return grids.set(title, { hasMarks, columns }).get(title);
+}
+
+const pictureOf = ({ state, lesson }) => drawPicture(JSON.parse(state), lesson ? gridOf(lesson.title) : undefined);
+
 function drawScreen() {
-  const { rows, state } = frames[current];
-  if (screenBox.hidden) return byId("picture").replaceChildren(...drawPicture(JSON.parse(state)));
+  const { rows } = frames[current];
+  if (screenBox.hidden) return byId("picture").replaceChildren(...pictureOf(frames[current]));
   rows.forEach((row, y) => {
     const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
     if (drawn[y] === row) return;
@@ -238,6 +251,7 @@ function showView(view) {
   }
   document.body.classList.toggle("slide", view === "picture" && marks("p").length > 0);
   fit();
+  spanSlider(frames[current].lesson?.title);
   drawScreen();
   followDiagram(frames[current]);
   followChapters();
@@ -287,6 +301,8 @@ function listen() {
     action();
   });
   diagram.addEventListener("click", clickDiagram);
+  addEventListener("beforeprint", drawHandout);
+  button("full-screen").hidden = !document.fullscreenEnabled;
   addEventListener("resize", () => { drawDiagram(frames[current].part); showView(chosenView); });
 }
 
@@ -312,10 +328,11 @@ function spanSlider(title) {
   const shown = chapters().filter(i => !title || frames[i].lesson.title === title);
   const first = title ? shown[0] : 0, { part } = frames.at(title ? shown.at(-1) : -1);
   const last = frames.findLastIndex(frame => frame.part === part && (!title || frame.lesson?.title === title));
+  const LABEL_WIDTH = 22, width = byId("marks").clientWidth;
   let numbered = -Infinity;
   Object.assign(slider, { min: first, max: last });
   byId("marks").replaceChildren(...shown.map((i, n) => {
-    const left = 100 * (i - first) / Math.max(last - first, 1), hasRoom = title && left - numbered > (isPhone() ? 5 : 2);
+    const left = 100 * (i - first) / Math.max(last - first, 1), hasRoom = title && (left - numbered) / 100 * width >= LABEL_WIDTH;
     if (hasRoom) numbered = left;
     return make("i", { class: frames[i].mark, style: `left:${left}%`, "data-page": hasRoom ? n + 1 : "" });
   }));
@@ -343,6 +360,22 @@ function addChapters() {
   }
 }
 
+/* A printout has the picture and the text of each lesson page, or else of each election and fault. */
+function drawHandout() {
+  const shown = chapters().length > 0 ? chapters().map(i => frames[i]) : [frames[current]];
+  byId("handout").replaceChildren(...shown.flatMap(frame => {
+    const { lesson } = frame, pages = shown.filter(other => other.lesson?.title === lesson?.title), n = pages.indexOf(frame);
+    return [n === 0 ? make("h1", {}, lesson?.title ?? byId("about").textContent) : "", make("section", {},
+      make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
+      make("div", { class: "picture" }, ...pictureOf(frame)), make("p", {}, ...markUp(lesson?.text ?? frame.caption)),
+      lesson?.exercise ? make("p", {}, make("b", {}, "Exercise: "), ...markUp(lesson.exercise)) : "")];
+  }));
+}
+
+/* An open frame delays the load event. Otherwise, `chromium --print-to-pdf` could print before the page is ready. */
+const loading = document.body.appendChild(make("iframe", { hidden: "" }));
+loading.contentDocument.open();
+
 unpack(byId("frames").textContent).then(text => {
   readRecordings(text);
   addChapters();
@@ -350,4 +383,4 @@ unpack(byId("frames").textContent).then(text => {
   const wanted = location.hash.slice(1);
   show(wanted ? +wanted : marks("p")[0] ?? marks("x")[0] ?? 0);
   showView(marks("p").length > 0 ? "picture" : "terminal");
-});
+}).finally(() => { loading.contentDocument.close(); loading.remove(); });

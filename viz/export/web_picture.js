@@ -1,6 +1,7 @@
 "use strict";
 /* Draws a frame's state (web_state.c) as a picture: a headline, the peers in a ring, and their logs. */
 const RING = { width: 360, height: 250, x: 128, y: 100, peers: 9 }, BOX = { width: 96, height: 46 }, TIMER_STEPS = 20;
+const VOTES = { y: "●", n: "×", "?": "○" }, COLUMNS_MAX = 12;
 
 function make(tag, attributes, ...children) {
   const node = /^(svg|g|rect|path|text)$/.test(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
@@ -29,7 +30,7 @@ function drawPeer(peer, id, [x, y], count) {
     make("rect", { x: left, y: top, ...BOX, rx: 8 }),
     make("text", { y: -6, class: "name", ...name.length > 10 && { textLength: BOX.width - 8, lengthAdjust: "spacingAndGlyphs" } }, name),
     make("text", { y: 9 }, `term ${peer.term}`),
-    peer.votes ? make("text", { y: 20, class: "votes" }, "●".repeat(peer.votes).padEnd(count, "○")) :
+    peer.votes ? make("text", { y: 20, class: "votes" }, peer.votes.replace(/./g, vote => VOTES[vote])) :
     make("rect", { class: "timer", x: left + 8, y: 16, height: 3, width: (BOX.width - 16) * (peer.timer ?? 0) / TIMER_STEPS }));
 }
 
@@ -68,23 +69,34 @@ function drawEntry(term, isCommitted) {
   return make("span", { class: `entry t${term % 8} ${isCommitted ? "committed" : ""}` }, isCommitted ? term : `[${term}]`);
 }
 
+/* Return the number of log columns that a state needs. */
+const columnsOf = ({ peers }, hasMarks) =>
+  Math.min(COLUMNS_MAX, Math.max(...peers.flatMap(peer => [peer.log.length, hasMarks && peer.marks ? peer.marks[1] + 1 : 0])));
+
 /* Without a ring, the logs also show the roles. The leader's match_index and next_index go below a log. */
-function drawLogs({ peers, first, onlyLogs }, hasRing) {
-  const count = Math.max(peers[0].log.length, onlyLogs ? 12 : 6), columns = [...Array(count).keys()];
+function drawLogs({ peers, first, onlyLogs }, hasRing, grid) {
+  const count = Math.max(peers[0].log.length, onlyLogs ? grid.columns : Math.min(grid.columns, 6), 2), columns = [...Array(count).keys()];
+  const hasMarks = onlyLogs && grid.hasMarks;
+  const role = peer => !hasRing && peer.role !== "follower" ? make("small", {}, peer.role) : "";
   const row = (style, ...cells) => make("div", { class: style, style: `--count:${count}` }, ...cells);
   const head = row("", make("span", {}, "index"), ...columns.map(x => make("span", {}, String(first + x).slice(-3))));
   const mark = (peer, x) => peer.marks?.[1] === x ? make("span", { class: "next", title: "next_index" }, "^") :
     peer.marks?.[0] === x ? make("span", { class: "match", title: "match_index" }, "o") : make("span", {});
   const legend = make("p", {}, "Each cell shows an entry's term. ", drawEntry(1, true), " committed ", drawEntry(1, false), " possibly uncommitted");
-  const style = `--rows:${peers.length * (hasRing ? 1 : 1.75) + 2}`;
-  return make("div", { id: "logs", class: peers[0].log.length > 0 || onlyLogs ? "" : "empty", style }, head, ...peers.flatMap((peer, i) => [
-    row("log", make("span", { class: roleClass(peer.role), title: peer.role }, `${i + 1} ${peer.label}`),
+  const style = `--rows:${peers.length * (hasMarks ? 1.75 : hasRing ? 1 : 1.15) + 2}`;
+  const kind = hasRing ? (peers[0].log.length > 0 ? "" : "empty") : count > 6 ? "" : "few";
+  return make("div", { class: `logs ${kind}`, style }, head, ...peers.flatMap((peer, i) => [
+    row(peer.role === "dead" ? "log down" : "log",
+      make("span", { class: roleClass(peer.role), title: peer.role }, `${i + 1} ${peer.label}`, role(peer)),
       ...columns.map(x => drawEntry(peer.log[x], x <= peer.commit))),
-    ...hasRing ? [] : [row("marks", make("span", {}), ...columns.map(x => mark(peer, x)))]]), legend);
+    ...hasMarks ? [row("marks", make("span", {}), ...columns.map(x => mark(peer, x)))] : []]), legend);
 }
 
-function drawPicture(state) {
+/* `grid` is the same on all pages of a lesson, so that the cells stay in place. */
+function drawPicture(state, grid = { columns: 6 }) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers;
-  return [make("p", {}, make("b", { class: state.verdict }, state.verdict), state.summary.slice(0, 2).join(" ")),
-    ...hasRing ? [drawRing(state)] : [], drawLogs(state, hasRing)];
+  const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
+    make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")));
+  return [make("p", { class: state.bug || state.violation ? "broken" : "" }, badges, make("span", {}, state.summary.slice(0, 2).join(" "))),
+    ...hasRing ? [drawRing(state)] : [], drawLogs(state, hasRing, grid)];
 }

@@ -31,6 +31,18 @@ static int column_of(uint64_t index, uint64_t first)
     return index < first ? -1 : (int)MIN_OF(index - first, ENTRIES_MAX);
 }
 
+/* Return one character for each peer: y if it has voted for the candidate, n if it has rejected the
+ * candidate, and ? if it has not answered. */
+static json_t *votes_json(const struct model_peer *candidate, uint32_t peers)
+{
+    char votes[8 * sizeof(peer_set)];
+    for (uint32_t id = 1; id <= peers; id++)
+        votes[id - 1] = peer_in(state_votes(candidate), id)        ? 'y'
+                        : peer_in(state_rejections(candidate), id) ? 'n'
+                                                                   : '?';
+    return json_stringn(votes, peers);
+}
+
 static json_t *peer_json(const struct cluster_state *cluster, const struct view *view, uint32_t id,
                          uint64_t first)
 {
@@ -48,7 +60,7 @@ static json_t *peer_json(const struct cluster_state *cluster, const struct view 
     if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
     if (peer->page.role == CANDIDATE && peer->page.votes != 0)
-        json_object_set_new(json, "votes", json_integer(peer_count(state_votes(peer))));
+        json_object_set_new(json, "votes", votes_json(peer, cluster->peers));
     if (view->pane == PANE_LOG && cluster->leader != 0 && cluster->leader != id) {
         const struct follower_progress *marks = &cluster->peer[cluster->leader].page.followers[id];
         json_object_set_new(json, "marks",
@@ -95,6 +107,10 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
                               "onlyLogs", view->pane == PANE_LOG, "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));
+    if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));
+    if (cluster->page.violations > 0)
+        json_object_set_new(state, "violation",
+                            json_string(failure_find(cluster->page.first_violation)->title));
     json_dumpf(state, file, JSON_COMPACT | JSON_ENSURE_ASCII);
     json_decref(state);
 }
