@@ -15,6 +15,18 @@ int cluster_columns(uint32_t peers)
     return 3 * BADGE_COLUMNS + spare;
 }
 
+static const char ISOLATED[] = " isolated ";
+
+/* Get the place of a peer's label "isolated": on the lower edge of its box, or next to a badge
+ * without a box. Return false if the peer has no such label. */
+static bool place_isolated(const struct diagram *diagram, uint32_t id, struct point *place)
+{
+    struct rectangle badge = diagram->placement.badge[id];
+    place->y = badge.rows > 1 ? badge.y + badge.rows - 1 : badge.y > 0 ? badge.y - 1 : 1;
+    place->x = badge.x + (badge.columns - (int)strlen(ISOLATED)) / 2;
+    return diagram->placement.sides == 1 && diagram_is_isolated(diagram, id);
+}
+
 /* Keep wires and labels away from the badges. */
 static void reserve_badges(const struct diagram *diagram)
 {
@@ -23,16 +35,9 @@ static void reserve_badges(const struct diagram *diagram)
         wires_avoid(diagram->wires, badge);
         for (int y = 0; y < badge.rows; y++)
             diagram_reserve(diagram, (struct point){ badge.y + y, badge.x }, badge.columns);
+        struct point p;
+        if (place_isolated(diagram, id, &p)) diagram_reserve(diagram, p, (int)strlen(ISOLATED));
     }
-}
-
-/* Write "isolated" on the lower edge of a peer's box, or next to a badge without a box. */
-static void paint_isolated(const struct diagram *diagram, uint32_t id)
-{
-    static const char text[] = " isolated ";
-    struct rectangle badge = diagram->placement.badge[id];
-    int y = badge.rows > 1 ? badge.y + badge.rows - 1 : badge.y > 0 ? badge.y - 1 : 1;
-    put_text(diagram->area, y, badge.x + (badge.columns - (int)strlen(text)) / 2, INK_BAD, text);
 }
 
 static void paint_badges(const struct diagram *diagram)
@@ -42,8 +47,9 @@ static void paint_badges(const struct diagram *diagram)
         struct rectangle at = diagram->placement.badge[id];
         struct area badge = area_part(diagram->area, at.y, at.x, at.rows, at.columns);
         paint_badge(&badge, diagram->model, diagram->view, id);
-        if (diagram->placement.sides == 1 && diagram_is_isolated(diagram, id))
-            paint_isolated(diagram, id);
+        struct point p;
+        if (place_isolated(diagram, id, &p))
+            put_text(diagram->area, p.y, p.x, INK_BAD, "%s", ISOLATED);
     }
     for (uint32_t a = 1; a <= peers; a++)
         for (uint32_t b = a + 1; b <= peers; b++)
