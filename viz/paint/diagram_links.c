@@ -134,8 +134,8 @@ static void add_wires_of(struct diagram *diagram, uint32_t id)
 static void add_wires(struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
-    if (cluster->leader != 0 && is_active(diagram, cluster->leader))
-        add_wires_of(diagram, cluster->leader);
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (id == cluster->leader && is_active(diagram, id)) add_wires_of(diagram, id);
     for (uint32_t id = 1; id <= cluster->peers; id++)
         if (is_active(diagram, id) && (diagram->focus == 0 || diagram->focus == id))
             add_wires_of(diagram, id);
