@@ -1,4 +1,4 @@
-/* check/operation_event.c - writes an operation and its result in the syntax of commands. */
+/* check/operation_event.c - formats an operation as a command, followed by its result. */
 #include "check/operation_event.h"
 
 #include "base/text.h"

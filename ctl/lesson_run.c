@@ -71,7 +71,7 @@ static void speed_up(struct running_lesson *lesson)
     uint64_t rate_ppm = cluster_clock_rate(lesson->supervisor.cluster);
     if (lesson->reader.continued == lesson->continued) return;
     uint64_t plan_ppm = lesson->page.rate_ppm = lesson->plan_rate_ppm;
-    /* without a limit, a slow rate is there to catch a brief moment */
+    /* keep a slow rate if the step has no time limit, or the clock would run past its event */
     uint64_t wanted_ppm = is_timed_wait(lesson->step) || plan_ppm >= PPM ? FAST_PPM : plan_ppm;
     if (rate_ppm != wanted_ppm) cluster_set_clock_rate(lesson->supervisor.cluster, wanted_ppm);
 }

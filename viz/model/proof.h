@@ -1,5 +1,6 @@
 /* viz/model/proof.h - the events of a recording that explain its safety violation: the votes of
- * a term with two leaders, the life of a lost entry, or the operations that contradict each other.
+ * a term with two leaders, the history of a lost entry, or the operations that contradict each
+ * other.
  * Owns   struct proof.
  * Leaves filling it to viz/model/proof_search.h, and drawing to viz/paint/lanes_pane.c and
  *        viz/paint/events_pane.c. */

@@ -13,7 +13,7 @@ struct search {
     const struct recording *recording;
     struct trace_event unsafe;
     uint64_t end; /* position of `unsafe` */
-    /* the numbers in the violation's text, in their order, and then zeros */
+    /* the numbers in the violation's text, in order of appearance; unused elements are 0 */
     uint64_t peer[NAMED_MAX], term[NAMED_MAX], index[NAMED_MAX];
     peer_set committed; /* peers whose commit of the entry has been found */
     uint32_t count;
@@ -159,7 +159,7 @@ static void search_recording(struct search *search)
     /* a peer may have forgotten something when it restarted */
     for (size_t i = 0; i < NAMED_MAX && search->peer[i] != 0 && search->count > 0; i++)
         add_last(search, search->found[0], search->end, TRACE_STARTED, search->peer[i], 0);
-    /* a follower breaks these rules because of an append request, or for lack of one */
+    /* for these rules, the follower's last append request is usually the cause */
     if (is_rule(search, "ST") || is_rule(search, "CM") || is_rule(search, "SM") ||
         (is_rule(search, "PR") && search->index[0] != 0))
         add_last_message(search, search->end, MESSAGE_APPEND_REQUEST, search->peer[0]);

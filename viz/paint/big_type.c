@@ -42,7 +42,7 @@ static struct table plan_table(int rows, int columns, const struct cluster_state
     return table;
 }
 
-/* Return a tile with the rows for its margins, where digits would touch its edge. */
+/* Return a tile with its margin rows, which keep the digits away from its edges. */
 static struct area with_margins(const struct area *tile, const struct table *table)
 {
     struct area around = *tile;

@@ -121,7 +121,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram_add_messages(&diagram);
     diagram_paint_wires(&diagram);
     diagram_paint_tails(&diagram);
-    /* Each of the following takes the cells that the ones before it have left free. */
+    /* Marks and labels compete for cells, so draw the most important ones first. */
     diagram_paint_link_faults(&diagram, false);
     diagram_paint_arrowheads(&diagram, true);
     if (!diagram.is_still) diagram_paint_link_faults(&diagram, true);

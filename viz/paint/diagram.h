@@ -1,5 +1,5 @@
 /* viz/paint/diagram.h - the cluster diagram while it is being drawn, and the steps that draw it.
- * Owns   which cells are still free for marks and labels.
+ * Owns   the record of the cells that marks and labels occupy.
  * Leaves the order of the steps to viz/paint/cluster_pane.c. */
 #ifndef VIZ_PAINT_DIAGRAM_H
 #define VIZ_PAINT_DIAGRAM_H

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* the wires of more peers than this would be a tangle */
+/* maximum number of active peers whose wires are all drawn */
 enum { ACTIVE_MAX = 2 };
 
 const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t from, uint32_t to)
@@ -93,8 +93,9 @@ void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b)
     diagram->wired[b] |= peer_bit(a);
 }
 
-/* If too many peers are active, return the selected one, or else the first. Otherwise, return 0. In
- * a partition, each side has few wires. A recorded event must always be visible. */
+/* If too many peers are active, return the one whose requests are shown: the selected peer if it
+ * is active, or else the first active peer. Return 0 to show all requests. A partition shows all,
+ * because each side has few wires. So does a recorded event, which may concern any peer. */
 static uint32_t find_focus(const struct diagram *diagram)
 {
     uint32_t active = 0, focus = 0;
@@ -111,8 +112,8 @@ static double slope_between(struct rectangle a, struct rectangle b)
     return abs(a.y - b.y) / (abs(a.x - b.x) + 1.0);
 }
 
-/* Add the wires of an active peer, from the flattest to the steepest. In this order, they fan out
- * without crossing each other. */
+/* Add the wires of an active peer, from the flattest to the steepest. In this order, they rarely
+ * cross each other. */
 static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
     const struct rectangle *badge = diagram->placement.badge;

@@ -8,7 +8,7 @@
 /* While a message moves, its label stays at this fraction of the wire. The label is closer to the
  * receiver, so that the labels of a broadcast don't crowd around the sender. */
 static const double LABEL_PROGRESS = 0.6;
-enum { QUEUE_MAX = 3 }; /* how many messages may line up behind one that is in their place */
+enum { QUEUE_MAX = 3 }; /* how many cells a message may move back if its cell is taken */
 /* On a cut link, messages stop short of the mark in the middle, so that it does not hide them. */
 static const double CUT_PROGRESS = 0.4;
 

@@ -184,8 +184,8 @@ static int proof_before(const struct proof *proof, const struct space_time_row *
     return (int)count;
 }
 
-/* Add the first `count` rows of proof, as far as they fit in `rows`. Omit first what only leads
- * up to the other rows. */
+/* Add the first `count` rows of proof, as far as they fit in `rows`. If some must be
+ * omitted, keep the conflicting answers, or else omit appends and candidacies first. */
 static void add_proof(struct shown_rows *shown, const struct proof *proof, int count, int rows)
 {
     bool is_omitted[PROOF_MAX] = { false }, has_answers = false;

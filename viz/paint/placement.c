@@ -1,4 +1,4 @@
-/* viz/paint/placement.c - tries each arrangement with ever smaller badges, until they fit. */
+/* viz/paint/placement.c - tries each size of badge, from the largest to the smallest. */
 #include "viz/paint/placement.h"
 
 #include "viz/model/summary.h"

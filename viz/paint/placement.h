@@ -1,13 +1,13 @@
 /* viz/paint/placement.h - chooses the size and position of the peers' badges in the cluster pane.
  * Owns   two arrangements: a circle, and one band for each side of a partition.
  * Leaves the lines between the badges to viz/paint/wires.h.
- * Always (PM1) badges are inside the area, and don't touch each other or a wall. */
+ * Always (PM1) badges are inside the area, don't touch each other, and don't overlap a wall. */
 #ifndef VIZ_PAINT_PLACEMENT_H
 #define VIZ_PAINT_PLACEMENT_H
 
 #include "viz/paint/wires.h"
 
-enum { PLACED_MAX = 11 }; /* more peers are too many for a diagram */
+enum { PLACED_MAX = 11 }; /* maximum number of peers in a diagram */
 struct placement {
     struct rectangle badge[PLACED_MAX + 1]; /* indexed by peer */
     /* The sides of a partition, from top to bottom and largest first. Without walls, there is one

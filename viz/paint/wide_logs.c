@@ -130,7 +130,8 @@ static void paint_overwritten(const struct area *row, const struct cells *cells,
     }
 }
 
-/* Draw a list such as "yes 4 5" in the second row, unless it is empty. Return the next column. */
+/* Draw a list of peers, such as "yes 4 5", in the second row. Draw nothing if the list is empty.
+ * Return the next free column. */
 static int put_voters(const struct area *area, int x, enum ink ink, const char *word,
                       peer_set voters)
 {

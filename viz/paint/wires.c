@@ -7,7 +7,8 @@
 /* The sides of a cell through which wires leave it. */
 enum arm { UP = 1, DOWN = 2, LEFT = 4, RIGHT = 8, VERTICAL = UP | DOWN, HORIZONTAL = LEFT | RIGHT };
 
-/* What makes a route worse. A cell is twice as high as it is wide. */
+/* The costs of a route. A row costs as much as two columns, because cells are twice as high as
+ * they are wide. */
 enum {
     COST_COLUMN = 2,
     COST_ROW = 4,
@@ -17,7 +18,7 @@ enum {
     COST_CROSSING = 50,
     COST_SHARED = 7,     /* for each cell that is shared with a wire of the same peer */
     COST_OVERLAP = 100,  /* for each cell that is shared with an unrelated wire */
-    COST_TOO_SHORT = 20, /* for each cell that is missing to LENGTH_MIN */
+    COST_TOO_SHORT = 20, /* for each cell by which a wire is shorter than LENGTH_MIN */
     COST_BLOCKED = 1000,
 };
 enum { LENGTH_MIN = 6 }; /* a message needs some room to move */
@@ -191,7 +192,7 @@ static void try_route(struct search *search, const struct wire *wire, int cost)
         cost += length_cost(p[i], p[i + 1]);
         if (distance(p[i], p[i + 1]) > 0) cost += COST_BEND;
     }
-    /* Both ends are on a box. Most routes are too long to be worth a closer look. */
+    /* Skip routes that cannot beat the best one. Both ends always cost COST_BLOCKED. */
     if (cost + 2 * COST_BLOCKED >= search->best_cost) return;
     for (int i = 0; i < 3; i++) cost += obstacle_cost(search, p[i], p[i + 1]);
     if (cost >= search->best_cost) return;
