@@ -120,6 +120,20 @@ static void eight_consecutive_terms_have_different_fills(void **state)
         }
 }
 
+/* A half block extends a badge or a committed entry, so it must have the same color. */
+static void edges_match_their_fills(void **state)
+{
+    UNUSED(state);
+    for (int is_light = 0; is_light < 2; is_light++) {
+        for (int i = 0; i <= INK_BADGE_DEAD - INK_BADGE; i++)
+            assert_int_equal(text_color((enum ink)(INK_EDGE + i), is_light),
+                             background_color((enum ink)(INK_BADGE + i), is_light));
+        for (int term = 0; term < 8; term++)
+            assert_int_equal(text_color((enum ink)(INK_EDGE_0 + term), is_light),
+                             background_color(ink_of_committed((uint64_t)term), is_light));
+    }
+}
+
 static void stale_leader_has_its_own_color(void **state)
 {
     UNUSED(state);
@@ -139,6 +153,7 @@ int main(void)
         cmocka_unit_test(term_colors_differ_from_state_colors),
         cmocka_unit_test(nearby_terms_have_different_hues),
         cmocka_unit_test(eight_consecutive_terms_have_different_fills),
+        cmocka_unit_test(edges_match_their_fills),
         cmocka_unit_test(stale_leader_has_its_own_color),
     };
     GROUP_ROWS(terminal_rows, name, contrast_suits_the_terminal);
