@@ -71,9 +71,8 @@ static void contrast_suits_the_terminal(void **state)
         unsigned background = color_rgb(background_color(ink, row->is_light), row->background);
         double ratio =
             contrast_of(color_rgb(text_color(ink, row->is_light), row->text), background);
-        bool is_band = ink >= INK_BAND_0 && ink <= INK_BAND_7;
         if (ink == INK_FAINT) assert_true(ratio > 1.5 && ratio < 3);
-        else if (!is_band && ratio < 4.5) fail_msg("ink %d has a contrast of %.2f", ink, ratio);
+        else if (ratio < 4.5) fail_msg("ink %d has a contrast of %.2f", ink, ratio);
         if (ink == INK_BAR) assert_true(contrast_of(background, row->background) < 2);
     }
 }
@@ -91,7 +90,6 @@ static void term_colors_differ_from_state_colors(void **state)
             int color = text_color(ink_of_term(term), is_light);
             int background = background_color(ink_of_committed(term), is_light);
             assert_true(hue_distance(color, background) < 20);
-            assert_int_equal(background_color(ink_of_band(term), is_light), background);
             for (size_t i = 0; i < COUNT(states); i++)
                 assert_true(hue_distance(color, text_color(states[i], is_light)) > 8);
         }
@@ -124,14 +122,12 @@ static void eight_consecutive_terms_have_different_fills(void **state)
 static void edges_match_their_fills(void **state)
 {
     UNUSED(state);
-    for (int is_light = 0; is_light < 2; is_light++) {
-        for (int i = 0; i <= INK_BADGE_DEAD - INK_BADGE; i++)
-            assert_int_equal(text_color((enum ink)(INK_EDGE + i), is_light),
-                             background_color((enum ink)(INK_BADGE + i), is_light));
-        for (int term = 0; term < 8; term++)
-            assert_int_equal(text_color((enum ink)(INK_EDGE_0 + term), is_light),
-                             background_color(ink_of_committed((uint64_t)term), is_light));
-    }
+    for (int is_light = 0; is_light < 2; is_light++)
+        for (enum ink ink = 0; ink < INK_EDGE; ink++) {
+            assert_int_equal(text_color(ink_of_edge(ink), is_light),
+                             background_color(ink, is_light));
+            assert_int_equal(background_color(ink_of_edge(ink), is_light), -1);
+        }
 }
 
 static void stale_leader_has_its_own_color(void **state)

@@ -504,7 +504,7 @@ static void page_keys_turn_lesson_pages(void **state)
     assert_int_equal(view->strip.back, 1);
     type_keys(view, live, "?");
     char *help = frame_text(live, view, 80, 24);
-    assert_non_null(strstr(help, ":page N and :lesson N jump."));
+    assert_non_null(strstr(help, ":page N and :lesson N jump"));
     assert_null(strstr(help, "in a shell"));
     free(help);
     free(view);

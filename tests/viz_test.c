@@ -281,10 +281,10 @@ static const char *row_from_bottom(const char *frame, int rows, int number)
     return frame;
 }
 
-static void one_write_does_not_cover_the_timeline(void **state)
+static void two_writes_do_not_cover_the_timeline(void **state)
 {
     static const struct {
-        int columns, rows, marks; /* `marks` is the row with the band, counted from the bottom */
+        int columns, rows, marks; /* `marks` is the row with the line, counted from the bottom */
     } sizes[] = { { 80, 24, 3 }, { 120, 40, 5 } };
     UNUSED(state);
     struct model *model = scene_timeline();
@@ -296,7 +296,9 @@ static void one_write_does_not_cover_the_timeline(void **state)
         size_t length = strcspn(marks, "\n");
         assert_non_null(memmem(marks, length, " term ", 6));
         view->writes.write[0] = (struct write){ .line = "put a b", .visible = true };
+        view->writes.write[1] = (struct write){ .line = "put c d", .visible = true };
         char *after = frame_text(model, view, columns, rows);
+        assert_non_null(strstr(after, "sent: put c d"));
         assert_non_null(memmem(after, strlen(after), marks, length));
         assert_non_null(strstr(after, "sent: put a b"));
         free(after);
@@ -306,8 +308,8 @@ static void one_write_does_not_cover_the_timeline(void **state)
     free(model);
 }
 
-/* Faults are marked below the band, and an isolated peer's elections have only one mark. */
-static void marks_do_not_break_the_band(void **state)
+/* The label avoids the marks, and an isolated peer's elections have only one mark. */
+static void timeline_explains_its_marks(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -321,9 +323,8 @@ static void marks_do_not_break_the_band(void **state)
     model->timeline.cells[3].mark = TIMELINE_KILL;
     model->timeline.cells[4].mark = TIMELINE_RESTART;
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "  term 4 -------------------------------- 00:12\n"
-                                 "   links /x+ restart       e election   "));
-    assert_non_null(strstr(text, "   x: death\n"));
+    assert_non_null(strstr(text, " 00:00 --/x+- term 4 ------e------------------- 00:12\n"
+                                 "       x death  + restart  / link change  e election\n"));
     free(text);
     free(view);
     free(model);
@@ -572,8 +573,8 @@ int main(void)
                                          cmocka_unit_test(
                                              steady_writes_leave_room_for_the_election),
                                          cmocka_unit_test(writes_and_faults_move_no_pane),
-                                         cmocka_unit_test(one_write_does_not_cover_the_timeline),
-                                         cmocka_unit_test(marks_do_not_break_the_band),
+                                         cmocka_unit_test(two_writes_do_not_cover_the_timeline),
+                                         cmocka_unit_test(timeline_explains_its_marks),
                                          cmocka_unit_test(long_texts_lose_details_at_the_end),
                                          cmocka_unit_test(long_timers_are_in_minutes),
                                          cmocka_unit_test(frame_shows_the_content_of_a_region),

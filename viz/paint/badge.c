@@ -44,13 +44,11 @@ static void paint_title(const struct area *badge, const struct model *model,
 /* Draw the rows below the term in a large box: the timer or votes, and the log. */
 static void paint_details(const struct area *inside, const struct model *model, uint32_t id)
 {
-    const struct status_page *page = &model->cluster.peer[id].page;
-    char last[32], committed[32];
     paint_votes_or_timer(inside, 1, 0, inside->columns, model, id);
-    int x = put_text(inside, 2, 0, INK_QUIET, "log %s", text_short(page->last_index, last));
-    text_short(page->commit_index, committed);
-    if (put_if_fits(inside, 2, x, INK_QUIET, ", committed %s", committed) == x)
-        put_if_fits(inside, 2, x, INK_QUIET, ", commit %s", committed);
+    int x = put_text(inside, 2, 0, INK_QUIET, "log ");
+    struct area log = area_part(inside, 2, x, 1, inside->columns - x);
+    if (model->cluster.peer[id].page.last_index == 0) put_text(&log, 0, 0, INK_QUIET, "empty");
+    paint_log_end(&log, &model->cluster, id);
 }
 
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,

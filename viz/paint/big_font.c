@@ -84,8 +84,6 @@ void put_brackets(const struct area *area, enum ink ink)
 
 void put_edge(const struct area *area, int y, enum ink filled, enum glyph half)
 {
-    int edge = filled >= INK_COMMITTED_0 ? INK_EDGE_0 + (int)filled - INK_COMMITTED_0
-                                         : INK_EDGE + (int)filled - INK_BADGE;
     if (area->theme->scheme != VIZ_256 || area->theme->ascii) return;
-    put_fill(area, y, 0, area->columns, (enum ink)edge, glyph_char(area->theme, half));
+    put_fill(area, y, 0, area->columns, ink_of_edge(filled), glyph_char(area->theme, half));
 }

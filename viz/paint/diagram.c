@@ -24,9 +24,10 @@ static bool covers_wire(const struct diagram *diagram, struct point p, int width
 static bool place_label(const struct diagram *diagram, struct point at, int width,
                         struct point *place)
 {
-    const struct point sides[] = { { 0, 1 },          { 0, -width },   { -1, -width / 2 },
-                                   { 1, -width / 2 }, { -1, -1 },      { -1, 2 - width },
-                                   { 1, -1 },         { 1, 2 - width } };
+    const struct point sides[] = { { 0, 1 },          { 0, -width },    { -1, -width / 2 },
+                                   { 1, -width / 2 }, { -1, -1 },       { -1, 2 - width },
+                                   { 1, -1 },         { 1, 2 - width }, { -1, 0 },
+                                   { -1, 1 - width }, { 1, 0 },         { 1, 1 - width } };
     for (int covers = 0; covers <= 1; covers++)
         for (size_t i = 0; i < COUNT(sides); i++) {
             *place = (struct point){ at.y + sides[i].y, at.x + sides[i].x };

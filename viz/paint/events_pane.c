@@ -201,7 +201,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
     int frequent_rows = room_for_frequent(model, view, area->rows);
     int minor_rows = room_for_minor(model, view, area->rows);
     if (area->rows <= 0 || area->columns < indent + 8) return;
-    size_t width = (size_t)(area->columns - indent);
+    size_t width = (size_t)(area->columns - indent - 1);
     bool is_brief = !view->zoom || area->rows < ROOMY_ROWS, has_gaps = false;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */

@@ -12,6 +12,7 @@ enum {
     LIST_ROWS = 9,     /* minimum height of the events and log panes, including their boxes */
     DIAGRAM_ROWS = 12, /* minimum size of the cluster diagram including its box */
     DIAGRAM_COLUMNS = 59,
+    LANES_ROWS = 18,         /* the lanes join the other panes only if they get this many rows */
     DIAGRAM_ROOMY_ROWS = 23, /* the diagram does not need more rows than this */
 };
 
@@ -72,6 +73,8 @@ static bool stack_panes(struct layout *layout, struct area room, const struct mo
         { PANE_LINKS, links, has_link },
         { PANE_EVENTS, LIST_ROWS, !has_link || !wants_log },
         { PANE_LOG, LIST_ROWS, wants_log },
+        { PANE_LANES, MAX_OF(LANES_ROWS, room.rows / 2),
+          !wants_log && !has_link && room.rows >= 2 * LANES_ROWS },
     };
     int rows = room.rows;
     bool has_log = false;
@@ -126,21 +129,33 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     layout->bottom = area_part(all, y, 0, 1, columns);
     y -= roomy;
     layout->actions = area_part(all, y, 0, roomy, columns);
-    /* Writes and the message cover the timeline, so that no pane moves when they appear. They must
-     * not cover the text of a lesson. */
+    /* Writes and the message cover the legend of the timeline, so that no pane moves when they
+     * appear. They must not cover the text of a lesson. */
     int shared = roomy + (view->big_type || view->help || strip > 0 ? 1 : 2);
     int writes = view->help ? 0 : MIN_OF(writes_rows(view), view->big_type ? 1 : 2);
     int message = view->message[0] != L'\0' && !view->prompt.open;
-    if (roomy && strip == 0) writes = MIN_OF(writes, shared - 1 - message); /* keep the band */
+    if (roomy && strip == 0) writes = MIN_OF(writes, shared - 1 - message); /* keep the timeline */
     int covered = writes + message;
     /* in big type, a lesson is a slide without a timeline */
     if (strip > 0) shared = view->big_type ? covered : MAX_OF(shared, covered);
     layout->writes = area_part(all, y - writes, 0, writes, columns);
     layout->message = area_part(all, y - covered, 0, covered - writes, columns);
     y -= shared;
-    layout->timeline = area_part(all, y, 0, covered < shared ? shared : 0, columns);
+    layout->timeline = area_part(all, y, 0, MAX_OF(shared - covered, 0), columns);
+    /* On small screens, the timeline makes way by covering the legend of the diagram. */
+    if (covered == 2 && shared == 2 && strip == 0 && view->pane == PANE_CLUSTER && !view->big_type)
+        layout->timeline = area_part(all, y - 1, 0, 1, columns);
     layout->strip = area_part(all, y - strip, 0, strip, columns);
     return y - strip;
+}
+
+/* Make room for the numbers that the first page of the help puts before these rows. */
+static void indent_for_callouts(struct layout *layout)
+{
+    struct area *rows[] = { &layout->header, &layout->latest, &layout->timeline, &layout->bottom };
+    for (size_t i = 0; i < COUNT(rows); i++)
+        *rows[i] = area_part(rows[i], 0, CALLOUT_COLUMNS, rows[i]->rows,
+                             rows[i]->columns - CALLOUT_COLUMNS);
 }
 
 struct layout layout_compute(const struct area *all, const struct model *model,
@@ -156,6 +171,7 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     layout.pane = area_part(all, y, 0, end - y, all->columns);
     if (has_peers && !view->help) place_more_panes(&layout, model, view);
     layout.has_boxes = layout.side_pane_count > 0 || (all->rows >= ROOMY_ROWS && !view->zoom);
+    if (view->help && view->help_top == 0) indent_for_callouts(&layout);
     return layout;
 }
 
@@ -284,7 +300,6 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         all.rows -= 2 + layout.actions.rows;
         paint_help(&all, view);
     } else {
-        paint_timeline(&layout.timeline, model, view);
         if (view->big_type) {
             paint_big_header(&layout.header, model);
             paint_big_type(&layout.pane, model, view);
@@ -295,6 +310,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
             paint_latest(&layout.latest, model, view);
         }
         if (!view->help && !view->big_type) paint_panes(&layout, model, view);
+        paint_timeline(&layout.timeline, model, view);
         paint_strip(&layout.strip, view);
         paint_writes(&layout.writes, view);
     }

@@ -12,16 +12,50 @@ enum { KEY = 2, TEXT = 13, WORD = 5, HELP = 17 }; /* columns */
 
 /* ---- the first page explains the screen ---- */
 
-/* Draw a callout number at the left edge of the screen area that it refers to. */
-static void put_callout(const struct area *part, int number)
+static void put_callout(const struct area *area, int y, int x, int number)
 {
-    put_text(part, 0, 0, INK_CURSOR, "%d", number);
+    struct area callout = area_part(area, y, x, y < area->rows, CALLOUT_COLUMNS);
+    put_text(&callout, 0, 0, INK_TAB, " %d ", number);
 }
 
-static void explain(const struct area *area, int *y, int x, const char *key, const char *text)
+/* Draw an explanation whose first sentence stands out. */
+static void explain(const struct area *area, int y, int x, const char *text)
 {
-    put_text(area, *y, KEY, INK_KEY, "%s", key);
-    put_text(area, (*y)++, x, INK_PLAIN, "%s", text);
+    const char *rest = strstr(text, ". ");
+    int length = rest != NULL ? (int)(rest - text) + 1 : (int)strlen(text);
+    x = put_text(area, y, x, INK_PLAIN, "%.*s", length, text);
+    put_text(area, y, x, INK_QUIET, "%s", text + length);
+}
+
+/* Number the parts of the screen, and explain them from row y on. Return the next free row. */
+static int explain_screen(const struct layout *layout, const struct area *area, int y, bool replay)
+{
+    const struct {
+        const struct area *area;
+        int x;
+        const char *text;
+    } parts[] = {
+        { &layout->header, -CALLOUT_COLUMNS,
+          "The cluster's state. It is safe as long as no Raft rule is broken." },
+        { &layout->peers, 0,
+          "One row per peer. If a follower's timer runs out, it asks for votes." },
+        { &layout->log, -2, "Each peer's log. Each cell is an entry, and shows the entry's term." },
+        { &layout->latest, -CALLOUT_COLUMNS,
+          replay ? "The current event. F2 lists earlier ones."
+                 : "The last important event. F2 lists all events." },
+        { &layout->timeline, -CALLOUT_COLUMNS,
+          replay ? "The whole recording. Click anywhere to jump to that moment."
+                 : "The last few minutes. Click anywhere to return to that moment." },
+        { &layout->bottom, -CALLOUT_COLUMNS,
+          replay ? "Keys. They control playback and move through the recording."
+                 : "Keys. They act on the selected peer. Capital letters cause faults." },
+    };
+    for (int i = 0; i < (int)COUNT(parts); i++, y++) {
+        put_callout(parts[i].area, 0, parts[i].x, i + 1);
+        put_text(area, y, KEY, INK_KEY, "%d", i + 1);
+        explain(area, y, KEY + 3, parts[i].text);
+    }
+    return y;
 }
 
 enum { TIPS = 5, ROOMY_ROWS = 18 };
@@ -34,7 +68,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     const char *split =
         model->cluster.peers == 3
             ? "Split the vote: press g, space and K, type \"timeout all\", press space."
-            : "Split the vote: type \"timeout all\". All followers ask for votes at once.";
+            : "Split the vote: type \"timeout all\". All followers become candidates.";
     const struct {
         const char *key, *text;
     } tips[2][TIPS] = {
@@ -43,7 +77,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "w", "Write: type \"color red\". If there are two leaders, select one first." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { ":", split },
-            { "v", "Watch the last election in slow motion. End returns to the live cluster." },
+            { "v", "Watch the last election in slow motion. End returns to the present." },
         },
         {
             { "space", "Play the recording, or pause it. + and - change the speed." },
@@ -53,19 +87,6 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "tab", "Show the next pane. F2 to F10 choose one." },
         },
     };
-    const struct area *parts[] = { &layout->header, &layout->peers,    &layout->log,
-                                   &layout->latest, &layout->timeline, &layout->bottom };
-    const char *const texts[] = {
-        "The cluster's state. It is safe as long as no Raft rule is broken.",
-        "One row per peer. If a follower's timer runs out, it asks for votes.",
-        "Each peer's log. Each cell is an entry, and shows the entry's term.",
-        view->replay ? "The current event. F2 lists earlier ones."
-                     : "The last important event. F2 lists all events.",
-        view->replay ? "The whole recording. Click anywhere to jump to that moment."
-                     : "The last few minutes. Click anywhere to return to that moment.",
-        view->replay ? "Keys. They control playback and move through the recording."
-                     : "Keys. They act on the selected peer. Capital letters cause faults.",
-    };
     struct area area = layout->pane;
     int roomy = area.rows >= ROOMY_ROWS, y = 0;
     if (roomy) {
@@ -73,20 +94,18 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
         put_title(&layout->pane, 1, "help", NULL);
         y = 1;
     }
-    for (int i = 0; i < (int)COUNT(parts); i++) {
-        char number[2] = { (char)('1' + i), '\0' };
-        put_callout(parts[i], i + 1);
-        explain(&area, &y, KEY + 2, number, texts[i]);
+    y = explain_screen(layout, &area, y, view->replay) + roomy;
+    struct area rule = area_part(&area, y++, 0, 1, area.columns);
+    put_fill(&rule, 0, 0, rule.columns, INK_FAINT, glyph_char(area.theme, GLYPH_RULE));
+    put_title(&rule, 1, "Five things to try",
+              strip_is_active(view) ? "PgDn and PgUp turn pages; :page N and :lesson N jump"
+                                    : "for lessons, type \"ringside learn\" in a shell");
+    for (size_t i = 0; i < TIPS; i++, y++) {
+        put_text(&area, y, KEY, INK_KEY, "%s", tips[view->replay][i].key);
+        explain(&area, y, KEY + 6, tips[view->replay][i].text);
     }
-    y += roomy;
-    put_text(&area, y++, KEY, INK_STRONG, "Five things to try");
-    put_text(&area, y - 1, KEY + 20, INK_QUIET,
-             strip_is_active(view) ? "PgDn and PgUp turn pages. :page N and :lesson N jump."
-                                   : "Lessons explain more: type \"ringside learn\" in a shell.");
-    for (size_t i = 0; i < TIPS; i++)
-        explain(&area, &y, KEY + 6, tips[view->replay][i].key, tips[view->replay][i].text);
-    y += roomy;
-    explain(&area, &y, KEY + 6, "down",
+    put_text(&area, y + roomy, KEY, INK_KEY, "down");
+    explain(&area, y + roomy, KEY + 6,
             "All keys and symbols. b shows big type for projectors. Esc closes this.");
 }
 

@@ -64,6 +64,12 @@ static void add_append_fields(struct out *out, const struct trace_event *event)
     out_add(out, ")");
 }
 
+/* Next to another pane, scrolling heartbeats would distract. */
+static bool hides_routine(const struct view *view)
+{
+    return view->hide_routine || view->pane != PANE_LANES;
+}
+
 /* Return true if the filter or the f key hides a row. The f key never hides the proof of a
  * violation, and it hides client operations only if there are many, or if there is a proof. */
 static bool is_hidden(const struct space_time_row *row, const struct model *model,
@@ -76,7 +82,7 @@ static bool is_hidden(const struct space_time_row *row, const struct model *mode
     }
     if (proof_contains(&model->proof, &row->event, row->peers)) return false;
     bool hides_clients = model->commits_per_s >= LOAD_PER_S || model->proof.count > 0;
-    return view->hide_routine &&
+    return hides_routine(view) &&
            (space_time_is_replication(row) || (hides_clients && space_time_is_routine(row)));
 }
 
@@ -206,9 +212,9 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
 {
     const struct space_time *diagram = &model->space_time;
     const struct space_time_row *row;
-    bool is_filtered = view->hide_routine || view->filter[0] != L'\0';
+    bool is_filtered = hides_routine(view) || view->filter[0] != L'\0';
     uint64_t ages = SPACE_TIME_ROWS + (is_filtered ? SPACE_TIME_KEPT : 0);
-    uint32_t skip = view->scroll_offset;
+    uint32_t skip = view->pane == PANE_LANES ? view->scroll_offset : 0;
     int older = 0;
     shown->count = 0;
     for (uint64_t age = 0; age < ages && shown->count < rows; age++) {
@@ -249,7 +255,8 @@ void paint_space_time(const struct area *area, const struct model *model, const 
         put_text(area, 1, 1, INK_QUIET, "%s",
                  model->space_time.rows == 0 ? "nothing has happened yet"
                  : view->filter[0] != L'\0'  ? "no recent event matches the filter; Esc clears it"
-                                             : "only routine events; press f to show them");
+                 : view->hide_routine        ? "only routine events; press f to show them"
+                                             : "only routine events; F7 shows them");
     else if (view->hide_routine && view->filter[0] == L'\0' &&
              model->space_time.rows > SPACE_TIME_ROWS)
         put_text(area, y, 1, INK_QUIET, "routine events are hidden; press f to show them");

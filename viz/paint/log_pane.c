@@ -150,6 +150,12 @@ static const struct {
     [NEXT] = { GLYPH_NEXT, "next_index" },
 };
 
+static enum content content_of_entry(const struct status_page *page, uint64_t index)
+{
+    if (index <= page->commit_index) return COMMITTED;
+    return index <= page->durable_index ? UNCOMMITTED : VOLATILE;
+}
+
 /* Draw a cell. Committed entries are solid. Brackets or tildes enclose the others: " 4 ", "[4]",
  * "~4~". */
 static void put_cell(const struct area *area, int y, int x, int width, enum content content,
@@ -168,6 +174,23 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
     if (content == UNCOMMITTED || content == VOLATILE) {
         put_char(area, y, at - 1, ink, content == UNCOMMITTED ? L'[' : L'~');
         put_char(area, y, at + length, ink, content == UNCOMMITTED ? L']' : L'~');
+    }
+}
+
+void paint_log_end(const struct area *area, const struct cluster_state *cluster, uint32_t id)
+{
+    const struct status_page *page = &cluster->peer[id].page;
+    int width = digits_of(page->term) + 2, x = 0;
+    uint64_t first = 1, term;
+    if (page->last_index > (uint64_t)(area->columns / width)) {
+        x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER);
+        first = page->last_index + 1 - (uint64_t)((area->columns - x) / width);
+    }
+    for (uint64_t index = first; index <= page->last_index; index++, x += width) {
+        enum entry_state found = state_entry(cluster, id, index, &term);
+        if (found != ENTRY_PRESENT)
+            put_cell(area, 0, x, width, found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN, 0);
+        else put_cell(area, 0, x, width, content_of_entry(page, index), term);
     }
 }
 
@@ -249,10 +272,7 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         bool is_mixed = grid->is_mixed && i + 1 == grid->count && page->last_index > 0;
         if (found == ENTRY_COMPACTED) content = COMPACTED;
         else if (found == ENTRY_UNKNOWN) content = UNKNOWN;
-        else if (found == ENTRY_PRESENT && !is_mixed)
-            content = slot->last <= page->commit_index    ? COMMITTED
-                      : slot->last <= page->durable_index ? UNCOMMITTED
-                                                          : VOLATILE;
+        else if (found == ENTRY_PRESENT && !is_mixed) content = content_of_entry(page, slot->last);
         else if (!is_mixed) continue; /* this log ends before the column's entries */
         if (is_mixed && page->last_index < slot->last) { /* show how far the peer is behind */
             put_text(area, y, slot->x, INK_PLAIN, "to %" PRIu64, page->last_index);

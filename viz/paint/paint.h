@@ -49,6 +49,7 @@ struct area {
     int y, x, rows, columns;
 };
 enum { SIDE_PANES = 4 };
+enum { CALLOUT_COLUMNS = 3 }; /* the width of a number with which the help marks an area */
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
@@ -183,6 +184,9 @@ void paint_latest(const struct area *area, const struct model *model, const stru
  * or has just been committed or lost. */
 int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
+/* Draw as many of a peer's newest entries as fit in one row. */
+void paint_log_end(const struct area *area, const struct cluster_state *cluster, uint32_t id);
+
 enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3, BADGE_LARGE_COLUMNS = 24, BADGE_LARGE_ROWS = 5 };
 /* Draw a peer's number and role. If the area is BADGE_BOX_ROWS high, also draw a box that contains
  * the peer's term and its timer or votes. A large box also describes the peer's log. */

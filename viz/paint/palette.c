@@ -45,10 +45,14 @@ void theme_define_colors(const struct theme *theme, bool is_light)
 {
     if (theme->scheme == VIZ_MONO) return;
     bool has_default = use_default_colors() != ERR;
-    for (int i = 0; i < INK_COUNT; i++) {
-        int foreground = inks[i].plain_foreground, background = inks[i].plain_background;
-        if (theme->scheme == VIZ_256)
+    for (int i = 0; i < (theme->scheme == VIZ_256 ? INK_COUNT : INK_EDGE); i++) {
+        int foreground, background;
+        if (theme->scheme == VIZ_256) {
             ink_colors((enum ink)i, is_light && has_default, &foreground, &background);
+        } else {
+            foreground = inks[i].plain_foreground;
+            background = inks[i].plain_background;
+        }
         if (!has_default && foreground == -1) foreground = COLOR_WHITE;
         if (!has_default && background == -1) background = COLOR_BLACK;
         init_pair((short)(i + 1), (short)foreground, (short)background);
@@ -66,6 +70,7 @@ struct theme theme_choose(enum viz_scheme wanted, bool ascii)
 attr_t ink_attributes(const struct theme *theme, enum ink ink)
 {
     CHECK(ink < INK_COUNT);
+    if (ink >= INK_EDGE) return A_NORMAL;
     if (theme->scheme == VIZ_256) return inks[ink].rich;
     return theme->scheme == VIZ_8 ? inks[ink].plain : inks[ink].mono;
 }
@@ -79,8 +84,12 @@ short ink_pair(const struct theme *theme, enum ink ink)
 void ink_colors(enum ink ink, bool is_light, int *foreground, int *background)
 {
     if ((unsigned)ink >= INK_COUNT) ink = INK_PLAIN;
-    *foreground = is_light ? inks[ink].light_foreground : inks[ink].dark_foreground;
-    *background = is_light ? inks[ink].light_background : inks[ink].dark_background;
+    size_t row = ink % INK_EDGE;
+    *foreground = is_light ? inks[row].light_foreground : inks[row].dark_foreground;
+    *background = is_light ? inks[row].light_background : inks[row].dark_background;
+    if (ink < INK_EDGE) return;
+    *foreground = *background;
+    *background = -1;
 }
 
 enum ink ink_of_term(uint64_t term)
@@ -93,9 +102,10 @@ enum ink ink_of_committed(uint64_t term)
     return (enum ink)(INK_COMMITTED_0 + (int)(term % TERM_COLORS));
 }
 
-enum ink ink_of_band(uint64_t term)
+enum ink ink_of_edge(enum ink filled)
 {
-    return (enum ink)(INK_BAND_0 + (int)(term % TERM_COLORS));
+    CHECK(filled < INK_EDGE);
+    return (enum ink)(INK_EDGE + filled);
 }
 
 enum ink ink_of_event(uint32_t kind)

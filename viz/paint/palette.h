@@ -16,9 +16,9 @@
 /* The colors of each role. Each row has a name; with 256 colors, the foreground and background on a
  * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
- * States are green, yellow, orange, red and violet. Terms cycle through olive, blue, pink and
- * turquoise, so any four consecutive terms have clearly different hues. Terms that are four
- * apart differ in brightness. */
+ * States are green, yellow, orange, red and violet. Terms cycle through blue, pink, turquoise and
+ * khaki, so any four consecutive terms have clearly different hues. Their fills are muted, so that
+ * the states stand out. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -58,45 +58,25 @@
     X(KEY, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                         \
     X(TERM_0, 187, -1, 58, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
     X(TERM_1, 111, -1, 27, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
-    X(TERM_2, 212, -1, 162, -1, 0, -1, -1, 0, 0)                                                   \
+    X(TERM_2, 176, -1, 162, -1, 0, -1, -1, 0, 0)                                                   \
     X(TERM_3, 80, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
     X(TERM_4, 144, -1, 58, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
     X(TERM_5, 147, -1, 62, -1, 0, -1, -1, 0, 0)                                                    \
     X(TERM_6, 218, -1, 127, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
     X(TERM_7, 116, -1, 23, -1, 0, -1, -1, 0, 0)                                                    \
-    X(BAND_0, 144, 144, 143, 143, 0, COLOR_CYAN, -1, 0, 0)                                         \
-    X(BAND_1, 25, 25, 153, 153, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
-    X(BAND_2, 89, 89, 218, 218, 0, -1, -1, 0, 0)                                                   \
-    X(BAND_3, 23, 23, 116, 116, 0, COLOR_CYAN, -1, 0, 0)                                           \
-    X(BAND_4, 58, 58, 187, 187, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
-    X(BAND_5, 61, 61, 147, 147, 0, -1, -1, 0, 0)                                                   \
-    X(BAND_6, 175, 175, 176, 176, 0, COLOR_BLUE, -1, A_BOLD, 0)                                    \
-    X(BAND_7, 73, 73, 109, 109, 0, -1, -1, 0, 0)                                                   \
     X(COMMITTED_0, 16, 144, 16, 143, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
     X(COMMITTED_1, 231, 25, 16, 153, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_2, 231, 89, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_2, 231, 96, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_3, 231, 23, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
-    X(COMMITTED_4, 231, 58, 16, 187, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_5, 231, 61, 16, 147, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_4, 16, 101, 16, 187, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_5, 231, 60, 16, 147, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_6, 16, 175, 16, 176, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_7, 16, 73, 16, 109, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                     \
-    /* the backgrounds of badges and committed entries as foregrounds, in the same order */        \
-    X(EDGE, 239, -1, 253, -1, 0, COLOR_BLUE, -1, 0, 0)                                             \
-    X(EDGE_LEADER, 77, -1, 28, -1, 0, COLOR_GREEN, -1, 0, 0)                                       \
-    X(EDGE_STALE_LEADER, 208, -1, 215, -1, 0, COLOR_WHITE, -1, 0, 0)                               \
-    X(EDGE_CANDIDATE, 220, -1, 220, -1, 0, COLOR_YELLOW, -1, 0, 0)                                 \
-    X(EDGE_PAUSED, 97, -1, 183, -1, 0, COLOR_MAGENTA, -1, 0, 0)                                    \
-    X(EDGE_DEAD, 124, -1, 160, -1, 0, COLOR_RED, -1, 0, 0)                                         \
-    X(EDGE_0, 144, -1, 143, -1, 0, COLOR_CYAN, -1, 0, 0)                                           \
-    X(EDGE_1, 25, -1, 153, -1, 0, COLOR_BLUE, -1, 0, 0)                                            \
-    X(EDGE_2, 89, -1, 218, -1, 0, COLOR_WHITE, -1, 0, 0)                                           \
-    X(EDGE_3, 23, -1, 116, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
-    X(EDGE_4, 58, -1, 187, -1, 0, COLOR_BLUE, -1, 0, 0)                                            \
-    X(EDGE_5, 61, -1, 147, -1, 0, COLOR_WHITE, -1, 0, 0)                                           \
-    X(EDGE_6, 175, -1, 176, -1, 0, COLOR_BLUE, -1, 0, 0)                                           \
-    X(EDGE_7, 73, -1, 109, -1, 0, COLOR_WHITE, -1, 0, 0)
+    X(COMMITTED_7, 16, 73, 16, 109, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
 #define INK_ENUM(name, ...) INK_##name,
-enum ink { INK_LIST(INK_ENUM) INK_COUNT };
+enum ink {
+    INK_LIST(INK_ENUM) INK_EDGE, /* the first of the inks that ink_of_edge returns */
+    INK_COUNT = 2 * INK_EDGE
+};
 #undef INK_ENUM
 /* The inks from INK_EDGE on are never used for text, and only with 256 colors. */
 _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs");
@@ -144,7 +124,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(TIMELINE_KILL, L'✕', L'x', "timeline: a peer was killed or died")                            \
     X(TIMELINE_PAUSE, L'‖', L'p', "timeline: a peer was paused")                                   \
     X(TIMELINE_RESTART, L'+', L'+', "timeline: a peer was restarted or resumed")                   \
-    X(TIMELINE_LINKS, L'/', L'/', "timeline: link faults were changed")                            \
+    X(TIMELINE_LINKS, L'/', L'/', "timeline: links were cut, healed or given faults")              \
     X(TIMELINE_PLAN_FAILED, L'F', L'F', "timeline: the plan failed")                               \
     X(TIMELINE_UNSAFE, L'!', L'!', "timeline: safety was violated")                                \
     X(LANE, L'│', L'|', "lanes: a follower's lane; time runs downwards")                           \
@@ -203,9 +183,9 @@ void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
 enum ink ink_of_term(uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */
 enum ink ink_of_committed(uint64_t term);
-/* Return the colors of a term's band on the timeline. With 256 colors, the band is solid and
- * matches the background of ink_of_committed. With fewer colors, it is a plain line. */
-enum ink ink_of_band(uint64_t term);
+/* Return the ink whose foreground is the background of `filled`. Half blocks in this ink extend a
+ * filled area. Requires 256 colors. */
+enum ink ink_of_edge(enum ink filled);
 /* Return the color of an event. */
 enum ink ink_of_event(uint32_t trace_kind);
 /* Return the color of a message. A request has the color of its sender's role. */

@@ -10,6 +10,7 @@ static const struct badge_size {
     int rows, columns, gap_rows, gap_columns;
 } sizes[] = {
     { BADGE_LARGE_ROWS, BADGE_LARGE_COLUMNS, 2, 6 },
+    { BADGE_LARGE_ROWS, BADGE_COLUMNS, 2, 4 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
     { 1, BADGE_COLUMNS, 1, 1 },
 };

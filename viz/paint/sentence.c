@@ -211,15 +211,15 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     sentence->ink = line->is_fault_step ? INK_FAULT : ink_of_event(line->event.kind);
 }
 
-/* Change "becomes candidate in term 6 after 158 ms without a heartbeat" to "times out, becomes
+/* Change "becomes candidate in term 6 after 158 ms without a heartbeat" to "times out, now
  * candidate in term 6". */
 static void shorten_timeout(char *text)
 {
     char brief[SENTENCE_MAX];
-    const char *after = strstr(text, " after ");
+    const char *role = strchr(text, ' '), *after = strstr(text, " after ");
     if (after == NULL) return;
-    int length = snprintf(brief, sizeof(brief), "time%s out, %.*s",
-                          strncmp(text, "becomes ", 8) == 0 ? "s" : "", (int)(after - text), text);
+    int length = snprintf(brief, sizeof(brief), "time%s out, now%.*s",
+                          strncmp(text, "becomes ", 8) == 0 ? "s" : "", (int)(after - role), role);
     if (length < (int)strlen(text)) memcpy(text, brief, (size_t)length + 1);
 }
 

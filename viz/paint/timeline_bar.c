@@ -1,5 +1,5 @@
-/* viz/paint/timeline_bar.c - draws the timeline: a band in the colors of the terms, and below it
- * labeled marks for elections, faults and writes. With one row, the marks are on the band. */
+/* viz/paint/timeline_bar.c - draws the timeline: a line in the colors of the terms, with marks for
+ * elections, faults and writes. A second row explains the marks. */
 #include "viz/paint/paint.h"
 
 #include <inttypes.h>
@@ -13,20 +13,19 @@ static const struct {
     const char *meaning;
 } marks[] = {
     [TIMELINE_NO_MARK] = { INK_PLAIN, GLYPH_TIMELINE_LED, "" },
-    [TIMELINE_WRITE] = { INK_QUIET, GLYPH_TIMELINE_WRITE, "write" },
+    [TIMELINE_WRITE] = { INK_PLAIN, GLYPH_TIMELINE_WRITE, "write" },
     [TIMELINE_ELECTION] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "election" },
-    [TIMELINE_LINKS] = { INK_FAULT, GLYPH_TIMELINE_LINKS, "links" },
+    [TIMELINE_LINKS] = { INK_FAULT, GLYPH_TIMELINE_LINKS, "link change" },
     [TIMELINE_RESTART] = { INK_PLAIN, GLYPH_TIMELINE_RESTART, "restart" },
     [TIMELINE_PAUSE] = { INK_PAUSED, GLYPH_TIMELINE_PAUSE, "pause" },
     [TIMELINE_KILL] = { INK_DEAD, GLYPH_TIMELINE_KILL, "death" },
-    [TIMELINE_PLAN_FAILED] = { INK_BAD, GLYPH_TIMELINE_PLAN_FAILED, "failed plan" },
-    [TIMELINE_UNSAFE] = { INK_BAD, GLYPH_TIMELINE_UNSAFE, "unsafe" },
+    [TIMELINE_PLAN_FAILED] = { INK_BAR_BAD, GLYPH_TIMELINE_PLAN_FAILED, "failed plan" },
+    [TIMELINE_UNSAFE] = { INK_BAR_BAD, GLYPH_TIMELINE_UNSAFE, "unsafe" },
 };
 
 /* The timeline's cells, merged into one cell per screen column. */
 struct columns {
     struct area area;
-    bool has_mark_row;
     int count, current; /* `current` is the column of the current position, or -1 */
     struct timeline_cell cell[TIMELINE_CELLS];
 };
@@ -89,124 +88,71 @@ static void omit_repeated_elections(struct columns *columns)
 
 /* ---- rows ---- */
 
-/* Return true if the row of marks has no mark in `count` columns from x on. */
-static bool has_no_marks(const struct columns *columns, int x, int count)
+static enum ink ink_of_cell(const struct timeline_cell *cell)
 {
-    for (int i = MAX_OF(x, 0); i < MIN_OF(x + count, columns->count); i++)
-        if (columns->cell[i].mark != TIMELINE_NO_MARK) return false;
-    return true;
+    return cell->has_leader ? ink_of_term(cell->term) : INK_QUIET;
 }
 
-/* Explain the marks without a label at the right edge, as far as they fit after column `used`. */
-static void explain_marks(const struct area *area, const struct columns *columns, bool *is_labeled,
-                          int used)
+/* Return the end of the period that begins at x: one leader's term, or a time without a leader. */
+static int period_end(const struct columns *columns, int x)
 {
-    int x = area->columns - 1;
-    for (int i = 0; i < columns->count; i++) {
-        enum timeline_mark mark = columns->cell[i].mark;
-        int width = 3 + (int)strlen(marks[mark].meaning);
-        if (mark == TIMELINE_NO_MARK || is_labeled[mark] || x - width - 3 < used) continue;
-        x -= width;
-        put_text(area, 1, put_glyph(area, 1, x, INK_QUIET, marks[mark].glyph), INK_TITLE, ": %s",
-                 marks[mark].meaning);
-        x -= 2;
-        is_labeled[mark] = true;
+    const struct timeline_cell *first = &columns->cell[x];
+    while (x < columns->count && columns->cell[x].has_leader == first->has_leader &&
+           (!first->has_leader || columns->cell[x].term == first->term))
+        x++;
+    return x;
+}
+
+/* Write a label at the first place between `begin` and `end` that has no mark. Keep a piece of the
+ * line before it. Return false if there is no such place. */
+static bool put_label(const struct columns *columns, int begin, int end, const char *label)
+{
+    int length = (int)strlen(label), free_columns = 0;
+    for (int x = begin; x < end; x++) {
+        bool is_free = columns->cell[x].mark == TIMELINE_NO_MARK && x != columns->current;
+        free_columns = is_free ? free_columns + 1 : 0;
+        if (free_columns <= length) continue;
+        put_text(&columns->area, 0, x + 1 - length, ink_of_cell(&columns->cell[x]), "%s", label);
+        return true;
     }
+    return false;
 }
 
-/* Draw the marks in the second row. Label each kind once, at the first mark that has room for it on
- * the right or on the left. */
-static void paint_marks(const struct area *area, const struct columns *columns)
+static void label_period(const struct columns *columns, int begin, int end)
 {
-    bool is_labeled[COUNT(marks)] = { false };
-    int left = columns->area.x - area->x, used = -left; /* `used` is the end of the last text */
-    for (int x = 0; x < columns->count; x++) {
-        enum timeline_mark mark = columns->cell[x].mark;
-        if (mark == TIMELINE_NO_MARK) continue;
-        int length = (int)strlen(marks[mark].meaning);
-        bool fits_left = x - length - 2 > used;
-        bool fits_right =
-            left + x + 2 + length < area->columns && has_no_marks(columns, x + 1, length + 2);
-        put_glyph(area, 1, left + x, marks[mark].ink, marks[mark].glyph);
-        used = x + 1;
-        if (is_labeled[mark] || (!fits_right && !fits_left)) continue;
-        put_text(area, 1, left + (fits_right ? x + 2 : x - length - 1), INK_TITLE, "%s",
-                 marks[mark].meaning);
-        if (fits_right) used += 1 + length;
-        is_labeled[mark] = true;
-    }
-    explain_marks(area, columns, is_labeled, left + used);
-}
-
-/* Return true if the mark of column x is drawn on the band. Failures always are, because a message
- * may cover the row of marks. */
-static bool is_on_band(const struct columns *columns, int x)
-{
-    return columns->cell[x].mark >=
-           (columns->has_mark_row ? TIMELINE_PLAN_FAILED : TIMELINE_ELECTION);
-}
-
-static enum ink ink_of_cell(const struct timeline_cell *cell, bool has_text)
-{
-    if (!cell->has_leader) return INK_QUIET;
-    return has_text ? ink_of_committed(cell->term) : ink_of_band(cell->term);
-}
-
-/* Return true if the label for `term` may be drawn over column x. */
-static bool is_free(const struct columns *columns, int x, uint64_t term)
-{
-    return x < columns->count && x != columns->current && columns->cell[x].term == term &&
-           !is_on_band(columns, x);
-}
-
-/* Write the number of a term at x, if it fits. Return the column after it. */
-static int put_term(const struct columns *columns, int x)
-{
-    uint64_t term = columns->cell[x].term;
     char text[32];
-    int end = x;
-    while (is_free(columns, end, term) &&
-           columns->cell[end].has_leader == columns->cell[x].has_leader)
-        end++;
-    int length = snprintf(text, sizeof(text), " term %" PRIu64 " ", term);
-    if (x + length > end) length = snprintf(text, sizeof(text), " %" PRIu64, term);
-    if (x + length > end) return x;
-    return put_text(&columns->area, 0, x, ink_of_cell(&columns->cell[x], true), "%s", text);
+    snprintf(text, sizeof(text), " term %" PRIu64 " ", columns->cell[begin].term);
+    if (!columns->cell[begin].has_leader) put_label(columns, begin, end, " no leader ");
+    else if (!put_label(columns, begin, end, text))
+        put_label(columns, begin, end, text + strlen(" term"));
 }
 
-/* Label a long time without a leader that begins at x. Return the column after the label. */
-static int put_no_leader(const struct columns *columns, int x)
-{
-    static const char label[] = " no leader ";
-    for (int i = x; i < x + (int)sizeof(label); i++)
-        if (i == columns->count || !is_free(columns, i, columns->cell[i].term) ||
-            columns->cell[i].has_leader)
-            return x;
-    return put_text(&columns->area, 0, x, INK_QUIET, "%s", label);
-}
-
-static void paint_band(const struct columns *columns)
+static void paint_line(const struct columns *columns)
 {
     const struct area *area = &columns->area;
-    uint64_t shown = 0; /* the last term that was labeled */
-    for (int x = 0, next; x < columns->count; x = next) {
+    for (int x = 0; x < columns->count; x++) {
         const struct timeline_cell *cell = &columns->cell[x];
-        bool gap_begins = x > 0 && !cell[-1].has_leader && (x == 1 || cell[-2].has_leader);
-        next = gap_begins ? put_no_leader(columns, x) : x;
-        if (cell->has_leader && cell->term != shown && (next = put_term(columns, x)) > x)
-            shown = cell->term;
-        if (next > x) continue;
-        if (!is_on_band(columns, x))
-            next = put_glyph(area, 0, x, ink_of_cell(cell, false),
-                             cell->has_leader ? GLYPH_TIMELINE_LED : GLYPH_TIMELINE_LEADERLESS);
+        if (cell->mark != TIMELINE_NO_MARK)
+            put_glyph(area, 0, x, marks[cell->mark].ink, marks[cell->mark].glyph);
         else
-            next = put_glyph(area, 0, x,
-                             cell->mark >= TIMELINE_PLAN_FAILED ? INK_BAR_BAD
-                                                                : ink_of_cell(cell, true),
-                             marks[cell->mark].glyph);
+            put_glyph(area, 0, x, ink_of_cell(cell),
+                      cell->has_leader ? GLYPH_TIMELINE_LED : GLYPH_TIMELINE_LEADERLESS);
     }
+    for (int x = 0; x < columns->count; x = period_end(columns, x))
+        label_period(columns, x, period_end(columns, x));
     if (columns->current >= 0)
         put_glyph(area, 0, columns->current, INK_CURSOR, GLYPH_TIMELINE_HERE);
+}
+
+/* Explain the marks that are on the line, the most important first. */
+static void paint_legend(const struct area *area, const struct columns *columns)
+{
+    bool is_used[COUNT(marks)] = { false };
+    for (int x = 0; x < columns->count; x++) is_used[columns->cell[x].mark] = true;
+    int x = columns->area.x - area->x;
+    for (size_t mark = COUNT(marks) - 1; mark > TIMELINE_NO_MARK; mark--)
+        if (is_used[mark])
+            x = put_symbol(area, 1, x, marks[mark].ink, marks[mark].glyph, marks[mark].meaning);
 }
 
 /* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
@@ -221,7 +167,7 @@ static void put_time(const struct area *area, int x, uint64_t time_ns, bool is_s
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view)
 {
     const int left = TIME + 2;
-    struct columns columns = { .has_mark_row = area->rows > 1, .current = -1 };
+    struct columns columns = { .current = -1 };
     int room = MIN_OF(area->columns - 2 * left, TIMELINE_CELLS);
     const struct lesson_strip *strip = &view->strip;
     if (model->timeline.count == 0 || area->rows == 0) return;
@@ -229,6 +175,7 @@ void paint_timeline(const struct area *area, const struct model *model, const st
      * the cluster. */
     bool explores = strip->back == 0 && (view->past || strip->lesson.state == LESSON_OVER);
     if (strip->lesson.state != LESSON_NONE && !explores) return;
+    put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
     columns.area = area_part(area, 0, left, 1, room);
     fit(&columns, &model->timeline, view->replay);
     omit_steady_writes(&columns, &model->timeline);
@@ -239,8 +186,8 @@ void paint_timeline(const struct area *area, const struct model *model, const st
         if (view->past && is_new && cell->begin_ns <= model->cluster.time_ns) columns.current = x;
     }
     omit_repeated_elections(&columns);
-    paint_band(&columns);
-    paint_marks(area, &columns);
+    paint_line(&columns);
+    paint_legend(area, &columns);
     uint64_t end_ns = MAX_OF(columns.cell[columns.count - 1].begin_ns, model->cluster.time_ns);
     put_time(area, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
     put_time(area, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);

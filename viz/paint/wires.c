@@ -16,7 +16,7 @@ enum {
     COST_OFF_CENTER = 3, /* for each cell between a wire's end and the middle of the box's edge */
     COST_CROWDED = 8,    /* for each cell that runs along a box or another wire */
     COST_CROSSING = 50,
-    COST_SHARED = 7,     /* for each cell that is shared with a wire of the same peer */
+    COST_SHARED = 40,    /* for each cell that is shared with a wire of the same peer */
     COST_OVERLAP = 100,  /* for each cell that is shared with an unrelated wire */
     COST_TOO_SHORT = 20, /* for each cell by which a wire is shorter than LENGTH_MIN */
     COST_BLOCKED = 1000,
