@@ -97,10 +97,14 @@ void tap_yaml_number(struct tap *tap, const char *key, uint64_t value)
     fprintf(tap->file, "%*s  %s: %llu\n", tap->indent, "", key, (unsigned long long)value);
 }
 
+bool tap_is_terminal(const struct tap *tap)
+{
+    return isatty(fileno(tap->file));
+}
+
 void tap_yaml_count(struct tap *tap, const char *key, uint64_t count)
 {
-    if (count > 0 || tap->failed == 0 || !isatty(fileno(tap->file)))
-        tap_yaml_number(tap, key, count);
+    if (count > 0 || !tap_is_terminal(tap)) tap_yaml_number(tap, key, count);
 }
 
 void tap_yaml_null(struct tap *tap, const char *key)

@@ -1,7 +1,10 @@
 /* ctl/plan_files.c - loads all plans before the first one runs. */
 #include "ctl/plan_files.h"
 
+#include "bugs/bug.h"
+
 #include <stdlib.h>
+#include <string.h>
 
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
 {
@@ -20,4 +23,13 @@ void plan_files_free(struct plan_files *files)
     for (size_t i = 0; files->plans != NULL && i < files->count; i++) plan_free(&files->plans[i]);
     free(files->plans);
     files->plans = NULL;
+}
+
+void plan_files_suggest_bug(const char *path, const struct shared_options *options, struct tap *tap)
+{
+    if (options->bug != NULL || options->node != NULL) return;
+    for (size_t i = 0; i < bug_count; i++)
+        if (bugs[i].plan != NULL && strcmp(bugs[i].plan, basename(path)) == 0)
+            tap_comment(tap, "no bug is turned on; to see this plan fail, add --bug %s",
+                        bugs[i].name);
 }

@@ -8,7 +8,6 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { SHOWN_MAX = 10 };
 
@@ -47,19 +46,6 @@ int sim_result_exit_code(const struct sim_result *result)
 
 /* ---- printing ---- */
 
-/* Print the counters. A terminal gets only the main ones, so that the verdict stays visible. */
-static void print_counts(const struct sim_result *result, struct tap *tap)
-{
-    static const uint32_t main_counts[] = { COUNT_COMMITS, COUNT_ELECTIONS, COUNT_KILLS,
-                                            COUNT_LINK_CHANGES };
-    bool is_brief = isatty(fileno(tap->file));
-    for (uint32_t i = 0; i < (is_brief ? COUNT(main_counts) : COUNT_PRINTED); i++) {
-        uint32_t count = is_brief ? main_counts[i] : i;
-        tap_yaml_number(tap, count_label(count), result->counts[count]);
-    }
-    if (is_brief) tap_yaml_text(tap, "more_counters", "add --json FILE, or pipe the output");
-}
-
 void sim_result_print(const struct sim_result *result, struct tap *tap)
 {
     char text[1200];
@@ -80,7 +66,10 @@ void sim_result_print(const struct sim_result *result, struct tap *tap)
     snprintf(text, sizeof(text), "%.1f s, %.*f seeds/s, %.0f times real time", result->seconds,
              per_s < 10, per_s, virtual_s / result->seconds);
     if (result->seconds > 0) tap_yaml_text(tap, "speed", text);
-    print_counts(result, tap);
+    if (tap_is_terminal(tap)) run_summary_main_counts(result->counts, tap);
+    else
+        for (uint32_t i = 0; i < COUNT_PRINTED; i++)
+            tap_yaml_number(tap, count_label(i), result->counts[i]);
     tap_yaml_end(tap);
 }
 

@@ -158,14 +158,14 @@ static void print_outcome(const struct sim_options *options, const struct plan *
         .summary = &outcome->summary,
     };
     tap_yaml_begin(tap);
-    run_summary_yaml(&fields, tap);
+    bool is_complete = run_summary_yaml(&fields, tap);
     if (outcome->failure[0] != '\0') {
         tap_yaml_text(tap, "invariant", outcome->invariant);
         tap_yaml_text(tap, "invariant_text", failure_find(outcome->invariant)->text);
     }
     snprintf(hash, sizeof(hash), "%016llx", U(outcome->hash));
     tap_yaml_text(tap, "hash", hash);
-    for (uint32_t i = RUN_COUNT_COUNT; i < COUNT_PRINTED; i++)
+    for (uint32_t i = RUN_COUNT_COUNT; is_complete && i < COUNT_PRINTED; i++)
         tap_yaml_count(tap, count_label(i), outcome->counts[i]);
     tap_yaml_end(tap);
     run_summary_comment(&outcome->summary, tap);

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+static const char *const labels[] = { RUN_COUNT_LIST(ROW_VALUE) };
+
 static int compare_latencies(const void *left, const void *right)
 {
     uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;
@@ -69,9 +71,17 @@ static void write_text(const char *key, const char *text, struct tap *tap)
     if (text != NULL && text[0] != '\0') tap_yaml_text(tap, key, text);
 }
 
-void run_summary_yaml(const struct run_fields *fields, struct tap *tap)
+void run_summary_main_counts(const uint64_t *counts, struct tap *tap)
 {
-    static const char *const labels[] = { RUN_COUNT_LIST(ROW_VALUE) };
+    static const enum run_count main_counts[] = { COUNT_COMMITS, COUNT_ELECTIONS, COUNT_KILLS,
+                                                  COUNT_LINK_CHANGES };
+    for (size_t i = 0; i < COUNT(main_counts); i++)
+        tap_yaml_number(tap, labels[main_counts[i]], counts[main_counts[i]]);
+    tap_yaml_text(tap, "more_counters", "pipe the output, for example to less");
+}
+
+bool run_summary_yaml(const struct run_fields *fields, struct tap *tap)
+{
     const struct run_summary *summary = fields->summary;
     write_text("failure", fields->failure, tap);
     write_text("trace", fields->trace, tap);
@@ -83,6 +93,10 @@ void run_summary_yaml(const struct run_fields *fields, struct tap *tap)
     tap_yaml_number(tap, "duration_ms", fields->duration_ms);
     tap_yaml_text(tap, "safe", fields->safe);
     tap_yaml_text(tap, "linearizable", fields->linearizable);
+    if ((fields->failure == NULL || fields->failure[0] == '\0') && tap_is_terminal(tap)) {
+        run_summary_main_counts(fields->counts, tap);
+        return false;
+    }
     for (uint32_t i = 0; i < RUN_COUNT_COUNT; i++)
         tap_yaml_count(tap, labels[i], fields->counts[i]);
     write_latency(summary, "latency_p50_us", summary->p50_ns, tap);
@@ -90,6 +104,7 @@ void run_summary_yaml(const struct run_fields *fields, struct tap *tap)
     write_latency(summary, "latency_max_us", summary->max_ns, tap);
     tap_yaml_number(tap, "longest_leaderless_ms", summary->leaderless_ns / NS_PER_MS);
     tap_yaml_lines(tap, "lines_without_effect", summary->no_effect);
+    return true;
 }
 
 void run_summary_comment(const struct run_summary *summary, struct tap *tap)
