@@ -190,6 +190,8 @@ struct command_effect {
      * are now cut. For rate, hold and load, `changed` is 1 if the command changed the setting. */
     uint32_t changed, cut;
     uint32_t hub; /* if exactly the links to and from one peer have changed, that peer; else 0 */
+    /* For commands on links, the peers that words such as `leader` chose: "3 > 1". May be "". */
+    char chosen[64];
     uint64_t moved_ns; /* how far `step` has advanced the clock */
     bool holding;      /* true if messages are held */
 };

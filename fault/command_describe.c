@@ -81,6 +81,7 @@ static void describe_links(struct out *out, const struct command *command,
     else if (effect->changed == 1) out_add(out, "1 link %s", result);
     else if (effect->hub != 0) out_add(out, "all links of peer %u %s", effect->hub, result);
     else out_add(out, "%u one-way links %s", effect->changed, result);
+    if (effect->chosen[0] != '\0' && effect->hub == 0) out_add(out, " (%s)", effect->chosen);
     if (effect->cut > (is_cut ? effect->changed : 0)) out_add(out, ", %u cut now", effect->cut);
 }
 

@@ -42,12 +42,10 @@ static void trace(const struct execute_target *target, enum trace_kind kind, uin
     target->driver->trace(target->state, &event);
 }
 
-/* Add the command to the trace, as a user would type it. `peer` is the peer that a selector such as
- * `leader` resolved to, or 0. */
-static void trace_command(const struct execute_target *target, enum trace_kind kind,
-                          const struct command *command, uint32_t peer)
+/* Add the command to the trace, as a user would type it. */
+static void trace_injected(const struct execute_target *target, const struct command *command)
 {
-    struct trace_event event = { .kind = (uint16_t)kind, .other = (uint8_t)peer };
+    struct trace_event event = { .kind = TRACE_INJECTED };
     char text[64];
     command_print(command, text, sizeof(text));
     trace_event_set_command(&event, text);
@@ -99,7 +97,7 @@ static void trace_peer_fault(const struct execute_target *target, const struct c
     bool has_own_event = command->verb != VERB_FAIL_DISK && command->kill_point == KILL_NOWHERE;
     if (has_own_event || effect->peers == 0) return;
     if (err != ERR_OK) injected.group[0] = (struct selector){ .peers = effect->peers };
-    trace_command(target, TRACE_INJECTED, &injected, 0);
+    trace_injected(target, &injected);
 }
 
 static err_t execute_on_peers(const struct execute_target *target, const struct command *command,
@@ -129,15 +127,46 @@ static err_t execute_on_peers(const struct execute_target *target, const struct 
 
 /* ---- links and messages ---- */
 
-/* If the command has only one group, resolve its selectors, such as `leader`, to peer numbers.
- * Return the peer if they resolve to exactly one, or 0 otherwise. */
-static uint32_t resolve_words(struct command *command, const struct cluster_view *view,
-                              struct rng *rng)
+/* Resolve the command's selectors, such as `leader`, to peer numbers. If that involves a choice,
+ * write the result to `chosen`: "3 > 1", "1 3 | 2 4 5". */
+static void resolve_words(struct command *command, const struct cluster_view *view, struct rng *rng,
+                          struct out *chosen)
 {
-    struct selector *group = &command->group[0];
-    if (command->groups != 1 || group->words == 0) return 0;
-    *group = (struct selector){ .peers = selector_resolve(group, view, 0, rng) };
-    return peer_count(group->peers) == 1 ? (uint32_t)__builtin_ctzll(group->peers) : 0;
+    peer_set named = 0;
+    bool has_choice = false, is_any_empty = false;
+    uint32_t groups = MIN_OF(command->groups, GROUPS_MAX);
+    for (uint32_t i = 0; i < groups; i++) {
+        struct selector *group = &command->group[i];
+        has_choice |= (group->words & ~(SELECT_BIT(ALL) | SELECT_BIT(REST))) != 0;
+        *group = (struct selector){ .peers = selector_resolve(group, view, named, rng) };
+        named |= group->peers;
+        is_any_empty |= group->peers == 0;
+    }
+    for (uint32_t i = 0; has_choice && !is_any_empty && i < groups; i++) {
+        if (i > 0) out_add(chosen, command->verb == VERB_PARTITION ? " | " : " > ");
+        else if (groups == 1) out_add(chosen, peer_count(named) == 1 ? "peer " : "peers ");
+        out_peers(chosen, command->group[i].peers);
+    }
+}
+
+/* Trace a command on links as it was typed, followed by the chosen peers. If an event has no room
+ * for both, trace the command with peer numbers. */
+static void trace_links(const struct execute_target *target, const struct command *command,
+                        const struct command *resolved, const char *chosen)
+{
+    struct trace_event event = { .kind = TRACE_LINKS_CHANGED };
+    char text[256];
+    peer_set peers = resolved->group[0].peers;
+    command_print(command, text, sizeof(text));
+    struct out out = { text, sizeof(text), strlen(text) };
+    if (chosen[0] != '\0' && command->groups == 1 && peer_count(peers) == 1) {
+        event.other = (uint8_t)__builtin_ctzll(peers);
+    } else if (chosen[0] != '\0') {
+        out_add(&out, " (%s)", chosen);
+        if (out.length > TRACE_COMMAND_MAX) command_print(resolved, text, sizeof(text));
+    }
+    trace_event_set_command(&event, text);
+    target->driver->trace(target->state, &event);
 }
 
 /* Return the first peer whose links have all changed in both directions, or 0. */
@@ -163,7 +192,8 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
     struct cluster_view view;
     before = *target->links;
     target->driver->view(target->state, &view);
-    uint32_t peer = resolve_words(&resolved, &view, target->rng);
+    struct out chosen = { effect->chosen, sizeof(effect->chosen), 0 };
+    resolve_words(&resolved, &view, target->rng, &chosen);
     effect->changed = command_apply_links(&resolved, &view, target->rng, target->links);
     if (view.peers > 2 && effect->changed == 2 * (view.peers - 1))
         effect->hub = find_hub(&before, target->links, view.peers);
@@ -172,7 +202,7 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
             effect->cut += target->links->rule[from][to].cut != 0;
     target->driver->publish_links(target->state);
     link_table_events(&before, target->links, view.peers, target->driver->trace, target->state);
-    trace_command(target, TRACE_LINKS_CHANGED, command, peer);
+    trace_links(target, command, &resolved, effect->chosen);
     return ERR_OK;
 }
 
@@ -192,8 +222,7 @@ static err_t execute_on_message(const struct execute_target *target, const struc
     effect->from = ends[0];
     effect->to = ends[1];
     err_t err = target->driver->decide_message(target->state, command, ends[0], ends[1]);
-    if (err == ERR_OK && command_is_fault(command))
-        trace_command(target, TRACE_INJECTED, command, 0);
+    if (err == ERR_OK && command_is_fault(command)) trace_injected(target, command);
     return err;
 }
 

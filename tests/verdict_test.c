@@ -1,6 +1,7 @@
 /* tests/verdict_test.c - verdicts of `ringside run` on real processes: what counts as a
  * violation, and how it is reported. For the rest of the command, see tests/run_test.c. */
 #include "base/text.h"
+#include "bugs/bug.h"
 #include "cluster/status_json.h"
 #include "tests/harness/control.h"
 #include "tests/harness/files.h"
@@ -367,11 +368,9 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_contains(out, "\n# failed: line 5: ");
 }
 
-static void terminal_gets_few_counters_for_a_range_of_seeds(void **state)
+static void terminal_gets_few_counters(const char **words)
 {
-    UNUSED(state);
     static struct terminal terminal;
-    const char *words[] = { "sim", "--seeds", "1..2", NULL };
     terminal_open(&terminal, 80, 24, words);
     WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "  ...") != NULL));
     assert_int_equal(terminal_close(&terminal), 0);
@@ -380,6 +379,42 @@ static void terminal_gets_few_counters_for_a_range_of_seeds(void **state)
     run(words);
     assert_contains(out, "\n  put_ok: ");
     assert_null(strstr(out, "more_counters"));
+}
+
+static void terminal_gets_few_counters_if_nothing_fails(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\nput a b\n");
+    terminal_gets_few_counters((const char *[]){ "sim", "--seeds", "1..2", NULL });
+    terminal_gets_few_counters((const char *[]){ "sim", plan, NULL });
+}
+
+static void link_commands_name_the_chosen_peers(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    const char *plan = sandbox_file("a.plan", "cluster 2 seed 1\ntimeout 2\nwait leader\n"
+                                              "cut leader > follower\nheal\nisolate leader\n");
+    assert_contains(RUN("sim", "--record", path, plan).out, "follower: 1 link cut (2 > 1)\n");
+    const char *frame = RUN("play", path, "--dump", "events", "--size", "80x40").out;
+    assert_contains(frame, "plan line 4: cut leader > follower (2 > 1)");
+    assert_null(strstr(frame, "action: cut"));
+    assert_contains(RUN("play", path, "--lanes", "-").out, "action: isolate leader (peer 2)\n");
+}
+
+static void plan_of_a_bug_names_the_option(void **state)
+{
+    UNUSED(state);
+    for (size_t i = 0; i < bug_count; i++) {
+        char command[256];
+        if (bugs[i].plan == NULL) continue;
+        snprintf(command, sizeof(command), "ringside sim --bug %s plans/bugs/%s\n", bugs[i].name,
+                 bugs[i].plan);
+        assert_contains(RUN("bugs", bugs[i].name, "--plan").out, command);
+    }
+    const char *plan = "plans/bugs/two-terms.plan";
+    assert_contains(RUN("sim", plan).out, "to see this plan fail, add --bug two-terms\n");
+    assert_null(strstr(RUN("sim", "--bug", "two-terms", plan).out, "add --bug"));
 }
 
 static void last_line_names_the_recording_of_the_shrunk_plan(void **state)
@@ -518,7 +553,9 @@ int main(void)
         IN_SANDBOX_FAILED(small_screen_shows_the_cause),
         IN_SANDBOX_FAILED(failure_is_described_once),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
-        IN_SANDBOX_FAILED(terminal_gets_few_counters_for_a_range_of_seeds),
+        IN_SANDBOX_FAILED(terminal_gets_few_counters_if_nothing_fails),
+        IN_SANDBOX_FAILED(link_commands_name_the_chosen_peers),
+        IN_SANDBOX_FAILED(plan_of_a_bug_names_the_option),
         IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_shrunk_plan),
         IN_SANDBOX_FAILED(long_shrunk_plan_is_saved_but_not_printed),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),

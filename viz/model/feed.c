@@ -175,6 +175,20 @@ static const char *verb_of(uint32_t kind)
     }
 }
 
+/* Return true if `event` repeats the command of a plan step, apart from the peers that it adds in
+ * parentheses. */
+static bool is_same_command(const struct trace_event *step, const struct trace_event *event)
+{
+    char text[128];
+    struct trace_event typed = *event;
+    trace_event_text(event, text, sizeof(text));
+    char *chosen = strstr(text, " (");
+    if (chosen == NULL) return has_equal_values(step, event);
+    *chosen = '\0';
+    trace_event_set_command(&typed, text);
+    return has_equal_values(step, &typed);
+}
+
 /* Return the line for the plan step that just executed this command, or NULL. */
 static struct feed_line *find_step(struct feed *feed, const struct trace_event *event)
 {
@@ -186,7 +200,7 @@ static struct feed_line *find_step(struct feed *feed, const struct trace_event *
         struct feed_line *line = &feed->lines[i - 1];
         if (line->event.time_ns + MERGE_WINDOW_NS < event->time_ns) return NULL;
         if (line->event.kind != TRACE_PLAN_STEP) continue;
-        if (verb == NULL) return has_equal_values(&line->event, event) ? line : NULL;
+        if (verb == NULL) return is_same_command(&line->event, event) ? line : NULL;
         trace_event_text(&line->event, text, sizeof(text));
         const char *command = strstr(text, ": ");
         return command != NULL && strncmp(command + 2, verb, strlen(verb)) == 0 ? line : NULL;
@@ -249,6 +263,10 @@ void feed_add(struct feed *feed, const struct trace_event *event)
     if (is_pause_for_violation(feed, event)) return;
     struct feed_line *step = find_step(feed, event), *line = find_line(feed, event);
     if (step != NULL) {
+        char text[128];
+        trace_event_text(event, text, sizeof(text));
+        if (event->kind == TRACE_LINKS_CHANGED && !has_equal_values(&step->event, event))
+            trace_event_set_command(&step->event, text);
         step->is_fault_step = true;
         step->others |= peer_bit(event->other);
         return;

@@ -119,6 +119,8 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
         feed_list_peers(&out, row->peers);
         if (out.length > 0) out_add(&out, " ");
         feed_describe(&out, &row->event, row->peers);
+        if (row->event.kind == TRACE_LINKS_CHANGED && row->event.other != 0)
+            out_add(&out, " (peer %u)", row->event.other);
         return;
     }
     message_event_text(&message, description, sizeof(description));
