@@ -314,6 +314,9 @@ static const struct proof_row {
     { "the proof of a wrong match_index shows the acknowledgment",
       "ack-own-last",
       { " ack up to " } },
+    { "the proof of a failed expectation shows the open faults and the last rejection",
+      "asked-is-contact",
+      { "action: kill 1", "action: skew +300% on 3", "2 rejects 3: 3's log is behind" } },
     { "the proof of a stale read shows the operations",
       "read-without-quorum",
       { "3 answers put k2 ", "1 answers put k2 ", "client calls get k2", "3 answers get k2 " } },
@@ -333,6 +336,18 @@ static void lanes_keep_the_proof(void **state)
         while (line[-1] != '\n') line--;
         assert_memory_equal(line, "▌", strlen("▌"));
     }
+}
+
+static void exports_mark_the_proof(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "stale-vote-reply", "--record", path, "plans/bugs/stale-vote-reply.plan");
+    const char *text = RUN("play", path, "--lanes", "-", "--from", "2.9s").out;
+    assert_contains(text, "▌2 votes for 1 in term 3");
+    assert_contains(text, "▌ marks the proof of ES: ");
+    assert_contains(RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "3.4s").out,
+                    "<title>proof of the failure</title>");
 }
 
 static void failure_is_described_once(void **state)
@@ -551,6 +566,7 @@ int main(void)
         IN_SANDBOX_FAILED(recording_shows_the_bug_and_the_entry),
         IN_SANDBOX_FAILED(peer_pane_shows_that_a_vote_is_not_on_disk),
         IN_SANDBOX_FAILED(small_screen_shows_the_cause),
+        IN_SANDBOX_FAILED(exports_mark_the_proof),
         IN_SANDBOX_FAILED(failure_is_described_once),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
         IN_SANDBOX_FAILED(terminal_gets_few_counters_if_nothing_fails),

@@ -180,9 +180,7 @@ static const char *failure_hint(const struct trace_event *event, const struct vi
         return "this is the failure; F7 shows the calls and answers, Left goes back";
     if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("PR") && view->entry == 0)
         return "this is the failure; F6 shows the term and vote on disk, Left goes back";
-    if (event->kind == TRACE_UNSAFE)
-        return "this is the failure; F7 shows the proof, Left goes back one event, { one fault";
-    return "this is the failure; Left goes back one event, { one fault";
+    return "this is the failure; F7 shows the proof, Left goes back one event, { one fault";
 }
 
 /* Open a recording. If the first event shown is a failure, switch to the events pane and tell the

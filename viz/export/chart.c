@@ -3,7 +3,9 @@
 #include "viz/export/chart_internal.h"
 #include "viz/export/export_file.h"
 
+#include "base/control_character.h"
 #include "viz/model/apply_event.h"
+#include "viz/model/proof_search.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -25,13 +27,15 @@ static void text_row(struct chart *chart, const struct space_time_row *row)
     struct lane_cell cells[LANE_CELLS_MAX];
     char text[512];
     int width = text_width(chart);
+    bool is_proof = proof_contains(&chart->proof, &row->event, row->peers);
     fprintf(chart->file, "%12.6f ", (double)row->first_ns / 1e9);
     space_time_cells(row, chart->state.peers, width, cells);
     for (int x = 0; x < (int)chart->state.peers * width; x++)
         put_utf8(chart->file,
                  cells[x].glyph == GLYPH_COUNT ? L' ' : glyph_char(&theme, cells[x].glyph));
     space_time_text(row, text, sizeof(text));
-    fprintf(chart->file, " %s\n", text);
+    put_utf8(chart->file, is_proof ? glyph_char(&theme, GLYPH_PROOF) : L' ');
+    fprintf(chart->file, "%s\n", text);
 }
 
 static void text_begin(struct chart *chart)
@@ -52,6 +56,9 @@ static void text_event(struct chart *chart, const struct trace_event *event, boo
 static void text_end(struct chart *chart)
 {
     if (chart->space_time.rows > 0) text_row(chart, chart_row(chart, 0));
+    if (chart->proof.count == 0) return;
+    text_replace_controls(chart->violation); /* recordings are untrusted */
+    fprintf(chart->file, "▌ marks the proof of %s\n", chart->violation);
 }
 
 static const struct chart_format chart_text = { "text",     ".txt",     false,
@@ -185,7 +192,7 @@ void chart_event(struct chart *chart, const struct trace_event *event)
     if (event->self > peers || event->other > peers) return; /* recordings are untrusted */
     apply_event(&chart->state, event, 0);
     uint64_t rows = chart->space_time.rows, position = chart->events++;
-    if (!selection_contains(&chart->selection, event)) return;
+    if (!selection_shows(&chart->selection, &chart->proof, event)) return;
     bool new_row = space_time_event(&chart->space_time, &chart->state, event, position);
     const struct space_time_row *row = rows + new_row > 0 ? chart_row(chart, 0) : NULL;
     /* skip events that have no row in the diagram */
@@ -196,6 +203,9 @@ void chart_recording(struct chart *chart, const struct recording *recording)
 {
     struct trace_event event;
     chart->events = recording_first(recording);
+    proof_of_recording(recording, &chart->proof);
+    snprintf(chart->violation, sizeof(chart->violation), "%s",
+             recording_get_header(recording)->violation);
     for (uint64_t position = recording_first(recording); position < recording_end(recording);
          position++)
         if (recording_event(recording, position, &event)) chart_event(chart, &event);

@@ -33,6 +33,9 @@ struct chart {
     struct selection selection;
     struct cluster_state state; /* the cluster after all events so far */
     struct space_time space_time;
+    /* The failure and its proof are empty if the chart is written while the cluster runs. */
+    struct proof proof;
+    char violation[VIOLATION_TEXT];
     /* only for `chrome`: `written` is the number of events written so far */
     uint64_t events, sends, written;
     bool failed; /* a write to a temporary file has failed */

@@ -2,6 +2,7 @@
  * intervals. */
 #include "viz/export/film.h"
 
+#include "viz/model/proof_search.h"
 #include "viz/paint/offscreen.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
@@ -144,7 +145,8 @@ static void paint_all(struct film *film, const struct selection *selection)
         if (film->has_new_row && event.time_ns > last.time_ns) paint_row(film, 0);
         while (film->hold_ms > 0 && film->frame.time_ns + film->tick_ns < event.time_ns)
             paint_moment(film, position - 1, film->frame.time_ns + film->tick_ns, FILM_NO_MARK);
-        if (selection_contains(selection, &event)) add_event(film, position, &event);
+        if (selection_shows(selection, &film->model->proof, &event))
+            add_event(film, position, &event);
         else if (film->hold_ms == 0 && !film->has_new_row)
             paint_moment(film, position, event.time_ns, FILM_NO_MARK);
         last = event;
@@ -166,6 +168,7 @@ static void open_film(struct film *film, const struct selection *selection)
     film->model = recording_model(recording);
     film->model->recording = recording;
     film->model->texts = recording_texts(recording);
+    proof_of_recording(recording, &film->model->proof);
     film->view = calloc(1, sizeof(*film->view));
     CHECK(film->view != NULL);
     past_timeline(recording, NS_PER_MS, &film->model->timeline);

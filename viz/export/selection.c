@@ -24,6 +24,15 @@ bool selection_contains(const struct selection *selection, const struct trace_ev
            selection_detail_of(event) <= selection->detail;
 }
 
+bool selection_shows(const struct selection *selection, const struct proof *proof,
+                     const struct trace_event *event)
+{
+    struct selection widened = *selection;
+    if (event->self <= PEER_MAX && proof_contains(proof, event, peer_bit(event->self)))
+        widened.detail = DETAIL_ALL;
+    return selection_contains(&widened, event);
+}
+
 void selection_fit(struct selection *selection, const struct recording *recording, uint64_t limit)
 {
     struct trace_event event;

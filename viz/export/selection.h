@@ -17,6 +17,9 @@ struct selection {
 /* Return the lowest level of detail that includes an event. */
 enum detail selection_detail_of(const struct trace_event *event);
 bool selection_contains(const struct selection *selection, const struct trace_event *event);
+/* Like selection_contains, but include the proof of a failure at every level of detail. */
+bool selection_shows(const struct selection *selection, const struct proof *proof,
+                     const struct trace_event *event);
 /* Reduce the level of detail until at most `limit` events of the recording are selected. If even
  * DETAIL_MARKS has too many events, shorten the time range. */
 void selection_fit(struct selection *selection, const struct recording *recording, uint64_t limit);

@@ -155,6 +155,10 @@ function narrowDiagram(drawing) {
     node.setAttribute("d", path.replace(/([ML])(\d+) (\d+)/g, (_, to, x, y) => `${to}${newX(+x + half) - half} ${newY(+y + half) - half}`)
       .replace(/V(\d+)/, (_, y) => "V" + newY(y)).replace(/H(\d+)/, (_, x) => "H" + newX(x)));
   }
+  for (const node of drawing.querySelectorAll("g > rect")) { /* the marks of the proof */
+    move(node, "y", y => newY(y + ROW_HEIGHT / 2) - rowHeight() / 2);
+    node.setAttribute("height", rowHeight());
+  }
   for (const node of drawing.querySelectorAll(".t")) node.remove();
   for (const node of drawing.querySelectorAll("text:not(.h)")) {
     const room = Math.floor((width - lanesWidth) / 6.7), y = newY(node.getAttribute("y") - 4) + 4;

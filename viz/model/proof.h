@@ -1,9 +1,9 @@
-/* viz/model/proof.h - the events of a recording that explain its safety violation: the votes of
- * a term with two leaders, the history of a lost entry, or the operations that contradict each
- * other.
+/* viz/model/proof.h - the events of a recording that explain its failure: the votes of a term with
+ * two leaders, the history of a lost entry, the operations that contradict each other, or the
+ * faults and rejections before an expectation failed.
  * Owns   struct proof.
- * Leaves filling it to viz/model/proof_search.h, and drawing to viz/paint/lanes_pane.c and
- *        viz/paint/events_pane.c. */
+ * Leaves filling it to viz/model/proof_search.h, and drawing to viz/paint/lanes_pane.c,
+ *        viz/paint/events_pane.c and viz/export/chart.h. */
 #ifndef VIZ_MODEL_PROOF_H
 #define VIZ_MODEL_PROOF_H
 
@@ -15,6 +15,7 @@ struct proof {
     uint64_t index; /* the log index that the violation names, or 0 */
     uint32_t count;
     struct space_time_row row[PROOF_MAX]; /* one event in each row, oldest first */
+    uint32_t plan_line[PROOF_MAX]; /* for each fault, the line of the plan that injected it, or 0 */
 };
 
 /* Return true if `event`, as reported by one of `peers`, is part of the proof. */

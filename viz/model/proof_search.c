@@ -1,6 +1,7 @@
 /* viz/model/proof_search.c - reads what a violation names, and searches the recording for it. */
 #include "viz/model/proof_search.h"
 
+#include "base/trace_text.h"
 #include "viz/model/recording.h"
 
 #include <ctype.h>
@@ -165,6 +166,87 @@ static void search_recording(struct search *search)
         add_last_message(search, search->end, MESSAGE_APPEND_REQUEST, search->peer[0]);
 }
 
+/* ---- failed plans ---- */
+
+static bool heals_all_links(const struct trace_event *event)
+{
+    char text[128];
+    trace_event_text(event, text, sizeof(text));
+    return strcmp(text, "heal") == 0 || strcmp(text, "heal all") == 0;
+}
+
+/* What the search for the proof of a failed plan has seen, going back in time. */
+struct later_events {
+    peer_set processes;              /* peers that were stopped or started */
+    peer_set kind[TRACE_KIND_COUNT]; /* for each kind of event, the peers that it was about */
+    uint32_t link_commands;
+};
+
+/* Return true if the event is a fault that may still be in effect, the last election or commit, or
+ * a peer's last candidacy or rejection since that election. */
+static bool explains_plan(struct later_events *later, const struct trace_event *event)
+{
+    enum { LINK_COMMANDS = 4 };
+    if (event->kind >= TRACE_KIND_COUNT || event->self > PEER_MAX || event->other > PEER_MAX)
+        return false;
+    peer_set peer = peer_bit(event->self != 0 ? event->self : event->other);
+    bool is_first = later->kind[event->kind] == 0;
+    bool is_first_of_peer = (later->kind[event->kind] & peer) == 0;
+    later->kind[event->kind] |= peer;
+    switch (event->kind) {
+    case TRACE_KILLED:
+    case TRACE_DIED:
+    case TRACE_PAUSED:
+    case TRACE_RESTARTED:
+    case TRACE_RESUMED:
+        if (trace_confirms_kill(event) || (later->processes & peer) != 0) return false;
+        later->processes |= peer;
+        return event->kind != TRACE_RESTARTED && event->kind != TRACE_RESUMED;
+    case TRACE_LINKS_CHANGED:
+        if (heals_all_links(event)) later->link_commands = LINK_COMMANDS;
+        return later->link_commands++ < LINK_COMMANDS;
+    case TRACE_SKEWED:
+    case TRACE_SLOW_DISK:
+    case TRACE_DISK_FAILED:
+    case TRACE_TRUNCATED: return is_first_of_peer;
+    case TRACE_INJECTED:
+    case TRACE_BECAME_LEADER:
+    case TRACE_PROPOSED:
+    case TRACE_COMMITTED: return is_first;
+    case TRACE_BECAME_CANDIDATE:
+    case TRACE_STEPPED_DOWN:
+    case TRACE_VOTE_REJECTED_VOTED:
+    case TRACE_VOTE_REJECTED_LOG:
+    case TRACE_APPEND_REJECTED_TERM:
+    case TRACE_APPEND_REJECTED_SHORT:
+    case TRACE_APPEND_REJECTED_PREV:
+        return is_first_of_peer && later->kind[TRACE_BECAME_LEADER] == 0;
+    default: return false;
+    }
+}
+
+/* A failed plan names no entry or vote, so find the events that led to the cluster's last state. */
+static void search_failed_plan(struct search *search)
+{
+    struct later_events later = { 0 };
+    struct trace_event event;
+    for (uint64_t at = search->end;
+         at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);)
+        if (explains_plan(&later, &event)) add(search, at);
+}
+
+/* ---- results ---- */
+
+/* Return the line of the plan step that injected the fault at `position`, or 0. */
+static uint32_t find_plan_line(const struct recording *recording, uint64_t position,
+                               const struct trace_event *fault)
+{
+    struct trace_event event;
+    while (fault->self == 0 && position > 0 && recording_event(recording, --position, &event))
+        if (event.kind == TRACE_PLAN_STEP) return event.extra;
+    return 0;
+}
+
 /* Make a row for each event that was found, with the lanes as they were at that moment. */
 static void make_rows(struct proof *proof, const struct search *search)
 {
@@ -176,34 +258,55 @@ static void make_rows(struct proof *proof, const struct search *search)
         if (diagram->rows == 0 || row.position != search->found[i]) continue; /* invalid event */
         row.peers = peer_bit(row.event.self);
         row.first_ns = row.event.time_ns;
+        proof->plan_line[proof->count] =
+            find_plan_line(search->recording, row.position, &row.event);
         proof->row[proof->count++] = row;
     }
     model_free(model);
 }
 
+static void search_violation(struct search *search, const char *text)
+{
+    uint64_t leader[NAMED_MAX] = { 0 };
+    read_numbers(text, "peer ", search->peer);
+    read_numbers(text, "peers ", search->peer);
+    read_numbers(text, "leader ", search->peer);
+    read_numbers(text, "term ", search->term);
+    read_numbers(text, "index ", search->index);
+    read_numbers(text, " back from ", is_rule(search, "TM") ? search->term : search->index);
+    read_numbers(text, " decreased from ", search->index);
+    search_recording(search);
+    read_numbers(text, "leader ", leader);
+    if (strstr(text, " match_index ") != NULL) /* an acknowledgment has just set it */
+        add_last_message(search, search->end, MESSAGE_APPEND_REPLY, leader[0]);
+}
+
+/* Fill `proof` for the failure that `text` describes. Return false if its event is missing. */
+static bool find_proof(const struct recording *recording, const char *text, struct proof *proof)
+{
+    struct search search = { .recording = recording };
+    bool is_plan = strncmp(text, "LV: ", strlen("LV: ")) == 0;
+    search.end = recording_find(recording, recording_first(recording), false,
+                                is_plan ? STOP_PLAN_FAILED : STOP_UNSAFE);
+    if (!recording_event(recording, search.end, &search.unsafe)) return false;
+    if (is_plan) search_failed_plan(&search);
+    else search_violation(&search, text);
+    proof->index = search.index[0];
+    make_rows(proof, &search);
+    return true;
+}
+
 void proof_search(struct model *model)
 {
     const char *text = model->cluster.page.first_violation;
-    struct search search = { .recording = model->recording };
-    if (model->proof.is_known || text[0] == '\0' || search.recording == NULL) return;
-    search.end =
-        recording_find(search.recording, recording_first(search.recording), false, STOP_UNSAFE);
-    bool is_unsafe = recording_event(search.recording, search.end, &search.unsafe);
+    if (model->proof.is_known || text[0] == '\0' || model->recording == NULL) return;
     /* a live cluster publishes the text before the event */
-    model->proof.is_known = is_unsafe || model->past;
-    if (!is_unsafe) return;
-    read_numbers(text, "peer ", search.peer);
-    read_numbers(text, "peers ", search.peer);
-    read_numbers(text, "leader ", search.peer);
-    read_numbers(text, "term ", search.term);
-    read_numbers(text, "index ", search.index);
-    read_numbers(text, " back from ", is_rule(&search, "TM") ? search.term : search.index);
-    read_numbers(text, " decreased from ", search.index);
-    model->proof.index = search.index[0];
-    search_recording(&search);
-    uint64_t leader[NAMED_MAX] = { 0 };
-    read_numbers(text, "leader ", leader);
-    if (strstr(text, " match_index ") != NULL) /* an acknowledgment has just set it */
-        add_last_message(&search, search.end, MESSAGE_APPEND_REPLY, leader[0]);
-    make_rows(&model->proof, &search);
+    model->proof.is_known = find_proof(model->recording, text, &model->proof) || model->past;
+}
+
+void proof_of_recording(const struct recording *recording, struct proof *proof)
+{
+    const char *text = recording_get_header(recording)->violation;
+    *proof = (struct proof){ .is_known = true };
+    if (text[0] != '\0') find_proof(recording, text, proof);
 }

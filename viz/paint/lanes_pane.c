@@ -184,18 +184,26 @@ static int proof_before(const struct proof *proof, const struct space_time_row *
     return (int)count;
 }
 
-/* Add the first `count` rows of proof, as far as they fit in `rows`. If some must be
- * omitted, keep the conflicting answers, or else omit appends and candidacies first. */
+/* Return the order in which rows of proof are omitted if there is no room: 0 comes first. */
+static int proof_rank(const struct proof *proof, const struct trace_event *event)
+{
+    if (event->kind == TRACE_CONFLICTING) return 2;
+    if (event->kind == TRACE_APPENDED || event->kind == TRACE_BECAME_CANDIDATE) return 0;
+    if (proof->index != 0) return 1;
+    if (event->kind == TRACE_PROPOSED || event->kind == TRACE_COMMITTED) return 0;
+    return trace_topic(event->kind) == TOPIC_FAULT ? 2 : 1;
+}
+
+/* Add the first `count` rows of proof, as far as they fit in `rows`. */
 static void add_proof(struct shown_rows *shown, const struct proof *proof, int count, int rows)
 {
-    bool is_omitted[PROOF_MAX] = { false }, has_answers = false;
-    for (int i = 0; i < count; i++) has_answers |= proof->row[i].event.kind == TRACE_CONFLICTING;
-    for (int i = 0, excess = shown->count + count - rows; i < count && excess > 0; i++) {
-        uint32_t kind = proof->row[i].event.kind;
-        is_omitted[i] = has_answers ? kind != TRACE_CONFLICTING
-                                    : kind == TRACE_APPENDED || kind == TRACE_BECAME_CANDIDATE;
-        excess -= is_omitted[i];
-    }
+    bool is_omitted[PROOF_MAX] = { false };
+    for (int rank = 0, excess = shown->count + count - rows; rank < 2; rank++)
+        for (int i = 0; i < count && excess > 0; i++) {
+            if (proof_rank(proof, &proof->row[i].event) != rank) continue;
+            is_omitted[i] = true;
+            excess--;
+        }
     while (count-- > 0 && shown->count < rows)
         if (!is_omitted[count]) shown->row[shown->count++] = &proof->row[count];
 }
@@ -216,8 +224,8 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
         if (is_hidden(row, model, view) || (skip > 0 && skip-- > 0)) continue;
         int before = view->filter[0] == L'\0' ? proof_before(&model->proof, row) : 0;
         /* away from the failure, the user also needs to see what has just happened */
-        bool is_needed = shown->count == 0 ||
-                         (shown->row[0]->event.kind != TRACE_UNSAFE && shown->count < rows / 3);
+        bool is_needed = shown->count == 0 || (ink_of_event(shown->row[0]->event.kind) != INK_BAD &&
+                                               shown->count < rows / 3);
         if (!is_needed && before > 0 && shown->count + before + 2 > rows) break;
         shown->row[shown->count++] = row;
         older = before;
