@@ -223,7 +223,7 @@ static void recording_shows_a_stale_read(void **state)
         char *text = file_read_text(lanes);
         assert_contains(text, " client calls put other 0 (operation 1)\n");
         assert_contains(text, " ◀────○ ");
-        assert_contains(text, " 1 answers get x with 1 (operation 4)\n");
+        assert_contains(text, "▌1 answers get x with 1 (operation 4)\n");
         free(text);
         assert_contains(RUN("play", path, "--dump", "lanes").out, " 1 answers get x with 1");
         const char *frame = RUN("play", path, "--dump", "events", "--size", "200x60").out;
@@ -295,59 +295,6 @@ static void small_screen_shows_the_cause(void **state)
     RUN("sim", "--record", path, sandbox_file("a.plan", plan));
     assert_contains(RUN("play", path, "--dump", "lanes", "--size", "80x200").out,
                     "press f to show them");
-}
-
-/* The lanes mark the rows that explain a violation, and keep them on a small screen. */
-static const struct proof_row {
-    const char *name, *bug, *rows[4];
-} proof_rows[] = {
-    { "the proof of two leaders includes a stale vote",
-      "stale-vote-reply",
-      { "2 votes for 1 in term 3", "1 receives vote from 2", "1 becomes leader of term 4",
-        "2 becomes leader of term 4" } },
-    { "the proof of a changed vote shows both votes",
-      "vote-forgotten",
-      { "3 votes for 1 in term 2", "3 votes for 2 in term 2" } },
-    { "the proof of a lost entry shows its whole life",
-      "rollback-on-step-down",
-      { "1 appends entry 1 from a client: put x 6", "1 commits up to 1", "2 deletes entry 1" } },
-    { "the proof of a wrong match_index shows the acknowledgment",
-      "ack-own-last",
-      { " ack up to " } },
-    { "the proof of a failed expectation shows the open faults and the last rejection",
-      "asked-is-contact",
-      { "action: kill 1", "action: skew +300% on 3", "2 rejects 3: 3's log is behind" } },
-    { "the proof of a stale read shows the operations",
-      "read-without-quorum",
-      { "3 answers put k2 ", "1 answers put k2 ", "client calls get k2", "3 answers get k2 " } },
-};
-
-static void lanes_keep_the_proof(void **state)
-{
-    const struct proof_row *row = *state;
-    const char *path = sandbox_path("a.rec");
-    char plan[128];
-    snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
-    RUN("sim", "--bug", row->bug, "--record", path, plan);
-    const char *frame = RUN("play", path, "--dump", "lanes", "--size", "80x24").out;
-    for (size_t i = 0; i < COUNT(row->rows) && row->rows[i] != NULL; i++) {
-        const char *line = strstr(frame, row->rows[i]);
-        assert_contains(frame, row->rows[i]);
-        while (line[-1] != '\n') line--;
-        assert_memory_equal(line, "▌", strlen("▌"));
-    }
-}
-
-static void exports_mark_the_proof(void **state)
-{
-    UNUSED(state);
-    const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", "stale-vote-reply", "--record", path, "plans/bugs/stale-vote-reply.plan");
-    const char *text = RUN("play", path, "--lanes", "-", "--from", "2.9s").out;
-    assert_contains(text, "▌2 votes for 1 in term 3");
-    assert_contains(text, "▌ marks the proof of ES: ");
-    assert_contains(RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "3.4s").out,
-                    "<title>proof of the failure</title>");
 }
 
 static void failure_is_described_once(void **state)
@@ -566,7 +513,6 @@ int main(void)
         IN_SANDBOX_FAILED(recording_shows_the_bug_and_the_entry),
         IN_SANDBOX_FAILED(peer_pane_shows_that_a_vote_is_not_on_disk),
         IN_SANDBOX_FAILED(small_screen_shows_the_cause),
-        IN_SANDBOX_FAILED(exports_mark_the_proof),
         IN_SANDBOX_FAILED(failure_is_described_once),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
         IN_SANDBOX_FAILED(terminal_gets_few_counters_if_nothing_fails),
@@ -583,6 +529,5 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(message_rows, name, message_shows_both_sides, sandbox_setup,
                     sandbox_teardown_failed);
-    GROUP_ROWS_WITH(proof_rows, name, lanes_keep_the_proof, sandbox_setup, sandbox_teardown_failed);
     return group_run("verdicts");
 }

@@ -237,6 +237,51 @@ static void proposed_commands_are_listed(void **state)
     free(known);
 }
 
+/* Make all logs `entries` long, in one term, and committed. */
+static struct model *scene_with_long_logs(uint64_t entries)
+{
+    struct model *model = scene_steady();
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        page->last_index = page->durable_index = page->commit_index = entries;
+    }
+    return model;
+}
+
+static void assert_small_screen_has(struct model *model, const char *part)
+{
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, true);
+    char *frame = frame_text(model, view, 80, 24);
+    assert_contains(frame, part);
+    free(frame);
+    free(view);
+}
+
+static void small_grid_shows_the_entry_of_a_violation(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_with_long_logs(12000);
+    model->cluster.peer[1].page.commit_index = 11501; /* each of these needs a column */
+    model->cluster.peer[3].page.commit_index = 11502;
+    model->proof.index = 11500;
+    assert_small_screen_has(model, "1..11499 ");
+    free(model);
+}
+
+static void small_grid_ends_at_the_commit_index_under_load(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_with_long_logs(900);
+    model->commits_per_s = 200;
+    model->cluster.peer[1].page.commit_index = 880;
+    model->cluster.peer[3].page.commit_index = 100; /* this peer doesn't keep up */
+    assert_small_screen_has(model, " 880\n");
+    model->cluster.clock.rate_ppm = 0;
+    assert_small_screen_has(model, " 900\n");
+    free(model);
+}
+
 /* After a partition, users can see which commands were lost. */
 static void deleted_entry_is_shown_with_its_command(void **state)
 {
@@ -431,6 +476,8 @@ int main(void)
         cmocka_unit_test(entry_text_belongs_to_index_and_term),
         cmocka_unit_test(conflicting_committed_entries_are_both_shown),
         cmocka_unit_test(deleted_entry_is_shown_with_its_command),
+        cmocka_unit_test(small_grid_shows_the_entry_of_a_violation),
+        cmocka_unit_test(small_grid_ends_at_the_commit_index_under_load),
         cmocka_unit_test(random_page_causes_no_crash),
     };
     const struct CMUnitTest live[] = { cmocka_unit_test_setup_teardown(log_pane_matches_the_cluster,

@@ -148,6 +148,7 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
     const char *rule = failure_find(model->cluster.page.first_violation)->name;
     uint32_t kind = line->event.kind;
     if (sentence_is_proof(line, model)) return true;
+    if (line->is_split_vote) return line->event.term + 1 >= model->cluster.term;
     if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
         return strcmp(rule, "ES") == 0 || strcmp(rule, "V1") == 0;
     if (kind == TRACE_PROPOSED) return line->count == 1 || count_later(line, &model->feed) == 0;

@@ -39,7 +39,7 @@ static int place_peers(struct layout *layout, const struct area *all, const stru
 static int rows_needed(const struct model *model, const struct view *view)
 {
     int peers = (int)model->cluster.peers;
-    if (view->pane == PANE_LINKS) return peers + (view->link_to != 0 ? 11 : 4) + BORDERS;
+    if (view->pane == PANE_LINKS) return peers + 11 + BORDERS;
     return pane_rows[view->pane].rows == 0 ? 0 : pane_rows[view->pane].rows + BORDERS;
 }
 

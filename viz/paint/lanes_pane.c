@@ -3,11 +3,12 @@
 #include "viz/model/entries.h"
 #include "viz/paint/sentence.h"
 #include "viz/paint/space_time_cells.h"
+#include "viz/view/lesson_strip.h"
 
 #include <string.h>
 
 enum { TIME_WIDTH = 11, SENTENCE = 34, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_MAX_WIDTH = 10 };
-enum { LOAD_PER_S = 10 };
+enum { LOAD_PER_S = 10, WRAP_INDENT = 2 };
 
 /* The range of visible lanes, and their width. If not all lanes fit, the lanes around the selected
  * peer are shown. */
@@ -31,10 +32,15 @@ static struct visible_lanes visible_lanes(const struct area *area, const struct 
                                        width, LANE_CELLS_MAX / MAX_OF(model->cluster.peers, 1u)) };
 }
 
+static int text_column(const struct visible_lanes *lanes)
+{
+    return TIME_WIDTH + (int)lanes->count * lanes->width + 1;
+}
+
 /* Draw the numbers of the peers, and a legend. If the lanes are narrow, draw only the last
  * digit. */
 static void paint_lane_titles(const struct area *area, const struct model *model,
-                              const struct visible_lanes *lanes)
+                              const struct view *view, const struct visible_lanes *lanes)
 {
     for (uint32_t i = 0; i < lanes->count; i++) {
         uint32_t id = lanes->first + i;
@@ -43,11 +49,12 @@ static void paint_lane_titles(const struct area *area, const struct model *model
         else put_text(area, 0, x - (id > 9), peer_ink(model, id), "%u", id);
         put_hit(area, 0, x - 1, 1, lanes->width, (struct hit){ HIT_PEER, id, 0 });
     }
-    int x = TIME_WIDTH + (int)lanes->count * lanes->width + 1;
+    int x = text_column(lanes);
     if (model->proof.count > 0) x = put_symbol(area, 0, x, INK_BAD, GLYPH_PROOF, "proof");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_FROM, "sent");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_RIGHT, "arrived");
     x = put_symbol(area, 0, x, INK_DEAD, GLYPH_LINK_CUT, "lost");
+    if (!view->zoom) x = put_if_fits(area, 0, x, INK_QUIET, "z: full text ");
     put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_MARK, "event");
     if (lanes->count < model->cluster.peers)
         put_text(area, 0, 1, INK_QUIET, "%u..%u", lanes->first, lanes->first + lanes->count - 1);
@@ -136,32 +143,68 @@ static void describe_row(const struct space_time_row *row, const struct model *m
     if (timeout != NULL && strlen(text) > width) *timeout = '\0';
 }
 
-static void paint_row(const struct area *area, int y, const struct model *model,
-                      const struct space_time_row *row, uint64_t time_before_ns,
-                      const struct visible_lanes *lanes)
+/* Return true if a row is wrapped instead of shortened: every row in a zoomed pane, and the row of
+ * the moment at which the user has stopped. paint_latest describes a failure. */
+static bool is_shown_in_full(const struct space_time_row *row, const struct view *view)
+{
+    if (strip_is_active(view)) return false;
+    return view->zoom || (view->past && !view->playback.on && row->position == view->at &&
+                          ink_of_event(row->event.kind) != INK_BAD);
+}
+
+/* Write the text of a row, and return the number of screen rows that it needs. */
+static int row_text(const struct space_time_row *row, const struct model *model,
+                    const struct view *view, int room, char text[SENTENCE_MAX])
+{
+    bool is_full = is_shown_in_full(row, view) && room > WRAP_INDENT;
+    int rows = 0, length;
+    describe_row(row, model, text, SENTENCE_MAX, is_full ? SENTENCE_MAX : (size_t)MAX_OF(room, 0));
+    if (is_full && ink_of_event(row->event.kind) == INK_BAD) {
+        struct sentence sentence;
+        sentence_make(&sentence, &(struct feed_line){ .event = row->event }, model);
+        snprintf(text, SENTENCE_MAX, "%s", sentence.text);
+    }
+    for (const char *rest = text; is_full && *rest != '\0'; rows++)
+        text_wrap_next(&rest, (size_t)(room - (rows > 0) * WRAP_INDENT), &length);
+    return MAX_OF(rows, 1);
+}
+
+static void paint_lanes(const struct area *area, int y, const struct model *model,
+                        const struct space_time_row *row, const struct visible_lanes *lanes)
 {
     struct lane_cell cells[LANE_CELLS_MAX];
-    char text[256], time[32];
-    if (row->first_ns / NS_PER_MS != time_before_ns / NS_PER_MS)
-        put_text(area, y, 1, INK_QUIET, "%s", text_time(row->first_ns, time));
     space_time_cells(row, model->cluster.peers, lanes->width, cells);
     int columns = (int)lanes->count * lanes->width, skip = (int)(lanes->first - 1) * lanes->width;
     for (int x = 0; x < columns; x++)
         if (cells[skip + x].glyph != GLYPH_COUNT)
             put_glyph(area, y, TIME_WIDTH + x, cells[skip + x].ink, cells[skip + x].glyph);
-    int x = TIME_WIDTH + columns + 1, room = area->columns - x;
-    describe_row(row, model, text, sizeof(text), (size_t)MAX_OF(room, 0));
+}
+
+/* Draw a row, apart from its time. Return the number of screen rows that it takes. */
+static int paint_row(const struct area *area, int y, const struct model *model,
+                     const struct view *view, const struct space_time_row *row,
+                     const struct visible_lanes *lanes)
+{
+    char text[SENTENCE_MAX];
+    int x = text_column(lanes), room = area->columns - x;
+    int rows = row_text(row, model, view, room, text);
+    bool is_proof = proof_contains(&model->proof, &row->event, row->peers);
     enum ink ink = space_time_is_replication(row) ? INK_QUIET : space_time_ink(row);
-    if (proof_contains(&model->proof, &row->event, row->peers)) {
-        put_glyph(area, y, 0, INK_BAD, GLYPH_PROOF);
-        if (ink == INK_QUIET) ink = INK_PLAIN;
+    struct space_time_row idle = { 0 }; /* the same lanes without an event */
+    const char *rest = text;
+    memcpy(idle.lanes, row->lanes, sizeof(idle.lanes));
+    if (is_proof && ink == INK_QUIET) ink = INK_PLAIN;
+    for (int i = 0; i < rows; i++) {
+        int indent = (i > 0) * WRAP_INDENT, length = (int)strlen(text);
+        const char *part =
+            rows > 1 ? text_wrap_next(&rest, (size_t)(room - indent), &length) : text;
+        paint_lanes(area, y + i, model, i == 0 ? row : &idle, lanes);
+        if (is_proof) put_glyph(area, y + i, 0, INK_BAD, GLYPH_PROOF);
+        if (put_text(area, y + i, x + indent, ink, "%.*s", length, part) > area->columns)
+            put_glyph(area, y + i, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
     }
-    if ((int)strlen(text) > room && room > 1) {
-        put_glyph(area, y, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
-        text[room - 1] = '\0';
-    }
-    put_text(area, y, x, ink, "%s", text);
-    put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_MOMENT, row->position, 0 });
+    put_hit(area, y, 0, rows, area->columns, (struct hit){ HIT_MOMENT, row->position, 0 });
+    return rows;
 }
 
 /* The rows to draw, newest first. */
@@ -234,21 +277,39 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
     add_proof(shown, &model->proof, older, rows - 1);
 }
 
+/* Choose as many rows as fit in `area` after they are wrapped. */
+static void fit_rows(struct shown_rows *shown, const struct area *area, const struct model *model,
+                     const struct view *view, int text_room)
+{
+    char text[SENTENCE_MAX];
+    for (int rows = area->rows - 1, excess;; rows = MAX_OF(rows - MAX_OF(excess / 3, 1), 1)) {
+        choose_rows(shown, model, view, rows);
+        excess = (shown->count > shown->recent) - (area->rows - 1);
+        for (int i = 0; i < shown->count; i++)
+            excess += is_shown_in_full(shown->row[i], view)
+                          ? row_text(shown->row[i], model, view, text_room, text)
+                          : 1;
+        if (excess <= 0 || shown->count <= 1) return;
+    }
+}
+
 void paint_space_time(const struct area *area, const struct model *model, const struct view *view)
 {
     struct shown_rows shown;
     struct visible_lanes lanes = visible_lanes(area, model, view->selected);
+    char time[32];
     int y = 1;
-    paint_lane_titles(area, model, &lanes);
-    choose_rows(&shown, model, view, area->rows - 1);
+    paint_lane_titles(area, model, view, &lanes);
+    fit_rows(&shown, area, model, view, area->columns - text_column(&lanes));
     for (int i = shown.count - 1; i >= 0; i--) {
         const struct space_time_row *row = shown.row[i];
         bool is_first = i + 1 == shown.count || i + 1 == shown.recent;
         if (trace_is_operation(row->event.kind) && lanes.count == model->cluster.peers)
             put_text(area, 0, TIME_WIDTH + (lanes.width >= 4) - (int)strlen("clients"), INK_QUIET,
                      "clients");
-        paint_row(area, y++, model, row, is_first ? UINT64_MAX : shown.row[i + 1]->first_ns,
-                  &lanes);
+        if (is_first || row->first_ns / NS_PER_MS != shown.row[i + 1]->first_ns / NS_PER_MS)
+            put_text(area, y, 1, INK_QUIET, "%s", text_time(row->first_ns, time));
+        y += paint_row(area, y, model, view, row, &lanes);
         if (i != shown.recent) continue;
         put_fill(area, y, 1, area->columns - 2, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
         put_text(area, y++, TIME_WIDTH, INK_QUIET, " only the proof is shown above this line ");

@@ -1,5 +1,5 @@
-/* viz/paint/links_pane.c - the matrix of directed links, with the faults, waiting messages and
- * losses of each link. A link without problems is shown as one dot, so that problems stand out. */
+/* viz/paint/links_pane.c - the matrix of directed links with their faults, and a table of their
+ * traffic. A link without faults is shown as one dot, so that faults stand out. */
 #include "viz/paint/paint.h"
 
 #include "base/text.h"
@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8 };
+enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 5 };
 
 /* Format a link's faults compactly: "cut", "5%", "20ms", or the name of another fault. */
 static const char *rule_summary(const struct link_rule *rule, char text[32])
@@ -31,34 +31,66 @@ static const char *rule_summary(const struct link_rule *rule, char text[32])
     return text;
 }
 
-/* Draw a count as "3 lost" or, if that does not fit, as "-3". */
-static int put_count(const struct area *cell, int y, int x, enum ink ink, uint64_t count,
-                     const char *prefix, const char *words)
+/* Draw a link's faults in words, or compactly if the words don't fit. */
+static void paint_cell(const struct area *area, int y, int x, int width,
+                       const struct link_rule *rule)
 {
-    char number[32];
-    int end = put_if_fits(cell, y, x, ink, "%s %s", text_short(count, number), words);
-    return end > x ? end : put_if_fits(cell, y, x, ink, "%s%s", prefix, number);
+    char text[128];
+    text_rule(rule, text, sizeof(text));
+    if ((int)strlen(text) >= width) {
+        char summary[32];
+        bool is_delay = !rule->cut && rule->loss_ppm == 0 && rule->delay_max_ns > 0;
+        snprintf(text, sizeof(text), "%s%s", is_delay ? "+" : "", rule_summary(rule, summary));
+    }
+    if (text[0] == '\0') put_glyph(area, y, x, INK_QUIET, GLYPH_LINK_FINE);
+    else put_text(area, y, x, rule->cut ? INK_DEAD : INK_FAULT, "%.*s", width - 1, text);
 }
 
-/* Draw a link. Losses are shown only while it has a fault, so that a healed link looks like any
- * other. */
-static void paint_cell(const struct area *area, int y, int x, int width,
-                       const struct model_link *link)
+/* Return the position of a link in the table: 0 is first, and RANKS means that it is not listed. */
+static int link_rank(const struct model *model, uint32_t from, uint32_t to)
 {
-    char rule[32];
-    bool faulty = !link_rule_is_faultless(&link->rule);
-    enum ink ink = link->rule.cut ? INK_DEAD : INK_FAULT;
-    if (!faulty && link->queued_bytes == 0 && link->held == 0) {
-        put_glyph(area, y, x, INK_QUIET, GLYPH_LINK_FINE);
-        return;
-    }
-    struct area cell = *area; /* this smaller area clips strings that don't fit in their column */
-    cell.columns = MIN_OF(area->columns, x + width - 1);
-    if (faulty) x = put_text(&cell, y, x, ink, "%s", rule_summary(&link->rule, rule)) + 1;
-    if (link->queued_bytes > 0)
-        x = put_count(&cell, y, x, INK_WARN, link->queued_bytes, "u", "unread");
-    if (link->held > 0) x = put_count(&cell, y, x, INK_QUIET, link->held, "f", "in flight");
-    if (faulty && link->dropped > 0) put_count(&cell, y, x, INK_QUIET, link->dropped, "-", "lost");
+    const struct model_link *link = &model->cluster.link[from][to];
+    const struct process_page *receiver = &model->cluster.peer[to].process;
+    if (from == to) return RANKS;
+    if (!link_rule_is_faultless(&link->rule)) return link->dropped > 0 ? 0 : 1;
+    if (link->sent == 0) return RANKS;
+    if (receiver->paused || !receiver->alive) return 2;
+    return from == model->cluster.leader || to == model->cluster.leader ? 3 : 4;
+}
+
+static void paint_table_row(const struct area *area, int y, const struct model *model,
+                            uint32_t from, uint32_t to)
+{
+    const struct model_link *link = &model->cluster.link[from][to];
+    const struct process_page *receiver = &model->cluster.peer[to].process;
+    char text[128], sent[32], lost[32], held[32];
+    int x = put_text(area, y, 1, INK_PLAIN, "%2u > %-2u %5s %5s %9s  ", from, to,
+                     text_short(link->sent, sent), text_short(link->dropped, lost),
+                     text_short(link->held, held));
+    struct rows row = { area, 0, y, x };
+    if (text_rule(&link->rule, text, sizeof(text))[0] != '\0')
+        row_add(&row, link->rule.cut ? INK_DEAD : INK_FAULT, "%s  ", text);
+    if (!receiver->alive) row_add(&row, INK_DEAD, "%u is dead", to);
+    else if (receiver->paused) row_add(&row, INK_PAUSED, "%u is paused", to);
+    if (receiver->paused && link->queued_bytes > 0)
+        row_add(&row, INK_PAUSED, ", %s bytes unread", text_short(link->queued_bytes, sent));
+    put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_LINK, from, to });
+}
+
+/* List the links from row `y` on, the faulty ones first. */
+static void paint_table(const struct area *area, int y, const struct model *model)
+{
+    uint32_t peers = model->cluster.peers, omitted = 0;
+    int title_y = y++;
+    for (int rank = 0; rank < RANKS; rank++)
+        for (uint32_t from = 1; from <= peers; from++)
+            for (uint32_t to = 1; to <= peers; to++) {
+                if (link_rank(model, from, to) != rank) continue;
+                if (y < area->rows) paint_table_row(area, y++, model, from, to);
+                else omitted++;
+            }
+    int x = put_text(area, title_y, 1, INK_TITLE, " link    sent  lost in flight  faults");
+    if (omitted > 0) put_if_fits(area, title_y, x + 2, INK_QUIET, "(%u more links)", omitted);
 }
 
 /* Draw a link as one glyph, for clusters with many peers. */
@@ -82,8 +114,8 @@ static void paint_titles(const struct area *area, const struct model *model, int
     }
 }
 
-/* Warn if delays violate broadcastTime << electionTimeout [R §5.6]. */
-static void paint_warning(const struct area *area, int y, const struct model *model)
+/* Warn if delays violate broadcastTime << electionTimeout [R §5.6]. Return the next free row. */
+static int paint_warning(const struct area *area, int y, const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
     uint64_t worst_ns = 0;
@@ -96,11 +128,12 @@ static void paint_warning(const struct area *area, int y, const struct model *mo
                 MIN_OF(link_rule_max_delay_ns(&cluster->link[b][a].rule), TIME_NEVER / 4);
             worst_ns = MAX_OF(worst_ns, forward + back);
         }
-    if (cluster->election_min_ns == 0 || worst_ns < cluster->election_min_ns) return;
+    if (cluster->election_min_ns == 0 || worst_ns < cluster->election_min_ns) return y;
     time_print(worst_ns, trip, sizeof(trip));
     time_print(cluster->election_min_ns, timer, sizeof(timer));
     put_text(area, y, 1, INK_WARN, "round trips take up to %s, but election timeouts start at %s",
              trip, timer);
+    return y + 1;
 }
 
 /* Draw a histogram of message latencies. The upper bound doubles from each bucket to the next. */
@@ -183,16 +216,15 @@ void paint_links(const struct area *area, const struct model *model, const struc
                 put_glyph(area, row + 1, x - 1, INK_SELECTED, GLYPH_SELECTED);
             if (width < CELL_DETAILED)
                 paint_link_glyph(area, row + 1, x, &model->cluster.link[from][to]);
-            else paint_cell(area, row + 1, x, width, &model->cluster.link[from][to]);
+            else paint_cell(area, row + 1, x, width, &model->cluster.link[from][to].rule);
         }
     }
     if (chosen) {
         paint_link_details(area, peers + 2, model, view->selected, view->link_to);
         return;
     }
-    if (room <= peers + 1 || width < CELL_DETAILED) return;
-    int x = put_symbol(area, peers + 2, 1, INK_QUIET, GLYPH_LINK_FINE, "works") - 1;
-    struct area legend = area_part(area, peers + 2, x, 1, area->columns - x);
-    put_legend(&legend, 0, "%: drop rate  f: in flight  u: unread bytes  -: lost");
-    paint_warning(area, peers + 3, model);
+    if (room <= peers + 1) return;
+    int y = paint_warning(area, peers + 1, model);
+    if (area->rows - y > 6) put_symbol(area, y++, LABEL, INK_QUIET, GLYPH_LINK_FINE, "no faults");
+    paint_table(area, y, model);
 }

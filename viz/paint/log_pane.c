@@ -13,6 +13,7 @@ enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
  * when the grid is next to the peer table. */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
+enum { LOAD_PER_S = 10 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
 struct slot {
@@ -50,13 +51,42 @@ static int digits_of(uint64_t number)
     return digits;
 }
 
-/* Return the last index to show: a few entries past the selected one. If no entry is selected, it
- * is the end of the longest log, plus one if there is a next_index mark just past the end. */
-static uint64_t last_visible_index(const struct model *model, const struct view *view, bool marks)
+/* Return the entry that must have its own column: the selected one, or else the one that a safety
+ * violation names. Return 0 if there is none. */
+static uint64_t focus_index(const struct model *model, const struct view *view)
 {
-    uint64_t end = model->cluster.log_end;
-    return view->entry == 0 ? end + marks
-                            : MIN_OF(MIN_OF(view->entry, end) + ENTRIES_AFTER, end + marks);
+    if (view->entry != 0 || view->pane == PANE_LOG) return view->entry;
+    return model->proof.index <= model->cluster.log_end ? model->proof.index : 0;
+}
+
+/* Under load, the ends of the logs differ in every frame. Return the last index that all peers
+ * that keep up have committed, or 0 if there is no load or if commits have stalled. */
+static uint64_t steady_index(const struct model *model, const struct view *view)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    bool is_moving = view->past ? view->playback.on && view->playback.rate_ppm >= PPM
+                                : cluster->clock.rate_ppm >= PPM;
+    if (!is_moving || model->commits_per_s < LOAD_PER_S) return 0;
+    uint64_t slack = (uint64_t)MIN_OF(model->commits_per_s, 1e9), steady = 0; /* one second */
+    if (cluster->log_end <= slack) return 0; /* the load has only just begun */
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        const struct model_peer *peer = &cluster->peer[id];
+        uint64_t commit = MIN_OF(peer->page.commit_index, cluster->log_end);
+        if (!peer->process.alive || cluster->log_end - commit > slack) continue;
+        steady = steady == 0 ? commit : MIN_OF(steady, commit);
+    }
+    return steady;
+}
+
+/* Return the last index to show: a few entries past the focus. Without a focus, it is the end of
+ * the longest log, plus one if there is a next_index mark just past the end. */
+static uint64_t last_visible_index(const struct layout *layout, const struct model *model,
+                                   const struct view *view)
+{
+    uint64_t end = model->cluster.log_end, focus = focus_index(model, view);
+    uint64_t steady = layout->peers.columns > 0 ? steady_index(model, view) : 0;
+    if (focus != 0) return MIN_OF(MIN_OF(focus, end) + ENTRIES_AFTER, end + layout->shows_progress);
+    return steady != 0 ? steady : end + layout->shows_progress;
 }
 
 /* Return `start` if it is between `begin` and `index`, otherwise `begin`. */
@@ -70,8 +100,8 @@ static uint64_t later_start(uint64_t begin, uint64_t start, uint64_t index)
  * selected. */
 static uint64_t run_begin(const struct model *model, const struct view *view, uint64_t index)
 {
-    uint64_t begin = later_start(1, view->entry, index);
-    if (view->entry != 0) begin = later_start(begin, view->entry + 1, index);
+    uint64_t focus = focus_index(model, view), begin = later_start(1, focus, index);
+    if (focus != 0) begin = later_start(begin, focus + 1, index);
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {
         const struct status_page *page = &model->cluster.peer[id].page;
         begin = later_start(begin, page->first_index, index);
@@ -115,17 +145,20 @@ static void choose_columns(struct grid *grid, const struct layout *layout,
                            const struct model *model, const struct view *view, int x)
 {
     const struct area *area = &layout->log;
-    uint64_t last_index = last_visible_index(model, view, layout->shows_progress), oldest;
+    uint64_t last_index = last_visible_index(layout, model, view), focus = focus_index(model, view),
+             oldest;
     uint64_t newest = layout->peers.columns > 0 ? NEWEST_WITH_TABLE : NEWEST_MAX;
     uint64_t divergence = state_divergence(&model->cluster, 0);
     /* 0 means none; subtracting 1 wraps around to UINT64_MAX */
-    uint64_t needed = MIN_OF(divergence - 1, view->entry - 1);
+    uint64_t needed = MIN_OF(divergence - 1, focus - 1);
     int term = digits_of(model->cluster.term) + 2,
         index = MIN_OF(digits_of(last_index), DIGITS_MAX) + 1;
     grid->gap = area->columns >= ROOMY_COLUMNS;
     grid->entry_width = MAX_OF(term, index) + grid->gap;
     do oldest = make_columns(grid, model, view, last_index, area->columns - x, newest);
     while (oldest > needed && newest-- > NEWEST_MIN);
+    while (focus != 0 && oldest >= focus && last_index > focus) /* give up the entries after it */
+        oldest = make_columns(grid, model, view, --last_index, area->columns - x, 1);
     grid->is_mixed = oldest > 0 && run_begin(model, view, oldest) > 1;
     for (uint32_t i = grid->count; i > 0; i--) {
         grid->slot[i - 1].x = x;
@@ -227,7 +260,8 @@ static void paint_legend(const struct layout *layout, int x, uint32_t seen)
 static void paint_indexes(const struct area *area, const struct grid *grid,
                           const struct model *model, const struct view *view)
 {
-    uint64_t chosen = view->entry > 0 || view->pane == PANE_LOG ? log_selection(view, model) : 0;
+    uint64_t chosen = view->entry > 0 || view->pane == PANE_LOG ? log_selection(view, model)
+                                                                : focus_index(model, view);
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         enum ink ink = slot->last == chosen ? INK_SELECTED : INK_TITLE;

@@ -7,7 +7,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LABEL = 12, ROWS = 9 };
+enum { LABEL = 12, ROWS = 9, TEXT_COLUMNS = 65 };
+enum { GRAPH_MIN_COLUMNS = 22, GRAPH_MIN_ROWS = 3, GRAPH_MAX_ROWS = 12, GRAPH_GAP = 2 };
 
 /* Format a time as "340 us", "1.2 ms" or "2.1 s". */
 static const char *text_us(uint32_t us, char text[32])
@@ -31,9 +32,9 @@ static void paint_samples(struct rows *rows, const char *name, const struct late
     }
 }
 
-/* ---- plots ---- */
+/* ---- graphs ---- */
 
-enum series { SERIES_COMMITS, SERIES_LEADERLESS, SERIES_SENT, SERIES_LOST };
+enum series { SERIES_COMMITS, SERIES_SENT, SERIES_LEADERLESS, SERIES_LOST, SERIES_COUNT };
 
 static uint32_t value_of(const struct number_cell *cell, enum series series)
 {
@@ -45,31 +46,60 @@ static uint32_t value_of(const struct number_cell *cell, enum series series)
     }
 }
 
-/* Draw the newest values of a series as a sparkline, followed by their maximum. */
-static void paint_plot(struct rows *rows, const struct numbers *numbers, enum series series,
-                       enum ink ink, const char *unit, double scale)
+/* Draw a bar that is `eighths` eighths of a row tall, from the bottom of the area. */
+static void paint_bar(const struct area *area, int x, enum ink ink, int eighths)
 {
-    static const wchar_t full[] = L" ▁▁▂▃▄▅▆▆", plain[] = L" .:-=+*#@";
-    enum { STEPS = 8, PLOT_MIN = 8 };
+    const wchar_t *steps = area->theme->ascii ? L"_..::||##" : L"▁▁▂▃▄▅▆▇█";
+    if (eighths == 0) put_char(area, area->rows - 1, x, INK_FAINT, steps[0]);
+    for (int y = area->rows - 1; eighths > 0; y--, eighths -= 8)
+        put_char(area, y, x, ink, steps[MIN_OF(eighths, 8)]);
+}
+
+/* Draw a title with the scale, and one bar for each cell of a series, newest last. */
+static void paint_graph(const struct area *area, const struct numbers *numbers, enum series series)
+{
+    static const struct {
+        const char *title;
+        enum ink ink;
+    } graphs[] = { [SERIES_COMMITS] = { "commits", INK_GOOD },
+                   [SERIES_SENT] = { "messages", INK_TIMER },
+                   [SERIES_LEADERLESS] = { "no leader", INK_WARN },
+                   [SERIES_LOST] = { "lost", INK_DEAD } };
     char text[32];
-    uint32_t max_value = 0;
-    int plot = MIN_OF(MAX_OF(rows->area->columns - 64 - 14, 0), NUMBER_CELLS);
-    uint64_t cells = MIN_OF((uint64_t)plot, numbers->cell + 1);
-    if (plot < PLOT_MIN) return;
-    for (uint64_t i = 0; i < cells; i++)
-        max_value = MAX_OF(max_value,
-                           value_of(&numbers->cells[(numbers->cell - i) % NUMBER_CELLS], series));
-    int x = rows->area->columns - plot - 14;
-    for (uint64_t i = cells; i > 0; i--, x++) {
-        uint32_t value =
-            value_of(&numbers->cells[(numbers->cell - (i - 1)) % NUMBER_CELLS], series);
-        uint32_t step =
-            max_value == 0 ? 0 : (uint32_t)((value * (uint64_t)STEPS + max_value - 1) / max_value);
-        put_char(rows->area, rows->y, x, ink, rows->area->theme->ascii ? plain[step] : full[step]);
+    uint64_t values[NUMBER_CELLS] = { 0 }, top = 0;
+    /* the newest cell is incomplete, so its bar would keep growing */
+    int cells = (int)MIN_OF((uint64_t)MIN_OF(area->columns, NUMBER_CELLS - 1), numbers->cell);
+    for (int i = 0; i < cells; i++) {
+        values[i] =
+            value_of(&numbers->cells[(numbers->cell - 1 - (uint64_t)i) % NUMBER_CELLS], series);
+        top = MAX_OF(top, values[i]);
     }
-    if (unit != NULL)
-        put_text(rows->area, rows->y, x + 1, INK_QUIET, "max %s%s",
-                 text_short((uint64_t)((double)max_value * scale + 0.5), text), unit);
+    int x = put_text(area, 0, 0, INK_STRONG, "%s", graphs[series].title) + 2;
+    if (series == SERIES_LEADERLESS) top = MAX_OF(top, NUMBER_CELL_NS / NS_PER_MS);
+    else
+        x = put_if_fits(area, 0, x, INK_QUIET, "max %s/s ",
+                        text_short(top * NUMBER_CELLS_PER_S, text));
+    put_if_fits(area, 0, x, INK_QUIET, "last %d s",
+                MIN_OF(area->columns, NUMBER_CELLS) / NUMBER_CELLS_PER_S);
+    uint64_t height = 8 * (uint64_t)(area->rows - 1) - 2; /* leave a gap below the title */
+    for (int i = 0; i < MIN_OF(area->columns, NUMBER_CELLS); i++)
+        paint_bar(area, area->columns - 1 - i, graphs[series].ink,
+                  top == 0 ? 0 : (int)((values[i] * height + top - 1) / top));
+}
+
+/* Draw as many graphs as fit, in up to two rows and two columns. */
+static void paint_graphs(const struct area *area, const struct numbers *numbers)
+{
+    int across = MIN_OF((area->columns + GRAPH_GAP) / (GRAPH_MIN_COLUMNS + GRAPH_GAP), 2);
+    int down = MIN_OF(area->rows / GRAPH_MIN_ROWS, 2);
+    for (int i = 0; across > 0 && i < across * down; i++) {
+        int columns = (area->columns + GRAPH_GAP) / across;
+        int rows = MIN_OF((area->rows + 1) / down, GRAPH_MAX_ROWS);
+        int gap = rows * down > area->rows || rows > GRAPH_MIN_ROWS + 1;
+        struct area graph = area_part(area, i / across * rows, i % across * columns, rows - gap,
+                                      MIN_OF(columns - GRAPH_GAP, NUMBER_CELLS));
+        paint_graph(&graph, numbers, (enum series)i);
+    }
 }
 
 /* ---- rows ---- */
@@ -83,8 +113,8 @@ static void paint_elections(struct rows *rows, const struct numbers *numbers)
     row_add(rows, INK_PLAIN, ", p50 %s, longest %s",
             text_us(latencies_percentile(&numbers->election, 50), a),
             text_us(latencies_percentile(&numbers->election, 100), b));
-    row_add(rows, INK_PLAIN, ", %.1f terms each, %" PRIu64 " at most",
-            (double)numbers->rounds / (double)numbers->elections, numbers->max_rounds);
+    if (numbers->max_rounds > 1)
+        row_add(rows, INK_PLAIN, ", up to %" PRIu64 " terms", numbers->max_rounds);
 }
 
 static void paint_leaderless(struct rows *rows, const struct numbers *numbers)
@@ -126,8 +156,9 @@ static void paint_lost(struct rows *rows, const struct numbers *numbers)
     char text[32];
     row_begin(rows, "lost");
     for (size_t i = 0; i < COUNT(causes); i++)
-        row_add(rows, causes[i].count > 0 ? INK_PLAIN : INK_QUIET, "%s %s  ", causes[i].word,
-                text_short(causes[i].count, text));
+        if (causes[i].count > 0)
+            row_add(rows, INK_PLAIN, "%s %s  ", causes[i].word, text_short(causes[i].count, text));
+    if (rows->x == LABEL) row_add(rows, INK_QUIET, "none  ");
     if (numbers->skipped > 0)
         row_add(rows, INK_WARN, "not counted: %s", text_short(numbers->skipped, text));
 }
@@ -137,21 +168,26 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     const struct numbers *numbers = &model->numbers;
     char count[32], advice[256];
     bool safe = numbers_advice(numbers, model->cluster.election_min_ns, advice, sizeof(advice));
-    struct rows rows = { area, LABEL, -1 - (int)MIN_OF(view->scroll_offset, (uint32_t)ROWS), 0 };
+    /* the graphs go below the text if the pane is tall, or else next to it */
+    bool is_beside =
+        area->rows < ROWS + 4 * GRAPH_MIN_ROWS && area->columns > TEXT_COLUMNS + GRAPH_MIN_COLUMNS;
+    struct area text =
+        area_part(area, 0, 0, area->rows, is_beside ? TEXT_COLUMNS - 1 : area->columns);
+    struct rows rows = { &text, LABEL, -1 - (int)MIN_OF(view->scroll_offset, (uint32_t)ROWS), 0 };
     if (!safe) /* draw the advice first, so that it is always visible */
-        rows.y = put_wrapped(area, rows.y + 1, INK_WARN, advice) - 1;
+        rows.y = put_wrapped(&text, rows.y + 1, INK_WARN, advice) - 1;
     row_begin(&rows, "commits");
     row_add(&rows, INK_STRONG, "%s/s", text_count(numbers_commits_per_s(numbers), count));
-    paint_plot(&rows, numbers, SERIES_COMMITS, INK_GOOD, "/s", NUMBER_CELLS_PER_S);
     paint_samples(&rows, "latency", &numbers->commit, "no proposal has been committed yet");
     paint_samples(&rows, "disk", &numbers->disk, "no disk write has been measured yet");
     paint_samples(&rows, "one way", &numbers->delivery, "no message has arrived yet");
     paint_elections(&rows, numbers);
     paint_leaderless(&rows, numbers);
-    paint_plot(&rows, numbers, SERIES_LEADERLESS, INK_WARN, NULL, 1);
     paint_messages(&rows, numbers);
-    paint_plot(&rows, numbers, SERIES_SENT, INK_TIMER, "/s", NUMBER_CELLS_PER_S);
     paint_lost(&rows, numbers);
-    paint_plot(&rows, numbers, SERIES_LOST, INK_DEAD, "/s", NUMBER_CELLS_PER_S);
-    if (safe) put_wrapped(area, rows.y + 1, INK_GOOD, advice);
+    int y = safe ? put_wrapped(&text, rows.y + 1, INK_GOOD, advice) : rows.y + 1;
+    int x = is_beside ? TEXT_COLUMNS : 1;
+    y = is_beside ? 0 : MAX_OF(y + 1, 0);
+    struct area graphs = area_part(area, y, x, area->rows - y - view->zoom, area->columns - x - 1);
+    paint_graphs(&graphs, numbers);
 }

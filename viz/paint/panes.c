@@ -45,7 +45,6 @@ const struct pane_row pane_rows[PANE_COUNT] = {
     [PANE_NUMBERS] = { .function_key = 8,
                        .subtitle = "rates, latencies and elections",
                        .columns = 100,
-                       .rows = 9,
                        .paint = paint_numbers,
                        .hints = "z" },
     [PANE_LOG] = { .function_key = 9,

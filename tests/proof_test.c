@@ -1,0 +1,87 @@
+/* tests/proof_test.c - the lanes of a recording: the proof of a failure, and long rows. */
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* The lanes mark the rows that explain a violation, and keep them on a small screen. */
+static const struct proof_row {
+    const char *name, *bug, *rows[4];
+} proof_rows[] = {
+    { "the proof of two leaders includes a stale vote",
+      "stale-vote-reply",
+      { "2 votes for 1 in term 3", "1 receives vote from 2", "1 becomes leader of term 4",
+        "2 becomes leader of term 4" } },
+    { "the proof of a changed vote shows both votes",
+      "vote-forgotten",
+      { "3 votes for 1 in term 2", "3 votes for 2 in term 2" } },
+    { "the proof of a lost entry shows its whole life",
+      "rollback-on-step-down",
+      { "1 appends entry 1 from a client: put x 6", "1 commits up to 1", "2 deletes entry 1" } },
+    { "the proof of a wrong match_index shows the acknowledgment",
+      "ack-own-last",
+      { " ack up to " } },
+    { "the proof of a failed expectation shows the open faults and the last rejection",
+      "asked-is-contact",
+      { "action: kill 1", "action: skew +300% on 3", "2 rejects 3: 3's log is behind" } },
+    { "the proof of a stale read shows the operations",
+      "read-without-quorum",
+      { "3 answers put k2 ", "1 answers put k2 ", "client calls get k2", "3 answers get k2 " } },
+};
+
+static void lanes_keep_the_proof(void **state)
+{
+    const struct proof_row *row = *state;
+    const char *path = sandbox_path("a.rec");
+    char plan[128];
+    snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
+    RUN("sim", "--bug", row->bug, "--record", path, plan);
+    const char *frame = RUN("play", path, "--dump", "lanes", "--size", "80x24").out;
+    for (size_t i = 0; i < COUNT(row->rows) && row->rows[i] != NULL; i++) {
+        const char *line = strstr(frame, row->rows[i]);
+        assert_contains(frame, row->rows[i]);
+        while (line[-1] != '\n') line--;
+        assert_memory_equal(line, "▌", strlen("▌"));
+    }
+}
+
+static void lanes_show_the_current_row_in_full(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--record", path,
+        sandbox_file("a.plan", "cluster 1 seed 1\nwait leader\nwait 1s\n"));
+    char at[8];
+    bool is_wrapped = false;
+    for (int event = 0; event < 12 && !is_wrapped; event++) {
+        snprintf(at, sizeof(at), "%d", event);
+        const char *frame = RUN("play", path, "--dump", "lanes", "--size", "80x24", "--at", at).out;
+        const char *lanes = strstr(frame, " sent ");
+        is_wrapped = lanes != NULL && strstr(lanes, "votes for itself") != NULL;
+    }
+    assert_true(is_wrapped);
+}
+
+static void exports_mark_the_proof(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "stale-vote-reply", "--record", path, "plans/bugs/stale-vote-reply.plan");
+    const char *text = RUN("play", path, "--lanes", "-", "--from", "2.9s").out;
+    assert_contains(text, "▌2 votes for 1 in term 3");
+    assert_contains(text, "▌ marks the proof of ES: ");
+    assert_contains(RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "3.4s").out,
+                    "<title>proof of the failure</title>");
+}
+
+int main(void)
+{
+    const struct CMUnitTest fixed[] = {
+        IN_SANDBOX_FAILED(lanes_show_the_current_row_in_full),
+        IN_SANDBOX_FAILED(exports_mark_the_proof),
+    };
+    GROUP_TESTS(fixed);
+    GROUP_ROWS_WITH(proof_rows, name, lanes_keep_the_proof, sandbox_setup, sandbox_teardown_failed);
+    return group_run("proof");
+}
