@@ -75,10 +75,23 @@ static void exports_mark_the_proof(void **state)
                     "<title>proof of the failure</title>");
 }
 
+static void small_screen_explains_logs_that_differ(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--record", path,
+        sandbox_file("a.plan", "cluster 5 seed 3\nwait leader\npartition 1 2 | rest\nwait 3s\n"
+                               "put a b\nexpect logs equal within 2s\n"));
+    const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
+    assert_contains(frame, "plan line 3: partition 1 2 | rest");
+    assert_contains(frame, "the logs of peers 1 2 end at index ");
+}
+
 int main(void)
 {
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(lanes_show_the_current_row_in_full),
+        IN_SANDBOX_FAILED(small_screen_explains_logs_that_differ),
         IN_SANDBOX_FAILED(exports_mark_the_proof),
     };
     GROUP_TESTS(fixed);

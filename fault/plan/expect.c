@@ -188,16 +188,32 @@ static bool is_dead(const struct expect_view *view, uint32_t id, char *observed,
     return false;
 }
 
+static bool has_same_log(const struct expect_peer *a, const struct expect_peer *b)
+{
+    return a->last_index == b->last_index && a->last_term == b->last_term &&
+           a->last_applied == b->last_applied && a->state_hash == b->state_hash;
+}
+
+/* Describe each different log once, so that the text stays short. */
 static void describe_logs(const struct expect_view *view, char *observed, size_t size)
 {
     struct out out = { observed, size, 0 };
+    peer_set left = view->live;
     if (size == 0) return;
     for (uint32_t id = 1; id <= view->peers; id++) {
         const struct expect_peer *peer = &view->peer[id];
-        if (!peer_in(view->live, id)) continue;
-        out_add(&out,
-                "%sthe log of peer %u ends at index %llu term %llu, applied %llu, state %04llx",
-                out.length > 0 ? "; " : "", id, U(peer->last_index), U(peer->last_term),
+        peer_set same = 0;
+        if (!peer_in(left, id)) continue;
+        for (uint32_t other = id; other <= view->peers; other++)
+            if (peer_in(left, other) && has_same_log(peer, &view->peer[other]))
+                same |= peer_bit(other);
+        left &= ~same;
+        bool is_single = peer_count(same) == 1;
+        out_add(&out, "%sthe %s ", out.length > 0 ? "; " : "",
+                is_single ? "log of peer" : "logs of peers");
+        out_peers(&out, same);
+        out_add(&out, " %s at index %llu term %llu, applied %llu, state %04llx",
+                is_single ? "ends" : "end", U(peer->last_index), U(peer->last_term),
                 U(peer->last_applied), U(peer->state_hash & 0xffff));
     }
     if (view->starting != 0) out_add(&out, "; %u starting", peer_count(view->starting));

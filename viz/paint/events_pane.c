@@ -140,6 +140,13 @@ static int count_later(const struct feed_line *line, const struct feed *feed)
     return count;
 }
 
+static bool has_proven_fault(const struct proof *proof)
+{
+    for (uint32_t i = 0; i < proof->count; i++)
+        if (proof->plan_line[i] != 0) return true;
+    return false;
+}
+
 /* Return true if this event helps to explain a failure and should stay visible. Only the newest
  * candidacies count, because a cluster without a leader produces enough of them to push out the
  * fault that caused them. For the same reason, only the newest writes of a load count. */
@@ -148,6 +155,9 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
     const char *rule = failure_find(model->cluster.page.first_violation)->name;
     uint32_t kind = line->event.kind;
     if (sentence_is_proof(line, model)) return true;
+    /* later events must not push out the faults that are still in effect */
+    if (strcmp(rule, FAILURE_LV) == 0 && has_proven_fault(&model->proof))
+        return kind == TRACE_PLAN_FAILED;
     if (line->is_split_vote) return line->event.term + 1 >= model->cluster.term;
     if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
         return strcmp(rule, "ES") == 0 || strcmp(rule, "V1") == 0;
