@@ -9,6 +9,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
+#include "viz/paint/message_position.h"
 
 static struct in_flight in_flight;
 
@@ -26,6 +27,20 @@ static bool add_event(uint32_t what, uint8_t from, uint8_t to, uint64_t sequence
     struct trace_event event;
     message_event_encode(&message_event, &event);
     return in_flight_event(&in_flight, &event, 5, transit);
+}
+
+/* The table of peers shows the effect of a vote message at once, so its arrow must not lag. */
+static void received_vote_request_is_not_animated(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_candidate();
+    struct transit transit = { .sent = { .from = 2, .to = 3, .kind = MESSAGE_VOTE_REQUEST },
+                               .begun_ns = model->view_ns };
+    double progress;
+    assert_true(message_position(model, &transit, &progress));
+    transit.end = TRACE_RECEIVED;
+    assert_false(message_position(model, &transit, &progress));
+    free(model);
 }
 
 static void message_is_sent_held_and_delivered(void **state)
@@ -258,6 +273,7 @@ static const struct screen screens[] = {
 int main(void)
 {
     const struct CMUnitTest others[] = {
+        cmocka_unit_test(received_vote_request_is_not_animated),
         cmocka_unit_test(message_is_sent_held_and_delivered),
         cmocka_unit_test(end_of_a_message_may_arrive_first),
         cmocka_unit_test(hold_event_may_arrive_first),

@@ -59,6 +59,7 @@ static const struct key_case {
     { "Z, I, r and c also act on all marked peers", "1m5mZIrc", "resume 1 5", PPM },
     { "after a command, the marks stay until a peer is selected", "2m4mTT4K", "kill 4", PPM },
     { "marks set with m survive a command", "2m4mTm1mT", "timeout 1 2", PPM },
+    { "Enter accepts the suggested partition", "3P\n", "partition 3 4 | 1 2 5", PPM },
     { "P asks for the groups if no peer is marked", "P1 | 2\n", "partition 1 | 2", PPM },
     { "g selects the leader", "4gK", "kill 2", PPM },
     { "D asks which messages to drop", "D5% on 2\n", "drop 5% on 2", PPM },

@@ -4,8 +4,10 @@
 #include <string.h>
 
 #include "base/rng.h"
+#include "base/text.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
+#include "tests/harness/run_text.h"
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
 #include "viz/view/past.h"
@@ -215,36 +217,83 @@ static void playback_does_not_affect_the_cluster(void **state)
     close_viewer(&viewer);
 }
 
-/* v plays the last election, from its first candidate to the first messages of its winner. */
+/* v plays the last election step by step, from the race of the timers to the win (PY4). */
 static void last_election_can_be_watched(void **state)
 {
     UNUSED(state);
     struct viewer viewer;
-    struct trace_event event;
     open_viewer(&viewer, sample_recording(0, 0), false);
     struct view *view = viewer.view;
-    uint64_t end = recording_end(viewer.recording);
-    uint64_t last = recording_find(viewer.recording, end, true, STOP_ELECTION);
+    uint64_t end = recording_end(viewer.recording), time_ns = 0;
     past_show(view, viewer.recording, UINT64_MAX);
     type_keys(view, viewer.past, "v");
-    assert_true(view->past && view->playback.on && view->at <= last);
-    recording_event(viewer.recording, view->at, &event);
-    assert_int_equal(event.kind, TRACE_BECAME_CANDIDATE);
-    for (uint64_t at = view->at; at < last; at++)
-        assert_true(recording_event(viewer.recording, at, &event) &&
-                    event.kind != TRACE_BECAME_LEADER);
-    char *frame = frame_text(viewer.past, view, 80, 24);
-    assert_non_null(strstr(frame, "playing 0.1x, messages slower"));
-    free(frame);
-    viewer.now_ns = view->playback.real_ns;
-    while (view->playback.on) frame_after(&viewer, 50 * NS_PER_MS);
-    assert_non_null(wcsstr(view->message, L"End returns to the live cluster"));
-    assert_true(view->past && view->at >= last);
-    recording_event(viewer.recording, last, &event);
-    assert_int_equal(event.kind, TRACE_BECAME_LEADER);
-    keys_handle(view, viewer.past, true, KEY_END);
+    assert_true(view->past && view->playback.on);
+    assert_non_null(wcsstr(view->message, L"Watch them race"));
+    keys_handle(view, viewer.past, true, KEY_RIGHT);
+    assert_false(view->playback.on);
+    assert_non_null(wcsstr(view->message, L"becomes a candidate"));
+    keys_handle(view, viewer.past, true, KEY_LEFT);
+    press_space(&viewer);
+    while (view->playback.on) {
+        frame_after(&viewer, 50 * NS_PER_MS);
+        assert_true(viewer.past->cluster.time_ns >= time_ns);
+        time_ns = viewer.past->cluster.time_ns;
+        assert_non_null(wcschr(view->message, L'/'));
+    }
+    assert_int_equal(view->at, recording_find(viewer.recording, end, true, STOP_ELECTION));
+    assert_non_null(wcsstr(view->message, L"3 of 5 votes are a majority"));
+    past_show(view, viewer.recording, UINT64_MAX);
     assert_false(view->past);
+    assert_int_equal(view->message[0], 0);
     close_viewer(&viewer);
+}
+
+static void record_event(void *context, const struct trace_event *event)
+{
+    recording_add(context, event, event->time_ns);
+}
+
+/* Check that the steps of a plan's last election contain the phrases, in this order. */
+static void assert_explanation(const char *faults, const char *const *phrases)
+{
+    struct recording_header head = { .peers = 5,
+                                     .election_min_ns = 150 * NS_PER_MS,
+                                     .election_max_ns = 300 * NS_PER_MS };
+    struct recording *recording = recording_new(&head, 0, 0);
+    struct runner_config config = { .observer.each_event = record_event,
+                                    .observer.each_message = record_event,
+                                    .observer.context = recording };
+    struct sim_outcome outcome;
+    struct election election;
+    char plan[256], text[ELECTION_STEPS * ELECTION_TEXT];
+    struct out out = { text, sizeof(text), 0 };
+    snprintf(plan, sizeof(plan), "cluster 5 seed 3\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
+             faults);
+    simulate_plan(&config, plan, NULL, &outcome);
+    assert_int_equal(outcome.end, PLAN_DONE);
+    assert_true(election_explain(recording, &election));
+    for (uint32_t i = 0; i < election.count; i++) out_add(&out, "%s\n", election.step[i].text);
+    for (const char *at = text; *phrases != NULL; phrases++)
+        if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
+    recording_free(recording);
+}
+
+static void election_steps_give_reasons(void **state)
+{
+    UNUSED(state);
+    assert_explanation("at 1s kill 1\nwait 1s\n",
+                       (const char *[]){ "Leader 1 is dead", "times out", "had not voted in term 2",
+                                         "wins term 2", NULL });
+    assert_explanation("at 1s timeout all\nwait 1s\n",
+                       (const char *[]){ "Peers 2, 3, 4 and 5 time out", "Peer 1 steps down",
+                                         "one vote per term", "The vote is split", "wins term 3",
+                                         NULL });
+    assert_explanation(
+        "at 1s isolate 5\nwait 400ms\n",
+        (const char *[]){ "do not reach peer 5", "cut links block the votes", NULL });
+    assert_explanation("at 1s isolate 5\nput a b\nkill 1\nheal\ntimeout 5\nwait 1s\n",
+                       (const char *[]){ "to vote for 5: its log is behind",
+                                         "Peer 5 lacks a majority", "wins term", NULL });
 }
 
 /* While a live cluster is recorded, the recording drops its oldest events, even those that the user
@@ -502,6 +551,7 @@ int main(void)
         cmocka_unit_test(messages_move_in_slow_motion),
         cmocka_unit_test(playback_does_not_affect_the_cluster),
         cmocka_unit_test(last_election_can_be_watched),
+        cmocka_unit_test(election_steps_give_reasons),
         cmocka_unit_test(playback_skips_deleted_events),
         cmocka_unit_test(random_keys_cause_no_crash),
         cmocka_unit_test(events_recorded_at_rate_zero_play_one_at_a_time),

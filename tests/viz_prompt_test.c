@@ -16,8 +16,10 @@ static const struct prompt_case {
     { "the prompt shows the next argument", "wcolor", "", ":put color VALUE\n", CONNECTED },
     { "the prompt suggests nothing after a complete command", "wcolor red", "", ":put color red\n",
       CONNECTED },
-    { "P shows a partition of this cluster", "P", "such as: partition 1 2 | 3 4 5",
-      ":partition PEERS | PEERS\n", CONNECTED },
+    { "P suggests a minority with the selected peer", "5P", "Enter splits the network",
+      ":partition 1 5 | 2 3 4\n", CONNECTED },
+    { "typed groups replace the suggestion", "P3", "such as: partition 1 2 | 3 4 5",
+      ":partition 3\n", CONNECTED },
     { "the prompt shows only required arguments", ":drop ", "", ":drop PERCENT\n", CONNECTED },
     { "the prompt suggests nothing if the cursor is before the arguments",
       ":kill 3\001\006\006\006\006", "", ":kill 3\n", CONNECTED },
@@ -100,11 +102,42 @@ static void link_fault_applies_to_the_selected_link(void **state)
     free(model);
 }
 
+/* A fake supervisor, whose reply is `context`. */
+static bool reply_with(void *context, bool *done, char *answer, size_t size)
+{
+    *done = true;
+    snprintf(answer, size, "%s", (const char *)context);
+    return true;
+}
+
+static void echo_is_replaced_with_the_effect(void **state)
+{
+    UNUSED(state);
+    static struct {
+        char reply[32];
+        const wchar_t *shown;
+    } rows[] = { { "kill 5", L"Peer 5 is dead." },
+                 { "pause 1 2", L"Peers 1 and 2 are paused." },
+                 { "kill 2 after-write", L"kill 2 after-write" },
+                 { "ok", L"ok" } };
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct viz_options options = { .receive = reply_with, .context = rows[i].reply };
+        view->replies_pending = 1;
+        commands_show_replies(view, model, &options);
+        assert_ptr_equal(wcsstr(view->message, rows[i].shown), view->message);
+    }
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     GROUP_TEST(link_fault_applies_to_the_selected_link);
     GROUP_ROWS(prompt_cases, name, prompt_shows_the_expected_hint);
     GROUP_TEST(help_in_a_recording_names_no_commands);
+    GROUP_TEST(echo_is_replaced_with_the_effect);
     frames_open();
     int failed = group_run("prompt");
     frames_close();

@@ -259,7 +259,7 @@ static void writes_that_changed_last_are_shown(void **state)
     view_show_message(view, true, "kill 4");
     char *text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, "\n kill 4\n sent: put a lost\n sent: put a kept\n ? help"));
-    assert_non_null(strstr(text, "P partition  w write  : command"));
+    assert_non_null(strstr(text, "P partition  w write  : cmd"));
     free(text);
     free(view);
     free(model);

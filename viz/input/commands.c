@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "viz/model/recording.h"
+#include "viz/model/summary.h"
 #include "viz/view/lesson_strip.h"
 
 #include <stdio.h>
@@ -116,6 +117,38 @@ static void shorten_reply(const char *line, uint32_t peers, char *reply, size_t 
                  line + indent);
 }
 
+/* If the reply only echoes a command, such as "kill 5", replace it with the command's effect. */
+static void explain_echo(uint32_t peers, char *reply, size_t size)
+{
+    static const struct {
+        const char *one, *several, *detail;
+    } effects[VERB_COUNT] = {
+        [VERB_KILL] = { "is dead", "are dead",
+                        "Only the term, the vote and the log survive, on disk." },
+        [VERB_RESTART] = { "is running", "are running",
+                           "A peer restarts as a follower, from its disk." },
+        [VERB_PAUSE] = { "is paused", "are paused",
+                         "A paused peer keeps its role, but does nothing." },
+        [VERB_RESUME] = { "runs again", "run again", "Messages that have waited arrive now." },
+        [VERB_TIMEOUT_NOW] = { "starts an election", "start an election",
+                               "Press v to see each step." },
+    };
+    struct command command;
+    struct parse_error error;
+    char copy[MESSAGE_MAX];
+    const char *numbers = reply + strcspn(reply, " ");
+    snprintf(copy, sizeof(copy), "%s", reply);
+    if (numbers[strspn(numbers, " 0123456789")] != '\0' ||
+        command_parse_line(copy, peers, &command, &error) != ERR_OK ||
+        effects[command.verb].one == NULL || command.group[0].peers == 0)
+        return;
+    struct out out = { reply, size, 0 };
+    bool is_single = peer_count(command.group[0].peers) == 1;
+    summary_name_peers(&out, command.group[0].peers);
+    out_add(&out, " %s. %s", is_single ? effects[command.verb].one : effects[command.verb].several,
+            effects[command.verb].detail);
+}
+
 void commands_show_replies(struct view *view, const struct model *model,
                            const struct viz_options *options)
 {
@@ -130,7 +163,8 @@ void commands_show_replies(struct view *view, const struct model *model,
             if (strncmp(reply, view->last_command, length) == 0) view->message[0] = L'\0';
             continue;
         }
-        if (!done) shorten_reply(view->last_command, model->cluster.peers, reply, sizeof(reply));
+        if (done) explain_echo(model->cluster.peers, reply, sizeof(reply));
+        else shorten_reply(view->last_command, model->cluster.peers, reply, sizeof(reply));
         if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, reply);
     }
 }

@@ -5,7 +5,9 @@
 #include "viz/model/summary.h"
 #include "viz/view/log_selection.h"
 #include "viz/view/past.h"
+#include "viz/view/verb_line.h"
 
+#include <ncursesw/curses.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -88,6 +90,14 @@ void prompt_keys_handle(struct view *view, const struct model *model, bool is_fu
                         wint_t key)
 {
     struct prompt *prompt = &view->prompt;
+    char groups[MISSING_MAX];
+    bool accepts = is_function_key ? key == KEY_ENTER : key == '\r' || key == '\n' || key == '\t';
+    if (accepts && verb_line_suggest(view, model, groups, sizeof(groups))) {
+        char line[MISSING_MAX + 16];
+        snprintf(line, sizeof(line), "%s %s", verb_rows[VERB_PARTITION].word, groups);
+        prompt_open(prompt, L':', line);
+        if (key == '\t') return;
+    }
     enum prompt_result result = prompt_key(prompt, is_function_key, key);
     if (prompt->sign == L'/') { /* a filter is applied while it is typed */
         wcsncpy(view->filter, result == PROMPT_CANCELED ? L"" : prompt->text,

@@ -7,9 +7,6 @@
 
 #include <stdio.h>
 
-/* How long vote messages take, in real time, when an election is replayed. */
-#define VOTE_REPLAY_NS (4 * NS_PER_S)
-
 static void send_rate(struct view *view, uint64_t rate_ppm)
 {
     snprintf(view->outgoing, sizeof(view->outgoing), "rate %g", (double)rate_ppm / PPM);
@@ -51,28 +48,6 @@ static void go_to_event(struct view *view, const struct model *model, bool back,
     else if (view->past) past_show(view, model->recording, UINT64_MAX);
 }
 
-/* Replay the last election so slowly that each vote is visible. If a peer won, pause two round
- * trips later, when it has usually committed its first entry. */
-static void replay_election(struct view *view, const struct model *model)
-{
-    struct playback *playback = &view->playback;
-    struct past_election election;
-    if (model->recording == NULL || !past_last_election(model->recording, &election)) {
-        view_show_message(view, false, "there is no election in the recording");
-        return;
-    }
-    past_show(view, model->recording, election.begin);
-    playback_toggle(view, model);
-    if (election.vote_duration_ns > 0) {
-        uint64_t slow_ppm = election.vote_duration_ns / (VOTE_REPLAY_NS / PPM);
-        playback->slow_ppm = MAX_OF(slow_ppm * PPM / playback->rate_ppm, 1);
-        playback->pause_at_ns = election.won_ns + 2 * election.vote_duration_ns;
-        /* skip slow motion if the election took several terms, which are far apart */
-        if (!election.is_repeated) playback->slow_until_ns = playback->pause_at_ns;
-    }
-    view_show_message(view, true, "this is the last election, in slow motion");
-}
-
 static void change_speed(struct view *view, bool faster)
 {
     char text[64];
@@ -89,6 +64,8 @@ static bool handle_playback_key(struct view *view, const struct model *model, en
     if (!view->past || model->recording == NULL) return false;
     switch (key) {
     case VIEW_CLOCK: playback_toggle(view, model); return true;
+    case VIEW_EVENT_BACK:
+    case VIEW_EVENT: return playback_turn_step(view, key == VIEW_EVENT_BACK);
     case VIEW_STEP: go_to_event(view, model, false, STOP_ANY); return true;
     case VIEW_FASTER:
     case VIEW_SLOWER: change_speed(view, key == VIEW_FASTER); return true;
@@ -116,7 +93,10 @@ bool time_keys_handle(struct view *view, const struct model *model, enum view_ke
     case VIEW_MESSAGE: go_to_event(view, model, key == VIEW_MESSAGE_BACK, STOP_ANY); break;
     case VIEW_ELECTION_BACK:
     case VIEW_ELECTION: go_to_event(view, model, key == VIEW_ELECTION_BACK, STOP_ELECTION); break;
-    case VIEW_VOTE: replay_election(view, model); break;
+    case VIEW_VOTE:
+        if (model->recording == NULL || !playback_explain_election(view, model->recording))
+            view_show_message(view, false, "there is no election in the recording");
+        break;
     case VIEW_FAULT_BACK:
     case VIEW_FAULT: go_to_event(view, model, key == VIEW_FAULT_BACK, STOP_FAULT); break;
     case VIEW_FAILURE:

@@ -109,21 +109,26 @@ static struct out begin_sentence(struct summary *summary)
     return (struct out){ .text = summary->sentence[summary->count++], .size = SUMMARY_BYTES };
 }
 
-/* Write "Peer 2 is dead." or "Peers 2, 3 and 5 are dead.", or nothing for an empty set. */
-static void describe(struct summary *summary, peer_set peers, const char *one, const char *several)
+void summary_name_peers(struct out *out, peer_set peers)
 {
     enum { NAMED_MAX = 4 };
     uint32_t count = peer_count(peers), left = count;
-    if (count == 0) return;
-    struct out out = begin_sentence(summary);
-    if (count > NAMED_MAX) out_add(&out, "%u peers", count);
-    else out_add(&out, count == 1 ? "Peer " : "Peers ");
+    if (count > NAMED_MAX) out_add(out, "%u peers", count);
+    else out_add(out, count == 1 ? "Peer " : "Peers ");
     for (uint32_t id = 1; id <= PEER_MAX && count <= NAMED_MAX; id++) {
         if (!peer_in(peers, id)) continue;
-        out_add(&out, "%u%s", id, left > 2 ? ", " : left == 2 ? " and " : "");
+        out_add(out, "%u%s", id, left > 2 ? ", " : left == 2 ? " and " : "");
         left--;
     }
-    out_add(&out, " %s.", count == 1 ? one : several);
+}
+
+/* Write "Peer 2 is dead." or "Peers 2, 3 and 5 are dead.", or nothing for an empty set. */
+static void describe(struct summary *summary, peer_set peers, const char *one, const char *several)
+{
+    if (peers == 0) return;
+    struct out out = begin_sentence(summary);
+    summary_name_peers(&out, peers);
+    out_add(&out, " %s.", peer_count(peers) == 1 ? one : several);
 }
 
 /* Return true if a majority of the peers is working, but cut links prevent any election from

@@ -5,6 +5,7 @@
 #ifndef VIZ_MODEL_SUMMARY_H
 #define VIZ_MODEL_SUMMARY_H
 
+#include "base/text.h"
 #include "viz/model/state.h"
 
 enum { SUMMARY_SENTENCES = 8, SUMMARY_BYTES = 80 };
@@ -13,6 +14,8 @@ struct summary {
     char sentence[SUMMARY_SENTENCES][SUMMARY_BYTES];
 };
 void summary_write(const struct cluster_state *state, struct summary *summary);
+/* Write the subject of a sentence: "Peer 2", "Peers 2, 3 and 5" or "7 peers". */
+void summary_name_peers(struct out *out, peer_set peers);
 
 /* Return a peer's current state: its role, or a more important state such as "dead", "disk error",
  * "leader (cut)" or "stale leader". The longest result has 13 characters. */

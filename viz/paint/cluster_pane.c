@@ -56,12 +56,31 @@ static void paint_badges(const struct diagram *diagram)
             if (peer_in(diagram->wired[a], b)) wires_put_ends(diagram->wires, &diagram->wire[a][b]);
 }
 
+/* Explain the votes that candidates and leaders show, from column `x` of the last row. */
+static void paint_vote_legend(const struct area *area, int x, const struct cluster_state *cluster)
+{
+    bool yes = false, no = false, open = false, spare = false;
+    int y = area->rows - 1;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        const struct model_peer *peer = &cluster->peer[id];
+        if (!peer->process.alive || peer->page.role == FOLLOWER || state_votes(peer) == 0) continue;
+        bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->peers;
+        yes = true;
+        no = no || state_rejections(peer) != 0;
+        open = open || (is_missing && peer->page.role == CANDIDATE);
+        spare = spare || (is_missing && peer->page.role == LEADER);
+    }
+    if (yes) x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote granted");
+    if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "vote refused");
+    if (open) x = put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, "no reply yet");
+    if (spare) put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_SPARE, "vote not needed");
+}
+
 /* Explain the visible marks in the last row of `area`, and name the faults that all links have. */
 static void paint_legend(const struct diagram *diagram, const struct area *area)
 {
     bool cut = false, faulty = false, held = false, copy = false;
     bool has_leader = diagram->model->cluster.leader != 0;
-    bool is_live = !diagram->is_still && !diagram->model->past;
     char text[128] = "";
     int x = 1, y = area->rows - 1;
     for (uint32_t i = 0; i < diagram->messages; i++) {
@@ -83,8 +102,6 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     } marks[] = {
         { !diagram->is_still && has_leader, INK_LEADER, GLYPH_MESSAGE,
           diagram->is_busy ? "entries" : "heartbeat" },
-        { is_live && !has_leader && diagram->messages > 0, INK_CANDIDATE, GLYPH_MESSAGE,
-          "replayed slowly" },
         { cut, INK_BAD, GLYPH_LINK_CUT, "cut link" },
         { faulty, INK_FAULT, GLYPH_LINK_FAULTY, "faulty link" },
         { held, INK_PLAIN, GLYPH_HELD, "held message" },
@@ -97,8 +114,9 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only the requests of peer %u ",
                         diagram->focus);
     if (diagram->common_rule != NULL)
-        put_text(area, y, x, INK_FAULT, "all links: %s",
-                 text_rule(diagram->common_rule, text, sizeof(text)));
+        x = put_text(area, y, x, INK_FAULT, "all links: %s  ",
+                     text_rule(diagram->common_rule, text, sizeof(text)));
+    paint_vote_legend(area, x, &diagram->model->cluster);
 }
 
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view)

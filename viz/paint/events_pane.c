@@ -318,6 +318,17 @@ static bool is_failure_listed(const struct model *model, const struct view *view
     return false;
 }
 
+/* Add what a kill means for the cluster. If a follower dies, no later event tells the user. */
+static void add_survivors(struct sentence *sentence, const struct cluster_state *cluster)
+{
+    struct out out = { sentence->text, sizeof(sentence->text), strlen(sentence->text) };
+    uint32_t alive = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++) alive += cluster->peer[id].process.alive != 0;
+    if (alive == cluster->peers) return;
+    out_add(&out, ": %u of %u peers left, %s majority", alive, cluster->peers,
+            2 * alive > cluster->peers ? "still a" : "not a");
+}
+
 void paint_latest(const struct area *area, const struct model *model, const struct view *view)
 {
     struct feed_line recorded = { .others = peer_bit(0), .count = 1 };
@@ -351,6 +362,8 @@ void paint_latest(const struct area *area, const struct model *model, const stru
                      recording_end(model->recording) - 1) +
             1;
     x = put_text(area, 0, x, INK_QUIET, "%s", text_time(sentence.time_ns, text)) + 1;
+    if (line->event.kind == TRACE_KILLED && line != &recorded)
+        add_survivors(&sentence, &model->cluster);
     if (has_subject(&line->event)) x = put_actors(area, x, &sentence, model) + 1;
     sentence_shorten_text(sentence.text, line->event.kind, (size_t)(area->columns - x));
     if (put_text(area, 0, x, sentence.ink, "%s", sentence.text) > area->columns)

@@ -291,7 +291,8 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         } else if (!view->zoom) {
             paint_peers_box(&layout);
             layout.marks_changes = paint_peers(&layout, model, view);
-            paint_log_grid(&layout, model, view);
+            int legend = paint_log_grid(&layout, model, view);
+            layout.rule_end = layout.marks_changes ? 0 : legend;
             paint_latest(&layout.latest, model, view);
         }
         if (!view->help && !view->big_type) paint_panes(&layout, model, view);

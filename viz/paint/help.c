@@ -43,7 +43,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "w", "Write: type \"color red\". If there are two leaders, select one first." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { ":", split },
-            { "v", "Watch the last election in slow motion. End returns to the live cluster." },
+            { "v", "Replay the last election, with each step explained. End returns to live." },
         },
         {
             { "space", "Play the recording, or pause it. + and - change the speed." },

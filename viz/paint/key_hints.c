@@ -10,8 +10,8 @@
 
 #include <string.h>
 
-enum { GAP = 2 }; /* spaces between two keys */
-enum { ROOMY_COLUMNS = 90 };
+enum { GAP = 2 };             /* spaces between two keys */
+enum { ROOMY_COLUMNS = 110 }; /* narrower screens have short labels */
 
 /* A row that is filled from left to right. Keys that don't fit are omitted. */
 struct key_bar {
@@ -127,9 +127,8 @@ static void add_peer_keys(struct key_bar *bar)
     enum ink ink = marked ? INK_BADGE_PAUSED : badge_ink(bar->model, view->selected);
     out_peers(&out, view_targets(view));
     const char *state = marked ? "marked" : summary_peer(&bar->model->cluster, view->selected);
-    /* on a narrow screen, the key that selects the leader is more useful than this word */
-    if (bar->area->columns >= ROOMY_COLUMNS || strcmp(state, role_name(FOLLOWER)) != 0)
-        out_add(&out, " %s ", state);
+    /* on a narrow screen, more keys are more useful than this word, which is also in the table */
+    if (bar->area->columns >= ROOMY_COLUMNS || marked) out_add(&out, " %s ", state);
     if (bar->x + 1 + (int)(out.length + strlen(" K kill")) > bar->area->columns) return;
     bar->x = put_glyph(bar->area, 0, bar->x, ink, marked ? GLYPH_MARKED : GLYPH_SELECTED);
     bar->x = put_text(bar->area, 0, bar->x, ink, "%s", peers) + 1;
@@ -152,24 +151,51 @@ static void add_clock_key(struct key_bar *bar)
                  bar->model->cluster.clock.rate_ppm == 0 ? "run clock" : "stop clock");
 }
 
-static void add_leader_key(struct key_bar *bar, const char *label)
+static void add_leader_key(struct key_bar *bar)
 {
     uint32_t leader = bar->model->cluster.leader;
-    if (leader != 0 && leader != bar->view->selected) add_view_key(bar, VIEW_LEADER, label);
+    if (leader != 0 && leader != bar->view->selected) add_view_key(bar, VIEW_LEADER, "leader");
 }
 
 /* ---- rows ---- */
 
-static void fill_single_row(struct key_bar *bar)
+/* Draw the keys that select a peer above the table of peers, because a single row has no room. */
+static void paint_selection_keys(const struct layout *layout, const struct model *model)
 {
+    const struct area *rule = &layout->legend;
+    int x = (int)strlen("- peers -");
+    if (x + (int)strlen(" 1-5 select  g leader ") >= layout->rule_end) return;
+    x = put_text(rule, 0, x, INK_KEY, " 1-%u", MIN_OF(model->cluster.peers, 9));
+    x = put_text(rule, 0, x, INK_TITLE, " select  ");
+    put_hit(rule, 0, x, 1, (int)strlen("g leader"), key_hit(VIEW_LEADER));
+    put_text(rule, 0, put_text(rule, 0, x, INK_KEY, "g"), INK_TITLE, " leader ");
+}
+
+/* Return true if there was an election in the last minute. The first term does not count, so that
+ * the first screen shows how to quit. */
+static bool has_recent_election(const struct model *model)
+{
+    for (uint32_t i = model->feed.count; i > 0; i--) {
+        const struct trace_event *event = &model->feed.lines[i - 1].event;
+        if (event->kind == TRACE_BECAME_CANDIDATE || event->kind == TRACE_BECAME_LEADER)
+            return event->term > 1 && event->time_ns + 60 * NS_PER_S > model->cluster.time_ns;
+    }
+    return false;
+}
+
+static void fill_single_row(struct key_bar *bar, const struct layout *layout)
+{
+    bool is_stopped = bar->model->cluster.clock.rate_ppm == 0;
+    paint_selection_keys(layout, bar->model);
     add_pane_keys(bar);
     add_peer_keys(bar);
-    /* 80 columns have room for only one of H and P */
-    add_keys(bar, state_is_faultless(&bar->model->cluster) ? "Pw:" : "Hw:");
-    add_leader_key(bar, "leader");
-    add_keys(bar, "qPvZT");
-    add_clock_key(bar);
-    add_keys(bar, "Sf/zDL");
+    /* 80 columns have room for only one of H and P, and for only one of v and q */
+    add_keys(bar, state_is_faultless(&bar->model->cluster) ? "Pw" : "Hw");
+    add_view_key(bar, VIEW_PROMPT, bar->area->columns < ROOMY_COLUMNS ? "cmd" : "command");
+    add_view_key(bar, VIEW_CLOCK, is_stopped ? "run" : "stop");
+    bool has_room = bar->x + (int)strlen("v replay  q quit") <= bar->area->columns;
+    add_keys(bar, has_room || has_recent_election(bar->model) ? "vq" : "qv");
+    add_keys(bar, "PZTSf/zDL");
 }
 
 static void fill_two_rows(struct key_bar *bar, const struct area *actions)
@@ -188,7 +214,7 @@ static void fill_two_rows(struct key_bar *bar, const struct area *actions)
     add_peer_keys(bar);
     add_keys(bar, "ZTwH");
     add_view_key(bar, VIEW_DIGITS, "select");
-    add_leader_key(bar, "leader");
+    add_leader_key(bar);
     add_keys(bar, "P:Rm");
 }
 
@@ -202,6 +228,11 @@ static void fill_playback_rows(struct key_bar *bar, const struct area *actions)
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : "play");
     if (bar->view->replay) add_keys(bar, "q");
     else add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
+    if (bar->view->playback.election.count > 0) {
+        add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "previous or next step");
+        add_keys(bar, "vq");
+        return;
+    }
     add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
     add_pair(bar, VIEW_ELECTION_BACK, VIEW_ELECTION, "election");
     add_pair(bar, VIEW_FAULT_BACK, VIEW_FAULT, "fault");
@@ -220,5 +251,5 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     add_keys(&bar, "?");
     if (view->past && model->recording != NULL) fill_playback_rows(&bar, &layout->actions);
     else if (layout->actions.rows > 0) fill_two_rows(&bar, &layout->actions);
-    else fill_single_row(&bar);
+    else fill_single_row(&bar, layout);
 }

@@ -38,6 +38,7 @@ struct grid {
     int gap;                     /* empty columns at the end of each cell */
     int entry_width;             /* width of a column that shows a single entry */
     bool is_mixed;               /* the column for the oldest entries spans several terms */
+    bool has_bands;              /* committed entries of one term form a band with one label */
     uint32_t seen;               /* one bit for each value of enum content that has been drawn */
 };
 
@@ -190,19 +191,17 @@ static int legend_width(const char *title, uint32_t seen)
 /* Draw the legend for the cells, and for the change marker in the table of peers. Committed and
  * uncommitted cells are always listed, because a legend that keeps changing is hard to read. The
  * legend begins at column `x`, or further left if it is too long. If it still does not fit, omit
- * the symbols that are easiest to guess. */
-static void paint_legend(const struct layout *layout, int x, uint32_t seen)
+ * the symbols that are easiest to guess. Return its first column. */
+static int paint_legend(const struct layout *layout, int x, uint32_t seen)
 {
     const struct area *area = &layout->legend;
-    const char *title = layout->peers_box.rows > 0 ? "" : "terms in the log:  ";
+    const char *title = layout->peers_box.rows > 0 ? "" : "log:  ";
     static const enum content optional[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
     static const char changed[] = "changed";
     /* above the table of peers, the legend is part of a line that begins with a title */
     bool is_on_top = layout->peers.columns > 0 && layout->peers_box.rows == 0;
     int left = is_on_top ? (int)strlen("- peers -") : 0, room = area->columns - left - is_on_top;
     seen |= 1u << COMMITTED | 1u << UNCOMMITTED;
-    int marker = is_on_top && layout->marks_changes ? (int)sizeof(changed) + 3 : 0;
-    if (legend_width(title, seen) + marker >= room) title = "log:  ";
     for (size_t i = 0; i < COUNT(optional) && legend_width(title, seen) >= room; i++)
         seen &= ~(1u << optional[i]);
     x = MAX_OF(MIN_OF(x, left + room - legend_width(title, seen)), left + 1);
@@ -211,7 +210,8 @@ static void paint_legend(const struct layout *layout, int x, uint32_t seen)
         put_glyph(area, 0, left + 1, INK_WARN, GLYPH_CHANGED);
         put_text(area, 0, left + 2, INK_TITLE, " %s ", changed);
     }
-    put_fill(area, 0, x - 1, legend_width(title, seen) + 1, INK_PLAIN, L' ');
+    int begin = x - 1;
+    put_fill(area, 0, begin, legend_width(title, seen) + 1, INK_PLAIN, L' ');
     x = put_text(area, 0, x, INK_TITLE, "%s", title);
     for (int i = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
@@ -221,6 +221,7 @@ static void paint_legend(const struct layout *layout, int x, uint32_t seen)
                           i == COMMITTED ? GLYPH_COMMITTED : contents[i].glyph);
         x = put_text(area, 0, x + 1, INK_TITLE, "%s", contents[i].meaning) + 2;
     }
+    return begin;
 }
 
 /* Draw the index of each column. */
@@ -237,10 +238,24 @@ static void paint_indexes(const struct area *area, const struct grid *grid,
     }
 }
 
+/* Replace the repeated terms in the cells from column `begin` to `end` with one label:
+ * "term 2", or "t2" in a single cell. */
+static void label_band(const struct area *area, int y, int begin, int end, uint64_t term)
+{
+    int length = (int)strlen("term ") + digits_of(term);
+    const char *word = end - begin < length ? "t" : "term ";
+    length = (int)strlen(word) + digits_of(term);
+    put_fill(area, y, begin, end - begin, ink_of_committed(term), L' ');
+    put_text(area, y, end - length - (end - begin > length), ink_of_committed(term), "%s%" PRIu64,
+             word, term);
+}
+
 static void paint_cells(const struct area *area, int y, struct grid *grid,
                         const struct model *model, uint32_t id)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
+    uint64_t band_term = 0;
+    int band_end = 0;
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         uint64_t term = 0;
@@ -260,6 +275,10 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         }
         put_cell(area, y, slot->x, slot->width - grid->gap, content, term);
         grid->seen |= 1u << content;
+        if (!grid->has_bands || content != COMMITTED) continue;
+        if (term != band_term) band_end = slot->x + slot->width;
+        band_term = term;
+        label_band(area, y, slot->x, band_end, term);
     }
 }
 
@@ -280,7 +299,7 @@ static void paint_progress_marks(const struct area *area, int y, struct grid *gr
     }
 }
 
-void paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view)
+int paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view)
 {
     const struct area *area = &layout->log;
     struct grid grid = { 0 };
@@ -288,7 +307,15 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
     /* the table of peers is next to the grid, so the grid needs no peer numbers */
     bool has_table = layout->peers.columns > 0;
     int x = has_table ? 1 : LABEL, y = 1;
-    if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
+    /* lessons refer to single entries, and need all the room for them */
+    grid.has_bands = has_table && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
+    if (grid.has_bands) choose_columns(&grid, layout, model, view, (int)strlen("index "));
+    /* logs that differ are more important than the label */
+    bool is_crowded = grid.is_mixed && state_divergence(&model->cluster, 0) != 0 &&
+                      state_divergence(&model->cluster, 0) <= grid.slot[grid.count - 1].last;
+    if (grid.has_bands && !is_crowded && model->cluster.log_end > 0)
+        x = put_text(area, 0, 0, INK_TITLE, "index ");
+    else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1 +
             (view->strip.lesson.peer_letters[0] != '\0');
     else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
@@ -305,11 +332,11 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
         if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
         if (layout->shows_progress) paint_progress_marks(area, y++, &grid, model, id);
     }
-    if (model->cluster.log_end > 0 || layout->marks_changes)
-        paint_legend(layout, area->x - layout->legend.x + 1, grid.seen);
     for (uint32_t i = 0; i < grid.count && view->pane == PANE_LOG; i++)
         put_hit(area, 0, grid.slot[i].x, y, grid.slot[i].width,
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
+    if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
+    return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen);
 }
 
 /* Draw the grid at the top of the log pane. If not all peers fit, show those around the selected

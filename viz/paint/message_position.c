@@ -59,19 +59,22 @@ bool transit_is_reply(const struct transit *transit)
            kind == MESSAGE_SNAPSHOT_REPLY;
 }
 
-/* Return true for a lost vote request whose sender has already won. While the clock is stopped, the
- * request would suggest that the election is still going on. */
-static bool is_stale_request(const struct model *model, const struct transit *transit)
+/* Return true for a vote message whose animation would contradict the table of peers: the table
+ * already shows its effect, or it cannot arrive and its sender has already won. */
+static bool is_outdated_vote(const struct model *model, const struct transit *transit)
 {
     const struct message_event *sent = &transit->sent;
-    return model->cluster.clock.rate_ppm == 0 && sent->kind == MESSAGE_VOTE_REQUEST &&
-           transit->end != 0 && sent->from == model->cluster.leader;
+    if (sent->kind != MESSAGE_VOTE_REQUEST && sent->kind != MESSAGE_VOTE_REPLY) return false;
+    if (transit->end == TRACE_RECEIVED) return !model->past;
+    bool is_lost = transit->end != 0 || !model->cluster.peer[sent->to].process.alive;
+    return is_lost && sent->kind == MESSAGE_VOTE_REQUEST && transit->deliver_at_ns != TIME_NEVER &&
+           model->cluster.peer[sent->from].page.role == LEADER;
 }
 
 bool message_position(const struct model *model, const struct transit *transit, double *progress)
 {
     if (model->past && model->play_ppm == 0) return progress_at_event(model, transit, progress);
-    if (is_stale_request(model, transit)) return false;
+    if (is_outdated_vote(model, transit)) return false;
     if (model->past) return progress_in_playback(model, transit, progress);
     uint64_t now_ns = model->view_ns, sent_ns = transit->sent.time_ns;
     bool lost = transit->end != 0 && transit->end != TRACE_RECEIVED;

@@ -64,6 +64,7 @@ struct layout {
     uint32_t side_pane_count;
     bool shows_progress;   /* show match_index and next_index in a row below each follower */
     bool marks_changes;    /* the table of peers marks a changed value, so the legend explains it */
+    int rule_end;          /* the top edge of the peers is free up to this column */
     uint32_t top, visible; /* the first visible peer, and the number of visible peers */
 };
 
@@ -170,8 +171,8 @@ void paint_timeline(const struct area *area, const struct model *model, const st
 bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view);
 /* Return the width of the peer table, which is at most `columns`. */
 int peers_columns(int columns);
-void paint_log_grid(const struct layout *layout, const struct model *model,
-                    const struct view *view);
+/* Return the column of layout->legend at which the legend begins. */
+int paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view);
 /* Draw the log pane: a list of entries, below a grid if there is room. */
 void paint_log_pane(const struct area *area, const struct model *model, const struct view *view);
 /* Draw log entries, one per row, with the peers that have stored, committed and applied them. */

@@ -195,10 +195,11 @@ static void paint_index(const struct cell *cell)
     put_number(cell->area, cell->y, cell->x, quiet ? INK_QUIET : INK_PLAIN, cell->width, value);
 }
 
-/* Draw a peer's number, or nothing if the value is 0. */
+/* Draw a peer's number, or a dash if the value is 0. */
 static void paint_peer_id(const struct cell *cell)
 {
     if (value_at(&cell->peer->page, cell->field) != 0) paint_index(cell);
+    else put_text(cell->area, cell->y, cell->x + cell->width - 1, INK_QUIET, "-");
 }
 
 /* Draw a string, and highlight it if `bad` is true. "" means that the value is unknown. */

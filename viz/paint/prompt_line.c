@@ -1,6 +1,7 @@
 /* viz/paint/prompt_line.c - the command that the user types, a hint above it, and the reply. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
+#include "viz/view/verb_line.h"
 
 #include "base/text.h"
 #include "fault/command.h"
@@ -44,6 +45,9 @@ static void paint_prompt_hint(const struct layout *layout, const struct model *m
     if (prompt->sign != L':') {
         put_text(&row, 0, 1, INK_BAR_QUIET,
                  "show events that contain this text; Enter keeps the filter, Esc clears it");
+    } else if (verb_line_suggest(view, model, words, sizeof(words))) {
+        put_text(&row, 0, 1, INK_BAR,
+                 "Enter splits the network like this; or type your own groups");
     } else if (verb != NULL) {
         int x = put_text(&row, 0, 1, INK_BAR_STRONG, "%s ", verb->word);
         struct out example = { words, sizeof(words), 0 };
@@ -80,7 +84,9 @@ static void paint_input(const struct layout *layout, const struct model *model,
         before += MAX_OF(wcwidth(prompt->text[from]), 1);
     }
     int x = put_char(area, 0, 0, INK_KEY, prompt->sign);
-    prompt_missing(prompt, missing, sizeof(missing));
+    if (prompt->cursor < prompt->length ||
+        !verb_line_suggest(view, model, missing, sizeof(missing)))
+        prompt_missing(prompt, missing, sizeof(missing));
     for (size_t i = from; i <= prompt->length; i++) {
         wchar_t c = i < prompt->length ? prompt->text[i] : L' ';
         if (i == prompt->cursor && missing[0] != '\0') {
@@ -121,7 +127,7 @@ static void paint_message(const struct area *area, const struct view *view)
     for (int row = 0; row < rows; row++) {
         put_fill(&above, row, 0, area->columns, INK_PLAIN, L' ');
         for (size_t i = 0, x = 1; i < length[row]; i++)
-            x = (size_t)put_char(&above, row, (int)x, view->message_is_error ? INK_BAD : INK_GOOD,
+            x = (size_t)put_char(&above, row, (int)x, view->message_is_error ? INK_BAD : INK_STRONG,
                                  view->message[begin[row] + i]);
     }
 }

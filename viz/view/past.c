@@ -15,6 +15,7 @@ void past_show(struct view *view, const struct recording *recording, uint64_t po
     if (first == end) return;
     uint64_t rate_ppm = view->playback.rate_ppm;
     if (rate_ppm == 0) rate_ppm = speed_of_playback(recording);
+    if (view->playback.election.count > 0) view->message[0] = L'\0'; /* it explains a step */
     view->playback =
         (struct playback){ .rate_ppm = rate_ppm, .slow_ppm = PPM }; /* this also stops playback */
     view->past = view->replay || position < end;
@@ -64,27 +65,6 @@ uint64_t past_initial_position(const struct recording *recording)
 {
     uint64_t end = recording_end(recording), found = find_failure(recording);
     return found < end ? found : end - (end > recording_first(recording));
-}
-
-bool past_last_election(const struct recording *recording, struct past_election *election)
-{
-    struct trace_event last = { 0 }, event;
-    uint64_t end = recording_end(recording), at = end;
-    *election = (struct past_election){ .begin = end };
-    while ((at = recording_find(recording, at, true, STOP_ELECTION)) != end) {
-        recording_event(recording, at, &event);
-        if (election->begin == end) {
-            last = event;
-            if (event.kind == TRACE_BECAME_LEADER) election->won_ns = event.time_ns;
-        } else if (event.kind == TRACE_BECAME_LEADER ||
-                   event.time_ns + 2 * recording_get_header(recording)->election_max_ns <
-                       last.time_ns)
-            break;
-        else if (event.term != last.term) election->is_repeated = true;
-        else if (event.self == last.self) election->vote_duration_ns = last.time_ns - event.time_ns;
-        election->begin = at;
-    }
-    return election->begin != end;
 }
 
 /* The current leader and term, according to the events so far. */

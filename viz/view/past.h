@@ -22,16 +22,6 @@ void past_show(struct view *view, const struct recording *recording, uint64_t po
 bool past_show_failure(struct view *view, const struct recording *recording);
 /* Return the event at which a recording opens: the failure, or else the last event. */
 uint64_t past_initial_position(const struct recording *recording);
-struct past_election {
-    uint64_t begin; /* position of the first candidacy after the previous leader was elected */
-    /* Cluster time at which the election was won, and how long the winner waited for its votes.
-     * Both are 0 if there is no winner. */
-    uint64_t won_ns, vote_duration_ns;
-    bool is_repeated; /* an earlier term ended in a split vote */
-};
-/* Find the last election. If elections have failed for a long time, start at one of the most recent
- * candidacies. Return false if there was no election. */
-bool past_last_election(const struct recording *recording, struct past_election *election);
 /* Create a timeline of the whole recording. Each cell covers at least `shortest_ns`. */
 void past_timeline(const struct recording *recording, uint64_t shortest_ns,
                    struct timeline *timeline);

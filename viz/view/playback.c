@@ -4,11 +4,19 @@
 #include "viz/view/past.h"
 #include "viz/view/speed.h"
 
+#include <stdio.h>
+#include <string.h>
+
 /* Playback interval for events that were recorded while the clock was stopped. */
 #define STEP_NS (NS_PER_S / 2)
 /* Maximum time that playback can advance in one frame, so that it resumes where it left off after a
  * long stall. */
 #define FRAME_MAX_NS (NS_PER_S / 4)
+/* An election rests at each step for READ_NS per character. It then moves to the next step in
+ * MOVE_NS, or in RACE_NS if timers run down in between. */
+#define READ_NS (30 * NS_PER_MS)
+#define MOVE_NS (3 * NS_PER_S / 2)
+#define RACE_NS (4 * NS_PER_S)
 
 /* ---- speed ---- */
 
@@ -52,6 +60,75 @@ static uint64_t visible_until(const struct playback *playback, const struct trac
     return due_ns < event->time_ns + FLIGHT_NS / PPM * playback->rate_ppm ? due_ns : 0;
 }
 
+/* ---- elections (PY4) ---- */
+
+/* Show the text of the current step until another message replaces it. */
+static void show_step_text(struct view *view)
+{
+    const struct playback *playback = &view->playback;
+    char text[ELECTION_TEXT + 32];
+    snprintf(text, sizeof(text), "%u/%u %s", playback->step + 1, playback->election.count,
+             playback->election.step[playback->step].text);
+    view_show_message(view, true, text);
+    view->message_until_ns = UINT64_MAX;
+}
+
+static void show_step(struct view *view, uint32_t number)
+{
+    struct playback *playback = &view->playback;
+    view->at = playback->election.step[number].position;
+    playback_freeze(view, playback->election.step[number].time_ns);
+    playback->step = number;
+    playback->step_ns = 0;
+    if (number + 1 == playback->election.count) playback->on = false;
+    show_step_text(view);
+}
+
+bool playback_explain_election(struct view *view, const struct recording *recording)
+{
+    struct election election;
+    if (!election_explain(recording, &election)) return false;
+    past_show(view, recording, election.step[0].position);
+    view->playback.election = election;
+    view->playback.on = true;
+    view->playback.real_ns = real_now_ns();
+    show_step(view, 0);
+    return true;
+}
+
+bool playback_turn_step(struct view *view, bool back)
+{
+    struct playback *playback = &view->playback;
+    if (playback->election.count == 0) return false;
+    playback->on = false;
+    show_step(view, back ? playback->step - (playback->step > 0)
+                         : MIN_OF(playback->step + 1, playback->election.count - 1));
+    return true;
+}
+
+static void advance_election(struct view *view, const struct recording *recording,
+                             uint64_t passed_ns)
+{
+    struct playback *playback = &view->playback;
+    const struct election_step *from = &playback->election.step[playback->step], *to = from + 1;
+    uint64_t span_ns = to->time_ns - from->time_ns, rest_ns = strlen(from->text) * READ_NS;
+    bool is_race = span_ns > recording_get_header(recording)->election_min_ns / 10;
+    uint64_t move_ns = span_ns == 0 ? 0 : is_race ? RACE_NS : MOVE_NS;
+    struct trace_event next;
+    playback->step_ns += passed_ns * playback->rate_ppm / speed_of_playback(recording);
+    if (playback->step_ns <= rest_ns) return;
+    if (playback->step_ns >= rest_ns + move_ns) {
+        show_step(view, playback->step + 1);
+        return;
+    }
+    uint64_t rate_ppm = span_ns / (move_ns / PPM);
+    playback->slow_ppm = MAX_OF(rate_ppm * PPM / playback->rate_ppm, 1);
+    playback->time_ns = from->time_ns + (playback->step_ns - rest_ns) / PPM * rate_ppm;
+    while (view->at + 1 < to->position && recording_event(recording, view->at + 1, &next) &&
+           next.time_ns <= playback->time_ns)
+        view->at++;
+}
+
 /* ---- time ---- */
 
 void playback_show(const struct view *view, struct model *past)
@@ -79,9 +156,12 @@ void playback_toggle(struct view *view, const struct model *past)
         playback->on = false;
         return;
     }
+    /* after the last step of an election, continue with the rest of the recording */
+    if (playback->step + 1 == playback->election.count) past_show(view, recording, view->at);
     if (view->replay && view->at + 1 >= recording_end(recording)) past_show(view, recording, 0);
     playback->on = true;
     playback->real_ns = real_now_ns();
+    if (playback->election.count > 0) return;
     playback->slow_ppm = slow_motion(recording, view->at);
     for (uint64_t at = view->at - MIN_OF(view->at, IN_FLIGHT_EVENTS); at <= view->at; at++)
         if (recording_event(recording, at, &event))
@@ -127,23 +207,22 @@ void playback_advance(struct view *view, struct model *past, uint64_t now_ns)
 {
     struct playback *playback = &view->playback;
     const struct recording *recording = past->recording;
+    uint64_t passed_ns = MIN_OF(now_ns - MIN_OF(playback->real_ns, now_ns), FRAME_MAX_NS);
+    if (playback->election.count > 0) {
+        playback->real_ns = now_ns;
+        if (playback->on) advance_election(view, recording, passed_ns);
+        if (view->message[0] == L'\0') show_step_text(view); /* every key clears the message */
+        return;
+    }
     if (!playback->on) return;
     playback_show(view, past); /* a key may have selected a different event since the last frame */
     if (past->cluster.clock.rate_ppm == 0) step(view, recording, now_ns);
     else {
-        uint64_t passed_ns = now_ns - MIN_OF(playback->real_ns, now_ns);
         playback->time_ns = past->cluster.time_ns;
         playback->real_ns = now_ns;
         /* the recording may have dropped its oldest events */
         view->at = MAX_OF(view->at, recording_first(recording));
-        advance(view, recording, MIN_OF(passed_ns, FRAME_MAX_NS));
-    }
-    if (playback->pause_at_ns != 0 && playback->time_ns >= playback->pause_at_ns) {
-        playback->on = false;
-        playback->pause_at_ns = 0;
-        view_show_message(view, true,
-                          view->replay ? "this election is over; space continues"
-                                       : "this election is over; End returns to the live cluster");
+        advance(view, recording, passed_ns);
     }
     if (view->at + 1 >= recording_end(recording)) past_show(view, recording, UINT64_MAX);
 }

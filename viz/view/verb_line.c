@@ -37,3 +37,18 @@ bool verb_line(const struct view *view, const struct model *model, enum verb ver
     const char *line = cut ? "heal cuts %u > %o" : verb_rows[verb].line;
     return line != NULL && fill_line(view, model, line, text, size);
 }
+
+bool verb_line_suggest(const struct view *view, const struct model *model, char *text, size_t size)
+{
+    uint32_t peers = model->cluster.peers;
+    peer_set minority = peer_bit(view->selected);
+    if (peers < 2 || view->prompt.sign != L':' || wcscmp(view->prompt.text, L"partition ") != 0)
+        return false;
+    for (uint32_t i = 1; i < (peers - 1) / 2; i++)
+        minority |= peer_bit((view->selected - 1 + i) % peers + 1);
+    struct out out = { text, size, 0 };
+    out_peers(&out, minority);
+    out_add(&out, peers < 10 ? " | " : " | rest");
+    if (peers < 10) out_peers(&out, peers_up_to(peers) & ~minority);
+    return true;
+}

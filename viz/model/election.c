@@ -1,0 +1,277 @@
+/* viz/model/election.c - groups the events of an election, and explains each group [R §5.2]. */
+#include "viz/model/election.h"
+
+#include "base/text.h"
+#include "viz/model/summary.h"
+
+#include <stdlib.h>
+
+#define EFFECT_NS (5 * NS_PER_MS) /* enough for a peer to store its vote and send it */
+
+/* Events that one step explains, such as all votes for one candidate in one term. */
+struct group {
+    struct trace_event event; /* the first one; its kind is OUTCOME for a term without a winner */
+    peer_set peers;           /* the peers that reported the events; OUTCOME: the candidates */
+    uint64_t position;        /* the last one */
+};
+struct groups {
+    uint32_t count;
+    struct group group[ELECTION_STEPS - 1]; /* the race of the timers has no group */
+};
+enum { OUTCOME = TRACE_VOTE_REJECTION_RECEIVED };
+
+/* The positions of the first candidacy and of the win, and the leader before the election or 0. */
+struct extent {
+    uint64_t first, last;
+    uint32_t old_leader;
+};
+
+/* ---- groups ---- */
+
+static bool find_extent(const struct recording *recording, struct extent *extent)
+{
+    struct trace_event last = { 0 }, event;
+    uint64_t end = recording_end(recording), at = end;
+    uint64_t longest_ns = 2 * recording_get_header(recording)->election_max_ns;
+    *extent = (struct extent){ .first = end, .last = end - 1 };
+    while ((at = recording_find(recording, at, true, STOP_ELECTION)) != end) {
+        recording_event(recording, at, &event);
+        bool is_win = event.kind == TRACE_BECAME_LEADER;
+        if (extent->first == end) {
+            last = event;
+            if (is_win) extent->last = at;
+        } else if (is_win || event.time_ns + longest_ns < last.time_ns) {
+            if (is_win) extent->old_leader = event.self;
+            break;
+        }
+        extent->first = at;
+    }
+    return extent->first != end;
+}
+
+/* Return the group of an event. If it has none, add one if `may_add` is true, or return NULL. If
+ * there are too many groups, the last one is replaced, so that the win always has a group. */
+static struct group *find_group(struct groups *groups, const struct trace_event *event,
+                                bool may_add)
+{
+    bool is_per_candidate = event->kind == TRACE_VOTE_GRANTED ||
+                            event->kind == TRACE_VOTE_REJECTED_LOG ||
+                            event->kind == TRACE_VOTE_REJECTED_TERM;
+    for (struct group *group = groups->group; group < groups->group + groups->count; group++)
+        if (group->event.kind == event->kind && group->event.term == event->term &&
+            (!is_per_candidate || group->event.other == event->other))
+            return group;
+    if (!may_add) return NULL;
+    if (groups->count < COUNT(groups->group)) groups->count++;
+    groups->group[groups->count - 1] = (struct group){ .event = *event };
+    return &groups->group[groups->count - 1];
+}
+
+static void add_event(struct groups *groups, const struct trace_event *event, uint64_t position)
+{
+    struct message_event message;
+    struct group *group;
+    bool is_candidacy = event->kind == TRACE_BECAME_CANDIDATE;
+    bool is_vote_message =
+        message_event_decode(event, &message) &&
+        (message.kind == MESSAGE_VOTE_REQUEST || message.kind == MESSAGE_VOTE_REPLY);
+    if (is_candidacy || event->kind == TRACE_BECAME_LEADER || event->kind == TRACE_STEPPED_DOWN ||
+        event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_VOTE_REJECTED_TERM ||
+        event->kind == TRACE_VOTE_REJECTED_VOTED || event->kind == TRACE_VOTE_REJECTED_LOG) {
+        group = find_group(groups, event, true);
+        group->peers |= peer_bit(event->self);
+        group->position = position;
+    }
+    /* the outcome of a term is known after its last vote */
+    struct trace_event outcome = { .kind = OUTCOME,
+                                   .term = is_vote_message ? message.term : event->term };
+    if (!is_vote_message && trace_topic(event->kind) != TOPIC_VOTE) return;
+    if ((group = find_group(groups, &outcome, is_candidacy)) == NULL) return;
+    if (is_candidacy) group->peers |= peer_bit(event->self);
+    group->position = position;
+}
+
+static int compare_groups(const void *left, const void *right)
+{
+    const struct group *a = left, *b = right;
+    if (a->position != b->position) return a->position < b->position ? -1 : 1;
+    return (a->event.kind == OUTCOME) - (b->event.kind == OUTCOME);
+}
+
+/* ---- explanations ---- */
+
+/* Write "Peer 2 " and `one`, or "Peers 1, 2 and 4 " and `several`. */
+static void put_subject(struct out *out, peer_set peers, const char *one, const char *several)
+{
+    summary_name_peers(out, peers);
+    out_add(out, " %s", peer_count(peers) == 1 ? one : several);
+}
+
+static void explain_race(struct out *out, const struct cluster_state *state, uint32_t leader,
+                         uint32_t first)
+{
+    const struct model_peer *old = &state->peer[leader];
+    if (leader == 0 || leader == first) out_add(out, "No heartbeat reaches peer %u.", first);
+    else if (!old->process.alive || old->process.paused)
+        out_add(out, "Leader %u is %s, so its heartbeats have stopped.", leader,
+                old->process.alive ? "paused" : "dead");
+    else if (old->page.role != LEADER)
+        out_add(out, "Leader %u has stepped down, so its heartbeats have stopped.", leader);
+    else out_add(out, "The heartbeats of leader %u do not reach peer %u.", leader, first);
+    out_add(out, " Each timer has a random length. Watch them race: peer %u's runs out first.",
+            first);
+}
+
+static void explain_outcome(struct out *out, const struct group *group,
+                            const struct cluster_state *state)
+{
+    uint32_t needed = state->peers / 2 + 1, first = (uint32_t)__builtin_ctzll(group->peers);
+    uint64_t term;
+    if (summary_split_vote(state, &term) != 0 && term == group->event.term) {
+        out_add(out,
+                "The vote is split: %u candidates share the votes, so none gets %u. "
+                "Their new timers are random, so one will probably be first next time.",
+                peer_count(group->peers), needed);
+        return;
+    }
+    put_subject(out, group->peers, "lacks", "lack");
+    out_add(out, " a majority (%u of %u votes) in term %llu", needed, state->peers,
+            U(group->event.term));
+    if (summary_cut_off(state, first) != NULL) out_add(out, ": cut links block the votes");
+    out_add(out, ". A candidate that does not win tries again at its next timeout.");
+}
+
+static void explain_refusal(struct out *out, const struct group *group)
+{
+    const struct trace_event *event = &group->event;
+    put_subject(out, group->peers, "refuses", "refuse");
+    if (event->kind == TRACE_VOTE_REJECTED_VOTED)
+        out_add(
+            out,
+            " further requests: a peer has one vote per term, and %s already voted in term %llu.",
+            peer_count(group->peers) == 1 ? "it has" : "they have", U(event->term));
+    else if (event->kind == TRACE_VOTE_REJECTED_TERM)
+        out_add(out, " to vote for %u: it asks in term %llu, but term %llu has already begun.",
+                event->other, U(event->stale_term), U(event->term));
+    else
+        out_add(out,
+                " to vote for %u: its log is behind (it ends at index %llu, term %llu), and a "
+                "leader must have every committed entry.",
+                event->other, U(event->candidate_last_index), U(event->candidate_last_term));
+}
+
+static void explain_group(struct out *out, const struct group *group,
+                          const struct cluster_state *state)
+{
+    const struct trace_event *event = &group->event;
+    bool is_single = peer_count(group->peers) == 1;
+    switch (event->kind) {
+    case TRACE_BECAME_CANDIDATE:
+        put_subject(out, group->peers, "times out. It", "time out. Each");
+        out_add(out,
+                " becomes a candidate in term %llu, votes for itself and asks the others for "
+                "their votes.",
+                U(event->term));
+        break;
+    case TRACE_VOTE_GRANTED:
+        put_subject(out, group->peers, "votes", "vote");
+        out_add(out, " for %u", event->other);
+        if (state->bug[0] != '\0') out_add(out, "."); /* a bug may ignore the reasons */
+        else
+            out_add(out,
+                    ": %s not voted in term %llu yet, and %u's log is at least as up to date "
+                    "as %s.",
+                    is_single ? "it had" : "they had", U(event->term), event->other,
+                    is_single ? "its own" : "theirs");
+        break;
+    case TRACE_STEPPED_DOWN:
+        put_subject(out, group->peers, "steps down", "step down");
+        out_add(out, ": a leader that sees a higher term (%llu) becomes a follower.",
+                U(event->term));
+        break;
+    case TRACE_BECAME_LEADER:
+        out_add(out, "Peer %u wins term %llu", event->self, U(event->term));
+        if (2 * event->votes > state->peers)
+            out_add(out, ": %llu of %u votes are a majority, so no other peer can", U(event->votes),
+                    state->peers);
+        out_add(out, ". It %ssends heartbeats, which reset the timers.",
+                event->extra == 1 ? "appends an empty entry and " : "");
+        break;
+    case OUTCOME: explain_outcome(out, group, state); break;
+    default: explain_refusal(out, group); break;
+    }
+}
+
+/* ---- steps ---- */
+
+/* Return the last event before `limit` that is an immediate effect of the one at `position`, so
+ * that a step shows the messages that its peers send. */
+static uint64_t skip_effects(const struct recording *recording, uint64_t position, uint64_t limit)
+{
+    struct trace_event cause = { 0 }, next;
+    recording_event(recording, position, &cause);
+    while (position + 1 < limit && recording_event(recording, position + 1, &next) &&
+           next.time_ns <= cause.time_ns + EFFECT_NS &&
+           (trace_is_hidden(next.kind) || next.kind == TRACE_SENT || next.kind == TRACE_HELD ||
+            next.kind == TRACE_DIED || trace_topic(next.kind) == TOPIC_TERM ||
+            (next.kind == TRACE_VOTE_COUNTED && next.other == next.self)))
+        position++;
+    return position;
+}
+
+/* Add a step at an event, but not before `time_ns`. Return the buffer for its text. */
+static struct out add_step(struct election *election, const struct recording *recording,
+                           uint64_t position, uint64_t time_ns)
+{
+    struct election_step *step = &election->step[election->count++];
+    struct trace_event event = { 0 };
+    recording_event(recording, position, &event);
+    if (election->count > 1) time_ns = MAX_OF(time_ns, step[-1].time_ns);
+    *step = (struct election_step){ position, MAX_OF(event.time_ns, time_ns), "" };
+    return (struct out){ step->text, sizeof(step->text), 0 };
+}
+
+/* Add the moment when the first candidate's timer was last reset, or the last fault if that is
+ * later. There is no race if a command started the election. */
+static void add_race(struct election *election, const struct recording *recording,
+                     const struct extent *extent, struct model *model)
+{
+    struct trace_event first;
+    recording_event(recording, extent->first, &first);
+    if (first.kind != TRACE_BECAME_CANDIDATE || first.waited_ns == 0) return;
+    uint64_t time_ns = first.time_ns - MIN_OF(first.waited_ns, first.time_ns);
+    uint64_t at = recording_find_time(recording, time_ns);
+    uint64_t fault = recording_find(recording, extent->first, true, STOP_FAULT);
+    if (fault < extent->first) at = MAX_OF(at, fault);
+    if (at >= extent->first) return;
+    at = skip_effects(recording, at, extent->first);
+    struct out out = add_step(election, recording, at, time_ns);
+    recording_show(recording, extent->first, model);
+    explain_race(&out, &model->cluster, extent->old_leader, first.self);
+}
+
+bool election_explain(const struct recording *recording, struct election *election)
+{
+    struct groups groups = { 0 };
+    struct extent extent;
+    struct trace_event event = { 0 };
+    election->count = 0;
+    if (!find_extent(recording, &extent)) return false;
+    for (uint64_t at = extent.first; at <= extent.last; at++)
+        if (recording_event(recording, at, &event)) add_event(&groups, &event, at);
+    qsort(groups.group, groups.count, sizeof(groups.group[0]), compare_groups);
+    struct model *model = recording_model(recording);
+    add_race(election, recording, &extent, model);
+    for (uint32_t i = 0; i < groups.count; i++) {
+        const struct group *group = &groups.group[i];
+        bool is_won = event.kind == TRACE_BECAME_LEADER && event.term == group->event.term;
+        if (group->event.kind == OUTCOME && is_won) continue;
+        uint64_t limit = i + 1 < groups.count ? group[1].position : group->position;
+        uint64_t at = skip_effects(recording, group->position, limit);
+        struct out out = add_step(election, recording, at, 0);
+        recording_show(recording, at, model);
+        explain_group(&out, group, &model->cluster);
+    }
+    model_free(model);
+    return election->count > 0;
+}
