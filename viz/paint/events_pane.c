@@ -3,6 +3,7 @@
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/model/recording.h"
+#include "viz/model/summary.h"
 #include "viz/paint/sentence.h"
 
 #include "base/text.h"
@@ -336,8 +337,10 @@ static void add_survivors(struct sentence *sentence, const struct cluster_state 
     uint32_t alive = 0;
     for (uint32_t id = 1; id <= cluster->peers; id++) alive += cluster->peer[id].process.alive != 0;
     if (alive == cluster->peers) return;
-    out_add(&out, ": %u of %u peers left, %s majority", alive, cluster->peers,
-            2 * alive > cluster->peers ? "still a" : "not a");
+    out_add(&out, ": %u of %u peers left", alive, cluster->peers);
+    peer_set groups[PEER_MAX];
+    if (2 * alive <= cluster->peers) out_add(&out, ", not a majority");
+    else if (summary_partition(cluster, groups) == 1) out_add(&out, ", still a majority");
 }
 
 void paint_latest(const struct area *area, const struct model *model, const struct view *view)

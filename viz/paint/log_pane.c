@@ -39,7 +39,6 @@ struct grid {
     int gap;                     /* empty columns at the end of each cell */
     int entry_width;             /* width of a column that shows a single entry */
     bool is_mixed;               /* the column for the oldest entries spans several terms */
-    bool has_bands;              /* committed entries of one term form a band with one label */
     uint32_t seen;               /* one bit for each value of enum content that has been drawn */
 };
 
@@ -295,24 +294,10 @@ static void paint_indexes(const struct area *area, const struct grid *grid,
     }
 }
 
-/* Replace the repeated terms in the cells from column `begin` to `end` with one label:
- * "term 2", or "t2" in a single cell. */
-static void label_band(const struct area *area, int y, int begin, int end, uint64_t term)
-{
-    int length = (int)strlen("term ") + digits_of(term);
-    const char *word = end - begin < length ? "t" : "term ";
-    length = (int)strlen(word) + digits_of(term);
-    put_fill(area, y, begin, end - begin, ink_of_committed(term), L' ');
-    put_text(area, y, end - length - (end - begin > length), ink_of_committed(term), "%s%" PRIu64,
-             word, term);
-}
-
 static void paint_cells(const struct area *area, int y, struct grid *grid,
                         const struct model *model, uint32_t id)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
-    uint64_t band_term = 0;
-    int band_end = 0;
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         uint64_t term = 0;
@@ -329,10 +314,6 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         }
         put_cell(area, y, slot->x, slot->width - grid->gap, content, term);
         grid->seen |= 1u << content;
-        if (!grid->has_bands || content != COMMITTED) continue;
-        if (term != band_term) band_end = slot->x + slot->width;
-        band_term = term;
-        label_band(area, y, slot->x, band_end, term);
     }
 }
 
@@ -362,12 +343,12 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     bool has_table = layout->peers.columns > 0;
     int x = has_table ? 1 : LABEL, y = 1;
     /* lessons refer to single entries, and need all the room for them */
-    grid.has_bands = has_table && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
-    if (grid.has_bands) choose_columns(&grid, layout, model, view, (int)strlen("index "));
+    bool is_narrow = has_table && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
+    if (is_narrow) choose_columns(&grid, layout, model, view, (int)strlen("index "));
     /* logs that differ are more important than the label */
     bool is_crowded = grid.is_mixed && state_divergence(&model->cluster, 0) != 0 &&
                       state_divergence(&model->cluster, 0) <= grid.slot[grid.count - 1].last;
-    if (grid.has_bands && !is_crowded && model->cluster.log_end > 0)
+    if (is_narrow && !is_crowded && model->cluster.log_end > 0)
         x = put_text(area, 0, 0, INK_TITLE, "index ");
     else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1 +
