@@ -263,11 +263,10 @@ static void peer_pane_shows_that_a_vote_is_not_on_disk(void **state)
     for (size_t i = 0; i < COUNT(commands); i++) {
         RUN(commands[i], "--bug", "vote-not-stored", "--record", path, plan);
         const char *frame = RUN("play", path, "--dump", "peer").out;
-        assert_contains(frame, "on disk     currentTerm 1  votedFor none  (differs from memory)");
-        assert_contains(frame, "in memory   currentTerm 1  votedFor 1 ");
+        assert_contains(frame, "currentTerm 1  votedFor none  on disk (differs from memory)");
+        assert_contains(frame, "persistent  currentTerm 1  votedFor 1 ");
         RUN(commands[i], "--record", path, plan);
-        assert_contains(RUN("play", path, "--dump", "peer").out,
-                        "on disk     currentTerm 1  votedFor 1\n");
+        assert_null(strstr(RUN("play", path, "--dump", "peer").out, "differs from memory"));
     }
 }
 

@@ -144,7 +144,7 @@ static void many_candidates_show_the_messages_of_one(void **state)
 {
     UNUSED(state);
     struct model *model = scene_split_vote();
-    assert_shows(model, "only the requests of peer 1", true);
+    assert_shows(model, "only peer 1's requests", true);
     model->cluster.peer[1].page.role = FOLLOWER;
     assert_shows(model, "only the requests of", false);
     free(model);

@@ -376,7 +376,7 @@ static void key_that_replays_an_election_is_shown(void **state)
     struct view *view = new_view(model, true);
     char *small = frame_text(model, view, 80, 24), *large = frame_text(model, view, 120, 40);
     assert_non_null(strstr(small, "v replay"));
-    assert_non_null(strstr(large, "v replay election"));
+    assert_non_null(strstr(large, "v replay"));
     free(small);
     free(large);
     free(view);

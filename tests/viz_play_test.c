@@ -7,7 +7,6 @@
 #include "base/text.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
-#include "tests/harness/run_text.h"
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
 #include "viz/view/past.h"
@@ -246,54 +245,6 @@ static void last_election_can_be_watched(void **state)
     assert_false(view->past);
     assert_int_equal(view->message[0], 0);
     close_viewer(&viewer);
-}
-
-static void record_event(void *context, const struct trace_event *event)
-{
-    recording_add(context, event, event->time_ns);
-}
-
-/* Check that the steps of a plan's last election contain the phrases, in this order. */
-static void assert_explanation(const char *faults, const char *const *phrases)
-{
-    struct recording_header head = { .peers = 5,
-                                     .election_min_ns = 150 * NS_PER_MS,
-                                     .election_max_ns = 300 * NS_PER_MS };
-    struct recording *recording = recording_new(&head, 0, 0);
-    struct runner_config config = { .observer.each_event = record_event,
-                                    .observer.each_message = record_event,
-                                    .observer.context = recording };
-    struct sim_outcome outcome;
-    struct election election;
-    char plan[256], text[ELECTION_STEPS * ELECTION_TEXT];
-    struct out out = { text, sizeof(text), 0 };
-    snprintf(plan, sizeof(plan), "cluster 5 seed 3\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
-             faults);
-    simulate_plan(&config, plan, NULL, &outcome);
-    assert_int_equal(outcome.end, PLAN_DONE);
-    assert_true(election_explain(recording, &election));
-    for (uint32_t i = 0; i < election.count; i++) out_add(&out, "%s\n", election.step[i].text);
-    for (const char *at = text; *phrases != NULL; phrases++)
-        if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
-    recording_free(recording);
-}
-
-static void election_steps_give_reasons(void **state)
-{
-    UNUSED(state);
-    assert_explanation("at 1s kill 1\nwait 1s\n",
-                       (const char *[]){ "Leader 1 is dead", "times out", "had not voted in term 2",
-                                         "wins term 2", NULL });
-    assert_explanation("at 1s timeout all\nwait 1s\n",
-                       (const char *[]){ "Peers 2, 3, 4 and 5 time out", "Peer 1 steps down",
-                                         "one vote per term", "The vote is split", "wins term 3",
-                                         NULL });
-    assert_explanation(
-        "at 1s isolate 5\nwait 400ms\n",
-        (const char *[]){ "do not reach peer 5", "cut links block the votes", NULL });
-    assert_explanation("at 1s isolate 5\nput a b\nkill 1\nheal\ntimeout 5\nwait 1s\n",
-                       (const char *[]){ "to vote for 5: its log is behind",
-                                         "Peer 5 lacks a majority", "wins term", NULL });
 }
 
 /* While a live cluster is recorded, the recording drops its oldest events, even those that the user
@@ -551,7 +502,6 @@ int main(void)
         cmocka_unit_test(messages_move_in_slow_motion),
         cmocka_unit_test(playback_does_not_affect_the_cluster),
         cmocka_unit_test(last_election_can_be_watched),
-        cmocka_unit_test(election_steps_give_reasons),
         cmocka_unit_test(playback_skips_deleted_events),
         cmocka_unit_test(random_keys_cause_no_crash),
         cmocka_unit_test(events_recorded_at_rate_zero_play_one_at_a_time),

@@ -130,7 +130,7 @@ static void explain_echo(uint32_t peers, char *reply, size_t size)
         [VERB_PAUSE] = { "is paused", "are paused",
                          "A paused peer keeps its role, but does nothing." },
         [VERB_RESUME] = { "runs again", "run again", "Messages that have waited arrive now." },
-        [VERB_TIMEOUT_NOW] = { "starts an election", "start an election",
+        [VERB_TIMEOUT_NOW] = { "started an election", "started an election",
                                "Press v to see each step." },
     };
     struct command command;
@@ -149,6 +149,21 @@ static void explain_echo(uint32_t peers, char *reply, size_t size)
             effects[command.verb].detail);
 }
 
+/* If the reply counts one-way links, replace it with the command's effect. */
+static void explain_links(const char *line, char *reply, size_t size)
+{
+    const char *effect = NULL;
+    if (strcmp(line, "heal") == 0 && strstr(reply, " healed") != NULL)
+        effect =
+            strstr(reply, "no link") != NULL ? "All links already work." : "All links work again.";
+    else if (strstr(reply, " one-way links healed") != NULL) effect = "Those links work again.";
+    else if (strstr(reply, " one-way links changed") != NULL)
+        effect = "The links have the new setting.";
+    else if (strstr(reply, " one-way links cut") != NULL)
+        effect = "The links are cut, so their messages are lost. H heals them.";
+    if (effect != NULL) snprintf(reply, size, "%s", effect);
+}
+
 void commands_show_replies(struct view *view, const struct model *model,
                            const struct viz_options *options)
 {
@@ -163,6 +178,7 @@ void commands_show_replies(struct view *view, const struct model *model,
             if (strncmp(reply, view->last_command, length) == 0) view->message[0] = L'\0';
             continue;
         }
+        if (done) explain_links(view->last_command, reply, sizeof(reply));
         if (done) explain_echo(model->cluster.peers, reply, sizeof(reply));
         else shorten_reply(view->last_command, model->cluster.peers, reply, sizeof(reply));
         if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, reply);

@@ -20,26 +20,45 @@ struct groups {
 };
 enum { OUTCOME = TRACE_VOTE_REJECTION_RECEIVED };
 
-/* The positions of the first candidacy and of the win, and the leader before the election or 0. */
 struct extent {
-    uint64_t first, last;
-    uint32_t old_leader;
+    uint64_t first, last; /* the positions of the first candidacy, and of the win or the end */
+    uint32_t old_leader;  /* the leader before the election, or 0 */
+    peer_set bystanders;  /* the peers that are cut off from a leader; their candidacies fail */
 };
 
 /* ---- groups ---- */
 
-static bool find_extent(const struct recording *recording, struct extent *extent)
+/* If the cluster has a leader with a majority, return the peers that are cut off. */
+static peer_set find_bystanders(const struct cluster_state *state)
+{
+    peer_set peers = 0;
+    if (state->leader == 0 || summary_cut_off(state, state->leader) != NULL) return 0;
+    for (uint32_t id = 1; id <= state->peers; id++)
+        if (summary_cut_off(state, id) != NULL) peers |= peer_bit(id);
+    return peers;
+}
+
+static bool find_extent(const struct recording *recording, struct model *model,
+                        struct extent *extent)
 {
     struct trace_event last = { 0 }, event;
     uint64_t end = recording_end(recording), at = end;
     uint64_t longest_ns = 2 * recording_get_header(recording)->election_max_ns;
     *extent = (struct extent){ .first = end, .last = end - 1 };
+    if (recording_find(recording, end, true, STOP_ELECTION) == end) return false;
+    recording_show(recording, end - 1, model);
+    extent->bystanders = find_bystanders(&model->cluster);
     while ((at = recording_find(recording, at, true, STOP_ELECTION)) != end) {
         recording_event(recording, at, &event);
         bool is_win = event.kind == TRACE_BECAME_LEADER;
+        if (!is_win && peer_in(extent->bystanders, event.self)) continue;
         if (extent->first == end) {
             last = event;
-            if (is_win) extent->last = at;
+            if (is_win) {
+                extent->last = at;
+                recording_show(recording, at, model);
+                extent->bystanders = find_bystanders(&model->cluster);
+            }
         } else if (is_win || event.time_ns + longest_ns < last.time_ns) {
             if (is_win) extent->old_leader = event.self;
             break;
@@ -160,6 +179,18 @@ static void explain_refusal(struct out *out, const struct group *group)
                 event->other, U(event->candidate_last_index), U(event->candidate_last_term));
 }
 
+static void explain_step_down(struct out *out, const struct group *group,
+                              const struct cluster_state *state)
+{
+    const struct trace_event *event = &group->event;
+    put_subject(out, group->peers, "steps down", "step down");
+    out_add(out, ": a leader that sees a higher term (%llu) becomes a follower.", U(event->term));
+    if (event->term > event->old_term + 1 && event->other <= state->peers &&
+        state->peer[event->other].page.role == CANDIDATE)
+        out_add(out, " Peer %u's term is so high because each of its failed elections raised it.",
+                event->other);
+}
+
 static void explain_group(struct out *out, const struct group *group,
                           const struct cluster_state *state)
 {
@@ -184,11 +215,7 @@ static void explain_group(struct out *out, const struct group *group,
                     is_single ? "it had" : "they had", U(event->term), event->other,
                     is_single ? "its own" : "theirs");
         break;
-    case TRACE_STEPPED_DOWN:
-        put_subject(out, group->peers, "steps down", "step down");
-        out_add(out, ": a leader that sees a higher term (%llu) becomes a follower.",
-                U(event->term));
-        break;
+    case TRACE_STEPPED_DOWN: explain_step_down(out, group, state); break;
     case TRACE_BECAME_LEADER:
         out_add(out, "Peer %u wins term %llu", event->self, U(event->term));
         if (2 * event->votes > state->peers)
@@ -250,18 +277,16 @@ static void add_race(struct election *election, const struct recording *recordin
     explain_race(&out, &model->cluster, extent->old_leader, first.self);
 }
 
-bool election_explain(const struct recording *recording, struct election *election)
+static void add_steps(struct election *election, const struct recording *recording,
+                      const struct extent *extent, struct model *model)
 {
     struct groups groups = { 0 };
-    struct extent extent;
     struct trace_event event = { 0 };
-    election->count = 0;
-    if (!find_extent(recording, &extent)) return false;
-    for (uint64_t at = extent.first; at <= extent.last; at++)
-        if (recording_event(recording, at, &event)) add_event(&groups, &event, at);
+    for (uint64_t at = extent->first; at <= extent->last; at++)
+        if (recording_event(recording, at, &event) && !peer_in(extent->bystanders, event.self))
+            add_event(&groups, &event, at);
     qsort(groups.group, groups.count, sizeof(groups.group[0]), compare_groups);
-    struct model *model = recording_model(recording);
-    add_race(election, recording, &extent, model);
+    add_race(election, recording, extent, model);
     for (uint32_t i = 0; i < groups.count; i++) {
         const struct group *group = &groups.group[i];
         bool is_won = event.kind == TRACE_BECAME_LEADER && event.term == group->event.term;
@@ -272,6 +297,14 @@ bool election_explain(const struct recording *recording, struct election *electi
         recording_show(recording, at, model);
         explain_group(&out, group, &model->cluster);
     }
+}
+
+bool election_explain(const struct recording *recording, struct election *election)
+{
+    struct model *model = recording_model(recording);
+    struct extent extent;
+    election->count = 0;
+    if (find_extent(recording, model, &extent)) add_steps(election, recording, &extent, model);
     model_free(model);
     return election->count > 0;
 }

@@ -18,7 +18,8 @@ struct election {
 };
 
 /* Explain the last election, from the race of the timers to the win. If elections have failed for a
- * long time, start at one of the most recent candidacies. Return false if there was no election. */
+ * long time, start at one of the most recent candidacies. Ignore peers that keep timing out while
+ * they are cut off from a working leader. Return false if there was no election. */
 bool election_explain(const struct recording *recording, struct election *election);
 
 #endif

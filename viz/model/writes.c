@@ -122,8 +122,9 @@ static void describe_waiting(struct write *write, const struct cluster_state *cl
     if (copies >= needed) reason = cluster->leader == 0 ? " for a leader" : " for replies";
     if (write->index == 0) describe_unstored(&out, write, cluster);
     else if (write->state == WRITE_CONFLICTING)
-        out_add(&out, "will be lost: the new leader lacks it; it is on only %u of %u peers", copies,
-                cluster->peers);
+        out_add(&out,
+                "will be lost: only %u of %u %s it, not the new leader; a newer entry is committed",
+                copies, cluster->peers, copies == 1 ? "has" : "have");
     else {
         out_add(&out, "waiting%s: entry %llu is on %u of %u peers", reason, U(write->index), copies,
                 cluster->peers);

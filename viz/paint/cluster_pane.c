@@ -59,7 +59,7 @@ static void paint_badges(const struct diagram *diagram)
 /* Explain the votes that candidates and leaders show, from column `x` of the last row. */
 static void paint_vote_legend(const struct area *area, int x, const struct cluster_state *cluster)
 {
-    bool yes = false, no = false, open = false, spare = false;
+    bool yes = false, no = false, open = false;
     int y = area->rows - 1;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct model_peer *peer = &cluster->peer[id];
@@ -67,13 +67,11 @@ static void paint_vote_legend(const struct area *area, int x, const struct clust
         bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->peers;
         yes = true;
         no = no || state_rejections(peer) != 0;
-        open = open || (is_missing && peer->page.role == CANDIDATE);
-        spare = spare || (is_missing && peer->page.role == LEADER);
+        open = open || is_missing;
     }
-    if (yes) x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote granted");
-    if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "vote refused");
-    if (open) x = put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, "no reply yet");
-    if (spare) put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_SPARE, "vote not needed");
+    if (yes) x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote");
+    if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "refused");
+    if (open) put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, "no reply");
 }
 
 /* Explain the visible marks in the last row of `area`, and name the faults that all links have. */
@@ -111,8 +109,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         if (marks[i].is_drawn)
             x = put_symbol(area, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
     if (diagram->focus != 0 && !held)
-        x = put_if_fits(area, y, x, INK_TITLE, "showing only the requests of peer %u ",
-                        diagram->focus);
+        x = put_if_fits(area, y, x, INK_TITLE, "only peer %u's requests  ", diagram->focus);
     if (diagram->common_rule != NULL)
         x = put_text(area, y, x, INK_FAULT, "all links: %s  ",
                      text_rule(diagram->common_rule, text, sizeof(text)));

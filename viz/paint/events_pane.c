@@ -7,6 +7,7 @@
 #include "viz/paint/sentence.h"
 
 #include "base/text.h"
+#include "viz/view/key_table.h"
 #include "viz/view/lesson_strip.h"
 
 #include <inttypes.h>
@@ -343,6 +344,30 @@ static void add_survivors(struct sentence *sentence, const struct cluster_state 
     else if (summary_partition(cluster, groups) == 1) out_add(&out, ", still a majority");
 }
 
+/* If `v` would explain this event, draw the key at the end of the row. Return its width. */
+static int offer_replay(const struct area *area, const struct feed_line *line,
+                        const struct model *model, const struct view *view)
+{
+    bool is_win = line->event.kind == TRACE_BECAME_LEADER && line->event.term > 1;
+    if (view->past || view->help || model->recording == NULL || strip_is_active(view) ||
+        !(is_win || line->is_split_vote || line->event.kind == TRACE_TRUNCATED))
+        return 0;
+    int width = (int)strlen(" v why? "), x = area->columns - width;
+    put_hit(area, 0, x, 1, width, key_hit(VIEW_VOTE));
+    put_text(area, 0, put_text(area, 0, x + 1, INK_KEY, "v"), INK_PLAIN, " why?");
+    return width;
+}
+
+/* Change "becomes leader of term 4" to "wins term 4". */
+static void shorten_win(char *text)
+{
+    static const char words[] = "becomes leader of";
+    char rest[SENTENCE_MAX - 4];
+    if (strncmp(text, words, strlen(words)) != 0) return;
+    snprintf(rest, sizeof(rest), "%s", text + strlen(words));
+    snprintf(text, SENTENCE_MAX, "wins%s", rest);
+}
+
 void paint_latest(const struct area *area, const struct model *model, const struct view *view)
 {
     struct feed_line recorded = { .others = peer_bit(0), .count = 1 };
@@ -370,16 +395,23 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         paint_failure(&rest, sentence.text);
         return;
     }
-    int x = put_text(area, 0, 1, INK_TITLE, line == &recorded ? "event" : "latest event") + 1;
+    int offer = offer_replay(area, line, model, view), x = 1;
+    /* next to the key, the reason for the event matters more than the label and the time */
+    int spare = area->columns - offer - (int)(strlen(" peer 1 ") + strcspn(sentence.text, ";"));
+    if (offer == 0 || spare >= (int)strlen("latest event ") + TIME_WIDTH)
+        x = put_text(area, 0, x, INK_TITLE, line == &recorded ? "event" : "latest event") + 1;
     if (line == &recorded)
         x = put_text(area, 0, x, INK_TITLE, "%" PRIu64 " of %" PRIu64, view->at,
                      recording_end(model->recording) - 1) +
             1;
-    x = put_text(area, 0, x, INK_QUIET, "%s", text_time(sentence.time_ns, text)) + 1;
+    if (offer == 0 || spare >= TIME_WIDTH)
+        x = put_text(area, 0, x, INK_QUIET, "%s", text_time(sentence.time_ns, text)) + 1;
+    if (offer > 0 && spare < 0) shorten_win(sentence.text);
     if (line->event.kind == TRACE_KILLED && line != &recorded)
         add_survivors(&sentence, &model->cluster);
     if (has_subject(&line->event)) x = put_actors(area, x, &sentence, model) + 1;
-    sentence_shorten_text(sentence.text, line->event.kind, (size_t)(area->columns - x));
-    if (put_text(area, 0, x, sentence.ink, "%s", sentence.text) > area->columns)
-        put_glyph(area, 0, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+    struct area row = area_part(area, 0, 0, 1, area->columns - offer);
+    sentence_shorten_text(sentence.text, line->event.kind, (size_t)(row.columns - x));
+    if (put_text(&row, 0, x, sentence.ink, "%s", sentence.text) > row.columns)
+        put_glyph(&row, 0, row.columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }

@@ -78,7 +78,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "w", "Write: type \"color red\". If there are two leaders, select one first." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { ":", split },
-            { "v", "Replay the last election with explanations. End returns to the present." },
+            { "v", "Replay and explain the last election or lost write. End returns." },
         },
         {
             { "space", "Play the recording, or pause it. + and - change the speed." },
@@ -142,7 +142,8 @@ static void paint_verbs(struct page *page, bool with_key)
         const struct verb_row *verb = &verb_rows[i];
         if ((verb->key != 0) != with_key) continue;
         if (with_key) put_char(page->area, page->row, KEY, INK_KEY, (wchar_t)verb->key);
-        put_text(page->area, page->row, with_key ? WORD : KEY, INK_PLAIN, "%s", verb->word);
+        put_text(page->area, page->row, with_key ? WORD : KEY, INK_PLAIN, "%s",
+                 i == VERB_PUT ? "write (put)" : verb->word);
         describe(page, HELP, verb->help);
     }
 }

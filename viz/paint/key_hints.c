@@ -171,13 +171,14 @@ static void paint_selection_keys(const struct layout *layout, const struct model
     put_text(rule, 0, put_text(rule, 0, x, INK_KEY, "g"), INK_TITLE, " leader ");
 }
 
-/* Return true if there was an election in the last minute. The first term does not count, so that
- * the first screen shows how to quit. */
+/* Return true if there was an election or a deletion in the last minute. The first term does not
+ * count, so that the first screen shows how to quit. */
 static bool has_recent_election(const struct model *model)
 {
     for (uint32_t i = model->feed.count; i > 0; i--) {
         const struct trace_event *event = &model->feed.lines[i - 1].event;
-        if (event->kind == TRACE_BECAME_CANDIDATE || event->kind == TRACE_BECAME_LEADER)
+        if (event->kind == TRACE_BECAME_CANDIDATE || event->kind == TRACE_BECAME_LEADER ||
+            event->kind == TRACE_TRUNCATED)
             return event->term > 1 && event->time_ns + 60 * NS_PER_S > model->cluster.time_ns;
     }
     return false;
@@ -200,6 +201,7 @@ static void fill_single_row(struct key_bar *bar, const struct layout *layout)
 
 static void fill_two_rows(struct key_bar *bar, const struct area *actions)
 {
+    char digits[16];
     add_keys(bar, "q");
     add_pane_keys(bar);
     add_clock_key(bar);
@@ -207,13 +209,14 @@ static void fill_two_rows(struct key_bar *bar, const struct area *actions)
     add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
     add_view_key(bar, VIEW_MANUAL, "step by step");
     add_keys(bar, "f");
-    add_view_key(bar, VIEW_VOTE, "replay election");
+    add_keys(bar, "v");
     add_view_key(bar, VIEW_BIG_TYPE, "big type");
     add_keys(bar, "z/");
     begin_row(bar, actions);
     add_peer_keys(bar);
     add_keys(bar, "ZTwH");
-    add_view_key(bar, VIEW_DIGITS, "select");
+    snprintf(digits, sizeof(digits), "1-%u", MIN_OF(bar->model->cluster.peers, 9));
+    add_hint(bar, digits, "select", key_hit(VIEW_DIGITS));
     add_leader_key(bar);
     add_keys(bar, "P:Rm");
 }

@@ -90,8 +90,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(CHANGED, L'*', L'*', "peers: changed by the last event or command")                          \
     X(VOTE_YES, L'●', L'#', "votes: granted")                                                      \
     X(VOTE_NO, L'✕', L'x', "votes: refused")                                                       \
-    X(VOTE_OPEN, L'○', L'.', "votes: no reply yet")                                                \
-    X(VOTE_SPARE, L'·', L'-', "votes: no reply, but the peer already leads")                       \
+    X(VOTE_OPEN, L'○', L'.', "votes: no reply")                                                    \
     X(TIMER, L'━', L'=', "time left until the election timeout")                                   \
     X(TIMER_HALF, L'╾', L'-', NULL)                                                                \
     X(TIMER_GONE, L'─', L'.', NULL)                                                                \

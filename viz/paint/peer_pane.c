@@ -10,6 +10,7 @@
 #include <string.h>
 
 enum { LABEL = 13 };
+enum { ROOMY_ROWS = 20 }; /* from this height, empty rows separate the groups */
 
 static void paint_state(struct rows *rows, const struct model *model, uint32_t id)
 {
@@ -56,19 +57,18 @@ static void paint_term_and_vote(struct rows *rows, enum ink ink, uint64_t term, 
 /* Draw the state that Figure 2 from the paper defines for all servers, with the paper's names. */
 static void paint_figure_2(struct rows *rows, const struct status_page *page)
 {
-    if (page->knows_disk) {
-        bool differs = page->disk_term != page->term || page->disk_vote != page->voted_for;
-        row_begin(rows, "on disk");
-        paint_term_and_vote(rows, differs ? INK_WARN : INK_PLAIN, page->disk_term, page->disk_vote);
-        if (differs) row_add(rows, INK_WARN, "  (differs from memory)");
-    }
-    row_begin(rows, "in memory");
+    row_begin(rows, "persistent");
     paint_term_and_vote(rows, INK_PLAIN, page->term, page->voted_for);
     if (page->last_index < page->first_index) row_add(rows, INK_PLAIN, "  log[] empty");
     else
         row_add(rows, INK_PLAIN, "  log[] %" PRIu64 "..%" PRIu64, page->first_index,
                 page->last_index);
-    row_begin(rows, "");
+    if (page->knows_disk && (page->disk_term != page->term || page->disk_vote != page->voted_for)) {
+        row_begin(rows, "");
+        paint_term_and_vote(rows, INK_WARN, page->disk_term, page->disk_vote);
+        row_add(rows, INK_WARN, "  on disk (differs from memory)");
+    }
+    row_begin(rows, "volatile");
     row_add(rows, INK_PLAIN,
             "commitIndex %" PRIu64 "  lastApplied %" PRIu64 "  (state %08" PRIx64 ")",
             page->commit_index, page->last_applied, page->state_hash & 0xffffffff);
@@ -148,23 +148,25 @@ static void paint_problems(struct rows *rows, const struct model *model, uint32_
 }
 
 /* Draw a leader's state for each follower, with the names from Figure 2. */
-static void paint_followers(struct rows *rows, const struct model *model, uint32_t id)
+static void paint_followers(struct rows *rows, const struct model *model, uint32_t id, int gap)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
+    uint32_t shown = 0;
     if (page->role != LEADER) return;
     for (uint32_t i = 1; i <= model->cluster.peers; i++) {
         const struct follower_progress *follower = &page->followers[i];
         /* users' nodes do not report next_index */
         if (i == id || follower->next_index == 0) continue;
-        uint64_t behind = page->last_index - MIN_OF(follower->match_index, page->last_index);
-        row_begin(rows, "follower");
-        row_add(rows, INK_PLAIN, "%2u  matchIndex %-9" PRIu64 " nextIndex %-9" PRIu64, i,
-                follower->match_index, follower->next_index);
-        uint64_t in_flight =
-            follower->next_index - 1 - MIN_OF(follower->match_index, follower->next_index - 1);
-        if (follower->next_index > 0 && in_flight > 0)
-            row_add(rows, INK_PLAIN, " in flight %" PRIu64, in_flight);
-        if (behind > 0) row_add(rows, INK_QUIET, " behind by %" PRIu64, behind);
+        if (shown++ == 0) {
+            rows->y += gap;
+            row_begin(rows, "followers");
+            row_add(rows, INK_TITLE, "peer  matchIndex  nextIndex  in flight  behind by");
+        }
+        uint64_t sent = follower->next_index - 1, match = follower->match_index;
+        row_begin(rows, "");
+        row_add(rows, INK_PLAIN, "%4u %11llu %10llu", i, U(match), U(follower->next_index));
+        row_add(rows, INK_QUIET, " %10llu %10llu", U(sent - MIN_OF(match, sent)),
+                U(page->last_index - MIN_OF(match, page->last_index)));
     }
 }
 
@@ -172,37 +174,49 @@ static void paint_link(struct rows *rows, const struct model *model, uint32_t fr
 {
     const struct model_link *link = &model->cluster.link[from][to];
     char sent[32], lost[32], queued[32], rule[128];
-    row_begin(rows, "link");
-    row_add(rows, INK_PLAIN, "%2u > %-2u", from, to);
-    row_add(rows, INK_QUIET, " sent %-5s lost %-5s in flight %-3llu", text_short(link->sent, sent),
+    row_begin(rows, "");
+    row_add(rows, INK_PLAIN, "%4u > %-2u", from, to);
+    row_add(rows, INK_QUIET, " %6s %6s %10llu", text_short(link->sent, sent),
             text_short(link->dropped, lost), U(link->held));
     if (!model->past) /* recordings do not contain the rings */
-        row_add(rows, INK_QUIET, " unread %-4s", text_short(link->queued_bytes, queued));
-    row_add(rows, link->rule.cut ? INK_DEAD : INK_FAULT, " %s",
+        row_add(rows, INK_QUIET, " %7s", text_short(link->queued_bytes, queued));
+    row_add(rows, link->rule.cut ? INK_DEAD : INK_FAULT, "  %s",
             text_rule(&link->rule, rule, sizeof(rule)));
+}
+
+static void paint_peer_links(struct rows *rows, const struct model *model, uint32_t id)
+{
+    if (model->cluster.peers == 1) return;
+    row_begin(rows, "links");
+    row_add(rows, INK_TITLE, "from > to   sent   lost  in flight%s", model->past ? "" : "  unread");
+    for (uint32_t i = 1; i <= model->cluster.peers; i++) {
+        if (i == id) continue;
+        paint_link(rows, model, id, i);
+        paint_link(rows, model, i, id);
+    }
 }
 
 void paint_peer(const struct area *area, const struct model *model, const struct view *view)
 {
     uint32_t id = view->selected;
-    int lines = 11 + 3 * ((int)model->cluster.peers - 1) + (int)model->output[id].count;
+    int lines = 17 + 3 * ((int)model->cluster.peers - 1) + (int)model->output[id].count;
     struct rows rows = { area, LABEL, -1 - (int)MIN_OF(view->scroll_offset, (uint32_t)lines), 0 };
     if (!model->cluster.peer[id].published) {
         put_text(area, 0, 1, INK_QUIET, "the peer has not published its state yet");
         return;
     }
+    int gap = area->rows >= ROOMY_ROWS;
     paint_state(&rows, model, id);
     paint_output(&rows, model, id);
+    rows.y += gap;
     paint_figure_2(&rows, &model->cluster.peer[id].page);
-    paint_followers(&rows, model, id);
+    paint_followers(&rows, model, id, gap);
+    rows.y += gap;
     paint_runs(&rows, &model->cluster.peer[id].page);
     paint_state_machine(&rows, model, id);
     paint_problems(&rows, model, id);
     if (model->output[id].path[0] == '\0') paint_disk(&rows, &model->cluster.peer[id].page);
     paint_clients(&rows, model, &model->cluster.peer[id].page);
-    for (uint32_t i = 1; i <= model->cluster.peers; i++) {
-        if (i == id) continue;
-        paint_link(&rows, model, id, i);
-        paint_link(&rows, model, i, id);
-    }
+    rows.y += gap;
+    paint_peer_links(&rows, model, id);
 }

@@ -104,9 +104,8 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
     for (uint32_t i = 1; i <= model->cluster.peers; i++) {
         bool yes = peer_in(votes, i), no = peer_in(rejections, i);
         enum ink ink = stale ? INK_QUIET : yes ? INK_GOOD : no ? INK_DEAD : INK_QUIET;
-        enum glyph open = leads ? GLYPH_VOTE_SPARE : GLYPH_VOTE_OPEN;
-        for (int mark = 0; mark < marks; mark++)
-            x = put_glyph(area, y, x, ink, yes ? GLYPH_VOTE_YES : no ? GLYPH_VOTE_NO : open);
+        enum glyph glyph = yes ? GLYPH_VOTE_YES : no ? GLYPH_VOTE_NO : GLYPH_VOTE_OPEN;
+        for (int mark = 0; mark < marks; mark++) x = put_glyph(area, y, x, ink, glyph);
         x += marks > 1;
     }
 }

@@ -147,8 +147,8 @@ static void explain_election(struct out *out, const struct feed *feed,
     out->length = (size_t)(end + 2 - out->text);
     if (deposed == NULL) out_add(out, "first to time out; %s", votes);
     else
-        out_add(out, "peer %u was deposed; peer %u had reached term %llu; %s", deposed->self,
-                deposed->other, U(deposed->term), votes);
+        out_add(out, "returning peer %u's inflated term deposed peer %u; %s", deposed->other,
+                deposed->self, votes);
 }
 
 /* Name the peers that a command affected, unless the command already ends with their numbers:

@@ -1,6 +1,7 @@
 /* viz/view/playback.c - advances a recording from one frame to the next. */
 #include "viz/view/playback.h"
 
+#include "viz/model/lost_entry.h"
 #include "viz/view/past.h"
 #include "viz/view/speed.h"
 
@@ -67,7 +68,7 @@ static void show_step_text(struct view *view)
 {
     const struct playback *playback = &view->playback;
     char text[ELECTION_TEXT + 32];
-    snprintf(text, sizeof(text), "%u/%u %s", playback->step + 1, playback->election.count,
+    snprintf(text, sizeof(text), "Step %u/%u: %s", playback->step + 1, playback->election.count,
              playback->election.step[playback->step].text);
     view_show_message(view, true, text);
     view->message_until_ns = UINT64_MAX;
@@ -87,7 +88,8 @@ static void show_step(struct view *view, uint32_t number)
 bool playback_explain_election(struct view *view, const struct recording *recording)
 {
     struct election election;
-    if (!election_explain(recording, &election)) return false;
+    bool has_election = election_explain(recording, &election);
+    if (!lost_entry_explain(recording, &election) && !has_election) return false;
     past_show(view, recording, election.step[0].position);
     view->playback.election = election;
     view->playback.on = true;

@@ -1,0 +1,178 @@
+/* tests/viz_explain_test.c - what the dashboard explains: elections, lost writes and replies. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "ctl/lessons.h"
+#include "tests/harness/cmocka.h"
+#include "tests/harness/frames.h"
+#include "tests/harness/run_text.h"
+#include "tests/harness/scenes.h"
+#include "viz/model/lost_entry.h"
+
+static void record_event(void *context, const struct trace_event *event)
+{
+    recording_add(context, event, event->time_ns);
+}
+
+/* Check that the steps that `v` shows for a plan contain the phrases, in this order. */
+static void assert_explanation(const char *faults, const char *const *phrases)
+{
+    struct recording_header head = { .peers = 5,
+                                     .election_min_ns = 150 * NS_PER_MS,
+                                     .election_max_ns = 300 * NS_PER_MS };
+    struct recording *recording = recording_new(&head, 0, 0);
+    struct runner_config config = { .observer.each_event = record_event,
+                                    .observer.each_message = record_event,
+                                    .observer.context = recording };
+    struct sim_outcome outcome;
+    struct election election;
+    char plan[256], text[ELECTION_STEPS * ELECTION_TEXT];
+    struct out out = { text, sizeof(text), 0 };
+    snprintf(plan, sizeof(plan), "cluster 5 seed 3\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
+             faults);
+    simulate_plan(&config, plan, NULL, &outcome);
+    assert_int_equal(outcome.end, PLAN_DONE);
+    assert_true(election_explain(recording, &election));
+    lost_entry_explain(recording, &election);
+    for (uint32_t i = 0; i < election.count; i++) out_add(&out, "%s\n", election.step[i].text);
+    for (const char *at = text; *phrases != NULL; phrases++)
+        if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
+    recording_free(recording);
+}
+
+static void election_steps_give_reasons(void **state)
+{
+    UNUSED(state);
+    assert_explanation("at 1s kill 1\nwait 1s\n",
+                       (const char *[]){ "Leader 1 is dead", "times out", "had not voted in term 2",
+                                         "wins term 2", NULL });
+    assert_explanation("at 1s timeout all\nwait 1s\n",
+                       (const char *[]){ "Peers 2, 3, 4 and 5 time out", "Peer 1 steps down",
+                                         "one vote per term", "The vote is split", "wins term 3",
+                                         NULL });
+    assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
+                       (const char *[]){ "cut links block the votes", NULL });
+    assert_explanation("at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
+                       (const char *[]){ "Peer 1 steps down", "Peer 5's term is so high", NULL });
+    assert_explanation("at 1s isolate 5\nkill 1\nwait 2s\n",
+                       (const char *[]){ "Leader 1 is dead", "wins term 2", NULL });
+    assert_explanation(
+        "at 1s delay 20ms on 2 > 3\nkill 1\ncut 2 > 4\ncut 2 > 5\ntimeout 2\ntimeout 3\n"
+        "timeout 3\ndelay 30ms on 3 > 4\ndelay 30ms on 3 > 5\nwait 200ms\n",
+        (const char *[]){ "Peer 3 refuses to vote for 2: it asks in term 2, but term 3", NULL });
+    assert_explanation("at 1s isolate 5\nput a b\nkill 1\nheal\ntimeout 5\nwait 1s\n",
+                       (const char *[]){ "to vote for 5: its log is behind",
+                                         "Peer 5 lacks a majority", "wins term", NULL });
+}
+
+static void lost_write_is_explained(void **state)
+{
+    UNUSED(state);
+    assert_explanation(
+        "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
+        (const char *[]){ "wins term 2. Peer 1 has not heard", "Leader 1 appends entry 2",
+                          "cut off from the majority", "steps down", "conflict at index 2",
+                          "Peers 1 and 2 delete entry 2", "takes its place",
+                          "only 2 of 5 peers and was never committed", NULL });
+    assert_explanation("at 1s isolate 1\npropose 1\nwait 1s\nheal\nwait 1s\ntimeout 1\nwait 1s\n",
+                       (const char *[]){ "Peer 1 times out", "Peer 1 wins", NULL });
+}
+
+/* At 80 columns, the latest event keeps its reason next to the key. */
+static void latest_event_offers_the_replay(void **state)
+{
+    UNUSED(state);
+    struct recording_header head = { .peers = 5 };
+    struct model *model = scene_steady();
+    struct recording *recording = recording_new(&head, 0, 0);
+    const struct trace_event events[] = {
+        { NS_PER_S, TRACE_BECAME_LEADER, .self = 1, .term = 5 },
+        { 2 * NS_PER_S, TRACE_STEPPED_DOWN, .self = 1, .other = 5, .term = 13, .a = 5 },
+    };
+    struct trace_event win = { 0 };
+    for (uint32_t i = 0; i < model->feed.count; i++)
+        if (model->feed.lines[i].event.kind == TRACE_BECAME_LEADER)
+            win = model->feed.lines[i].event;
+    win.time_ns = 3 * NS_PER_S;
+    win.term = 14;
+    for (size_t i = 0; i < COUNT(events); i++) feed_add(&model->feed, &events[i]);
+    feed_add(&model->feed, &win);
+    model->recording = recording;
+    struct view *view = new_view(model, true);
+    char *text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, "term 14: returning peer 5's inflated term deposed peer 1"));
+    assert_non_null(strstr(text, " v why?"));
+    free(text);
+    free(view);
+    free(model);
+    recording_free(recording);
+}
+
+static bool take(void *context, const char *line, char *answer, size_t size)
+{
+    UNUSED(context);
+    UNUSED(line);
+    UNUSED(answer);
+    UNUSED(size);
+    return true;
+}
+
+/* A fake supervisor, whose reply is `context`. */
+static bool reply_as_given(void *context, bool *done, char *answer, size_t size)
+{
+    *done = true;
+    snprintf(answer, size, "%s", (const char *)context);
+    return true;
+}
+
+static void replies_describe_the_effect(void **state)
+{
+    UNUSED(state);
+    static struct {
+        const char *keys;
+        char reply[32];
+        const wchar_t *shown;
+    } rows[] = {
+        { ":heal\n", "12 one-way links healed", L"All links work again." },
+        { ":heal 1 > 2\n", "1 link healed, 3 cut now", L"1 link healed, 3 cut now" },
+        { ":partition 1 2 | rest\n", "12 one-way links cut", L"their messages are lost" },
+        { ":timeout 1\n", "timeout 1", L"Peer 1 started an election." },
+    };
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct viz_options options = { .send = take,
+                                       .receive = reply_as_given,
+                                       .context = rows[i].reply };
+        type_keys(view, model, rows[i].keys);
+        commands_send(view, model, &options);
+        commands_show_replies(view, model, &options);
+        assert_non_null(wcsstr(view->message, rows[i].shown));
+    }
+    free(view);
+    free(model);
+}
+
+static void first_lesson_counts_the_lessons(void **state)
+{
+    UNUSED(state);
+    char text[64];
+    snprintf(text, sizeof(text), "There are %u lessons.", lesson_count);
+    assert_non_null(strstr(lessons[0].parts[0].plan, text));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(election_steps_give_reasons),
+        cmocka_unit_test(lost_write_is_explained),
+        cmocka_unit_test(latest_event_offers_the_replay),
+        cmocka_unit_test(replies_describe_the_effect),
+        cmocka_unit_test(first_lesson_counts_the_lessons),
+    };
+    frames_open();
+    int failed = cmocka_run_group_tests_name("explanations", tests, NULL, NULL);
+    frames_close();
+    return failed;
+}
