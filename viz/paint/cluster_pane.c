@@ -76,7 +76,7 @@ static void paint_vote_legend(const struct area *area, int x, const struct clust
     if (spare) put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_SPARE, "vote not needed");
 }
 
-/* Explain the visible marks in the last row of `area`, and name the faults that all links have. */
+/* Explain the visible marks in the last row of `area`, and name the faults that most links have. */
 static void paint_legend(const struct diagram *diagram, const struct area *area)
 {
     bool cut = false, faulty = false, held = false, copy = false;
@@ -114,7 +114,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only the requests of peer %u ",
                         diagram->focus);
     if (diagram->common_rule != NULL)
-        x = put_text(area, y, x, INK_FAULT, "all links: %s  ",
+        x = put_text(area, y, x, INK_FAULT, "%s links: %s  ", faulty ? "other" : "all",
                      text_rule(diagram->common_rule, text, sizeof(text)));
     paint_vote_legend(area, x, &diagram->model->cluster);
 }

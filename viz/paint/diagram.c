@@ -3,13 +3,22 @@
 
 #include <string.h>
 
-bool diagram_reserve(const struct diagram *diagram, struct point p, int width)
+static bool *cells_at(const struct diagram *diagram, struct point p)
+{
+    return diagram->occupied + p.y * diagram->area->columns + p.x;
+}
+
+static bool is_free(const struct diagram *diagram, struct point p, int width)
 {
     if (p.y < 0 || p.y >= diagram->area->rows || p.x < 0 || p.x + width > diagram->area->columns)
         return false;
-    bool *cells = diagram->occupied + p.y * diagram->area->columns + p.x;
-    if (memchr(cells, true, (size_t)width) != NULL) return false;
-    memset(cells, true, (size_t)width);
+    return memchr(cells_at(diagram, p), true, (size_t)width) == NULL;
+}
+
+bool diagram_reserve(const struct diagram *diagram, struct point p, int width)
+{
+    if (!is_free(diagram, p, width)) return false;
+    memset(cells_at(diagram, p), true, (size_t)width);
     return true;
 }
 
@@ -20,21 +29,52 @@ static bool covers_wire(const struct diagram *diagram, struct point p, int width
     return false;
 }
 
-/* Find a free place for a label right next to `at`. Prefer a place that no wire crosses. */
-static bool place_label(const struct diagram *diagram, struct point at, int width,
+/* Find a free place for a label right next to `at`. Unless `may_cover` is set, no wire crosses
+ * it. */
+static bool find_place(const struct diagram *diagram, struct point at, int width, bool may_cover,
                         struct point *place)
 {
     const struct point sides[] = { { 0, 1 },          { 0, -width },    { -1, -width / 2 },
                                    { 1, -width / 2 }, { -1, -1 },       { -1, 2 - width },
                                    { 1, -1 },         { 1, 2 - width }, { -1, 0 },
                                    { -1, 1 - width }, { 1, 0 },         { 1, 1 - width } };
-    for (int covers = 0; covers <= 1; covers++)
-        for (size_t i = 0; i < COUNT(sides); i++) {
-            *place = (struct point){ at.y + sides[i].y, at.x + sides[i].x };
-            if (covers == 0 && covers_wire(diagram, *place, width)) continue;
-            if (diagram_reserve(diagram, *place, width)) return true;
-        }
+    for (size_t i = 0; i < COUNT(sides); i++) {
+        *place = (struct point){ at.y + sides[i].y, at.x + sides[i].x };
+        if (is_free(diagram, *place, width) && (may_cover || !covers_wire(diagram, *place, width)))
+            return true;
+    }
     return false;
+}
+
+static bool place_label(const struct diagram *diagram, struct point at, int width,
+                        struct point *place)
+{
+    return (find_place(diagram, at, width, false, place) ||
+            find_place(diagram, at, width, true, place)) &&
+           diagram_reserve(diagram, *place, width);
+}
+
+/* Return the i-th of `step`, `step` - 1, `step` + 1, `step` - 2 and so on. */
+static int step_near(int step, int i)
+{
+    return step + (i % 2 == 0 ? i / 2 : -i / 2 - 1);
+}
+
+static bool is_own_step(const struct diagram *diagram, const struct wire *wire, int step)
+{
+    return step >= 1 && step <= wire_length(wire) &&
+           wires_count(diagram->wires, wire_cell(wire, step)) == 1;
+}
+
+struct point diagram_clear_cell(const struct diagram *diagram, const struct wire *wire, int step,
+                                const char *text)
+{
+    for (int i = 0; i < 2 * wire_length(wire); i++) {
+        if (!is_own_step(diagram, wire, step_near(step, i))) continue;
+        struct point cell = wire_cell(wire, step_near(step, i)), place;
+        if (find_place(diagram, cell, (int)strlen(text) + 2, false, &place)) return cell;
+    }
+    return wire_cell(wire, step);
 }
 
 void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink, char *text,
@@ -53,11 +93,8 @@ void diagram_paint_label(const struct diagram *diagram, struct point at, enum in
 
 int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, double progress)
 {
-    int wanted = wire_step_at(wire, progress), length = wire_length(wire);
-    for (int i = 0; i < 2 * length; i++) {
-        int step = wanted + (i % 2 == 0 ? i / 2 : -i / 2 - 1);
-        if (step >= 1 && step <= length && wires_count(diagram->wires, wire_cell(wire, step)) == 1)
-            return step;
-    }
+    int wanted = wire_step_at(wire, progress);
+    for (int i = 0; i < 2 * wire_length(wire); i++)
+        if (is_own_step(diagram, wire, step_near(wanted, i))) return step_near(wanted, i);
     return wanted;
 }

@@ -25,7 +25,7 @@ struct diagram {
     bool *occupied; /* for each cell, whether a badge or a label is already drawn there */
     bool is_still;  /* messages are stationary or slow enough for their labels to be read */
     bool is_busy;   /* clients are writing continuously, so entries are not labeled */
-    /* the faults of every link, as after "drop 10%"; NULL if links differ or have no faults */
+    /* the faults that most links have, as after "drop 10%"; NULL if there are none */
     const struct link_rule *common_rule;
     /* if there are too many candidates, the only one whose requests are shown; otherwise 0 */
     uint32_t focus;
@@ -41,13 +41,17 @@ bool diagram_reserve(const struct diagram *diagram, struct point p, int width);
  * words, or the whole label. */
 void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink, char *text,
                          uint32_t from, uint32_t to);
+/* Return the cell closest to `step` of a wire next to which `text` covers no wire. If there is
+ * none, return the cell at `step`. */
+struct point diagram_clear_cell(const struct diagram *diagram, const struct wire *wire, int step,
+                                const char *text);
 /* Return the step closest to `progress` whose cell belongs to no other wire. */
 int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, double progress);
 
 /* ---- links: diagram_links.c ---- */
 
 const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t from, uint32_t to);
-/* Return true if a link is cut, or has faults that not all links have. */
+/* Return true if a link is cut, or its faults differ from those of most links. */
 bool diagram_is_faulty(const struct diagram *diagram, uint32_t from, uint32_t to);
 /* Return true if all links of a peer are cut, and the cluster has more than two peers. */
 bool diagram_is_isolated(const struct diagram *diagram, uint32_t id);

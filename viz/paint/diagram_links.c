@@ -15,28 +15,45 @@ const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t fro
 static bool have_same_faults(const struct link_rule *a, const struct link_rule *b)
 {
     char text_a[128] = "", text_b[128] = "";
+    if (link_rule_is_faultless(a)) return link_rule_is_faultless(b);
     return strcmp(text_rule(a, text_a, sizeof(text_a)), text_rule(b, text_b, sizeof(text_b))) == 0;
 }
 
-/* Return the faults that all links have in common, apart from those that are cut, or NULL. */
+/* Return the number of links that are not cut and have the faults of `rule`. If `rule` is NULL,
+ * count all links that are not cut. */
+static uint32_t count_links(const struct diagram *diagram, const struct link_rule *rule)
+{
+    uint32_t count = 0;
+    for (uint32_t from = 1; from <= diagram->model->cluster.peers; from++)
+        for (uint32_t to = 1; to <= diagram->model->cluster.peers; to++) {
+            const struct link_rule *other = diagram_rule(diagram, from, to);
+            count += from != to && !other->cut && (rule == NULL || have_same_faults(rule, other));
+        }
+    return count;
+}
+
+/* Return the faults that most links have, apart from those that are cut, or NULL. The candidate is
+ * found with the Boyer-Moore majority vote. */
 static const struct link_rule *find_common_rule(const struct diagram *diagram)
 {
     const struct link_rule *common = NULL;
+    int lead = 0;
     for (uint32_t from = 1; from <= diagram->model->cluster.peers; from++)
         for (uint32_t to = 1; to <= diagram->model->cluster.peers; to++) {
             const struct link_rule *rule = diagram_rule(diagram, from, to);
             if (from == to || rule->cut) continue;
-            if (link_rule_is_faultless(rule)) return NULL;
-            if (common != NULL && !have_same_faults(common, rule)) return NULL;
-            common = rule;
+            if (lead == 0) common = rule;
+            lead += have_same_faults(common, rule) ? 1 : -1;
         }
-    return common;
+    if (common == NULL || link_rule_is_faultless(common)) return NULL;
+    return 2 * count_links(diagram, common) > count_links(diagram, NULL) ? common : NULL;
 }
 
 bool diagram_is_faulty(const struct diagram *diagram, uint32_t from, uint32_t to)
 {
     const struct link_rule *rule = diagram_rule(diagram, from, to);
-    return rule->cut || (diagram->common_rule == NULL && !link_rule_is_faultless(rule));
+    if (diagram->common_rule == NULL) return !link_rule_is_faultless(rule);
+    return from != to && !have_same_faults(rule, diagram->common_rule);
 }
 
 static bool is_selected(const struct diagram *diagram, uint32_t a, uint32_t b)
@@ -178,7 +195,8 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
                            *back = diagram_rule(diagram, to, from);
     const struct wire *wire = &diagram->wire[from][to];
     bool is_both = (rule->cut && back->cut) || have_same_faults(rule, back);
-    struct point p = wire_cell(wire, diagram_own_step_at(diagram, wire, is_both ? 0.5 : 0.72));
+    int step = diagram_own_step_at(diagram, wire, is_both ? 0.5 : 0.72);
+    struct point p = wire_cell(wire, step);
     enum ink ink = rule->cut ? INK_BAD : INK_FAULT;
     char faults[LABEL_MAX] = "", text[2 * LABEL_MAX];
     if (!is_label) put_hit(diagram->area, p.y, p.x - 1, 1, 3, (struct hit){ HIT_LINK, from, to });
@@ -188,9 +206,10 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
             put_glyph(diagram->area, p.y, p.x, ink, rule->cut ? GLYPH_LINK_CUT : GLYPH_LINK_FAULTY);
     } else if (!is_both || !rule->cut) {
         text_rule(rule, faults, sizeof(faults));
+        if (faults[0] == '\0') snprintf(faults, sizeof(faults), "faultless");
         if (is_both) snprintf(text, sizeof(text), "%s", faults);
         else snprintf(text, sizeof(text), "%u>%u %s", from, to, faults);
-        diagram_paint_label(diagram, p, ink, text, from, to);
+        diagram_paint_label(diagram, diagram_clear_cell(diagram, wire, step, text), ink, text, from, to);
     }
 }
 

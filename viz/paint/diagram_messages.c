@@ -120,7 +120,9 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
         const struct transit *transit = message->transit;
         bool is_held = !message->is_lost && transit->deliver_at_ns == TIME_NEVER;
         if ((diagram->is_still || message->is_lost || is_held) != still) continue;
-        int step = message->step, last = still ? MAX_OF(step - QUEUE_MAX, 1) : step;
+        /* at normal speed, one mark stands for all losses at the same place */
+        bool lines_up = diagram->is_still || is_held;
+        int step = message->step, last = lines_up ? MAX_OF(step - QUEUE_MAX, 1) : step;
         while (step >= last && !diagram_reserve(diagram, wire_cell(&message->wire, step), 1))
             step--;
         if (step < last) continue;

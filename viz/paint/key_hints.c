@@ -209,13 +209,12 @@ static void fill_two_rows(struct key_bar *bar, const struct area *actions)
     add_keys(bar, "f");
     add_view_key(bar, VIEW_VOTE, "replay election");
     add_view_key(bar, VIEW_BIG_TYPE, "big type");
-    add_keys(bar, "z/");
     begin_row(bar, actions);
     add_peer_keys(bar);
     add_keys(bar, "ZTwH");
     add_view_key(bar, VIEW_DIGITS, "select");
     add_leader_key(bar);
-    add_keys(bar, "P:Rm");
+    add_keys(bar, "P:R");
 }
 
 /* Add the keys that navigate a recording. */
