@@ -205,3 +205,13 @@ uint32_t entries_at(const struct model *model, uint64_t index,
     add_deleted(model, index, found, &count);
     return count;
 }
+
+uint64_t entries_overwritten_term(const struct model *model, uint32_t peer, uint64_t index)
+{
+    struct entry_copies found[ENTRIES_AT_MAX];
+    uint64_t term;
+    if (state_entry(&model->cluster, peer, index, &term) != ENTRY_PRESENT) return 0;
+    for (uint32_t i = 0, count = entries_at(model, index, found); i < count; i++)
+        if (peer_in(found[i].deleted, peer) && found[i].term != term) return found[i].term;
+    return 0;
+}

@@ -72,6 +72,12 @@ const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]
     return label;
 }
 
+uint32_t strip_watched_peer(const struct view *view)
+{
+    uint64_t id = strip_is_active(view) ? strip_shown(&view->strip)->page.watched_peer : 0;
+    return id <= PEER_MAX ? (uint32_t)id : 0;
+}
+
 /* Open the pane that the page is about. The log pane fills the screen, because at its normal size
  * the match_index and next_index marks may not fit. */
 static void open_pane(struct view *view)

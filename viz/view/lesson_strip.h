@@ -17,6 +17,8 @@ bool strip_is_returning(const struct view *view);
 const struct strip_page *strip_shown(const struct lesson_strip *strip);
 /* Return a peer's label in the lesson's figure, such as "(a)", or "" if it has none. */
 const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]);
+/* Return the follower whose log repair the lesson explains, or 0. */
+uint32_t strip_watched_peer(const struct view *view);
 /* Show the next page, or let the lesson continue. */
 void strip_forward(struct view *view, const struct model *model);
 /* If an earlier page is shown, save the outgoing command, and replace it with a request to replay
