@@ -90,6 +90,74 @@ static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
                                          "isolated", "was 2" };
     for (size_t i = 0; i < COUNT(texts); i++) assert_non_null(strstr(frame, texts[i]));
     free(frame);
+    assert_true(page_shows(model, PANE_LOG, " CANDIDATE "));
+    assert_true(page_shows(model, PANE_LOG, " was 2"));
+    free(view);
+    free(model);
+}
+
+static void add_message(struct model *model, struct message_event sent)
+{
+    struct in_flight *in_flight = &model->cluster.in_flight;
+    sent.term = model->cluster.term;
+    in_flight->transit[in_flight->count++] = (struct transit){ .sent = sent };
+}
+
+static void repair_shows_the_rejection_and_the_next_probe(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_figure_7();
+    struct view *view = new_view(model, false);
+    state_derive(&model->cluster);
+    for (uint32_t id = 2; id < 7; id++) model->cluster.link[1][id].rule.delay_max_ns = NS_PER_S;
+    add_message(model, (struct message_event){ .time_ns = 1,
+                                               .from = 7,
+                                               .to = 1,
+                                               .kind = MESSAGE_APPEND_REPLY,
+                                               .prev_index = 10,
+                                               .prev_term = 3,
+                                               .detail = 7 });
+    add_message(model, (struct message_event){ .time_ns = 2,
+                                               .from = 1,
+                                               .to = 7,
+                                               .kind = MESSAGE_APPEND_REQUEST,
+                                               .prev_index = 6,
+                                               .prev_term = 5 });
+    model->lesson = (struct lesson_page){
+        .state = LESSON_WAITS, .say_count = 1, .pane = PANE_LOG, .watched_peer = 7
+    };
+    strip_update(view, model);
+    view->selected = 1;
+    for (int is_big = 0; is_big < 2; is_big++) {
+        view->big_type = is_big;
+        char *frame = frame_text(model, view, 80, 24);
+        assert_non_null(strstr(frame, "only the leader and peer 7"));
+        assert_non_null(
+            strstr(frame, "7 > 1  no, I have term 3 from entry 7   1 > 7  is entry 6 of term 5?"));
+        assert_non_null(strstr(frame, "= 5?"));
+        assert_int_equal(strstr(frame, "█") != NULL, is_big);
+        free(frame);
+    }
+    free(view);
+    free(model);
+}
+
+static void small_lesson_screen_has_boxes_and_logs_instead_of_the_table(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    model->lesson =
+        (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = PANE_CLUSTER };
+    state_derive(&model->cluster);
+    strip_update(view, model);
+    char *small = frame_text(model, view, 80, 24), *large = frame_text(model, view, 120, 40);
+    assert_null(strstr(small, "timeout or votes"));
+    assert_non_null(strstr(small, "│ term "));
+    assert_non_null(strstr(small, " logs"));
+    assert_non_null(strstr(large, "timeout or votes"));
+    free(small);
+    free(large);
     free(view);
     free(model);
 }
@@ -120,7 +188,7 @@ static void columns_do_not_depend_on_the_logs(void **state)
     struct model *models[] = { scene_steady(), scene_candidate(), scene_partition() };
     for (size_t i = 0; i < COUNT(models); i++) {
         state_derive(&models[i]->cluster);
-        assert_true(page_shows(models[i], PANE_CLUSTER, " peer                  term"));
+        assert_true(page_shows(models[i], PANE_CLUSTER, " peer                   term"));
         assert_true(page_shows(models[i], PANE_CLUSTER, " FOLLOWER "));
         free(models[i]);
     }
@@ -146,6 +214,8 @@ int main(void)
         cmocka_unit_test(next_index_has_a_labeled_mark),
         cmocka_unit_test(colors_depend_on_the_watched_peer),
         cmocka_unit_test(short_figure_shows_roles_votes_and_overwritten_entries),
+        cmocka_unit_test(repair_shows_the_rejection_and_the_next_probe),
+        cmocka_unit_test(small_lesson_screen_has_boxes_and_logs_instead_of_the_table),
         cmocka_unit_test(replay_hides_earlier_pages_and_ignores_enter),
         cmocka_unit_test(columns_do_not_depend_on_the_logs),
         cmocka_unit_test(peers_without_a_majority_are_labeled),

@@ -36,10 +36,11 @@ int big_width(const char *text, int scale)
     return width * scale;
 }
 
-/* Return true if a letter has a pixel in the upper or lower half of a cell. */
+/* Return true if a letter has a pixel in the upper or lower half of a cell. The middle row of
+ * pixels is not scaled, so that the lowest half row stays free as a margin. */
 static bool has_pixel(const struct letter *letter, int half_row, int column, int scale)
 {
-    int row = half_row / scale;
+    int row = (half_row + (half_row > 2 * scale ? scale - 1 : 0)) / scale;
     return row < FONT_HEIGHT && letter->rows[row][column / scale] == '#';
 }
 

@@ -1,6 +1,7 @@
 /* viz/paint/big_type.c - draws the cluster in big type, for projectors. Each peer has one row of a
  * table: its messages, a card with its role, its term and its log. The layout depends only on the
  * size of the screen and of the cluster, so that nothing moves while a class watches. */
+#include "viz/model/entries.h"
 #include "viz/model/summary.h"
 #include "viz/paint/big_font.h"
 #include "viz/paint/message_position.h"
@@ -12,7 +13,8 @@
 #include <string.h>
 
 enum { MESSAGE_COLUMNS = 12, ROLE_COLUMNS = 14, DIGIT_COLUMNS = 5 /* at scale 1 */ };
-enum { ROOMY_COLUMNS = 100, DOUBLE_COLUMNS = 160, DOUBLE_PITCH = 7 };
+enum { ROOMY_COLUMNS = 100, DOUBLE_COLUMNS = 160, DOUBLE_PITCH = 6 };
+enum { LESSON_DOUBLE_COLUMNS = 120 }; /* lessons have short logs */
 
 struct table {
     int scale; /* scale factor of the digits */
@@ -25,38 +27,45 @@ struct table {
     uint64_t first, count; /* the indexes that fit */
 };
 
-static struct table plan_table(int rows, int columns, const struct cluster_state *cluster)
+static struct table plan_table(int rows, int columns, const struct cluster_state *cluster,
+                               bool is_lesson)
 {
     struct table table = { .pitch = MAX_OF(rows / (int)cluster->peers, BIG_ROWS) };
-    table.scale = table.pitch >= DOUBLE_PITCH && columns >= DOUBLE_COLUMNS ? 2 : 1;
+    table.scale = table.pitch >= DOUBLE_PITCH &&
+                          columns >= (is_lesson ? LESSON_DOUBLE_COLUMNS : DOUBLE_COLUMNS)
+                      ? 2
+                      : 1;
     table.rows = (FONT_HEIGHT * table.scale + 1) / 2;
     table.pitch = MIN_OF(table.pitch, table.rows + 3);
-    int digit = DIGIT_COLUMNS * table.scale, gap = (columns >= ROOMY_COLUMNS ? 3 : 2) * table.scale;
+    int digit = DIGIT_COLUMNS * table.scale, gap = columns >= DOUBLE_COLUMNS  ? 3 * table.scale
+                                                   : columns >= ROOMY_COLUMNS ? 3
+                                                                              : 2;
     int term_columns = digit * snprintf(NULL, 0, "%" PRIu64, cluster->term);
     table.role = MESSAGE_COLUMNS + gap + digit * (cluster->peers > 9 ? 2 : 1);
     table.term = table.role + ROLE_COLUMNS;
     table.log = table.term + term_columns + 2 * gap + 1;
-    table.entry_columns = term_columns + (columns >= ROOMY_COLUMNS ? 4 : 2) * table.scale;
+    table.entry_columns = term_columns + (columns >= DOUBLE_COLUMNS  ? 4 * table.scale
+                                          : columns >= ROOMY_COLUMNS ? 4
+                                                                     : 2);
     table.count = (uint64_t)MAX_OF((columns + 1 - table.log) / table.entry_columns, 1);
     table.first = cluster->log_end > table.count ? cluster->log_end - table.count + 1 : 1;
     return table;
 }
 
-/* Return a tile with its margin rows, which keep the digits away from its edges. */
+/* Return a tile with the row above it, which keeps the digits away from its edge. */
 static struct area with_margins(const struct area *tile, const struct table *table)
 {
     struct area around = *tile;
     around.y -= table->pitch > table->rows;
-    around.rows += (table->pitch > table->rows) + (table->scale > 1);
+    around.rows += table->pitch > table->rows;
     return around;
 }
 
-/* Fill a tile, and half of each row for its margins. */
+/* Fill a tile, and half of the row above it. */
 static void put_tile(const struct area *tile, const struct table *table, enum ink ink)
 {
     struct area around = with_margins(tile, table);
     put_edge(&around, 0, ink, GLYPH_LOWER_HALF);
-    put_edge(&around, around.rows - 1, ink, GLYPH_UPPER_HALF);
     for (int y = 0; y < tile->rows; y++) put_fill(tile, y, 0, tile->columns, ink, L' ');
 }
 
@@ -179,9 +188,10 @@ static void paint_card(const struct area *row, const struct table *table, const 
 }
 
 /* Draw the newest entries that fit. */
-static void paint_log(const struct area *row, const struct table *table,
-                      const struct cluster_state *cluster, uint32_t id)
+static void paint_log(const struct area *row, const struct table *table, const struct model *model,
+                      uint32_t id)
 {
+    const struct cluster_state *cluster = &model->cluster;
     int x = table->log;
     for (uint64_t index = table->first, term; index <= cluster->log_end; index++) {
         struct area tile = area_part(row, 0, x, row->rows, table->entry_columns - table->scale);
@@ -198,6 +208,8 @@ static void paint_log(const struct area *row, const struct table *table,
         if (is_committed) put_tile(&tile, table, ink);
         else put_brackets(&around, ink);
         put_big_number(&tile, ink, table->scale, term);
+        uint64_t was = index == cluster->log_end ? entries_overwritten_term(model, id, index) : 0;
+        if (was != 0) put_if_fits(row, row->rows / 2, x, INK_BADGE_DEAD, " was %" PRIu64 " ", was);
     }
 }
 
@@ -215,19 +227,21 @@ static void paint_row(const struct area *row, const struct table *table, const s
     if (!peer->published) return;
     struct area term = area_part(row, 0, table->term, row->rows, table->log - table->term);
     put_big_number(&term, ink_of_term(peer->page.term), table->scale, peer->page.term);
-    paint_log(row, table, &model->cluster, id);
+    paint_log(row, table, model, id);
 }
 
-static void paint_titles(const struct area *row, const struct table *table)
+static void paint_titles(const struct area *row, const struct table *table, uint64_t log_end)
 {
     put_text(row, 0, MESSAGE_COLUMNS + 1, INK_STRONG, "peer");
-    int end = put_text(row, 0, (table->term + table->log) / 2 - 3, INK_STRONG, "term");
-    for (uint64_t i = 0; i < table->count; i++) {
-        int x = table->log + (int)i * table->entry_columns + table->entry_columns / 2 + 1;
-        x -= snprintf(NULL, 0, "%" PRIu64, table->first + i);
-        int word = x - (int)strlen("index ");
-        if (i == 0 && word > end) put_text(row, 0, word, INK_TITLE, "index");
-        put_text(row, 0, x, INK_TITLE, "%" PRIu64, table->first + i);
+    put_text(row, 0, (table->term + table->log) / 2 - 2, INK_STRONG, "term");
+    if (log_end == 0) put_text(row, 0, table->log + 1, INK_TITLE, "all logs are empty");
+    for (uint64_t index = table->first; index <= log_end; index++) {
+        char text[32];
+        int length = snprintf(text, sizeof(text), "%s%" PRIu64,
+                              index == table->first ? "index " : "", index);
+        int x = table->log + (int)(index - table->first) * table->entry_columns;
+        if (length > table->entry_columns) length = snprintf(text, sizeof(text), "%" PRIu64, index);
+        put_text(row, 0, x + MAX_OF(table->entry_columns - length, 0) / 2, INK_TITLE, "%s", text);
     }
 }
 
@@ -244,7 +258,7 @@ static void paint_table(const struct area *area, const struct model *model, cons
                         const struct area *status)
 {
     const struct cluster_state *cluster = &model->cluster;
-    struct table table = plan_table(area->rows - 1, area->columns, cluster);
+    struct table table = plan_table(area->rows - 1, area->columns, cluster, strip_is_active(view));
     struct exchange exchanges[PEER_MAX + 1] = { 0 };
     int peers = (int)cluster->peers;
     int visible = MIN_OF(MAX_OF(area->rows / table.pitch, 1), peers);
@@ -253,7 +267,7 @@ static void paint_table(const struct area *area, const struct model *model, cons
     int spare = area->rows - has_gap - (visible - 1) * table.pitch - table.rows;
     int y = MAX_OF(spare - 1, 0) / 2;
     struct area titles = area_part(area, y, 0, spare > 0, area->columns);
-    paint_titles(&titles, &table);
+    paint_titles(&titles, &table, cluster->log_end);
     find_messages(exchanges, model, view);
     y += titles.rows + has_gap;
     for (uint32_t id = first; id < first + (uint32_t)visible; id++, y += table.pitch) {
@@ -275,7 +289,8 @@ void paint_big_type(const struct area *area, const struct model *model, const st
     int rows = area->rows - !strip_is_active(view);
     struct area slide = area_part(area, 0, 0, rows, area->columns);
     struct area status = area_part(area, rows, 0, area->rows - rows, area->columns);
-    if (view->pane == PANE_LOG && rows > 2 * (int)model->cluster.peers) {
+    if (view->pane == PANE_LOG && !is_short_figure(model, view) &&
+        rows > 2 * (int)model->cluster.peers) {
         paint_wide_logs(&slide, model, view);
         paint_latest(&status, model, view);
     } else paint_table(&slide, model, view, &status);

@@ -1,6 +1,8 @@
 /* viz/paint/frame.c - computes the layout of a frame and draws its parts. */
 #include "viz/paint/panes.h"
 
+#include "viz/view/lesson_strip.h"
+
 #include <string.h>
 
 enum {
@@ -13,6 +15,7 @@ enum {
     DIAGRAM_ROWS = 12, /* minimum size of the cluster diagram including its box */
     DIAGRAM_COLUMNS = 59,
     DIAGRAM_ROOMY_ROWS = 23, /* the diagram does not need more rows than this */
+    SLIDE_ROWS = 24,         /* a lesson needs this many rows for both the table and the diagram */
 };
 
 /* Place the table of peers with their logs next to it, and the latest event below. If not all peers
@@ -143,6 +146,14 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     return y - strip;
 }
 
+/* Return true if a lesson's diagram needs the rows that the table of peers would take. */
+static bool is_slide(const struct area *above, const struct model *model, const struct view *view)
+{
+    return strip_is_active(view) && view->pane == PANE_CLUSTER && !view->help &&
+           above->rows < SLIDE_ROWS &&
+           above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
+}
+
 struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view)
 {
@@ -150,10 +161,17 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     int end = place_bottom(&layout, all, view);
     struct area above = area_part(all, 0, 0, end, all->columns);
     bool has_peers = !view->zoom && !view->big_type;
+    bool has_side_logs = has_peers && is_slide(&above, model, view);
+    has_peers = has_peers && !has_side_logs;
     int y = has_peers ? place_peers(&layout, &above, model, view) : 1;
     layout.tabs = area_part(all, y, 0, !view->big_type && !view->help, all->columns);
     y += layout.tabs.rows;
     layout.pane = area_part(all, y, 0, end - y, all->columns);
+    if (has_side_logs && model->cluster.log_end > 0) {
+        layout.pane.columns -= MAX_OF(GRID_MIN - 2, all->columns / 4);
+        layout.side_logs =
+            area_part(all, y, layout.pane.columns, end - y, all->columns - layout.pane.columns);
+    }
     if (has_peers && !view->help) place_more_panes(&layout, model, view);
     layout.has_boxes = layout.side_pane_count > 0 || (all->rows >= ROOMY_ROWS && !view->zoom);
     return layout;
@@ -288,7 +306,8 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         if (view->big_type) {
             paint_big_header(&layout.header, model);
             paint_big_type(&layout.pane, model, view);
-        } else if (!view->zoom) {
+        } else if (layout.side_logs.rows > 0) paint_side_logs(&layout.side_logs, model, view);
+        else if (layout.peers.rows > 0) {
             paint_peers_box(&layout);
             layout.marks_changes = paint_peers(&layout, model, view);
             paint_log_grid(&layout, model, view);

@@ -52,7 +52,8 @@ enum { SIDE_PANES = 4 };
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
-    struct area message; /* the last row of the message */
+    struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
+    struct area message;   /* the last row of the message */
     /* Present only on tall screens: a box around the peers and their logs, and a second row of
      * keys. */
     struct area peers_box, actions;
@@ -203,6 +204,11 @@ void paint_peer(const struct area *area, const struct model *model, const struct
 void paint_big_type(const struct area *area, const struct model *model, const struct view *view);
 /* Draw each log as a row of wide cells. The area needs two rows per peer, and one more. */
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
+/* Draw the newest entries of each log in a narrow area, next to a lesson's cluster diagram. */
+void paint_side_logs(const struct area *area, const struct model *model, const struct view *view);
+/* Return true if a lesson is about a few entries, like Figure 8. It has room for the state of each
+ * peer, and the marks for next_index and match_index would distract. */
+bool is_short_figure(const struct model *model, const struct view *view);
 /* Give the header the color of the cluster's state, so that it stands out in big type. */
 void paint_big_header(const struct area *area, const struct model *model);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */

@@ -3,6 +3,7 @@
 #include "viz/paint/big_font.h"
 
 #include "viz/model/entries.h"
+#include "viz/model/repair.h"
 #include "viz/model/summary.h"
 #include "viz/view/lesson_strip.h"
 
@@ -17,7 +18,6 @@ struct cells {
     int left;       /* the column of the first cell */
     int width;      /* width of a cell, including the gap after it */
     bool is_big;    /* the terms are in big type */
-    bool fills_all; /* uncommitted entries are also filled, as in Figure 7 */
 };
 
 /* Return the part of a row that belongs to an index. It is empty if the index is not visible. */
@@ -53,14 +53,17 @@ static void put_hollow(const struct area *cell, enum ink ink, uint64_t term)
     struct area box = *cell;
     box.columns += box.columns > 0 && box.columns % 2 == 0; /* centers a single digit */
     if (box.rows == BIG_ROWS) put_box(&box, ink);
-    snprintf(text, sizeof(text), box.rows == 1 && term < 10 ? "[ %" PRIu64 " ]" : "[%" PRIu64 "]",
-             term);
+    snprintf(text, sizeof(text), "[%" PRIu64 "]", term);
     put_centered(&box, ink, text);
 }
 
-static void put_big_cell(const struct area *cell, enum ink ink, uint64_t term, bool is_filled)
+/* Draw an entry in big type. It also takes half of the row above the cell. */
+static void put_big_cell(const struct area *cell, enum ink ink, uint64_t term, bool is_committed)
 {
-    for (int y = 0; y < cell->rows && is_filled; y++)
+    struct area around = area_part(cell, -1, 0, cell->rows + 1, cell->columns);
+    if (is_committed) put_edge(&around, 0, ink, GLYPH_LOWER_HALF);
+    else if (cell->columns >= WIDTH_MIN) put_brackets(&around, ink);
+    for (int y = 0; y < cell->rows && is_committed; y++)
         put_fill(cell, y, 0, cell->columns, ink, L' ');
     put_big_number(cell, ink, 1, term);
 }
@@ -70,63 +73,110 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
 {
     char text[24], label[4];
     uint64_t term;
-    struct area name = area_part(row, 0, 1, row->rows, LEFT - 2);
+    struct area name = area_part(row, 0, 1, row->rows, cells->left < LEFT ? 3 : LEFT - 2);
     put_peer(row, row->rows / 2, model, view, id);
     snprintf(text, sizeof(text), "%2u %-3s", id, strip_peer_label(view, id, label));
     put_filled(&name, badge_ink(model, id), text);
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         struct area cell = cell_of(row, cells, index);
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
-        if (found == ENTRY_COMPACTED) put_filled(&cell, INK_BADGE, "snap");
+        if (found == ENTRY_COMPACTED) {
+            put_filled(&cell, INK_BADGE, "");
+            put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_BADGE, GLYPH_COMPACTED);
+        }
+        if (found == ENTRY_MISSING)
+            put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
         if (found != ENTRY_PRESENT) continue;
         bool is_committed = index <= model->cluster.peer[id].page.commit_index;
-        bool is_filled = is_committed || cells->fills_all;
-        snprintf(text, sizeof(text), is_committed ? "%" PRIu64 : "[%" PRIu64 "]", term);
-        enum ink ink = is_filled ? ink_of_committed(term) : ink_of_term(term);
-        if (cells->is_big) put_big_cell(&cell, ink, term, is_filled);
-        else if (is_filled) put_filled(&cell, ink, text);
+        snprintf(text, sizeof(text), "%" PRIu64, term);
+        enum ink ink = is_committed ? ink_of_committed(term) : ink_of_term(term);
+        if (cells->is_big) put_big_cell(&cell, ink, term, is_committed);
+        else if (is_committed) put_filled(&cell, ink, text);
         else put_hollow(&cell, ink, term);
-        if (cells->is_big && !is_committed) put_brackets(&cell, ink);
     }
 }
 
-/* Draw the leader's match_index and next_index for a follower. Lessons follow next_index, so its
- * mark is the brightest part of the screen if `is_bright` is set. */
+/* Choose the newest indexes that fit, and draw them in row y. */
+static void paint_indexes(const struct area *area, int y, struct cells *cells, uint64_t log_end)
+{
+    char text[24];
+    struct area titles = area_part(area, y, 0, 1, area->columns);
+    uint64_t count = (uint64_t)(MAX_OF(area->columns - cells->left, 0) / cells->width);
+    cells->first = log_end > count ? log_end - count + 1 : 1;
+    put_text(&titles, 0, MAX_OF(cells->left - LEFT + 1, 0), INK_TITLE, "index");
+    if (log_end == 0) put_text(&titles, 0, cells->left + 1, INK_QUIET, "(all logs are empty)");
+    for (uint64_t index = cells->first; index <= log_end; index++) {
+        struct area cell = cell_of(&titles, cells, index);
+        snprintf(text, sizeof(text), "%" PRIu64, index);
+        if ((int)strlen(text) > cell.columns)
+            put_number(&cell, 0, 0, INK_STRONG, cell.columns, index);
+        else put_centered(&cell, INK_STRONG, text);
+    }
+}
+
+/* Draw the leader's match_index and next_index for a follower. */
 static void paint_marks(const struct area *row, const struct cells *cells,
-                        const struct cluster_state *cluster, uint32_t id, bool is_bright)
+                        const struct cluster_state *cluster, uint32_t id)
 {
     if (cluster->leader == 0 || cluster->leader == id || !cluster->peer[id].process.alive) return;
     const struct follower_progress *follower = &cluster->peer[cluster->leader].page.followers[id];
     struct area match = cell_of(row, cells, follower->match_index);
     struct area next = cell_of(row, cells, follower->next_index);
     next.columns += next.columns > 0 && next.columns % 2 == 0; /* as wide as a hollow cell */
-    put_filled(&match, is_bright ? INK_BADGE : INK_QUIET, match.columns > 6 ? "o match" : "o");
-    put_filled(&next, is_bright ? INK_CAPTION : INK_QUIET, next.columns > 5 ? "^ next" : "^next");
+    put_filled(&match, INK_BADGE, match.columns > 6 ? "o match" : "o");
+    put_filled(&next, INK_CAPTION, next.columns > 5 ? "^ next" : "^next");
 }
 
-/* Return true if the lesson is about all followers, or about this one. The reader can select
- * another follower. */
-static bool is_watched(const struct model *model, const struct view *view, uint32_t id)
+/* Draw the newest messages between the leader and a follower in `row`, and the leader's open
+ * probe in `marks`, below the entry that it is about. */
+static void paint_repair(const struct area *row, const struct area *marks,
+                         const struct cells *cells, const struct cluster_state *cluster,
+                         uint32_t id)
 {
-    uint64_t watched = strip_is_active(view) ? strip_shown(&view->strip)->page.watched_peer : 0;
-    if (watched == 0) return true;
-    return id == (view->selected == model->cluster.leader ? watched : view->selected);
+    char text[32];
+    struct repair repair = repair_describe(cluster, id);
+    struct area probed = cell_of(marks, cells, repair.probed_index);
+    snprintf(text, sizeof(text), "= %" PRIu64 "?", repair.probed_term);
+    put_centered(&probed, INK_STRONG, text);
+    for (uint32_t i = 0, x = LEFT; i < repair.count; i++) {
+        const struct repair_line *line = &repair.line[i];
+        int end = put_text(row, 0, (int)x, line->is_rejection ? INK_BADGE_DEAD : INK_CAPTION,
+                           " %u > %u ", line->from, line->to);
+        x = (uint32_t)put_text(row, 0, end, line->is_rejection ? INK_BAD : INK_STRONG, " %s  ",
+                               line->text);
+    }
+}
+
+/* Return the follower that the lesson is about, or 0. The reader can select another follower. */
+static uint32_t find_watched(const struct model *model, const struct view *view)
+{
+    uint32_t watched = strip_watched_peer(view);
+    if (watched == 0 || model->cluster.leader == 0) return 0;
+    return view->selected == model->cluster.leader ? watched : view->selected;
+}
+
+/* Return true if the leader's links to all other followers are slower than the link to `id`. A
+ * lesson does this to show the repair of one log alone. */
+static bool is_repaired_first(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct model_link *links = cluster->link[cluster->leader];
+    for (uint32_t other = 1; other <= cluster->peers; other++)
+        if (other != id && other != cluster->leader &&
+            links[other].rule.delay_max_ns <= links[id].rule.delay_max_ns)
+            return false;
+    return id != 0 && id != cluster->leader;
 }
 
 /* Draw "was 2" below each entry that has recently replaced an entry of term 2. */
 static void paint_overwritten(const struct area *row, const struct cells *cells,
                               const struct model *model, uint32_t id)
 {
-    struct entry_copies found[ENTRIES_AT_MAX];
     char text[32];
-    for (uint64_t index = cells->first, term; index <= model->cluster.log_end; index++) {
+    for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         struct area cell = cell_of(row, cells, index);
-        if (state_entry(&model->cluster, id, index, &term) != ENTRY_PRESENT) continue;
-        for (uint32_t i = 0, count = entries_at(model, index, found); i < count; i++) {
-            if (!peer_in(found[i].deleted, id) || found[i].term == term) continue;
-            snprintf(text, sizeof(text), "was %" PRIu64, found[i].term);
-            put_filled(&cell, INK_BADGE_DEAD, text);
-        }
+        uint64_t term = entries_overwritten_term(model, id, index);
+        snprintf(text, sizeof(text), "was %" PRIu64, term);
+        if (term != 0) put_filled(&cell, INK_BADGE_DEAD, text);
     }
 }
 
@@ -171,53 +221,66 @@ static void paint_role(const struct area *row, const struct model *model, uint32
     put_text(row, 0, 1, peer_ink(model, id), "%s", word);
 }
 
-static bool has_letters(const struct view *view)
+bool is_short_figure(const struct model *model, const struct view *view)
 {
-    return strip_is_active(view) && strip_shown(&view->strip)->page.peer_letters[0] != '\0';
-}
-
-/* Return true if a lesson is about a few entries, like Figure 8. It has room for the state of each
- * peer, and the marks for next_index and match_index would distract. */
-static bool is_short_figure(const struct model *model, const struct view *view)
-{
-    return strip_is_active(view) && !has_letters(view) && model->cluster.log_end <= CELLS_SHORT;
+    return strip_is_active(view) && strip_watched_peer(view) == 0 &&
+           model->cluster.log_end <= CELLS_SHORT;
 }
 
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
-    bool is_short = is_short_figure(model, view);
-    int left = is_short ? LEFT + STATE_COLUMNS : LEFT;
-    int peers = (int)cluster->peers, room = MAX_OF(area->columns - left, 0);
-    int pitch = MIN_OF((area->rows - 1) / peers, BIG_ROWS + 2);
-    struct cells cells = { .first = 1, .left = left };
-    cells.width = MAX_OF(room / (is_short ? CELLS_SHORT : CELLS_MIN), WIDTH_MIN);
-    cells.fills_all = has_letters(view);
-    uint64_t count = (uint64_t)(room / cells.width);
+    bool is_short = is_short_figure(model, view), has_watched = strip_watched_peer(view) != 0;
+    uint32_t watched = find_watched(model, view);
+    peer_set shown = peers_up_to(cluster->peers);
+    if (area->rows <= (BIG_ROWS + view->big_type) * (int)cluster->peers &&
+        is_repaired_first(cluster, watched)) { /* make room for large cells and the messages */
+        shown = peer_bit(cluster->leader) | peer_bit(watched);
+        put_text(area, 0, 1, INK_QUIET, "showing only the leader and peer %u", watched);
+    }
+    int peers = (int)peer_count(shown), pitch = MIN_OF((area->rows - 1) / peers, BIG_ROWS + 2);
+    struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : LEFT };
+    cells.width =
+        MAX_OF((area->columns - cells.left) / (is_short ? CELLS_SHORT : CELLS_MIN), WIDTH_MIN);
     char text[24];
     snprintf(text, sizeof(text), "%" PRIu64, cluster->term);
-    cells.is_big = view->big_type && pitch > BIG_ROWS && big_width(text, 1) + 2 <= cells.width;
-    if (cluster->log_end > count) cells.first = cluster->log_end - count + 1;
-    int y = (area->rows - 1 - pitch * peers) / 2;
-    struct area titles = area_part(area, y++, 0, 1, area->columns);
-    put_text(&titles, 0, left - LEFT + 1, INK_TITLE, "index");
-    for (uint64_t index = cells.first; index < cells.first + count; index++) {
-        struct area cell = cell_of(&titles, &cells, index);
-        snprintf(text, sizeof(text), "%" PRIu64, index);
-        put_centered(&cell, INK_STRONG, text);
-    }
-    for (uint32_t id = 1; id <= cluster->peers; id++, y += pitch) {
+    int spare = area->rows - 1 - pitch * peers, y = MAX_OF(spare - 1, 0) / 2;
+    cells.is_big =
+        view->big_type && pitch > BIG_ROWS + (spare == 0) && big_width(text, 1) < cells.width;
+    paint_indexes(area, y, &cells, cluster->log_end);
+    y += 1 + cells.is_big;
+    struct area marks[PEER_MAX + 1] = { 0 };
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        if (!peer_in(shown, id)) continue;
         struct area row = area_part(area, y, 0, pitch < BIG_ROWS ? 1 : BIG_ROWS, area->columns);
-        int below = cells.is_big ? BIG_ROWS : row.rows / 2 + 1;
-        struct area marks = area_part(area, y + below, 0, 1, area->columns);
+        struct area state = area_part(area, y + row.rows / 2, LEFT, 2, STATE_COLUMNS - 1);
+        marks[id] = area_part(area, y + (is_short ? row.rows / 2 + 1 : MIN_OF(pitch - 1, row.rows)),
+                              0, 1, area->columns);
         paint_log(&row, &cells, model, view, id);
-        if (is_short) {
-            struct area state = area_part(area, y + row.rows / 2, LEFT, 2, STATE_COLUMNS - 1);
-            paint_state(&state, model, id);
-            paint_overwritten(&marks, &cells, model, id);
-        } else {
-            paint_role(&marks, model, id);
-            paint_marks(&marks, &cells, cluster, id, is_watched(model, view, id));
-        }
+        if (is_short) paint_state(&state, model, id);
+        y += pitch;
+    }
+    /* the marks come last, because they may cover the upper edge of the next log */
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        if (!peer_in(shown, id)) continue;
+        if (is_short) paint_overwritten(&marks[id], &cells, model, id);
+        else paint_role(&marks[id], model, id);
+        if (has_watched ? id == watched : !is_short) paint_marks(&marks[id], &cells, cluster, id);
+    }
+    if (watched == 0 || watched > cluster->peers || y >= area->rows) return;
+    struct area last = area_part(area, y + (y + 1 < area->rows), 0, 1, area->columns);
+    paint_repair(&last, &marks[watched], &cells, cluster, watched);
+}
+
+void paint_side_logs(const struct area *area, const struct model *model, const struct view *view)
+{
+    int peers = (int)model->cluster.peers, pitch = area->rows > 2 * peers ? 2 : 1;
+    int y = MAX_OF(area->rows + 1 - pitch * peers, 0) / 2;
+    put_text(area, y - 1, 0, INK_STRONG, "logs");
+    struct cells cells = { .left = 6, .width = model->cluster.term > 9 ? 5 : 4 };
+    paint_indexes(area, y++, &cells, model->cluster.log_end);
+    for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {
+        struct area row = area_part(area, y, 0, 1, area->columns);
+        paint_log(&row, &cells, model, view, id);
     }
 }
