@@ -129,13 +129,13 @@ static void candidate_has_one_vote_mark_per_peer(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip();
-    assert_value(
-        "frames.flatMap(frame => JSON.parse(frame.state).peers.flatMap((peer, i) => "
-        "peer.votes ? [peer.votes.length + peer.votes[i]] : [])).reduce((a, b) => a === b && a)",
-        "5y");
-    assert_value("drawPeer({ role: 'candidate', term: 2, votes: 'n?y' }, 3, [0, 0], "
-                 "3).lastChild.textContent",
-                 "×○●");
+    assert_value("frames.flatMap(frame => JSON.parse(frame.state).peers.flatMap((peer, i) => "
+                 "peer.role === 'candidate' && peer.votes ? [peer.votes.length + peer.votes[i]] : "
+                 "[])).reduce((a, b) => a === b && a)",
+                 "5y");
+    assert_value("[...drawVotes('n?y').children].map(mark => mark.firstChild.tagName + "
+                 "mark.classList).join()",
+                 "path,circle,circleyes");
 }
 
 static void page_plays_at_the_chosen_speed(void **state)
@@ -279,8 +279,9 @@ static void page_contains_the_text_of_a_lesson(void **state)
 static void assert_nothing_is_clipped(void)
 {
     free(browser_evaluate(browser, "window.start = current"));
-    assert_value("marks('p').filter(i => (show(i), byId('picture').scrollWidth > "
-                 "byId('picture').clientWidth "
+    assert_value("marks('p').filter(i => (show(i), "
+                 "document.querySelector('.badges').getBoundingClientRect().right > "
+                 "byId('picture').getBoundingClientRect().right "
                  "|| /Enter|press /i.test(byId('text').textContent))).join()",
                  "");
     assert_value("show(marks('p')[3]) ?? byId('picture').innerText.includes('safe')", "true");
@@ -301,11 +302,12 @@ static void assert_lesson_is_a_slide(void)
     browser_set_screen(browser, &looks[2]);
     assert_value("screenBox.hidden && parseFloat(getComputedStyle(byId('text')).fontSize) > 20",
                  "true");
-    assert_value("marks('p').filter(i => (show(i), [...document.querySelectorAll('#stage, #stage "
-                 ".logs, #lesson')].some(box "
+    assert_value("marks('p').filter(i => (show(i), [...document.querySelectorAll('#stage, "
+                 "#picture, #words')].some(box "
                  "=> box.scrollHeight > box.clientHeight + 1))).join()",
                  "");
-    assert_value("slider.min == marks('p')[0] && byId('marks').firstChild.dataset.page", "1");
+    assert_value("marks('p').every((i, n) => frameAt(n + 0.1) === i && positionOf(i) === n)",
+                 "true");
     free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
 
@@ -316,16 +318,20 @@ static void assert_picture_matches_lesson(void)
                  "bug commit-by-countingUNSAFE: early commit");
     assert_value("document.querySelector('.log').children.length <= 5", "true");
     assert_value("document.querySelector('.logs .marks')", "null");
+    assert_value("show(marks('p')[6]) ?? document.querySelectorAll('.log')[1].textContent",
+                 "2 followerterm 5voted for 513was 2");
     assert_value("marks('p').some(i => (show(i), /1 dead/.test(document.querySelector('.logs')"
-                 ".innerText)))",
+                 ".textContent)))",
                  "true");
-    assert_value("[...byId('marks').children].filter(mark => mark.dataset.page).every((mark, i, "
-                 "all) => i === 0 || mark.offsetLeft - all[i - 1].offsetLeft >= 20)",
+    assert_value("[...byId('marks').children].every((mark, i, all) => i === 0 || mark.offsetLeft - "
+                 "all[i - 1].offsetLeft >= mark.offsetWidth)",
                  "true");
-    assert_value("readPage('', 'Press `T`.', '1').text.endsWith('Press `T`.')", "true");
+    assert_value("readPage('', 'Press `T`.', '1').exercise.endsWith('Press `T`.')", "true");
     assert_value("dispatchEvent(new Event('beforeprint')) && "
-                 "byId('handout').querySelectorAll('.picture + p').length",
+                 "byId('handout').querySelectorAll('.picture').length",
                  "15");
+    assert_value("byId('handout').querySelector('.exercise').textContent.includes('never returns')",
+                 "true");
     free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
 
@@ -372,6 +378,18 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_value("screenBox.textContent.includes('+1 entry')", "false");
 }
 
+static void repair_shows_messages_and_marks_for_one_follower(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    free(browser_evaluate(browser, "window.sample = JSON.parse(frames[marks('p')[1]].state)"));
+    free(browser_evaluate(browser, "sample.repair = { peer: 2, match: 0, next: 2, probed: 1, "
+                                   "lines: [[1, 2, 'is entry 2 of term 2?', false]] }"));
+    assert_value("[...make('div', {}, ...drawPicture(sample, 3, true)).querySelectorAll('.marks, "
+                 ".dialog')].map(part => part.textContent).join()",
+                 "omatch^next,1 → 2 is entry 2 of term 2?");
+}
+
 static void key_and_button_toggle_full_screen(void **state)
 {
     UNUSED(state);
@@ -402,6 +420,7 @@ int main(void)
         cmocka_unit_test(page_fits_a_small_window),
         cmocka_unit_test(page_contains_the_text_of_a_lesson),
         cmocka_unit_test(recorded_lesson_can_be_read_on_a_phone),
+        cmocka_unit_test(repair_shows_messages_and_marks_for_one_follower),
         cmocka_unit_test(key_and_button_toggle_full_screen),
         cmocka_unit_test(page_causes_no_errors),
     };

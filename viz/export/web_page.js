@@ -6,7 +6,8 @@ const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
 let chosenView = "terminal"; /* or "picture" or "messages" */
-const grids = new Map(); /* by lesson title */
+const logColumns = new Map(); /* by lesson title */
+let stops = []; /* the frames at the slider's whole numbers */
 const button = action => document.querySelector(`[data-do=${action}]`);
 const isPhone = () => innerWidth < 600;
 const rowHeight = () => isPhone() ? 2 * ROW_HEIGHT : ROW_HEIGHT;
@@ -25,7 +26,6 @@ function readPage(title, text, closes) {
   const sentences = text.split(/(?<=[.!?]) /);
   const first = closes ? sentences.findIndex(s => /\b(press|try it|yourself|you control)\b|type `|` selects/i.test(s)) : -1;
   if (first < 0) return { title, text };
-  if (first === 0) return { title, text: `Exercise for \`ringside learn ${closes}\`: ${text}` };
   return { title, text: sentences.slice(0, first).join(" "),
     exercise: `Run \`ringside learn ${closes}\` and go to this page. ${sentences.slice(first).join(" ")}` };
 }
@@ -64,20 +64,18 @@ function drawRow(row) {
   });
 }
 
-/* A lesson's logs have only the columns that it uses, and marks only if it explains them. */
-function gridOf(title) {
-  if (grids.has(title)) return grids.get(title);
-  const own = frames.filter(frame => frame.lesson?.title === title);
-  const hasMarks = own.some(frame => /next_index|`\^`/.test(frame.lesson.text));
-  const columns = Math.max(...own.map(frame => columnsOf(JSON.parse(frame.state), hasMarks)));
-  return grids.set(title, { hasMarks, columns }).get(title);
+/* Return the number of log columns that a lesson uses. */
+function columnsOf(title) {
+  if (!logColumns.has(title)) logColumns.set(title,
+    Math.max(...frames.filter(frame => frame.lesson?.title === title).map(frame => JSON.parse(frame.state).peers[0].log.length)));
+  return logColumns.get(title);
 }
 
-const pictureOf = ({ state, lesson }) => drawPicture(JSON.parse(state), lesson ? gridOf(lesson.title) : undefined);
+const pictureOf = ({ state, lesson }, isNarrow) => drawPicture(JSON.parse(state), lesson ? columnsOf(lesson.title) : undefined, isNarrow);
 
 function drawScreen() {
   const { rows } = frames[current];
-  if (screenBox.hidden) return byId("picture").replaceChildren(...pictureOf(frames[current]));
+  if (screenBox.hidden) return byId("picture").replaceChildren(...pictureOf(frames[current], isPhone()));
   rows.forEach((row, y) => {
     const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
     if (drawn[y] === row) return;
@@ -96,7 +94,7 @@ function show(number) {
   current = next;
   drawScreen();
   if (!before || before.lesson?.title !== frame.lesson?.title) spanSlider(frame.lesson?.title);
-  slider.value = next;
+  moveSlider();
   slider.setAttribute("aria-valuetext", `${clock(frame.time)}, ${frame.caption}`);
   caption.children[0].textContent = clock(frame.time);
   caption.children[1].textContent = frame.caption;
@@ -115,9 +113,15 @@ function followChapters() {
   }
 }
 
-/* Text in `backquotes` is a key or appears on the screen. A plural ending belongs to the marked word. */
-const markUp = text => text.replace(/`([^`]*)`(s\b)?/g, "`$1$2`").split("`").map((part, i) =>
-  Object.assign(document.createElement(i % 2 ? "kbd" : "span"), { textContent: part }));
+/* Text in `backquotes` is a key or appears on the screen. A plural ending belongs to the marked word.
+ * A citation stays on one line. */
+const markUp = text => text.replace(/`([^`]*)`(s\b)?/g, "`$1$2`").split("`").flatMap((part, i) => i % 2 ? make("kbd", {}, part) :
+  part.split(/(\[(?:Raft|Thesis) .*?\])/).map((words, j) => make(j % 2 ? "cite" : "span", {}, words)));
+
+function titleOf({ title }) {
+  const [, number, first, rest] = title.match(/^(.*?): (.?)(.*)/);
+  return [make("small", {}, number), " ", first.toUpperCase() + rest];
+}
 
 function showLesson(lesson) {
   byId("lesson").hidden = !lesson;
@@ -128,11 +132,11 @@ function showLesson(lesson) {
   if (lesson === shownLesson) return;
   shownLesson = lesson;
   byId("number").textContent = `page ${pages.filter(i => i <= current).length} of ${pages.length}`;
-  byId("pages").replaceChildren(...pages.map((i, n) => new Option(`${n + 1}. ${firstSentence(frames[i].lesson.text)}`, i)));
+  byId("pages").replaceChildren(...pages.map((i, n) => new Option(`${n + 1}. ${firstSentence(frames[i].lesson)}`, i)));
   byId("pages").value = pages.findLast(i => i <= current);
   byId("lessons").value = pages[0];
   document.title = lesson.title;
-  document.querySelector("h1").textContent = isPhone() ? lesson.title.replace("Raft lesson ", "") : lesson.title;
+  document.querySelector("h1").replaceChildren(...titleOf(lesson));
   byId("text").replaceChildren(...markUp(lesson.text));
   byId("exercise").hidden = !lesson.exercise;
   byId("exercise").lastChild.replaceChildren(...markUp(lesson.exercise ?? ""));
@@ -251,7 +255,6 @@ function showView(view) {
   }
   document.body.classList.toggle("slide", view === "picture" && marks("p").length > 0);
   fit();
-  spanSlider(frames[current].lesson?.title);
   drawScreen();
   followDiagram(frames[current]);
   followChapters();
@@ -284,7 +287,7 @@ const keys = {
 };
 
 function listen() {
-  slider.addEventListener("input", () => go(+slider.value));
+  slider.addEventListener("input", () => go(frameAt(+slider.value)));
   for (const menu of [byId("lessons"), byId("pages")]) menu.addEventListener("change", () => { go(+menu.value); menu.blur(); });
   document.addEventListener("click", event => {
     const target = event.target.closest("button");
@@ -321,21 +324,33 @@ function fit() {
   screenBox.style.fontSize = Math.floor(size * 10) / 10 + "px";
 }
 
-const firstSentence = text => text.replaceAll("`", "").match(/^.*?[.?!](?= |$)|^.*/)[0];
+const firstSentence = ({ text }) => (text || "Exercise").replaceAll("`", "").match(/^.*?[.?!](?= |$)|^.*/)[0];
 
-/* Make the slider span the current lesson, or else the whole recording. Number the pages that have room. */
+/* Make the slider span the current lesson, with equal distances between its pages, or else the whole recording. */
 function spanSlider(title) {
-  const shown = chapters().filter(i => !title || frames[i].lesson.title === title);
-  const first = title ? shown[0] : 0, { part } = frames.at(title ? shown.at(-1) : -1);
-  const last = frames.findLastIndex(frame => frame.part === part && (!title || frame.lesson?.title === title));
-  const LABEL_WIDTH = 22, width = byId("marks").clientWidth;
-  let numbered = -Infinity;
-  Object.assign(slider, { min: first, max: last });
-  byId("marks").replaceChildren(...shown.map((i, n) => {
-    const left = 100 * (i - first) / Math.max(last - first, 1), hasRoom = title && (left - numbered) / 100 * width >= LABEL_WIDTH;
-    if (hasRoom) numbered = left;
-    return make("i", { class: frames[i].mark, style: `left:${left}%`, "data-page": hasRoom ? n + 1 : "" });
-  }));
+  const shown = chapters().filter(i => frames[i].lesson?.title === title);
+  stops = title ? shown : [0, frames.length - 1];
+  slider.max = stops.length - 1;
+  byId("marks").replaceChildren(...shown.map((i, n) =>
+    make("i", { class: frames[i].mark, style: `left:${100 * positionOf(i) / (+slider.max || 1)}%` }, title ? n + 1 : "")));
+}
+
+function positionOf(frame) {
+  const n = stops.findLastIndex(stop => stop <= frame);
+  return n < 0 ? 0 : n + 1 < stops.length ? n + (frame - stops[n]) / (stops[n + 1] - stops[n]) : n;
+}
+
+/* Return the frame at a position of the slider. Near the number of a page, return that page. */
+function frameAt(position) {
+  const n = Math.floor(position), nearest = Math.round(position);
+  if (Math.abs(position - nearest) < (frames[current].lesson ? 0.2 : 1e-9)) return stops[nearest];
+  return Math.round(stops[n] + (position - n) * (stops[n + 1] - stops[n]));
+}
+
+function moveSlider() {
+  const position = slider.value = positionOf(current);
+  byId("track").style.setProperty("--done", position / (+slider.max || 1));
+  if (frames[current].lesson) [...byId("marks").children].forEach((mark, n) => mark.classList.toggle("done", n <= position));
 }
 
 function addChapters() {
@@ -355,7 +370,7 @@ function addChapters() {
     }
     item.innerHTML = `<button class="${kind}" value="${i}"><time></time><span></span></button>`;
     item.querySelector("time").textContent = clock(time);
-    item.querySelector("span").textContent = kind === "p" ? firstSentence(lesson.text) : caption;
+    item.querySelector("span").textContent = kind === "p" ? firstSentence(lesson) : caption;
     byId("chapters").append(item);
   }
 }
@@ -365,10 +380,11 @@ function drawHandout() {
   const shown = chapters().length > 0 ? chapters().map(i => frames[i]) : [frames[current]];
   byId("handout").replaceChildren(...shown.flatMap(frame => {
     const { lesson } = frame, pages = shown.filter(other => other.lesson?.title === lesson?.title), n = pages.indexOf(frame);
-    return [n === 0 ? make("h1", {}, lesson?.title ?? byId("about").textContent) : "", make("section", {},
-      make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
-      make("div", { class: "picture" }, ...pictureOf(frame)), make("p", {}, ...markUp(lesson?.text ?? frame.caption)),
-      lesson?.exercise ? make("p", {}, make("b", {}, "Exercise: "), ...markUp(lesson.exercise)) : "")];
+    return [n === 0 ? make("h1", {}, ...lesson ? titleOf(lesson) : [byId("about").textContent]) : "", make("section", {},
+      make("div", { class: "picture" }, ...pictureOf(frame, false)),
+      make("div", {}, make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
+        make("p", {}, ...markUp(lesson?.text ?? frame.caption)),
+        lesson?.exercise ? make("p", { class: "exercise" }, make("b", {}, "Exercise"), ...markUp(lesson.exercise)) : ""))];
   }));
 }
 

@@ -1,102 +1,156 @@
 "use strict";
-/* Draws a frame's state (web_state.c) as a picture: a headline, the peers in a ring, and their logs. */
-const RING = { width: 360, height: 250, x: 128, y: 100, peers: 9 }, BOX = { width: 96, height: 46 }, TIMER_STEPS = 20;
-const VOTES = { y: "●", n: "×", "?": "○" }, COLUMNS_MAX = 12;
+/* Draws a frame's state (web_state.c) as a picture: a headline, the peers in a ring, and their logs.
+ * The ring and the logs are SVG drawings with the same unit, so they grow with the window. */
+const RING = { width: 480, height: 380, x: 180, y: 156, peers: 9 }, CARD = { width: 116, height: 62 }, TIMER_STEPS = 20;
+const COLUMNS_MAX = 12;
 
 function make(tag, attributes, ...children) {
-  const node = /^(svg|g|rect|path|text)$/.test(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
+  const isShape = /^(svg|g|rect|circle|path|text|tspan)$/.test(tag);
+  const node = isShape ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) node.setAttribute(name, value);
   node.append(...children);
   return node;
 }
 
-const roleClass = role => "role " + (role.match(/dead|disk|paused|stale|leader|candidate/)?.[0] ?? "");
+const at = (x, y, style, ...children) => make("g", { class: style, transform: `translate(${x} ${y})` }, ...children);
+const box = (width, height, rx) => make("rect", { x: -width / 2, y: -height / 2, width, height, rx });
+const label = (x, y, style, ...text) => make("text", { x, y, class: style }, ...text);
+const pill = (x, y, style, text) => at(x, y, `pill ${style}`, box(14 + 8 * text.length, 22, 11), label(0, 0, "", text));
+const drawing = (style, title, width, height, ...children) => make("svg",
+  { class: style, role: "img", "aria-label": title, viewBox: `0 0 ${width} ${height}`, style: `--width:${width}` }, ...children);
+const roleClass = role => "role " + (role.match(/dead|disk|paused|stale|leader|candidate/)?.[0] ?? "follower");
+
+/* ---- ring ---- */
 
 function placeOf(id, count) {
   const angle = 2 * Math.PI * (id - 1) / count, lowest = -Math.cos(2 * Math.PI * Math.floor(count / 2) / count);
   const down = count > 1 ? (1 - Math.cos(angle)) / (1 + lowest) : 0.5;
-  return [RING.width / 2 + RING.x * Math.sin(angle), RING.height / 2 + RING.y * (2 * down ** 0.75 - 1)];
+  return [RING.width / 2 + RING.x * Math.sin(angle), RING.height / 2 + RING.y * (2 * down ** 0.8 - 1)];
 }
 
-/* Return a transform whose origin is a part of the way from one peer to another, and whose x axis points there. */
-function along([x, y], [toX, toY], part) {
-  const angle = Math.atan2(toY - y, toX - x) * 180 / Math.PI;
-  return { angle, transform: `translate(${x + (toX - x) * part} ${y + (toY - y) * part}) rotate(${angle})` };
+const cardScale = count => count > 6 ? 0.75 : 1;
+
+/* Draw one mark for each peer: a dot for a vote, a cross for a rejection, or else a circle. */
+const drawVotes = votes => at(0, 20, "votes", ...[...votes].map((vote, i) => at(12 * (i - (votes.length - 1) / 2), 0, vote === "y" ? "yes" : "",
+  vote === "n" ? make("path", { d: "M-3.5-3.5l7 7m0-7l-7 7" }) : make("circle", { r: 3.6 }))));
+
+function drawTimer(steps) {
+  const width = CARD.width - 24, bar = (style, width) => make("rect", { class: style, width, height: 5, rx: 2.5 });
+  return at(-width / 2, 18, "timer", bar("gone", width), bar("", width * steps / TIMER_STEPS));
 }
 
 function drawPeer(peer, id, [x, y], count) {
-  const left = -BOX.width / 2, top = -BOX.height / 2, name = `${id} ${peer.role}`;
-  return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${count > 6 ? 0.75 : 1})` },
-    make("rect", { x: left, y: top, ...BOX, rx: 8 }),
-    make("text", { y: -6, class: "name", ...name.length > 10 && { textLength: BOX.width - 8, lengthAdjust: "spacingAndGlyphs" } }, name),
-    make("text", { y: 9 }, `term ${peer.term}`),
-    peer.votes ? make("text", { y: 20, class: "votes" }, peer.votes.replace(/./g, vote => VOTES[vote])) :
-    make("rect", { class: "timer", x: left + 8, y: 16, height: 3, width: (BOX.width - 16) * (peer.timer ?? 0) / TIMER_STEPS }));
+  const name = `${id} ${peer.role}`, hasVotes = peer.votes && /^(leader|candidate)/.test(peer.role);
+  const below = hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer), top = below ? -16 : -9;
+  return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${cardScale(count)})` },
+    box(CARD.width, CARD.height, 12), label(0, top, name.length > 11 ? "name long" : "name", name),
+    label(0, top + 19, "", `term ${peer.term}`), below);
+}
+
+/* Return the two ends of the visible part of a link. `shift` moves it sideways, away from the opposite direction. */
+function linkOf(from, to, count, shift) {
+  const [x, y] = placeOf(from, count), [toX, toY] = placeOf(to, count), length = Math.hypot(toX - x, toY - y);
+  const dx = (toX - x) / length, dy = (toY - y) / length;
+  const edge = cardScale(count) * Math.min(CARD.width / 2 / Math.abs(dx), CARD.height / 2 / Math.abs(dy)) + 5 + shift / 2;
+  const point = part => [x + dx * (edge + part * (length - 2 * edge)) - dy * shift, y + dy * (edge + part * (length - 2 * edge)) + dx * shift];
+  const shape = (part, style, d) => make("path", { class: style, d, transform: `translate(${point(part)}) rotate(${Math.atan2(dy, dx) * 180 / Math.PI})` });
+  return { point, shape, line: style => make("path", { class: style, d: `M${point(0)}L${point(1)}` }) };
 }
 
 /* A link is faint unless it carries a message or is cut. Each direction shows only its newest message. */
 function drawRing({ peers, messages }) {
-  const place = id => placeOf(id, peers.length), lines = [], marks = [];
-  const line = (from, to, style) => lines.push(make("path", { class: style, d: `M${place(from)}L${place(to)}` }));
-  peers.forEach((peer, i) => peers.slice(0, i).forEach((other, j) => {
-    const isDown = peer.cut.includes(j + 1) || other.cut.includes(i + 1) || [peer.role, other.role].includes("dead");
-    if (!isDown) line(i + 1, j + 1, "idle");
-  }));
-  peers.forEach((peer, i) => peer.cut.forEach(to => {
-    const isMutual = peers[to - 1].cut.includes(i + 1);
-    const isAlone = !messages.some(message => message[0] === to && message[1] === i + 1);
-    if (isMutual && to < i + 1) return;
-    line(i + 1, to, "cut");
-    marks.push(make("path", { class: "cross", d: "M-4-4l8 8m0-8l-8 8" + (isMutual ? "" : "M-17-4l6 4-6 4"),
-      transform: along(place(i + 1), place(to), 0.5).transform + (isAlone ? "" : " translate(0 10)") }));
-  }));
-  for (const [from, to, label] of new Map(messages.map(message => [`${message[0]} ${message[1]}`, message])).values()) {
-    const isShared = peers[to - 1].cut.includes(from) || messages.some(other => other[0] === to && other[1] === from);
-    const { angle, transform } = along(place(from), place(to), isShared ? 0.58 : 0.5), half = 4 + 3.6 * label.length;
-    const tip = Math.min(half / Math.abs(Math.cos(angle * Math.PI / 180)), 9 / Math.abs(Math.sin(angle * Math.PI / 180)));
-    line(from, to, "link");
-    marks.push(make("g", { class: "message", transform: transform + (isShared ? " translate(0 10)" : "") + (label.length > 6 ? " scale(0.8)" : "") },
-      make("path", { d: `M${tip - 2} -7l13 7-13 7z` }),
-      make("g", { transform: `rotate(${-angle})` },
-        make("rect", { x: -half, y: -9, width: 2 * half, height: 18, rx: 9 }), make("text", { y: 4 }, label))));
+  const count = peers.length, lines = [], marks = [];
+  const newest = new Map(messages.map(([from, to, text]) => [`${from} ${to}`, text]));
+  const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
+  for (let from = 1; from <= count; from++) for (let to = 1; to <= count; to++) {
+    if (from === to) continue;
+    const isMutual = isCut(from, to) && isCut(to, from), isShared = isUsed(to, from) && !isMutual;
+    const link = linkOf(from, to, count, isShared && isUsed(from, to) ? 12 : 0), text = newest.get(`${from} ${to}`);
+    if (isCut(from, to) && !(isMutual && to < from)) {
+      lines.push(link.line("cut"), isMutual ? "" : link.shape(1, "cross", "M-8-5l8 5-8 5"));
+      marks.push(link.shape(0.5, "cross", "M-5-5l10 10m0-10l-10 10"));
+    } else if (text) {
+      const style = /^(no|refused)$/.test(text) ? "message rejection" : /^(vote\?|yes)$/.test(text) ? "message vote" : "message";
+      lines.push(make("g", { class: style }, link.line("link"), link.shape(1, "", "M3 0l-13 6.5v-13z")));
+      marks.push(pill(...link.point(isShared ? 0.6 : 0.45), style, text));
+    } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].role === "dead"))
+      lines.unshift(link.line("idle"));
   }
-  return make("svg", { viewBox: `0 0 ${RING.width} ${RING.height}`, role: "img", "aria-label": "Peers and messages" },
-    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, place(i + 1), peers.length)), ...marks);
+  return drawing("ring", "Peers and messages", RING.width, RING.height,
+    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count), count)), ...marks);
 }
 
-function drawEntry(term, isCommitted) {
-  if (!term) return make("span", { class: term === 0 ? "entry role" : "slot" }, term === 0 ? "≡" : "");
-  return make("span", { class: `entry t${term % 8} ${isCommitted ? "committed" : ""}` }, isCommitted ? term : `[${term}]`);
+/* ---- logs ---- */
+
+/* Return the width of a peer's name, and the distances between columns and rows. */
+function logSizes({ repair, onlyLogs }, count, isNarrow) {
+  if (repair) return isNarrow ? { name: 46, column: 30, row: 38 } : { name: 78, column: 52, row: 42 };
+  if (onlyLogs) return isNarrow ? { name: 200, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
+  return isNarrow ? { name: 46, column: 380 / count, row: 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
 
-/* Return the number of log columns that a state needs. */
-const columnsOf = ({ peers }, hasMarks) =>
-  Math.min(COLUMNS_MAX, Math.max(...peers.flatMap(peer => [peer.log.length, hasMarks && peer.marks ? peer.marks[1] + 1 : 0])));
-
-/* Without a ring, the logs also show the roles. The leader's match_index and next_index go below a log. */
-function drawLogs({ peers, first, onlyLogs }, hasRing, grid) {
-  const count = Math.max(peers[0].log.length, onlyLogs ? grid.columns : Math.min(grid.columns, 6), 2), columns = [...Array(count).keys()];
-  const hasMarks = onlyLogs && grid.hasMarks;
-  const role = peer => !hasRing && peer.role !== "follower" ? make("small", {}, peer.role) : "";
-  const row = (style, ...cells) => make("div", { class: style, style: `--count:${count}` }, ...cells);
-  const head = row("", make("span", {}, "index"), ...columns.map(x => make("span", {}, String(first + x).slice(-3))));
-  const mark = (peer, x) => peer.marks?.[1] === x ? make("span", { class: "next", title: "next_index" }, "^") :
-    peer.marks?.[0] === x ? make("span", { class: "match", title: "match_index" }, "o") : make("span", {});
-  const legend = make("p", {}, "Each cell shows an entry's term. ", drawEntry(1, true), " committed ", drawEntry(1, false), " possibly uncommitted");
-  const style = `--rows:${peers.length * (hasMarks ? 1.75 : hasRing ? 1 : 1.15) + 2}`;
-  const kind = hasRing ? (peers[0].log.length > 0 ? "" : "empty") : count > 6 ? "" : "few";
-  return make("div", { class: `logs ${kind}`, style }, head, ...peers.flatMap((peer, i) => [
-    row(peer.role === "dead" ? "log down" : "log",
-      make("span", { class: roleClass(peer.role), title: peer.role }, `${i + 1} ${peer.label}`, role(peer)),
-      ...columns.map(x => drawEntry(peer.log[x], x <= peer.commit))),
-    ...hasMarks ? [row("marks", make("span", {}), ...columns.map(x => mark(peer, x)))] : []]), legend);
+function drawEntry(x, size, term, isCommitted, was) {
+  const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;
+  if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
+  const font = Math.min(0.45 * size.row, 1.5 * size.column / (String(term).length + 2));
+  return at(x, 0, `entry t${term % 8} ${isCommitted ? "committed" : ""}`, shape,
+    make("text", { y: was ? -9 : 0, "font-size": font }, text), was ? pill(0, 17, "was", `was ${was}`) : "");
 }
 
-/* `grid` is the same on all pages of a lesson, so that the cells stay in place. */
-function drawPicture(state, grid = { columns: 6 }) {
-  const hasRing = !state.onlyLogs && state.peers.length <= RING.peers;
+/* Describe the replies that a candidate or leader has received, or a follower's own vote. */
+function voteText({ role, votes, votedFor, cutOff }) {
+  if (role === "dead") return "";
+  const list = (word, mark) => votes.includes(mark) ? [word, ...[...votes].flatMap((vote, i) => vote === mark ? [i + 1] : [])].join(" ") : "";
+  const parts = role === "paused" ? [] : votes ? [list("votes:", "y"), list("no:", "n")] : [votedFor ? `voted for ${votedFor}` : "no vote"];
+  return [...parts, cutOff].filter(Boolean).join(" · ");
+}
+
+/* Without a ring, the names of the peers also show their roles, terms and votes. */
+function drawName(peer, id, size) {
+  const width = size.name - 10, left = 12 - width / 2, shape = box(width, size.row - 7, 9), vote = size.name > 100 && voteText(peer);
+  if (size.name < 100) return at(width / 2, 0, roleClass(peer.role), shape,
+    label(0, 0, "name", size.name > 50 ? `${id} ${peer.label}` : id + peer.label.slice(1, 2)));
+  return at(width / 2, 0, roleClass(peer.role), shape, label(left, vote ? -10 : 0, "name start", `${id} ${peer.role}`),
+    label(-left, vote ? -10 : 0, "end", `term ${peer.term}`), vote ? label(left, 12, "start", vote) : "");
+}
+
+/* Draw the leader's match_index and next_index below the log of the watched follower. */
+function drawMarks({ match, next }, xOf, size) {
+  const mark = (column, style, sign) => column >= 0 && column < COLUMNS_MAX ? at(xOf(column), size.row / 2 + 11, `pill ${style}`,
+    box(size.column - 4, 22, 6), label(0, 0, "", sign), label(0, 22, "note", style)) : "";
+  return [mark(match, "match", "o"), mark(next, "next", "^")];
+}
+
+function drawLogs(state, columnCount, isNarrow) {
+  const { peers, first, repair } = state, count = Math.max(peers[0].log.length, columnCount, 3), columns = [...Array(count).keys()];
+  const size = logSizes(state, count, isNarrow), xOf = x => size.name + (x + 0.5) * size.column, HEAD = 26, MARKS = 42;
+  const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0);
+  const probed = repair?.probed >= 0 ? [repair.peer, repair.lines.at(-1)[0]].map(id =>
+    at(xOf(repair.probed), yOf(id), "probed", box(size.column, size.row - 1, 8))) : [];
+  return drawing("logs", "Logs", xOf(count - 0.5) + 2, yOf(peers.length + 0.5),
+    label(size.name - 8, 11, "note end", "index"), ...columns.map(x => label(xOf(x), 11, "note", String(first + x).slice(-3))),
+    ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size),
+      ...columns.map(x => drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && peer.was?.[x])))),
+    ...probed, repair ? at(0, yOf(repair.peer), "marks", ...drawMarks(repair, xOf, size)) : "");
+}
+
+/* ---- picture ---- */
+
+/* The newest messages between the leader and the watched follower. */
+const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, to, text, isRejection]) =>
+  make("span", { class: isRejection ? "message rejection" : "message" }, make("b", {}, `${from} → ${to}`), ` ${text}`)));
+
+const drawLegend = () => make("p", { class: "legend" }, "Each cell shows its entry's term: ",
+  make("span", {}, make("i", { class: "t1 committed" }, "1"), " committed"), " ",
+  make("span", {}, make("i", { class: "t1" }, "[1]"), " not known to be committed"));
+
+/* In a lesson, `columns` is the same on all pages, so that the cells stay in place, and empty logs are left out. */
+function drawPicture(state, columns, isNarrow) {
+  const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
+  const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")));
-  return [make("p", { class: state.bug || state.violation ? "broken" : "" }, badges, make("span", {}, state.summary.slice(0, 2).join(" "))),
-    ...hasRing ? [drawRing(state)] : [], drawLogs(state, hasRing, grid)];
+  return [make("div", { class: "headline" }, make("p", {}, state.summary.slice(0, 2).join(" ")), badges),
+    make("div", { class: "figure" }, hasRing ? drawRing(state) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
+    state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend() : make("p", { class: "legend" }, "All logs are empty.")];
 }

@@ -1,6 +1,8 @@
 /* viz/export/web_state.c - writes the peers, their logs and their messages as JSON. */
 #include "viz/export/web_state.h"
 
+#include "viz/model/entries.h"
+#include "viz/model/repair.h"
 #include "viz/model/summary.h"
 #include "viz/paint/message_position.h"
 #include "viz/paint/paint.h"
@@ -43,9 +45,23 @@ static json_t *votes_json(const struct model_peer *candidate, uint32_t peers)
     return json_stringn(votes, peers);
 }
 
-static json_t *peer_json(const struct cluster_state *cluster, const struct view *view, uint32_t id,
+/* Add the details of a figure about logs: the peer's vote, whether it is cut off, and the term that
+ * it has overwritten at each index (0: none). */
+static void add_details(json_t *json, const struct model *model, uint32_t id, uint64_t first)
+{
+    json_t *was = json_array();
+    for (uint64_t index = first; index <= model->cluster.log_end; index++)
+        json_array_append_new(was,
+                              json_integer((json_int_t)entries_overwritten_term(model, id, index)));
+    json_object_update_new(json, json_pack("{s:o,s:I,s:s*}", "was", was, "votedFor",
+                                           (json_int_t)model->cluster.peer[id].page.voted_for,
+                                           "cutOff", summary_cut_off(&model->cluster, id)));
+}
+
+static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
                          uint64_t first)
 {
+    const struct cluster_state *cluster = &model->cluster;
     const struct model_peer *peer = &cluster->peer[id];
     char label[4];
     uint32_t left_ppm;
@@ -59,15 +75,27 @@ static json_t *peer_json(const struct cluster_state *cluster, const struct view 
                              "commit", column_of(peer->page.commit_index, first), "cut", cut);
     if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
-    if (peer->page.role == CANDIDATE && peer->page.votes != 0)
+    if (peer->page.role != FOLLOWER && peer->page.votes != 0)
         json_object_set_new(json, "votes", votes_json(peer, cluster->peers));
-    if (view->pane == PANE_LOG && cluster->leader != 0 && cluster->leader != id) {
-        const struct follower_progress *marks = &cluster->peer[cluster->leader].page.followers[id];
-        json_object_set_new(json, "marks",
-                            json_pack("[i,i]", column_of(marks->match_index, first),
-                                      column_of(marks->next_index, first)));
-    }
+    if (view->pane == PANE_LOG) add_details(json, model, id, first);
     return json;
+}
+
+/* Return the leader's match_index and next_index for a follower, and their newest messages. */
+static json_t *repair_json(const struct cluster_state *cluster, uint32_t id, uint64_t first)
+{
+    if (cluster->leader == 0 || cluster->leader == id || !cluster->peer[id].process.alive)
+        return json_pack("{s:i,s:[]}", "peer", (int)id, "lines");
+    const struct follower_progress *marks = &cluster->peer[cluster->leader].page.followers[id];
+    struct repair repair = repair_describe(cluster, id);
+    json_t *lines = json_array();
+    for (const struct repair_line *line = repair.line; line < repair.line + repair.count; line++)
+        json_array_append_new(lines, json_pack("[i,i,s,b]", (int)line->from, (int)line->to,
+                                               line->text, line->is_rejection));
+    return json_pack("{s:i,s:o,s:i,s:i,s:i}", "peer", (int)id, "lines", lines, "match",
+                     column_of(marks->match_index, first), "next",
+                     column_of(marks->next_index, first), "probed",
+                     column_of(repair.probed_index, first));
 }
 
 /* Return the messages that can still arrive, each as [from, to, label]. */
@@ -100,13 +128,15 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     for (uint32_t i = 0; i < summary.count; i++)
         json_array_append_new(sentences, json_string(summary.sentence[i]));
     for (uint32_t id = 1; id <= cluster->peers; id++)
-        json_array_append_new(peers, peer_json(cluster, view, id, first));
+        json_array_append_new(peers, peer_json(model, view, id, first));
     const char *verdict = cluster->page.violations > 0 ? "UNSAFE"
                           : cluster->page.missed > 0   ? "unverified"
                                                        : "safe";
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
                               "onlyLogs", view->pane == PANE_LOG, "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));
+    if (strip_watched_peer(view) != 0)
+        json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
     if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));
     if (cluster->page.violations > 0)
         json_object_set_new(state, "violation",
