@@ -10,6 +10,7 @@ static const struct letter {
     const char *rows[FONT_HEIGHT];
 } letters[] = {
     { ' ', { " ", " ", " ", " ", " " } },
+    { '=', { "####", "    ", "####", "    ", "####" } }, /* an entry in a snapshot */
     { '0', { " ## ", "#  #", "#  #", "#  #", " ## " } },
     { '1', { " # ", "## ", " # ", " # ", "###" } },
     { '2', { "### ", "   #", " ## ", "#   ", "####" } },
@@ -61,11 +62,16 @@ static void put_big(const struct area *area, int y, int x, enum ink ink, int sca
     }
 }
 
+void put_big_text(const struct area *tile, enum ink ink, int scale, const char *text)
+{
+    put_big(tile, 0, (tile->columns - big_width(text, scale) + scale + 1) / 2, ink, scale, text);
+}
+
 void put_big_number(const struct area *tile, enum ink ink, int scale, uint64_t number)
 {
     char text[24];
     snprintf(text, sizeof(text), "%" PRIu64, number);
-    put_big(tile, 0, (tile->columns - big_width(text, scale) + scale + 1) / 2, ink, scale, text);
+    put_big_text(tile, ink, scale, text);
 }
 
 void put_brackets(const struct area *area, enum ink ink)

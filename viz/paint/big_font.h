@@ -11,7 +11,8 @@ enum { FONT_HEIGHT = 5 /* in pixels */, BIG_ROWS = 3 /* at scale 1 */ };
 
 /* Return the width of `text` in columns, including the gap after its last letter. */
 int big_width(const char *text, int scale);
-/* Draw a number, centered between the left and right edges of a tile. */
+/* Draw digits or "=", centered between the left and right edges of a tile. */
+void put_big_text(const struct area *tile, enum ink ink, int scale, const char *text);
 void put_big_number(const struct area *tile, enum ink ink, int scale, uint64_t number);
 /* Draw brackets along the left and right edges of an area. They mark an uncommitted entry. */
 void put_brackets(const struct area *area, enum ink ink);

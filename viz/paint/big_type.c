@@ -44,9 +44,8 @@ static struct table plan_table(int rows, int columns, const struct cluster_state
     table.role = MESSAGE_COLUMNS + gap + digit * (cluster->peers > 9 ? 2 : 1);
     table.term = table.role + ROLE_COLUMNS;
     table.log = table.term + term_columns + 2 * gap + 1;
-    table.entry_columns = term_columns + (columns >= DOUBLE_COLUMNS  ? 4 * table.scale
-                                          : columns >= ROOMY_COLUMNS ? 4
-                                                                     : 2);
+    int padding = columns >= ROOMY_COLUMNS || is_lesson ? 4 : 2;
+    table.entry_columns = term_columns + padding * (columns >= DOUBLE_COLUMNS ? table.scale : 1);
     table.count = (uint64_t)MAX_OF((columns + 1 - table.log) / table.entry_columns, 1);
     table.first = cluster->log_end > table.count ? cluster->log_end - table.count + 1 : 1;
     return table;
@@ -200,7 +199,7 @@ static void paint_log(const struct area *row, const struct table *table, const s
         x += table->entry_columns;
         if (found == ENTRY_COMPACTED) {
             put_tile(&tile, table, INK_BADGE);
-            put_text(&tile, row->rows / 2, tile.columns / 2 - 2, INK_BADGE, "snap");
+            put_big_text(&tile, INK_BADGE, table->scale, "=");
         }
         if (found != ENTRY_PRESENT) continue;
         enum ink ink = is_committed ? ink_of_committed(term) : ink_of_term(term);
