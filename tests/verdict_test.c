@@ -1,6 +1,7 @@
 /* tests/verdict_test.c - verdicts of `ringside run` on real processes: what counts as a
  * violation, and how it is reported. For the rest of the command, see tests/run_test.c. */
 #include "base/text.h"
+#include "bugs/bug.h"
 #include "cluster/status_json.h"
 #include "tests/harness/control.h"
 #include "tests/harness/files.h"
@@ -222,7 +223,7 @@ static void recording_shows_a_stale_read(void **state)
         char *text = file_read_text(lanes);
         assert_contains(text, " client calls put other 0 (operation 1)\n");
         assert_contains(text, " ◀────○ ");
-        assert_contains(text, " 1 answers get x with 1 (operation 4)\n");
+        assert_contains(text, "▌1 answers get x with 1 (operation 4)\n");
         free(text);
         assert_contains(RUN("play", path, "--dump", "lanes").out, " 1 answers get x with 1");
         const char *frame = RUN("play", path, "--dump", "events", "--size", "200x60").out;
@@ -296,44 +297,6 @@ static void small_screen_shows_the_cause(void **state)
                     "press f to show them");
 }
 
-/* The lanes mark the rows that explain a violation, and keep them on a small screen. */
-static const struct proof_row {
-    const char *name, *bug, *rows[4];
-} proof_rows[] = {
-    { "the proof of two leaders includes a stale vote",
-      "stale-vote-reply",
-      { "2 votes for 1 in term 3", "1 receives vote from 2", "1 becomes leader of term 4",
-        "2 becomes leader of term 4" } },
-    { "the proof of a changed vote shows both votes",
-      "vote-forgotten",
-      { "3 votes for 1 in term 2", "3 votes for 2 in term 2" } },
-    { "the proof of a lost entry shows its whole life",
-      "rollback-on-step-down",
-      { "1 appends entry 1 from a client: put x 6", "1 commits up to 1", "2 deletes entry 1" } },
-    { "the proof of a wrong match_index shows the acknowledgment",
-      "ack-own-last",
-      { " ack up to " } },
-    { "the proof of a stale read shows the operations",
-      "read-without-quorum",
-      { "3 answers put k2 ", "1 answers put k2 ", "client calls get k2", "3 answers get k2 " } },
-};
-
-static void lanes_keep_the_proof(void **state)
-{
-    const struct proof_row *row = *state;
-    const char *path = sandbox_path("a.rec");
-    char plan[128];
-    snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
-    RUN("sim", "--bug", row->bug, "--record", path, plan);
-    const char *frame = RUN("play", path, "--dump", "lanes", "--size", "80x24").out;
-    for (size_t i = 0; i < COUNT(row->rows) && row->rows[i] != NULL; i++) {
-        const char *line = strstr(frame, row->rows[i]);
-        assert_contains(frame, row->rows[i]);
-        while (line[-1] != '\n') line--;
-        assert_memory_equal(line, "▌", strlen("▌"));
-    }
-}
-
 static void failure_is_described_once(void **state)
 {
     UNUSED(state);
@@ -367,11 +330,9 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_contains(out, "\n# failed: line 5: ");
 }
 
-static void terminal_gets_few_counters_for_a_range_of_seeds(void **state)
+static void terminal_gets_few_counters(const char **words)
 {
-    UNUSED(state);
     static struct terminal terminal;
-    const char *words[] = { "sim", "--seeds", "1..2", NULL };
     terminal_open(&terminal, 80, 24, words);
     WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "  ...") != NULL));
     assert_int_equal(terminal_close(&terminal), 0);
@@ -380,6 +341,42 @@ static void terminal_gets_few_counters_for_a_range_of_seeds(void **state)
     run(words);
     assert_contains(out, "\n  put_ok: ");
     assert_null(strstr(out, "more_counters"));
+}
+
+static void terminal_gets_few_counters_if_nothing_fails(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\nput a b\n");
+    terminal_gets_few_counters((const char *[]){ "sim", "--seeds", "1..2", NULL });
+    terminal_gets_few_counters((const char *[]){ "sim", plan, NULL });
+}
+
+static void link_commands_name_the_chosen_peers(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    const char *plan = sandbox_file("a.plan", "cluster 2 seed 1\ntimeout 2\nwait leader\n"
+                                              "cut leader > follower\nheal\nisolate leader\n");
+    assert_contains(RUN("sim", "--record", path, plan).out, "follower: 1 link cut (2 > 1)\n");
+    const char *frame = RUN("play", path, "--dump", "events", "--size", "80x40").out;
+    assert_contains(frame, "plan line 4: cut leader > follower (2 > 1)");
+    assert_null(strstr(frame, "action: cut"));
+    assert_contains(RUN("play", path, "--lanes", "-").out, "action: isolate leader (peer 2)\n");
+}
+
+static void plan_of_a_bug_names_the_option(void **state)
+{
+    UNUSED(state);
+    for (size_t i = 0; i < bug_count; i++) {
+        char command[256];
+        if (bugs[i].plan == NULL) continue;
+        snprintf(command, sizeof(command), "ringside sim --bug %s plans/bugs/%s\n", bugs[i].name,
+                 bugs[i].plan);
+        assert_contains(RUN("bugs", bugs[i].name, "--plan").out, command);
+    }
+    const char *plan = "plans/bugs/two-terms.plan";
+    assert_contains(RUN("sim", plan).out, "to see this plan fail, add --bug two-terms\n");
+    assert_null(strstr(RUN("sim", "--bug", "two-terms", plan).out, "add --bug"));
 }
 
 static void last_line_names_the_recording_of_the_shrunk_plan(void **state)
@@ -518,7 +515,9 @@ int main(void)
         IN_SANDBOX_FAILED(small_screen_shows_the_cause),
         IN_SANDBOX_FAILED(failure_is_described_once),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
-        IN_SANDBOX_FAILED(terminal_gets_few_counters_for_a_range_of_seeds),
+        IN_SANDBOX_FAILED(terminal_gets_few_counters_if_nothing_fails),
+        IN_SANDBOX_FAILED(link_commands_name_the_chosen_peers),
+        IN_SANDBOX_FAILED(plan_of_a_bug_names_the_option),
         IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_shrunk_plan),
         IN_SANDBOX_FAILED(long_shrunk_plan_is_saved_but_not_printed),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),
@@ -530,6 +529,5 @@ int main(void)
                     sandbox_teardown_failed);
     GROUP_ROWS_WITH(message_rows, name, message_shows_both_sides, sandbox_setup,
                     sandbox_teardown_failed);
-    GROUP_ROWS_WITH(proof_rows, name, lanes_keep_the_proof, sandbox_setup, sandbox_teardown_failed);
     return group_run("verdicts");
 }

@@ -3,6 +3,7 @@
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/model/recording.h"
+#include "viz/model/summary.h"
 #include "viz/paint/sentence.h"
 
 #include "base/text.h"
@@ -140,6 +141,13 @@ static int count_later(const struct feed_line *line, const struct feed *feed)
     return count;
 }
 
+static bool has_proven_fault(const struct proof *proof)
+{
+    for (uint32_t i = 0; i < proof->count; i++)
+        if (proof->plan_line[i] != 0) return true;
+    return false;
+}
+
 /* Return true if this event helps to explain a failure and should stay visible. Only the newest
  * candidacies count, because a cluster without a leader produces enough of them to push out the
  * fault that caused them. For the same reason, only the newest writes of a load count. */
@@ -148,6 +156,10 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
     const char *rule = failure_find(model->cluster.page.first_violation)->name;
     uint32_t kind = line->event.kind;
     if (sentence_is_proof(line, model)) return true;
+    /* later events must not push out the faults that are still in effect */
+    if (strcmp(rule, FAILURE_LV) == 0 && has_proven_fault(&model->proof))
+        return kind == TRACE_PLAN_FAILED;
+    if (line->is_split_vote) return line->event.term + 1 >= model->cluster.term;
     if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
         return strcmp(rule, "ES") == 0 || strcmp(rule, "V1") == 0;
     if (kind == TRACE_PROPOSED) return line->count == 1 || count_later(line, &model->feed) == 0;
@@ -201,7 +213,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
     int frequent_rows = room_for_frequent(model, view, area->rows);
     int minor_rows = room_for_minor(model, view, area->rows);
     if (area->rows <= 0 || area->columns < indent + 8) return;
-    size_t width = (size_t)(area->columns - indent);
+    size_t width = (size_t)(area->columns - indent - 1);
     bool is_brief = !view->zoom || area->rows < ROOMY_ROWS, has_gaps = false;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
@@ -318,6 +330,19 @@ static bool is_failure_listed(const struct model *model, const struct view *view
     return false;
 }
 
+/* Add what a kill means for the cluster. If a follower dies, no later event tells the user. */
+static void add_survivors(struct sentence *sentence, const struct cluster_state *cluster)
+{
+    struct out out = { sentence->text, sizeof(sentence->text), strlen(sentence->text) };
+    uint32_t alive = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++) alive += cluster->peer[id].process.alive != 0;
+    if (alive == cluster->peers) return;
+    out_add(&out, ": %u of %u peers left", alive, cluster->peers);
+    peer_set groups[PEER_MAX];
+    if (2 * alive <= cluster->peers) out_add(&out, ", not a majority");
+    else if (summary_partition(cluster, groups) == 1) out_add(&out, ", still a majority");
+}
+
 void paint_latest(const struct area *area, const struct model *model, const struct view *view)
 {
     struct feed_line recorded = { .others = peer_bit(0), .count = 1 };
@@ -351,6 +376,8 @@ void paint_latest(const struct area *area, const struct model *model, const stru
                      recording_end(model->recording) - 1) +
             1;
     x = put_text(area, 0, x, INK_QUIET, "%s", text_time(sentence.time_ns, text)) + 1;
+    if (line->event.kind == TRACE_KILLED && line != &recorded)
+        add_survivors(&sentence, &model->cluster);
     if (has_subject(&line->event)) x = put_actors(area, x, &sentence, model) + 1;
     sentence_shorten_text(sentence.text, line->event.kind, (size_t)(area->columns - x));
     if (put_text(area, 0, x, sentence.ink, "%s", sentence.text) > area->columns)

@@ -14,6 +14,7 @@ enum {
     LIST_ROWS = 9,     /* minimum height of the events and log panes, including their boxes */
     DIAGRAM_ROWS = 12, /* minimum size of the cluster diagram including its box */
     DIAGRAM_COLUMNS = 59,
+    LANES_ROWS = 18,         /* the lanes join the other panes only if they get this many rows */
     DIAGRAM_ROOMY_ROWS = 23, /* the diagram does not need more rows than this */
     SLIDE_ROWS = 24,         /* a lesson needs this many rows for both the table and the diagram */
 };
@@ -42,7 +43,7 @@ static int place_peers(struct layout *layout, const struct area *all, const stru
 static int rows_needed(const struct model *model, const struct view *view)
 {
     int peers = (int)model->cluster.peers;
-    if (view->pane == PANE_LINKS) return peers + (view->link_to != 0 ? 11 : 4) + BORDERS;
+    if (view->pane == PANE_LINKS) return peers + 11 + BORDERS;
     return pane_rows[view->pane].rows == 0 ? 0 : pane_rows[view->pane].rows + BORDERS;
 }
 
@@ -75,6 +76,8 @@ static bool stack_panes(struct layout *layout, struct area room, const struct mo
         { PANE_LINKS, links, has_link },
         { PANE_EVENTS, LIST_ROWS, !has_link || !wants_log },
         { PANE_LOG, LIST_ROWS, wants_log },
+        { PANE_LANES, MAX_OF(LANES_ROWS, room.rows / 2),
+          !wants_log && !has_link && room.rows >= 2 * LANES_ROWS },
     };
     int rows = room.rows;
     bool has_log = false;
@@ -129,19 +132,22 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     layout->bottom = area_part(all, y, 0, 1, columns);
     y -= roomy;
     layout->actions = area_part(all, y, 0, roomy, columns);
-    /* Writes and the message cover the timeline, so that no pane moves when they appear. They must
-     * not cover the text of a lesson. */
+    /* Writes and the message cover the legend of the timeline, so that no pane moves when they
+     * appear. They must not cover the text of a lesson. */
     int shared = roomy + (view->big_type || view->help || strip > 0 ? 1 : 2);
     int writes = view->help ? 0 : MIN_OF(writes_rows(view), view->big_type ? 1 : 2);
     int message = view->message[0] != L'\0' && !view->prompt.open;
-    if (roomy && strip == 0) writes = MIN_OF(writes, shared - 1 - message); /* keep the band */
+    if (roomy && strip == 0) writes = MIN_OF(writes, shared - 1 - message); /* keep the timeline */
     int covered = writes + message;
     /* in big type, a lesson is a slide without a timeline */
     if (strip > 0) shared = view->big_type ? covered : MAX_OF(shared, covered);
     layout->writes = area_part(all, y - writes, 0, writes, columns);
     layout->message = area_part(all, y - covered, 0, covered - writes, columns);
     y -= shared;
-    layout->timeline = area_part(all, y, 0, covered < shared ? shared : 0, columns);
+    layout->timeline = area_part(all, y, 0, MAX_OF(shared - covered, 0), columns);
+    /* On small screens, the timeline makes way by covering the legend of the diagram. */
+    if (covered == 2 && shared == 2 && strip == 0 && view->pane == PANE_CLUSTER && !view->big_type)
+        layout->timeline = area_part(all, y - 1, 0, 1, columns);
     layout->strip = area_part(all, y - strip, 0, strip, columns);
     return y - strip;
 }
@@ -152,6 +158,15 @@ static bool is_slide(const struct area *above, const struct model *model, const 
     return strip_is_active(view) && view->pane == PANE_CLUSTER && !view->help &&
            above->rows < SLIDE_ROWS &&
            above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
+}
+
+/* Make room for the numbers that the first page of the help puts before these rows. */
+static void indent_for_callouts(struct layout *layout)
+{
+    struct area *rows[] = { &layout->header, &layout->latest, &layout->timeline, &layout->bottom };
+    for (size_t i = 0; i < COUNT(rows); i++)
+        *rows[i] = area_part(rows[i], 0, CALLOUT_COLUMNS, rows[i]->rows,
+                             rows[i]->columns - CALLOUT_COLUMNS);
 }
 
 struct layout layout_compute(const struct area *all, const struct model *model,
@@ -174,6 +189,7 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     }
     if (has_peers && !view->help) place_more_panes(&layout, model, view);
     layout.has_boxes = layout.side_pane_count > 0 || (all->rows >= ROOMY_ROWS && !view->zoom);
+    if (view->help && view->help_top == 0) indent_for_callouts(&layout);
     return layout;
 }
 
@@ -302,7 +318,6 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         all.rows -= 2 + layout.actions.rows;
         paint_help(&all, view);
     } else {
-        paint_timeline(&layout.timeline, model, view);
         if (view->big_type) {
             paint_big_header(&layout.header, model);
             paint_big_type(&layout.pane, model, view);
@@ -310,10 +325,12 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         else if (layout.peers.rows > 0) {
             paint_peers_box(&layout);
             layout.marks_changes = paint_peers(&layout, model, view);
-            paint_log_grid(&layout, model, view);
+            int legend = paint_log_grid(&layout, model, view);
+            layout.rule_end = layout.marks_changes ? 0 : legend;
             paint_latest(&layout.latest, model, view);
         }
         if (!view->help && !view->big_type) paint_panes(&layout, model, view);
+        paint_timeline(&layout.timeline, model, view);
         paint_strip(&layout.strip, view);
         paint_writes(&layout.writes, view);
     }

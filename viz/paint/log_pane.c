@@ -13,6 +13,7 @@ enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
  * when the grid is next to the peer table. */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
+enum { LOAD_PER_S = 10 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
 struct slot {
@@ -50,13 +51,42 @@ static int digits_of(uint64_t number)
     return digits;
 }
 
-/* Return the last index to show: a few entries past the selected one. If no entry is selected, it
- * is the end of the longest log, plus one if there is a next_index mark just past the end. */
-static uint64_t last_visible_index(const struct model *model, const struct view *view, bool marks)
+/* Return the entry that must have its own column: the selected one, or else the one that a safety
+ * violation names. Return 0 if there is none. */
+static uint64_t focus_index(const struct model *model, const struct view *view)
 {
-    uint64_t end = model->cluster.log_end;
-    return view->entry == 0 ? end + marks
-                            : MIN_OF(MIN_OF(view->entry, end) + ENTRIES_AFTER, end + marks);
+    if (view->entry != 0 || view->pane == PANE_LOG) return view->entry;
+    return model->proof.index <= model->cluster.log_end ? model->proof.index : 0;
+}
+
+/* Under load, the ends of the logs differ in every frame. Return the last index that all peers
+ * that keep up have committed, or 0 if there is no load or if commits have stalled. */
+static uint64_t steady_index(const struct model *model, const struct view *view)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    bool is_moving = view->past ? view->playback.on && view->playback.rate_ppm >= PPM
+                                : cluster->clock.rate_ppm >= PPM;
+    if (!is_moving || model->commits_per_s < LOAD_PER_S) return 0;
+    uint64_t slack = (uint64_t)MIN_OF(model->commits_per_s, 1e9), steady = 0; /* one second */
+    if (cluster->log_end <= slack) return 0; /* the load has only just begun */
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        const struct model_peer *peer = &cluster->peer[id];
+        uint64_t commit = MIN_OF(peer->page.commit_index, cluster->log_end);
+        if (!peer->process.alive || cluster->log_end - commit > slack) continue;
+        steady = steady == 0 ? commit : MIN_OF(steady, commit);
+    }
+    return steady;
+}
+
+/* Return the last index to show: a few entries past the focus. Without a focus, it is the end of
+ * the longest log, plus one if there is a next_index mark just past the end. */
+static uint64_t last_visible_index(const struct layout *layout, const struct model *model,
+                                   const struct view *view)
+{
+    uint64_t end = model->cluster.log_end, focus = focus_index(model, view);
+    uint64_t steady = layout->peers.columns > 0 ? steady_index(model, view) : 0;
+    if (focus != 0) return MIN_OF(MIN_OF(focus, end) + ENTRIES_AFTER, end + layout->shows_progress);
+    return steady != 0 ? steady : end + layout->shows_progress;
 }
 
 /* Return `start` if it is between `begin` and `index`, otherwise `begin`. */
@@ -70,8 +100,8 @@ static uint64_t later_start(uint64_t begin, uint64_t start, uint64_t index)
  * selected. */
 static uint64_t run_begin(const struct model *model, const struct view *view, uint64_t index)
 {
-    uint64_t begin = later_start(1, view->entry, index);
-    if (view->entry != 0) begin = later_start(begin, view->entry + 1, index);
+    uint64_t focus = focus_index(model, view), begin = later_start(1, focus, index);
+    if (focus != 0) begin = later_start(begin, focus + 1, index);
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {
         const struct status_page *page = &model->cluster.peer[id].page;
         begin = later_start(begin, page->first_index, index);
@@ -115,17 +145,20 @@ static void choose_columns(struct grid *grid, const struct layout *layout,
                            const struct model *model, const struct view *view, int x)
 {
     const struct area *area = &layout->log;
-    uint64_t last_index = last_visible_index(model, view, layout->shows_progress), oldest;
+    uint64_t last_index = last_visible_index(layout, model, view), focus = focus_index(model, view),
+             oldest;
     uint64_t newest = layout->peers.columns > 0 ? NEWEST_WITH_TABLE : NEWEST_MAX;
     uint64_t divergence = state_divergence(&model->cluster, 0);
     /* 0 means none; subtracting 1 wraps around to UINT64_MAX */
-    uint64_t needed = MIN_OF(divergence - 1, view->entry - 1);
+    uint64_t needed = MIN_OF(divergence - 1, focus - 1);
     int term = digits_of(model->cluster.term) + 2,
         index = MIN_OF(digits_of(last_index), DIGITS_MAX) + 1;
     grid->gap = area->columns >= ROOMY_COLUMNS;
     grid->entry_width = MAX_OF(term, index) + grid->gap;
     do oldest = make_columns(grid, model, view, last_index, area->columns - x, newest);
     while (oldest > needed && newest-- > NEWEST_MIN);
+    while (focus != 0 && oldest >= focus && last_index > focus) /* give up the entries after it */
+        oldest = make_columns(grid, model, view, --last_index, area->columns - x, 1);
     grid->is_mixed = oldest > 0 && run_begin(model, view, oldest) > 1;
     for (uint32_t i = grid->count; i > 0; i--) {
         grid->slot[i - 1].x = x;
@@ -150,6 +183,12 @@ static const struct {
     [NEXT] = { GLYPH_NEXT, "next_index" },
 };
 
+static enum content content_of_entry(const struct status_page *page, uint64_t index)
+{
+    if (index <= page->commit_index) return COMMITTED;
+    return index <= page->durable_index ? UNCOMMITTED : VOLATILE;
+}
+
 /* Draw a cell. Committed entries are solid. Brackets or tildes enclose the others: " 4 ", "[4]",
  * "~4~". */
 static void put_cell(const struct area *area, int y, int x, int width, enum content content,
@@ -168,6 +207,23 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
     if (content == UNCOMMITTED || content == VOLATILE) {
         put_char(area, y, at - 1, ink, content == UNCOMMITTED ? L'[' : L'~');
         put_char(area, y, at + length, ink, content == UNCOMMITTED ? L']' : L'~');
+    }
+}
+
+void paint_log_end(const struct area *area, const struct cluster_state *cluster, uint32_t id)
+{
+    const struct status_page *page = &cluster->peer[id].page;
+    int width = digits_of(page->term) + 2, x = 0;
+    uint64_t first = 1, term;
+    if (page->last_index > (uint64_t)(area->columns / width)) {
+        x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER);
+        first = page->last_index + 1 - (uint64_t)((area->columns - x) / width);
+    }
+    for (uint64_t index = first; index <= page->last_index; index++, x += width) {
+        enum entry_state found = state_entry(cluster, id, index, &term);
+        if (found != ENTRY_PRESENT)
+            put_cell(area, 0, x, width, found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN, 0);
+        else put_cell(area, 0, x, width, content_of_entry(page, index), term);
     }
 }
 
@@ -190,19 +246,17 @@ static int legend_width(const char *title, uint32_t seen)
 /* Draw the legend for the cells, and for the change marker in the table of peers. Committed and
  * uncommitted cells are always listed, because a legend that keeps changing is hard to read. The
  * legend begins at column `x`, or further left if it is too long. If it still does not fit, omit
- * the symbols that are easiest to guess. */
-static void paint_legend(const struct layout *layout, int x, uint32_t seen)
+ * the symbols that are easiest to guess. Return its first column. */
+static int paint_legend(const struct layout *layout, int x, uint32_t seen)
 {
     const struct area *area = &layout->legend;
-    const char *title = layout->peers_box.rows > 0 ? "" : "terms in the log:  ";
+    const char *title = layout->peers_box.rows > 0 ? "" : "log:  ";
     static const enum content optional[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
     static const char changed[] = "changed";
     /* above the table of peers, the legend is part of a line that begins with a title */
     bool is_on_top = layout->peers.columns > 0 && layout->peers_box.rows == 0;
     int left = is_on_top ? (int)strlen("- peers -") : 0, room = area->columns - left - is_on_top;
     seen |= 1u << COMMITTED | 1u << UNCOMMITTED;
-    int marker = is_on_top && layout->marks_changes ? (int)sizeof(changed) + 3 : 0;
-    if (legend_width(title, seen) + marker >= room) title = "log:  ";
     for (size_t i = 0; i < COUNT(optional) && legend_width(title, seen) >= room; i++)
         seen &= ~(1u << optional[i]);
     x = MAX_OF(MIN_OF(x, left + room - legend_width(title, seen)), left + 1);
@@ -211,7 +265,8 @@ static void paint_legend(const struct layout *layout, int x, uint32_t seen)
         put_glyph(area, 0, left + 1, INK_WARN, GLYPH_CHANGED);
         put_text(area, 0, left + 2, INK_TITLE, " %s ", changed);
     }
-    put_fill(area, 0, x - 1, legend_width(title, seen) + 1, INK_PLAIN, L' ');
+    int begin = x - 1;
+    put_fill(area, 0, begin, legend_width(title, seen) + 1, INK_PLAIN, L' ');
     x = put_text(area, 0, x, INK_TITLE, "%s", title);
     for (int i = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
@@ -221,13 +276,15 @@ static void paint_legend(const struct layout *layout, int x, uint32_t seen)
                           i == COMMITTED ? GLYPH_COMMITTED : contents[i].glyph);
         x = put_text(area, 0, x + 1, INK_TITLE, "%s", contents[i].meaning) + 2;
     }
+    return begin;
 }
 
 /* Draw the index of each column. */
 static void paint_indexes(const struct area *area, const struct grid *grid,
                           const struct model *model, const struct view *view)
 {
-    uint64_t chosen = view->entry > 0 || view->pane == PANE_LOG ? log_selection(view, model) : 0;
+    uint64_t chosen = view->entry > 0 || view->pane == PANE_LOG ? log_selection(view, model)
+                                                                : focus_index(model, view);
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         enum ink ink = slot->last == chosen ? INK_SELECTED : INK_TITLE;
@@ -249,10 +306,7 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         bool is_mixed = grid->is_mixed && i + 1 == grid->count && page->last_index > 0;
         if (found == ENTRY_COMPACTED) content = COMPACTED;
         else if (found == ENTRY_UNKNOWN) content = UNKNOWN;
-        else if (found == ENTRY_PRESENT && !is_mixed)
-            content = slot->last <= page->commit_index    ? COMMITTED
-                      : slot->last <= page->durable_index ? UNCOMMITTED
-                                                          : VOLATILE;
+        else if (found == ENTRY_PRESENT && !is_mixed) content = content_of_entry(page, slot->last);
         else if (!is_mixed) continue; /* this log ends before the column's entries */
         if (is_mixed && page->last_index < slot->last) { /* show how far the peer is behind */
             put_text(area, y, slot->x, INK_PLAIN, "to %" PRIu64, page->last_index);
@@ -280,7 +334,7 @@ static void paint_progress_marks(const struct area *area, int y, struct grid *gr
     }
 }
 
-void paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view)
+int paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view)
 {
     const struct area *area = &layout->log;
     struct grid grid = { 0 };
@@ -288,7 +342,15 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
     /* the table of peers is next to the grid, so the grid needs no peer numbers */
     bool has_table = layout->peers.columns > 0;
     int x = has_table ? 1 : LABEL, y = 1;
-    if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
+    /* lessons refer to single entries, and need all the room for them */
+    bool is_narrow = has_table && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
+    if (is_narrow) choose_columns(&grid, layout, model, view, (int)strlen("index "));
+    /* logs that differ are more important than the label */
+    bool is_crowded = grid.is_mixed && state_divergence(&model->cluster, 0) != 0 &&
+                      state_divergence(&model->cluster, 0) <= grid.slot[grid.count - 1].last;
+    if (is_narrow && !is_crowded && model->cluster.log_end > 0)
+        x = put_text(area, 0, 0, INK_TITLE, "index ");
+    else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1 +
             (view->strip.lesson.peer_letters[0] != '\0');
     else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
@@ -305,11 +367,11 @@ void paint_log_grid(const struct layout *layout, const struct model *model, cons
         if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
         if (layout->shows_progress) paint_progress_marks(area, y++, &grid, model, id);
     }
-    if (model->cluster.log_end > 0 || layout->marks_changes)
-        paint_legend(layout, area->x - layout->legend.x + 1, grid.seen);
     for (uint32_t i = 0; i < grid.count && view->pane == PANE_LOG; i++)
         put_hit(area, 0, grid.slot[i].x, y, grid.slot[i].width,
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
+    if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
+    return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen);
 }
 
 /* Draw the grid at the top of the log pane. If not all peers fit, show those around the selected

@@ -49,6 +49,7 @@ struct area {
     int y, x, rows, columns;
 };
 enum { SIDE_PANES = 4 };
+enum { CALLOUT_COLUMNS = 3 }; /* the width of a number with which the help marks an area */
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
@@ -65,6 +66,7 @@ struct layout {
     uint32_t side_pane_count;
     bool shows_progress;   /* show match_index and next_index in a row below each follower */
     bool marks_changes;    /* the table of peers marks a changed value, so the legend explains it */
+    int rule_end;          /* the top edge of the peers is free up to this column */
     uint32_t top, visible; /* the first visible peer, and the number of visible peers */
 };
 
@@ -171,8 +173,8 @@ void paint_timeline(const struct area *area, const struct model *model, const st
 bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view);
 /* Return the width of the peer table, which is at most `columns`. */
 int peers_columns(int columns);
-void paint_log_grid(const struct layout *layout, const struct model *model,
-                    const struct view *view);
+/* Return the column of layout->legend at which the legend begins. */
+int paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view);
 /* Draw the log pane: a list of entries, below a grid if there is room. */
 void paint_log_pane(const struct area *area, const struct model *model, const struct view *view);
 /* Draw log entries, one per row, with the peers that have stored, committed and applied them. */
@@ -184,6 +186,9 @@ void paint_latest(const struct area *area, const struct model *model, const stru
  * or has just been committed or lost. */
 int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
+/* Draw as many of a peer's newest entries as fit in one row. */
+void paint_log_end(const struct area *area, const struct cluster_state *cluster, uint32_t id);
+
 enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3, BADGE_LARGE_COLUMNS = 24, BADGE_LARGE_ROWS = 5 };
 /* Draw a peer's number and role. If the area is BADGE_BOX_ROWS high, also draw a box that contains
  * the peer's term and its timer or votes. A large box also describes the peer's log. */

@@ -176,8 +176,10 @@ bool sentence_is_proof(const struct feed_line *line, const struct model *model)
 {
     const struct trace_event *event = &line->event;
     uint64_t index = model->proof.index;
-    if (event->kind == TRACE_PROPOSED || event->kind == TRACE_APPENDED)
-        return index != 0 && event->first_index <= index && index <= event->last_index;
+    for (uint32_t i = 0; line->is_fault_step && i < model->proof.count; i++)
+        if (model->proof.plan_line[i] == event->extra) return true;
+    if (index != 0 && (event->kind == TRACE_PROPOSED || event->kind == TRACE_APPENDED))
+        return event->first_index <= index && index <= event->last_index;
     return proof_contains(&model->proof, event, line->peers);
 }
 
@@ -211,15 +213,15 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     sentence->ink = line->is_fault_step ? INK_FAULT : ink_of_event(line->event.kind);
 }
 
-/* Change "becomes candidate in term 6 after 158 ms without a heartbeat" to "times out, becomes
+/* Change "becomes candidate in term 6 after 158 ms without a heartbeat" to "times out, now
  * candidate in term 6". */
 static void shorten_timeout(char *text)
 {
     char brief[SENTENCE_MAX];
-    const char *after = strstr(text, " after ");
+    const char *role = strchr(text, ' '), *after = strstr(text, " after ");
     if (after == NULL) return;
-    int length = snprintf(brief, sizeof(brief), "time%s out, %.*s",
-                          strncmp(text, "becomes ", 8) == 0 ? "s" : "", (int)(after - text), text);
+    int length = snprintf(brief, sizeof(brief), "time%s out, now%.*s",
+                          strncmp(text, "becomes ", 8) == 0 ? "s" : "", (int)(after - role), role);
     if (length < (int)strlen(text)) memcpy(text, brief, (size_t)length + 1);
 }
 
