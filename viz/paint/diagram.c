@@ -32,7 +32,7 @@ static bool covers_wire(const struct diagram *diagram, struct point p, int width
 /* Find a free place for a label right next to `at`. Unless `may_cover` is set, no wire crosses
  * it. */
 static bool find_place(const struct diagram *diagram, struct point at, int width, bool may_cover,
-                        struct point *place)
+                       struct point *place)
 {
     const struct point sides[] = { { 0, 1 },          { 0, -width },    { -1, -width / 2 },
                                    { 1, -width / 2 }, { -1, -1 },       { -1, 2 - width },

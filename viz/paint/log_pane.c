@@ -205,8 +205,8 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
     else put_text(area, y, at, ink, "%" PRIu64, term);
     if (content == UNCOMMITTED || content == VOLATILE) {
-        put_char(area, y, at - 1, ink, content == UNCOMMITTED ? L'[' : L'~');
-        put_char(area, y, at + length, ink, content == UNCOMMITTED ? L']' : L'~');
+        put_char(area, y, at - 1, INK_PLAIN, content == UNCOMMITTED ? L'[' : L'~');
+        put_char(area, y, at + length, INK_PLAIN, content == UNCOMMITTED ? L']' : L'~');
     }
 }
 
@@ -348,9 +348,10 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     /* logs that differ are more important than the label */
     bool is_crowded = grid.is_mixed && state_divergence(&model->cluster, 0) != 0 &&
                       state_divergence(&model->cluster, 0) <= grid.slot[grid.count - 1].last;
-    if (is_narrow && !is_crowded && model->cluster.log_end > 0)
+    if (is_narrow && !is_crowded && model->cluster.log_end > 0) {
         x = put_text(area, 0, 0, INK_TITLE, "index ");
-    else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
+        put_text(area, 1, 1, INK_TITLE, "term");
+    } else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1 +
             (view->strip.lesson.peer_letters[0] != '\0');
     else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");

@@ -10,7 +10,7 @@ static const struct badge_size {
     int rows, columns, gap_rows, gap_columns;
 } sizes[] = {
     { BADGE_LARGE_ROWS, BADGE_LARGE_COLUMNS, 2, 6 },
-    { BADGE_LARGE_ROWS, BADGE_COLUMNS, 2, 4 },
+    { BADGE_LARGE_ROWS, BADGE_COLUMNS, 1, 4 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
     { 1, BADGE_COLUMNS, 1, 1 },
 };
@@ -84,17 +84,21 @@ static bool place_band(struct placement *placement, peer_set side, struct rectan
     return has_gaps(placement, side, size);
 }
 
-/* Divide the rows among the sides. Sides of more than two peers get twice as many of the rows that
- * are left after each side has its minimum. */
+/* Sides of more than two peers use two levels, so they need more of the spare rows. */
+static int share_of(peer_set side)
+{
+    return peer_count(side) > 2 ? 3 : 1;
+}
+
+/* Give each side its minimum number of rows, and divide the rest by their shares. */
 static bool place_bands(struct placement *placement, struct rectangle room,
                         const struct badge_size *size)
 {
     int spare = room.rows + 1 - (int)placement->sides * (size->rows + 1), shares = 0, y = 0;
     if (spare < 0 || room.columns < size->columns + 2) return false;
-    for (uint32_t i = 0; i < placement->sides; i++)
-        shares += 1 + (peer_count(placement->side[i]) > 2);
+    for (uint32_t i = 0; i < placement->sides; i++) shares += share_of(placement->side[i]);
     for (uint32_t i = 0; i < placement->sides; i++) {
-        int share = 1 + (peer_count(placement->side[i]) > 2);
+        int share = share_of(placement->side[i]);
         int extra = (spare * share + shares / 2) / MAX_OF(shares, 1);
         struct rectangle band = { y, 0, size->rows + extra, room.columns };
         if (!place_band(placement, placement->side[i], band, size)) return false;
