@@ -211,14 +211,13 @@ static void fill_two_rows(struct key_bar *bar, const struct area *actions)
     add_keys(bar, "f");
     add_keys(bar, "v");
     add_view_key(bar, VIEW_BIG_TYPE, "big type");
-    add_keys(bar, "z/");
     begin_row(bar, actions);
     add_peer_keys(bar);
     add_keys(bar, "ZTwH");
     snprintf(digits, sizeof(digits), "1-%u", MIN_OF(bar->model->cluster.peers, 9));
     add_hint(bar, digits, "select", key_hit(VIEW_DIGITS));
     add_leader_key(bar);
-    add_keys(bar, "P:Rm");
+    add_keys(bar, "P:R");
 }
 
 /* Add the keys that navigate a recording. */
