@@ -83,7 +83,8 @@ function drawRing({ peers, messages }) {
 /* ---- logs ---- */
 
 /* Return the width of a peer's name, and the distances between columns and rows. */
-function logSizes({ repair, onlyLogs }, count, isNarrow) {
+function logSizes({ peers, repair, onlyLogs }, count, isNarrow) {
+  if (peers.length > RING.peers && !isNarrow) return { name: 250, column: 660 / count, row: 31 };
   if (repair) return isNarrow ? { name: 46, column: 30, row: 38 } : { name: 78, column: 52, row: 42 };
   if (onlyLogs) return isNarrow ? { name: 200, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
   return isNarrow ? { name: 46, column: 380 / count, row: 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
@@ -107,7 +108,7 @@ function voteText({ role, votes, votedFor, cutOff }) {
 
 /* Without a ring, the names of the peers also show their roles, terms and votes. */
 function drawName(peer, id, size) {
-  const width = size.name - 10, left = 12 - width / 2, shape = box(width, size.row - 7, 9), vote = size.name > 100 && voteText(peer);
+  const width = size.name - 10, left = 12 - width / 2, shape = box(width, size.row - 7, 9), vote = peer.was && size.row > 50 && voteText(peer);
   if (size.name < 100) return at(width / 2, 0, roleClass(peer.role), shape,
     label(0, 0, "name", size.name > 50 ? `${id} ${peer.label}` : id + peer.label.slice(1, 2)));
   return at(width / 2, 0, roleClass(peer.role), shape, label(left, vote ? -10 : 0, "name start", `${id} ${peer.role}`),
@@ -151,6 +152,6 @@ function drawPicture(state, columns, isNarrow) {
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")));
   return [make("div", { class: "headline" }, make("p", {}, state.summary.slice(0, 2).join(" ")), badges),
-    make("div", { class: "figure" }, hasRing ? drawRing(state) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
+    make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
     state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend() : make("p", { class: "legend" }, "All logs are empty.")];
 }
