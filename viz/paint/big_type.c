@@ -199,7 +199,9 @@ static void paint_log(const struct area *row, const struct table *table, const s
         x += table->entry_columns;
         if (found == ENTRY_COMPACTED) {
             put_tile(&tile, table, INK_BADGE);
-            put_big_text(&tile, INK_BADGE, table->scale, "=");
+            /* without a gap, the lines of neighboring rows would run together */
+            if (table->pitch > table->rows) put_big_text(&tile, INK_BADGE, table->scale, "=");
+            else put_glyph(&tile, 1, tile.columns / 2, INK_BADGE, GLYPH_COMPACTED);
         }
         if (found != ENTRY_PRESENT) continue;
         enum ink ink = is_committed ? ink_of_committed(term) : ink_of_term(term);
