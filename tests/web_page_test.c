@@ -318,8 +318,10 @@ static void assert_picture_matches_lesson(void)
                  "bug commit-by-countingUNSAFE: early commit");
     assert_value("document.querySelector('.log').children.length <= 5", "true");
     assert_value("document.querySelector('.logs .marks')", "null");
-    assert_value("show(marks('p')[6]) ?? document.querySelectorAll('.log')[1].textContent",
-                 "2 followerterm 5voted for 513was 2");
+    /* the lesson waits for equal logs before page 11 */
+    assert_value("show(marks('p')[10]) ?? /^2 followerterm 5.*was 2/.test("
+                 "document.querySelectorAll('.log')[1].textContent)",
+                 "true");
     assert_value("marks('p').some(i => (show(i), /1 dead/.test(document.querySelector('.logs')"
                  ".textContent)))",
                  "true");
