@@ -202,7 +202,7 @@ int learn_main(int argc, char **argv)
         "All other dashboard keys work as usual, also on an earlier page. "
         "If you change the cluster, Enter undoes your changes and returns to your "
         "page. For a projector, enlarge the terminal's font, because every lesson fits in "
-        "80x24. The b key shows roles, messages and logs in even bigger type.",
+        "80x24. The b key fills the screen with the diagram or the logs, in bold and solid colors.",
         0, 1
     };
     struct learn learn = { .dashboard = dashboard_defaults("learn") };

@@ -5,6 +5,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
+#include "viz/model/entries.h"
 #include "viz/view/lesson_strip.h"
 
 /* Return true if a lesson page about `pane` shows `text` in big type at 80x24. */
@@ -87,11 +88,20 @@ static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
     strip_update(view, model);
     char *frame = frame_text(model, view, 80, 24);
     static const char *const texts[] = { "candidate      term 5", "yes 4 5  no 2 3", "voted for 5",
-                                         "isolated", "was 2" };
+                                         "isolated", "was term 2" };
     for (size_t i = 0; i < COUNT(texts); i++) assert_non_null(strstr(frame, texts[i]));
     free(frame);
-    assert_true(page_shows(model, PANE_LOG, " CANDIDATE "));
-    assert_true(page_shows(model, PANE_LOG, " was 2"));
+    assert_true(page_shows(model, PANE_LOG, " was term 2"));
+    model->texts = calloc(1, sizeof(*model->texts));
+    entries_add(model->texts, 2, &(struct preview_entry){ .index = 2, .term = 2, .text = "old" });
+    entries_add(model->texts, 2, &(struct preview_entry){ .index = 2, .term = 3, .text = "new" });
+    assert_true(page_shows(model, PANE_LOG, " [3]  new "));
+    assert_true(page_shows(model, PANE_LOG, " was old "));
+    assert_true(page_shows(model, PANE_LOG, " no ok."));
+    model->cluster.peer[1].page.term_runs[0].term = 2;
+    model->cluster.peer[1].page.commit_index = 2;
+    assert_true(page_shows(model, PANE_LOG, " is lost."));
+    free(model->texts);
     free(view);
     free(model);
 }
@@ -132,10 +142,9 @@ static void repair_shows_the_rejection_and_the_next_probe(void **state)
         view->big_type = is_big;
         char *frame = frame_text(model, view, 80, 24);
         assert_non_null(strstr(frame, "only the leader and peer 7"));
-        assert_non_null(
-            strstr(frame, "7 > 1  no, I have term 3 from entry 7   1 > 7  is entry 6 of term 5?"));
-        assert_non_null(strstr(frame, "= 5?"));
-        assert_int_equal(strstr(frame, "█") != NULL, is_big);
+        assert_non_null(strstr(
+            frame, "7 to 1  no, I have term 3 from entry 7   1 to 7  is entry 6 of term 5?"));
+        assert_non_null(strstr(frame, "  term 5? "));
         free(frame);
     }
     free(view);
@@ -182,28 +191,61 @@ static void replay_hides_earlier_pages_and_ignores_enter(void **state)
     free(model);
 }
 
-static void columns_do_not_depend_on_the_logs(void **state)
+/* Return the frame of a lesson page about the cluster. */
+static char *cluster_page(struct model *model, const char *keys, int columns, int rows)
 {
-    UNUSED(state);
-    struct model *models[] = { scene_steady(), scene_candidate(), scene_partition() };
-    for (size_t i = 0; i < COUNT(models); i++) {
-        state_derive(&models[i]->cluster);
-        assert_true(page_shows(models[i], PANE_CLUSTER, " peer                   term"));
-        assert_true(page_shows(models[i], PANE_CLUSTER, " FOLLOWER "));
-        free(models[i]);
-    }
+    struct view *view = new_view(model, false);
+    model->lesson =
+        (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = PANE_CLUSTER };
+    state_derive(&model->cluster);
+    strip_update(view, model);
+    type_keys(view, model, keys);
+    char *frame = frame_text(model, view, columns, rows);
+    free(view);
+    return frame;
 }
 
-static void peers_without_a_majority_are_labeled(void **state)
+static void big_type_has_wires_and_uses_block_digits_only_if_they_fit(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
-    for (uint32_t id = 1; id <= 5; id++) model->cluster.link[id][3].rule.cut = id != 3;
-    assert_true(page_shows(model, PANE_CLUSTER, "links cut"));
-    for (uint32_t id = 1; id <= 5; id++) model->cluster.link[3][id].rule.cut = id != 3;
-    assert_true(page_shows(model, PANE_CLUSTER, " isolated "));
-    model->cluster.link[3][4].rule.cut = model->cluster.link[4][3].rule.cut = false;
-    assert_true(page_shows(model, PANE_CLUSTER, " minority "));
+    char *small = cluster_page(model, "b", 80, 24), *large = cluster_page(model, "b", 120, 40);
+    assert_non_null(strstr(small, "2 LEADER"));
+    assert_non_null(strstr(small, "━━━"));
+    assert_null(strstr(small, "█"));
+    assert_non_null(strstr(large, "█"));
+    free(small);
+    free(large);
+    free(model);
+}
+
+static void lesson_shows_each_log_once_even_if_it_is_empty(void **state)
+{
+    UNUSED(state);
+    struct model *three = scene_three(), *fresh = scene_fresh();
+    char *in_badges = cluster_page(three, "", 80, 24), *aside = cluster_page(fresh, "", 80, 24);
+    assert_non_null(strstr(in_badges, "│ log "));
+    assert_null(strstr(in_badges, " logs"));
+    assert_non_null(strstr(aside, " logs"));
+    free(in_badges);
+    free(aside);
+    free(three);
+    free(fresh);
+}
+
+static void big_type_shows_two_writes(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    view->writes.write[0] = (struct write){ .line = "put a 1", .visible = true };
+    view->writes.write[1] = (struct write){ .line = "put a 2", .visible = true };
+    view->big_type = true;
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, "sent: put a 1"));
+    assert_non_null(strstr(frame, "sent: put a 2"));
+    free(frame);
+    free(view);
     free(model);
 }
 
@@ -217,8 +259,9 @@ int main(void)
         cmocka_unit_test(repair_shows_the_rejection_and_the_next_probe),
         cmocka_unit_test(small_lesson_screen_has_boxes_and_logs_instead_of_the_table),
         cmocka_unit_test(replay_hides_earlier_pages_and_ignores_enter),
-        cmocka_unit_test(columns_do_not_depend_on_the_logs),
-        cmocka_unit_test(peers_without_a_majority_are_labeled),
+        cmocka_unit_test(big_type_has_wires_and_uses_block_digits_only_if_they_fit),
+        cmocka_unit_test(lesson_shows_each_log_once_even_if_it_is_empty),
+        cmocka_unit_test(big_type_shows_two_writes),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -51,8 +51,10 @@ static void badges_are_separate_and_on_their_side(void **state)
             struct placement placement;
             partition(model, size);
             for (int rows = 0; rows < 50; rows++)
-                for (int columns = 0; columns < 200; columns += 7) {
-                    if (!placement_choose(&model->cluster, rows, columns, &placement)) continue;
+                for (int i = 0; i < 60; i++) {
+                    int columns = i / 2 * 7;
+                    if (!placement_choose(&model->cluster, rows, columns, i % 2, &placement))
+                        continue;
                     assert_separate(&placement, peers, rows, columns);
                     placed++;
                 }
@@ -93,7 +95,7 @@ static void wires_connect_their_badges_and_avoid_all_others(void **state)
         struct placement placement;
         for (struct area area = { .rows = 5 }; area.rows < 32; area.rows++)
             for (area.columns = cluster_columns(peers); area.columns < 130; area.columns += 11) {
-                if (!placement_choose(&model->cluster, area.rows, area.columns, &placement))
+                if (!placement_choose(&model->cluster, area.rows, area.columns, false, &placement))
                     continue;
                 for (uint32_t leader = 1; leader <= peers; leader++)
                     assert_wires_of(&placement, leader, peers, &area);

@@ -56,6 +56,10 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
 {
     const struct model_peer *peer = &model->cluster.peer[id];
     enum ink ink = peer_ink(model, id);
+    if (badge->is_big && badge->rows > 1) {
+        paint_big_badge(badge, model, view, id);
+        return;
+    }
     for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
     if (badge->rows > 1) put_box(badge, ink == INK_PLAIN ? INK_QUIET : ink);
     paint_title(badge, model, view, id);

@@ -18,11 +18,12 @@ int cluster_columns(uint32_t peers)
 static const char ISOLATED[] = " isolated ";
 
 /* Get the place of a peer's label "isolated": on the lower edge of its box, or next to a badge
- * without a box. Return false if the peer has no such label. */
+ * without a border. Return false if the peer has no such label. */
 static bool place_isolated(const struct diagram *diagram, uint32_t id, struct point *place)
 {
     struct rectangle badge = diagram->placement.badge[id];
-    place->y = badge.rows > 1 ? badge.y + badge.rows - 1 : badge.y > 0 ? badge.y - 1 : 1;
+    bool has_border = badge.rows > 1 && !diagram->area->is_big;
+    place->y = has_border ? badge.y + badge.rows - 1 : badge.y > 0 ? badge.y - 1 : badge.rows;
     place->x = badge.x + (badge.columns - (int)strlen(ISOLATED)) / 2;
     return diagram->placement.sides == 1 && diagram_is_isolated(diagram, id);
 }
@@ -49,7 +50,7 @@ static void paint_badges(const struct diagram *diagram)
         paint_badge(&badge, diagram->model, diagram->view, id);
         struct point p;
         if (place_isolated(diagram, id, &p))
-            put_text(diagram->area, p.y, p.x, INK_BAD, "%s", ISOLATED);
+            put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, INK_BAD), "%s", ISOLATED);
     }
     for (uint32_t a = 1; a <= peers; a++)
         for (uint32_t b = a + 1; b <= peers; b++)
@@ -119,12 +120,27 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     paint_vote_legend(area, x, &diagram->model->cluster);
 }
 
-void paint_cluster(const struct area *area, const struct model *model, const struct view *view)
+/* Return the part of the pane that is left for the diagram, without the margin and the legend. */
+static struct area inside_of(const struct area *area)
 {
     int margin = area->rows > 12;
-    struct area inside = area_part(area, margin, 0, area->rows - 1 - margin, area->columns);
+    return area_part(area, margin, 0, area->rows - 1 - margin, area->columns);
+}
+
+bool cluster_shows_logs(const struct area *area, const struct model *model)
+{
+    struct placement placement;
+    return placement_choose(&model->cluster, inside_of(area).rows, area->columns, false,
+                            &placement) &&
+           placement.badge[1].rows == BADGE_LARGE_ROWS;
+}
+
+void paint_cluster(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct area inside = inside_of(area);
     struct diagram diagram = { .area = &inside, .model = model, .view = view };
-    if (!placement_choose(&model->cluster, inside.rows, inside.columns, &diagram.placement)) {
+    if (!placement_choose(&model->cluster, inside.rows, inside.columns, area->is_big,
+                          &diagram.placement)) {
         paint_badge_rows(area, model, view);
         return;
     }

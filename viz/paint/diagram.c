@@ -77,6 +77,21 @@ struct point diagram_clear_cell(const struct diagram *diagram, const struct wire
     return wire_cell(wire, step);
 }
 
+enum ink diagram_label_ink(const struct diagram *diagram, enum ink ink)
+{
+    if (!diagram->area->is_big) return ink;
+    switch (ink) {
+    case INK_LEADER:
+    case INK_GOOD: return INK_BADGE_LEADER;
+    case INK_STALE_LEADER: return INK_BADGE_STALE_LEADER;
+    case INK_CANDIDATE: return INK_BADGE_CANDIDATE;
+    case INK_DEAD:
+    case INK_BAD: return INK_BADGE_DEAD;
+    case INK_FAULT: return INK_BADGE_PAUSED;
+    default: return INK_CAPTION;
+    }
+}
+
 void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink, char *text,
                          uint32_t from, uint32_t to)
 {
@@ -87,7 +102,7 @@ void diagram_paint_label(const struct diagram *diagram, struct point at, enum in
         if (space == NULL) return;
         *space = '\0';
     }
-    int end = put_text(diagram->area, p.y, p.x, ink, " %s ", text);
+    int end = put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, ink), " %s ", text);
     put_hit(diagram->area, p.y, p.x, 1, end - p.x, (struct hit){ HIT_LINK, from, to });
 }
 

@@ -37,6 +37,8 @@ struct diagram {
 
 /* If `width` cells are free, reserve them and return true. */
 bool diagram_reserve(const struct diagram *diagram, struct point p, int width);
+/* Return the colors of a label. In big type, `ink` becomes the background. */
+enum ink diagram_label_ink(const struct diagram *diagram, enum ink ink);
 /* Draw `text` next to a cell of the link `from` > `to`. If there is not enough room, omit the last
  * words, or the whole label. */
 void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink, char *text,

@@ -52,6 +52,7 @@ static enum ink message_ink(const struct diagram *diagram, const struct drawn_me
     /* a vote has the same color as its symbol in the candidate's box */
     if (sent->kind == MESSAGE_VOTE_REPLY && !message->is_lost)
         return sent->granted ? INK_GOOD : INK_DEAD;
+    if (ink == INK_QUIET && diagram->area->is_big) return INK_STRONG; /* differ from the wire */
     bool is_stale = peer_ink(diagram->model, sent->from) == INK_STALE_LEADER;
     return ink == INK_LEADER && is_stale ? INK_STALE_LEADER : ink;
 }
@@ -204,6 +205,7 @@ static void paint_tail(const struct diagram *diagram, const struct drawn_message
     /* a cell is twice as high as it is wide */
     struct point head = wire_cell(&message->wire, message->step);
     int length = wire_cell(&message->wire, message->step - 1).x == head.x ? 2 : 4;
+    if (diagram->area->is_big) length *= 2;
     wires_put(diagram->wires, &message->wire, message->step - length, message->step,
               message_ink(diagram, message), is_thin ? WIRE_SOLID : WIRE_HEAVY);
 }

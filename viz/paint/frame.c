@@ -134,8 +134,8 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     layout->actions = area_part(all, y, 0, roomy, columns);
     /* Writes and the message cover the legend of the timeline, so that no pane moves when they
      * appear. They must not cover the text of a lesson. */
-    int shared = roomy + (view->big_type || view->help || strip > 0 ? 1 : 2);
-    int writes = view->help ? 0 : MIN_OF(writes_rows(view), view->big_type ? 1 : 2);
+    int shared = roomy + (view->help || strip > 0 ? 1 : 2);
+    int writes = view->help ? 0 : MIN_OF(writes_rows(view), 2);
     int message = view->message[0] != L'\0' && !view->prompt.open;
     if (roomy && strip == 0) writes = MIN_OF(writes, shared - 1 - message); /* keep the timeline */
     int covered = writes + message;
@@ -182,7 +182,8 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     layout.tabs = area_part(all, y, 0, !view->big_type && !view->help, all->columns);
     y += layout.tabs.rows;
     layout.pane = area_part(all, y, 0, end - y, all->columns);
-    if (has_side_logs && model->cluster.log_end > 0) {
+    /* also make room for logs that are still empty, so that no badge moves when an entry appears */
+    if (has_side_logs && !cluster_shows_logs(&layout.pane, model)) {
         layout.pane.columns -= MAX_OF(GRID_MIN - 2, all->columns / 4);
         layout.side_logs =
             area_part(all, y, layout.pane.columns, end - y, all->columns - layout.pane.columns);
@@ -292,6 +293,29 @@ static void paint_peers_box(const struct layout *layout)
     put_title(box, 1, "peers", NULL);
 }
 
+/* Draw the cluster diagram or the logs on the whole screen, for a projector. The header has the
+ * color of the cluster's state. */
+static void paint_big_type(const struct layout *layout, const struct model *model,
+                           const struct view *view)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    put_colors(&layout->header, 0, 0, layout->header.columns,
+               cluster->page.violations > 0 ? INK_BAR_BAD
+               : cluster->leader == 0       ? INK_BADGE_CANDIDATE
+                                            : badge_ink(model, cluster->leader));
+    struct area slide = layout->pane;
+    slide.is_big = true;
+    /* in a lesson, the text takes the place of the latest event */
+    if (!strip_is_active(view) && slide.rows > 0) {
+        slide.rows--;
+        struct area latest = area_part(&slide, slide.rows, 0, 1, slide.columns);
+        paint_latest(&latest, model, view);
+    }
+    if (view->pane == PANE_LOG && slide.rows > 2 * (int)cluster->peers)
+        paint_wide_logs(&slide, model, view);
+    else paint_cluster(&slide, model, view);
+}
+
 static void paint_too_small(const struct area *all)
 {
     char text[80];
@@ -318,10 +342,8 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         all.rows -= 2 + layout.actions.rows;
         paint_help(&all, view);
     } else {
-        if (view->big_type) {
-            paint_big_header(&layout.header, model);
-            paint_big_type(&layout.pane, model, view);
-        } else if (layout.side_logs.rows > 0) paint_side_logs(&layout.side_logs, model, view);
+        if (view->big_type) paint_big_type(&layout, model, view);
+        else if (layout.side_logs.rows > 0) paint_side_logs(&layout.side_logs, model, view);
         else if (layout.peers.rows > 0) {
             paint_peers_box(&layout);
             layout.marks_changes = paint_peers(&layout, model, view);

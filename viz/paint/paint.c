@@ -33,7 +33,10 @@ int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t charac
     /* clip to the area (PA2) */
     if (y < 0 || y >= area->rows || x < 0 || x + width > area->columns) return x + width;
     cchar_t cell;
-    setcchar(&cell, text, ink_attributes(area->theme, ink), ink_pair(area->theme, ink), NULL);
+    /* with 8 colors, bold would also change the color */
+    attr_t bold = area->is_big && area->theme->scheme == VIZ_256 ? A_BOLD : 0;
+    setcchar(&cell, text, ink_attributes(area->theme, ink) | bold, ink_pair(area->theme, ink),
+             NULL);
     mvwadd_wch(area->window, area->y + y, area->x + x, &cell);
     return x + width;
 }

@@ -47,6 +47,7 @@ struct area {
     /* list to which drawing functions add mouse targets; NULL: no targets are needed */
     struct hits *hits;
     int y, x, rows, columns;
+    bool is_big; /* big type: text is bold, wires are heavy, and badges and labels are filled */
 };
 enum { SIDE_PANES = 4 };
 enum { CALLOUT_COLUMNS = 3 }; /* the width of a number with which the help marks an area */
@@ -194,10 +195,15 @@ enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3, BADGE_LARGE_COLUMNS = 24, BADGE_L
  * the peer's term and its timer or votes. A large box also describes the peer's log. */
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id);
+/* Draw a badge of at least BADGE_BOX_ROWS rows in big type. */
+void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
+                     uint32_t id);
 /* Draw badges in rows, for clusters that are too large for a circle. */
 void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return the width that the cluster pane needs to show messages. */
 int cluster_columns(uint32_t peers);
+/* Return true if the badges in a cluster pane of this size are large enough to show the logs. */
+bool cluster_shows_logs(const struct area *area, const struct model *model);
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);
 void paint_links(const struct area *area, const struct model *model, const struct view *view);
 void paint_space_time(const struct area *area, const struct model *model, const struct view *view);
@@ -205,17 +211,10 @@ void paint_numbers(const struct area *area, const struct model *model, const str
 void paint_pending(const struct area *area, const struct model *model, const struct view *view);
 void paint_faults(const struct area *area, const struct model *model, const struct view *view);
 void paint_peer(const struct area *area, const struct model *model, const struct view *view);
-/* Draw the peers and their messages in big type, for projectors. */
-void paint_big_type(const struct area *area, const struct model *model, const struct view *view);
 /* Draw each log as a row of wide cells. The area needs two rows per peer, and one more. */
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the newest entries of each log in a narrow area, next to a lesson's cluster diagram. */
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view);
-/* Return true if a lesson is about a few entries, like Figure 8. It has room for the state of each
- * peer, and the marks for next_index and match_index would distract. */
-bool is_short_figure(const struct model *model, const struct view *view);
-/* Give the header the color of the cluster's state, so that it stands out in big type. */
-void paint_big_header(const struct area *area, const struct model *model);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */
 void paint_help_overview(const struct layout *layout, const struct model *model,
                          const struct view *view);

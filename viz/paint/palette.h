@@ -153,11 +153,16 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(DASHED_DIVIDER, L'╎', L':', NULL)                                                            \
     X(HEAVY_RULE, L'━', L'=', NULL)                                                                \
     X(HEAVY_DIVIDER, L'┃', L'H', NULL)                                                             \
-    X(OPEN_TOP, L'┏', L'[', NULL)                                                                  \
-    X(BRACKET_SIDE, L'┃', L'|', NULL)                                                              \
-    X(OPEN_BOTTOM, L'┗', L'[', NULL)                                                               \
-    X(CLOSE_TOP, L'┓', L']', NULL)                                                                 \
-    X(CLOSE_BOTTOM, L'┛', L']', NULL)                                                              \
+    X(HEAVY_TOP_LEFT, L'┏', L'+', NULL)                                                            \
+    X(HEAVY_TOP_RIGHT, L'┓', L'+', NULL)                                                           \
+    X(HEAVY_BOTTOM_LEFT, L'┗', L'+', NULL)                                                         \
+    X(HEAVY_BOTTOM_RIGHT, L'┛', L'+', NULL)                                                        \
+    X(HEAVY_BRANCH_DOWN, L'┳', L'+', NULL)                                                         \
+    X(HEAVY_BRANCH_UP, L'┻', L'+', NULL)                                                           \
+    X(HEAVY_BRANCH_RIGHT, L'┣', L'+', NULL)                                                        \
+    X(HEAVY_BRANCH_LEFT, L'┫', L'+', NULL)                                                         \
+    X(HEAVY_CROSS, L'╋', L'+', NULL)                                                               \
+    X(HEAVY_TIMER, L'▆', L'#', NULL)                                                               \
     X(FULL, L'█', L'#', NULL)                                                                      \
     X(UPPER_HALF, L'▀', L'"', NULL)                                                                \
     X(LOWER_HALF, L'▄', L'o', NULL)                                                                \

@@ -13,8 +13,16 @@ static const struct badge_size {
     { BADGE_LARGE_ROWS, BADGE_COLUMNS, 1, 4 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
     { 1, BADGE_COLUMNS, 1, 1 },
+}, big_sizes[] = {
+    { 12, 46, 3, 14 },
+    { 8, 36, 2, 12 },
+    { 5, 28, 2, 10 },
+    { BADGE_BOX_ROWS, 22, 1, 6 },
+    { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
+    { 1, BADGE_COLUMNS, 1, 1 },
 };
-enum { SPREAD_MAX = 44 }; /* the greatest distance between neighbors in a band, in columns */
+/* the greatest distance between neighbors in a band, in columns, unless the badges are very wide */
+enum { SPREAD_MAX = 44 };
 
 static bool are_apart(struct rectangle a, struct rectangle b, const struct badge_size *size)
 {
@@ -67,7 +75,8 @@ static bool place_band(struct placement *placement, peer_set side, struct rectan
                        const struct badge_size *size)
 {
     int count = (int)peer_count(side), columns = band.columns - size->columns, i = 0;
-    int spread = count > 1 ? MIN_OF((columns - 2) / (count - 1), SPREAD_MAX) : 0;
+    int spread_max = size->columns > BADGE_LARGE_COLUMNS ? 2 * size->columns : SPREAD_MAX;
+    int spread = count > 1 ? MIN_OF((columns - 2) / (count - 1), spread_max) : 0;
     int spare = band.rows - size->rows;
     int rise = count > 2 && spare > size->rows ? MIN_OF(spare, size->rows + 3) : 0;
     /* round away from the wall, unless wires need the row below the badges */
@@ -123,13 +132,14 @@ static bool find_sides(const struct cluster_state *cluster, struct placement *pl
     return placement->sides > 1 && peer_count(placement->side[1]) > 1;
 }
 
-bool placement_choose(const struct cluster_state *cluster, int rows, int columns,
+bool placement_choose(const struct cluster_state *cluster, int rows, int columns, bool is_big,
                       struct placement *placement)
 {
     struct rectangle room = { 0, 0, rows, columns };
     if (cluster->peers > PLACED_MAX) return false;
     bool has_sides = find_sides(cluster, placement);
-    for (const struct badge_size *size = sizes; size < sizes + COUNT(sizes); size++)
+    const struct badge_size *end = is_big ? big_sizes + COUNT(big_sizes) : sizes + COUNT(sizes);
+    for (const struct badge_size *size = is_big ? big_sizes : sizes; size < end; size++)
         if (has_sides ? place_bands(placement, room, size)
                       : place_circle(placement, cluster->peers, room, size, true) ||
                             place_circle(placement, cluster->peers, room, size, false))

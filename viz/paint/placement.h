@@ -18,7 +18,7 @@ struct placement {
 };
 
 /* Place the largest badges that fit in an area of the given size. Return false if none fit. */
-bool placement_choose(const struct cluster_state *cluster, int rows, int columns,
+bool placement_choose(const struct cluster_state *cluster, int rows, int columns, bool is_big,
                       struct placement *placement);
 
 #endif

@@ -1,6 +1,6 @@
 /* viz/paint/wide_logs.c - the logs as rows of wide cells, like Figure 7 of the Raft paper. Lessons
  * use them, and so does big type if the log pane is selected. */
-#include "viz/paint/big_font.h"
+#include "viz/paint/paint.h"
 
 #include "viz/model/entries.h"
 #include "viz/model/repair.h"
@@ -12,12 +12,15 @@
 
 enum { LEFT = 8 /* width of a peer's name */, CELLS_MIN = 12, WIDTH_MIN = 6 };
 enum { CELLS_SHORT = 5, STATE_COLUMNS = 30 /* width of a peer's role, term and vote */ };
+enum { CELLS_SHORT_MIN = 3, TALL_ROWS = 3, TALLEST_ROWS = 5 };
+enum { WORDY_WIDTH = 20 }; /* a cell of this width has room for the word "term" and a command */
 
 struct cells {
     uint64_t first; /* the first visible index */
     int left;       /* the column of the first cell */
     int width;      /* width of a cell, including the gap after it */
-    bool is_big;    /* the terms are in big type */
+    bool is_hollow; /* uncommitted entries have brackets, but no background */
+    bool has_commands;
 };
 
 /* Return the part of a row that belongs to an index. It is empty if the index is not visible. */
@@ -36,36 +39,34 @@ static void put_centered(const struct area *cell, enum ink ink, const char *text
              text);
 }
 
-/* Draw a filled cell. If it has three rows, it fills half of the first and the last. */
+/* Draw a filled cell. If it has several rows, it fills only half of the first and the last. */
 static void put_filled(const struct area *cell, enum ink ink, const char *text)
 {
-    put_fill(cell, cell->rows / 2, 0, cell->columns, ink, L' ');
+    int edge = cell->rows > 1;
+    for (int y = edge; y < cell->rows - edge; y++) put_fill(cell, y, 0, cell->columns, ink, L' ');
     put_centered(cell, ink, text);
-    if (cell->rows < BIG_ROWS) return;
-    put_edge(cell, 0, ink, GLYPH_LOWER_HALF);
-    put_edge(cell, 2, ink, GLYPH_UPPER_HALF);
+    if (!edge || cell->theme->scheme != VIZ_256 || cell->theme->ascii) return;
+    put_fill(cell, 0, 0, cell->columns, ink_of_edge(ink),
+             glyph_char(cell->theme, GLYPH_LOWER_HALF));
+    put_fill(cell, cell->rows - 1, 0, cell->columns, ink_of_edge(ink),
+             glyph_char(cell->theme, GLYPH_UPPER_HALF));
 }
 
-/* Draw an uncommitted entry: in brackets, and in a box if the cell has three rows. */
-static void put_hollow(const struct area *cell, enum ink ink, uint64_t term)
+/* Draw an entry in the color of its term, so that equal entries look alike in all logs. Brackets
+ * mark an uncommitted entry. */
+static void paint_entry(const struct area *cell, const struct cells *cells,
+                        const struct model *model, uint32_t id, uint64_t index, uint64_t term)
 {
-    char text[32];
-    struct area box = *cell;
-    box.columns += box.columns > 0 && box.columns % 2 == 0; /* centers a single digit */
-    if (box.rows == BIG_ROWS) put_box(&box, ink);
-    snprintf(text, sizeof(text), "[%" PRIu64 "]", term);
-    put_centered(&box, ink, text);
-}
-
-/* Draw an entry in big type. It also takes half of the row above the cell. */
-static void put_big_cell(const struct area *cell, enum ink ink, uint64_t term, bool is_committed)
-{
-    struct area around = area_part(cell, -1, 0, cell->rows + 1, cell->columns);
-    if (is_committed) put_edge(&around, 0, ink, GLYPH_LOWER_HALF);
-    else if (cell->columns >= WIDTH_MIN) put_brackets(&around, ink);
-    for (int y = 0; y < cell->rows && is_committed; y++)
-        put_fill(cell, y, 0, cell->columns, ink, L' ');
-    put_big_number(cell, ink, 1, term);
+    char text[128];
+    struct out out = { .text = text, .size = sizeof(text) };
+    bool is_committed = index <= model->cluster.peer[id].page.commit_index;
+    const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
+    out_add(&out, is_committed ? "%s%" PRIu64 : "[%s%" PRIu64 "]",
+            cells->has_commands && cells->width >= WORDY_WIDTH ? "term " : "", term);
+    if (command != NULL && (int)(strlen(text) + strlen(command)) + 2 <= cell->columns)
+        out_add(&out, "  %s", command);
+    if (cells->is_hollow && !is_committed) put_centered(cell, ink_of_term(term), text);
+    else put_filled(cell, ink_of_committed(term), text);
 }
 
 static void paint_log(const struct area *row, const struct cells *cells, const struct model *model,
@@ -86,13 +87,7 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
         }
         if (found == ENTRY_MISSING)
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
-        if (found != ENTRY_PRESENT) continue;
-        bool is_committed = index <= model->cluster.peer[id].page.commit_index;
-        snprintf(text, sizeof(text), "%" PRIu64, term);
-        enum ink ink = is_committed ? ink_of_committed(term) : ink_of_term(term);
-        if (cells->is_big) put_big_cell(&cell, ink, term, is_committed);
-        else if (is_committed) put_filled(&cell, ink, text);
-        else put_hollow(&cell, ink, term);
+        if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
     }
 }
 
@@ -104,7 +99,7 @@ static void paint_indexes(const struct area *area, int y, struct cells *cells, u
     uint64_t count = (uint64_t)(MAX_OF(area->columns - cells->left, 0) / cells->width);
     cells->first = log_end > count ? log_end - count + 1 : 1;
     put_text(&titles, 0, MAX_OF(cells->left - LEFT + 1, 0), INK_TITLE, "index");
-    if (log_end == 0) put_text(&titles, 0, cells->left + 1, INK_QUIET, "(all logs are empty)");
+    if (log_end == 0) put_text(&titles, 0, cells->left + 1, INK_QUIET, "(no entries)");
     for (uint64_t index = cells->first; index <= log_end; index++) {
         struct area cell = cell_of(&titles, cells, index);
         snprintf(text, sizeof(text), "%" PRIu64, index);
@@ -122,9 +117,11 @@ static void paint_marks(const struct area *row, const struct cells *cells,
     const struct follower_progress *follower = &cluster->peer[cluster->leader].page.followers[id];
     struct area match = cell_of(row, cells, follower->match_index);
     struct area next = cell_of(row, cells, follower->next_index);
-    next.columns += next.columns > 0 && next.columns % 2 == 0; /* as wide as a hollow cell */
     put_filled(&match, INK_BADGE, match.columns > 6 ? "o match" : "o");
-    put_filled(&next, INK_CAPTION, next.columns > 5 ? "^ next" : "^next");
+    put_filled(&next, INK_CAPTION,
+               next.columns > 11  ? "^ next_index"
+               : next.columns > 5 ? "^ next"
+                                  : "^next");
 }
 
 /* Draw the newest messages between the leader and a follower in `row`, and the leader's open
@@ -136,12 +133,14 @@ static void paint_repair(const struct area *row, const struct area *marks,
     char text[32];
     struct repair repair = repair_describe(cluster, id);
     struct area probed = cell_of(marks, cells, repair.probed_index);
-    snprintf(text, sizeof(text), "= %" PRIu64 "?", repair.probed_term);
-    put_centered(&probed, INK_STRONG, text);
-    for (uint32_t i = 0, x = LEFT; i < repair.count; i++) {
+    int length = snprintf(text, sizeof(text), "term %" PRIu64 "?", repair.probed_term);
+    if (probed.columns > 0 && length > probed.columns) /* extend it, away from the next mark */
+        probed = area_part(&probed, 0, probed.columns - length, 1, length);
+    put_filled(&probed, ink_of_committed(repair.probed_term), text);
+    for (uint32_t i = 0, x = 1; i < repair.count; i++) {
         const struct repair_line *line = &repair.line[i];
         int end = put_text(row, 0, (int)x, line->is_rejection ? INK_BADGE_DEAD : INK_CAPTION,
-                           " %u > %u ", line->from, line->to);
+                           " %u to %u ", line->from, line->to);
         x = (uint32_t)put_text(row, 0, end, line->is_rejection ? INK_BAD : INK_STRONG, " %s  ",
                                line->text);
     }
@@ -167,17 +166,41 @@ static bool is_repaired_first(const struct cluster_state *cluster, uint32_t id)
     return id != 0 && id != cluster->leader;
 }
 
-/* Draw "was 2" below each entry that has recently replaced an entry of term 2. */
+/* Below each entry that has recently replaced another one, describe the old entry. */
 static void paint_overwritten(const struct area *row, const struct cells *cells,
                               const struct model *model, uint32_t id)
 {
-    char text[32];
+    char text[128];
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         struct area cell = cell_of(row, cells, index);
         uint64_t term = entries_overwritten_term(model, id, index);
-        snprintf(text, sizeof(text), "was %" PRIu64, term);
-        if (term != 0) put_filled(&cell, INK_BADGE_DEAD, text);
+        if (term == 0) continue;
+        const char *command = entries_text(model->texts, id, index, term);
+        if (command == NULL) snprintf(text, sizeof(text), "was term %" PRIu64, term);
+        else if (cells->width < WORDY_WIDTH) snprintf(text, sizeof(text), "was %s", command);
+        else snprintf(text, sizeof(text), "was term %" PRIu64 "  %s", term, command);
+        put_filled(&cell, INK_BADGE_DEAD, text);
     }
+}
+
+/* If peers have overwritten an entry at the last index, say what this means for its client. */
+static void paint_outcome(const struct area *area, const struct model *model)
+{
+    struct entry_copies found[ENTRIES_AT_MAX];
+    uint32_t count = entries_at(model, model->cluster.log_end, found);
+    if (count == 0 || found[count - 1].deleted == 0 || found[count - 1].text == NULL) return;
+    const struct entry_copies *old = &found[count - 1];
+    bool was_committed = false;
+    for (uint32_t i = 0; i < count; i++)
+        was_committed = was_committed || (found[i].term == old->term && found[i].committed != 0);
+    /* after a violation, restarted peers may have forgotten that the entry was committed */
+    if (!was_committed && model->cluster.page.violations > 0) return;
+    char text[256];
+    snprintf(text, sizeof(text),
+             was_committed ? "%s was committed, so its client got an ok. Now this write is lost."
+                           : "%s was never committed, so its client got no ok.",
+             old->text);
+    put_wrapped(area, 0, was_committed ? INK_BAD : INK_STRONG, text);
 }
 
 /* Draw a list of peers, such as "yes 4 5", in the second row. Draw nothing if the list is empty.
@@ -221,7 +244,9 @@ static void paint_role(const struct area *row, const struct model *model, uint32
     put_text(row, 0, 1, peer_ink(model, id), "%s", word);
 }
 
-bool is_short_figure(const struct model *model, const struct view *view)
+/* Return true if a lesson is about a few entries, like Figure 8. It has room for the state of each
+ * peer, and the marks for next_index and match_index would distract. */
+static bool is_short_figure(const struct model *model, const struct view *view)
 {
     return strip_is_active(view) && strip_watched_peer(view) == 0 &&
            model->cluster.log_end <= CELLS_SHORT;
@@ -233,28 +258,33 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     bool is_short = is_short_figure(model, view), has_watched = strip_watched_peer(view) != 0;
     uint32_t watched = find_watched(model, view);
     peer_set shown = peers_up_to(cluster->peers);
-    if (area->rows <= (BIG_ROWS + view->big_type) * (int)cluster->peers &&
+    /* the rows for the indexes and, if there is room, for the messages of a repair */
+    int reserved = 1 + (has_watched && area->rows > 2 * (int)cluster->peers + 1);
+    if (area->rows <= TALL_ROWS * (int)cluster->peers &&
         is_repaired_first(cluster, watched)) { /* make room for large cells and the messages */
         shown = peer_bit(cluster->leader) | peer_bit(watched);
         put_text(area, 0, 1, INK_QUIET, "showing only the leader and peer %u", watched);
+        reserved += 2;
     }
-    int peers = (int)peer_count(shown), pitch = MIN_OF((area->rows - 1) / peers, BIG_ROWS + 2);
-    struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : LEFT };
-    cells.width =
-        MAX_OF((area->columns - cells.left) / (is_short ? CELLS_SHORT : CELLS_MIN), WIDTH_MIN);
-    char text[24];
-    snprintf(text, sizeof(text), "%" PRIu64, cluster->term);
-    int spare = area->rows - 1 - pitch * peers, y = MAX_OF(spare - 1, 0) / 2;
-    cells.is_big =
-        view->big_type && pitch > BIG_ROWS + (spare == 0) && big_width(text, 1) < cells.width;
-    paint_indexes(area, y, &cells, cluster->log_end);
-    y += 1 + cells.is_big;
+    int peers = (int)peer_count(shown);
+    int pitch = MIN_OF((area->rows - reserved) / peers, TALLEST_ROWS + 2);
+    int rows = pitch > TALLEST_ROWS ? TALLEST_ROWS : pitch >= TALL_ROWS ? TALL_ROWS : 1;
+    struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : LEFT,
+                           .has_commands = is_short };
+    int count = is_short ? MAX_OF((int)cluster->log_end, CELLS_SHORT_MIN) : CELLS_MIN;
+    cells.width = MAX_OF((area->columns - cells.left) / count, WIDTH_MIN);
+    int y = MAX_OF(area->rows - 2 - pitch * peers, 0) / 2;
+    if (peers < (int)cluster->peers) y = MAX_OF(y, 1); /* below the note */
+    paint_indexes(area, y++, &cells, cluster->log_end);
+    struct area logs = area_part(area, y + rows / 2, 0, area->rows - y - rows / 2, area->columns);
+    struct area unused = cell_of(&logs, &cells, cluster->log_end + 1);
+    if (is_short) paint_outcome(&unused, model);
     struct area marks[PEER_MAX + 1] = { 0 };
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         if (!peer_in(shown, id)) continue;
-        struct area row = area_part(area, y, 0, pitch < BIG_ROWS ? 1 : BIG_ROWS, area->columns);
+        struct area row = area_part(area, y, 0, rows, area->columns);
         struct area state = area_part(area, y + row.rows / 2, LEFT, 2, STATE_COLUMNS - 1);
-        marks[id] = area_part(area, y + (is_short ? row.rows / 2 + 1 : MIN_OF(pitch - 1, row.rows)),
+        marks[id] = area_part(area, y + (is_short ? MAX_OF(rows - 1, 1) : MIN_OF(pitch - 1, rows)),
                               0, 1, area->columns);
         paint_log(&row, &cells, model, view, id);
         if (is_short) paint_state(&state, model, id);
@@ -277,7 +307,7 @@ void paint_side_logs(const struct area *area, const struct model *model, const s
     int peers = (int)model->cluster.peers, pitch = area->rows > 2 * peers ? 2 : 1;
     int y = MAX_OF(area->rows + 1 - pitch * peers, 0) / 2;
     put_text(area, y - 1, 0, INK_STRONG, "logs");
-    struct cells cells = { .left = 6, .width = model->cluster.term > 9 ? 5 : 4 };
+    struct cells cells = { .left = 6, .width = model->cluster.term > 9 ? 5 : 4, .is_hollow = true };
     paint_indexes(area, y++, &cells, model->cluster.log_end);
     for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {
         struct area row = area_part(area, y, 0, 1, area->columns);

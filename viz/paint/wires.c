@@ -23,7 +23,7 @@ enum {
 };
 enum { LENGTH_MIN = 6 }; /* a message needs some room to move */
 enum { DETOUR_MAX = 4 }; /* how far a wire may go beyond its ends, in cells */
-enum { PORTS_PER_HALF = 3, PORT_GAP = 3, PORTS_MAX = 32 };
+enum { PORTS_PER_HALF = 3, PORT_GAP = 3, PORTS_MAX = 36 };
 
 struct wire_cell {
     peer_set common_ends; /* the peers at which all wires in this cell end */
@@ -312,15 +312,35 @@ static enum glyph glyph_of(unsigned arms, enum wire_style style)
     }
 }
 
+/* Return the glyph of a solid wire in big type. */
+static enum glyph heavy_glyph_of(unsigned arms)
+{
+    switch (arms) {
+    case DOWN | RIGHT: return GLYPH_HEAVY_TOP_LEFT;
+    case DOWN | LEFT: return GLYPH_HEAVY_TOP_RIGHT;
+    case UP | RIGHT: return GLYPH_HEAVY_BOTTOM_LEFT;
+    case UP | LEFT: return GLYPH_HEAVY_BOTTOM_RIGHT;
+    case HORIZONTAL | DOWN: return GLYPH_HEAVY_BRANCH_DOWN;
+    case HORIZONTAL | UP: return GLYPH_HEAVY_BRANCH_UP;
+    case VERTICAL | RIGHT: return GLYPH_HEAVY_BRANCH_RIGHT;
+    case VERTICAL | LEFT: return GLYPH_HEAVY_BRANCH_LEFT;
+    case VERTICAL | HORIZONTAL: return GLYPH_HEAVY_CROSS;
+    default: return glyph_of(arms, WIRE_HEAVY);
+    }
+}
+
 void wires_put(const struct wires *wires, const struct wire *wire, int first, int last,
                enum ink ink, enum wire_style style)
 {
+    /* in ASCII, a heavy wire would look like a wall */
+    bool is_big = wires->area->is_big && !wires->area->theme->ascii && style != WIRE_DASHED;
     for (int step = MAX_OF(first, 1); step <= MIN_OF(last, wire_length(wire)); step++) {
         struct point p = wire_cell(wire, step);
         const struct wire_cell *cell = &wires->cell[index_of(wires, p)];
         /* if unrelated wires cross, one passes over the other */
         unsigned arms = cell->common_ends != 0 ? cell->arms : arms_at(wire, step);
-        put_glyph(wires->area, p.y, p.x, ink, glyph_of(arms, style));
+        put_glyph(wires->area, p.y, p.x, ink,
+                  is_big ? heavy_glyph_of(arms) : glyph_of(arms, style));
     }
 }
 

@@ -58,7 +58,7 @@
     X(PANE_BACK, "", "shift+tab", NULL, NULL, "show the previous pane")                            \
     X(ZOOM, "z", "z", "zoom", NULL, "enlarge the pane to the whole screen, or restore it")         \
     X(BIG_TYPE, "b", "b", "big", NULL,                                                             \
-      "turn big type on or off; for a projector, also enlarge the terminal's font")                \
+      "big type: only the diagram or the logs, in bold; also enlarge the terminal's font")         \
     X(PAGE_UP, "", "pgup", NULL, NULL, "move up one page in the pane")                             \
     X(PAGE_DOWN, "", "pgdn", NULL, NULL, "move down one page in the pane")                         \
     X(ROUTINE, "f", "f", "detail", NULL,                                                           \

@@ -64,7 +64,7 @@ struct view {
     bool marks_used; /* a command used the marks, so the next selection clears them */
     enum pane pane;
     bool zoom;         /* the selected pane fills the screen between the header and the timeline */
-    bool big_type;     /* show only the peers, in big type */
+    bool big_type;     /* show only the diagram or the logs, for a projector */
     int rows, columns; /* size of the screen */
     uint64_t entry;    /* the selected log index; 0: the newest one */
     /* the index at which the d key last found diverging logs, or 0 */
