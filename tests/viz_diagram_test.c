@@ -154,7 +154,28 @@ static void many_candidates_show_the_messages_of_one(void **state)
     struct model *model = scene_split_vote();
     assert_shows(model, "only peer 1's requests", true);
     model->cluster.peer[1].page.role = FOLLOWER;
-    assert_shows(model, "only the requests of", false);
+    assert_shows(model, "'s requests", false);
+    free(model);
+    model = scene_led_by(1, 3);
+    for (uint32_t id = 1; id <= 3; id++) model->cluster.peer[id].page.role = CANDIDATE;
+    assert_shows(model, "'s requests", false);
+    free(model);
+}
+
+static void replay_shows_the_candidate_that_it_explains(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(1, 5);
+    for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.role = CANDIDATE;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    model->past = true;
+    view->playback.election.count = 1;
+    view->playback.election.step[0].candidate = 4;
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, "only peer 4's requests"));
+    free(frame);
+    free(view);
     free(model);
 }
 
@@ -165,6 +186,7 @@ int main(void)
         cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
         cmocka_unit_test(wall_says_whether_a_majority_is_running),
+        cmocka_unit_test(replay_shows_the_candidate_that_it_explains),
         cmocka_unit_test(many_candidates_show_the_messages_of_one),
     };
     frames_open();

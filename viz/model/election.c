@@ -28,6 +28,13 @@ struct extent {
 
 /* ---- groups ---- */
 
+/* Return true if this kind of event grants or refuses a vote. */
+static bool is_answer(uint32_t kind)
+{
+    return kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_REJECTED_TERM ||
+           kind == TRACE_VOTE_REJECTED_VOTED || kind == TRACE_VOTE_REJECTED_LOG;
+}
+
 /* If the cluster has a leader with a majority, return the peers that are cut off. */
 static peer_set find_bystanders(const struct cluster_state *state)
 {
@@ -95,8 +102,7 @@ static void add_event(struct groups *groups, const struct trace_event *event, ui
         message_event_decode(event, &message) &&
         (message.kind == MESSAGE_VOTE_REQUEST || message.kind == MESSAGE_VOTE_REPLY);
     if (is_candidacy || event->kind == TRACE_BECAME_LEADER || event->kind == TRACE_STEPPED_DOWN ||
-        event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_VOTE_REJECTED_TERM ||
-        event->kind == TRACE_VOTE_REJECTED_VOTED || event->kind == TRACE_VOTE_REJECTED_LOG) {
+        is_answer(event->kind)) {
         group = find_group(groups, event, true);
         group->peers |= peer_bit(event->self);
         group->position = position;
@@ -254,7 +260,7 @@ static struct out add_step(struct election *election, const struct recording *re
     struct trace_event event = { 0 };
     recording_event(recording, position, &event);
     if (election->count > 1) time_ns = MAX_OF(time_ns, step[-1].time_ns);
-    *step = (struct election_step){ position, MAX_OF(event.time_ns, time_ns), "" };
+    *step = (struct election_step){ position, MAX_OF(event.time_ns, time_ns), "", 0 };
     return (struct out){ step->text, sizeof(step->text), 0 };
 }
 
@@ -296,6 +302,8 @@ static void add_steps(struct election *election, const struct recording *recordi
         struct out out = add_step(election, recording, at, 0);
         recording_show(recording, at, model);
         explain_group(&out, group, &model->cluster);
+        if (is_answer(group->event.kind))
+            election->step[election->count - 1].candidate = group->event.other;
     }
 }
 

@@ -22,7 +22,7 @@ static struct out add_step(struct loss *loss, uint64_t position)
     struct election_step *step = &loss->steps->step[loss->steps->count++];
     for (; step > loss->steps->step && step[-1].position > position; step--) *step = step[-1];
     recording_show(loss->recording, position, loss->model);
-    *step = (struct election_step){ position, loss->model->cluster.time_ns, "" };
+    *step = (struct election_step){ position, loss->model->cluster.time_ns, "", 0 };
     return (struct out){ step->text, sizeof(step->text), 0 };
 }
 

@@ -110,18 +110,23 @@ void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b)
     diagram->wired[b] |= peer_bit(a);
 }
 
-/* If too many peers are active, return the one whose requests are shown: the selected peer if it
- * is active, or else the first active peer. Return 0 to show all requests. A partition shows all,
- * because each side has few wires. So does a recorded event, which may concern any peer. */
+/* If too many peers are active, return the one whose requests are shown: the candidate that the
+ * replay of an election explains, or the selected peer, or else the first active peer. Return 0 to
+ * show all requests. Three peers and the sides of a partition have few wires, so they show all. So
+ * does a recorded event, which may concern any peer. */
 static uint32_t find_focus(const struct diagram *diagram)
 {
-    uint32_t active = 0, focus = 0;
-    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
+    const struct model *model = diagram->model;
+    const struct playback *playback = &diagram->view->playback;
+    bool is_explained = model->past && playback->election.count > 0;
+    uint32_t candidate = is_explained ? playback->election.step[playback->step].candidate : 0;
+    uint32_t active = 0, focus = 0, wanted = candidate != 0 ? candidate : diagram->view->selected;
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
         if (!is_active(diagram, id) || diagram_is_isolated(diagram, id)) continue;
-        if (active++ == 0 || id == diagram->view->selected) focus = id;
+        if (active++ == 0 || id == wanted) focus = id;
     }
-    bool is_event = diagram->model->past && diagram->model->play_ppm == 0;
-    return active > ACTIVE_MAX && diagram->placement.sides == 1 && !is_event ? focus : 0;
+    if (active <= ACTIVE_MAX || model->cluster.peers <= 3 || diagram->placement.sides > 1) return 0;
+    return model->past && model->play_ppm == 0 && focus != candidate ? 0 : focus;
 }
 
 static double slope_between(struct rectangle a, struct rectangle b)

@@ -197,8 +197,8 @@ static void paint_outcome(const struct area *area, const struct model *model)
     if (!was_committed && model->cluster.page.violations > 0) return;
     char text[256];
     snprintf(text, sizeof(text),
-             was_committed ? "%s was committed, so its client got an ok. Now this write is lost."
-                           : "%s was never committed, so its client got no ok.",
+             was_committed ? "%s was committed, so a client could get an ok. Now it is lost."
+                           : "%s was never committed, so no client could get an ok.",
              old->text);
     put_wrapped(area, 0, was_committed ? INK_BAD : INK_STRONG, text);
 }
