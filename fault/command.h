@@ -23,8 +23,8 @@
  * peers or else the selected one, %u > %o the selected link, and %h the selected message in the
  * pending pane.
  * If there is no line, or the selection is missing, the dashboard asks for the arguments.
- *   PEERS    one or more of: a number, leader, follower, candidate, random, minority, majority,
- *            all, rest (fault/selector.h)
+ *   PEERS    one or more of: a number, leader, follower, followers, candidate, random, minority,
+ *            majority, all, rest (fault/selector.h)
  *   PEER     one peer: a number, leader, follower, candidate or random
  *   LINKS    `all` (the default), PEERS > PEERS, or PEERS: all links from and to them
  *   PERCENT  0% to 100%, with up to four decimals (skew: with a sign, -99% to +900%)

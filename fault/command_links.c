@@ -10,18 +10,6 @@ struct link_change {
     uint32_t groups;
 };
 
-static void resolve_groups(struct link_change *change, const struct cluster_view *view,
-                           struct rng *rng)
-{
-    const struct command *command = change->command;
-    peer_set named = 0;
-    change->groups = MIN_OF(command->groups, GROUPS_MAX);
-    for (uint32_t i = 0; i < change->groups; i++) {
-        change->group[i] = selector_resolve(&command->group[i], view, named, rng);
-        named |= change->group[i];
-    }
-}
-
 /* Return the first group that contains `id`, or `groups` if there is none. */
 static uint32_t group_of(const struct link_change *change, uint32_t id)
 {
@@ -74,13 +62,14 @@ static void update_isolated(const struct link_change *change, peer_set *isolated
 uint32_t command_apply_links(const struct command *command, const struct cluster_view *view,
                              struct rng *rng, struct link_table *table)
 {
-    struct link_change change = { .command = command };
+    struct link_change change = { .command = command,
+                                  .groups = MIN_OF(command->groups, GROUPS_MAX) };
     uint32_t changed = 0;
     CHECK(view->peers <= PEER_MAX);
     bool is_cut = command->verb == VERB_CUT || command->verb == VERB_ISOLATE ||
                   command->verb == VERB_PARTITION;
     if (!is_cut && command->verb != VERB_HEAL && !verb_is_link_fault(command->verb)) return 0;
-    resolve_groups(&change, view, rng);
+    selector_resolve_groups(command->group, change.groups, view, rng, change.group);
     update_isolated(&change, &table->isolated);
     for (uint32_t from = 1; from <= view->peers; from++) {
         for (uint32_t to = 1; to <= view->peers; to++) {

@@ -132,19 +132,22 @@ static err_t execute_on_peers(const struct execute_target *target, const struct 
 static void resolve_words(struct command *command, const struct cluster_view *view, struct rng *rng,
                           struct out *chosen)
 {
-    peer_set named = 0;
+    peer_set sets[GROUPS_MAX];
     bool has_choice = false, is_any_empty = false;
     uint32_t groups = MIN_OF(command->groups, GROUPS_MAX);
+    selector_resolve_groups(command->group, groups, view, rng, sets);
+    /* a peer has no link to itself, so "all > 5" is shown as "1 2 3 4 > 5" */
+    for (uint32_t i = 0; i < 2 && groups == 2 && command->verb != VERB_PARTITION; i++)
+        if (peer_count(sets[i]) > 1 && peer_count(sets[1 - i]) == 1) sets[i] &= ~sets[1 - i];
     for (uint32_t i = 0; i < groups; i++) {
         struct selector *group = &command->group[i];
         has_choice |= (group->words & ~(SELECT_BIT(ALL) | SELECT_BIT(REST))) != 0;
-        *group = (struct selector){ .peers = selector_resolve(group, view, named, rng) };
-        named |= group->peers;
+        *group = (struct selector){ .peers = sets[i] };
         is_any_empty |= group->peers == 0;
     }
     for (uint32_t i = 0; has_choice && !is_any_empty && i < groups; i++) {
         if (i > 0) out_add(chosen, command->verb == VERB_PARTITION ? " | " : " > ");
-        else if (groups == 1) out_add(chosen, peer_count(named) == 1 ? "peer " : "peers ");
+        else if (groups == 1) out_add(chosen, peer_count(sets[0]) == 1 ? "peer " : "peers ");
         out_peers(chosen, command->group[i].peers);
     }
 }

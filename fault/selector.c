@@ -30,7 +30,7 @@ static bool accept_name(struct line_parser *line, uint32_t peers, bool first,
     }
     for (uint32_t i = SELECT_SET + 1; i < SELECT_COUNT; i++) {
         if (!line_is(line, select_words[i])) continue;
-        if (i == SELECT_REST && first)
+        if (i == SELECT_REST && first && !memchr(line->next, '>', (size_t)(line->end - line->next)))
             line_error(line, "'rest' needs an earlier group, as in: partition leader | rest");
         selector->words |= 1u << i;
         line_next(line);
@@ -110,8 +110,9 @@ peer_set selector_resolve(const struct selector *selector, const struct cluster_
     peer_set all = peers_up_to(n), set = selector->peers;
     peer_set leader = view->leader == PEER_NONE ? 0 : peer_bit(view->leader);
     if (selector->words & SELECT_BIT(LEADER)) set |= leader;
-    if (selector->words & SELECT_BIT(FOLLOWER))
-        set |= random_peer(all & view->alive & ~view->candidates & ~view->leaders & ~leader, rng);
+    peer_set followers = all & view->alive & ~view->candidates & ~view->leaders & ~leader;
+    if (selector->words & SELECT_BIT(FOLLOWER)) set |= random_peer(followers, rng);
+    if (selector->words & SELECT_BIT(FOLLOWERS)) set |= followers;
     if (selector->words & SELECT_BIT(CANDIDATE))
         set |= random_peer(all & view->alive & view->candidates & ~leader, rng);
     if (selector->words & SELECT_BIT(RANDOM)) set |= random_peer(all, rng);
@@ -121,4 +122,16 @@ peer_set selector_resolve(const struct selector *selector, const struct cluster_
     if (selector->words & SELECT_BIT(ALL)) set |= all;
     if (selector->words & SELECT_BIT(REST)) set |= all & ~named;
     return set & all;
+}
+
+void selector_resolve_groups(const struct selector *groups, uint32_t count,
+                             const struct cluster_view *view, struct rng *rng, peer_set *sets)
+{
+    bool starts_with_rest = count > 0 && (groups[0].words & SELECT_BIT(REST)) != 0;
+    peer_set named = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t at = starts_with_rest ? count - 1 - i : i;
+        sets[at] = selector_resolve(&groups[at], view, named, rng);
+        named |= sets[at];
+    }
 }

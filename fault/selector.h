@@ -12,6 +12,7 @@
     X(SET, "")                                                                                     \
     X(LEADER, "leader")                                                                            \
     X(FOLLOWER, "follower")                                                                        \
+    X(FOLLOWERS, "followers")                                                                      \
     X(CANDIDATE, "candidate")                                                                      \
     X(RANDOM, "random")                                                                            \
     X(MINORITY, "minority")                                                                        \
@@ -27,10 +28,12 @@ enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_COUNT };
  * time a command runs.
  *   leader     the peer that thinks it is the leader, in the highest term; no peer if there is none
  *   follower   one live follower, chosen at random; candidate: one live candidate
+ *   followers  all live followers
  *   random     one peer at random, dead or alive
  *   minority   floor((n-1)/2) random peers, dead or alive; majority: floor(n/2)+1
  *   all        every peer
- *   rest       the peers that no earlier group of the command names; not valid in the first one */
+ *   rest       the peers that no earlier group of the command names; before >, the peers that are
+ *              not named after it */
 struct selector {
     uint32_t words; /* one bit per enum selector_word; the SELECT_SET bit is never set */
     peer_set peers; /* the peers given by number */
@@ -52,9 +55,13 @@ struct cluster_view {
 peer_set selector_resolve(const struct selector *selector, const struct cluster_view *view,
                           peer_set named, struct rng *rng);
 
+/* Resolve the `count` groups of a command into `sets`. */
+void selector_resolve_groups(const struct selector *groups, uint32_t count,
+                             const struct cluster_view *view, struct rng *rng, peer_set *sets);
+
 /* Parse one or more names. `peers` has the same meaning as in command_parse_line. `first` is true
- * for the first group of a command, in which `rest` is not valid. The names end at the end of the
- * line, at | or >, and before any word in `after`. */
+ * for the first group of a command, in which `rest` is valid only before >. The names end at the
+ * end of the line, at | or >, and before any word in `after`. */
 void selector_parse(struct line_parser *line, uint32_t peers, bool first, const char *const *after,
                     size_t after_count, struct selector *selector);
 /* Parse exactly one name for a single peer: a number, leader, follower, candidate or random. */

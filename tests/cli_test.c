@@ -9,7 +9,8 @@
 
 static struct ringside cluster;
 
-#define PEERS "(1..3, leader, follower, candidate, random, minority, majority, all, rest)"
+#define PEERS                                                                                      \
+    "(1..3, leader, follower, followers, candidate, random, minority, majority, all, rest)"
 #define VIEWS                                                                                      \
     "(expected one of: events, cluster, links, pending, peer, lanes, numbers, log, faults)\n"
 #define NO_CLUSTER "no cluster 'main' is running"

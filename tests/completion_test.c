@@ -57,7 +57,7 @@ static const struct {
 } lines[] = {
     { "ringside wat", "watch" },
     { "ringside do resta", "restart" },
-    { "ringside do kill foll", "follower" },
+    { "ringside do kill cand", "candidate" },
     { "ringside do kill leader after-", "after-raft-commit after-send after-snapshot after-write" },
     { "ringside do subs", "subscribe" },
     { "ringside do fail-disk e", "eio enospc" },

@@ -19,7 +19,8 @@ static struct control *control = &cluster.control;
 
 #define LINE(text) text "\n", sizeof(text)
 #define PEER_EXPECTED                                                                              \
-    "expected a peer (1..3, leader, follower, candidate, random, minority, majority, all, rest)"
+    "expected a peer (1..3, leader, follower, followers, candidate, random, minority, majority, "  \
+    "all, rest)"
 #define VERB_EXPECTED "column 1: expected a verb (kill, power-cut, restart, pause, resume, "
 static const struct line_row {
     const char *bytes;

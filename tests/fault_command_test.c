@@ -356,7 +356,8 @@ static void lines_sent_by_keys_can_be_parsed(void **unused)
 
 #define FOUND_END ", found the end of the line"
 #define PEER_EXPECTED                                                                              \
-    "expected a peer (1..5, leader, follower, candidate, random, minority, majority, all, rest)"
+    "expected a peer (1..5, leader, follower, followers, candidate, random, minority, majority, "  \
+    "all, rest)"
 #define ONE_PEER_EXPECTED "expected one peer (1..5, leader, follower, candidate or random)"
 #define VERB_EXPECTED                                                                              \
     "expected a verb (kill, power-cut, restart, pause, resume, timeout, snapshot, cut, isolate, "  \

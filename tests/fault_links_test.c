@@ -39,6 +39,7 @@ static const struct apply_row {
 } apply_rows[] = {
     { "cut 1 > 2", ".x... ..... ..... ..... .....", 1 },
     { "cut 1 > all", ".xxxx ..... ..... ..... .....", 4 },
+    { "cut rest > leader", "..x.. ..x.. ..... ..x.. ..x..", 4 },
     { "cut leader > rest", "..... ..... xx.xx ..... .....", 4 },
     { "cut 1 > 2; cut 1 > 2", ".x... ..... ..... ..... .....", 0 },
     { "isolate 2", ".x... x.xxx .x... .x... .x...", 8 },

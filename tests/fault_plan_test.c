@@ -211,10 +211,12 @@ static const struct bad_row {
     { "expct leader", 1, 1, STATEMENT_EXPECTED ", found 'expct'; did you mean 'expect'?" },
     { "\"kill\" 1", 1, 1, STATEMENT_EXPECTED ", found \"kill\"" },
     { "kill 6", 1, 6,
-      "expected a peer (1..5, leader, follower, candidate, random, minority, majority, all, rest), "
+      "expected a peer (1..5, leader, follower, followers, candidate, random, minority, majority, "
+      "all, rest), "
       "found '6'" },
     { "cluster 3\nkill 4", 2, 6,
-      "expected a peer (1..3, leader, follower, candidate, random, minority, majority, all, rest), "
+      "expected a peer (1..3, leader, follower, followers, candidate, random, minority, majority, "
+      "all, rest), "
       "found '4'" },
     { "cluster", 1, 8, "expected a number of peers (1 to 63), found the end of the line" },
     { "cluster 64", 1, 9, "expected a number of peers (1 to 63), found '64'" },
