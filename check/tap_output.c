@@ -102,11 +102,6 @@ bool tap_is_terminal(const struct tap *tap)
     return isatty(fileno(tap->file));
 }
 
-void tap_yaml_count(struct tap *tap, const char *key, uint64_t count)
-{
-    if (count > 0 || !tap_is_terminal(tap)) tap_yaml_number(tap, key, count);
-}
-
 void tap_yaml_null(struct tap *tap, const char *key)
 {
     fprintf(tap->file, "%*s  %s: null\n", tap->indent, "", key);

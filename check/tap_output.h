@@ -29,8 +29,6 @@ void tap_yaml_lines(struct tap *tap, const char *key, const char *lines);
 void tap_yaml_number(struct tap *tap, const char *key, uint64_t value);
 /* Return true if the output is a terminal, where long summaries push the verdict off the screen. */
 bool tap_is_terminal(const struct tap *tap);
-/* Write a counter. On a terminal, omit it if it is 0. */
-void tap_yaml_count(struct tap *tap, const char *key, uint64_t count);
 void tap_yaml_null(struct tap *tap, const char *key); /* writes "KEY: null" */
 void tap_yaml_end(struct tap *tap);
 

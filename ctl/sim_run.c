@@ -166,7 +166,7 @@ static void print_outcome(const struct sim_options *options, const struct plan *
     snprintf(hash, sizeof(hash), "%016llx", U(outcome->hash));
     tap_yaml_text(tap, "hash", hash);
     for (uint32_t i = RUN_COUNT_COUNT; is_complete && i < COUNT_PRINTED; i++)
-        tap_yaml_count(tap, count_label(i), outcome->counts[i]);
+        tap_yaml_number(tap, count_label(i), outcome->counts[i]);
     tap_yaml_end(tap);
     run_summary_comment(&outcome->summary, tap);
     if (outcome->end != PLAN_DONE) print_failure(outcome, tap);

@@ -89,7 +89,7 @@ static const struct failure_row {
       "sim",
       NULL,
       "cluster 3 seed 1\nwait leader\nkill 1 2\nput a b\n",
-      "peers 1 2 are dead or paused (put a b)",
+      "peers 1 2 are dead or paused; ",
       { "plan line 3: kill 1 2" } },
     { "sim: a recording opens at a failed check",
       "sim",
@@ -320,8 +320,8 @@ static void counters_do_not_hide_the_reason(void **state)
     terminal_open(&terminal, 80, 24, words);
     WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "# recording: ") != NULL));
     assert_int_equal(terminal_close(&terminal), 2);
-    assert_contains(terminal.output, "put_ok: 1");
-    assert_null(strstr(terminal.output, "kills: 0"));
+    assert_contains(terminal.output, "  commits: ");
+    assert_null(strstr(terminal.output, "put_ok"));
     assert_contains(terminal.output, "\n# failed: line 5: ");
     words[0] = "run";
     run(words);

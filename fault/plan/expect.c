@@ -17,11 +17,12 @@ static bool is_leader(const struct expect_view *view, uint32_t id)
 void expect_view_connect(struct expect_view *view, const struct link_table *links)
 {
     for (uint32_t a = 1; a <= view->peers; a++) {
-        view->reaches[a] = 0;
+        view->reaches[a] = view->cut_from[a] = 0;
         for (uint32_t b = 1; b <= view->peers; b++) {
             bool cut = links->rule[a][b].cut != 0 || links->rule[b][a].cut != 0;
             bool live = peer_in(view->live, a) && peer_in(view->live, b);
             if (live && (a == b || !cut)) view->reaches[a] |= peer_bit(b);
+            if (live && a != b && links->rule[b][a].cut != 0) view->cut_from[a] |= peer_bit(b);
         }
     }
 }
@@ -37,11 +38,12 @@ static uint32_t newest_leader(const struct expect_view *view, peer_set among)
     return newest;
 }
 
+/* Return the live peers that think they follow `leader`, whether or not they can reach it. */
 static peer_set followers_of(const struct expect_view *view, uint32_t leader)
 {
     peer_set set = peer_bit(leader);
     for (uint32_t id = 1; id <= view->peers; id++)
-        if (peer_in(view->reaches[leader], id) && view->peer[id].leader == leader &&
+        if (peer_in(view->live, id) && view->peer[id].leader == leader &&
             view->peer[id].term == view->peer[leader].term)
             set |= peer_bit(id);
     return set;
@@ -107,11 +109,44 @@ static void describe_roles(const struct expect_view *view, const char *headline,
     out_add(&out, "dead or paused");
 }
 
+/* Say which cut links separate a leader from the other live peers. */
+static void describe_cuts(const struct expect_view *view, uint32_t leader, struct out *out)
+{
+    peer_set lost = view->live & ~view->reaches[leader], unreached = 0;
+    for (uint32_t id = 1; id <= view->peers; id++)
+        if (peer_in(view->cut_from[id], leader)) unreached |= peer_bit(id);
+    if (unreached == 0) {
+        bool is_alone = view->reaches[leader] == peer_bit(leader);
+        out_add(out, "%s leader %u (", is_alone ? "no ack reaches" : "too few acks reach", leader);
+        out_peers(out, lost);
+        out_add(out, " > %u is cut)", leader);
+        return;
+    }
+    out_add(out, "leader %u cannot reach a majority (", leader);
+    if (view->cut_from[leader] == 0) out_add(out, "%u > ", leader);
+    else out_add(out, "it is cut off from ");
+    out_peers(out, lost);
+    out_add(out, view->cut_from[leader] == 0 ? " is cut)" : ")");
+}
+
+void expect_add_uncommitted(const struct expect_view *view, struct out *out)
+{
+    uint32_t id = newest_leader(view, view->live), copies = 0;
+    const struct expect_peer *leader = &view->peer[id];
+    if (id == 0 || leader->last_index <= leader->commit_index) return;
+    for (uint32_t other = 1; other <= view->peers; other++)
+        copies += peer_in(view->live, other) && view->peer[other].last_term == leader->last_term &&
+                  view->peer[other].last_index >= leader->last_index;
+    out_add(out, "entry %llu is on %u of %u peers, but leader %u has not committed it; ",
+            U(leader->last_index), copies, view->peers, id);
+}
+
 /* Return true if a majority follows `wanted`, or any leader if `wanted` is 0. */
 static bool has_followed_leader(const struct expect_view *view, uint32_t wanted, char *observed,
                                 size_t size)
 {
-    char headline[96];
+    char headline[256];
+    struct out out = { headline, sizeof(headline), 0 };
     uint32_t leader = newest_leader(view, view->live);
     if (leader == 0) {
         uint32_t missing = view->peers - peer_count(view->live | view->starting);
@@ -125,10 +160,16 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
         return false;
     }
     peer_set followers = followers_of(view, leader);
-    if (is_majority(view, followers) && (wanted == 0 || wanted == leader)) return true;
-    snprintf(headline, sizeof(headline), "peer %u leads term %llu, and %u of %u peers agree",
-             leader, U(view->peer[leader].term), peer_count(followers), view->peers);
-    describe_roles(view, headline, observed, size);
+    bool is_followed = is_majority(view, followers & view->reaches[leader]);
+    if (is_followed && (wanted == 0 || wanted == leader)) return true;
+    bool is_cut_off = !is_followed && is_majority(view, view->live) &&
+                      (is_majority(view, followers) || !is_majority(view, view->reaches[leader]));
+    if (is_cut_off) describe_cuts(view, leader, &out);
+    else
+        out_add(&out, "peer %u leads term %llu, and %u of %u peers agree", leader,
+                U(view->peer[leader].term), peer_count(followers), view->peers);
+    if (is_cut_off && followers == view->live) describe(observed, size, "%s", headline);
+    else describe_roles(view, headline, observed, size);
     return false;
 }
 

@@ -13,6 +13,7 @@
 #define FAULT_PLAN_EXPECT_H
 
 #include "base/raft_types.h"
+#include "base/text.h"
 #include "fault/plan/plan.h"
 
 struct expect_peer {
@@ -43,18 +44,22 @@ struct expect_view {
     /* For each peer, the live peers that it can reach, including itself. Two peers cannot reach
      * each other if their link is cut in either direction. */
     peer_set reaches[PEER_MAX + 1];
+    /* For each peer, the other live peers whose links to it are cut. */
+    peer_set cut_from[PEER_MAX + 1];
     /* the state of each peer, which is valid only for live peers */
     struct expect_peer peer[PEER_MAX + 1];
     struct expect_counts counts;
 };
 
-/* Fill view->reaches from view->live and the link rules. */
+/* Fill view->reaches and view->cut_from from view->live and the link rules. */
 void expect_view_connect(struct expect_view *view, const struct link_table *links);
 /* Return true if the expectation is met. `since` contains the totals at the start of the period
  * covered by the step. If the expectation is not met, `observed` receives what was found instead,
  * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */
 bool expect_holds(const struct expect_view *view, const struct step *step,
                   const struct expect_counts *since, char *observed, size_t size);
+/* If the newest leader has not committed its last entry, append how many peers have that entry. */
+void expect_add_uncommitted(const struct expect_view *view, struct out *out);
 /* Return true if the step expects something not to happen. A plan with such a step can pass even if
  * no election takes place. */
 bool expects_absence(const struct step *step);

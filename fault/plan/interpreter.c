@@ -129,7 +129,8 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     if (answer.status != HISTORY_OK) {
         if (answer.status == HISTORY_FAIL && answer.unanswered && step->command->groups > 0)
             interpreter_add_leader(run, text, sizeof(text));
-        else if (answer.unanswered) interpreter_add_missing_leader(run, text, sizeof(text));
+        else if (answer.unanswered)
+            interpreter_explain_timeout(run, answer.reason, text, sizeof(text));
         interpreter_fail_step(run, step, text);
         return true;
     }

@@ -94,7 +94,8 @@ void interpreter_answer_text(const struct command *command, const struct answer 
 /* Extend the message in `text`, which says that a peer is not the leader: name the actual leader,
  * or explain how to wait for one. */
 void interpreter_add_leader(struct interpreter *run, char *text, size_t size);
-/* If no leader has a majority, append the state of the peers to `text`. */
-void interpreter_add_missing_leader(struct interpreter *run, char *text, size_t size);
+/* Write why an operation got no answer: the cause in the cluster, then the client's reason. */
+void interpreter_explain_timeout(struct interpreter *run, const char *reason, char *text,
+                                 size_t size);
 
 #endif

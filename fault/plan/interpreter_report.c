@@ -179,13 +179,17 @@ void interpreter_add_leader(struct interpreter *run, char *text, size_t size)
     else out_add(&out, "; no leader has a majority yet (add `wait leader` before this line)");
 }
 
-void interpreter_add_missing_leader(struct interpreter *run, char *text, size_t size)
+void interpreter_explain_timeout(struct interpreter *run, const char *reason, char *text,
+                                 size_t size)
 {
     struct step step = { .kind = STEP_WAIT, .expect = EXPECT_LEADER };
-    struct out out = { text, size, strlen(text) };
+    struct out out = { text, size, 0 };
     struct expect_view view;
     char seen[256];
     run->backend->observe(run->backend->state, &view);
+    /* the cause comes first, because small screens show only the first phrase */
     if (!view.is_unreported && !expect_holds(&view, &step, &view.counts, seen, sizeof(seen)))
-        out_add(&out, "; %s", seen);
+        out_add(&out, "%s; ", seen);
+    if (!view.is_unreported) expect_add_uncommitted(&view, &out);
+    out_add(&out, "%s", reason[0] != '\0' ? reason : "no answer in time");
 }

@@ -93,12 +93,12 @@ bool run_summary_yaml(const struct run_fields *fields, struct tap *tap)
     tap_yaml_number(tap, "duration_ms", fields->duration_ms);
     tap_yaml_text(tap, "safe", fields->safe);
     tap_yaml_text(tap, "linearizable", fields->linearizable);
-    if ((fields->failure == NULL || fields->failure[0] == '\0') && tap_is_terminal(tap)) {
+    if (tap_is_terminal(tap)) {
         run_summary_main_counts(fields->counts, tap);
         return false;
     }
     for (uint32_t i = 0; i < RUN_COUNT_COUNT; i++)
-        tap_yaml_count(tap, labels[i], fields->counts[i]);
+        tap_yaml_number(tap, labels[i], fields->counts[i]);
     write_latency(summary, "latency_p50_us", summary->p50_ns, tap);
     write_latency(summary, "latency_p99_us", summary->p99_ns, tap);
     write_latency(summary, "latency_max_us", summary->max_ns, tap);

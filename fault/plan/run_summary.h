@@ -82,7 +82,7 @@ struct run_fields {
 enum run_count count_of_operation(enum operation_kind op, enum history_status status);
 /* Add `times` events of one kind to their counter, if there is one. */
 void count_events(uint64_t *counts, enum trace_kind kind, uint64_t times);
-/* Write the common fields into an open YAML block. If the run has passed and the output is a
+/* Write the common fields into an open YAML block. If the output is a
  * terminal, write only the main fields and return false. */
 bool run_summary_yaml(const struct run_fields *fields, struct tap *tap);
 /* Write the few counters that a terminal gets, and say how to get the others. */
