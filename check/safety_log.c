@@ -73,9 +73,10 @@ bool check_commit_quorum(struct safety *safety, const struct trace_event *event)
             "peer %u leads term %llu, but commits index %llu of term %llu by counting replicas",
             event->self, U(event->term), U(event->index), U(event->index_term));
     if (holder_count <= peers / 2)
-        return report_violation(safety, "CQ", first,
-                                "peer %u commits index %llu, but only %u of %u peers have it",
-                                event->self, U(event->index), holder_count, peers);
+        return report_violation(
+            safety, "CQ", first,
+            "peer %u commits index %llu, but only %u of %u peers are known to have it", event->self,
+            U(event->index), holder_count, peers);
     if (peer_in(event->holders, event->self) && disk->known &&
         disk->event.last_index < event->index) {
         const struct trace_event stored = disk->event;

@@ -22,6 +22,15 @@ static const struct proof_row {
     { "the proof of a wrong match_index shows the acknowledgment",
       "ack-own-last",
       { " ack up to " } },
+    { "the proof of a skipped entry shows the request that skipped it",
+      "skip-large-entry",
+      { "3 > 2 append 38..40" } },
+    { "the proof of a vote in the wrong term shows the candidacy",
+      "vote-then-term",
+      { "1 votes for 3 in term 1", "1 becomes candidate in term 2" } },
+    { "the proof of an ignored write error shows the fault",
+      "failed-write-unsaid",
+      { "fail-disk " } },
     { "the proof of a failed expectation shows the open faults and the last rejection",
       "asked-is-contact",
       { "action: kill 1", "action: skew +300% on 3", "2 rejects 3: 3's log is behind" } },
@@ -44,6 +53,54 @@ static void lanes_keep_the_proof(void **state)
         while (line[-1] != '\n') line--;
         assert_memory_equal(line, "▌", strlen("▌"));
     }
+}
+
+/* Return the lanes of a plan that fails with `bug`. */
+static const char *lanes_of(const char *bug, const char *plan)
+{
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", bug, "--record", path, plan);
+    return RUN("play", path, "--lanes", "-").out;
+}
+
+static void proof_marks_the_ack_that_was_counted(void **state)
+{
+    UNUSED(state);
+    const char *text =
+        lanes_of("commit-by-counting",
+                 sandbox_file("a.plan", "cluster 3 seed 1 preset lab\n"
+                                        "load put 20/s keys 1 clients 8\n"
+                                        "at 9ms partition 2 | rest\n"
+                                        "at 1.056s partition 1 | rest\nat 1.16s heal\nwait 2s\n"));
+    assert_contains(text, "▌3 > 1 ack up to 23, term 4");
+    assert_contains(text, " 2 > 1 no match at 23");
+    assert_null(strstr(text, "▌2 > 1 no match"));
+}
+
+static void proof_blames_no_request_for_a_rollback(void **state)
+{
+    UNUSED(state);
+    const char *text = lanes_of("rollback-on-step-down", "plans/bugs/rollback-on-step-down.plan");
+    assert_contains(text, "▌2 steps down");
+    assert_null(strstr(text, "▌1 > 2 append"));
+}
+
+static const struct cause_row {
+    const char *name, *fault, *cause;
+} cause_rows[] = {
+    { "a failed write names the links that lose the acks", "cut rest > leader",
+      "put x 2: no ack reaches leader 5 (1 2 3 4 > 5 is cut); entry 3 is on 5 of 5 peers, but " },
+    { "a failed write says how far its entry got", "drop 100% on followers > leader",
+      "put x 2: entry 3 is on 5 of 5 peers, but leader 5 has not committed it; no answer" },
+};
+
+static void failed_write_states_its_cause(void **state)
+{
+    const struct cause_row *row = *state;
+    char plan[128];
+    snprintf(plan, sizeof(plan), "cluster 5 seed 3\nwait leader\nput x 1\n%s\nput x 2\n",
+             row->fault);
+    assert_contains(RUN("sim", sandbox_file("a.plan", plan)).out, row->cause);
 }
 
 static void lanes_show_the_current_row_in_full(void **state)
@@ -92,9 +149,13 @@ int main(void)
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(lanes_show_the_current_row_in_full),
         IN_SANDBOX_FAILED(small_screen_explains_logs_that_differ),
+        IN_SANDBOX_FAILED(proof_marks_the_ack_that_was_counted),
+        IN_SANDBOX_FAILED(proof_blames_no_request_for_a_rollback),
         IN_SANDBOX_FAILED(exports_mark_the_proof),
     };
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(proof_rows, name, lanes_keep_the_proof, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(cause_rows, name, failed_write_states_its_cause, sandbox_setup,
+                    sandbox_teardown_failed);
     return group_run("proof");
 }

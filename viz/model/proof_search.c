@@ -1,6 +1,7 @@
 /* viz/model/proof_search.c - reads what a violation names, and searches the recording for it. */
 #include "viz/model/proof_search.h"
 
+#include "base/text.h"
 #include "base/trace_text.h"
 #include "viz/model/recording.h"
 
@@ -70,16 +71,48 @@ static void add_last(struct search *search, uint64_t from, uint64_t to, uint32_t
     }
 }
 
-/* Add the last message of a kind that peer `self` has received before position `to`. */
-static void add_last_message(struct search *search, uint64_t to, uint32_t kind, uint64_t self)
+/* Move `*at` back to the previous message that peer `self` has received. Return false if there is
+ * none. */
+static bool previous_message(const struct search *search, uint64_t *at, uint64_t self,
+                             struct message_event *message)
 {
     struct trace_event event;
+    while (*at > 0 && recording_event(search->recording, --*at, &event))
+        if (event.kind == TRACE_RECEIVED && event.self == self &&
+            message_event_decode(&event, message))
+            return true;
+    return false;
+}
+
+/* Add the last append request that peer `self` has received before position `at`, and whose
+ * prevLogIndex is at most `prev_max`. If `term` is not 0, the request must be from that term.
+ * Return false if there is no such request. */
+static bool add_last_request(struct search *search, uint64_t at, uint64_t self, uint64_t term,
+                             uint64_t prev_max)
+{
     struct message_event message;
-    while (to > 0 && recording_event(search->recording, --to, &event)) {
-        if (event.kind != TRACE_RECEIVED || event.self != self) continue;
-        if (!message_event_decode(&event, &message) || message.kind != kind) continue;
-        add(search, to);
-        return;
+    while (previous_message(search, &at, self, &message)) {
+        if (message.kind != MESSAGE_APPEND_REQUEST || message.prev_index > prev_max) continue;
+        if (term != 0 && message.term != term) continue;
+        add(search, at);
+        return true;
+    }
+    return false;
+}
+
+/* For each of the `followers`, add the last reply before position `at` that tells `leader` that
+ * the follower has entry `index`. A rejection never counts. */
+static void add_acks(struct search *search, uint64_t at, uint64_t leader, peer_set followers,
+                     uint64_t index)
+{
+    struct message_event reply;
+    while (followers != 0 && previous_message(search, &at, leader, &reply)) {
+        bool is_snapshot = reply.kind == MESSAGE_SNAPSHOT_REPLY;
+        if (reply.kind != MESSAGE_APPEND_REPLY && !is_snapshot) continue;
+        uint64_t last = is_snapshot ? reply.prev_index : message_event_last_index(&reply);
+        if (!reply.granted || last < index || !peer_in(followers, reply.from)) continue;
+        followers &= ~peer_bit(reply.from);
+        add(search, at);
     }
 }
 
@@ -149,21 +182,30 @@ static void search_recording(struct search *search)
         /* the vote that was counted may be from another term */
         if (event.kind == TRACE_VOTE_COUNTED)
             add_last(search, 0, at, TRACE_VOTE_GRANTED, event.other, event.self);
-        if (event.kind == TRACE_TRUNCATED)
-            add_last_message(search, at, MESSAGE_APPEND_REQUEST, event.self);
-        /* the acknowledgment that completed the majority may be wrong */
+        /* if no leader asked for the deletion, the peer's own change of role caused it */
+        if (event.kind == TRACE_TRUNCATED &&
+            !add_last_request(search, at, event.self, event.term, event.first_index))
+            add_last(search, 0, at, TRACE_STEPPED_DOWN, event.self, 0);
+        /* one of the acknowledgments that the leader counted may be wrong */
         if (event.kind == TRACE_COMMITTED)
-            add_last_message(search, at, MESSAGE_APPEND_REPLY, event.self);
-        if (event.kind == TRACE_CONFLICTING)
+            add_acks(search, at, event.self, event.holders & ~peer_bit(event.self), event.index);
+        if (event.kind == TRACE_CONFLICTING || event.kind == TRACE_COMMITTED)
             add_last(search, 0, at, TRACE_BECAME_LEADER, event.self, 0);
     }
     /* a peer may have forgotten something when it restarted */
     for (size_t i = 0; i < NAMED_MAX && search->peer[i] != 0 && search->count > 0; i++)
         add_last(search, search->found[0], search->end, TRACE_STARTED, search->peer[i], 0);
     /* for these rules, the follower's last append request is usually the cause */
-    if (is_rule(search, "ST") || is_rule(search, "CM") || is_rule(search, "SM") ||
-        (is_rule(search, "PR") && search->index[0] != 0))
-        add_last_message(search, search->end, MESSAGE_APPEND_REQUEST, search->peer[0]);
+    if (is_rule(search, "ST") || is_rule(search, "CM") || is_rule(search, "SM"))
+        add_last_request(search, search->end, search->peer[0], 0, UINT64_MAX);
+    if ((is_rule(search, "LM") || is_rule(search, "PR")) && search->index[0] != 0)
+        add_last_request(search, search->end, search->peer[0], 0,
+                         search->index[0] - is_rule(search, "LM"));
+    /* the second vote may belong to a term that has not been stored yet */
+    if (is_rule(search, "V1") && search->count > 0) {
+        add_last(search, search->found[0], search->end, TRACE_BECAME_CANDIDATE, search->peer[0], 0);
+        add_last(search, search->found[0], search->end, TRACE_VOTE_GRANTED, search->peer[0], 0);
+    }
 }
 
 /* ---- failed plans ---- */
@@ -205,9 +247,10 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     case TRACE_LINKS_CHANGED:
         if (heals_all_links(event)) later->link_commands = LINK_COMMANDS;
         return later->link_commands++ < LINK_COMMANDS;
-    case TRACE_SKEWED:
-    case TRACE_SLOW_DISK:
+    case TRACE_SKEWED: return is_first_of_peer && event->a != PPM;
+    case TRACE_SLOW_DISK: return is_first_of_peer && event->a != 0;
     case TRACE_DISK_FAILED:
+        return is_first_of_peer && (later->kind[TRACE_DISK_RESUMED] & peer) == 0;
     case TRACE_TRUNCATED: return is_first_of_peer;
     case TRACE_INJECTED:
     case TRACE_BECAME_LEADER:
@@ -265,9 +308,34 @@ static void make_rows(struct proof *proof, const struct search *search)
     model_free(model);
 }
 
+/* Add the last command that made a disk fail. A peer that ignores the error does not report it. */
+static void search_disk_fault(struct search *search)
+{
+    struct trace_event event;
+    char text[128];
+    for (uint64_t at = search->end; at > 0 && recording_event(search->recording, --at, &event);) {
+        if (event.kind != TRACE_INJECTED) continue;
+        trace_event_text(&event, text, sizeof(text));
+        if (!text_begins_with_word(text, "fail-disk")) continue;
+        if (strstr(text, " off") == NULL) add(search, at);
+        return;
+    }
+}
+
+/* Add the acknowledgment that has just set the match_index that `text` describes. */
+static void search_match_index(struct search *search, const char *text)
+{
+    uint64_t leader[NAMED_MAX] = { 0 }, follower[NAMED_MAX] = { 0 };
+    read_numbers(text, "leader ", leader);
+    read_numbers(text, "peer ", leader);
+    read_numbers(text, " for peer ", follower);
+    read_numbers(text, " of peer ", follower);
+    if (follower[0] <= PEER_MAX)
+        add_acks(search, search->end, leader[0], peer_bit((uint32_t)follower[0]), 0);
+}
+
 static void search_violation(struct search *search, const char *text)
 {
-    uint64_t leader[NAMED_MAX] = { 0 };
     read_numbers(text, "peer ", search->peer);
     read_numbers(text, "peers ", search->peer);
     read_numbers(text, "leader ", search->peer);
@@ -276,9 +344,8 @@ static void search_violation(struct search *search, const char *text)
     read_numbers(text, " back from ", is_rule(search, "TM") ? search->term : search->index);
     read_numbers(text, " decreased from ", search->index);
     search_recording(search);
-    read_numbers(text, "leader ", leader);
-    if (strstr(text, " match_index ") != NULL) /* an acknowledgment has just set it */
-        add_last_message(search, search->end, MESSAGE_APPEND_REPLY, leader[0]);
+    if (strstr(text, " has stored it only ") != NULL) search_disk_fault(search);
+    if (strstr(text, " match_index ") != NULL) search_match_index(search, text);
 }
 
 /* Fill `proof` for the failure that `text` describes. Return false if its event is missing. */
