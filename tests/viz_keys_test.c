@@ -35,7 +35,7 @@ static const struct key_case {
     { "Tab completes", ":fai\teio\n", "fail-disk eio", PPM },
     { "Tab completes a verb's arguments", ":kill 2 after-w\t\n", "kill 2 after-write ", PPM },
     { "Tab completes names of peers", ":pause le\t\n", "pause leader ", PPM },
-    { "Tab completes the common prefix of several words", ":re\ts\tu\t\n", "resume ", PPM },
+    { "Tab completes the common prefix of several words", ":re\ts\tu\t1\n", "resume 1", PPM },
     { "a filter sends nothing", "/kill\n", "", PPM },
     { "filters are not in the history", "/kill\n:\020get a\n", "get a", PPM },
     { "an empty prompt sends nothing", ":\n", "", PPM },

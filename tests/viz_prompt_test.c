@@ -23,6 +23,13 @@ static const struct prompt_case {
     { "the prompt shows only required arguments", ":drop ", "", ":drop PERCENT\n", CONNECTED },
     { "the prompt suggests nothing if the cursor is before the arguments",
       ":kill 3\001\006\006\006\006", "", ":kill 3\n", CONNECTED },
+    { "a syntax error keeps the line", "1oD0.4\r", "expected a percentage", ":drop 0.4 on 1 > 2\n",
+      CONNECTED },
+    { "the cursor follows the rejected word", ":cut 9 > 2\r\b1", "", ":cut 1 > 2\n", CONNECTED },
+    { "Esc after a syntax error keeps the selected link", "1oDx\r\033D", "",
+      ":drop PERCENT on 1 > 2\n", CONNECTED },
+    { "Esc dismisses an error before it clears the selection", "1o~\033D", "",
+      ":drop PERCENT on 1 > 2\n", CONNECTED },
     { "w writes to the leader that the selected peer can reach", "1w",
       "goes to stale leader 2; for peer 4, end with: on 4", ":put KEY VALUE on 2\n", TWO_LEADERS },
     { "Enter does not use the suggested peer as a value", "1w\n", "", ":put KEY VALUE on 2\n",
@@ -98,6 +105,8 @@ static void link_fault_applies_to_the_selected_link(void **state)
     struct view *view = new_view(model, false);
     type_keys(view, model, "1oD40%\r");
     assert_string_equal(view->outgoing, "drop 40% on 1 > 2");
+    type_keys(view, model, "D40 dup 5\r");
+    assert_string_equal(view->outgoing, "drop 40% dup 5% on 1 > 2");
     free(view);
     free(model);
 }

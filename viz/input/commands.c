@@ -2,6 +2,7 @@
 #include "viz/input/commands.h"
 
 #include "base/text.h"
+#include "viz/input/prompt_keys.h"
 #include "viz/model/recording.h"
 #include "viz/model/summary.h"
 #include "viz/view/lesson_strip.h"
@@ -99,8 +100,9 @@ void commands_track_writes(struct view *view, const struct model *model)
 }
 
 /* If the supervisor refused `line` because its first word is not a verb, replace the reply with a
- * short one. The original reply lists all verbs and fills several lines. */
-static void shorten_reply(const char *line, uint32_t peers, char *reply, size_t size)
+ * short one. The original reply lists all verbs and fills several lines.
+ * Return true if the reply was replaced. */
+static bool shorten_reply(const char *line, uint32_t peers, char *reply, size_t size)
 {
     struct command command;
     struct parse_error error;
@@ -109,12 +111,13 @@ static void shorten_reply(const char *line, uint32_t peers, char *reply, size_t 
     snprintf(copy, sizeof(copy), "%s", line);
     if (command_parse_line(copy, peers, &command, &error) == ERR_OK ||
         error.column != (uint32_t)indent + 1 || strstr(reply, error.text) == NULL)
-        return;
+        return false;
     if (error.suggestion != NULL)
         snprintf(reply, size, "did you mean '%s'? (? lists the commands)", error.suggestion);
     else
         snprintf(reply, size, "unknown command '%.*s' (? lists the commands)", MIN_OF(length, 40),
                  line + indent);
+    return true;
 }
 
 /* If the reply only echoes a command, such as "kill 5", replace it with the command's effect. */
@@ -164,7 +167,10 @@ void commands_show_replies(struct view *view, const struct model *model,
             continue;
         }
         if (done) explain_echo(model->cluster.peers, reply, sizeof(reply));
-        else shorten_reply(view->last_command, model->cluster.peers, reply, sizeof(reply));
+        /* any key clears the message, so an empty one means that the user has moved on */
+        else if (shorten_reply(view->last_command, model->cluster.peers, reply, sizeof(reply)) &&
+                 view->message[0] != L'\0' && !view->prompt.open)
+            prompt_keys_reopen(view, view->last_command, 1, reply);
         if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, reply);
     }
 }

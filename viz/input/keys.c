@@ -152,13 +152,17 @@ void keys_handle(struct view *view, const struct model *model, bool is_function_
     enum view_key found;
     /* resizing needs no action, because each frame uses the current size */
     if (is_function_key && key == KEY_RESIZE) return;
+    bool had_error = view->message[0] != L'\0' && view->message_is_error;
     view->message[0] = L'\0';
     if (view->prompt.open) {
         prompt_keys_handle(view, model, is_function_key, key);
         handle_typed_label(view, model);
+        if (!view->prompt.open) prompt_keys_check(view, model);
         return;
     }
     if (view->help && handle_help_key(view, is_function_key, key)) return;
+    /* Esc first dismisses an error, so that a second attempt acts on the same selection */
+    if (had_error && key_find(is_function_key, key, &found) && found == VIEW_CLEAR) return;
     if (handle_lesson_key(view, model, is_function_key, key)) return;
     /* verb keys are looked up first (KA1) */
     if (!is_function_key && verb_keys_handle(view, model, key)) return;

@@ -9,6 +9,7 @@
 
 #include <ncursesw/curses.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 void prompt_keys_open(struct view *view, const struct model *model, enum verb verb)
@@ -84,6 +85,49 @@ static bool explain_shell_command(struct view *view, const char *line)
         return true;
     }
     return false;
+}
+
+static bool parses(const char *line, uint32_t peers, struct parse_error *error)
+{
+    struct command command;
+    char copy[LINE_MAX_BYTES];
+    snprintf(copy, sizeof(copy), "%s", line);
+    return command_parse_line(copy, peers, &command, error) == ERR_OK;
+}
+
+/* Add the missing % to whole numbers: "drop 40" becomes "drop 40%". A number such as 0.4 stays an
+ * error, because it could be a probability. */
+static void add_percent_signs(char *line, size_t size, uint32_t peers)
+{
+    struct parse_error error;
+    while (!parses(line, peers, &error) && strstr(error.text, "percentage") != NULL) {
+        char *word = line + error.column - 1, *end = word + strspn(word, "+-0123456789");
+        if (end == word || (*end != ' ' && *end != '\0') || strlen(line) + 2 > size) return;
+        memmove(end + 1, end, strlen(end) + 1);
+        *end = '%';
+    }
+}
+
+void prompt_keys_reopen(struct view *view, const char *line, uint32_t column, const char *error)
+{
+    char before[LINE_MAX_BYTES];
+    size_t end = MIN_OF(column - 1, strlen(line));
+    snprintf(before, sizeof(before), "%.*s", (int)(end + strcspn(line + end, " ")), line);
+    prompt_open(&view->prompt, L':', line);
+    view->prompt.cursor = MIN_OF(mbstowcs(NULL, before, 0), view->prompt.length);
+    view_show_message(view, false, error);
+}
+
+void prompt_keys_check(struct view *view, const struct model *model)
+{
+    struct parse_error error;
+    char *line = view->outgoing;
+    if (line[0] == '\0' || view->replay) return;
+    add_percent_signs(line, sizeof(view->outgoing), model->cluster.peers);
+    /* only the supervisor knows all first words, so it reports an unknown one */
+    if (parses(line, model->cluster.peers, &error) || error.column <= strspn(line, " ") + 1) return;
+    prompt_keys_reopen(view, line, error.column, error.text);
+    line[0] = '\0';
 }
 
 void prompt_keys_handle(struct view *view, const struct model *model, bool is_function_key,

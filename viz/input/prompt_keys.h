@@ -13,5 +13,10 @@ void prompt_keys_open(struct view *view, const struct model *model, enum verb ve
 /* Handle a key while the prompt is open. */
 void prompt_keys_handle(struct view *view, const struct model *model, bool is_function_key,
                         wint_t key);
+/* If the line that the user has entered has a syntax error, reopen the prompt instead of sending
+ * the line. */
+void prompt_keys_check(struct view *view, const struct model *model);
+/* Open the prompt with a rejected line and its error. The cursor follows the word at `column`. */
+void prompt_keys_reopen(struct view *view, const char *line, uint32_t column, const char *error);
 
 #endif

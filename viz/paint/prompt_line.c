@@ -134,6 +134,10 @@ static void paint_message(const struct area *area, const struct view *view)
 
 void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view)
 {
+    struct area hint = layout->bottom;
+    hint.y--;
     if (view->prompt.open) paint_input(layout, model, view);
     else if (layout->message.rows > 0) paint_message(&layout->message, view);
+    if (view->prompt.open && view->message_is_error && view->message[0] != L'\0')
+        paint_message(&hint, view);
 }
