@@ -126,6 +126,11 @@ static void messages_and_their_latency_are_counted(void **state)
     assert_int_equal(numbers.delivery_buckets[1][2][0], 25); /* delivered at once */
     assert_int_equal(numbers.delivery_buckets[1][2][4], 25); /* 1 ms: above 512 us */
     assert_int_equal(numbers.delivery_buckets[1][2][5], 25); /* 2 ms: above 1024 us */
+    /* a new rule restarts the histogram of its link */
+    struct trace_event rule;
+    link_rule_encode(&(struct link_rule){ .cut = 1 }, 1, 2, &rule);
+    numbers_event(&numbers, &rule, &cluster);
+    assert_int_equal(numbers.delivery_buckets[1][2][0], 0);
 }
 
 static void messages_to_a_dead_peer_are_counted_as_lost(void **state)

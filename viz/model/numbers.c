@@ -211,6 +211,11 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     switch (event->kind) {
     case TRACE_BECAME_LEADER: count_election(numbers, event); break;
     case TRACE_BECAME_CANDIDATE: start_election(numbers, event); break;
+    case TRACE_RULE: /* old samples would hide the effect of the new rule */
+        if (event->to <= PEER_MAX)
+            memset(numbers->delivery_buckets[event->other][event->to], 0,
+                   sizeof(numbers->delivery_buckets[0][0]));
+        break;
     case TRACE_PROPOSED: add_proposal(numbers, event); break;
     case TRACE_COMMITTED: commit(numbers, event); break;
     case TRACE_STORED:

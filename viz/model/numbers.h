@@ -44,8 +44,8 @@ struct numbers {
         uint32_t self;
     } proposal[NUMBER_PROPOSALS];
     uint64_t committed; /* the highest committed index */
-    /* Histogram of message latencies for each link. The upper bound is 64 us for the first bucket
-     * and doubles with each bucket after that. */
+    /* Histogram of message latencies for each link, since its faults last changed. The upper bound
+     * is 64 us for the first bucket and doubles with each bucket after that. */
     uint32_t delivery_buckets[PEER_MAX + 1][PEER_MAX + 1][NUMBER_BUCKETS];
 };
 

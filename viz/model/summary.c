@@ -297,7 +297,7 @@ static void describe_candidates(struct summary *summary, const struct cluster_st
 void summary_write(const struct cluster_state *state, struct summary *summary)
 {
     peer_set dead = 0, paused = 0, failing = 0, cut = 0, stale = 0;
-    peer_set working = 0;
+    peer_set working = 0, slow = 0;
     uint32_t waiting = 0;
     char still_leads[48];
     for (uint32_t id = 1; id <= state->peers; id++) {
@@ -309,6 +309,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
         if (!alive && peer->process.starts > 0) dead |= peer_bit(id);
         if (stopped && id != state->leader) paused |= peer_bit(id);
         if (fails) failing |= peer_bit(id);
+        else if (alive && peer->control_page.slow_disk_ns > 0) slow |= peer_bit(id);
         if (id == state->leader) continue;
         if (has_role(state, id, LEADER)) stale |= peer_bit(id);
         else if (alive && !can_reach_majority(state, id)) cut |= peer_bit(id);
@@ -329,5 +330,6 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
              "are stale leaders");
     describe(summary, failing, "cannot write to its disk", "cannot write to their disks");
     describe(summary, paused, "is paused", "are paused");
+    describe(summary, slow, "has a slow disk", "have slow disks");
     describe_faulty_links(summary, state);
 }

@@ -180,6 +180,16 @@ static int room_for_minor(const struct model *model, const struct view *view, in
     return MAX_OF(rows - 2 * major, rows / 10); /* most major events need two rows */
 }
 
+bool events_hide_minor(const struct model *model, const struct view *view, int rows)
+{
+    int room = room_for_minor(model, view, rows), minor = 0;
+    for (uint32_t i = 0; room < rows && i < model->feed.count; i++) {
+        const struct feed_line *line = &model->feed.lines[i];
+        minor += !feed_is_frequent(line->event.kind) && !explains_failure(line, model);
+    }
+    return minor > room;
+}
+
 /* Return how many rows one kind of event may use. An isolated peer keeps starting elections, and
  * clients keep writing, but the last fault and election must stay visible. */
 static int room_for_kind(const struct view *view, uint32_t kind, int rows)
@@ -214,7 +224,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
     int minor_rows = room_for_minor(model, view, area->rows);
     if (area->rows <= 0 || area->columns < indent + 8) return;
     size_t width = (size_t)(area->columns - indent - 1);
-    bool is_brief = !view->zoom || area->rows < ROOMY_ROWS, has_gaps = false;
+    bool is_brief = !view->zoom || area->rows < ROOMY_ROWS;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
     for (uint32_t i = model->feed.count;
@@ -224,7 +234,6 @@ void paint_events(const struct area *area, const struct model *model, const stru
         bool frequent = can_be_hidden(line->event.kind), filtered = view->filter[0] != L'\0';
         combined = 1;
         bool minor = !explains_failure(line, model);
-        has_gaps = has_gaps || (minor && minor_rows <= 0 && !feed_is_frequent(line->event.kind));
         if ((frequent && frequent_rows <= 0) || (minor && minor_rows <= 0)) continue;
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
@@ -249,9 +258,7 @@ void paint_events(const struct area *area, const struct model *model, const stru
     }
     if (count == 0 && view->filter[0] != L'\0')
         put_text(area, 0, 1, INK_QUIET, "no event matches /%ls", view->filter);
-    struct area list = area_part(area, has_gaps, 0, area->rows - has_gaps, area->columns);
-    if (has_gaps) put_text(area, 0, 1, INK_QUIET, "minor events are left out; z shows them");
-    paint_sentences(&list, sentences, count, model, width);
+    paint_sentences(area, sentences, count, model, width);
 }
 
 /* Return the newest fault, candidate, split vote, leader change or deleted entry. If there is none,

@@ -38,7 +38,10 @@ static void paint_slider(const struct area *area, int y, enum slider slider,
     put_text(area, y, VALUE, ink, "%s", value);
     paint_bar(area, y, slider, at);
     slider_target(slider, view, target, sizeof(target));
-    put_text(area, y, TARGET, INK_QUIET, "%s", target);
+    if (slider_scope(slider, model, view, value))
+        put_if_fits(area, y, put_text(area, y, TARGET, INK_FAULT, "%s", value), INK_QUIET,
+                    "; keys set %s", target);
+    else put_text(area, y, TARGET, INK_QUIET, "%s", target);
 }
 
 void paint_faults(const struct area *area, const struct model *model, const struct view *view)

@@ -210,8 +210,8 @@ static void paint_tabs(const struct layout *layout, const struct model *model,
 
 /* Starting at column x, report which events are hidden from the events pane. Return false if none
  * are hidden. */
-static bool put_hidden_events(const struct area *area, int x, const struct model *model,
-                              const struct view *view)
+static bool put_hidden_events(const struct area *area, int x, bool hides_minor,
+                              const struct model *model, const struct view *view)
 {
     char count[32];
     int begin = x;
@@ -219,7 +219,8 @@ static bool put_hidden_events(const struct area *area, int x, const struct model
         x = put_wide(area, 0, put_text(area, 0, x, INK_SELECTED, " /"), INK_SELECTED, view->filter);
         x = put_text(area, 0, x, INK_SELECTED, " ");
     }
-    if (view->hide_routine) x = put_text(area, 0, x, INK_QUIET, " routine hidden (f) ");
+    if (hides_minor) x = put_text(area, 0, x, INK_QUIET, " minor events hidden (z) ");
+    else if (view->hide_routine) x = put_text(area, 0, x, INK_QUIET, " routine hidden (f) ");
     if (view->pane == PANE_EVENTS && view->scroll_offset > 0)
         x = put_text(area, 0, x, INK_WARN, " %u newer ", view->scroll_offset);
     if (model->skipped > 0)
@@ -239,7 +240,8 @@ static void paint_boxed_pane(const struct area *box, enum pane pane, const struc
     struct area inside = put_box(box, INK_FAINT);
     struct area edge = area_part(box, 0, 0, 1, box->columns - 1);
     int x = put_title(box, 1, pane_titles[pane], NULL);
-    if (!has_filter(pane) || !put_hidden_events(&edge, x, model, view))
+    bool hides_minor = pane == PANE_EVENTS && events_hide_minor(model, view, inside.rows);
+    if (!has_filter(pane) || !put_hidden_events(&edge, x, hides_minor, model, view))
         put_title(box, 1, pane_titles[pane], pane_rows[pane].subtitle);
     put_hit(box, 0, 1, 1, box->columns, (struct hit){ HIT_PANE, pane, 0 });
     pane_rows[pane].paint(&inside, model, view);
@@ -252,7 +254,9 @@ static void paint_panes(const struct layout *layout, const struct model *model,
     paint_tabs(layout, model, view);
     if (layout->has_boxes) paint_boxed_pane(pane, view->pane, model, view);
     else {
-        int y = has_filter(view->pane) && put_hidden_events(pane, 0, model, view);
+        bool hides_minor =
+            view->pane == PANE_EVENTS && events_hide_minor(model, view, pane->rows - 1);
+        int y = has_filter(view->pane) && put_hidden_events(pane, 0, hides_minor, model, view);
         struct area body = area_part(pane, y, 0, pane->rows - y, pane->columns);
         pane_rows[view->pane].paint(&body, model, view);
     }

@@ -5,10 +5,10 @@
 #include "base/text.h"
 #include "fault/command.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 5 };
+enum { DETAILS_ROWS = 8 }; /* the selected link needs these rows for its counters and a few bars */
 
 /* Format a link's faults compactly: "cut", "5%", "20ms", or the name of another fault. */
 static const char *rule_summary(const struct link_rule *rule, char text[32])
@@ -131,24 +131,27 @@ static int paint_warning(const struct area *area, int y, const struct model *mod
     if (cluster->election_min_ns == 0 || worst_ns < cluster->election_min_ns) return y;
     time_print(worst_ns, trip, sizeof(trip));
     time_print(cluster->election_min_ns, timer, sizeof(timer));
-    put_text(area, y, 1, INK_WARN, "round trips take up to %s, but election timeouts start at %s",
+    put_text(area, y, 1, INK_WARN,
+             area->columns >= 70 ? "round trips take up to %s, but election timeouts start at %s"
+                                 : "round trip %s, but election timeout %s",
              trip, timer);
     return y + 1;
 }
 
-/* Draw a histogram of message latencies. The upper bound doubles from each bucket to the next. */
-static void paint_latencies(const struct area *area, int y,
-                            const uint32_t latencies[NUMBER_BUCKETS])
+/* Draw a histogram of message latencies. The upper bound doubles from each bucket to the next. If
+ * there are too few rows, the fastest buckets share one. */
+static void paint_latencies(const struct area *area, int y, const uint32_t buckets[NUMBER_BUCKETS])
 {
     enum { BAR = 7 };
-    uint32_t max_count = 0;
-    uint64_t total = 0;
-    for (int i = 0; i < NUMBER_BUCKETS; i++) {
-        max_count = MAX_OF(max_count, latencies[i]);
-        total += latencies[i];
+    uint64_t latencies[NUMBER_BUCKETS] = { 0 }, max_count = 0, total = 0;
+    for (int i = NUMBER_BUCKETS - 1, rows = 0, into = i; i >= 0; i--) {
+        if (buckets[i] > 0 && rows++ < area->rows - y) into = i;
+        latencies[into] += buckets[i];
+        max_count = MAX_OF(max_count, latencies[into]);
+        total += buckets[i];
     }
     int x = put_text(area, y, 1, INK_TITLE, "took");
-    if (total == 0) put_text(area, y, x + 2, INK_QUIET, "no messages have arrived yet");
+    if (total == 0) put_text(area, y, x + 2, INK_QUIET, "no messages since the link last changed");
     for (int i = 0, row = 0; total > 0 && i < NUMBER_BUCKETS; i++) {
         char time[32];
         if (latencies[i] == 0) continue;
@@ -157,11 +160,11 @@ static void paint_latencies(const struct area *area, int y,
                    sizeof(time));
         x = put_text(area, y + row, 7, INK_QUIET, "%s%-6s", i + 1 < NUMBER_BUCKETS ? "< " : "> ",
                      time);
-        int bar = (int)((uint64_t)latencies[i] * BAR * 4 / max_count);
+        int bar = (int)(latencies[i] * BAR * 4 / max_count);
         for (int c = 0; c < MAX_OF(bar, 1); c++)
             put_glyph(area, y + row, x + c, INK_TIMER, GLYPH_TIMER);
         put_text(area, y + row++, x + BAR * 4 + 1, INK_QUIET, "%.1f%%",
-                 100.0 * latencies[i] / (double)total);
+                 100.0 * (double)latencies[i] / (double)total);
     }
 }
 
@@ -170,23 +173,42 @@ static void paint_link_details(const struct area *area, int y, const struct mode
                                uint32_t from, uint32_t to)
 {
     const struct model_link *link = &model->cluster.link[from][to];
-    char rule[128], a[32], b[32], c[32], d[32] = "-";
+    bool is_paused = model->cluster.peer[to].process.paused;
+    const struct {
+        const char *label;
+        uint64_t count;
+    } counters[] = {
+        { "sent", link->sent },
+        { "arrived", link->delivered },
+        { "in flight", link->held },
+        { "lost", link->dropped },
+        { "dropped", link->lost },
+        { "lost to a cut", link->cut },
+        { "corrupted", link->corrupted },
+        { "ring full", link->refused },
+        { "peer down", link->down },
+        { "duplicated", link->duplicated },
+        { "unread bytes", model->past || !is_paused ? 0 : link->queued_bytes },
+    };
+    char rule[128], count[32];
     int x = put_text(area, y, 1, INK_SELECTED, "link %u > %u", from, to);
     text_rule(&link->rule, rule, sizeof(rule));
     put_text(area, y++, x + 2, link->rule.cut ? INK_DEAD : INK_FAULT, "%s",
              rule[0] != '\0' ? rule : "no faults");
-    if (!model->past) snprintf(d, sizeof(d), "%" PRIu64 " B", link->queued_bytes);
-    put_text(area, y++, 1, INK_PLAIN,
-             "sent %s, arrived %s, duplicated %s, unread %s, in flight %llu",
-             text_short(link->sent, a), text_short(link->delivered, b),
-             text_short(link->duplicated, c), d, U(link->held));
-    x = put_text(area, y, 1, INK_PLAIN, "lost %s so far: ", text_short(link->dropped, a));
-    x = put_text(area, y, x, INK_QUIET, "drop %s, ", text_short(link->lost, a));
-    x = put_text(area, y, x, INK_QUIET, "cut %s, ", text_short(link->cut, a));
-    x = put_text(area, y, x, INK_QUIET, "corrupt %s, ", text_short(link->corrupted, a));
-    x = put_text(area, y, x, INK_QUIET, "ring full %s", text_short(link->refused, a));
-    if (link->down > 0)
-        put_text(area, y, x, INK_QUIET, ", peer down %s", text_short(link->down, a));
+    x = 1;
+    for (size_t i = 0; i < COUNT(counters); i++) {
+        enum { ALWAYS = 4 }; /* later counters are shown only if they are not 0 */
+        if (i >= ALWAYS && counters[i].count == 0) continue;
+        /* reserve the same width for every count, so that the rows stay where they are */
+        int width = (int)strlen(counters[i].label) + (int)strlen(" 1.2k");
+        if (x + width > area->columns) {
+            x = 1;
+            y++;
+        }
+        put_text(area, y, put_text(area, y, x, INK_QUIET, "%s ", counters[i].label), INK_PLAIN,
+                 "%s", text_short(counters[i].count, count));
+        x += width + 1;
+    }
     y++;
     paint_latencies(area, y, model->numbers.delivery_buckets[from][to]);
 }
@@ -198,7 +220,7 @@ void paint_links(const struct area *area, const struct model *model, const struc
     int skip = (int)first_visible(view->selected, (uint32_t)MAX_OF(room, 0), (uint32_t)peers) - 1;
     bool chosen = view->link_to != 0 && view->link_to <= model->cluster.peers;
     /* if there is no room for the matrix as well, show only the selected link */
-    if (chosen && room <= peers + 4) {
+    if (chosen && area->rows < peers + 2 + DETAILS_ROWS) {
         paint_link_details(area, 0, model, view->selected, view->link_to);
         return;
     }

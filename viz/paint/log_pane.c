@@ -13,7 +13,7 @@ enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
  * when the grid is next to the peer table. */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
-enum { LOAD_PER_S = 10 };
+enum { LOAD_PER_S = 10, LAG_MIN = 3 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
 struct slot {
@@ -59,6 +59,16 @@ static uint64_t focus_index(const struct model *model, const struct view *view)
     return model->proof.index <= model->cluster.log_end ? model->proof.index : 0;
 }
 
+/* Return the number of committed entries that are not on a peer's disk. Return 0 if there are so
+ * few that a healthy follower could lack them: the commits of a tenth of a second. */
+static uint64_t lag_of(const struct model *model, uint32_t id)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    uint64_t commit = model->cluster.commit_index;
+    uint64_t lag = commit - MIN_OF(peer->page.durable_index, commit);
+    return peer->published && (double)lag > MAX_OF(model->commits_per_s / 10, LAG_MIN) ? lag : 0;
+}
+
 /* Under load, the ends of the logs differ in every frame. Return the last index that all peers
  * that keep up have committed, or 0 if there is no load or if commits have stalled. */
 static uint64_t steady_index(const struct model *model, const struct view *view)
@@ -72,7 +82,8 @@ static uint64_t steady_index(const struct model *model, const struct view *view)
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         uint64_t commit = MIN_OF(peer->page.commit_index, cluster->log_end);
-        if (!peer->process.alive || cluster->log_end - commit > slack) continue;
+        if (!peer->process.alive || cluster->log_end - commit > slack || lag_of(model, id) > 0)
+            continue;
         steady = steady == 0 ? commit : MIN_OF(steady, commit);
     }
     return steady;
@@ -317,6 +328,24 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
     }
 }
 
+/* Say how far a peer is behind, at the end of its row. Under load, the text may cover cells. */
+static void paint_lag(const struct area *area, int y, const struct grid *grid,
+                      const struct model *model, const struct view *view, uint32_t id)
+{
+    char text[48], count[32];
+    uint64_t lag = lag_of(model, id), last_index = model->cluster.peer[id].page.last_index;
+    if (lag == 0 || grid->count == 0 || strip_is_active(view)) return;
+    /* count from the end of the log, as the grid does, unless only the disk is behind */
+    if (last_index < model->cluster.commit_index) lag = model->cluster.commit_index - last_index;
+    int width = snprintf(text, sizeof(text), " %s behind", text_short(lag, count));
+    int x = MAX_OF(grid->slot[0].x + grid->slot[0].width - grid->gap - width, 0), free_x = 0;
+    for (uint32_t i = grid->count; i > 0; i--)
+        if (grid->slot[i - 1].first <= last_index)
+            free_x = grid->slot[i - 1].x + grid->slot[i - 1].width - grid->gap;
+    if (steady_index(model, view) == 0) x = MAX_OF(x, free_x);
+    put_if_fits(area, y, x, INK_WARN, "%s", text);
+}
+
 /* Draw the leader's match_index and next_index for a follower, in the row below it. */
 static void paint_progress_marks(const struct area *area, int y, struct grid *grid,
                                  const struct model *model, uint32_t id)
@@ -362,7 +391,8 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         if (!has_table) put_peer(area, y, model, view, id);
         if (x > LABEL + 2)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
-        paint_cells(area, y++, &grid, model, id);
+        paint_cells(area, y, &grid, model, id);
+        paint_lag(area, y++, &grid, model, view, id);
         /* the row below the leader is empty, so omit it to make room for the last follower */
         if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
         if (layout->shows_progress) paint_progress_marks(area, y++, &grid, model, id);

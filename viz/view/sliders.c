@@ -102,17 +102,21 @@ static uint64_t distance(int64_t a, int64_t b)
 
 /* The most severe fault among a slider's targets. */
 struct largest_fault {
-    bool has_value; /* false until the first target is added */
-    bool differs;   /* the targets have different values */
     int64_t value;
+    uint32_t targets, faulty; /* number of targets, and of those that have the fault */
+    bool faults_differ;       /* the faulty targets have different values */
+    uint32_t from, to;        /* the last faulty target; `to` is 0 for a peer */
 };
 
-static void add_target(struct largest_fault *largest, int64_t value)
+static void add_target(struct largest_fault *largest, int64_t value, uint32_t from, uint32_t to)
 {
-    if (largest->has_value && value != largest->value) largest->differs = true;
-    if (!largest->has_value || distance(value, 0) > distance(largest->value, 0))
-        largest->value = value;
-    largest->has_value = true;
+    largest->targets++;
+    if (value != 0) {
+        largest->faults_differ |= largest->faulty++ > 0 && value != largest->value;
+        largest->from = from;
+        largest->to = to;
+    }
+    if (distance(value, 0) > distance(largest->value, 0)) largest->value = value;
 }
 
 static struct largest_fault find_largest(enum slider slider, const struct model *model,
@@ -121,19 +125,37 @@ static struct largest_fault find_largest(enum slider slider, const struct model 
     struct largest_fault largest = { 0 };
     for (uint32_t from = 1; from <= model->cluster.peers; from++) {
         if (!sliders[slider].is_on_links && peer_in(view_targets(view), from))
-            add_target(&largest, peer_value(slider, &model->cluster.peer[from].control_page));
+            add_target(&largest, peer_value(slider, &model->cluster.peer[from].control_page), from,
+                       0);
         for (uint32_t to = 1; sliders[slider].is_on_links && to <= model->cluster.peers; to++)
             if (from != to && is_target_link(view, from, to))
-                add_target(&largest, link_value(slider, &model->cluster.link[from][to].rule));
+                add_target(&largest, link_value(slider, &model->cluster.link[from][to].rule), from,
+                           to);
     }
     return largest;
+}
+
+static bool is_partial(const struct largest_fault *largest)
+{
+    return largest->faulty > 0 && largest->faulty < largest->targets;
+}
+
+bool slider_scope(enum slider slider, const struct model *model, const struct view *view,
+                  char text[32])
+{
+    struct largest_fault largest = find_largest(slider, model, view);
+    if (largest.faulty != 1)
+        snprintf(text, 32, "only %u %s", largest.faulty, largest.to != 0 ? "links" : "peers");
+    else if (largest.to != 0) snprintf(text, 32, "only %u > %u", largest.from, largest.to);
+    else snprintf(text, 32, "only peer %u", largest.from);
+    return is_partial(&largest);
 }
 
 void slider_current_text(enum slider slider, const struct model *model, const struct view *view,
                          char text[32])
 {
     struct largest_fault largest = find_largest(slider, model, view);
-    char *value = text + largest.differs;
+    char *value = text + largest.faults_differ;
     text[0] = '~';
     if (sliders[slider].steps == TIMES) time_print((uint64_t)largest.value, value, 31);
     else
@@ -150,7 +172,8 @@ uint32_t slider_step(enum slider slider, const struct model *model, const struct
         if (distance(sliders[slider].steps[i].value, largest.value) <
             distance(sliders[slider].steps[nearest].value, largest.value))
             nearest = i;
-    *exact = !largest.differs && sliders[slider].steps[nearest].value == largest.value;
+    *exact = !largest.faults_differ && !is_partial(&largest) &&
+             sliders[slider].steps[nearest].value == largest.value;
     return nearest;
 }
 

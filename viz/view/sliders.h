@@ -31,10 +31,14 @@ const char *slider_value_text(enum slider slider, uint32_t step);
  * severe fault. *exact is true if all targets have exactly this value. */
 uint32_t slider_step(enum slider slider, const struct model *model, const struct view *view,
                      bool *exact);
-/* Write the current value. If it differs between targets, write the most severe fault, prefixed
- * with ~. */
+/* Write the current value. If the targets have different faults, write the most severe one,
+ * prefixed with ~. */
 void slider_current_text(enum slider slider, const struct model *model, const struct view *view,
                          char text[32]);
+/* If only some of the targets have the fault, describe them ("only 4 > 1", "only 3 links") and
+ * return true. */
+bool slider_scope(enum slider slider, const struct model *model, const struct view *view,
+                  char text[32]);
 /* Return the step at which the fault is off. */
 uint32_t slider_zero(enum slider slider);
 /* Describe the targets: "all links", "2 > 3", "links of 2 4" or "peer 2". */

@@ -1,0 +1,75 @@
+/* tests/viz_faults_test.c - the dashboard shows where a fault is, and what it causes. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/scenes.h"
+
+static void lag_behind(struct model *model)
+{
+    model->commits_per_s = 100;
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        page->last_index = page->durable_index = page->commit_index = id == 4 ? 944 : 1000;
+    }
+}
+
+static void delay_one_link(struct model *model)
+{
+    model->cluster.link[4][1].rule.delay_max_ns = 600 * NS_PER_MS;
+}
+
+static void slow_down_disk(struct model *model)
+{
+    model->cluster.peer[4].control_page.slow_disk_ns = NS_PER_S;
+}
+
+static void spread_latencies(struct model *model)
+{
+    for (int i = 0; i < 10; i++) model->numbers.delivery_buckets[1][2][i] = 1 + 10 * (i == 9);
+}
+
+static const struct fault_row {
+    const char *name;
+    void (*change)(struct model *model);
+    const char *keys, *shown[2];
+} fault_rows[] = {
+    { "a follower that lags under load says how far", lag_behind, "", { " 56 behind", "1000" } },
+    { "a slider names the only faulty link", delay_one_link, "\xfa", { " 600ms ", "only 4 > 1" } },
+    { "the first line names a slow disk", slow_down_disk, "", { "Peer 4 has a slow disk.", "" } },
+    { "link details keep all counters and the slowest messages",
+      spread_latencies,
+      "\xf4"
+      "1o",
+      { "in flight 0", "55.0%" } },
+};
+
+static void fault_is_shown_at_every_size(void **state)
+{
+    static const int sizes[][2] = { { 80, 24 }, { 120, 40 }, { 160, 50 }, { 200, 60 } };
+    const struct fault_row *row = *state;
+    struct model *model = scene_steady();
+    row->change(model);
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, true);
+    type_keys(view, model, row->keys);
+    for (size_t i = 0; i < COUNT(sizes); i++) {
+        char *text = frame_text(model, view, sizes[i][0], sizes[i][1]);
+        for (size_t j = 0; j < COUNT(row->shown); j++)
+            if (strstr(text, row->shown[j]) == NULL)
+                fail_msg("no '%s' in\n%s", row->shown[j], text);
+        free(text);
+    }
+    free(view);
+    free(model);
+}
+
+int main(void)
+{
+    GROUP_ROWS(fault_rows, name, fault_is_shown_at_every_size);
+    frames_open();
+    int failed = group_run("faults");
+    frames_close();
+    return failed;
+}
