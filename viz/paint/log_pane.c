@@ -230,7 +230,8 @@ void paint_log_end(const struct area *area, const struct cluster_state *cluster,
         x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER);
         first = page->last_index + 1 - (uint64_t)((area->columns - x) / width);
     }
-    for (uint64_t index = first; index <= page->last_index; index++, x += width) {
+    for (uint64_t index = first; index <= page->last_index && x < area->columns;
+         index++, x += width) {
         enum entry_state found = state_entry(cluster, id, index, &term);
         if (found != ENTRY_PRESENT)
             put_cell(area, 0, x, width, found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN, 0);
