@@ -111,6 +111,20 @@ static void link_fault_applies_to_the_selected_link(void **state)
     free(model);
 }
 
+static void rejected_line_keeps_its_characters(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    type_keys(view, model, ":kill ");
+    keys_handle(view, model, false, L'é');
+    type_keys(view, model, "\r");
+    assert_true(view->prompt.open);
+    assert_int_equal(wcscmp(view->prompt.text, L"kill é"), 0);
+    free(view);
+    free(model);
+}
+
 /* A fake supervisor, whose reply is `context`. */
 static bool reply_with(void *context, bool *done, char *answer, size_t size)
 {
@@ -144,6 +158,7 @@ static void echo_is_replaced_with_the_effect(void **state)
 int main(void)
 {
     GROUP_TEST(link_fault_applies_to_the_selected_link);
+    GROUP_TEST(rejected_line_keeps_its_characters);
     GROUP_ROWS(prompt_cases, name, prompt_shows_the_expected_hint);
     GROUP_TEST(help_in_a_recording_names_no_commands);
     GROUP_TEST(echo_is_replaced_with_the_effect);

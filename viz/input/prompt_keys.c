@@ -113,8 +113,12 @@ void prompt_keys_reopen(struct view *view, const char *line, uint32_t column, co
     char before[LINE_MAX_BYTES];
     size_t end = MIN_OF(column - 1, strlen(line));
     snprintf(before, sizeof(before), "%.*s", (int)(end + strcspn(line + end, " ")), line);
-    prompt_open(&view->prompt, L':', line);
-    view->prompt.cursor = MIN_OF(mbstowcs(NULL, before, 0), view->prompt.length);
+    struct prompt *prompt = &view->prompt;
+    prompt_open(prompt, L':', ""); /* it accepts only ASCII */
+    size_t length = mbstowcs(prompt->text, line, PROMPT_MAX - 1);
+    prompt->length = length == (size_t)-1 ? 0 : length;
+    prompt->text[prompt->length] = L'\0';
+    prompt->cursor = MIN_OF(mbstowcs(NULL, before, 0), prompt->length);
     view_show_message(view, false, error);
 }
 
