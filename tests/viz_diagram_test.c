@@ -51,8 +51,10 @@ static void badges_are_separate_and_on_their_side(void **state)
             struct placement placement;
             partition(model, size);
             for (int rows = 0; rows < 50; rows++)
-                for (int columns = 0; columns < 200; columns += 7) {
-                    if (!placement_choose(&model->cluster, rows, columns, &placement)) continue;
+                for (int i = 0; i < 60; i++) {
+                    int columns = i / 2 * 7;
+                    if (!placement_choose(&model->cluster, rows, columns, i % 2, &placement))
+                        continue;
                     assert_separate(&placement, peers, rows, columns);
                     placed++;
                 }
@@ -93,7 +95,7 @@ static void wires_connect_their_badges_and_avoid_all_others(void **state)
         struct placement placement;
         for (struct area area = { .rows = 5 }; area.rows < 32; area.rows++)
             for (area.columns = cluster_columns(peers); area.columns < 130; area.columns += 11) {
-                if (!placement_choose(&model->cluster, area.rows, area.columns, &placement))
+                if (!placement_choose(&model->cluster, area.rows, area.columns, false, &placement))
                     continue;
                 for (uint32_t leader = 1; leader <= peers; leader++)
                     assert_wires_of(&placement, leader, peers, &area);
@@ -123,6 +125,12 @@ static void faulty_link_shows_its_direction_and_rate(void **state)
         for (uint32_t b = 1; b <= 5; b++) model->cluster.link[a][b].rule.loss_ppm = PPM / 4;
     assert_shows(model, "2>5", false);
     assert_shows(model, "all links: drop 25%", true);
+    model->cluster.link[2][5].rule.loss_ppm = PPM / 2;
+    assert_shows(model, " 2>5 drop 50% ", true);
+    assert_shows(model, "other links: drop 25%", true);
+    assert_shows(model, "5>2", false);
+    model->cluster.link[2][5].rule.loss_ppm = 0;
+    assert_shows(model, " 2>5 faultless ", true);
     free(model);
 }
 
@@ -144,7 +152,7 @@ static void many_candidates_show_the_messages_of_one(void **state)
 {
     UNUSED(state);
     struct model *model = scene_split_vote();
-    assert_shows(model, "only the requests of peer 1", true);
+    assert_shows(model, "only peer 1's requests", true);
     model->cluster.peer[1].page.role = FOLLOWER;
     assert_shows(model, "only the requests of", false);
     free(model);

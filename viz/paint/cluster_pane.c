@@ -18,11 +18,12 @@ int cluster_columns(uint32_t peers)
 static const char ISOLATED[] = " isolated ";
 
 /* Get the place of a peer's label "isolated": on the lower edge of its box, or next to a badge
- * without a box. Return false if the peer has no such label. */
+ * without a border. Return false if the peer has no such label. */
 static bool place_isolated(const struct diagram *diagram, uint32_t id, struct point *place)
 {
     struct rectangle badge = diagram->placement.badge[id];
-    place->y = badge.rows > 1 ? badge.y + badge.rows - 1 : badge.y > 0 ? badge.y - 1 : 1;
+    bool has_border = badge.rows > 1 && !diagram->area->is_big;
+    place->y = has_border ? badge.y + badge.rows - 1 : badge.y > 0 ? badge.y - 1 : badge.rows;
     place->x = badge.x + (badge.columns - (int)strlen(ISOLATED)) / 2;
     return diagram->placement.sides == 1 && diagram_is_isolated(diagram, id);
 }
@@ -49,7 +50,7 @@ static void paint_badges(const struct diagram *diagram)
         paint_badge(&badge, diagram->model, diagram->view, id);
         struct point p;
         if (place_isolated(diagram, id, &p))
-            put_text(diagram->area, p.y, p.x, INK_BAD, "%s", ISOLATED);
+            put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, INK_BAD), "%s", ISOLATED);
     }
     for (uint32_t a = 1; a <= peers; a++)
         for (uint32_t b = a + 1; b <= peers; b++)
@@ -59,7 +60,7 @@ static void paint_badges(const struct diagram *diagram)
 /* Explain the votes that candidates and leaders show, from column `x` of the last row. */
 static void paint_vote_legend(const struct area *area, int x, const struct cluster_state *cluster)
 {
-    bool yes = false, no = false, open = false, spare = false;
+    bool yes = false, no = false, open = false;
     int y = area->rows - 1;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct model_peer *peer = &cluster->peer[id];
@@ -67,16 +68,14 @@ static void paint_vote_legend(const struct area *area, int x, const struct clust
         bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->peers;
         yes = true;
         no = no || state_rejections(peer) != 0;
-        open = open || (is_missing && peer->page.role == CANDIDATE);
-        spare = spare || (is_missing && peer->page.role == LEADER);
+        open = open || is_missing;
     }
-    if (yes) x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote granted");
-    if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "vote refused");
-    if (open) x = put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, "no reply yet");
-    if (spare) put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_SPARE, "vote not needed");
+    if (yes) x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote");
+    if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "refused");
+    if (open) put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, "no reply");
 }
 
-/* Explain the visible marks in the last row of `area`, and name the faults that all links have. */
+/* Explain the visible marks in the last row of `area`, and name the faults that most links have. */
 static void paint_legend(const struct diagram *diagram, const struct area *area)
 {
     bool cut = false, faulty = false, held = false, copy = false;
@@ -111,20 +110,34 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         if (marks[i].is_drawn)
             x = put_symbol(area, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
     if (diagram->focus != 0 && !held)
-        x = put_if_fits(area, y, x, INK_TITLE, "showing only the requests of peer %u ",
-                        diagram->focus);
+        x = put_if_fits(area, y, x, INK_TITLE, "only peer %u's requests  ", diagram->focus);
     if (diagram->common_rule != NULL)
-        x = put_text(area, y, x, INK_FAULT, "all links: %s  ",
+        x = put_text(area, y, x, INK_FAULT, "%s links: %s  ", faulty ? "other" : "all",
                      text_rule(diagram->common_rule, text, sizeof(text)));
     paint_vote_legend(area, x, &diagram->model->cluster);
 }
 
-void paint_cluster(const struct area *area, const struct model *model, const struct view *view)
+/* Return the part of the pane that is left for the diagram, without the margin and the legend. */
+static struct area inside_of(const struct area *area)
 {
     int margin = area->rows > 12;
-    struct area inside = area_part(area, margin, 0, area->rows - 1 - margin, area->columns);
+    return area_part(area, margin, 0, area->rows - 1 - margin, area->columns);
+}
+
+bool cluster_shows_logs(const struct area *area, const struct model *model)
+{
+    struct placement placement;
+    return placement_choose(&model->cluster, inside_of(area).rows, area->columns, false,
+                            &placement) &&
+           placement.badge[1].rows == BADGE_LARGE_ROWS;
+}
+
+void paint_cluster(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct area inside = inside_of(area);
     struct diagram diagram = { .area = &inside, .model = model, .view = view };
-    if (!placement_choose(&model->cluster, inside.rows, inside.columns, &diagram.placement)) {
+    if (!placement_choose(&model->cluster, inside.rows, inside.columns, area->is_big,
+                          &diagram.placement)) {
         paint_badge_rows(area, model, view);
         return;
     }

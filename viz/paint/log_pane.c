@@ -216,22 +216,23 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
     else put_text(area, y, at, ink, "%" PRIu64, term);
     if (content == UNCOMMITTED || content == VOLATILE) {
-        put_char(area, y, at - 1, ink, content == UNCOMMITTED ? L'[' : L'~');
-        put_char(area, y, at + length, ink, content == UNCOMMITTED ? L']' : L'~');
+        put_char(area, y, at - 1, INK_PLAIN, content == UNCOMMITTED ? L'[' : L'~');
+        put_char(area, y, at + length, INK_PLAIN, content == UNCOMMITTED ? L']' : L'~');
     }
 }
 
 void paint_log_end(const struct area *area, const struct cluster_state *cluster, uint32_t id)
 {
     const struct status_page *page = &cluster->peer[id].page;
-    int width = digits_of(page->term) + 2, x = 0;
+    int width = digits_of(page->term) + 2, pitch = width + area->is_big, x = 0;
+    int room = area->columns + area->is_big; /* the last cell needs no gap after it */
     uint64_t first = 1, term;
-    if (page->last_index > (uint64_t)(area->columns / width)) {
-        x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER);
-        first = page->last_index + 1 - (uint64_t)((area->columns - x) / width);
+    if (page->last_index > (uint64_t)(room / pitch)) {
+        x = put_glyph(area, 0, 0, area->is_big ? INK_BADGE : INK_QUIET, GLYPH_OLDER) + area->is_big;
+        first = page->last_index + 1 - (uint64_t)(MAX_OF(room - x, 0) / pitch);
     }
     for (uint64_t index = first; index <= page->last_index && x < area->columns;
-         index++, x += width) {
+         index++, x += pitch) {
         enum entry_state found = state_entry(cluster, id, index, &term);
         if (found != ENTRY_PRESENT)
             put_cell(area, 0, x, width, found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN, 0);
@@ -378,9 +379,10 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     /* logs that differ are more important than the label */
     bool is_crowded = grid.is_mixed && state_divergence(&model->cluster, 0) != 0 &&
                       state_divergence(&model->cluster, 0) <= grid.slot[grid.count - 1].last;
-    if (is_narrow && !is_crowded && model->cluster.log_end > 0)
+    if (is_narrow && !is_crowded && model->cluster.log_end > 0) {
         x = put_text(area, 0, 0, INK_TITLE, "index ");
-    else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
+        put_text(area, 1, 1, INK_TITLE, "term");
+    } else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1 +
             (view->strip.lesson.peer_letters[0] != '\0');
     else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");

@@ -47,13 +47,15 @@ struct area {
     /* list to which drawing functions add mouse targets; NULL: no targets are needed */
     struct hits *hits;
     int y, x, rows, columns;
+    bool is_big; /* big type: text is bold, wires are heavy, and badges and labels are filled */
 };
 enum { SIDE_PANES = 4 };
 enum { CALLOUT_COLUMNS = 3 }; /* the width of a number with which the help marks an area */
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
-    struct area message; /* the last row of the message */
+    struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
+    struct area message;   /* the last row of the message */
     /* Present only on tall screens: a box around the peers and their logs, and a second row of
      * keys. */
     struct area peers_box, actions;
@@ -195,10 +197,15 @@ enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3, BADGE_LARGE_COLUMNS = 24, BADGE_L
  * the peer's term and its timer or votes. A large box also describes the peer's log. */
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id);
+/* Draw a badge of at least BADGE_BOX_ROWS rows in big type. */
+void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
+                     uint32_t id);
 /* Draw badges in rows, for clusters that are too large for a circle. */
 void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return the width that the cluster pane needs to show messages. */
 int cluster_columns(uint32_t peers);
+/* Return true if the badges in a cluster pane of this size are large enough to show the logs. */
+bool cluster_shows_logs(const struct area *area, const struct model *model);
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);
 void paint_links(const struct area *area, const struct model *model, const struct view *view);
 void paint_space_time(const struct area *area, const struct model *model, const struct view *view);
@@ -206,12 +213,10 @@ void paint_numbers(const struct area *area, const struct model *model, const str
 void paint_pending(const struct area *area, const struct model *model, const struct view *view);
 void paint_faults(const struct area *area, const struct model *model, const struct view *view);
 void paint_peer(const struct area *area, const struct model *model, const struct view *view);
-/* Draw the peers and their messages in big type, for projectors. */
-void paint_big_type(const struct area *area, const struct model *model, const struct view *view);
 /* Draw each log as a row of wide cells. The area needs two rows per peer, and one more. */
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
-/* Give the header the color of the cluster's state, so that it stands out in big type. */
-void paint_big_header(const struct area *area, const struct model *model);
+/* Draw the newest entries of each log in a narrow area, next to a lesson's cluster diagram. */
+void paint_side_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */
 void paint_help_overview(const struct layout *layout, const struct model *model,
                          const struct view *view);

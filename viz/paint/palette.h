@@ -17,8 +17,8 @@
  * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
  * States are green, yellow, orange, red and violet. Terms cycle through blue, pink, turquoise and
- * khaki, so any four consecutive terms have clearly different hues. Their fills are muted, so that
- * the states stand out. */
+ * khaki or gray, so any four consecutive terms have clearly different hues. Their fills are muted,
+ * so that the states stand out. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -56,7 +56,7 @@
     X(CURSOR, -1, -1, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                             \
     X(CAPTION, -1, -1, -1, -1, A_REVERSE | A_BOLD, -1, -1, A_REVERSE, A_REVERSE)                   \
     X(KEY, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                         \
-    X(TERM_0, 187, -1, 58, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
+    X(TERM_0, 250, -1, 240, -1, 0, COLOR_CYAN, -1, 0, 0)                                           \
     X(TERM_1, 111, -1, 27, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
     X(TERM_2, 176, -1, 162, -1, 0, -1, -1, 0, 0)                                                   \
     X(TERM_3, 80, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
@@ -64,7 +64,7 @@
     X(TERM_5, 147, -1, 62, -1, 0, -1, -1, 0, 0)                                                    \
     X(TERM_6, 218, -1, 127, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
     X(TERM_7, 116, -1, 23, -1, 0, -1, -1, 0, 0)                                                    \
-    X(COMMITTED_0, 16, 144, 16, 143, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
+    X(COMMITTED_0, 16, 247, 16, 250, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
     X(COMMITTED_1, 231, 25, 16, 153, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(COMMITTED_2, 231, 96, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_3, 231, 23, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
@@ -90,8 +90,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(CHANGED, L'*', L'*', "peers: changed by the last event or command")                          \
     X(VOTE_YES, L'●', L'#', "votes: granted")                                                      \
     X(VOTE_NO, L'✕', L'x', "votes: refused")                                                       \
-    X(VOTE_OPEN, L'○', L'.', "votes: no reply yet")                                                \
-    X(VOTE_SPARE, L'·', L'-', "votes: no reply, but the peer already leads")                       \
+    X(VOTE_OPEN, L'○', L'.', "votes: no reply")                                                    \
     X(TIMER, L'━', L'=', "time left until the election timeout")                                   \
     X(TIMER_HALF, L'╾', L'-', NULL)                                                                \
     X(TIMER_GONE, L'─', L'.', NULL)                                                                \
@@ -153,11 +152,16 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(DASHED_DIVIDER, L'╎', L':', NULL)                                                            \
     X(HEAVY_RULE, L'━', L'=', NULL)                                                                \
     X(HEAVY_DIVIDER, L'┃', L'H', NULL)                                                             \
-    X(OPEN_TOP, L'┏', L'[', NULL)                                                                  \
-    X(BRACKET_SIDE, L'┃', L'|', NULL)                                                              \
-    X(OPEN_BOTTOM, L'┗', L'[', NULL)                                                               \
-    X(CLOSE_TOP, L'┓', L']', NULL)                                                                 \
-    X(CLOSE_BOTTOM, L'┛', L']', NULL)                                                              \
+    X(HEAVY_TOP_LEFT, L'┏', L'+', NULL)                                                            \
+    X(HEAVY_TOP_RIGHT, L'┓', L'+', NULL)                                                           \
+    X(HEAVY_BOTTOM_LEFT, L'┗', L'+', NULL)                                                         \
+    X(HEAVY_BOTTOM_RIGHT, L'┛', L'+', NULL)                                                        \
+    X(HEAVY_BRANCH_DOWN, L'┳', L'+', NULL)                                                         \
+    X(HEAVY_BRANCH_UP, L'┻', L'+', NULL)                                                           \
+    X(HEAVY_BRANCH_RIGHT, L'┣', L'+', NULL)                                                        \
+    X(HEAVY_BRANCH_LEFT, L'┫', L'+', NULL)                                                         \
+    X(HEAVY_CROSS, L'╋', L'+', NULL)                                                               \
+    X(HEAVY_TIMER, L'▆', L'#', NULL)                                                               \
     X(FULL, L'█', L'#', NULL)                                                                      \
     X(UPPER_HALF, L'▀', L'"', NULL)                                                                \
     X(LOWER_HALF, L'▄', L'o', NULL)                                                                \
