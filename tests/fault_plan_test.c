@@ -117,6 +117,22 @@ static void assert_prints_and_parses(const struct plan *plan, const char *wanted
     free(printed);
 }
 
+static void printed_steps_can_keep_their_lines(void **unused)
+{
+    static const char *const rows[][2] = {
+        { "heal\n# why\nat 1s\nheal\nat 2s heal\n", "heal\n\nat 1s\nheal\nat 2s heal\n" },
+        { "# why\ncluster 3\nheal\n", "cluster 3 seed 1 preset fast\n\nheal\n" },
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct plan plan = parse(rows[i][0], strlen(rows[i][0]));
+        char *printed = plan_print_same_lines(&plan);
+        assert_string_equal(printed, rows[i][1]);
+        free(printed);
+        plan_free(&plan);
+    }
+    UNUSED(unused);
+}
+
 static void valid_plan_is_parsed(void **state)
 {
     const struct good_row *row = *state;
@@ -440,6 +456,7 @@ int main(void)
     GROUP_TEST(example_parses_to_its_steps);
     GROUP_TEST(repeat_is_matched_with_its_end);
     GROUP_TEST(each_step_can_be_printed);
+    GROUP_TEST(printed_steps_can_keep_their_lines);
     GROUP_TEST(zero_byte_is_an_error);
     GROUP_TEST(deep_nesting_is_refused);
     GROUP_TEST(plan_with_a_million_lines_parses_and_prints);

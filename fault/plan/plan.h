@@ -143,6 +143,9 @@ err_t plan_parse(const char *text, size_t length, struct plan *plan, struct pars
 err_t plan_load(const char *path, struct plan *plan, struct parse_error *error);
 /* Print the plan. The caller frees the result. Return NULL if out of memory. */
 char *plan_print(const struct plan *plan);
+/* Print the plan like plan_print, but keep the line number of every step. Comments become empty
+ * lines. If a step is on line 1, the header is omitted, and so is the seed. */
+char *plan_print_same_lines(const struct plan *plan);
 void plan_free(struct plan *plan);
 /* Return true if the plan has no commands and no expectations. Such a plan tests nothing. */
 bool plan_is_empty(const struct plan *plan);

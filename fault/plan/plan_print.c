@@ -93,17 +93,25 @@ static bool follows_at(const struct step *step)
     return step->kind != STEP_AT && step->kind != STEP_REPEAT && step->kind != STEP_END;
 }
 
-static void out_plan(struct out *out, const struct plan *plan)
+static void out_header(struct out *out, const struct plan *plan)
 {
-    int depth = 0;
     out_add(out, "cluster %u seed %llu preset %s", plan->peers, U(plan->seed), plan->preset);
     if (plan->log_limit != 0) out_add(out, " log-limit %u", plan->log_limit);
     out_add(out, "\n");
-    for (size_t i = 0; i < plan->count; i++) {
+}
+
+static void out_plan(struct out *out, const struct plan *plan, bool keeps_lines)
+{
+    int depth = 0;
+    uint32_t line = keeps_lines && plan->count > 0 && plan->steps[0].line == 1 ? 1 : 2;
+    if (line == 2) out_header(out, plan);
+    for (size_t i = 0; i < plan->count; i++, line++) {
         const struct step *step = &plan->steps[i];
+        for (; keeps_lines && line < step->line; line++) out_add(out, "\n");
         if (step->kind == STEP_END && depth > 0) depth--;
         out_add(out, "%*s", 4 * depth, "");
-        if (step->kind == STEP_AT && i + 1 < plan->count && follows_at(step + 1)) {
+        if (step->kind == STEP_AT && i + 1 < plan->count && follows_at(step + 1) &&
+            (!keeps_lines || step[1].line == step->line)) {
             out_step(out, step++);
             out_add(out, " ");
             i++;
@@ -114,12 +122,22 @@ static void out_plan(struct out *out, const struct plan *plan)
     }
 }
 
-char *plan_print(const struct plan *plan)
+static char *print(const struct plan *plan, bool keeps_lines)
 {
     struct out measure = { NULL, 0, 0 };
-    out_plan(&measure, plan);
+    out_plan(&measure, plan, keeps_lines);
     struct out out = { malloc(measure.length + 1), measure.length + 1, 0 };
     if (out.text == NULL) return NULL;
-    out_plan(&out, plan);
+    out_plan(&out, plan, keeps_lines);
     return out.text;
+}
+
+char *plan_print(const struct plan *plan)
+{
+    return print(plan, false);
+}
+
+char *plan_print_same_lines(const struct plan *plan)
+{
+    return print(plan, true);
 }
