@@ -6,6 +6,7 @@
 #include "node/entry_text.h"
 #include "viz/model/entries.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -99,6 +100,53 @@ err_t recorder_open_live(struct recorder *recorder, struct supervisor *superviso
     supervisor->recorder.poll = poll_live;
     supervisor->recorder.end = end_live;
     return ERR_OK;
+}
+
+/* ---- the reproducer ---- */
+
+/* Write a file name that needs no quotes. Omit the directory, which other machines do not have. */
+static void put_plan_name(FILE *file, const char *path)
+{
+    const char *name = path != NULL ? basename(path) : "";
+    if (!isalnum((unsigned char)name[0])) name = "run.plan";
+    for (; *name != '\0'; name++)
+        fputc(isalnum((unsigned char)*name) || *name == '.' || *name == '-' ? *name : '_', file);
+}
+
+static void put_quoted(FILE *file, const char *text)
+{
+    fputc('\'', file);
+    for (; *text != '\0'; text++)
+        if (*text == '\'') fputs("'\\''", file);
+        else fputc(*text == '\n' ? ';' : *text, file);
+    fputc('\'', file);
+}
+
+void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const char *path,
+                       const char *node)
+{
+    enum { REPRODUCER_BYTES_MAX = 64 << 10 };
+    const char *bug = recording_get_header(recorder->recording)->bug;
+    char *reproducer = NULL, *lines = plan_print_same_lines(plan);
+    size_t length;
+    FILE *file = open_memstream(&reproducer, &length);
+    CHECK(file != NULL);
+    CHECK(lines != NULL);
+    fprintf(file, "ringside %s --seed %llu", recorder->reader != NULL ? "run" : "sim",
+            U(plan->seed));
+    if (bug[0] != '\0') fprintf(file, " --bug %s", bug);
+    if (node != NULL) {
+        fputs(" --node ", file);
+        put_quoted(file, node);
+    }
+    fputc(' ', file);
+    put_plan_name(file, path);
+    fprintf(file, "\n%s", lines);
+    fclose(file);
+    if (length <= REPRODUCER_BYTES_MAX)
+        recording_add_reproducer(recorder->recording, reproducer, length);
+    free(reproducer);
+    free(lines);
 }
 
 /* ---- client operations ---- */

@@ -246,6 +246,7 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
     err_t err = supervisor_open(&supervisor_config, &supervisor);
     if (err == ERR_OK) {
         err = recorder_open_live(&recorder, &supervisor, &config->shared.exports, false);
+        if (err == ERR_OK) recorder_add_plan(&recorder, plan, title, config->shared.node);
         if (err == ERR_OK) err = run_cluster(config, plan, &supervisor, points, &summary);
         else supervisor_close(&supervisor);
     }

@@ -91,9 +91,10 @@ static FILE *open_messages(struct virtual_nodes *nodes, struct artifacts *artifa
     return file;
 }
 
-/* Replay a failed run in fresh processes to produce its trace and recording. */
+/* Replay a failed run in fresh processes to produce its trace and recording. `path` is the
+ * plan's file, or NULL. */
 static void save_artifacts(const struct sim_options *options, const struct plan *plan,
-                           bool reports_only_harm, struct artifacts *artifacts,
+                           const char *path, bool reports_only_harm, struct artifacts *artifacts,
                            struct sim_outcome *outcome)
 {
     struct output output = { .lines = { .peers = plan->peers },
@@ -101,6 +102,7 @@ static void save_artifacts(const struct sim_options *options, const struct plan 
                              .is_recording = true };
     struct recording_header head = recording_head_of(plan, options->range.bug);
     recorder_open(&output.recorder, &head, NULL);
+    recorder_add_plan(&output.recorder, plan, path, options->shared.node);
     if (!reports_only_harm) output.trace = artifact_open("trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
                                     .user_nodes = options->range.user_nodes,
@@ -186,7 +188,7 @@ static void print_harm(const struct sim_options *options, const struct plan *pla
     runner_run(&config, plan, NULL, &harm);
     if (harm.end == PLAN_DONE || strcmp(harm.failure, failed->failure) == 0) return;
     if (strcmp(harm.invariant, FAILURE_CHECK) == 0) return;
-    save_artifacts(&rerun, plan, true, &artifacts, &harm);
+    save_artifacts(&rerun, plan, NULL, true, &artifacts, &harm);
     tap_comment(tap, "harm, if the run continues: %s",
                 failure_print(harm.invariant, harm.failure, text, sizeof(text)));
     tap_comment(tap, "recording of the harm: ringside play %s", artifacts.recording);
@@ -212,7 +214,7 @@ static void shrink_and_record(const struct sim_options *options, const char *tex
     struct plan plan;
     char *smallest = sim_shrink(&config, text, failed, until_ns, tap);
     CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
-    save_artifacts(&rerun, &plan, false, &artifacts, &outcome);
+    save_artifacts(&rerun, &plan, NULL, false, &artifacts, &outcome);
     if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
     else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
     artifacts_print(&artifacts, tap);
@@ -261,13 +263,14 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     if (output.is_recording &&
         recorder_open(&output.recorder, &head, &options->shared.exports) != ERR_OK)
         return false;
+    if (output.is_recording) recorder_add_plan(&output.recorder, plan, title, options->shared.node);
     tap_comment(tap, "Subtest: %s", title);
     runner_run(&config, plan, &subtest, &outcome);
     if (output.is_recording) finish_recorder(&output, options, &outcome);
     snprintf(error, sizeof(error), "%s", err_context());
     tap_plan(&subtest);
     struct sim_outcome rerun;
-    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, false, &artifacts, &rerun);
+    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, title, false, &artifacts, &rerun);
     tap_point(tap, outcome.end == PLAN_DONE, "%s", title);
     print_outcome(options, plan, &outcome, &artifacts, tap);
     if (outcome.end == PLAN_UNSAFE && options->range.bug != NULL && !options->shrink)
@@ -312,7 +315,7 @@ static void print_first_failure(const struct sim_options *options, const struct 
     if (can_rerun) {
         struct plan rerun;
         CHECK(plan_parse(text, strlen(text), &rerun, &error) == ERR_OK);
-        save_artifacts(options, &rerun, false, &artifacts, &outcome);
+        save_artifacts(options, &rerun, NULL, false, &artifacts, &outcome);
         plan_free(&rerun);
         artifacts_print(&artifacts, tap);
         if (outcome.end == PLAN_DONE && options->range.user_nodes != NULL)

@@ -169,7 +169,22 @@ void recording_free(struct recording *recording)
     free(recording->blocks);
     free(recording->texts);
     free(recording->pages);
+    free(recording->reproducer);
     free(recording);
+}
+
+void recording_add_reproducer(struct recording *recording, const char *text, size_t length)
+{
+    recording->reproducer =
+        xrealloc(recording->reproducer, recording->reproducer_length + length + 1);
+    memcpy(recording->reproducer + recording->reproducer_length, text, length);
+    recording->reproducer_length += length;
+    recording->reproducer[recording->reproducer_length] = '\0';
+}
+
+const char *recording_reproducer(const struct recording *recording)
+{
+    return recording->reproducer != NULL ? recording->reproducer : "";
 }
 
 struct entry_texts *recording_texts(const struct recording *recording)

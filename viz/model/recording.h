@@ -47,6 +47,11 @@ const struct recording_header *recording_get_header(const struct recording *reco
 struct entry_texts *recording_texts(const struct recording *recording);
 /* Store the first safety violation in the recording's header. */
 void recording_set_violation(struct recording *recording, const char *sentence);
+/* Append `length` bytes to the reproducer, which tells how to repeat the run. Its first line is a
+ * shell command whose last word is the name of a plan file. The other lines are that file. */
+void recording_add_reproducer(struct recording *recording, const char *text, size_t length);
+/* Return the reproducer, or "" if the recording has none. */
+const char *recording_reproducer(const struct recording *recording);
 /* Append an event. `real_ns` must not decrease. */
 void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns);
 /* Insert events, which must be sorted by time, into a finished recording. They replace all client

@@ -17,6 +17,9 @@
 
 enum { FILE_VERSION = 5, SECTION_ITEMS = 128 /* events or commands per section */ };
 enum section_kind { SECTION_KEYFRAME = 1, SECTION_EVENTS, SECTION_TEXTS };
+/* The reproducer is stored in pieces, as commands that have this index and are on no peer. Older
+ * readers skip such commands, but would reject a new kind of section. */
+#define REPRODUCER_INDEX UINT64_MAX
 static const char magic[16] = "ringside record";
 
 struct file_header {
@@ -87,6 +90,20 @@ static bool put_texts(FILE *file, const struct entry_texts *texts)
     return ok && (count == 0 || put_section(file, SECTION_TEXTS, batch, count * sizeof(batch[0])));
 }
 
+static bool put_reproducer(FILE *file, const struct recording *recording)
+{
+    struct entry_text piece;
+    const size_t room = sizeof(piece.entry.text) - 1;
+    for (size_t at = 0; at < recording->reproducer_length; at += room) {
+        memset(&piece, 0, sizeof(piece));
+        piece.entry.index = REPRODUCER_INDEX;
+        memcpy(piece.entry.text, recording->reproducer + at,
+               MIN_OF(recording->reproducer_length - at, room));
+        if (!put_section(file, SECTION_TEXTS, &piece, sizeof(piece))) return false;
+    }
+    return true;
+}
+
 bool recording_write(const struct recording *recording, FILE *file)
 {
     struct file_header header = { .version = FILE_VERSION,
@@ -95,7 +112,8 @@ bool recording_write(const struct recording *recording, FILE *file)
                                   .header = recording->header };
     memcpy(header.magic, magic, sizeof(header.magic));
     header.hash = XXH3_64bits(&header, offsetof(struct file_header, hash));
-    if (!write_bytes(file, &header, sizeof(header))) return false;
+    if (!write_bytes(file, &header, sizeof(header)) || !put_reproducer(file, recording))
+        return false;
     for (uint32_t i = 0; i < recording->count; i++)
         if (!put_block(file, recording->blocks[i])) return false;
     return put_texts(file, recording->texts) && fflush(file) == 0;
@@ -272,15 +290,18 @@ static bool read_events(struct recording *recording, struct keyframe **keyframe,
     return recording_restore_events(recording, events, (uint32_t)count);
 }
 
-static bool read_texts(struct entry_texts *texts, const uint8_t *bytes, uint64_t size)
+static bool read_texts(struct recording *recording, const uint8_t *bytes, uint64_t size)
 {
     struct entry_text text;
     if (size % sizeof(text) != 0) return false;
     for (; size > 0; bytes += sizeof(text), size -= sizeof(text)) {
         memcpy(&text, bytes, sizeof(text));
         if (text.entry.index == 0) return false;
+        if (text.entry.index == REPRODUCER_INDEX && text.peers == 0)
+            recording_add_reproducer(recording, text.entry.text,
+                                     strnlen(text.entry.text, sizeof(text.entry.text)));
         for (uint32_t peer = 1; peer <= PEER_MAX; peer++)
-            if (peer_in(text.peers, peer)) entries_add(texts, peer, &text.entry);
+            if (peer_in(text.peers, peer)) entries_add(recording->texts, peer, &text.entry);
     }
     return true;
 }
@@ -304,7 +325,7 @@ err_t recording_read(const void *bytes, size_t size, struct recording **recordin
             continue;
         }
         if (section.kind == SECTION_TEXTS) {
-            damaged = !read_texts(recording->texts, body, section.bytes);
+            damaged = !read_texts(recording, body, section.bytes);
             continue;
         }
         free(keyframe);

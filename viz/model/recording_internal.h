@@ -69,6 +69,8 @@ struct recording {
     struct entry_texts *texts;
     struct recorded_page *pages; /* oldest first */
     uint32_t page_count;
+    char *reproducer; /* NUL-terminated, or NULL */
+    size_t reproducer_length;
 };
 
 /* Start a block with a saved keyframe and take ownership of the keyframe. At least one event must
