@@ -153,6 +153,8 @@ static const char style[] =
     "text.fault,.e.fault{fill:#8a4fb8}"
     "@media(prefers-color-scheme:dark){svg{background:#1b1b1b}text{fill:#ddd}"
     ".t,text.quiet{fill:#888}.m,circle{stroke:#bbb}circle{fill:#1b1b1b}.e{fill:#bbb}"
+    "text.leader{fill:#56c271}text.candidate,text.warn{fill:#e8b04a}"
+    "text.bad{fill:#f47c6c}text.fault{fill:#b98ae0}"
     "[class=l]{stroke:#666}}</style>\n"
     "<defs><marker id=\"a\" viewBox=\"0 0 8 8\" refX=\"7\" refY=\"4\" markerWidth=\"7\" "
     "markerHeight=\"7\" orient=\"auto\"><path d=\"M0 0L8 4L0 8z\" fill=\"context-stroke\"/>"
