@@ -48,9 +48,8 @@ static int open_page(void **state)
 
 static int close_page(void **state)
 {
-    UNUSED(state);
     if (browser != NULL) browser_close(browser);
-    return sandbox_close();
+    return sandbox_teardown_failed(state);
 }
 
 static int64_t number(const char *expression)
@@ -100,6 +99,13 @@ static void frames_match_the_dashboard(void **state)
         compared++;
     }
     assert_true(compared > 8);
+}
+
+static void text_that_starts_with_a_tilde_keeps_its_width(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_value("drawRow('\\ue000~1~')[0].innerHTML", "~1~");
 }
 
 static void keys_match_the_dashboard(void **state)
@@ -245,6 +251,90 @@ static void page_fits_a_small_window(void **state)
     UNUSED(state);
     if (browser == NULL) skip();
     assert_page_fits_a_small_window();
+}
+
+static void passing_run_shows_its_plan_and_the_newest_step(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_value("runTitle()", "page.plan · No failure · simulated · 5 peers · seed 7");
+    assert_value("byId('failure').offsetHeight", "0");
+    browser_press(browser, "Home");
+    browser_press(browser, "}");
+    assert_value("document.querySelector('#steps [aria-current=true]').textContent", "kill leader");
+}
+
+static void long_indexes_are_complete_and_do_not_touch(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    free(browser_evaluate(browser,
+                          "showView('picture'), window.sample = JSON.parse(frames.at(-1).state)"));
+    assert_value("[279, 12345, 123456789].every(first => (byId('picture').replaceChildren("
+                 "...drawPicture({ ...sample, first })), [...document.querySelectorAll('.index')]"
+                 ".map((index, i, all) => +index.textContent >= first && (i === 0 || "
+                 "index.getBBox().x > all[i - 1].getBBox().x + all[i - 1].getBBox().width + 5))"
+                 ".reduce((a, b) => a && b)))",
+                 "true");
+    assert_value(
+        "(sample.peers[0].endsAt = 7) && drawLogs(sample, 6).querySelector('.log').textContent",
+        "1← log ends at index 7");
+}
+
+/* Record a plan that fails, and open the page that `play` writes from the recording's file. */
+static void visit_failure(const char *name, const char *text, const char *bug, int code)
+{
+    char url[512], ready[128];
+    const char *recording = sandbox_path("failed.rec"), *path = sandbox_file(name, text);
+    assert_int_equal(RUN("sim", path, "--seed", "1", "--record", recording, bug).code, code);
+    snprintf(url, sizeof(url), "file://%s.html", path);
+    assert_int_equal(RUN("play", recording, "--html", url + strlen("file://")).code, 0);
+    snprintf(ready, sizeof(ready),
+             "document.title.startsWith('%s') && typeof current == 'number' && current >= 0", name);
+    browser_set_screen(browser, &looks[2]);
+    browser_visit(browser, url, ready);
+}
+
+static void unmet_expectation_can_be_repeated_from_the_page(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    visit_failure("unmet.plan",
+                  "# comment\ncluster 3 seed 9\nat 1s\nput a <b>&amp;\n\nexpect value a c\n", NULL,
+                  2);
+    assert_value("byId('verdict').textContent", "Plan failed");
+    assert_value("byId('failure').firstChild.textContent", "line 6: expect value a c");
+    assert_value("document.querySelector('#steps .failed[aria-current=true]').value", "6");
+    assert_value("showView('picture') ?? document.querySelector('.badges').textContent",
+                 "safePLAN FAILED");
+    assert_value("byId('command').textContent", "ringside sim --seed 1 unmet.plan");
+    char *text =
+        browser_evaluate(browser, "decodeURIComponent(byId('download').href.split(',')[1])");
+    struct output again = RUN("sim", "--seed", "1", sandbox_file("again.plan", text));
+    assert_contains(again.out, "failed: line 6: expect value a c: a is <b>&amp;");
+    free(text);
+}
+
+static void violation_is_explained_once_and_has_a_proof(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    visit_failure(
+        "stale.plan",
+        "cluster 3\nwait leader\nload put+get 200/s keys 2 clients 32\nrepeat 4\nwait 300ms\n"
+        "isolate leader\nwait 1s\nheal\nend\nload off\nexpect linearizable\n",
+        "--bug=read-without-quorum", 3);
+    assert_page_fits_a_small_window();
+    assert_value("byId('command').textContent",
+                 "ringside sim --seed 1 --bug read-without-quorum stale.plan");
+    browser_press(browser, "Home");
+    browser_click(browser, "#verdict");
+    assert_value("frames[current].mark + ' ' + frames[current].caption", "x Safety violated");
+    browser_click(browser, "[data-do=messages]");
+    assert_value("document.body.innerText.split(byId('failure').lastChild.textContent).length",
+                 "2");
+    assert_value("diagram.querySelectorAll('g > rect').length > 0 && !byId('proof').hidden",
+                 "true");
 }
 
 static void page_contains_the_text_of_a_lesson(void **state)
@@ -414,12 +504,17 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(frames_match_the_dashboard),
+        cmocka_unit_test(text_that_starts_with_a_tilde_keeps_its_width),
         cmocka_unit_test(keys_match_the_dashboard),
         cmocka_unit_test(candidate_has_one_vote_mark_per_peer),
         cmocka_unit_test(page_plays_at_the_chosen_speed),
         cmocka_unit_test(controls_stay_in_place),
         cmocka_unit_test(mouse_and_touch_work),
         cmocka_unit_test(page_fits_a_small_window),
+        cmocka_unit_test(passing_run_shows_its_plan_and_the_newest_step),
+        cmocka_unit_test(long_indexes_are_complete_and_do_not_touch),
+        cmocka_unit_test(unmet_expectation_can_be_repeated_from_the_page),
+        cmocka_unit_test(violation_is_explained_once_and_has_a_proof),
         cmocka_unit_test(page_contains_the_text_of_a_lesson),
         cmocka_unit_test(recorded_lesson_can_be_read_on_a_phone),
         cmocka_unit_test(repair_shows_messages_and_marks_for_one_follower),

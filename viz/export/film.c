@@ -29,6 +29,7 @@ struct film {
     struct space_time rows; /* the rows of a space-time diagram with the selected events */
     bool has_new_row;       /* the newest row has not been painted yet */
     uint32_t pages;         /* number of lesson pages shown so far */
+    uint64_t searched; /* the events before this position were searched for steps of the plan */
     struct film_frame frame;
     void (*on_frame)(void *context, const struct film_frame *frame);
     void *context;
@@ -41,6 +42,16 @@ static enum film_mark mark_of(const struct trace_event *event)
     return recording_stop_matches(STOP_FAULT, event) ? FILM_FAULT : FILM_NO_MARK;
 }
 
+static void follow_plan(struct film *film)
+{
+    struct trace_event event;
+    film->searched = MAX_OF(film->searched, recording_first(film->recording));
+    for (; film->searched <= film->frame.position; film->searched++)
+        if (recording_event(film->recording, film->searched, &event) &&
+            event.kind == TRACE_PLAN_STEP)
+            film->frame.plan_line = event.extra;
+}
+
 /* Paint the view's current moment, at cluster time `time_ns`. */
 static void paint(struct film *film, uint64_t time_ns)
 {
@@ -50,6 +61,7 @@ static void paint(struct film *film, uint64_t time_ns)
     if (film->hold_ms > 0) frame->at_ms += MAX_OF(MIN_OF(passed_ms, IDLE_MS), film->hold_ms);
     frame->time_ns = time_ns;
     frame->position = film->view->at;
+    follow_plan(film);
     playback_show(film->view, film->model);
     paint_frame(frame->window, film->model, film->view, NULL);
     film->on_frame(film->context, frame);

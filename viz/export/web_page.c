@@ -4,13 +4,14 @@
  *     text    = recording { \v recording }
  *     recording = frame { \f frame } \v diagram, as SVG
  *     frame   = time \t time in the film \t mark \t row of the diagram \t number of the event
- *              \t caption \n state { \n row }
+ *              \t line of the plan \t caption \n state { \n row }
  *     state   = the cluster as JSON (viz/export/web_state.h)
  *     row     = nothing, if it is the same as in the previous frame, or { style text }
  *     style   = a character from U+E000: the number of a CSS class */
 #include "viz/export/web_page.h"
 
 #include "base/embed.h"
+#include "base/trace_text.h"
 #include "viz/export/cells.h"
 #include "viz/export/chart.h"
 #include "viz/export/export_file.h"
@@ -29,9 +30,9 @@ EMBED(page_js, "viz/export/web_page.js")
 enum { STYLES_MAX = 256, FIRST_STYLE = 0xe000 };
 
 struct page {
-    const struct recording_header *header; /* header of the first recording */
-    FILE *text;                            /* all frames and diagrams, before compression */
-    bool is_first;                         /* the next frame is the first one of its recording */
+    const struct recording *first; /* the first recording, which the header describes */
+    FILE *text;                    /* all frames and diagrams, before compression */
+    bool is_first;                 /* the next frame is the first one of its recording */
     uint32_t styles;
     struct style style[STYLES_MAX];
     char *row[FILM_ROWS]; /* the rows of the previous frame, to find out which rows have changed */
@@ -90,9 +91,10 @@ static void add_frame(void *context, const struct film_frame *frame)
     };
     struct page *page = context;
     char mark[2] = { frame->mark != FILM_NO_MARK ? marks[frame->mark] : '\0', '\0' };
-    fprintf(page->text, "%s%.6f\t%llu\t%s\t%llu\t%llu\t%s", page->is_first ? "" : "\f",
+    fprintf(page->text, "%s%.6f\t%llu\t%s\t%llu\t%llu\t%u\t%s", page->is_first ? "" : "\f",
             (double)frame->time_ns / 1e9, (unsigned long long)frame->at_ms, mark,
-            (unsigned long long)frame->row, (unsigned long long)frame->position, frame->caption);
+            (unsigned long long)frame->row, (unsigned long long)frame->position, frame->plan_line,
+            frame->caption);
     page->is_first = false;
     if (frame->mark == FILM_PAGE) put_lesson(page->text, frame->page);
     fputc('\n', page->text);
@@ -164,30 +166,83 @@ static void put_colors(FILE *file, const struct page *page)
     fputs("}\n", file);
 }
 
-/* Describe the recording in one line. */
-static void put_summary(FILE *file, const struct page *page)
+/* The title is the name of the plan's file, or else the name of the cluster. */
+static void put_title(FILE *file, const struct recording *recording)
 {
-    const struct recording_header *header = page->header;
-    put_escaped(file, header->name);
-    fprintf(file, " · %u peers · seed %llu", header->peers, (unsigned long long)header->seed);
-    const char *description = strstr(header->violation, ": ");
-    if (description == NULL) return;
-    bool is_unmet = strncmp(header->violation, "LV: ", 4) == 0;
-    fprintf(file, " · <strong>%s: ", is_unmet ? "the plan failed" : "safety was violated");
-    put_escaped(file, description + 2);
-    fputs("</strong>", file);
+    const char *reproducer = recording_reproducer(recording),
+               *name = recording_get_header(recording)->name;
+    const char *end = strchrnul(reproducer, '\n'),
+               *space = memrchr(reproducer, ' ', (size_t)(end - reproducer));
+    char title[128];
+    if (space != NULL) snprintf(title, sizeof(title), "%.*s", (int)(end - space - 1), space + 1);
+    else if (strcmp(name, SIMULATED_NAME) == 0) snprintf(title, sizeof(title), "Simulated run");
+    else snprintf(title, sizeof(title), "Cluster %s", name);
+    put_escaped(file, title);
+}
+
+static void put_summary(FILE *file, const struct recording_header *header)
+{
+    fprintf(file, "%s · %u peer%s · seed %llu",
+            strcmp(header->name, SIMULATED_NAME) == 0 ? "simulated" : "real processes",
+            header->peers, header->peers == 1 ? "" : "s", U(header->seed));
+    if (header->bug[0] != '\0') fputs(" · bug ", file);
+    put_escaped(file, header->bug);
+}
+
+/* Write the verdict on the whole recording. The verdict of a failed run leads to the failure. */
+static void put_verdict(FILE *file, const struct recording *recording)
+{
+    const char *violation = recording_get_header(recording)->violation;
+    uint64_t first = recording_first(recording), end = recording_end(recording);
+    bool is_unsafe = recording_find(recording, first, false, STOP_UNSAFE) != end;
+    if (is_unsafe || violation[0] != '\0')
+        fprintf(file, "<button id=verdict data-do=failure title='Go to the failure: !'>%s</button>",
+                is_unsafe ? "Safety violated" : "Plan failed");
+    else if (recording_end_state(recording)->page.missed > 0)
+        fputs("<b id=verdict class=unverified>Unverified</b>", file);
+    else fputs("<b id=verdict class=safe>No failure</b>", file);
+}
+
+/* Write the statement that failed, if there is one, and the reason. */
+static void put_failure(FILE *file, const char *violation)
+{
+    const char *colon = strstr(violation, ": ");
+    if (colon == NULL) return;
+    const char *description = colon + 2, *reason = plan_failure_reason(description);
+    char heading[VIOLATION_TEXT];
+    if (reason == description)
+        snprintf(heading, sizeof(heading), "%s", failure_find(violation)->title);
+    else snprintf(heading, sizeof(heading), "%.*s", (int)(reason - description - 2), description);
+    fputs("<h2>", file);
+    put_escaped(file, heading);
+    fputs("</h2><p>", file);
+    put_escaped(file, reason);
+    fputs("</p>", file);
+}
+
+/* Write text of several lines. Unlike put_escaped, keep the line breaks. */
+static void put_lines(FILE *file, const char *text)
+{
+    for (; *text != '\0'; text++)
+        if (*text == '<' || *text == '&') fprintf(file, "&#%d;", *text);
+        else fputc(*text, file);
 }
 
 static void put_part(FILE *file, const char *name, const struct page *page, const char *frames,
                      size_t size)
 {
+    const struct recording_header *header = recording_get_header(page->first);
     if (strncmp(name, "style", 5) == 0) fputs(embedded_page_css, file);
     else if (strncmp(name, "colors", 6) == 0) put_colors(file, page);
     else if (strncmp(name, "script", 6) == 0)
         fprintf(file, "%s%s", embedded_picture_js, embedded_page_js);
     else if (strncmp(name, "frames", 6) == 0) put_compressed(file, frames, size);
-    else if (strncmp(name, "name", 4) == 0) put_escaped(file, page->header->name);
-    else if (strncmp(name, "about", 5) == 0) put_summary(file, page);
+    else if (strncmp(name, "name", 4) == 0) put_title(file, page->first);
+    else if (strncmp(name, "about", 5) == 0) put_summary(file, header);
+    else if (strncmp(name, "verdict", 7) == 0) put_verdict(file, page->first);
+    else if (strncmp(name, "failure", 7) == 0) put_failure(file, header->violation);
+    else if (strncmp(name, "reproducer", 6) == 0)
+        put_lines(file, recording_reproducer(page->first));
 }
 
 /* Write the template. Replace each {{name}} with the part that it names. */
@@ -220,7 +275,7 @@ static err_t add_recordings(struct page *page, struct recording *const *recordin
 err_t web_page_write(const char *path, struct recording *const *recordings, size_t count,
                      struct selection *selection)
 {
-    struct page page = { .header = recording_get_header(recordings[0]) };
+    struct page page = { .first = recordings[0] };
     char *text = NULL;
     size_t size = 0;
     FILE *file;

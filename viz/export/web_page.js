@@ -7,6 +7,7 @@ const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the 
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
 let chosenView = "terminal"; /* or "picture" or "messages" */
 const logColumns = new Map(); /* by lesson title */
+let zoom = 1; /* of the diagram */
 let stops = []; /* the frames at the slider's whole numbers */
 const button = action => document.querySelector(`[data-do=${action}]`);
 const isPhone = () => innerWidth < 600;
@@ -37,12 +38,13 @@ function readRecordings(text) {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, state, ...lines] = frame.split("\n");
-      const [time, at, mark, row, event, caption, title, text, closes] = head.split("\t");
+      const [time, at, mark, row, event, line, caption, title, text, closes] = head.split("\t");
       rows = lines.map((line, y) => line || rows[y]);
-      lastCaption = text ? "" : caption || lastCaption;
+      /* outside of lessons, the reason for a failure has its own place on the page */
+      lastCaption = text ? "" : mark === "x" && !lesson ? byId("verdict").textContent : caption || lastCaption;
       if (text) lesson = readPage(title, text, closes);
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption,
-        lesson, rows, state, part: diagrams.length });
+        line: +line, lesson, rows, state, part: diagrams.length });
     }
     begin = frames.at(-1).at + 1000;
   });
@@ -59,7 +61,7 @@ function drawRow(row) {
   return row.split(/(?=[\ue000-\ue0ff])/).map(part => {
     const span = document.createElement("span");
     span.className = "s" + (part.charCodeAt(0) - FIRST_STYLE);
-    span.append(...part.slice(1).split(/([^ -~])/).filter(Boolean).map(text => text > "~" ? cell(text) : text));
+    span.append(...part.slice(1).split(/([^ -~])/).filter(Boolean).map(text => /[^ -~]/.test(text) ? cell(text) : text));
     return span;
   });
 }
@@ -71,7 +73,8 @@ function columnsOf(title) {
   return logColumns.get(title);
 }
 
-const pictureOf = ({ state, lesson }, isNarrow) => drawPicture(JSON.parse(state), lesson ? columnsOf(lesson.title) : undefined, isNarrow);
+const pictureOf = ({ state, lesson, mark }, isNarrow) =>
+  drawPicture({ ...JSON.parse(state), isFailure: mark === "x" }, lesson ? columnsOf(lesson.title) : undefined, isNarrow);
 
 function drawScreen() {
   const { rows } = frames[current];
@@ -102,6 +105,7 @@ function show(number) {
   followDiagram(frame);
   showLesson(frame.lesson);
   followChapters();
+  followPlan();
 }
 
 function followChapters() {
@@ -142,6 +146,30 @@ function showLesson(lesson) {
   byId("exercise").lastChild.replaceChildren(...markUp(lesson.exercise ?? ""));
 }
 
+/* ---- plan ---- */
+
+const failedLine = +byId("failure").textContent.match(/^line (\d+)/)?.[1];
+
+/* The template holds the recording's reproducer (recording.h). Leave the command there, and list the plan above it. */
+function addPlan() {
+  const [command, ...lines] = byId("command").textContent.split("\n");
+  byId("plan").hidden = !command;
+  byId("command").replaceChildren(...command.split(/ (?=--|\S+$)/).flatMap((words, i) => [i ? " " : "", make("span", {}, words)]));
+  byId("download").download = command.split(" ").at(-1);
+  byId("download").href = "data:application/octet-stream," + encodeURIComponent(lines.join("\n"));
+  byId("steps").append(...lines.flatMap((text, i) => text ? make("li", { value: i + 1, class: i + 1 === failedLine ? "failed" : "" }, text) : []));
+}
+
+/* Mark the newest step, and scroll there. At the failure, scroll to the step that failed. */
+function followPlan() {
+  const { line, mark } = frames[current], list = byId("steps");
+  for (const item of list.children) {
+    const isCurrent = item.value === (mark === "x" && failedLine || line);
+    if (isCurrent) list.scrollTop = item.offsetTop - list.clientHeight / 2;
+    item.setAttribute("aria-current", isCurrent);
+  }
+}
+
 /* ---- diagram ---- */
 
 /* Fit the diagram to a phone: omit the times, move the lanes together, and wrap the text of each row. */
@@ -179,7 +207,7 @@ function narrowDiagram(drawing) {
 }
 
 function drawDiagram(part) {
-  diagram.innerHTML = `${diagrams[part]}<style>svg{background:none;display:block}#now{fill:#58a6ff;opacity:.3}` +
+  diagram.innerHTML = `${diagrams[part]}<style>svg{background:none;display:block}#now{fill:#58a6ff;opacity:.22}` +
     "#peers{position:sticky;top:0;height:32px;margin-bottom:-32px;background:var(--screen)}</style>";
   if (isPhone()) narrowDiagram(diagram.firstElementChild);
   /* keeps the peer numbers fixed while the diagram scrolls */
@@ -191,13 +219,17 @@ function drawDiagram(part) {
   marker.id = "now";
   marker.setAttribute("width", "100%");
   marker.setAttribute("height", rowHeight());
-  drawing.append(marker);
+  drawing.prepend(marker);
+  byId("proof").hidden = !drawing.querySelector("g > rect");
+  /* in a large window, enlarge the diagram */
+  zoom = Math.max(1, Math.min((byId("stage").clientWidth - 32) / drawing.getAttribute("width"), innerHeight / 720));
+  drawing.style.zoom = peers.style.zoom = zoom;
 }
 
 function clickDiagram(event) {
   if (event.target.closest("#peers")) return;
   const y = event.clientY - diagram.querySelector("#peers + svg").getBoundingClientRect().top;
-  const row = Math.round((y - TOP) / rowHeight()), { part } = frames[current];
+  const row = Math.round((y / zoom - TOP) / rowHeight()), { part } = frames[current];
   go(frames.findIndex(frame => frame.row === row && frame.part === part));
 }
 
@@ -205,7 +237,7 @@ function clickDiagram(event) {
 function followDiagram(frame) {
   const y = TOP + frame.row * rowHeight(), box = byId("diagram");
   diagram.querySelector("#now").setAttribute("y", y - rowHeight() / 2);
-  box.scrollTop = y - box.clientHeight / 2;
+  box.scrollTop = y * zoom - box.clientHeight / 2;
 }
 
 /* Format a time as the dashboard does, which omits microseconds without rounding. */
@@ -262,6 +294,7 @@ function showView(view) {
   drawScreen();
   followDiagram(frames[current]);
   followChapters();
+  followPlan();
 }
 
 const actions = {
@@ -303,7 +336,7 @@ function listen() {
     const action = actions[keys[event.key]], on = event.target;
     if (!action || event.ctrlKey || event.altKey || event.metaKey || on.tagName === "SELECT") return;
     if (event.key.startsWith("Page") && marks("p").length === 0) return;
-    if ((event.key === " " || event.key === "Enter") && on.closest("button, summary")) return;
+    if ((event.key === " " || event.key === "Enter") && on.closest("button, summary, a")) return;
     event.preventDefault();
     action();
   });
@@ -357,6 +390,9 @@ function moveSlider() {
   if (frames[current].lesson) [...byId("marks").children].forEach((mark, n) => mark.classList.toggle("done", n <= position));
 }
 
+/* Shorten a caption for the table of contents. */
+const brief = caption => caption.replace(/^action: /, "").replace(/becomes (\w+ \w+ term \d+).*/, "is $1");
+
 function addChapters() {
   if (marks("p").length > 0) {
     document.body.classList.add("lesson");
@@ -374,17 +410,20 @@ function addChapters() {
     }
     item.innerHTML = `<button class="${kind}" value="${i}"><time></time><span></span></button>`;
     item.querySelector("time").textContent = clock(time);
-    item.querySelector("span").textContent = kind === "p" ? firstSentence(lesson) : caption;
+    item.querySelector("span").textContent = kind === "p" ? firstSentence(lesson) : brief(caption);
     byId("chapters").append(item);
   }
 }
+
+const runTitle = () => [...document.querySelectorAll("header h1, #verdict, #about")].map(part => part.textContent).join(" · ");
 
 /* A printout has the picture and the text of each lesson page, or else of each election and fault. */
 function drawHandout() {
   const shown = chapters().length > 0 ? chapters().map(i => frames[i]) : [frames[current]];
   byId("handout").replaceChildren(...shown.flatMap(frame => {
     const { lesson } = frame, pages = shown.filter(other => other.lesson?.title === lesson?.title), n = pages.indexOf(frame);
-    return [n === 0 ? make("h1", {}, ...lesson ? titleOf(lesson) : [byId("about").textContent]) : "", make("section", {},
+    return [n === 0 ? make("h1", {}, ...lesson ? titleOf(lesson) : [runTitle()]) : "",
+      n === 0 && !lesson ? make("p", {}, [...byId("failure").children].map(part => part.textContent).join(": ")) : "", make("section", {},
       make("div", { class: "picture" }, ...pictureOf(frame, false)),
       make("div", {}, make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
         make("p", {}, ...markUp(lesson?.text ?? frame.caption)),
@@ -399,6 +438,7 @@ loading.contentDocument.open();
 unpack(byId("frames").textContent).then(text => {
   readRecordings(text);
   addChapters();
+  addPlan();
   listen();
   const wanted = location.hash.slice(1);
   show(wanted ? +wanted : marks("p")[0] ?? marks("x")[0] ?? 0);

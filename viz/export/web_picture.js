@@ -122,6 +122,13 @@ function drawMarks({ match, next }, xOf, size) {
   return [mark(match, "match", "o"), mark(next, "next", "^")];
 }
 
+/* Label every column if there is room, or else only every second or fifth index. */
+function drawIndexes(first, columns, xOf, size) {
+  const DIGIT_WIDTH = 8.5, width = DIGIT_WIDTH * (String(first + columns.at(-1)).length + 1);
+  const step = [1, 2].find(step => step * size.column >= width) ?? 5;
+  return columns.filter(x => (first + x) % step === 0).map(x => label(xOf(x), 11, "note index", first + x));
+}
+
 function drawLogs(state, columnCount, isNarrow) {
   const { peers, first, repair } = state, count = Math.max(peers[0].log.length, columnCount, 3), columns = [...Array(count).keys()];
   const size = logSizes(state, count, isNarrow), xOf = x => size.name + (x + 0.5) * size.column, HEAD = 26, MARKS = 42;
@@ -129,9 +136,10 @@ function drawLogs(state, columnCount, isNarrow) {
   const probed = repair?.probed >= 0 ? [repair.peer, repair.lines.at(-1)[0]].map(id =>
     at(xOf(repair.probed), yOf(id), "probed", box(size.column, size.row - 1, 8))) : [];
   return drawing("logs", "Logs", xOf(count - 0.5) + 2, yOf(peers.length + 0.5),
-    label(size.name - 8, 11, "note end", "index"), ...columns.map(x => label(xOf(x), 11, "note", String(first + x).slice(-3))),
+    label(size.name - 12, 11, "note end", "index"), ...drawIndexes(first, columns, xOf, size),
     ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size),
-      ...columns.map(x => drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && peer.was?.[x])))),
+      ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && peer.was?.[x])),
+      peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
     ...probed, repair ? at(0, yOf(repair.peer), "marks", ...drawMarks(repair, xOf, size)) : "");
 }
 
@@ -150,8 +158,10 @@ function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
-    make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")));
-  return [make("div", { class: "headline" }, make("p", {}, state.summary.slice(0, 2).join(" ")), badges),
+    make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),
+    state.isFailure && !state.violation ? make("b", { class: "failed" }, "PLAN FAILED") : "");
+  const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence)]);
+  return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
     make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
     state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend() : make("p", { class: "legend" }, "All logs are empty.")];
 }

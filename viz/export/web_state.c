@@ -77,6 +77,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
     if (peer->page.role != FOLLOWER && peer->page.votes != 0)
         json_object_set_new(json, "votes", votes_json(peer, cluster->peers));
+    if (peer->page.last_index < first && first > 1)
+        json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (view->pane == PANE_LOG) add_details(json, model, id, first);
     return json;
 }
