@@ -129,7 +129,10 @@ static void faulty_link_shows_its_direction_and_rate(void **state)
     assert_shows(model, " 2>5 drop 50% ", true);
     assert_shows(model, "other links: drop 25%", true);
     assert_shows(model, "5>2", false);
-    model->cluster.link[2][5].rule.loss_ppm = 0;
+    model->cluster.link[2][5].rule.delay_min_ns = 100 * NS_PER_MS;
+    model->cluster.link[2][5].rule.delay_max_ns = 200 * NS_PER_MS;
+    assert_shows(model, " 2>5 drop 50% delay 100ms..200ms ", true);
+    model->cluster.link[2][5].rule = (struct link_rule){ 0 };
     assert_shows(model, " 2>5 faultless ", true);
     free(model);
 }

@@ -15,6 +15,20 @@ static void record_event(void *context, const struct trace_event *event)
     recording_add(context, event, event->time_ns);
 }
 
+/* A peer reports its new term before its new role, but no moment may show a mix of the two. */
+static void assert_one_leader_per_term(const struct recording *recording)
+{
+    struct model *model = recording_model(recording);
+    const struct model_peer *peer = model->cluster.peer;
+    struct trace_event event;
+    for (uint64_t at = recording_first(recording); recording_event(recording, at, &event); at++) {
+        if (event.kind != TRACE_TERM_SEEN) continue;
+        recording_show(recording, at, model);
+        assert_int_equal(peer[event.self].page.role, FOLLOWER);
+    }
+    model_free(model);
+}
+
 /* Check that the steps that `v` shows for a plan contain the phrases, in this order. */
 static void assert_explanation(const char *faults, const char *const *phrases)
 {
@@ -33,6 +47,7 @@ static void assert_explanation(const char *faults, const char *const *phrases)
              faults);
     simulate_plan(&config, plan, NULL, &outcome);
     assert_int_equal(outcome.end, PLAN_DONE);
+    assert_one_leader_per_term(recording);
     assert_true(election_explain(recording, &election));
     lost_entry_explain(recording, &election);
     for (uint32_t i = 0; i < election.count; i++) out_add(&out, "%s\n", election.step[i].text);
@@ -73,7 +88,7 @@ static void lost_write_is_explained(void **state)
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
         (const char *[]){ "wins term 2. Peer 1 has not heard", "Leader 1 appends entry 2",
                           "cut off from the majority", "steps down", "conflict at index 2",
-                          "Peers 1 and 2 delete entry 2", "takes its place",
+                          " deletes entry 2", "has already done so", "takes its place",
                           "only 2 of 5 peers and was never committed", NULL });
     assert_explanation("at 1s isolate 1\npropose 1\nwait 1s\nheal\nwait 1s\ntimeout 1\nwait 1s\n",
                        (const char *[]){ "Peer 1 times out", "Peer 1 wins", NULL });

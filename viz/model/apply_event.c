@@ -99,19 +99,21 @@ static void apply_start(struct model_peer *peer, const struct trace_event *event
     peer->probing = 0;
 }
 
-static void update_term(struct status_page *page, const struct trace_event *event)
-{
-    page->term = event->term;
-    page->voted_for = 0;
-    page->leader = 0;
-    page->votes = 0;
-}
-
 static void become_follower(struct model_peer *peer)
 {
     peer->page.role = FOLLOWER;
     peer->page.votes = 0;
     memset(peer->page.followers, 0, sizeof(peer->page.followers));
+}
+
+/* A peer that sees a higher term becomes a follower in the same step [R §5.1]. A later event
+ * reports the role, but until then an old leader would seem to lead the new term. */
+static void update_term(struct model_peer *peer, const struct trace_event *event)
+{
+    peer->page.term = event->term;
+    peer->page.voted_for = 0;
+    peer->page.leader = 0;
+    become_follower(peer);
 }
 
 static void become_candidate(struct status_page *page, const struct trace_event *event)
@@ -206,7 +208,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     struct status_page *page = &peer->page;
     switch (event->kind) {
     case TRACE_STARTED: apply_start(peer, event); break;
-    case TRACE_TERM_SEEN: update_term(page, event); break;
+    case TRACE_TERM_SEEN: update_term(peer, event); break;
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;
     case TRACE_BECAME_LEADER: become_leader(peer, event, state->peers); break;

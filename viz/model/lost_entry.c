@@ -119,11 +119,15 @@ static uint32_t explain_conflict(struct loss *loss)
 static void explain_deletion(struct loss *loss)
 {
     struct out out = add_step(loss, loss->last);
-    summary_name_peers(&out, loss->peers);
-    out_add(&out, peer_count(loss->peers) == 1 ? " deletes " : " delete ");
+    peer_set earlier = loss->peers & ~peer_bit(loss->deletion.self);
+    out_add(&out, "Peer %u deletes ", loss->deletion.self);
     put_entry(&out, loss, loss->deletion.self, loss->term);
     out_add(&out, "%s. In a conflict, the leader's log always wins.",
             loss->deletion.last_index > loss->index ? " and all later entries" : "");
+    if (earlier == 0) return;
+    out_add(&out, " ");
+    summary_name_peers(&out, earlier);
+    out_add(&out, " %s already done so.", peer_count(earlier) == 1 ? "has" : "have");
 }
 
 /* Explain the entry that replaces the deleted one. Return the position of the last step. */

@@ -96,13 +96,16 @@ void diagram_paint_label(const struct diagram *diagram, struct point at, enum in
                          uint32_t from, uint32_t to)
 {
     struct point p;
+    bool is_cut = false;
     /* leave a free cell on each side of the label */
     while (!place_label(diagram, at, (int)strlen(text) + 2, &p)) {
         char *space = strrchr(text, ' ');
         if (space == NULL) return;
         *space = '\0';
+        is_cut = true;
     }
     int end = put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, ink), " %s ", text);
+    if (is_cut) put_glyph(diagram->area, p.y, end - 1, ink, GLYPH_MORE_RIGHT);
     put_hit(diagram->area, p.y, p.x, 1, end - p.x, (struct hit){ HIT_LINK, from, to });
 }
 

@@ -203,7 +203,7 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
     int step = diagram_own_step_at(diagram, wire, is_both ? 0.5 : 0.72);
     struct point p = wire_cell(wire, step);
     enum ink ink = rule->cut ? INK_BAD : INK_FAULT;
-    char faults[LABEL_MAX] = "", text[2 * LABEL_MAX];
+    char faults[128] = "", text[sizeof(faults) + LABEL_MAX];
     if (!is_label) put_hit(diagram->area, p.y, p.x - 1, 1, 3, (struct hit){ HIT_LINK, from, to });
     if (!diagram_is_faulty(diagram, from, to) || (is_both && from > to)) return;
     if (!is_label) {

@@ -140,7 +140,8 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     if (roomy && strip == 0) writes = MIN_OF(writes, shared - 1 - message); /* keep the timeline */
     int covered = writes + message;
     /* in big type, a lesson is a slide without a timeline */
-    if (strip > 0) shared = view->big_type ? covered : MAX_OF(shared, covered);
+    int needed = covered + (message && (int)wcslen(view->message) > columns - 2);
+    if (strip > 0) shared = view->big_type ? needed : MAX_OF(shared, needed);
     layout->writes = area_part(all, y - writes, 0, writes, columns);
     layout->message = area_part(all, y - covered, 0, covered - writes, columns);
     y -= shared;

@@ -224,14 +224,19 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
 void paint_log_end(const struct area *area, const struct cluster_state *cluster, uint32_t id)
 {
     const struct status_page *page = &cluster->peer[id].page;
-    int width = digits_of(page->term) + 2, pitch = width + area->is_big, x = 0;
+    int width = digits_of(MAX_OF(cluster->term, page->term)) + 2, pitch = width + area->is_big,
+        x = 0;
     int room = area->columns + area->is_big; /* the last cell needs no gap after it */
     uint64_t first = 1, term;
-    if (page->last_index > (uint64_t)(room / pitch)) {
+    if (cluster->log_end > (uint64_t)(room / pitch)) {
         x = put_glyph(area, 0, 0, area->is_big ? INK_BADGE : INK_QUIET, GLYPH_OLDER) + area->is_big;
-        first = page->last_index + 1 - (uint64_t)(MAX_OF(room - x, 0) / pitch);
+        uint64_t cells = (uint64_t)(MAX_OF(room - x, 0) / pitch);
+        first = cluster->log_end - cells + 1;
+        if (page->last_index > 0 && page->last_index < first - 1)
+            put_if_fits(area, 0, x + 1, area->is_big ? INK_BADGE : INK_QUIET, "to %" PRIu64,
+                        page->last_index);
     }
-    for (uint64_t index = first; index <= page->last_index && x < area->columns;
+    for (uint64_t index = first; index <= page->last_index && x + width <= area->columns;
          index++, x += pitch) {
         enum entry_state found = state_entry(cluster, id, index, &term);
         if (found != ENTRY_PRESENT)

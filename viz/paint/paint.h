@@ -189,7 +189,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
  * or has just been committed or lost. */
 int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
-/* Draw as many of a peer's newest entries as fit in one row. */
+/* Draw a peer's entries at the cluster's highest indexes, so that the rows of all peers line up. */
 void paint_log_end(const struct area *area, const struct cluster_state *cluster, uint32_t id);
 
 enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3, BADGE_LARGE_COLUMNS = 24, BADGE_LARGE_ROWS = 5 };

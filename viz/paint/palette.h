@@ -17,8 +17,7 @@
  * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
  * States are green, yellow, orange, red and violet. Terms cycle through blue, pink, turquoise and
- * khaki or gray, so any four consecutive terms have clearly different hues. Their fills are muted,
- * so that the states stand out. */
+ * khaki or gray, so any four consecutive terms have clearly different hues. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -64,14 +63,14 @@
     X(TERM_5, 147, -1, 62, -1, 0, -1, -1, 0, 0)                                                    \
     X(TERM_6, 218, -1, 127, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
     X(TERM_7, 116, -1, 23, -1, 0, -1, -1, 0, 0)                                                    \
-    X(COMMITTED_0, 16, 247, 16, 250, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
-    X(COMMITTED_1, 231, 25, 16, 153, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_2, 231, 96, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
-    X(COMMITTED_3, 231, 23, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
-    X(COMMITTED_4, 16, 101, 16, 187, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_5, 231, 60, 16, 147, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
-    X(COMMITTED_6, 16, 175, 16, 176, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_7, 16, 73, 16, 109, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
+    X(COMMITTED_0, 16, 250, 16, 250, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
+    X(COMMITTED_1, 16, 68, 16, 153, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                      \
+    X(COMMITTED_2, 16, 133, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_3, 16, 37, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                      \
+    X(COMMITTED_4, 16, 144, 16, 187, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_5, 16, 147, 16, 147, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_6, 16, 218, 16, 176, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_7, 16, 116, 16, 109, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink {
     INK_LIST(INK_ENUM) INK_EDGE, /* the first of the inks that ink_of_edge returns */

@@ -116,6 +116,7 @@ static void advance_election(struct view *view, const struct recording *recordin
     uint64_t span_ns = to->time_ns - from->time_ns, rest_ns = strlen(from->text) * READ_NS;
     bool is_race = span_ns > recording_get_header(recording)->election_min_ns / 10;
     uint64_t move_ns = span_ns == 0 ? 0 : is_race ? RACE_NS : MOVE_NS;
+    if (is_race) rest_ns /= 3; /* the user can read on while the timers run down */
     struct trace_event next;
     playback->step_ns += passed_ns * playback->rate_ppm / speed_of_playback(recording);
     if (playback->step_ns <= rest_ns) return;
