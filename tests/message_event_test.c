@@ -123,13 +123,14 @@ static void collect_fault(void *context, const struct trace_event *event)
     out_add(&faults, "%s\n", text);
 }
 
+/* The chosen peers follow their selectors, or replace them if the event has no room for both. */
 static void faults_are_traced_as_typed(void **state)
 {
     UNUSED(state);
     static const char lines[] = "cluster 3 seed 1\n"
                                 "wait leader\n"
                                 "drop 80% on 2 > 3\n"
-                                "drop 5% delay 1ms..20ms on leader > rest\n"
+                                "drop 5% on leader > rest\n"
                                 "drop 5% delay 100us..200us on leader > rest\n"
                                 "fail-disk eio on 1\n"
                                 "kill 2 before-write\n"
@@ -140,8 +141,8 @@ static void faults_are_traced_as_typed(void **state)
     faults = (struct out){ .text = text, .size = sizeof(text) };
     simulate_plan(&config, lines, NULL, &outcome);
     assert_string_equal(text, "drop 80% on 2 > 3\n"
-                              "drop 5% delay 1ms..20ms on leader > rest\n"
-                              "drop 5% delay 100us..200us on leader ...\n"
+                              "drop 5% on leader > rest (3 > 1 2)\n"
+                              "drop 5% delay 100us..200us on 3 > 1 2\n"
                               "fail-disk eio on 1\n"
                               "kill 2 before-write\n"
                               "heal\n");

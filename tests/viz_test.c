@@ -314,7 +314,7 @@ static void timeline_explains_its_marks(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
-    model->timeline.count = 40;
+    model->timeline.count = 66; /* one cell per column */
     for (size_t i = 0; i < model->timeline.count; i++)
         model->timeline.cells[i] = (struct timeline_cell){
             .term = 4, .has_leader = true, .mark = i >= 20 ? TIMELINE_ELECTION : TIMELINE_NO_MARK
@@ -323,8 +323,9 @@ static void timeline_explains_its_marks(void **state)
     model->timeline.cells[3].mark = TIMELINE_KILL;
     model->timeline.cells[4].mark = TIMELINE_RESTART;
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, " 00:00 --/x+- term 4 ------e------------------- 00:12\n"
-                                 "       x death  + restart  / link change  e election\n"));
+    assert_non_null(strstr(
+        text, " 00:00 --/x+- term 4 ------e--------------------------------------------- 00:12\n"
+              "       x death  + restart  / link change  e election\n"));
     free(text);
     free(view);
     free(model);

@@ -123,8 +123,9 @@ static void describe_waiting(struct write *write, const struct cluster_state *cl
     if (write->index == 0) describe_unstored(&out, write, cluster);
     else if (write->state == WRITE_CONFLICTING)
         out_add(&out,
-                "will be lost: only %u of %u %s it, not the new leader; a newer entry is committed",
-                copies, cluster->peers, copies == 1 ? "has" : "have");
+                "will be lost: it is on only %u of %u peers; the new leader has committed another "
+                "entry",
+                copies, cluster->peers);
     else {
         out_add(&out, "waiting%s: entry %llu is on %u of %u peers", reason, U(write->index), copies,
                 cluster->peers);

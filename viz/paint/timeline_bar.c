@@ -47,13 +47,13 @@ static struct timeline_cell combine(const struct timeline *timeline, uint64_t fi
 
 /* Fit the cells into the columns. If there are more cells than columns, combine them, so that the
  * oldest ones stay visible. If there are fewer, stretch them. A finished recording fills all
- * columns. A growing one is stretched by an integer factor, so that the marks rarely move. */
+ * columns. A growing one first grows towards the right edge. */
 static void fit(struct columns *columns, const struct timeline *timeline, bool is_finished)
 {
     enum { STRETCH_MAX = 4 };
     uint64_t count = MIN_OF(timeline->count, TIMELINE_CELLS - 1), begin = timeline->count - count;
     uint64_t room = (uint64_t)columns->area.columns;
-    if (!is_finished && count < room) room = count * MIN_OF(room / count, STRETCH_MAX);
+    if (!is_finished) room = MIN_OF(room, count * STRETCH_MAX);
     for (uint64_t x = 0; x < room; x++) {
         uint64_t first = x * count / room;
         columns->cell[x] = combine(timeline, begin + first, begin + (x + 1) * count / room);
