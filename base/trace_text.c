@@ -176,3 +176,23 @@ size_t trace_event_text(const struct trace_event *event, char *text, size_t size
     out_add(&out, "%s", rest);
     return MIN_OF(out.length, size - 1);
 }
+
+#define IGNORED_RULE "ignore broken rule "
+
+struct trace_event ignored_rule_event(const char *rule, uint64_t time_ns)
+{
+    struct trace_event event = { .time_ns = time_ns, .kind = TRACE_INJECTED };
+    char command[TRACE_COMMAND_MAX];
+    snprintf(command, sizeof(command), IGNORED_RULE "%.16s", rule);
+    trace_event_set_command(&event, command);
+    return event;
+}
+
+const struct failure_kind *trace_ignored_rule(const struct trace_event *event)
+{
+    char command[TRACE_COMMAND_MAX + 1];
+    if (event->kind != TRACE_INJECTED) return NULL;
+    trace_event_text(event, command, sizeof(command));
+    if (strncmp(command, IGNORED_RULE, strlen(IGNORED_RULE)) != 0) return NULL;
+    return failure_find(command + strlen(IGNORED_RULE));
+}

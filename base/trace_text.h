@@ -3,6 +3,7 @@
 #ifndef BASE_TRACE_TEXT_H
 #define BASE_TRACE_TEXT_H
 
+#include "base/raft_types.h"
 #include "base/trace_event.h"
 
 /* Describe the event without its time and peer. The result is null-terminated and truncated to
@@ -23,5 +24,9 @@ void trace_event_set_command(struct trace_event *event, const char *command);
 const char *plan_failure_reason(const char *failure);
 /* Return the event for a plan that failed at `line` (0 if the line is unknown). */
 struct trace_event plan_failed_event(uint32_t line, const char *failure);
+/* Return the event that marks where the simulator continued although `rule` was broken. */
+struct trace_event ignored_rule_event(const char *rule, uint64_t time_ns);
+/* If `event` is from ignored_rule_event, return its rule. Otherwise, return NULL. */
+const struct failure_kind *trace_ignored_rule(const struct trace_event *event);
 
 #endif

@@ -107,6 +107,9 @@ static err_t check_command_line(struct command_line *line)
     if (plans == 0 && !options->has_seeds)
         return err_set(ERR_INPUT,
                        "expected a plan or --seeds, for example: ringside sim --seeds 1..1000");
+    if (shared->record_path != NULL && options->has_seeds)
+        return err_set(ERR_INPUT, "--seeds needs no --record: it always records the first seed "
+                                  "that fails, and prints the name of the file");
     if (single != NULL && (plans != 1 || options->has_seeds))
         return err_set(ERR_INPUT, "%s requires a single plan, without --seeds", single);
     if (options->json_path != NULL && (!options->has_seeds || plans > 1))

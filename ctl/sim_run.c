@@ -5,6 +5,7 @@
 #include "base/message_event.h"
 #include "base/preset.h"
 #include "base/trace_line.h"
+#include "base/trace_text.h"
 #include "ctl/recorder.h"
 #include "ctl/sim_shrink.h"
 #include "ctl/subcommands.h"
@@ -24,6 +25,7 @@ struct output {
     const char *history_path;
     struct recorder recorder;
     bool is_recording;
+    const struct sim_outcome *ignored; /* a violation that the recording has yet to mark, or NULL */
     err_t err;
 };
 
@@ -43,6 +45,13 @@ static struct recording_header recording_head_of(const struct plan *plan, const 
 static void record_event(void *context, const struct trace_event *event)
 {
     struct output *output = context;
+    if (output->ignored != NULL && event->time_ns > output->ignored->end_ns) {
+        /* 1 ns later, so that the mark follows the events that broke the rule */
+        struct trace_event mark =
+            ignored_rule_event(output->ignored->invariant, output->ignored->end_ns + 1);
+        recorder_add_event(&output->recorder, &mark);
+        output->ignored = NULL;
+    }
     if (output->is_recording) recorder_add_event(&output->recorder, event);
 }
 
@@ -92,22 +101,23 @@ static FILE *open_messages(struct virtual_nodes *nodes, struct artifacts *artifa
 }
 
 /* Replay a failed run in fresh processes to produce its trace and recording. `path` is the
- * plan's file, or NULL. */
+ * plan's file, or NULL. If `ignored` is not NULL, continue past that violation to the harm. */
 static void save_artifacts(const struct sim_options *options, const struct plan *plan,
-                           const char *path, bool reports_only_harm, struct artifacts *artifacts,
-                           struct sim_outcome *outcome)
+                           const char *path, const struct sim_outcome *ignored,
+                           struct artifacts *artifacts, struct sim_outcome *outcome)
 {
     struct output output = { .lines = { .peers = plan->peers },
                              .topics = TOPICS_DEFAULT,
-                             .is_recording = true };
+                             .is_recording = true,
+                             .ignored = ignored };
     struct recording_header head = recording_head_of(plan, options->range.bug);
     recorder_open(&output.recorder, &head, NULL);
     recorder_add_plan(&output.recorder, plan, path, options->shared.node);
-    if (!reports_only_harm) output.trace = artifact_open("trace", ".log", artifacts->trace);
+    if (ignored == NULL) output.trace = artifact_open("trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
                                     .user_nodes = options->range.user_nodes,
                                     .is_fresh = true,
-                                    .reports_only_harm = reports_only_harm,
+                                    .reports_only_harm = ignored != NULL,
                                     .observer.each_event = write_event,
                                     .observer.each_message = record_event,
                                     .observer.each_entry = record_entry,
@@ -177,18 +187,21 @@ static void print_outcome(const struct sim_options *options, const struct plan *
 
 /* A museum bug has violated a safety rule. To show why the rule matters, replay the run and
  * continue past the violation until it causes visible damage. This never changes the verdict. */
-static void print_harm(const struct sim_options *options, const struct plan *plan,
+static void print_harm(const struct sim_options *options, const struct plan *plan, const char *path,
                        const struct sim_outcome *failed, struct tap *tap)
 {
+    if (failed->end != PLAN_UNSAFE || options->range.bug == NULL) return;
     const struct sim_options rerun = { .range = options->range }; /* without --record */
     const struct runner_config config = { .bug = rerun.range.bug, .reports_only_harm = true };
     struct artifacts artifacts = { 0 };
     struct sim_outcome harm;
     char text[1100];
     runner_run(&config, plan, NULL, &harm);
+    if (harm.end == PLAN_DONE)
+        tap_comment(tap, "harm, if the run continues: none before this plan ends");
     if (harm.end == PLAN_DONE || strcmp(harm.failure, failed->failure) == 0) return;
     if (strcmp(harm.invariant, FAILURE_CHECK) == 0) return;
-    save_artifacts(&rerun, plan, NULL, true, &artifacts, &harm);
+    save_artifacts(&rerun, plan, path, failed, &artifacts, &harm);
     tap_comment(tap, "harm, if the run continues: %s",
                 failure_print(harm.invariant, harm.failure, text, sizeof(text)));
     tap_comment(tap, "recording of the harm: ringside play %s", artifacts.recording);
@@ -214,9 +227,10 @@ static void shrink_and_record(const struct sim_options *options, const char *tex
     struct plan plan;
     char *smallest = sim_shrink(&config, text, failed, until_ns, tap);
     CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
-    save_artifacts(&rerun, &plan, NULL, false, &artifacts, &outcome);
+    save_artifacts(&rerun, &plan, "smallest.plan", NULL, &artifacts, &outcome);
     if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
     else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
+    if (!sim_shrink_was_interrupted()) print_harm(options, &plan, "smallest.plan", &outcome, tap);
     artifacts_print(&artifacts, tap);
     plan_free(&plan);
     free(smallest);
@@ -270,11 +284,10 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     snprintf(error, sizeof(error), "%s", err_context());
     tap_plan(&subtest);
     struct sim_outcome rerun;
-    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, title, false, &artifacts, &rerun);
+    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, title, NULL, &artifacts, &rerun);
     tap_point(tap, outcome.end == PLAN_DONE, "%s", title);
     print_outcome(options, plan, &outcome, &artifacts, tap);
-    if (outcome.end == PLAN_UNSAFE && options->range.bug != NULL && !options->shrink)
-        print_harm(options, plan, &outcome, tap);
+    if (!options->shrink) print_harm(options, plan, title, &outcome, tap);
     if (outcome.end != PLAN_DONE && options->shrink && !failed_at_start(&outcome)) {
         char *text = plan_print(plan);
         CHECK(text != NULL);
@@ -293,8 +306,8 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
 /* Rerun the first failed seed to write its trace and find a smaller plan. A seed that killed its
  * worker would also kill this process, so in that case only print the plan. */
 static void print_first_failure(const struct sim_options *options, const struct plan *plan,
-                                const struct sim_failure *failure, uint64_t until_ns,
-                                struct tap *tap)
+                                const char *path, const struct sim_failure *failure,
+                                uint64_t until_ns, struct tap *tap)
 {
     bool can_rerun = strcmp(failure->invariant, FAILURE_CRASH) != 0 &&
                      strcmp(failure->invariant, FAILURE_HANG) != 0;
@@ -315,7 +328,7 @@ static void print_first_failure(const struct sim_options *options, const struct 
     if (can_rerun) {
         struct plan rerun;
         CHECK(plan_parse(text, strlen(text), &rerun, &error) == ERR_OK);
-        save_artifacts(options, &rerun, NULL, false, &artifacts, &outcome);
+        save_artifacts(options, &rerun, path, NULL, &artifacts, &outcome);
         plan_free(&rerun);
         artifacts_print(&artifacts, tap);
         if (outcome.end == PLAN_DONE && options->range.user_nodes != NULL)
@@ -362,7 +375,8 @@ bool sim_run_seeds(const struct sim_options *options, const char *title, const s
     err_t err = options->json_path != NULL ? sim_result_write(&result, options->json_path) : ERR_OK;
     print_range(&result, title, tap);
     if (result.failure_count > 0)
-        print_first_failure(options, plan, &result.failures[0], until_ns, tap);
+        print_first_failure(options, plan, plan != NULL ? title : NULL, &result.failures[0],
+                            until_ns, tap);
     if (err != ERR_OK) *code = MAX_OF(*code, EXIT_INPUT);
     sim_result_free(&result);
     return err == ERR_OK;

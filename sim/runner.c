@@ -42,6 +42,7 @@ static void copy_counts(const struct world *world, struct sim_outcome *outcome)
 {
     memcpy(outcome->counts, world->counts, sizeof(outcome->counts));
     outcome->counts[COUNT_VIRTUAL_MS] = world->now_ns / NS_PER_MS;
+    outcome->end_ns = world->now_ns;
     outcome->counts[COUNT_COMMITS] = world->oracle.committed.count;
 }
 

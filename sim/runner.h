@@ -42,6 +42,7 @@ struct sim_outcome {
     enum linearizable_verdict linearizable;
     bool checked; /* true if a history was checked */
     uint64_t hash;
+    uint64_t end_ns; /* the cluster time at which the run ended */
     uint64_t counts[COUNT_PRINTED];
     struct run_summary summary; /* set only if `tap` is not NULL */
 };

@@ -1,6 +1,8 @@
 /* tests/proof_test.c - the lanes of a recording: the proof of a failure, and long rows. */
+#include "base/text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "viz/model/proof_steps.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -144,6 +146,78 @@ static void small_screen_explains_logs_that_differ(void **state)
     assert_contains(frame, "the logs of peers 1 2 end at index ");
 }
 
+static void unequal_logs_name_the_cut_links(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 5 seed 3\nwait leader\nput x 1\n"
+                                              "cut leader > rest\nwait 1s\nput x 2\n"
+                                              "expect logs equal within 2s\n");
+    assert_contains(RUN("sim", plan).out, "within 2s: not every ack reaches leader ");
+    plan = sandbox_file("a.plan", "cluster 3 seed 1\nat 0s timeout 1\nwait leader\ncut 1 > 3\n"
+                                  "put x 1\nexpect logs equal within 10ms\n");
+    assert_contains(RUN("sim", plan).out, "leader 1 cannot reach every peer (1 > 3 is cut); the ");
+}
+
+/* Check that the steps that `v` shows for a recording contain the phrases, in this order. */
+static void assert_steps(const char *path, const char *const *phrases)
+{
+    struct recording *recording;
+    struct election steps;
+    bool is_truncated;
+    char text[ELECTION_STEPS * ELECTION_TEXT];
+    struct out out = { text, sizeof(text), 0 };
+    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    assert_true(proof_explain(recording, &steps));
+    recording_free(recording);
+    for (uint32_t i = 0; i < steps.count; i++) out_add(&out, "%s\n", steps.step[i].text);
+    for (const char *at = text; *phrases != NULL; phrases++)
+        if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
+}
+
+static void steps_explain_a_violation_and_its_harm(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    struct output output = RUN("sim", "--bug", "commit-by-counting", "--record", path,
+                               "plans/bugs/commit-by-counting.plan");
+    const char *harm = value_after(output.out, " of the harm: ringside play ");
+    assert_steps(path, (const char *[]){ "Peer 1 appends entry 1 from a client in term 2",
+                                         "Peer 2 becomes leader of term 3", "ack up to 1",
+                                         "by counting replicas. This breaks rule CQ: ", NULL });
+    assert_steps(harm, (const char *[]){ "Peer 1 commits up to 1.\nThis already breaks rule CQ",
+                                         "Peer 3 deletes entry 1", "This breaks rule SM", NULL });
+    const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
+    assert_contains(frame, "v why?");
+    assert_contains(frame, "stored it");
+    assert_null(strstr(RUN("play", harm, "--lanes", "-").out, "▌1 > 2 heartbeat"));
+    const char *page = RUN("play", harm, "--html", "-").out;
+    assert_contains(page, "<title>commit-by-counting.plan");
+    assert_contains(page, "first reports an earlier failure: rule CQ");
+}
+
+static void steps_explain_a_failed_plan_or_check(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\nput a b\nkill 1 2\n"
+                                              "expect leader within 1s\n");
+    RUN("sim", "--record", path, plan);
+    assert_steps(path, (const char *[]){ "Plan line 4: kill 1.",
+                                         "The plan fails at line 5: expect leader", NULL });
+    RUN("sim", "--bug", "apply-all", "--record", path, plan);
+    assert_steps(path, (const char *[]){ "receives a message from", "CHECK failed", NULL });
+}
+
+static void failed_seed_reports_its_harm(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting",
+                               "plans/bugs/commit-by-counting.plan");
+    assert_contains(output.out, "\n# harm, if the run continues: ");
+    assert_contains(RUN("sim", "--seeds", "1..1", "--record", sandbox_path("a.rec")).err,
+                    "always records the first seed that fails");
+}
+
 int main(void)
 {
     const struct CMUnitTest fixed[] = {
@@ -151,6 +225,10 @@ int main(void)
         IN_SANDBOX_FAILED(small_screen_explains_logs_that_differ),
         IN_SANDBOX_FAILED(proof_marks_the_ack_that_was_counted),
         IN_SANDBOX_FAILED(proof_blames_no_request_for_a_rollback),
+        IN_SANDBOX_FAILED(unequal_logs_name_the_cut_links),
+        IN_SANDBOX_FAILED(steps_explain_a_violation_and_its_harm),
+        IN_SANDBOX_FAILED(steps_explain_a_failed_plan_or_check),
+        IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
         IN_SANDBOX_FAILED(exports_mark_the_proof),
     };
     GROUP_TESTS(fixed);

@@ -79,6 +79,23 @@ static void lost_write_is_explained(void **state)
                        (const char *[]){ "Peer 1 times out", "Peer 1 wins", NULL });
 }
 
+static void win_outranks_a_late_candidacy(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    const struct trace_event events[] = {
+        { 100 * NS_PER_S, TRACE_BECAME_LEADER, .self = 1, .term = 30 },
+        { 101 * NS_PER_S, TRACE_BECAME_CANDIDATE, .self = 2, .term = 30 },
+    };
+    for (size_t i = 0; i < COUNT(events); i++) feed_add(&model->feed, &events[i]);
+    struct view *view = new_view(model, true);
+    char *text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, "latest event 01:40.000 peer 1 becomes leader of term 30"));
+    free(text);
+    free(view);
+    free(model);
+}
+
 /* At 80 columns, the latest event keeps its reason next to the key. */
 static void latest_event_offers_the_replay(void **state)
 {
@@ -167,6 +184,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(election_steps_give_reasons),
         cmocka_unit_test(lost_write_is_explained),
+        cmocka_unit_test(win_outranks_a_late_candidacy),
         cmocka_unit_test(latest_event_offers_the_replay),
         cmocka_unit_test(replies_describe_the_effect),
         cmocka_unit_test(first_lesson_counts_the_lessons),

@@ -177,10 +177,10 @@ static const char *failure_hint(const struct trace_event *event, const struct vi
         event->answer_ns != event->time_ns)
         return "the history check failed here; to see an operation, type its time, e.g. :1.5s";
     if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("LZ"))
-        return "this is the failure; F7 shows the calls and answers, Left goes back";
+        return "this is the failure; v explains it, F7 shows the calls and answers";
     if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("PR") && view->entry == 0)
-        return "this is the failure; F6 shows the term and vote on disk, Left goes back";
-    return "this is the failure; F7 shows the proof, Left goes back one event, { one fault";
+        return "this is the failure; v explains it, F6 shows the term and vote on disk";
+    return "this is the failure; v explains it step by step, F7 shows the proof";
 }
 
 /* Open a recording. If the first event shown is a failure, switch to the events pane and tell the

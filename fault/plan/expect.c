@@ -109,13 +109,20 @@ static void describe_roles(const struct expect_view *view, const char *headline,
     out_add(&out, "dead or paused");
 }
 
+/* Return the live peers to which the link from `sender` is cut. */
+static peer_set unreached_by(const struct expect_view *view, uint32_t sender)
+{
+    peer_set unreached = 0;
+    for (uint32_t id = 1; id <= view->peers; id++)
+        if (peer_in(view->cut_from[id], sender)) unreached |= peer_bit(id);
+    return unreached;
+}
+
 /* Say which cut links separate a leader from the other live peers. */
 static void describe_cuts(const struct expect_view *view, uint32_t leader, struct out *out)
 {
-    peer_set lost = view->live & ~view->reaches[leader], unreached = 0;
-    for (uint32_t id = 1; id <= view->peers; id++)
-        if (peer_in(view->cut_from[id], leader)) unreached |= peer_bit(id);
-    if (unreached == 0) {
+    peer_set lost = view->live & ~view->reaches[leader];
+    if (unreached_by(view, leader) == 0) {
         bool is_alone = view->reaches[leader] == peer_bit(leader);
         out_add(out, "%s leader %u (", is_alone ? "no ack reaches" : "too few acks reach", leader);
         out_peers(out, lost);
@@ -235,12 +242,30 @@ static bool has_same_log(const struct expect_peer *a, const struct expect_peer *
            a->last_applied == b->last_applied && a->state_hash == b->state_hash;
 }
 
+/* Say which cut links keep the leader from updating a log. */
+static void describe_cut_followers(const struct expect_view *view, struct out *out)
+{
+    uint32_t leader = newest_leader(view, view->live);
+    peer_set unreached = unreached_by(view, leader);
+    if (leader == 0) return;
+    if (unreached != 0) {
+        out_add(out, "leader %u cannot reach every peer (%u > ", leader, leader);
+        out_peers(out, unreached);
+        out_add(out, " is cut)");
+    } else if (view->cut_from[leader] != 0) {
+        out_add(out, "not every ack reaches leader %u (", leader);
+        out_peers(out, view->cut_from[leader]);
+        out_add(out, " > %u is cut)", leader);
+    }
+}
+
 /* Describe each different log once, so that the text stays short. */
 static void describe_logs(const struct expect_view *view, char *observed, size_t size)
 {
     struct out out = { observed, size, 0 };
     peer_set left = view->live;
     if (size == 0) return;
+    describe_cut_followers(view, &out);
     for (uint32_t id = 1; id <= view->peers; id++) {
         const struct expect_peer *peer = &view->peer[id];
         peer_set same = 0;

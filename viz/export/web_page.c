@@ -220,6 +220,21 @@ static void put_failure(FILE *file, const char *violation)
     fputs("</p>", file);
 }
 
+/* If the run continued past a broken rule, say that the command stops there first. */
+static void put_ignored_rule(FILE *file, const struct recording *recording)
+{
+    struct trace_event event;
+    for (uint64_t at = recording_first(recording); recording_event(recording, at, &event); at++) {
+        const struct failure_kind *rule = trace_ignored_rule(&event);
+        if (rule == NULL) continue;
+        fprintf(file,
+                "<p>The command first reports an earlier failure: rule %s (%s). It then continues "
+                "the run and saves this recording as the “recording of the harm”.</p>",
+                rule->name, rule->title);
+        return;
+    }
+}
+
 /* Write text of several lines. Unlike put_escaped, keep the line breaks. */
 static void put_lines(FILE *file, const char *text)
 {
@@ -241,6 +256,7 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     else if (strncmp(name, "about", 5) == 0) put_summary(file, header);
     else if (strncmp(name, "verdict", 7) == 0) put_verdict(file, page->first);
     else if (strncmp(name, "failure", 7) == 0) put_failure(file, header->violation);
+    else if (strncmp(name, "ignored", 7) == 0) put_ignored_rule(file, page->first);
     else if (strncmp(name, "reproducer", 6) == 0)
         put_lines(file, recording_reproducer(page->first));
 }

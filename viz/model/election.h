@@ -6,7 +6,7 @@
 
 #include "viz/model/recording.h"
 
-enum { ELECTION_STEPS = 24, ELECTION_TEXT = 256 };
+enum { ELECTION_STEPS = 24, ELECTION_TEXT = 384 };
 
 struct election_step {
     uint64_t position, time_ns; /* the moment that the text describes, and the last event by then */

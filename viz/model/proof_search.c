@@ -86,12 +86,16 @@ static bool previous_message(const struct search *search, uint64_t *at, uint64_t
 
 /* Add the last append request that peer `self` has received before position `at`, and whose
  * prevLogIndex is at most `prev_max`. If `term` is not 0, the request must be from that term.
- * Return false if there is no such request. */
+ * Return false if there is no such request since the peer last became leader. */
 static bool add_last_request(struct search *search, uint64_t at, uint64_t self, uint64_t term,
                              uint64_t prev_max)
 {
     struct message_event message;
-    while (previous_message(search, &at, self, &message)) {
+    struct trace_event event;
+    while (at > 0 && recording_event(search->recording, --at, &event)) {
+        if (event.self != self) continue;
+        if (event.kind == TRACE_BECAME_LEADER) break;
+        if (event.kind != TRACE_RECEIVED || !message_event_decode(&event, &message)) continue;
         if (message.kind != MESSAGE_APPEND_REQUEST || message.prev_index > prev_max) continue;
         if (term != 0 && message.term != term) continue;
         add(search, at);
@@ -168,6 +172,7 @@ static bool is_about_entry(struct search *search, const struct trace_event *even
 static bool is_proof(struct search *search, const struct trace_event *event)
 {
     if (event->self > PEER_MAX) return false;
+    if (trace_ignored_rule(event) != NULL) return true;
     if (is_rule(search, "LZ")) return is_about_operations(search, event);
     if (is_rule(search, "ES")) return is_about_election(search, event);
     return search->index[0] != 0 ? is_about_entry(search, event) : is_about_vote(search, event);
@@ -189,7 +194,8 @@ static void search_recording(struct search *search)
         /* one of the acknowledgments that the leader counted may be wrong */
         if (event.kind == TRACE_COMMITTED)
             add_acks(search, at, event.self, event.holders & ~peer_bit(event.self), event.index);
-        if (event.kind == TRACE_CONFLICTING || event.kind == TRACE_COMMITTED)
+        if (event.kind == TRACE_CONFLICTING || event.kind == TRACE_COMMITTED ||
+            event.kind == TRACE_PROPOSED)
             add_last(search, 0, at, TRACE_BECAME_LEADER, event.self, 0);
     }
     /* a peer may have forgotten something when it restarted */
@@ -231,6 +237,7 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     enum { LINK_COMMANDS = 4 };
     if (event->kind >= TRACE_KIND_COUNT || event->self > PEER_MAX || event->other > PEER_MAX)
         return false;
+    if (trace_ignored_rule(event) != NULL) return true;
     peer_set peer = peer_bit(event->self != 0 ? event->self : event->other);
     bool is_first = later->kind[event->kind] == 0;
     bool is_first_of_peer = (later->kind[event->kind] & peer) == 0;
@@ -276,6 +283,19 @@ static void search_failed_plan(struct search *search)
     for (uint64_t at = search->end;
          at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);)
         if (explains_plan(&later, &event)) add(search, at);
+}
+
+/* A failed CHECK names no peer either. Also add the message that a peer was handling. */
+static void search_failed_check(struct search *search)
+{
+    struct trace_event event;
+    search_failed_plan(search);
+    for (uint64_t at = search->end; at > 0 && recording_event(search->recording, --at, &event) &&
+                                    event.time_ns == search->unsafe.time_ns;) {
+        if (event.kind != TRACE_RECEIVED) continue;
+        add(search, at);
+        return;
+    }
 }
 
 /* ---- results ---- */
@@ -357,7 +377,9 @@ static bool find_proof(const struct recording *recording, const char *text, stru
                                 is_plan ? STOP_PLAN_FAILED : STOP_UNSAFE);
     if (!recording_event(recording, search.end, &search.unsafe)) return false;
     if (is_plan) search_failed_plan(&search);
+    else if (is_rule(&search, FAILURE_CHECK)) search_failed_check(&search);
     else search_violation(&search, text);
+    proof->end = search.end;
     proof->index = search.index[0];
     make_rows(proof, &search);
     return true;

@@ -262,6 +262,16 @@ void paint_events(const struct area *area, const struct model *model, const stru
     paint_sentences(area, sentences, count, model, width);
 }
 
+/* Return true if the line is a candidacy in a term that another peer has already won. */
+static bool is_late_candidacy(const struct feed_line *line, const struct feed *feed)
+{
+    if (line->event.kind != TRACE_BECAME_CANDIDATE) return false;
+    for (const struct feed_line *earlier = feed->lines; earlier < line; earlier++)
+        if (earlier->event.kind == TRACE_BECAME_LEADER && earlier->event.term == line->event.term)
+            return true;
+    return false;
+}
+
 /* Return the newest fault, candidate, split vote, leader change or deleted entry. If there is none,
  * return the newest event, or NULL. But if safety was violated, return the violation. */
 static const struct feed_line *latest_line(const struct feed *feed)
@@ -272,7 +282,9 @@ static const struct feed_line *latest_line(const struct feed *feed)
         bool minor = kind == TRACE_LEADER_KNOWN || kind == TRACE_CLOCK_RATE ||
                      (kind == TRACE_PLAN_STEP && !feed->lines[i - 1].is_fault_step);
         if (kind == TRACE_UNSAFE) return &feed->lines[i - 1];
-        if (found == NULL && is_major(kind) && !minor) found = &feed->lines[i - 1];
+        if (found == NULL && is_major(kind) && !minor &&
+            !is_late_candidacy(&feed->lines[i - 1], feed))
+            found = &feed->lines[i - 1];
     }
     return found != NULL || feed->count == 0 ? found : &feed->lines[feed->count - 1];
 }

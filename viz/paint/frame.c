@@ -35,8 +35,11 @@ static int place_peers(struct layout *layout, const struct area *all, const stru
     layout->peers = area_part(all, y, roomy, rows, table - roomy);
     layout->log = area_part(all, y, table, rows, all->columns - table - roomy);
     y += rows + roomy;
-    layout->latest = area_part(all, y, 0, 1 + roomy, all->columns);
-    return y + 1 + roomy;
+    /* Most safety rules need two rows of a small screen, but the diagram has none to spare. */
+    bool has_rule =
+        model->cluster.page.violations > 0 && view->pane != PANE_CLUSTER && !strip_is_active(view);
+    layout->latest = area_part(all, y, 0, roomy || has_rule ? 2 : 1, all->columns);
+    return y + layout->latest.rows;
 }
 
 /* Return the maximum number of rows that a pane and its box can use, or 0 if there is no limit. */

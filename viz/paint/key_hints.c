@@ -224,7 +224,7 @@ static void fill_two_rows(struct key_bar *bar, const struct area *actions)
 static void fill_playback_rows(struct key_bar *bar, const struct area *actions)
 {
     if (actions->rows > 0) {
-        add_keys(bar, "qfvbz/");
+        add_keys(bar, bar->model->proof.end != 0 ? "qfbz/" : "qfvbz/");
         begin_row(bar, actions);
     }
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : "play");
@@ -235,6 +235,7 @@ static void fill_playback_rows(struct key_bar *bar, const struct area *actions)
         add_keys(bar, "vq");
         return;
     }
+    if (bar->model->proof.end != 0) add_view_key(bar, VIEW_VOTE, "why?");
     add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
     add_pair(bar, VIEW_ELECTION_BACK, VIEW_ELECTION, "election");
     add_pair(bar, VIEW_FAULT_BACK, VIEW_FAULT, "fault");

@@ -2,6 +2,7 @@
 #include "viz/view/playback.h"
 
 #include "viz/model/lost_entry.h"
+#include "viz/model/proof_steps.h"
 #include "viz/view/past.h"
 #include "viz/view/speed.h"
 
@@ -88,8 +89,10 @@ static void show_step(struct view *view, uint32_t number)
 bool playback_explain_election(struct view *view, const struct recording *recording)
 {
     struct election election;
-    bool has_election = election_explain(recording, &election);
-    if (!lost_entry_explain(recording, &election) && !has_election) return false;
+    if (!proof_explain(recording, &election)) {
+        bool has_election = election_explain(recording, &election);
+        if (!lost_entry_explain(recording, &election) && !has_election) return false;
+    }
     past_show(view, recording, election.step[0].position);
     view->playback.election = election;
     view->playback.on = true;

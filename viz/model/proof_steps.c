@@ -1,0 +1,82 @@
+/* viz/model/proof_steps.c - turns the events of a proof into sentences. */
+#include "viz/model/proof_steps.h"
+
+#include "base/text.h"
+#include "base/trace_text.h"
+#include "viz/model/entries.h"
+#include "viz/model/proof_search.h"
+
+#include <ctype.h>
+#include <string.h>
+
+static struct out add_step(struct election *steps, uint64_t position, uint64_t time_ns)
+{
+    struct election_step *step = &steps->step[steps->count++];
+    /* the events of different peers can be recorded slightly out of order */
+    if (steps->count > 1) time_ns = MAX_OF(time_ns, step[-1].time_ns);
+    *step = (struct election_step){ position, time_ns, "", 0 };
+    return (struct out){ step->text, sizeof(step->text), 0 };
+}
+
+static void explain_event(struct out *out, const struct trace_event *event, uint32_t plan_line,
+                          const struct entry_texts *texts)
+{
+    const struct failure_kind *ignored = trace_ignored_rule(event);
+    struct message_event message;
+    char text[128];
+    if (ignored != NULL) {
+        out_add(out, "This already breaks rule %s: %s. The run continues to show the harm",
+                ignored->name, ignored->text);
+    } else if (message_event_decode(event, &message)) {
+        message_event_text(&message, text, sizeof(text));
+        out_add(out, "Peer %u receives a message from peer %u: %s", message.to, message.from, text);
+    } else {
+        if (event->self != 0) out_add(out, "Peer %u ", event->self);
+        else if (trace_is_operation(event->kind))
+            out_add(out, event->kind == TRACE_CALLED ? "A " : "The cluster ");
+        else if (plan_line != 0) out_add(out, "Plan line %u: ", plan_line);
+        else out_add(out, "Fault: ");
+        feed_describe(out, event, peer_bit(event->self));
+        if (event->kind == TRACE_LINKS_CHANGED && event->other != 0)
+            out_add(out, " (peer %u)", event->other);
+        if (event->kind == TRACE_PROPOSED) out_add(out, " in term %llu", U(event->term));
+        if (event->kind == TRACE_PROPOSED &&
+            entries_list_proposed(texts, event, text, sizeof(text)))
+            out_add(out, ": %s", text);
+    }
+    out_add(out, ".");
+}
+
+static void explain_failure(struct out *out, const char *violation)
+{
+    const struct failure_kind *kind = failure_find(violation);
+    const char *colon = strstr(violation, ": "), *text = colon != NULL ? colon + 2 : violation;
+    const char *history = strstr(text, "not linearizable: ");
+    /* omit the line of the plan, because it is not the cause of the violation */
+    if (history != NULL) text = history;
+    if (strcmp(kind->name, FAILURE_LV) == 0)
+        out_add(out, "The plan fails%s %s.", text_begins_with_word(text, "line") ? " at" : ":",
+                text);
+    else out_add(out, "%s.", text);
+    out->text[0] = (char)toupper((unsigned char)out->text[0]);
+    if (strcmp(kind->name, FAILURE_LV) != 0 && strcmp(kind->name, FAILURE_CHECK) != 0)
+        out_add(out, " This breaks rule %s: %s.", kind->name, kind->text);
+}
+
+bool proof_explain(const struct recording *recording, struct election *steps)
+{
+    struct proof proof;
+    struct trace_event failure;
+    proof_of_recording(recording, &proof);
+    if (proof.end == 0 || !recording_event(recording, proof.end, &failure)) return false;
+    steps->count = 0;
+    for (uint32_t i = proof.count - MIN_OF(proof.count, ELECTION_STEPS - 1u); i < proof.count;
+         i++) {
+        const struct space_time_row *row = &proof.row[i];
+        struct out out = add_step(steps, row->position, row->event.time_ns);
+        explain_event(&out, &row->event, proof.plan_line[i], recording_texts(recording));
+    }
+    struct out out = add_step(steps, proof.end, failure.time_ns);
+    explain_failure(&out, recording_get_header(recording)->violation);
+    return true;
+}

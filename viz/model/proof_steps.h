@@ -1,0 +1,14 @@
+/* viz/model/proof_steps.h - the proof of a failure, as steps with one sentence each.
+ * Owns   the text of each step.
+ * Leaves the choice of events to viz/model/proof_search.h, and playing the steps to
+ *        viz/view/playback.h. */
+#ifndef VIZ_MODEL_PROOF_STEPS_H
+#define VIZ_MODEL_PROOF_STEPS_H
+
+#include "viz/model/election.h"
+
+/* Fill `steps` with the proof, followed by the broken rule or the unmet expectation. If the proof
+ * is too long, omit its oldest events. Return false if the recording contains no failure. */
+bool proof_explain(const struct recording *recording, struct election *steps);
+
+#endif
