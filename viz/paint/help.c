@@ -78,14 +78,14 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "w", "Write: type \"color red\". If there are two leaders, select one first." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { ":", split },
-            { "v", "Replay and explain the last election or lost write. End returns." },
+            { "v", "Explain the last election, lost write or failure. End returns." },
         },
         {
             { "space", "Play the recording, or pause it. + and - change the speed." },
             { "right", "Show the next event. The left arrow shows the previous one." },
             { ">", "Go to the next election. < goes back to the previous one." },
             { "}", "Go to the next fault, such as a kill. { goes back to the previous one." },
-            { "tab", "Show the next pane. F2 to F10 choose one." },
+            { "v", "Explain the failure in steps. If there is none, explain an election." },
         },
     };
     struct area area = layout->pane;
