@@ -152,21 +152,56 @@ static void recommended_timeouts_are_shown(void **state)
 {
     UNUSED(state);
     char text[256];
-    assert_true(numbers_advice(&numbers, 150 * NS_PER_MS, text, sizeof(text)));
+    cluster.election_min_ns = 150 * NS_PER_MS;
+    assert_true(numbers_advice(&numbers, &cluster, text, sizeof(text)));
     assert_non_null(strstr(text, "timing is unknown"));
     send(10, TRACE_RECEIVED, 8);
-    assert_true(numbers_advice(&numbers, 150 * NS_PER_MS, text, sizeof(text)));
+    assert_true(numbers_advice(&numbers, &cluster, text, sizeof(text)));
     assert_non_null(strstr(text, "timing is safe"));
     send(30, TRACE_RECEIVED, 10);
     send(50, TRACE_RECEIVED, 30);
     send(70, TRACE_RECEIVED, 50);
-    assert_false(numbers_advice(&numbers, 150 * NS_PER_MS, text, sizeof(text)));
+    assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
     assert_non_null(strstr(text, "messages take 20.0 ms"));
-    assert_true(numbers_advice(&numbers, NS_PER_S, text, sizeof(text)));
+    cluster.election_min_ns = NS_PER_S;
+    assert_true(numbers_advice(&numbers, &cluster, text, sizeof(text)));
     struct trace_event stored = { 80 * NS_PER_MS, TRACE_STORED, 1, 0, 200000, 1, 0, 0, 0, 0 };
     numbers_event(&numbers, &stored, &cluster);
-    assert_false(numbers_advice(&numbers, NS_PER_S, text, sizeof(text)));
+    assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
     assert_non_null(strstr(text, "disk writes take 200.0 ms"));
+}
+
+static void advice_is_stable_while_a_link_is_faulty(void **state)
+{
+    UNUSED(state);
+    char first[320], text[320];
+    cluster.election_min_ns = 1500 * NS_PER_MS;
+    cluster.link[1][2].rule = (struct link_rule){ .loss_ppm = PPM * 2 / 5,
+                                                  .delay_min_ns = 100 * NS_PER_MS,
+                                                  .delay_max_ns = 200 * NS_PER_MS };
+    assert_false(numbers_advice(&numbers, &cluster, first, sizeof(first)));
+    assert_non_null(strstr(first, "delays reach 200 ms on link 1 > 2"));
+    assert_non_null(strstr(first, "40% loss on link 1 > 2"));
+    for (uint64_t i = 0; i < 100; i++) {
+        send(1000 + i, TRACE_RECEIVED, 900);
+        assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
+        assert_string_equal(text, first);
+    }
+    assert_int_equal(numbers.delayed.count, 100);
+    assert_int_equal(numbers.delivery.count, 0);
+}
+
+static void cells_keep_the_worst_latency_and_lag(void **state)
+{
+    UNUSED(state);
+    for (uint32_t id = 1; id <= 2; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
+    add_event(1000, 1, TRACE_PROPOSED, 0, 1, 1, 7);
+    add_event(1070, 1, TRACE_COMMITTED, 0, 1, 7, 0);
+    add_event(1100, 1, TRACE_PROPOSED, 0, 1, 8, 8);
+    add_event(1110, 1, TRACE_COMMITTED, 0, 1, 8, 0);
+    assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].commit_us, 70000);
+    send(1600, TRACE_SENT, 0); /* peer 2 is still behind, although nothing is committed */
+    assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].lag, 8);
 }
 
 /* ---- a whole run ---- */
@@ -222,7 +257,8 @@ static void random_events_cause_no_crash(void **state)
         numbers_event(&numbers, &event, &cluster);
     }
     char text[64];
-    numbers_advice(&numbers, 1, text, sizeof(text));
+    cluster.election_min_ns = 1;
+    numbers_advice(&numbers, &cluster, text, sizeof(text));
     assert_true(text[0] != '\0');
 }
 
@@ -234,6 +270,8 @@ int main(void)
         cmocka_unit_test_setup(messages_and_their_latency_are_counted, begin),
         cmocka_unit_test_setup(messages_to_a_dead_peer_are_counted_as_lost, begin),
         cmocka_unit_test_setup(recommended_timeouts_are_shown, begin),
+        cmocka_unit_test_setup(advice_is_stable_while_a_link_is_faulty, begin),
+        cmocka_unit_test_setup(cells_keep_the_worst_latency_and_lag, begin),
         cmocka_unit_test_setup(numbers_match_the_simulator_counters, begin),
         cmocka_unit_test_setup(random_events_cause_no_crash, begin),
     };

@@ -1,6 +1,7 @@
 /* viz/model/numbers.c - updates the statistics with one event at a time. */
 #include "viz/model/numbers.h"
 
+#include "base/text.h"
 #include "fault/plan/expect.h"
 #include "viz/model/state.h"
 
@@ -137,6 +138,24 @@ static void add_proposal(struct numbers *numbers, const struct trace_event *even
     numbers->proposals = count + 1;
 }
 
+static void add_commit_latency(struct numbers *numbers, uint64_t ns)
+{
+    struct number_cell *cell = cell_now(numbers);
+    add_sample(&numbers->commit, ns);
+    cell->commit_us = (uint32_t)MAX_OF(cell->commit_us, MIN_OF(ns / 1000, UINT32_MAX));
+}
+
+static void measure_lag(struct numbers *numbers, const struct cluster_state *state)
+{
+    struct number_cell *cell = cell_now(numbers);
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        const struct model_peer *peer = &state->peer[id];
+        uint64_t lag = numbers->committed - MIN_OF(peer->page.last_index, numbers->committed);
+        if (peer->published && peer->process.alive && lag > cell->lag)
+            cell->lag = (uint32_t)MIN_OF(lag, UINT32_MAX);
+    }
+}
+
 /* Measure the latency of entries that their leader has committed. Forget entries from earlier
  * terms, because their leaders can no longer report them. */
 static void commit(struct numbers *numbers, const struct trace_event *event)
@@ -146,7 +165,7 @@ static void commit(struct numbers *numbers, const struct trace_event *event)
         struct proposal proposal = numbers->proposal[i];
         bool own = proposal.self == event->self && proposal.term == event->term;
         if (own && proposal.last <= event->index)
-            add_sample(&numbers->commit, event->time_ns - MIN_OF(proposal.time_ns, event->time_ns));
+            add_commit_latency(numbers, event->time_ns - MIN_OF(proposal.time_ns, event->time_ns));
         else if (proposal.term >= event->term) numbers->proposal[kept++] = proposal;
     }
     numbers->proposals = kept;
@@ -165,9 +184,11 @@ static uint32_t bucket_of(uint64_t ns)
     return bucket;
 }
 
-static void count_message(struct numbers *numbers, const struct message_event *message)
+static void count_message(struct numbers *numbers, const struct message_event *message,
+                          const struct cluster_state *state)
 {
     struct number_cell *cell = cell_now(numbers);
+    const struct link_rule *rule = &state->link[message->from][message->to].rule;
     uint64_t latency_ns = message->time_ns - MIN_OF(message->detail, message->time_ns);
     switch (message->event) {
     case TRACE_SENT:
@@ -175,7 +196,8 @@ static void count_message(struct numbers *numbers, const struct message_event *m
         cell->sent++;
         return;
     case TRACE_RECEIVED:
-        add_sample(&numbers->delivery, latency_ns);
+        add_sample(link_rule_max_delay_ns(rule) > 0 ? &numbers->delayed : &numbers->delivery,
+                   latency_ns);
         numbers->delivery_buckets[message->from][message->to][bucket_of(latency_ns)]++;
         return;
     case TRACE_LOST_LOSS: numbers->lost_loss++; break;
@@ -199,19 +221,22 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     struct message_event message;
     if (event->self > PEER_MAX || event->other > PEER_MAX) return;
     bool first = !numbers->begun;
+    uint64_t cell = numbers->cell;
     advance_time(numbers, event->time_ns);
+    if (numbers->cell != cell || event->kind == TRACE_COMMITTED) measure_lag(numbers, after);
     if (first || concerns_leader(event)) update_leader(numbers, after);
     if (message_event_decode(event, &message)) {
-        count_message(numbers, &message);
+        count_message(numbers, &message, after);
         if (!state_is_lost_silently(after, &message)) return;
         message.event = TRACE_LOST_DEAD;
-        count_message(numbers, &message);
+        count_message(numbers, &message, after);
         return;
     }
     switch (event->kind) {
     case TRACE_BECAME_LEADER: count_election(numbers, event); break;
     case TRACE_BECAME_CANDIDATE: start_election(numbers, event); break;
     case TRACE_RULE: /* old samples would hide the effect of the new rule */
+        numbers->delayed.count = 0;
         if (event->to <= PEER_MAX)
             memset(numbers->delivery_buckets[event->other][event->to], 0,
                    sizeof(numbers->delivery_buckets[0][0]));
@@ -233,34 +258,82 @@ uint64_t numbers_commits_per_s(const struct numbers *numbers)
     return (uint64_t)numbers->cells[last].commits * NUMBER_CELLS_PER_S;
 }
 
-bool numbers_advice(const struct numbers *numbers, uint64_t election_min_ns, char *text,
-                    size_t size)
+/* The largest value of a fault, and the links that have it. */
+struct worst_link {
+    uint64_t value;
+    uint32_t links, from, to; /* number of links with this value, and the first of them */
+};
+
+static void add_link(struct worst_link *worst, uint64_t value, uint32_t from, uint32_t to)
 {
-    double timeout_ms = (double)election_min_ns / 1e6;
-    double round_trip_ms = 2 * (double)latencies_percentile(&numbers->delivery, 99) / 1e3;
+    if (value > worst->value) *worst = (struct worst_link){ value, 0, from, to };
+    worst->links += value == worst->value;
+}
+
+static void out_links(struct out *out, const struct worst_link *worst)
+{
+    if (worst->links > 1) out_add(out, " on %u links", worst->links);
+    else out_add(out, " on link %u > %u", worst->from, worst->to);
+}
+
+static uint64_t delay_of(const struct cluster_state *cluster, uint32_t from, uint32_t to)
+{
+    const struct link_rule *rule = &cluster->link[from][to].rule;
+    return rule->cut ? 0 : MIN_OF(link_rule_max_delay_ns(rule), TIME_NEVER / 4);
+}
+
+/* Judge a delayed link by its rule instead of by samples, so that the verdict changes only if the
+ * faults do. */
+static bool describe_timing(struct out *out, const struct numbers *numbers,
+                            const struct cluster_state *cluster, const struct worst_link *slowest)
+{
+    double timeout_ms = (double)cluster->election_min_ns / 1e6;
+    double one_way_ms = (double)latencies_percentile(&numbers->delivery, 99) / 1e3;
     double disk_ms = (double)latencies_percentile(&numbers->disk, 99) / 1e3;
-    if (election_min_ns == 0 || numbers->delivery.count == 0) {
-        snprintf(text, size, "no message has arrived yet, so the timing is unknown");
+    double delay_ms = (double)slowest->value / 1e6, round_trip_ms = 2 * one_way_ms;
+    if (timeout_ms == 0 || (numbers->delivery.count == 0 && slowest->value == 0)) {
+        out_add(out, "no message has arrived yet, so the timing is unknown");
         return true;
     }
     if (disk_ms * SAFE_FACTOR > timeout_ms) {
-        snprintf(
-            text, size,
-            "disk writes take %.1f ms (p99), which is too long for election timeouts of %.0f ms "
-            "because votes wait for the disk: use timeouts of at least %.0f ms",
-            disk_ms, timeout_ms, disk_ms * SAFE_FACTOR);
+        out_add(out,
+                "disk writes take %.1f ms (p99), which is too long for election timeouts of %.0f "
+                "ms because votes wait for the disk: use timeouts of at least %.0f ms",
+                disk_ms, timeout_ms, disk_ms * SAFE_FACTOR);
         return false;
     }
-    if (round_trip_ms * SAFE_FACTOR > timeout_ms) {
-        snprintf(
-            text, size,
-            "messages take %.1f ms (p99) one way, which is too long for election timeouts of %.0f "
-            "ms: healthy leaders may be deposed; use timeouts of at least %.0f ms",
-            round_trip_ms / 2, timeout_ms, round_trip_ms * SAFE_FACTOR);
-        return false;
+    double both_delays_ms = delay_ms + (double)delay_of(cluster, slowest->to, slowest->from) / 1e6;
+    bool is_safe = MAX_OF(round_trip_ms, both_delays_ms) * SAFE_FACTOR <= timeout_ms;
+    out_add(out, "%s", is_safe ? "timing is safe: " : "");
+    if (both_delays_ms > (is_safe ? 0 : round_trip_ms)) {
+        out_add(out, "delays reach %g ms", delay_ms);
+        out_links(out, slowest);
+    } else out_add(out, "messages take %.1f ms (p99)%s", one_way_ms, is_safe ? "" : " one way");
+    if (is_safe) out_add(out, ", election timeouts are at least %.0f ms", timeout_ms);
+    else
+        out_add(out,
+                ": raise election timeouts from %.0f to %.0f ms, or healthy leaders may be deposed",
+                timeout_ms, MAX_OF(round_trip_ms, both_delays_ms) * SAFE_FACTOR);
+    return is_safe;
+}
+
+bool numbers_advice(const struct numbers *numbers, const struct cluster_state *cluster, char *text,
+                    size_t size)
+{
+    struct out out = { .text = text, .size = size };
+    struct worst_link slowest = { 0 }, lossiest = { 0 };
+    for (uint32_t from = 1; from <= cluster->peers; from++)
+        for (uint32_t to = 1; to <= cluster->peers; to++) {
+            const struct link_rule *rule = &cluster->link[from][to].rule;
+            if (from == to || rule->cut) continue;
+            add_link(&slowest, delay_of(cluster, from, to), from, to);
+            add_link(&lossiest, rule->loss_ppm, from, to);
+        }
+    bool is_safe = describe_timing(&out, numbers, cluster, &slowest);
+    if (lossiest.value > 0) {
+        out_add(&out, "; %g%% loss", (double)lossiest.value * 100 / PPM);
+        out_links(&out, &lossiest);
+        out_add(&out, is_safe ? " can still cause elections" : " adds to the risk");
     }
-    snprintf(text, size,
-             "timing is safe: messages take %.1f ms (p99), election timeouts are at least %.0f ms",
-             round_trip_ms / 2, timeout_ms);
-    return true;
+    return is_safe;
 }

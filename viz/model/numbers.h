@@ -1,6 +1,6 @@
 /* viz/model/numbers.h - statistics of a live or recorded cluster, computed from its trace events.
- * Owns   the newest samples of each latency, and a time series of commits, messages and time
- *        without a leader.
+ * Owns   the newest samples of each latency, and a time series of commits, commit latency,
+ *        follower lag, messages and time without a leader.
  * Leaves drawing to viz/paint/numbers_pane.c.
  * Always (NM1) memory is bounded
  *        (NM2) events with any content are accepted in any order. */
@@ -21,11 +21,16 @@ struct latencies { /* the most recent samples of one kind of latency */
 struct number_cell {
     uint32_t commits, sent, lost;
     uint32_t leaderless_ms;
+    uint32_t commit_us; /* the longest commit latency */
+    uint32_t lag;       /* the most committed entries that a live peer lacked */
 };
 struct numbers {
     bool begun;
     uint64_t first_ns, last_ns; /* time of the first and last event */
-    struct latencies commit, disk, delivery, election;
+    struct latencies commit, disk, election;
+    /* Messages on links without and with a delay. If both were in one set, its percentiles would
+     * jump with the share of the traffic that the delayed links carry. */
+    struct latencies delivery, delayed;
     /* Number of elections won, total terms they took, and the most terms any one election took. */
     uint64_t elections, rounds, max_rounds;
     uint64_t sent[MESSAGE_NODE + 1]; /* number of messages of each kind */
@@ -58,9 +63,10 @@ void numbers_clear(struct numbers *numbers);
 uint64_t numbers_commits_per_s(const struct numbers *numbers);
 /* Return a percentile of the samples, or 0 if there are none. */
 uint32_t latencies_percentile(const struct latencies *times, uint32_t percent);
-/* Compare latencies with election timeouts and write the result to `text`. If the timing is not
- * safe, return false, explain the problem and suggest a timeout. */
-bool numbers_advice(const struct numbers *numbers, uint64_t election_min_ns, char *text,
+/* Compare latencies and the delays of links with election timeouts, and write the result to `text`.
+ * It names the slowest link and the link that drops the most messages. If the timing is not safe,
+ * return false, explain the problem and suggest a timeout. */
+bool numbers_advice(const struct numbers *numbers, const struct cluster_state *cluster, char *text,
                     size_t size);
 
 #endif

@@ -7,8 +7,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LABEL = 12, ROWS = 9, TEXT_COLUMNS = 65 };
-enum { GRAPH_MIN_COLUMNS = 22, GRAPH_MIN_ROWS = 3, GRAPH_MAX_ROWS = 12, GRAPH_GAP = 2 };
+enum { LABEL = 12, ROWS = 9, TEXT_COLUMNS = 65, SAMPLE_COLUMNS = 50 };
+enum { DOTS = 4 }; /* rows of dots in a braille character */
+enum { GRAPH_MIN_COLUMNS = 22, GRAPH_MIN_ROWS = 3, GRAPH_ROOMY_ROWS = 7, GRAPH_MAX_ROWS = 12 };
+enum { GRAPH_GAP = 2 };
 
 /* Format a time as "340 us", "1.2 ms" or "2.1 s". */
 static const char *text_us(uint32_t us, char text[32])
@@ -34,71 +36,107 @@ static void paint_samples(struct rows *rows, const char *name, const struct late
 
 /* ---- graphs ---- */
 
-enum series { SERIES_COMMITS, SERIES_SENT, SERIES_LEADERLESS, SERIES_LOST, SERIES_COUNT };
+/* The most useful series come first, because small panes omit the others. */
+enum series {
+    SERIES_LATENCY,
+    SERIES_LAG,
+    SERIES_COMMITS,
+    SERIES_LOST,
+    SERIES_SENT,
+    SERIES_LEADERLESS
+};
 
-static uint32_t value_of(const struct number_cell *cell, enum series series)
+static uint64_t value_of(const struct number_cell *cell, enum series series)
 {
     switch (series) {
-    case SERIES_COMMITS: return cell->commits;
-    case SERIES_LEADERLESS: return cell->leaderless_ms;
-    case SERIES_SENT: return cell->sent;
-    default: return cell->lost;
+    case SERIES_LATENCY: return cell->commit_us;
+    case SERIES_LAG: return cell->lag;
+    case SERIES_COMMITS: return (uint64_t)cell->commits * NUMBER_CELLS_PER_S;
+    case SERIES_LOST: return (uint64_t)cell->lost * NUMBER_CELLS_PER_S;
+    case SERIES_SENT: return (uint64_t)cell->sent * NUMBER_CELLS_PER_S;
+    default: return cell->leaderless_ms * NS_PER_MS * 100 / NUMBER_CELL_NS;
     }
 }
 
-/* Draw a bar that is `eighths` eighths of a row tall, from the bottom of the area. */
-static void paint_bar(const struct area *area, int x, enum ink ink, int eighths)
+/* Draw one column of a line above a dim body. The line comes from the height `before` and continues
+ * at `height`. Both are in dots above the bottom of the area. */
+static void paint_column(const struct area *area, int x, enum ink ink, int before, int height)
 {
-    const wchar_t *steps = area->theme->ascii ? L"_..::||##" : L"▁▁▂▃▄▅▆▇█";
-    if (eighths == 0) put_char(area, area->rows - 1, x, INK_FAINT, steps[0]);
-    for (int y = area->rows - 1; eighths > 0; y--, eighths -= 8)
-        put_char(area, y, x, ink, steps[MIN_OF(eighths, 8)]);
+    static const int left[DOTS] = { 0x40, 0x04, 0x02, 0x01 },
+                     right[DOTS] = { 0x80, 0x20, 0x10, 0x08 };
+    bool ascii = area->theme->ascii;
+    for (int y = area->rows - 1, base = 0; y > 0; y--, base += DOTS) {
+        int dots = 0;
+        for (int i = 0; i < DOTS; i++) {
+            if (base + i >= MIN_OF(before, height) && base + i <= MAX_OF(before, height))
+                dots |= left[i];
+            if (base + i == height) dots |= right[i];
+        }
+        wchar_t plain = height / DOTS == base / DOTS ? L"_--\""[height % DOTS] : L'|';
+        if (dots != 0)
+            put_char(area, y, x, before + height > 0 ? ink : INK_FAINT,
+                     ascii ? plain : L'⠀' + dots);
+        else if (base < height) put_char(area, y, x, INK_FAINT, ascii ? L':' : L'⣿');
+    }
 }
 
-/* Draw a title with the scale, and one bar for each cell of a series, newest last. */
+/* Draw a title with the largest value, and a column for each cell of a series. */
 static void paint_graph(const struct area *area, const struct numbers *numbers, enum series series)
 {
     static const struct {
-        const char *title;
+        const char *title, *unit;
         enum ink ink;
-    } graphs[] = { [SERIES_COMMITS] = { "commits", INK_GOOD },
-                   [SERIES_SENT] = { "messages", INK_TIMER },
-                   [SERIES_LEADERLESS] = { "no leader", INK_WARN },
-                   [SERIES_LOST] = { "lost", INK_DEAD } };
+    } graphs[] = { [SERIES_LATENCY] = { "commit latency", "", INK_STRONG },
+                   [SERIES_LAG] = { "follower lag", "", INK_WARN },
+                   [SERIES_COMMITS] = { "commits", "/s", INK_GOOD },
+                   [SERIES_LOST] = { "lost", "/s", INK_DEAD },
+                   [SERIES_SENT] = { "messages", "/s", INK_TIMER },
+                   [SERIES_LEADERLESS] = { "no leader", "%", INK_WARN } };
     char text[32];
     uint64_t values[NUMBER_CELLS] = { 0 }, top = 0;
-    /* the newest cell is incomplete, so its bar would keep growing */
-    int cells = (int)MIN_OF((uint64_t)MIN_OF(area->columns, NUMBER_CELLS - 1), numbers->cell);
-    for (int i = 0; i < cells; i++) {
-        values[i] =
-            value_of(&numbers->cells[(numbers->cell - 1 - (uint64_t)i) % NUMBER_CELLS], series);
+    /* omit the newest cell, because it is incomplete */
+    int columns = MIN_OF(area->columns, NUMBER_CELLS - 1);
+    for (uint64_t i = 0; i < MIN_OF((uint64_t)columns, numbers->cell); i++) {
+        values[i] = value_of(&numbers->cells[(numbers->cell - 1 - i) % NUMBER_CELLS], series);
         top = MAX_OF(top, values[i]);
     }
     int x = put_text(area, 0, 0, INK_STRONG, "%s", graphs[series].title) + 2;
-    if (series == SERIES_LEADERLESS) top = MAX_OF(top, NUMBER_CELL_NS / NS_PER_MS);
-    else
-        x = put_if_fits(area, 0, x, INK_QUIET, "max %s/s ",
-                        text_short(top * NUMBER_CELLS_PER_S, text));
-    put_if_fits(area, 0, x, INK_QUIET, "last %d s",
-                MIN_OF(area->columns, NUMBER_CELLS) / NUMBER_CELLS_PER_S);
-    uint64_t height = 8 * (uint64_t)(area->rows - 1) - 2; /* leave a gap below the title */
-    for (int i = 0; i < MIN_OF(area->columns, NUMBER_CELLS); i++)
-        paint_bar(area, area->columns - 1 - i, graphs[series].ink,
-                  top == 0 ? 0 : (int)((values[i] * height + top - 1) / top));
+    const char *max =
+        series == SERIES_LATENCY ? text_us((uint32_t)top, text) : text_short(top, text);
+    if (top > 0) x = put_if_fits(area, 0, x, INK_PLAIN, "max %s%s ", max, graphs[series].unit);
+    put_if_fits(area, 0, x, INK_QUIET, "last %d s", columns / NUMBER_CELLS_PER_S);
+    uint64_t dots = DOTS * (uint64_t)(area->rows - 1) - 1;
+    for (int i = columns - 1, before = 0; i >= 0; i--) {
+        int height = top == 0 ? 0 : (int)((values[i] * dots + top / 2) / top);
+        height = MAX_OF(height, values[i] > 0);
+        paint_column(area, area->columns - 1 - i, graphs[series].ink,
+                     i == columns - 1 ? height : before, height);
+        before = height;
+    }
 }
 
-/* Draw as many graphs as fit, in up to two rows and two columns. */
+/* Draw as many graphs as fit, in up to two columns. */
 static void paint_graphs(const struct area *area, const struct numbers *numbers)
 {
     int across = MIN_OF((area->columns + GRAPH_GAP) / (GRAPH_MIN_COLUMNS + GRAPH_GAP), 2);
-    int down = MIN_OF(area->rows / GRAPH_MIN_ROWS, 2);
+    int down = area->rows >= 3 * GRAPH_ROOMY_ROWS ? 3 : MIN_OF(area->rows / GRAPH_MIN_ROWS, 2);
     for (int i = 0; across > 0 && i < across * down; i++) {
         int columns = (area->columns + GRAPH_GAP) / across;
         int rows = MIN_OF((area->rows + 1) / down, GRAPH_MAX_ROWS);
         int gap = rows * down > area->rows || rows > GRAPH_MIN_ROWS + 1;
         struct area graph = area_part(area, i / across * rows, i % across * columns, rows - gap,
-                                      MIN_OF(columns - GRAPH_GAP, NUMBER_CELLS));
+                                      MIN_OF(columns - GRAPH_GAP, NUMBER_CELLS - 1));
         paint_graph(&graph, numbers, (enum series)i);
+    }
+}
+
+/* Draw the first two graphs with one row each, in the space next to the latencies. */
+static void paint_small_graphs(const struct area *area, int y, const struct numbers *numbers)
+{
+    int columns = area->columns - SAMPLE_COLUMNS - 1;
+    for (int i = 0; i < 2 && y >= 0 && columns >= GRAPH_MIN_COLUMNS; i++) {
+        struct area graph = area_part(area, y + 2 * i, SAMPLE_COLUMNS, 2, columns);
+        if (graph.rows == 2) paint_graph(&graph, numbers, (enum series)i);
     }
 }
 
@@ -166,8 +204,8 @@ static void paint_lost(struct rows *rows, const struct numbers *numbers)
 void paint_numbers(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct numbers *numbers = &model->numbers;
-    char count[32], advice[256];
-    bool safe = numbers_advice(numbers, model->cluster.election_min_ns, advice, sizeof(advice));
+    char count[32], advice[320];
+    bool safe = numbers_advice(numbers, &model->cluster, advice, sizeof(advice));
     /* the graphs go below the text if the pane is tall, or else next to it */
     bool is_beside =
         area->rows < ROWS + 4 * GRAPH_MIN_ROWS && area->columns > TEXT_COLUMNS + GRAPH_MIN_COLUMNS;
@@ -177,10 +215,12 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     if (!safe) /* draw the advice first, so that it is always visible */
         rows.y = put_wrapped(&text, rows.y + 1, INK_WARN, advice) - 1;
     row_begin(&rows, "commits");
+    int first_y = rows.y;
     row_add(&rows, INK_STRONG, "%s/s", text_count(numbers_commits_per_s(numbers), count));
     paint_samples(&rows, "latency", &numbers->commit, "no proposal has been committed yet");
     paint_samples(&rows, "disk", &numbers->disk, "no disk write has been measured yet");
     paint_samples(&rows, "one way", &numbers->delivery, "no message has arrived yet");
+    if (numbers->delayed.count > 0) paint_samples(&rows, "delayed", &numbers->delayed, "");
     paint_elections(&rows, numbers);
     paint_leaderless(&rows, numbers);
     paint_messages(&rows, numbers);
@@ -189,5 +229,6 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     int x = is_beside ? TEXT_COLUMNS : 1;
     y = is_beside ? 0 : MAX_OF(y + 1, 0);
     struct area graphs = area_part(area, y, x, area->rows - y - view->zoom, area->columns - x - 1);
-    paint_graphs(&graphs, numbers);
+    if (graphs.rows >= GRAPH_MIN_ROWS) paint_graphs(&graphs, numbers);
+    else paint_small_graphs(&text, first_y, numbers);
 }
