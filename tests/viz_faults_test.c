@@ -20,6 +20,43 @@ static void delay_one_link(struct model *model)
     model->cluster.link[4][1].rule.delay_max_ns = 600 * NS_PER_MS;
 }
 
+static void lag_at_full_speed(struct model *model)
+{
+    lag_behind(model);
+    model->cluster.clock.rate_ppm = PPM;
+}
+
+static void delay_by_a_range(struct model *model)
+{
+    model->cluster.link[1][2].rule.delay_min_ns = 100 * NS_PER_MS;
+    model->cluster.link[1][2].rule.delay_max_ns = 200 * NS_PER_MS;
+}
+
+static void commit_steadily(struct model *model)
+{
+    model->numbers.cell = NUMBER_CELLS;
+    for (int i = 0; i < NUMBER_CELLS; i++)
+        model->numbers.cells[i] = (struct number_cell){ .commit_us = 21000, .lag = 30 };
+}
+
+static void lose_replies(struct model *model)
+{
+    for (uint64_t i = 0; i < 28; i++) {
+        struct trace_event event;
+        struct message_event message = { .time_ns = i * NS_PER_S,
+                                         .event = TRACE_LOST_CUT,
+                                         .from = 4 + i % 2,
+                                         .to = 3,
+                                         .kind = MESSAGE_APPEND_REPLY,
+                                         .granted = true,
+                                         .sequence = i,
+                                         .term = 2,
+                                         .prev_index = 2 };
+        message_event_encode(&message, &event);
+        model_event(model, &event, &model->cluster, i);
+    }
+}
+
 static void slow_down_disk(struct model *model)
 {
     model->cluster.peer[4].control_page.slow_disk_ns = NS_PER_S;
@@ -37,6 +74,24 @@ static const struct fault_row {
 } fault_rows[] = {
     { "a follower that lags under load says how far", lag_behind, "", { " 56 behind", "1000" } },
     { "a slider names the only faulty link", delay_one_link, "\xfa", { " 600ms ", "only 4 > 1" } },
+    { "under load, the log is one band per term",
+      lag_at_full_speed,
+      "",
+      { " 56 behind", "          1000" } },
+    { "the sliders say which links the keys change",
+      delay_one_link,
+      "\xfa",
+      { "the keys change loss on all links", "" } },
+    { "the matrix shows a range of delays", delay_by_a_range, "\xf4", { " 100-200ms", "" } },
+    { "latency and lag have graphs",
+      commit_steadily,
+      "\xf8",
+      { "commit latency  max 21.0 ms", "follower lag  max 30" } },
+    { "the lanes count repeated losses",
+      lose_replies,
+      "\xf7",
+      { "4 > 3 ack up to 2, term 2: the link is cut x14",
+        "5 > 3 ack up to 2, term 2: the link is cut x14" } },
     { "the first line names a slow disk", slow_down_disk, "", { "Peer 4 has a slow disk.", "" } },
     { "link details keep all counters and the slowest messages",
       spread_latencies,

@@ -38,14 +38,17 @@ static void paint_slider(const struct area *area, int y, enum slider slider,
     put_text(area, y, VALUE, ink, "%s", value);
     paint_bar(area, y, slider, at);
     slider_target(slider, view, target, sizeof(target));
-    if (slider_scope(slider, model, view, value))
-        put_if_fits(area, y, put_text(area, y, TARGET, INK_FAULT, "%s", value), INK_QUIET,
-                    "; keys set %s", target);
+    if (slider_scope(slider, model, view, value)) put_text(area, y, TARGET, INK_FAULT, "%s", value);
     else put_text(area, y, TARGET, INK_QUIET, "%s", target);
 }
 
 void paint_faults(const struct area *area, const struct model *model, const struct view *view)
 {
+    char target[128];
+    slider_target((enum slider)view->slider, view, target, sizeof(target));
+    int x = put_text(area, SLIDER_COUNT, TITLE, INK_QUIET, "the keys change %s on ",
+                     slider_title((enum slider)view->slider));
+    put_text(area, SLIDER_COUNT, x, INK_STRONG, "%s", target);
     for (unsigned i = 0; i < SLIDER_COUNT; i++)
         paint_slider(area, (int)i, (enum slider)i, model, view);
 }

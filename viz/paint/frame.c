@@ -63,7 +63,7 @@ static void place_below(struct layout *layout, enum pane pane, int needed, int m
 /* Stack as many other panes as fit in `room`, the most important first. The
  * first one also gets any leftover rows. Return true if one of them is the log. */
 static bool stack_panes(struct layout *layout, struct area room, const struct model *model,
-                        const struct view *view, bool wants_log)
+                        const struct view *view, bool wants_log, bool wants_events)
 {
     const int links = (int)model->cluster.peers + 3 + BORDERS;
     const bool has_link = view->link_to != 0;
@@ -74,7 +74,7 @@ static bool stack_panes(struct layout *layout, struct area room, const struct mo
     } others[] = {
         { PANE_CLUSTER, DIAGRAM_ROWS, true },
         { PANE_LINKS, links, has_link },
-        { PANE_EVENTS, LIST_ROWS, !has_link || !wants_log },
+        { PANE_EVENTS, LIST_ROWS, wants_events && (!has_link || !wants_log) },
         { PANE_LOG, LIST_ROWS, wants_log },
         { PANE_LANES, MAX_OF(LANES_ROWS, room.rows / 2),
           !wants_log && !has_link && room.rows >= 2 * LANES_ROWS },
@@ -119,8 +119,10 @@ static void place_more_panes(struct layout *layout, const struct model *model,
     bool has_log_below = view->pane == PANE_CLUSTER && pane->rows >= DIAGRAM_ROOMY_ROWS + LIST_ROWS;
     int needed =
         has_log_below ? MAX_OF(DIAGRAM_ROOMY_ROWS, pane->rows * 2 / 3) : rows_needed(model, view);
-    if (!stack_panes(layout, room, model, view, !has_log_below) && view->pane != PANE_LOG)
-        place_below(layout, PANE_LOG, needed, LIST_ROWS);
+    bool has_events_below = view->pane == PANE_LINKS && pane->rows >= needed + LIST_ROWS;
+    bool has_log = stack_panes(layout, room, model, view, !has_log_below, !has_events_below);
+    if (has_events_below) place_below(layout, PANE_EVENTS, needed, LIST_ROWS);
+    else if (!has_log && view->pane != PANE_LOG) place_below(layout, PANE_LOG, needed, LIST_ROWS);
 }
 
 /* Place the keys, the user's writes, the message, the timeline and the lesson, from the last row
@@ -238,8 +240,8 @@ static bool put_hidden_events(const struct area *area, int x, bool hides_minor,
         x = put_wide(area, 0, put_text(area, 0, x, INK_SELECTED, " /"), INK_SELECTED, view->filter);
         x = put_text(area, 0, x, INK_SELECTED, " ");
     }
-    if (hides_minor) x = put_text(area, 0, x, INK_QUIET, " minor events hidden (z) ");
-    else if (view->hide_routine) x = put_text(area, 0, x, INK_QUIET, " routine hidden (f) ");
+    if (hides_minor || view->hide_routine)
+        x = put_text(area, 0, x, INK_QUIET, " %c shows more events ", hides_minor ? 'z' : 'f');
     if (view->pane == PANE_EVENTS && view->scroll_offset > 0)
         x = put_text(area, 0, x, INK_WARN, " %u newer ", view->scroll_offset);
     if (model->skipped > 0)

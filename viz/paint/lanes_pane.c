@@ -158,13 +158,18 @@ static bool is_shown_in_full(const struct space_time_row *row, const struct view
                           ink_of_event(row->event.kind) != INK_BAD);
 }
 
-/* Write the text of a row, and return the number of screen rows that it needs. */
-static int row_text(const struct space_time_row *row, const struct model *model,
+/* Write the text of a row that occurred `times` times. Return the number of screen rows that it
+ * needs. */
+static int row_text(const struct space_time_row *row, int times, const struct model *model,
                     const struct view *view, int room, char text[SENTENCE_MAX])
 {
     bool is_full = is_shown_in_full(row, view) && room > WRAP_INDENT;
     int rows = 0, length;
-    describe_row(row, model, text, SENTENCE_MAX, is_full ? SENTENCE_MAX : (size_t)MAX_OF(room, 0));
+    char count[16] = "";
+    int width = room - (times > 1 ? snprintf(count, sizeof(count), " x%d", times) : 0);
+    describe_row(row, model, text, SENTENCE_MAX, is_full ? SENTENCE_MAX : (size_t)MAX_OF(width, 0));
+    size_t end = times > 1 && !is_full ? strnlen(text, (size_t)MAX_OF(width, 0)) : strlen(text);
+    snprintf(text + end, SENTENCE_MAX - end, "%s", count);
     if (is_full && ink_of_event(row->event.kind) == INK_BAD) {
         struct sentence sentence;
         sentence_make(&sentence, &(struct feed_line){ .event = row->event }, model);
@@ -188,12 +193,12 @@ static void paint_lanes(const struct area *area, int y, const struct model *mode
 
 /* Draw a row, apart from its time. Return the number of screen rows that it takes. */
 static int paint_row(const struct area *area, int y, const struct model *model,
-                     const struct view *view, const struct space_time_row *row,
+                     const struct view *view, const struct space_time_row *row, int times,
                      const struct visible_lanes *lanes)
 {
     char text[SENTENCE_MAX];
     int x = text_column(lanes), room = area->columns - x;
-    int rows = row_text(row, model, view, room, text);
+    int rows = row_text(row, times, model, view, room, text);
     bool is_proof = proof_contains(&model->proof, &row->event, row->peers);
     enum ink ink = space_time_is_replication(row) ? INK_QUIET : space_time_ink(row);
     struct space_time_row idle = { 0 }; /* the same lanes without an event */
@@ -213,12 +218,43 @@ static int paint_row(const struct area *area, int y, const struct model *model,
     return rows;
 }
 
+enum { SHOWN_MAX = SPACE_TIME_ROWS + SPACE_TIME_KEPT + PROOF_MAX };
 /* The rows to draw, newest first. */
 struct shown_rows {
-    const struct space_time_row *row[SPACE_TIME_ROWS + SPACE_TIME_KEPT + PROOF_MAX];
+    const struct space_time_row *row[SHOWN_MAX];
+    int times[SHOWN_MAX]; /* how often each row occurred */
     int count;
     int recent; /* number of consecutive rows; the others are older proof */
 };
+
+static void show_row(struct shown_rows *shown, const struct space_time_row *row)
+{
+    shown->times[shown->count] = 1;
+    shown->row[shown->count++] = row;
+}
+
+static bool decode_loss(const struct space_time_row *row, struct message_event *message)
+{
+    return message_event_decode(&row->event, message) && message->event != TRACE_SENT &&
+           message->event != TRACE_RECEIVED;
+}
+
+/* A peer keeps sending the same message over a cut link. If `row` equals a newer loss, and only
+ * losses are shown between them, count it in the newer row and return true. */
+static bool fold_loss(struct shown_rows *shown, const struct space_time_row *row)
+{
+    struct message_event a, b;
+    if (!decode_loss(row, &a)) return false;
+    for (int i = shown->count - 1; i >= 0 && decode_loss(shown->row[i], &b); i--) {
+        if (a.event != b.event || a.from != b.from || a.to != b.to || a.kind != b.kind ||
+            a.term != b.term || a.granted != b.granted || a.count != b.count ||
+            a.prev_index != b.prev_index)
+            continue;
+        shown->times[i]++;
+        return true;
+    }
+    return false;
+}
 
 /* Return the number of rows of proof that precede a row. */
 static int proof_before(const struct proof *proof, const struct space_time_row *row)
@@ -254,7 +290,7 @@ static void add_proof(struct shown_rows *shown, const struct proof *proof, int c
             excess--;
         }
     while (count-- > 0 && shown->count < rows)
-        if (!is_omitted[count]) shown->row[shown->count++] = &proof->row[count];
+        if (!is_omitted[count]) show_row(shown, &proof->row[count]);
 }
 
 /* Choose the newest rows, but leave room for older proof and a line below it. */
@@ -268,15 +304,18 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
     uint32_t skip = view->pane == PANE_LANES ? view->scroll_offset : 0;
     int older = 0;
     shown->count = 0;
-    for (uint64_t age = 0; age < ages && shown->count < rows; age++) {
+    for (uint64_t age = 0; age < ages; age++) {
         if ((row = space_time_row_at(diagram, age)) == NULL) break;
         if (is_hidden(row, model, view) || (skip > 0 && skip-- > 0)) continue;
+        if (!proof_contains(&model->proof, &row->event, row->peers) && fold_loss(shown, row))
+            continue;
+        if (shown->count >= rows) break;
         int before = view->filter[0] == L'\0' ? proof_before(&model->proof, row) : 0;
         /* away from the failure, the user also needs to see what has just happened */
         bool is_needed = shown->count == 0 || (ink_of_event(shown->row[0]->event.kind) != INK_BAD &&
                                                shown->count < rows / 3);
         if (!is_needed && before > 0 && shown->count + before + 2 > rows) break;
-        shown->row[shown->count++] = row;
+        show_row(shown, row);
         older = before;
     }
     shown->recent = shown->count;
@@ -293,7 +332,7 @@ static void fit_rows(struct shown_rows *shown, const struct area *area, const st
         excess = (shown->count > shown->recent) - (area->rows - 1);
         for (int i = 0; i < shown->count; i++)
             excess += is_shown_in_full(shown->row[i], view)
-                          ? row_text(shown->row[i], model, view, text_room, text)
+                          ? row_text(shown->row[i], shown->times[i], model, view, text_room, text)
                           : 1;
         if (excess <= 0 || shown->count <= 1) return;
     }
@@ -315,7 +354,7 @@ void paint_space_time(const struct area *area, const struct model *model, const 
                      "clients");
         if (is_first || row->first_ns / NS_PER_MS != shown.row[i + 1]->first_ns / NS_PER_MS)
             put_text(area, y, 1, INK_QUIET, "%s", text_time(row->first_ns, time));
-        y += paint_row(area, y, model, view, row, &lanes);
+        y += paint_row(area, y, model, view, row, shown.times[i], &lanes);
         if (i != shown.recent) continue;
         put_fill(area, y, 1, area->columns - 2, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
         put_text(area, y++, TIME_WIDTH, INK_QUIET, " only the proof is shown above this line ");

@@ -10,25 +10,37 @@
 enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 5 };
 enum { DETAILS_ROWS = 8 }; /* the selected link needs these rows for its counters and a few bars */
 
-/* Format a link's faults compactly: "cut", "5%", "20ms", or the name of another fault. */
-static const char *rule_summary(const struct link_rule *rule, char text[32])
+/* Add a delay in at most `width` columns: "+20ms", "10-20ms", "<20ms" or else "slow". */
+static void out_delay(struct out *out, const struct link_rule *rule, int width)
 {
-    char time[32];
-    size_t used = 0;
-    if (rule->cut) return "cut";
-    text[0] = '\0';
-    if (rule->loss_ppm > 0)
-        used += (size_t)snprintf(text, 32, "%g%% ", (double)rule->loss_ppm * 100 / PPM);
-    if (rule->delay_max_ns > 0) {
-        time_print(rule->delay_max_ns, time, sizeof(time));
-        used += (size_t)snprintf(text + used, 32 - used, "%.12s ", time);
+    char min[32], max[32];
+    int max_length = (int)time_print(rule->delay_max_ns, max, sizeof(max));
+    int min_length = (int)time_print(rule->delay_min_ns, min, sizeof(min));
+    int digits = (int)strspn(min, "0123456789.");
+    bool is_range = rule->delay_min_ns != rule->delay_max_ns;
+    if (rule->delay_min_ns == 0 || strcmp(min + digits, max + strspn(max, "0123456789.")) == 0)
+        min_length = digits;
+    const char *sign = is_range ? "<" : out->length == 0 ? "+" : "";
+    if (is_range && min_length + 1 + max_length <= width)
+        out_add(out, "%.*s-%s", min_length, min, max);
+    else if ((int)strlen(sign) + max_length <= width) out_add(out, "%s%s", sign, max);
+    else out_add(out, "slow");
+}
+
+/* Format a link's faults compactly: "cut", "5% 20ms", or the name of another fault. */
+static void rule_summary(struct out *out, const struct link_rule *rule, int width)
+{
+    if (rule->cut) {
+        out_add(out, "cut");
+        return;
     }
-    if (used == 0 && rule->dup_ppm > 0) return "dup";
-    if (used == 0 && rule->reorder_ppm > 0) return "reorder";
-    if (used == 0 && rule->corrupt_ppm > 0) return "corrupt";
-    if (used == 0 && rule->unreliable != UNRELIABLE_OFF) return "unreliable";
-    if (used > 0) text[used - 1] = '\0';
-    return text;
+    if (rule->loss_ppm > 0) out_add(out, "%g%% ", (double)rule->loss_ppm * 100 / PPM);
+    if (rule->delay_max_ns > 0) out_delay(out, rule, width - (int)out->length);
+    if (out->length > 0) return;
+    out_add(out, rule->dup_ppm > 0       ? "dup"
+                 : rule->reorder_ppm > 0 ? "reorder"
+                 : rule->corrupt_ppm > 0 ? "corrupt"
+                                         : "unreliable");
 }
 
 /* Draw a link's faults in words, or compactly if the words don't fit. */
@@ -37,11 +49,8 @@ static void paint_cell(const struct area *area, int y, int x, int width,
 {
     char text[128];
     text_rule(rule, text, sizeof(text));
-    if ((int)strlen(text) >= width) {
-        char summary[32];
-        bool is_delay = !rule->cut && rule->loss_ppm == 0 && rule->delay_max_ns > 0;
-        snprintf(text, sizeof(text), "%s%s", is_delay ? "+" : "", rule_summary(rule, summary));
-    }
+    if ((int)strlen(text) >= width)
+        rule_summary(&(struct out){ .text = text, .size = sizeof(text) }, rule, width - 1);
     if (text[0] == '\0') put_glyph(area, y, x, INK_QUIET, GLYPH_LINK_FINE);
     else put_text(area, y, x, rule->cut ? INK_DEAD : INK_FAULT, "%.*s", width - 1, text);
 }

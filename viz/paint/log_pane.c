@@ -14,6 +14,8 @@ enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 enum { LOAD_PER_S = 10, LAG_MIN = 3 };
+/* Widths of the newest term's band, and of the text " 1.2k behind". */
+enum { BAND_MIN = 15, BAND_MAX = 24, LAG_COLUMNS = 12 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
 struct slot {
@@ -38,6 +40,7 @@ struct grid {
     struct slot slot[SLOTS_MAX]; /* columns of the grid, from the newest entries to the oldest */
     int gap;                     /* empty columns at the end of each cell */
     int entry_width;             /* width of a column that shows a single entry */
+    bool has_bands;              /* each column shows a whole term */
     bool is_mixed;               /* the column for the oldest entries spans several terms */
     uint32_t seen;               /* one bit for each value of enum content that has been drawn */
 };
@@ -95,9 +98,8 @@ static uint64_t last_visible_index(const struct layout *layout, const struct mod
                                    const struct view *view)
 {
     uint64_t end = model->cluster.log_end, focus = focus_index(model, view);
-    uint64_t steady = layout->peers.columns > 0 ? steady_index(model, view) : 0;
     if (focus != 0) return MIN_OF(MIN_OF(focus, end) + ENTRIES_AFTER, end + layout->shows_progress);
-    return steady != 0 ? steady : end + layout->shows_progress;
+    return end + layout->shows_progress;
 }
 
 /* Return `start` if it is between `begin` and `index`, otherwise `begin`. */
@@ -150,6 +152,14 @@ static uint64_t make_columns(struct grid *grid, const struct model *model, const
     return 0;
 }
 
+static void place_columns(struct grid *grid, int x)
+{
+    for (uint32_t i = grid->count; i > 0; i--) {
+        grid->slot[i - 1].x = x;
+        x += grid->slot[i - 1].width;
+    }
+}
+
 /* Give as many of the newest entries as possible their own columns. The selected entry, and the
  * first one at which logs differ, stay visible. */
 static void choose_columns(struct grid *grid, const struct layout *layout,
@@ -171,10 +181,34 @@ static void choose_columns(struct grid *grid, const struct layout *layout,
     while (focus != 0 && oldest >= focus && last_index > focus) /* give up the entries after it */
         oldest = make_columns(grid, model, view, --last_index, area->columns - x, 1);
     grid->is_mixed = oldest > 0 && run_begin(model, view, oldest) > 1;
-    for (uint32_t i = grid->count; i > 0; i--) {
-        grid->slot[i - 1].x = x;
-        x += grid->slot[i - 1].width;
+    place_columns(grid, x);
+}
+
+/* Make one column for each of the newest terms up to `last_index`. The widths depend only on the
+ * terms, so that no column moves while the log grows. */
+static void choose_bands(struct grid *grid, const struct area *area,
+                         const struct cluster_state *cluster, uint64_t last_index, int x)
+{
+    const struct status_page *page = &cluster->peer[1].page;
+    for (uint32_t id = 2; id <= cluster->peers; id++)
+        if (cluster->peer[id].page.commit_index > page->commit_index)
+            page = &cluster->peer[id].page;
+    int room = area->columns - x - BAND_MIN;
+    grid->has_bands = true;
+    grid->gap = 1;
+    grid->count = 1;
+    grid->slot[0] = (struct slot){ 1, last_index, 0, 0 };
+    for (uint64_t i = page->term_run_count; i > 1 && grid->count < SLOTS_MAX; i--) {
+        uint64_t first = page->term_runs[i - 1].first_index;
+        int width = MAX_OF(digits_of(first), digits_of(cluster->term) + 2) + grid->gap;
+        if (first > last_index || first < 2) continue;
+        grid->slot[grid->count - 1].first = first;
+        if (width > room) break;
+        grid->slot[grid->count++] = (struct slot){ 1, first - 1, 0, width };
+        room -= width;
     }
+    grid->slot[0].width = MIN_OF(BAND_MIN + room, BAND_MAX);
+    place_columns(grid, x);
 }
 
 /* ---- drawing ---- */
@@ -301,7 +335,8 @@ static void paint_indexes(const struct area *area, const struct grid *grid,
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         enum ink ink = slot->last == chosen ? INK_SELECTED : INK_TITLE;
-        if (slot->first == slot->last)
+        if (grid->has_bands) put_number(area, 0, slot->x, ink, slot->width - grid->gap, slot->last);
+        else if (slot->first == slot->last)
             put_number(area, 0, slot->x, ink, slot->width - grid->gap - 1, slot->last);
         else put_text(area, 0, slot->x, ink, "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
     }
@@ -327,6 +362,28 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         }
         put_cell(area, y, slot->x, slot->width - grid->gap, content, term);
         grid->seen |= 1u << content;
+    }
+}
+
+/* Draw a peer's part of each term. If the peer is behind, leave room to say so. */
+static void paint_bands(const struct area *area, int y, const struct grid *grid,
+                        const struct model *model, uint32_t id)
+{
+    const struct status_page *page = &model->cluster.peer[id].page;
+    for (uint32_t i = 0; i < grid->count; i++) {
+        const struct slot *slot = &grid->slot[i];
+        bool is_committed = page->commit_index >= slot->first;
+        uint64_t index = MIN_OF(is_committed ? page->commit_index : page->last_index, slot->last);
+        uint64_t term = 0;
+        int width = slot->width - grid->gap;
+        if (index < slot->first) continue;
+        if (i == 0 && lag_of(model, id) > 0) width = MAX_OF(width - LAG_COLUMNS, 1);
+        enum entry_state found = state_entry(&model->cluster, id, index, &term);
+        enum content content = is_committed ? COMMITTED : UNCOMMITTED;
+        if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
+        /* the term stays at the left end, so that it does not move if the band gets shorter */
+        if (content == COMMITTED) put_fill(area, y, slot->x, width, ink_of_committed(term), L' ');
+        put_cell(area, y, slot->x, MIN_OF(width, digits_of(term) + 2), content, term);
     }
 }
 
@@ -375,7 +432,8 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     int x = has_table ? 1 : LABEL, y = 1;
     /* lessons refer to single entries, and need all the room for them */
     bool is_narrow = has_table && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
-    if (is_narrow) choose_columns(&grid, layout, model, view, (int)strlen("index "));
+    uint64_t steady = has_table && focus_index(model, view) == 0 ? steady_index(model, view) : 0;
+    if (is_narrow && steady == 0) choose_columns(&grid, layout, model, view, (int)strlen("index "));
     /* logs that differ are more important than the label */
     bool is_crowded = grid.is_mixed && state_divergence(&model->cluster, 0) != 0 &&
                       state_divergence(&model->cluster, 0) <= grid.slot[grid.count - 1].last;
@@ -386,7 +444,8 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1 +
             (view->strip.lesson.peer_letters[0] != '\0');
     else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
-    choose_columns(&grid, layout, model, view, x);
+    if (steady != 0) choose_bands(&grid, area, &model->cluster, steady, x);
+    else choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);
     if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
     for (uint32_t i = 0; i < layout->visible; i++) {
@@ -394,7 +453,8 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         if (!has_table) put_peer(area, y, model, view, id);
         if (x > LABEL + 2)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
-        paint_cells(area, y, &grid, model, id);
+        if (grid.has_bands) paint_bands(area, y, &grid, model, id);
+        else paint_cells(area, y, &grid, model, id);
         paint_lag(area, y++, &grid, model, view, id);
         /* the row below the leader is empty, so omit it to make room for the last follower */
         if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
