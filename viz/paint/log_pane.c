@@ -15,7 +15,7 @@ enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 enum { LOAD_PER_S = 10, LAG_MIN = 3 };
 /* Widths of the newest term's band, and of the text " 1.2k behind". */
-enum { BAND_MIN = 15, BAND_MAX = 24, LAG_COLUMNS = 12 };
+enum { BAND_MIN = 16, BAND_MAX = 24, LAG_COLUMNS = 12 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
 struct slot {
