@@ -42,13 +42,14 @@ static void paint_title(const struct area *badge, const struct model *model,
 }
 
 /* Draw the rows below the term in a large box: the timer or votes, and the log. */
-static void paint_details(const struct area *inside, const struct model *model, uint32_t id)
+static void paint_details(const struct area *inside, const struct model *model,
+                          const struct view *view, uint32_t id)
 {
     paint_votes_or_timer(inside, 1, 0, inside->columns, model, id);
     int x = put_text(inside, 2, 0, INK_QUIET, "log ");
     struct area log = area_part(inside, 2, x, 1, inside->columns - x);
     if (model->cluster.peer[id].page.last_index == 0) put_text(&log, 0, 0, INK_QUIET, "empty");
-    paint_log_end(&log, &model->cluster, id);
+    paint_log_end(&log, model, view, id);
 }
 
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
@@ -68,7 +69,7 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
     struct area inside = area_part(badge, 1, 2, badge->rows - 2, badge->columns - 4);
     int x =
         put_text(&inside, 0, 0, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term) + 1;
-    if (badge->rows == BADGE_LARGE_ROWS) paint_details(&inside, model, id);
+    if (badge->rows == BADGE_LARGE_ROWS) paint_details(&inside, model, view, id);
     else if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
 }
 

@@ -66,13 +66,14 @@ static void paint_timer_or_votes(const struct area *row, const struct model *mod
                                                            : GLYPH_VOTE_OPEN);
 }
 
-static void paint_log(const struct area *row, const struct model *model, uint32_t id)
+static void paint_log(const struct area *row, const struct model *model, const struct view *view,
+                      uint32_t id)
 {
     enum ink ink = badge_ink(model, id);
     int x = put_text(row, 0, 0, ink, "log ");
     struct area cells = area_part(row, 0, x, 1, row->columns - x);
     if (model->cluster.peer[id].page.last_index == 0) put_text(&cells, 0, 0, ink, "empty");
-    else paint_log_end(&cells, &model->cluster, id);
+    else paint_log_end(&cells, model, view, id);
 }
 
 void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
@@ -99,5 +100,5 @@ void paint_big_badge(const struct area *badge, const struct model *model, const 
                                 : area_part(&text, 1, x, 1, text.columns - x);
     struct area log = area_part(&text, rows - 1, 0, 1, text.columns);
     paint_timer_or_votes(&timer, model, id);
-    paint_log(&log, model, id);
+    paint_log(&log, model, view, id);
 }

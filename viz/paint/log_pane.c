@@ -72,14 +72,20 @@ static uint64_t lag_of(const struct model *model, uint32_t id)
     return peer->published && (double)lag > MAX_OF(model->commits_per_s / 10, LAG_MIN) ? lag : 0;
 }
 
+/* Return true if entries arrive too fast to be followed. */
+static bool is_under_load(const struct model *model, const struct view *view)
+{
+    bool is_moving = view->past ? view->playback.on && view->playback.rate_ppm >= PPM
+                                : model->cluster.clock.rate_ppm >= PPM;
+    return is_moving && model->commits_per_s >= LOAD_PER_S;
+}
+
 /* Under load, the ends of the logs differ in every frame. Return the last index that all peers
  * that keep up have committed, or 0 if there is no load or if commits have stalled. */
 static uint64_t steady_index(const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
-    bool is_moving = view->past ? view->playback.on && view->playback.rate_ppm >= PPM
-                                : cluster->clock.rate_ppm >= PPM;
-    if (!is_moving || model->commits_per_s < LOAD_PER_S) return 0;
+    if (!is_under_load(model, view)) return 0;
     uint64_t slack = (uint64_t)MIN_OF(model->commits_per_s, 1e9), steady = 0; /* one second */
     if (cluster->log_end <= slack) return 0; /* the load has only just begun */
     for (uint32_t id = 1; id <= cluster->peers; id++) {
@@ -255,9 +261,17 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
     }
 }
 
-void paint_log_end(const struct area *area, const struct cluster_state *cluster, uint32_t id)
+void paint_log_end(const struct area *area, const struct model *model, const struct view *view,
+                   uint32_t id)
 {
+    const struct cluster_state *cluster = &model->cluster;
     const struct status_page *page = &cluster->peer[id].page;
+    if (is_under_load(model, view) && page->last_index > 0) { /* single cells would flicker */
+        char last[32];
+        put_text(area, 0, 0, area->is_big ? ink_of_committed(page->last_term) : INK_QUIET,
+                 "up to %s", text_short(page->last_index, last));
+        return;
+    }
     int width = digits_of(MAX_OF(cluster->term, page->term)) + 2, pitch = width + area->is_big,
         x = 0;
     int room = area->columns + area->is_big; /* the last cell needs no gap after it */
@@ -387,7 +401,9 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
         enum content content = is_committed ? COMMITTED : UNCOMMITTED;
         if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
         /* the term stays at the left end, so that it does not move if the band gets shorter */
-        if (content == COMMITTED) put_fill(area, y, slot->x, width, ink_of_committed(term), L' ');
+        if (content == COMMITTED)
+            put_fill(area, y, slot->x, width, ink_of_term(term),
+                     glyph_char(area->theme, GLYPH_HEAVY_RULE));
         put_cell(area, y, slot->x, MIN_OF(width, digits_of(term) + 2), content, term);
     }
 }

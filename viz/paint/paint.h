@@ -190,7 +190,8 @@ void paint_latest(const struct area *area, const struct model *model, const stru
 int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
 /* Draw a peer's entries at the cluster's highest indexes, so that the rows of all peers line up. */
-void paint_log_end(const struct area *area, const struct cluster_state *cluster, uint32_t id);
+void paint_log_end(const struct area *area, const struct model *model, const struct view *view,
+                   uint32_t id);
 
 enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3, BADGE_LARGE_COLUMNS = 24, BADGE_LARGE_ROWS = 5 };
 /* Draw a peer's number and role. If the area is BADGE_BOX_ROWS high, also draw a box that contains
