@@ -111,7 +111,7 @@ static void lanes_show_the_current_row_in_full(void **state)
     const char *path = sandbox_path("a.rec");
     RUN("sim", "--record", path,
         sandbox_file("a.plan", "cluster 1 seed 1\nwait leader\nwait 1s\n"));
-    char at[8];
+    char at[16];
     bool is_wrapped = false;
     for (int event = 0; event < 12 && !is_wrapped; event++) {
         snprintf(at, sizeof(at), "%d", event);
