@@ -87,8 +87,8 @@ static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
     model->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = PANE_LOG };
     strip_update(view, model);
     char *frame = frame_text(model, view, 80, 24);
-    static const char *const texts[] = { "candidate      term 5", "yes 4 5  no 2 3", "voted for 5",
-                                         "isolated", "was term 2" };
+    static const char *const texts[] = { "candidate      term 5", "votes: 4 5  no: 2 3",
+                                         "voted for 5", "isolated", "was term 2" };
     for (size_t i = 0; i < COUNT(texts); i++) assert_non_null(strstr(frame, texts[i]));
     free(frame);
     assert_true(page_shows(model, PANE_LOG, " was term 2"));
@@ -164,6 +164,7 @@ static void small_lesson_screen_has_boxes_and_logs_instead_of_the_table(void **s
     assert_null(strstr(small, "timeout or votes"));
     assert_non_null(strstr(small, "│ term "));
     assert_non_null(strstr(small, " logs"));
+    assert_non_null(strstr(small, " peer 5 "));
     assert_non_null(strstr(large, "timeout or votes"));
     free(small);
     free(large);
@@ -214,6 +215,8 @@ static void big_type_has_wires_and_uses_block_digits_only_if_they_fit(void **sta
     assert_non_null(strstr(small, "━━━"));
     assert_null(strstr(small, "█"));
     assert_non_null(strstr(large, "█"));
+    assert_non_null(strstr(large, "2 LEADER"));
+    assert_non_null(strstr(large, " 1   2   3   4   5 ")); /* the voters */
     free(small);
     free(large);
     free(model);
@@ -249,6 +252,34 @@ static void big_type_shows_two_writes(void **state)
     free(model);
 }
 
+static void live_logs_show_commands_and_a_stale_leader(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    for (uint32_t id = 1; id <= 5; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        *page = (struct status_page){ .term = id == 1 ? 4 : 5, .first_index = 1, .last_index = 5 };
+        page->role = id <= 2 ? LEADER : FOLLOWER;
+        page->term_runs[page->term_run_count++] = (struct term_run){ 1, 4 };
+    }
+    state_derive(&model->cluster);
+    model->texts = calloc(1, sizeof(*model->texts));
+    entries_add(model->texts, 1,
+                &(struct preview_entry){ .index = 5, .term = 4, .text = "put color red" });
+    view->big_type = true;
+    view->pane = PANE_LOG;
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, "[4]  red"));
+    assert_non_null(strstr(frame, "\n stale leader"));
+    assert_non_null(strstr(frame, "[ ] possibly uncommitted"));
+    assert_null(strstr(frame, "^"));
+    free(frame);
+    free(model->texts);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -262,6 +293,7 @@ int main(void)
         cmocka_unit_test(big_type_has_wires_and_uses_block_digits_only_if_they_fit),
         cmocka_unit_test(lesson_shows_each_log_once_even_if_it_is_empty),
         cmocka_unit_test(big_type_shows_two_writes),
+        cmocka_unit_test(live_logs_show_commands_and_a_stale_leader),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -13,13 +13,14 @@
 enum { LEFT = 8 /* width of a peer's name */, CELLS_MIN = 12, WIDTH_MIN = 6 };
 enum { CELLS_SHORT = 5, STATE_COLUMNS = 30 /* width of a peer's role, term and vote */ };
 enum { CELLS_SHORT_MIN = 3, TALL_ROWS = 3, TALLEST_ROWS = 5 };
+enum { ROLE_LEFT = 15 /* width of the longest role */, COMMAND_WIDTH_MIN = 9 };
 enum { WORDY_WIDTH = 20 }; /* a cell of this width has room for the word "term" and a command */
 
 struct cells {
     uint64_t first; /* the first visible index */
     int left;       /* the column of the first cell */
     int width;      /* width of a cell, including the gap after it */
-    bool is_hollow; /* uncommitted entries have brackets, but no background */
+    bool is_hollow; /* only committed entries have a background */
     bool has_commands;
 };
 
@@ -63,8 +64,10 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
     out_add(&out, is_committed ? "%s%" PRIu64 : "[%s%" PRIu64 "]",
             cells->has_commands && cells->width >= WORDY_WIDTH ? "term " : "", term);
-    if (command != NULL && (int)(strlen(text) + strlen(command)) + 2 <= cell->columns)
-        out_add(&out, "  %s", command);
+    /* shorten "put color red" to "color red" or "red" */
+    while (command != NULL && (int)(strlen(text) + strlen(command)) + 2 > cell->columns)
+        if ((command = strchr(command, ' ')) != NULL) command++;
+    if (command != NULL) out_add(&out, "  %s", command);
     if (cells->is_hollow && !is_committed) put_centered(cell, ink_of_term(term), text);
     else put_filled(cell, ink_of_committed(term), text);
 }
@@ -74,10 +77,11 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
 {
     char text[24], label[4];
     uint64_t term;
-    struct area name = area_part(row, 0, 1, row->rows, cells->left < LEFT ? 3 : LEFT - 2);
+    struct area name = area_part(row, 0, 1, row->rows, LEFT - 2);
     put_peer(row, row->rows / 2, model, view, id);
     snprintf(text, sizeof(text), "%2u %-3s", id, strip_peer_label(view, id, label));
-    put_filled(&name, badge_ink(model, id), text);
+    if (cells->is_hollow) put_text(row, 0, 1, peer_ink(model, id), "peer %u", id);
+    else put_filled(&name, badge_ink(model, id), text);
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         struct area cell = cell_of(row, cells, index);
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
@@ -203,7 +207,7 @@ static void paint_outcome(const struct area *area, const struct model *model)
     put_wrapped(area, 0, was_committed ? INK_BAD : INK_STRONG, text);
 }
 
-/* Draw a list of peers, such as "yes 4 5", in the second row. Draw nothing if the list is empty.
+/* Draw a list of peers, such as "votes: 4 5", in the second row. Draw nothing if it is empty.
  * Return the next free column. */
 static int put_voters(const struct area *area, int x, enum ink ink, const char *word,
                       peer_set voters)
@@ -226,22 +230,34 @@ static void paint_state(const struct area *area, const struct model *model, uint
     if (!peer->published || !peer->process.alive) return;
     put_text(area, 0, 15, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term);
     if (peer->page.role != FOLLOWER && !peer->process.paused) {
-        x = put_voters(area, x, INK_GOOD, "yes", state_votes(peer));
-        x = put_voters(area, x, INK_BAD, "no", state_rejections(peer));
+        x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
+        x = put_voters(area, x, INK_BAD, "no:", state_rejections(peer));
     } else if (peer->page.voted_for == 0) put_text(area, 1, 0, INK_QUIET, "no vote");
     else put_text(area, 1, 0, INK_QUIET, "voted for %" PRIu64, peer->page.voted_for);
     if (cut_off != NULL) put_text(area, 1, MAX_OF(x - 1, 14), INK_BADGE_DEAD, " %s ", cut_off);
 }
 
-/* Draw the role of a peer below its name, unless the peer is a running follower. */
+/* Return a running candidate of a term, or 0. */
+static uint32_t find_candidate(const struct cluster_state *cluster, uint64_t term)
+{
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        const struct model_peer *peer = &cluster->peer[id];
+        if (peer->process.alive && peer->page.role == CANDIDATE && peer->page.term == term)
+            return id;
+    }
+    return 0;
+}
+
+/* Draw the role of a peer below its name. For a follower, draw only its vote in an election. */
 static void paint_role(const struct area *row, const struct model *model, uint32_t id)
 {
-    const struct model_peer *peer = &model->cluster.peer[id];
-    const char *word = !peer->process.alive          ? "dead"
-                       : peer->process.paused        ? "paused"
-                       : peer->page.role == FOLLOWER ? ""
-                                                     : role_name((uint32_t)peer->page.role);
-    put_text(row, 0, 1, peer_ink(model, id), "%s", word);
+    const struct status_page *page = &model->cluster.peer[id].page;
+    const char *role = summary_peer(&model->cluster, id);
+    if (strcmp(role, role_name(FOLLOWER)) != 0)
+        put_text(row, 0, 1, peer_ink(model, id), "%s", role);
+    else if (model->cluster.leader != 0 || find_candidate(&model->cluster, page->term) == 0) return;
+    else if (page->voted_for == 0) put_text(row, 0, 1, INK_BADGE_DEAD, " votes no ");
+    else put_text(row, 0, 1, INK_GOOD, "votes for %" PRIu64, page->voted_for);
 }
 
 /* Return true if a lesson is about a few entries, like Figure 8. It has room for the state of each
@@ -250,6 +266,19 @@ static bool is_short_figure(const struct model *model, const struct view *view)
 {
     return strip_is_active(view) && strip_watched_peer(view) == 0 &&
            model->cluster.log_end <= CELLS_SHORT;
+}
+
+/* Divide a row into cells. If there are few entries, the cells are wide enough for commands. */
+static struct cells choose_cells(int columns, const struct model *model, const struct view *view)
+{
+    bool is_short = is_short_figure(model, view), is_lesson = strip_is_active(view);
+    struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : is_lesson ? LEFT : ROLE_LEFT };
+    int room = MAX_OF(columns - cells.left, 0);
+    uint64_t log_end = model->cluster.log_end;
+    cells.has_commands = is_lesson ? is_short : log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
+    int count = cells.has_commands ? MAX_OF((int)log_end, CELLS_SHORT_MIN) : CELLS_MIN;
+    cells.width = MAX_OF(room / count, WIDTH_MIN);
+    return cells;
 }
 
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view)
@@ -269,10 +298,7 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     int peers = (int)peer_count(shown);
     int pitch = MIN_OF((area->rows - reserved) / peers, TALLEST_ROWS + 2);
     int rows = pitch > TALLEST_ROWS ? TALLEST_ROWS : pitch >= TALL_ROWS ? TALL_ROWS : 1;
-    struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : LEFT,
-                           .has_commands = is_short };
-    int count = is_short ? MAX_OF((int)cluster->log_end, CELLS_SHORT_MIN) : CELLS_MIN;
-    cells.width = MAX_OF((area->columns - cells.left) / count, WIDTH_MIN);
+    struct cells cells = choose_cells(area->columns, model, view);
     int y = MAX_OF(area->rows - 2 - pitch * peers, 0) / 2;
     if (peers < (int)cluster->peers) y = MAX_OF(y, 1); /* below the note */
     paint_indexes(area, y++, &cells, cluster->log_end);
@@ -293,10 +319,14 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     /* the marks come last, because they may cover the upper edge of the next log */
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         if (!peer_in(shown, id)) continue;
-        if (is_short) paint_overwritten(&marks[id], &cells, model, id);
-        else paint_role(&marks[id], model, id);
-        if (has_watched ? id == watched : !is_short) paint_marks(&marks[id], &cells, cluster, id);
+        if (cells.has_commands) paint_overwritten(&marks[id], &cells, model, id);
+        if (!is_short) paint_role(&marks[id], model, id);
+        if (has_watched ? id == watched : strip_is_active(view) && !is_short)
+            paint_marks(&marks[id], &cells, cluster, id);
     }
+    if (!strip_is_active(view))
+        put_text(area, y, 1, INK_QUIET, "cells show the term%s   [ ] possibly uncommitted",
+                 cells.has_commands ? " and the command" : "");
     if (watched == 0 || watched > cluster->peers || y >= area->rows) return;
     struct area last = area_part(area, y + (y + 1 < area->rows), 0, 1, area->columns);
     paint_repair(&last, &marks[watched], &cells, cluster, watched);
@@ -307,7 +337,9 @@ void paint_side_logs(const struct area *area, const struct model *model, const s
     int peers = (int)model->cluster.peers, pitch = area->rows > 2 * peers ? 2 : 1;
     int y = MAX_OF(area->rows + 1 - pitch * peers, 0) / 2;
     put_text(area, y - 1, 0, INK_STRONG, "logs");
-    struct cells cells = { .left = 6, .width = model->cluster.term > 9 ? 5 : 4, .is_hollow = true };
+    struct cells cells = { .left = LEFT,
+                           .width = model->cluster.term > 9 ? 5 : 4,
+                           .is_hollow = true };
     paint_indexes(area, y++, &cells, model->cluster.log_end);
     for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {
         struct area row = area_part(area, y, 0, 1, area->columns);
