@@ -382,6 +382,10 @@ static void assert_nothing_is_clipped(void)
                  "line.getBoundingClientRect().right <= "
                  "byId('diagram').getBoundingClientRect().right).reduce((a, b) => a && b)",
                  "true");
+    assert_value("showView('picture') ?? marks('p').filter(i => (show(i), "
+                 "[...document.querySelectorAll('.log .role')].some(name => name.getBBox().width > "
+                 "name.firstChild.getBBox().width + 1))).join()",
+                 "");
     assert_value("markUp('two `leader`s')[1].textContent", "leaders");
     free(browser_evaluate(browser, "showView('picture'), show(window.start)"));
 }
@@ -444,7 +448,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_value("byId('number').textContent", "page 1 of 15");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
-    assert_value("document.querySelector('.logs .log').textContent.slice(-4)", "1[2]");
+    assert_value("document.querySelector('.logs .log').textContent.slice(-10)", "1one[2]two");
     assert_nothing_is_clipped();
     /* the menu lists all pages */
     assert_value("byId('pages').selectedIndex + ' of ' + byId('pages').length", "1 of 15");
@@ -479,7 +483,10 @@ static void repair_shows_messages_and_marks_for_one_follower(void **state)
                                    "lines: [[1, 2, 'is entry 2 of term 2?', false]] }"));
     assert_value("[...make('div', {}, ...drawPicture(sample, 3, true)).querySelectorAll('.marks, "
                  ".dialog')].map(part => part.textContent).join()",
-                 "omatch^next,1 → 2 is entry 2 of term 2?");
+                 "match^next,1 → 2 is entry 2 of term 2?");
+    assert_value("[1, 0].map(votedFor => drawBallot(0, { role: 'follower', term: 8, votedFor }, "
+                 "{ term: 8 }).textContent).join()",
+                 "yes,no");
 }
 
 static void key_and_button_toggle_full_screen(void **state)

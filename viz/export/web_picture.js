@@ -86,16 +86,18 @@ function drawRing({ peers, messages }) {
 function logSizes({ peers, repair, onlyLogs }, count, isNarrow) {
   if (peers.length > RING.peers && !isNarrow) return { name: 250, column: 660 / count, row: 31 };
   if (repair) return isNarrow ? { name: 46, column: 30, row: 38 } : { name: 78, column: 52, row: 42 };
-  if (onlyLogs) return isNarrow ? { name: 200, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
+  if (onlyLogs) return isNarrow ? { name: 236, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
   return isNarrow ? { name: 46, column: 380 / count, row: 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
 
-function drawEntry(x, size, term, isCommitted, was) {
+function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
-  const font = Math.min(0.45 * size.row, 1.5 * size.column / (String(term).length + 2));
-  return at(x, 0, `entry t${term % 8} ${isCommitted ? "committed" : ""}`, shape,
-    make("text", { y: was ? -9 : 0, "font-size": font }, text), was ? pill(0, 17, "was", `was ${was}`) : "");
+  const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.5 * size.column / (String(term).length + 2));
+  const top = (command ? -9 : 0) - (was ? 8 : 0), words = command?.replaceAll('"', ""), room = Math.floor(size.column / 9);
+  return at(x, 0, `entry t${term % 8} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
+    command ? label(0, was ? 1 : 13, "command", words.length > room ? `…${words.slice(1 - room)}` : words) : "",
+    was ? pill(0, command ? 21 : 17, "was", `was ${was}`) : "");
 }
 
 /* Describe the replies that a candidate or leader has received, or a follower's own vote. */
@@ -112,14 +114,14 @@ function drawName(peer, id, size) {
   if (size.name < 100) return at(width / 2, 0, roleClass(peer.role), shape,
     label(0, 0, "name", size.name > 50 ? `${id} ${peer.label}` : id + peer.label.slice(1, 2)));
   return at(width / 2, 0, roleClass(peer.role), shape, label(left, vote ? -10 : 0, "name start", `${id} ${peer.role}`),
-    label(-left, vote ? -10 : 0, "end", `term ${peer.term}`), vote ? label(left, 12, "start", vote) : "");
+    label(-left, vote ? -10 : 0, "end", `term ${peer.term}`), vote ? label(left, 12, 7.5 * vote.length > width - 24 ? "start long" : "start", vote) : "");
 }
 
 /* Draw the leader's match_index and next_index below the log of the watched follower. */
 function drawMarks({ match, next }, xOf, size) {
   const mark = (column, style, sign) => column >= 0 && column < COLUMNS_MAX ? at(xOf(column), size.row / 2 + 11, `pill ${style}`,
-    box(size.column - 4, 22, 6), label(0, 0, "", sign), label(0, 22, "note", style)) : "";
-  return [mark(match, "match", "o"), mark(next, "next", "^")];
+    box(size.column - 4, 22, 6), sign, label(0, 22, "note", style)) : "";
+  return [mark(match, "match", make("circle", { r: 4.5 })), mark(next, "next", label(0, 0, "", "^"))];
 }
 
 /* Label every column if there is room, or else only every second or fifth index. */
@@ -129,16 +131,22 @@ function drawIndexes(first, columns, xOf, size) {
   return columns.filter(x => (first + x) % step === 0).map(x => label(xOf(x), 11, "note index", first + x));
 }
 
+/* During an election, show the vote of each follower that knows the candidate's term. */
+const drawBallot = (x, { role, term, votedFor }, candidate) => role === "follower" && term === candidate?.term ?
+  pill(x, 0, votedFor ? "vote" : "rejection", votedFor ? "yes" : "no") : "";
+
 function drawLogs(state, columnCount, isNarrow) {
   const { peers, first, repair } = state, count = Math.max(peers[0].log.length, columnCount, 3), columns = [...Array(count).keys()];
   const size = logSizes(state, count, isNarrow), xOf = x => size.name + (x + 0.5) * size.column, HEAD = 26, MARKS = 42;
   const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0);
   const probed = repair?.probed >= 0 ? [repair.peer, repair.lines.at(-1)[0]].map(id =>
     at(xOf(repair.probed), yOf(id), "probed", box(size.column, size.row - 1, 8))) : [];
-  return drawing("logs", "Logs", xOf(count - 0.5) + 2, yOf(peers.length + 0.5),
+  const candidate = repair && state.onlyLogs ? peers.find(peer => peer.role === "candidate") : undefined, right = xOf(count - 0.5) + 2;
+  return drawing("logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
     label(size.name - 12, 11, "note end", "index"), ...drawIndexes(first, columns, xOf, size),
     ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size),
-      ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && peer.was?.[x])),
+      ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && peer.was?.[x], peer.commands?.[x])),
+      drawBallot(right + 22, peer, candidate),
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
     ...probed, repair ? at(0, yOf(repair.peer), "marks", ...drawMarks(repair, xOf, size)) : "");
 }
@@ -149,7 +157,7 @@ function drawLogs(state, columnCount, isNarrow) {
 const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, to, text, isRejection]) =>
   make("span", { class: isRejection ? "message rejection" : "message" }, make("b", {}, `${from} → ${to}`), ` ${text}`)));
 
-const drawLegend = () => make("p", { class: "legend" }, "Each cell shows its entry's term: ",
+const drawLegend = ({ commands }) => make("p", { class: "legend" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `,
   make("span", {}, make("i", { class: "t1 committed" }, "1"), " committed"), " ",
   make("span", {}, make("i", { class: "t1" }, "[1]"), " not known to be committed"));
 
@@ -160,8 +168,8 @@ function drawPicture(state, columns, isNarrow) {
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),
     state.isFailure && !state.violation ? make("b", { class: "failed" }, "PLAN FAILED") : "");
-  const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence)]);
+  const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
   return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
     make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
-    state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend() : make("p", { class: "legend" }, "All logs are empty.")];
+    state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend(state.peers[0]) : make("p", { class: "legend" }, "All logs are empty.")];
 }

@@ -10,7 +10,7 @@
 
 #include <jansson.h>
 
-enum { ENTRIES_MAX = 12, MESSAGES_MAX = 24 };
+enum { ENTRIES_MAX = 12, COMMANDS_MAX = 5, MESSAGES_MAX = 24 };
 enum { TIMER_STEPS = 20 }; /* coarse timers compress well */
 
 /* Return the terms of a peer's entries from index `first`. 0 stands for an entry in a snapshot, and
@@ -58,6 +58,18 @@ static void add_details(json_t *json, const struct model *model, uint32_t id, ui
                                            "cutOff", summary_cut_off(&model->cluster, id)));
 }
 
+/* Return the commands of a peer's entries from index 1. A missing or unknown command is null. */
+static json_t *commands_json(const struct model *model, uint32_t id)
+{
+    json_t *commands = json_array();
+    for (uint64_t index = 1, term = 0; index <= model->cluster.log_end; index++) {
+        bool is_present = state_entry(&model->cluster, id, index, &term) == ENTRY_PRESENT;
+        json_t *text = json_string(is_present ? entries_text(model->texts, id, index, term) : NULL);
+        json_array_append_new(commands, text != NULL ? text : json_null());
+    }
+    return commands;
+}
+
 static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
                          uint64_t first)
 {
@@ -80,6 +92,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (view->pane == PANE_LOG) add_details(json, model, id, first);
+    if (view->pane == PANE_LOG && strip_watched_peer(view) == 0 && cluster->log_end <= COMMANDS_MAX)
+        json_object_set_new(json, "commands", commands_json(model, id));
     return json;
 }
 
