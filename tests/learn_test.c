@@ -159,6 +159,7 @@ static const struct figure {
         "1 1 1 4 4 5 5 6 6 6 7 7", "1 1 1 4 4 4 4", "1 1 1 4 4 5 5 6 6 6" } },
     { "Figure 8 (a)", { "1 2", "1 2", "1", "1", "1" } },
     { "Figure 8 (b)", { "1 2", "1 2", "1", "1", "1 3" } },
+    { "Figure 8 (c)", { "1 2", "1 2", "1 2", "1", "1 3" } },
     { "lacks the committed term-2", { "1 2", "1 2", "1 2", "1", "1 3" } },
     { "overwritten the committed term-2", { "1 2", "1 3", "1 3", "1 3", "1 3" } },
     { "have its old term-2", { "1 2", "1 2", "1 2", "1", "1 3" } },
@@ -480,7 +481,7 @@ static void a_reader_can_finish_a_lesson(void **state)
     leave_page(&terminal, "\r", "waits", 2);
     await_page(&terminal, "waits", 3, "(b)");
     leave_page(&terminal, "n", "waits", 3); /* n has the same effect as Enter */
-    await_page(&terminal, "waits", 4, "(c)");
+    await_page(&terminal, "waits", 4, "has resumed");
     leave_page(&terminal, "\r", "waits", 4);
     for (uint32_t page = 5; page < 7; page++) {
         await_page(&terminal, "waits", page, "");
