@@ -67,12 +67,23 @@ static void spread_latencies(struct model *model)
     for (int i = 0; i < 10; i++) model->numbers.delivery_buckets[1][2][i] = 1 + 10 * (i == 9);
 }
 
+static void deliver_slowly(struct model *model)
+{
+    model->numbers.delivery_buckets[1][2][NUMBER_BUCKETS - 2] = 1;
+    model->numbers.delivery_buckets[1][2][NUMBER_BUCKETS - 1] = 1;
+}
+
 static const struct fault_row {
     const char *name;
     void (*change)(struct model *model);
     const char *keys, *shown[2];
 } fault_rows[] = {
     { "a follower that lags under load says how far", lag_behind, "", { " 56 behind", "1000" } },
+    { "the slowest bucket begins where the one before ends",
+      deliver_slowly,
+      "\xf4"
+      "1o",
+      { "< 1.048s", "> 1.048s" } },
     { "a slider names the only faulty link", delay_one_link, "\xfa", { " 600ms ", "only 4 > 1" } },
     { "under load, the log is one band per term",
       lag_at_full_speed,

@@ -10,7 +10,7 @@
 #include "base/message_event.h"
 #include "fault/plan/leader_gaps.h"
 
-enum { NUMBER_SAMPLES = 512, NUMBER_CELLS = 128, NUMBER_PROPOSALS = 256, NUMBER_BUCKETS = 14 };
+enum { NUMBER_SAMPLES = 512, NUMBER_CELLS = 128, NUMBER_PROPOSALS = 256, NUMBER_BUCKETS = 16 };
 #define NUMBER_CELLS_PER_S 2
 #define NUMBER_CELL_NS (NS_PER_S / NUMBER_CELLS_PER_S)
 

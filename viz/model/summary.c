@@ -113,7 +113,11 @@ void summary_name_peers(struct out *out, peer_set peers)
 {
     enum { NAMED_MAX = 4 };
     uint32_t count = peer_count(peers), left = count;
-    if (count > NAMED_MAX) out_add(out, "%u peers", count);
+    /* next to peer numbers, "5 peers" is easily read as "peer 5" */
+    static const char *const words[] = { [5] = "Five", "Six", "Seven", "Eight", "Nine" };
+    _Static_assert(NAMED_MAX == 4, "every larger count below 10 needs a word");
+    if (count >= COUNT(words)) out_add(out, "%u peers", count);
+    else if (count > NAMED_MAX) out_add(out, "%s peers", words[count]);
     else out_add(out, count == 1 ? "Peer " : "Peers ");
     for (uint32_t id = 1; id <= PEER_MAX && count <= NAMED_MAX; id++) {
         if (!peer_in(peers, id)) continue;

@@ -14,7 +14,7 @@ struct summary {
     char sentence[SUMMARY_SENTENCES][SUMMARY_BYTES];
 };
 void summary_write(const struct cluster_state *state, struct summary *summary);
-/* Write the subject of a sentence: "Peer 2", "Peers 2, 3 and 5" or "7 peers". */
+/* Write the subject of a sentence: "Peer 2", "Peers 2, 3 and 5" or "Seven peers". */
 void summary_name_peers(struct out *out, peer_set peers);
 
 /* Return a peer's current state: its role, or a more important state such as "dead", "disk error",

@@ -122,10 +122,10 @@ static void describe_waiting(struct write *write, const struct cluster_state *cl
     if (copies >= needed) reason = cluster->leader == 0 ? " for a leader" : " for replies";
     if (write->index == 0) describe_unstored(&out, write, cluster);
     else if (write->state == WRITE_CONFLICTING)
-        out_add(&out,
-                "will be lost: it is on only %u of %u peers; the new leader has committed another "
-                "entry",
-                copies, cluster->peers);
+        out_add(
+            &out,
+            "will be lost: a conflicting entry is committed; this one is on only %u of %u peers",
+            copies, cluster->peers);
     else {
         out_add(&out, "waiting%s: entry %llu is on %u of %u peers", reason, U(write->index), copies,
                 cluster->peers);

@@ -60,19 +60,24 @@ static void paint_badges(const struct diagram *diagram)
 /* Explain the votes that candidates and leaders show, from column `x` of the last row. */
 static void paint_vote_legend(const struct area *area, int x, const struct cluster_state *cluster)
 {
-    bool yes = false, no = false, open = false;
+    bool yes = false, no = false, open = false, is_running = false;
     int y = area->rows - 1;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         if (!peer->process.alive || peer->page.role == FOLLOWER || state_votes(peer) == 0) continue;
         bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->peers;
         yes = true;
+        is_running = is_running || peer->page.role == CANDIDATE;
         no = no || state_rejections(peer) != 0;
         open = open || is_missing;
     }
-    if (yes) x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote");
+    if (yes)
+        x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES,
+                       is_running ? "vote" : "voted for leader");
     if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "refused");
-    if (open) put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, "no reply");
+    /* after an election, "no reply" would seem to describe the present */
+    if (open)
+        put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, is_running ? "no reply" : "did not");
 }
 
 /* Explain the visible marks in the last row of `area`, and name the faults that most links have. */

@@ -164,10 +164,11 @@ static void paint_latencies(const struct area *area, int y, const uint32_t bucke
     for (int i = 0, row = 0; total > 0 && i < NUMBER_BUCKETS; i++) {
         char time[32];
         if (latencies[i] == 0) continue;
-        uint64_t upper_ns = (64ull << i) * 1000;
-        time_print(upper_ns >= NS_PER_MS ? upper_ns / NS_PER_MS * NS_PER_MS : upper_ns, time,
+        /* the last bucket has no upper bound, so it shows its lower one */
+        uint64_t bound_ns = (64ull << MIN_OF(i, NUMBER_BUCKETS - 2)) * 1000;
+        time_print(bound_ns >= NS_PER_MS ? bound_ns / NS_PER_MS * NS_PER_MS : bound_ns, time,
                    sizeof(time));
-        x = put_text(area, y + row, 7, INK_QUIET, "%s%-6s", i + 1 < NUMBER_BUCKETS ? "< " : "> ",
+        x = put_text(area, y + row, 7, INK_QUIET, "%s%-7s", i + 1 < NUMBER_BUCKETS ? "< " : "> ",
                      time);
         int bar = (int)(latencies[i] * BAR * 4 / max_count);
         for (int c = 0; c < MAX_OF(bar, 1); c++)

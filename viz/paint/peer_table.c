@@ -149,7 +149,7 @@ static void paint_votes(const struct cell *cell, int room)
     if (peer->page.role == LEADER)
         length = snprintf(words, sizeof(words), "won %u vote%s", yes, yes > 1 ? "s" : "");
     if (summary_is_stale_leader(&cell->model->cluster, cell->id))
-        length = snprintf(words, sizeof(words), "in term %" PRIu64, peer->page.term);
+        length = snprintf(words, sizeof(words), "won term %" PRIu64, peer->page.term);
     if ((int)peers + 1 + length <= room)
         put_text(cell->area, cell->y, cell->x + (int)peers + 1, INK_QUIET, "%s", words);
 }
