@@ -246,6 +246,15 @@ static void assert_page_fits_a_small_window(void)
     assert_value("/timeline|F2 events/.test(screenBox.innerText)", "false");
 }
 
+static void malformed_link_opens_the_usual_first_frame(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_value("firstFrame('#12')", "12");
+    assert_value("['#7.5', '#top', '#-1'].every(hash => firstFrame(hash) === firstFrame(''))",
+                 "true");
+}
+
 static void page_fits_a_small_window(void **state)
 {
     UNUSED(state);
@@ -518,6 +527,7 @@ int main(void)
         cmocka_unit_test(controls_stay_in_place),
         cmocka_unit_test(mouse_and_touch_work),
         cmocka_unit_test(page_fits_a_small_window),
+        cmocka_unit_test(malformed_link_opens_the_usual_first_frame),
         cmocka_unit_test(passing_run_shows_its_plan_and_the_newest_step),
         cmocka_unit_test(long_indexes_are_complete_and_do_not_touch),
         cmocka_unit_test(unmet_expectation_can_be_repeated_from_the_page),

@@ -431,6 +431,11 @@ function drawHandout() {
   }));
 }
 
+/* Return the frame that a link such as "#120" names. Without one, start at the lesson or the failure. */
+function firstFrame(hash) {
+  return /^#\d+$/.test(hash) ? +hash.slice(1) : marks("p")[0] ?? marks("x")[0] ?? 0;
+}
+
 /* An open frame delays the load event. Otherwise, `chromium --print-to-pdf` could print before the page is ready. */
 const loading = document.body.appendChild(make("iframe", { hidden: "" }));
 loading.contentDocument.open();
@@ -440,7 +445,6 @@ unpack(byId("frames").textContent).then(text => {
   addChapters();
   addPlan();
   listen();
-  const wanted = location.hash.slice(1);
-  show(wanted ? +wanted : marks("p")[0] ?? marks("x")[0] ?? 0);
+  show(firstFrame(location.hash));
   showView(marks("p").length > 0 ? "picture" : "terminal");
 }).finally(() => { loading.contentDocument.close(); loading.remove(); });

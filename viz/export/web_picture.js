@@ -104,7 +104,7 @@ function drawEntry(x, size, term, isCommitted, was, command) {
 function voteText({ role, votes, votedFor, cutOff }) {
   if (role === "dead") return "";
   const list = (word, mark) => votes.includes(mark) ? [word, ...[...votes].flatMap((vote, i) => vote === mark ? [i + 1] : [])].join(" ") : "";
-  const parts = role === "paused" ? [] : votes ? [list("votes:", "y"), list("no:", "n")] : [votedFor ? `voted for ${votedFor}` : "no vote"];
+  const parts = role === "paused" ? [] : votes ? [list("votes:", "y"), list("no:", "n")] : [votedFor ? `voted for ${votedFor}` : "not voted"];
   return [...parts, cutOff].filter(Boolean).join(" · ");
 }
 

@@ -42,13 +42,20 @@ static void paint_title(const struct area *badge, const struct model *model,
 }
 
 /* Draw the rows below the term in a large box: the timer or votes, and the log. */
-static void paint_details(const struct area *inside, const struct model *model,
+static void paint_details(const struct area *inside, int term_end, const struct model *model,
                           const struct view *view, uint32_t id)
 {
-    paint_votes_or_timer(inside, 1, 0, inside->columns, model, id);
+    const struct model_peer *peer = &model->cluster.peer[id];
+    uint32_t left;
+    /* a candidate's timer decides when a split vote ends */
+    if (peer->page.role == CANDIDATE && state_timer_left_ppm(&model->cluster, id, &left) &&
+        peer->process.alive && !peer->process.paused && term_end < inside->columns) {
+        paint_votes_or_timer(inside, 0, term_end, inside->columns - term_end, model, id);
+        put_timer(inside, 1, 0, inside->columns, left);
+    } else paint_votes_or_timer(inside, 1, 0, inside->columns, model, id);
     int x = put_text(inside, 2, 0, INK_QUIET, "log ");
     struct area log = area_part(inside, 2, x, 1, inside->columns - x);
-    if (model->cluster.peer[id].page.last_index == 0) put_text(&log, 0, 0, INK_QUIET, "empty");
+    if (peer->page.last_index == 0) put_text(&log, 0, 0, INK_QUIET, "empty");
     paint_log_end(&log, model, view, id);
 }
 
@@ -69,7 +76,7 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
     struct area inside = area_part(badge, 1, 2, badge->rows - 2, badge->columns - 4);
     int x =
         put_text(&inside, 0, 0, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term) + 1;
-    if (badge->rows == BADGE_LARGE_ROWS) paint_details(&inside, model, view, id);
+    if (badge->rows == BADGE_LARGE_ROWS) paint_details(&inside, x, model, view, id);
     else if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
 }
 

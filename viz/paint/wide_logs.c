@@ -232,7 +232,7 @@ static void paint_state(const struct area *area, const struct model *model, uint
     if (peer->page.role != FOLLOWER && !peer->process.paused) {
         x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
         x = put_voters(area, x, INK_BAD, "no:", state_rejections(peer));
-    } else if (peer->page.voted_for == 0) put_text(area, 1, 0, INK_QUIET, "no vote");
+    } else if (peer->page.voted_for == 0) put_text(area, 1, 0, INK_QUIET, "not voted");
     else put_text(area, 1, 0, INK_QUIET, "voted for %" PRIu64, peer->page.voted_for);
     if (cut_off != NULL) put_text(area, 1, MAX_OF(x - 1, 14), INK_BADGE_DEAD, " %s ", cut_off);
 }
