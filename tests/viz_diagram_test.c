@@ -151,27 +151,51 @@ static void wall_says_whether_a_majority_is_running(void **state)
     free(model);
 }
 
+static void send_vote_request(struct model *model)
+{
+    struct trace_event event;
+    struct message_event message = {
+        .event = TRACE_SENT, .from = 1, .to = 2, .kind = MESSAGE_VOTE_REQUEST
+    };
+    message_event_encode(&message, &event);
+    model_event(model, &event, &model->cluster, 0);
+}
+
 static void many_candidates_show_the_messages_of_one(void **state)
 {
     UNUSED(state);
     struct model *model = scene_split_vote();
+    send_vote_request(model);
     assert_shows(model, "only peer 1's requests", true);
     model->cluster.peer[1].page.role = FOLLOWER;
     assert_shows(model, "'s requests", false);
     free(model);
     model = scene_led_by(1, 3);
     for (uint32_t id = 1; id <= 3; id++) model->cluster.peer[id].page.role = CANDIDATE;
+    send_vote_request(model);
     assert_shows(model, "'s requests", false);
+    free(model);
+}
+
+static void split_vote_shows_the_deciding_vote(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    for (uint32_t id = 1; id <= 4; id++) model->cluster.peer[id].page.role = CANDIDATE;
+    assert_shows(model, " voted for 2 ", true);
+    model->cluster.peer[2].page.term++;
+    assert_shows(model, " voted for 2 ", false);
     free(model);
 }
 
 static void replay_shows_the_candidate_that_it_explains(void **state)
 {
     UNUSED(state);
-    struct model *model = scene_led_by(1, 5);
+    struct model *model = scene_split_vote();
     for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.role = CANDIDATE;
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
+    send_vote_request(model);
     model->past = true;
     view->playback.election.count = 1;
     view->playback.election.step[0].candidate = 4;
@@ -190,6 +214,7 @@ int main(void)
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
         cmocka_unit_test(wall_says_whether_a_majority_is_running),
         cmocka_unit_test(replay_shows_the_candidate_that_it_explains),
+        cmocka_unit_test(split_vote_shows_the_deciding_vote),
         cmocka_unit_test(many_candidates_show_the_messages_of_one),
     };
     frames_open();

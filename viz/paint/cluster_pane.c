@@ -114,7 +114,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     for (size_t i = 0; i < COUNT(marks); i++)
         if (marks[i].is_drawn)
             x = put_symbol(area, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
-    if (diagram->focus != 0 && !held)
+    if (diagram->focus != 0 && diagram->model->cluster.in_flight.count > 0 && !held)
         x = put_if_fits(area, y, x, INK_TITLE, "only peer %u's requests  ", diagram->focus);
     if (diagram->common_rule != NULL)
         x = put_text(area, y, x, INK_FAULT, "%s links: %s  ", faulty ? "other" : "all",
@@ -163,6 +163,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     if (!diagram.is_still) diagram_paint_link_faults(&diagram, true);
     diagram_paint_message_labels(&diagram);
     if (diagram.is_still) diagram_paint_link_faults(&diagram, true);
+    diagram_paint_votes(&diagram);
     diagram_paint_arrowheads(&diagram, false);
     paint_badges(&diagram);
     paint_legend(&diagram, area);

@@ -64,6 +64,8 @@ void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b);
 void diagram_paint_wires(const struct diagram *diagram);
 /* Draw either the marks or the labels of the faulty links. */
 void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels);
+/* In a split vote, label the wire from each follower to the candidate that has its vote. */
+void diagram_paint_votes(const struct diagram *diagram);
 
 /* ---- messages: diagram_messages.c ---- */
 

@@ -152,6 +152,19 @@ static void add_wires_of(struct diagram *diagram, uint32_t id)
     }
 }
 
+/* If there are too many candidates to draw all their wires, and all messages have arrived, return
+ * the candidate that follower `id` has voted for in the current term. Otherwise, return 0. */
+static uint32_t shown_vote(const struct diagram *diagram, uint32_t id)
+{
+    const struct cluster_state *cluster = &diagram->model->cluster;
+    const struct status_page *page = &cluster->peer[id].page;
+    if (diagram->focus == 0 || cluster->in_flight.count > 0 || page->role != FOLLOWER ||
+        page->voted_for == 0 || page->voted_for > cluster->peers)
+        return 0;
+    const struct status_page *chosen = &cluster->peer[page->voted_for].page;
+    return chosen->role == CANDIDATE && chosen->term == page->term ? (uint32_t)page->voted_for : 0;
+}
+
 /* Add wires for the links that carry traffic or differ from the others. The leader comes first, so
  * that its wires stay in place (WS2). A wall or the word "isolated" replaces many cut links. */
 static void add_wires(struct diagram *diagram)
@@ -159,9 +172,11 @@ static void add_wires(struct diagram *diagram)
     const struct cluster_state *cluster = &diagram->model->cluster;
     for (uint32_t id = 1; id <= cluster->peers; id++)
         if (id == cluster->leader && is_active(diagram, id)) add_wires_of(diagram, id);
-    for (uint32_t id = 1; id <= cluster->peers; id++)
-        if (is_active(diagram, id) && (diagram->focus == 0 || diagram->focus == id))
-            add_wires_of(diagram, id);
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        bool has_focus = diagram->focus == id && cluster->in_flight.count > 0;
+        if (is_active(diagram, id) && (diagram->focus == 0 || has_focus)) add_wires_of(diagram, id);
+        if (shown_vote(diagram, id) != 0) diagram_add_wire(diagram, id, shown_vote(diagram, id));
+    }
     for (uint32_t a = 1; a <= cluster->peers; a++)
         for (uint32_t b = 1; b <= cluster->peers; b++) {
             bool is_implied = crosses_wall(diagram, a, b) || diagram_is_isolated(diagram, a) ||
@@ -224,6 +239,19 @@ void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels)
     for (uint32_t from = 1; from <= PLACED_MAX; from++)
         for (uint32_t to = 1; to <= PLACED_MAX; to++)
             if (peer_in(diagram->wired[from], to)) paint_link_fault(diagram, from, to, are_labels);
+}
+
+void diagram_paint_votes(const struct diagram *diagram)
+{
+    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
+        uint32_t candidate = shown_vote(diagram, id);
+        if (candidate == 0) continue;
+        const struct wire *wire = &diagram->wire[id][candidate];
+        char text[LABEL_MAX];
+        snprintf(text, sizeof(text), "voted for %u", candidate);
+        struct point at = diagram_clear_cell(diagram, wire, wire_step_at(wire, 0.3), text);
+        diagram_paint_label(diagram, at, INK_GOOD, text, id, candidate);
+    }
 }
 
 /* Say which side of a partition can still elect a leader and commit. */
