@@ -35,11 +35,13 @@ uint64_t invariant_encode(const char *name)
 
 const struct failure_kind *failure_find(const char *name)
 {
-#define FAILURE_ROW(name, title, text) { #name, title, text },
-    static const struct failure_kind kinds[] = { SAFETY_RULE_LIST(FAILURE_ROW)
+#define RULE_ROW(name, title, text) { #name, title, text, true },
+#define FAILURE_ROW(name, title, text) { #name, title, text, false },
+    static const struct failure_kind kinds[] = { SAFETY_RULE_LIST(RULE_ROW)
                                                      FAILURE_LIST(FAILURE_ROW) };
 #undef FAILURE_ROW
-    static const struct failure_kind unknown = { "?", "rule broken", "unknown" };
+#undef RULE_ROW
+    static const struct failure_kind unknown = { "?", "rule broken", "unknown", false };
     size_t length = strcspn(name, ":");
     for (size_t i = 0; i < COUNT(kinds); i++)
         if (strlen(kinds[i].name) == length && strncmp(name, kinds[i].name, length) == 0)

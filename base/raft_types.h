@@ -84,7 +84,7 @@ struct term_run { /* consecutive log entries with the same term */
     X(CM, "commit undone",                                                                         \
       "the commit index never decreases, and committed entries are never deleted")                 \
     X(CQ, "early commit",                                                                          \
-      "a leader commits an entry of its own term once a majority has stored it")                   \
+      "a leader directly commits only entries of its own term that a majority has stored")         \
     X(MI, "wrong match index",                                                                     \
       "a leader's match index for a follower is correct and never decreases")                      \
     X(PR, "sent before stored",                                                                    \
@@ -121,6 +121,7 @@ uint64_t invariant_encode(const char *name);
  * on. If there is no match, return a placeholder row. */
 struct failure_kind {
     const char *name, *title, *text;
+    bool is_rule; /* `text` states a requirement; otherwise, it describes the failure */
 };
 const struct failure_kind *failure_find(const char *name);
 /* Describe a failure: "CQ: early commit: `how`". Return `text`. */

@@ -181,14 +181,16 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     struct output output = RUN("sim", "--bug", "commit-by-counting", "--record", path,
                                "plans/bugs/commit-by-counting.plan");
     const char *harm = value_after(output.out, " of the harm: ringside play ");
-    assert_steps(path, (const char *[]){ "Peer 1 appends entry 1 from a client in term 2",
-                                         "Peer 2 becomes leader of term 3", "ack up to 1",
-                                         "by counting replicas. This breaks rule CQ: ", NULL });
+    assert_steps(
+        path, (const char *[]){ " appends entry 1 from a client in term 2",
+                                "Peer 2 becomes leader of term 3", "ack up to 1",
+                                "by counting replicas. This breaks rule CQ, which requires that ",
+                                NULL });
     assert_steps(harm, (const char *[]){ "Peer 1 commits up to 1.\nThis already breaks rule CQ",
                                          "Peer 3 deletes entry 1", "This breaks rule SM", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, "v why?");
-    assert_contains(frame, "stored it");
+    assert_contains(frame, "majority has stored");
     assert_null(strstr(RUN("play", harm, "--lanes", "-").out, "▌1 > 2 heartbeat"));
     const char *page = RUN("play", harm, "--html", "-").out;
     assert_contains(page, "<title>commit-by-counting.plan");
@@ -206,6 +208,38 @@ static void steps_explain_a_failed_plan_or_check(void **state)
                                          "The plan fails at line 5: expect leader", NULL });
     RUN("sim", "--bug", "apply-all", "--record", path, plan);
     assert_steps(path, (const char *[]){ "receives a message from", "CHECK failed", NULL });
+}
+
+static void failed_plan_shows_why_the_leader_stepped_down(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--record", path,
+        sandbox_file("a.plan", "cluster 5 seed 11\nwait leader\nput a 1\ncut rest > 2\n"
+                               "expect elections < 1 for 3s\n"));
+    assert_steps(path, (const char *[]){ "cut rest > 2", "Peer 2 becomes candidate in term 2",
+                                         " steps down as leader of term 1: peer 2 has term 2",
+                                         " becomes leader of term ", NULL });
+    const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
+    assert_contains(frame, " steps down");
+    assert_contains(frame, " hidden: routine (f detail), minor (z zoom)");
+    assert_null(strstr(frame, "\n\n\n")); /* minor events fill the free rows */
+    /* a web page has the same frames as a cast, but compresses them */
+    const char *cast = RUN("play", path, "--cast", "-").out;
+    assert_contains(cast, "hidden: minor");
+    assert_null(strstr(cast, "(z"));
+}
+
+static void steps_of_a_stale_read_name_the_fault_and_the_stale_leader(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "read-without-quorum", "--record", path,
+        "plans/bugs/read-without-quorum.plan");
+    assert_steps(path,
+                 (const char *[]){ "Peer 3 answers put", "isolate leader (peer 3)",
+                                   "Peer 1 answers put", "Peer 3, a stale leader, answers get",
+                                   "rule LZ, which requires that", NULL });
 }
 
 static void failed_seed_reports_its_harm(void **state)
@@ -228,6 +262,8 @@ int main(void)
         IN_SANDBOX_FAILED(unequal_logs_name_the_cut_links),
         IN_SANDBOX_FAILED(steps_explain_a_violation_and_its_harm),
         IN_SANDBOX_FAILED(steps_explain_a_failed_plan_or_check),
+        IN_SANDBOX_FAILED(failed_plan_shows_why_the_leader_stepped_down),
+        IN_SANDBOX_FAILED(steps_of_a_stale_read_name_the_fault_and_the_stale_leader),
         IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
         IN_SANDBOX_FAILED(exports_mark_the_proof),
     };

@@ -243,7 +243,8 @@ static void filter_is_visible(void **state)
     struct view *view = new_view(model, true);
     type_keys(view, model, "/becomes candidate\nf");
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, " /becomes candidate  f shows more events"));
+    assert_non_null(strstr(text, " /becomes candidate  hidden: routine events (f detail)"));
+    assert_non_null(strstr(text, "detail off: "));
     assert_non_null(strstr(text, " lanes  numbers  log  faults"));
     free(text);
     free(view);

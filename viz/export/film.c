@@ -186,6 +186,7 @@ static void open_film(struct film *film, const struct selection *selection)
     past_timeline(recording, NS_PER_MS, &film->model->timeline);
     view_init(film->view, film->model, (struct theme){ .scheme = VIZ_256 });
     film->view->replay = true;
+    film->view->is_film = true;
     film->view->rows = FILM_ROWS;
     film->view->columns = FILM_COLUMNS;
     past_show(film->view, recording, 0);

@@ -83,7 +83,13 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     case VIEW_ZOOM: view->zoom = !view->zoom; break;
     case VIEW_BIG_TYPE: view->big_type = !view->big_type; break;
     case VIEW_DIVERGENCE: log_selection_next_divergence(view, model); break;
-    case VIEW_ROUTINE: view->hide_routine = !view->hide_routine; break;
+    case VIEW_ROUTINE:
+        view->hide_routine = !view->hide_routine;
+        view_show_message(view, false,
+                          view->hide_routine
+                              ? "detail off: routine events (replication, lost messages) are hidden"
+                              : "detail on: routine events (replication, lost messages) are shown");
+        break;
     case VIEW_REDRAW: break; /* nothing to do here, because viz/loop.c redraws the screen */
     case VIEW_QUIT: view->quit = true; break;
     default: break;

@@ -17,6 +17,7 @@ struct proof {
     uint32_t count;
     struct space_time_row row[PROOF_MAX]; /* one event in each row, oldest first */
     uint32_t plan_line[PROOF_MAX]; /* for each fault, the line of the plan that injected it, or 0 */
+    bool by_stale_leader[PROOF_MAX]; /* a stale leader reported the event */
 };
 
 /* Return true if `event`, as reported by one of `peers`, is part of the proof. */

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "viz/model/recording.h"
+#include "viz/model/summary.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -227,11 +228,12 @@ static bool heals_all_links(const struct trace_event *event)
 struct later_events {
     peer_set processes;              /* peers that were stopped or started */
     peer_set kind[TRACE_KIND_COUNT]; /* for each kind of event, the peers that it was about */
-    uint32_t link_commands;
+    uint32_t link_commands, elections;
 };
 
 /* Return true if the event is a fault that may still be in effect, the last election or commit, or
- * a peer's last candidacy or rejection since that election. */
+ * a peer's last candidacy or rejection since that election. A step-down also counts if it led to
+ * that election. */
 static bool explains_plan(struct later_events *later, const struct trace_event *event)
 {
     enum { LINK_COMMANDS = 4 };
@@ -259,19 +261,30 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     case TRACE_DISK_FAILED:
         return is_first_of_peer && (later->kind[TRACE_DISK_RESUMED] & peer) == 0;
     case TRACE_TRUNCATED: return is_first_of_peer;
+    case TRACE_BECAME_LEADER: return later->elections++ == 0;
+    case TRACE_STEPPED_DOWN: return is_first_of_peer && later->elections <= 1;
     case TRACE_INJECTED:
-    case TRACE_BECAME_LEADER:
     case TRACE_PROPOSED:
     case TRACE_COMMITTED: return is_first;
     case TRACE_BECAME_CANDIDATE:
-    case TRACE_STEPPED_DOWN:
     case TRACE_VOTE_REJECTED_VOTED:
     case TRACE_VOTE_REJECTED_LOG:
     case TRACE_APPEND_REJECTED_TERM:
     case TRACE_APPEND_REJECTED_SHORT:
-    case TRACE_APPEND_REJECTED_PREV:
-        return is_first_of_peer && later->kind[TRACE_BECAME_LEADER] == 0;
+    case TRACE_APPEND_REJECTED_PREV: return is_first_of_peer && later->elections == 0;
     default: return false;
+    }
+}
+
+/* Add the candidacy that started `term`, if it precedes position `at`. */
+static void add_first_candidacy(struct search *search, uint64_t at, uint64_t term)
+{
+    struct trace_event event;
+    for (uint64_t i = recording_first(search->recording); i < at; i++) {
+        if (!recording_event(search->recording, i, &event)) continue;
+        if (event.kind != TRACE_BECAME_CANDIDATE || event.term != term) continue;
+        if (search->count < PROOF_MAX) add(search, i);
+        return;
     }
 }
 
@@ -281,8 +294,23 @@ static void search_failed_plan(struct search *search)
     struct later_events later = { 0 };
     struct trace_event event;
     for (uint64_t at = search->end;
+         at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);) {
+        if (!explains_plan(&later, &event)) continue;
+        add(search, at);
+        if (event.kind == TRACE_STEPPED_DOWN && event.term > event.old_term)
+            add_first_candidacy(search, at, event.term);
+    }
+}
+
+/* Add the faults that may still be in effect at the failure. */
+static void search_open_faults(struct search *search)
+{
+    struct later_events later = { 0 };
+    struct trace_event event;
+    for (uint64_t at = search->end;
          at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);)
-        if (explains_plan(&later, &event)) add(search, at);
+        if (explains_plan(&later, &event) && trace_topic(event.kind) == TOPIC_FAULT)
+            add(search, at);
 }
 
 /* A failed CHECK names no peer either. Also add the message that a peer was handling. */
@@ -323,6 +351,10 @@ static void make_rows(struct proof *proof, const struct search *search)
         row.first_ns = row.event.time_ns;
         proof->plan_line[proof->count] =
             find_plan_line(search->recording, row.position, &row.event);
+        proof->by_stale_leader[proof->count] =
+            row.event.self != 0 && row.event.self <= model->cluster.peers &&
+            row.event.kind != TRACE_BECAME_LEADER && row.event.kind != TRACE_STEPPED_DOWN &&
+            summary_is_stale_leader(&model->cluster, row.event.self);
         proof->row[proof->count++] = row;
     }
     model_free(model);
@@ -364,6 +396,7 @@ static void search_violation(struct search *search, const char *text)
     read_numbers(text, " back from ", is_rule(search, "TM") ? search->term : search->index);
     read_numbers(text, " decreased from ", search->index);
     search_recording(search);
+    if (is_rule(search, "LZ")) search_open_faults(search);
     if (strstr(text, " has stored it only ") != NULL) search_disk_fault(search);
     if (strstr(text, " match_index ") != NULL) search_match_index(search, text);
 }

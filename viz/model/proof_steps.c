@@ -18,20 +18,30 @@ static struct out add_step(struct election *steps, uint64_t position, uint64_t t
     return (struct out){ step->text, sizeof(step->text), 0 };
 }
 
-static void explain_event(struct out *out, const struct trace_event *event, uint32_t plan_line,
+static void add_rule(struct out *out, const struct failure_kind *kind)
+{
+    out_add(out, "rule %s%s %s.", kind->name, kind->is_rule ? ", which requires that" : ":",
+            kind->text);
+}
+
+static void explain_event(struct out *out, const struct proof *proof, uint32_t row,
                           const struct entry_texts *texts)
 {
+    const struct trace_event *event = &proof->row[row].event;
+    uint32_t plan_line = proof->plan_line[row];
     const struct failure_kind *ignored = trace_ignored_rule(event);
     struct message_event message;
     char text[128];
     if (ignored != NULL) {
-        out_add(out, "This already breaks rule %s: %s. The run continues to show the harm",
-                ignored->name, ignored->text);
+        out_add(out, "This already breaks ");
+        add_rule(out, ignored);
+        out_add(out, " The run continues to show the harm");
     } else if (message_event_decode(event, &message)) {
         message_event_text(&message, text, sizeof(text));
         out_add(out, "Peer %u receives a message from peer %u: %s", message.to, message.from, text);
     } else {
-        if (event->self != 0) out_add(out, "Peer %u ", event->self);
+        if (proof->by_stale_leader[row]) out_add(out, "Peer %u, a stale leader, ", event->self);
+        else if (event->self != 0) out_add(out, "Peer %u ", event->self);
         else if (trace_is_operation(event->kind))
             out_add(out, event->kind == TRACE_CALLED ? "A " : "The cluster ");
         else if (plan_line != 0) out_add(out, "Plan line %u: ", plan_line);
@@ -59,8 +69,9 @@ static void explain_failure(struct out *out, const char *violation)
                 text);
     else out_add(out, "%s.", text);
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
-    if (strcmp(kind->name, FAILURE_LV) != 0 && strcmp(kind->name, FAILURE_CHECK) != 0)
-        out_add(out, " This breaks rule %s: %s.", kind->name, kind->text);
+    if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) return;
+    out_add(out, " This breaks ");
+    add_rule(out, kind);
 }
 
 bool proof_explain(const struct recording *recording, struct election *steps)
@@ -74,7 +85,7 @@ bool proof_explain(const struct recording *recording, struct election *steps)
          i++) {
         const struct space_time_row *row = &proof.row[i];
         struct out out = add_step(steps, row->position, row->event.time_ns);
-        explain_event(&out, &row->event, proof.plan_line[i], recording_texts(recording));
+        explain_event(&out, &proof, i, recording_texts(recording));
     }
     struct out out = add_step(steps, proof.end, failure.time_ns);
     explain_failure(&out, recording_get_header(recording)->violation);

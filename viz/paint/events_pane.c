@@ -14,6 +14,7 @@
 #include <string.h>
 
 enum { TIME_WIDTH = 10, ACTORS_WIDTH = 7, BUSY_EVENTS = 100 };
+enum { INDENT = TIME_WIDTH + 1 + ACTORS_WIDTH + 1 };
 enum { ROOMY_ROWS = 16 }; /* below this height, each event is limited to one row */
 
 /* Return the actors of an event in at most ACTORS_WIDTH columns: "1,3-5", "12 +3" if the list is
@@ -181,16 +182,6 @@ static int room_for_minor(const struct model *model, const struct view *view, in
     return MAX_OF(rows - 2 * major, rows / 10); /* most major events need two rows */
 }
 
-bool events_hide_minor(const struct model *model, const struct view *view, int rows)
-{
-    int room = room_for_minor(model, view, rows), minor = 0;
-    for (uint32_t i = 0; room < rows && i < model->feed.count; i++) {
-        const struct feed_line *line = &model->feed.lines[i];
-        minor += !feed_is_frequent(line->event.kind) && !explains_failure(line, model);
-    }
-    return minor > room;
-}
-
 /* Return how many rows one kind of event may use. An isolated peer keeps starting elections, and
  * clients keep writing, but the last fault and election must stay visible. */
 static int room_for_kind(const struct view *view, uint32_t kind, int rows)
@@ -217,25 +208,33 @@ static void paint_sentences(const struct area *area, const struct sentence *sent
     }
 }
 
-void paint_events(const struct area *area, const struct model *model, const struct view *view)
-{
+/* The events that the pane shows, newest first. */
+struct event_list {
     struct sentence sentences[256];
-    int indent = TIME_WIDTH + 1 + ACTORS_WIDTH + 1, rows = 0, count = 0;
+    int count, rows, minor_rows;
+    bool hides_minor;
+};
+
+/* Fill `list` with the newest events. Minor events get at most `minor_room` rows. */
+static void collect_events(struct event_list *list, const struct area *area,
+                           const struct model *model, const struct view *view, int minor_room)
+{
     int frequent_rows = room_for_frequent(model, view, area->rows);
-    int minor_rows = room_for_minor(model, view, area->rows);
-    if (area->rows <= 0 || area->columns < indent + 8) return;
-    size_t width = (size_t)(area->columns - indent - 1);
+    size_t width = (size_t)(area->columns - INDENT - 1);
     bool is_brief = !view->zoom || area->rows < ROOMY_ROWS;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
+    list->count = list->rows = list->minor_rows = 0;
+    list->hides_minor = false;
     for (uint32_t i = model->feed.count;
-         i > 0 && rows < area->rows && count < (int)COUNT(sentences); i -= combined) {
-        struct sentence *sentence = &sentences[count];
+         i > 0 && list->rows < area->rows && list->count < (int)COUNT(list->sentences);
+         i -= combined) {
+        struct sentence *sentence = &list->sentences[list->count];
         const struct feed_line *line = &model->feed.lines[i - 1];
         bool frequent = can_be_hidden(line->event.kind), filtered = view->filter[0] != L'\0';
         combined = 1;
         bool minor = !explains_failure(line, model);
-        if ((frequent && frequent_rows <= 0) || (minor && minor_rows <= 0)) continue;
+        if ((frequent && frequent_rows <= 0) || (minor && list->hides_minor)) continue;
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
         uint32_t routine =
@@ -251,15 +250,44 @@ void paint_events(const struct area *area, const struct model *model, const stru
             sentence_split_failure(sentence, model,
                                    view->pane == PANE_EVENTS ? PART_DETAILS : PART_TITLE);
         sentence->rows = rows_of(sentence->text, width);
-        rows += sentence->rows;
+        if (minor && minor_room < area->rows && list->minor_rows + sentence->rows > minor_room) {
+            list->hides_minor = true;
+            continue;
+        }
+        list->rows += sentence->rows;
         *same_kind += sentence->rows;
         if (frequent) frequent_rows -= sentence->rows;
-        if (minor) minor_rows -= sentence->rows;
-        count++;
+        if (minor) list->minor_rows += sentence->rows;
+        list->count++;
     }
-    if (count == 0 && view->filter[0] != L'\0')
+}
+
+/* Fill `list`, and give minor events all rows that the others leave free. Return false if the area
+ * is too small for any event. */
+static bool list_events(struct event_list *list, const struct area *area, const struct model *model,
+                        const struct view *view)
+{
+    if (area->rows <= 0 || area->columns < INDENT + 8) return false;
+    collect_events(list, area, model, view, room_for_minor(model, view, area->rows));
+    if (list->hides_minor && list->rows < area->rows)
+        collect_events(list, area, model, view, list->minor_rows + area->rows - list->rows);
+    return true;
+}
+
+bool events_hide_minor(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct event_list list;
+    return room_for_minor(model, view, area->rows) < area->rows &&
+           list_events(&list, area, model, view) && list.hides_minor;
+}
+
+void paint_events(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct event_list list;
+    if (!list_events(&list, area, model, view)) return;
+    if (list.count == 0 && view->filter[0] != L'\0')
         put_text(area, 0, 1, INK_QUIET, "no event matches /%ls", view->filter);
-    paint_sentences(area, sentences, count, model, width);
+    paint_sentences(area, list.sentences, list.count, model, (size_t)(area->columns - INDENT - 1));
 }
 
 /* Return true if the line is a candidacy in a term that another peer has already won. */

@@ -244,8 +244,13 @@ static bool put_hidden_events(const struct area *area, int x, bool hides_minor,
         x = put_wide(area, 0, put_text(area, 0, x, INK_SELECTED, " /"), INK_SELECTED, view->filter);
         x = put_text(area, 0, x, INK_SELECTED, " ");
     }
-    if (hides_minor || view->hide_routine)
-        x = put_text(area, 0, x, INK_QUIET, " %c shows more events ", hides_minor ? 'z' : 'f');
+    /* name each key as the key bar does */
+    if (view->hide_routine)
+        x = put_text(area, 0, x, INK_QUIET, " hidden: routine%s ",
+                     hides_minor ? " (f detail), minor (z zoom)" : " events (f detail)");
+    else if (hides_minor)
+        x = put_text(area, 0, x, INK_QUIET, " hidden: minor events%s ",
+                     view->is_film ? "" : " (z zoom)");
     if (view->pane == PANE_EVENTS && view->scroll_offset > 0)
         x = put_text(area, 0, x, INK_WARN, " %u newer ", view->scroll_offset);
     if (model->skipped > 0)
@@ -265,7 +270,7 @@ static void paint_boxed_pane(const struct area *box, enum pane pane, const struc
     struct area inside = put_box(box, INK_FAINT);
     struct area edge = area_part(box, 0, 0, 1, box->columns - 1);
     int x = put_title(box, 1, pane_titles[pane], NULL);
-    bool hides_minor = pane == PANE_EVENTS && events_hide_minor(model, view, inside.rows);
+    bool hides_minor = pane == PANE_EVENTS && events_hide_minor(&inside, model, view);
     if (!has_filter(pane) || !put_hidden_events(&edge, x, hides_minor, model, view))
         put_title(box, 1, pane_titles[pane], pane_rows[pane].subtitle);
     put_hit(box, 0, 1, 1, box->columns, (struct hit){ HIT_PANE, pane, 0 });
@@ -279,8 +284,8 @@ static void paint_panes(const struct layout *layout, const struct model *model,
     paint_tabs(layout, model, view);
     if (layout->has_boxes) paint_boxed_pane(pane, view->pane, model, view);
     else {
-        bool hides_minor =
-            view->pane == PANE_EVENTS && events_hide_minor(model, view, pane->rows - 1);
+        struct area below = area_part(pane, 1, 0, pane->rows - 1, pane->columns);
+        bool hides_minor = view->pane == PANE_EVENTS && events_hide_minor(&below, model, view);
         int y = has_filter(view->pane) && put_hidden_events(pane, 0, hides_minor, model, view);
         struct area body = area_part(pane, y, 0, pane->rows - y, pane->columns);
         pane_rows[view->pane].paint(&body, model, view);

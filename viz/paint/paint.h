@@ -180,8 +180,8 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
 void paint_log_pane(const struct area *area, const struct model *model, const struct view *view);
 /* Draw log entries, one per row, with the peers that have stored, committed and applied them. */
 void paint_entries(const struct area *area, const struct model *model, const struct view *view);
-/* Return true if an events pane with this many rows omits events to explain a failure. */
-bool events_hide_minor(const struct model *model, const struct view *view, int rows);
+/* Return true if an events pane in this area omits events to explain a failure. */
+bool events_hide_minor(const struct area *area, const struct model *model, const struct view *view);
 void paint_events(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the last important event or, in a recording, the current event. */
 void paint_latest(const struct area *area, const struct model *model, const struct view *view);

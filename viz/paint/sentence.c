@@ -73,7 +73,10 @@ static void put_failure(struct out *out, const char *name, const char *descripti
     else if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) {
         text_plan_failure(description, out->text, out->size);
         out->length = strlen(out->text);
-    } else out_add(out, "UNSAFE: %s. Rule %s: %s", description, kind->name, kind->text);
+    } else {
+        out_add(out, "UNSAFE: %s. Rule %s%s %s", description, kind->name,
+                kind->is_rule ? " requires that" : ":", kind->text);
+    }
 }
 
 /* Change "vote request from 4" to "vote requests from 1 3 4". */
@@ -272,5 +275,7 @@ void sentence_split_failure(struct sentence *sentence, const struct model *model
     } else if (sentence->kind == TRACE_PLAN_FAILED) text[strcspn(text, ":")] = '\0';
     else if (model->cluster.page.first_violation[0] == '\0') return;
     else if (part == PART_TITLE) snprintf(text, sizeof(sentence->text), "UNSAFE: %s", kind->title);
-    else snprintf(text, sizeof(sentence->text), "Broken rule %s: %s", kind->name, kind->text);
+    else
+        snprintf(text, sizeof(sentence->text), "Rule %s is broken%s %s", kind->name,
+                 kind->is_rule ? ". It requires that" : ":", kind->text);
 }

@@ -77,6 +77,7 @@ struct view {
     bool past;              /* show the recording instead of the live cluster */
     uint64_t at;            /* number of the current event in the recording; see also `playback` */
     bool replay;            /* there is no live cluster, only a recording */
+    bool is_film;           /* the frames are exported, so the panes offer no keys */
     bool help;
     uint32_t help_top;
     struct playback playback;
