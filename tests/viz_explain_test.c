@@ -87,9 +87,9 @@ static void lost_write_is_explained(void **state)
     assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
         (const char *[]){ "wins term 2. Peer 1 has not heard", "Leader 1 appends entry 2",
-                          "cut off from the majority", "steps down", "conflict at index 2",
-                          " deletes entry 2", "has already done so", "takes its place",
-                          "only 2 of 5 peers and was never committed", NULL });
+                          "cut off from the majority", "All links work now", "steps down",
+                          "conflict at index 2", " deletes entry 2", "has already done so",
+                          "takes its place", "only 2 of 5 peers and was never committed", NULL });
     assert_explanation("at 1s isolate 1\npropose 1\nwait 1s\nheal\nwait 1s\ntimeout 1\nwait 1s\n",
                        (const char *[]){ "Peer 1 times out", "Peer 1 wins", NULL });
 }
@@ -194,11 +194,27 @@ static void first_lesson_counts_the_lessons(void **state)
     assert_non_null(strstr(lessons[0].parts[0].plan, text));
 }
 
+static void long_failure_text_shows_where_it_is_cut_off(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = recording_new(&(struct recording_header){ .peers = 3 }, 0, 0);
+    const char *stored = recording_get_header(recording)->violation;
+    char text[2 * VIOLATION_TEXT];
+    snprintf(text, sizeof(text), "%200s; the logs of peers 3 4 %100s", "first", "end");
+    recording_set_violation(recording, text);
+    assert_string_equal(strstr(stored, "first"), "first; ...");
+    snprintf(text, sizeof(text), "%300s", "no clauses");
+    recording_set_violation(recording, text);
+    assert_string_equal(stored + VIOLATION_TEXT - sizeof("..."), "...");
+    recording_free(recording);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(election_steps_give_reasons),
         cmocka_unit_test(lost_write_is_explained),
+        cmocka_unit_test(long_failure_text_shows_where_it_is_cut_off),
         cmocka_unit_test(win_outranks_a_late_candidacy),
         cmocka_unit_test(latest_event_offers_the_replay),
         cmocka_unit_test(replies_describe_the_effect),

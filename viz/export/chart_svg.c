@@ -72,6 +72,7 @@ static void draw_text(struct chart *chart, const struct space_time_row *row, uin
 {
     char text[512];
     space_time_text(row, text, sizeof(text));
+    space_time_add_fields(&(struct out){ text, sizeof(text), strlen(text) }, &row->event);
     text_shorten(text, TEXT_CHARACTERS);
     unsigned long long y = row_y(number) + 4;
     if (proof_contains(&chart->proof, &row->event, row->peers))

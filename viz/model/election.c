@@ -302,7 +302,7 @@ static void add_steps(struct election *election, const struct recording *recordi
         struct out out = add_step(election, recording, at, 0);
         recording_show(recording, at, model);
         explain_group(&out, group, &model->cluster);
-        if (is_answer(group->event.kind))
+        if (is_answer(group->event.kind) || group->event.kind == TRACE_STEPPED_DOWN)
             election->step[election->count - 1].candidate = group->event.other;
     }
 }

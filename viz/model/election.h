@@ -11,7 +11,7 @@ enum { ELECTION_STEPS = 24, ELECTION_TEXT = 384 };
 struct election_step {
     uint64_t position, time_ns; /* the moment that the text describes, and the last event by then */
     char text[ELECTION_TEXT];
-    uint32_t candidate; /* the peer whose request is granted or refused in this step, or 0 */
+    uint32_t candidate; /* the peer whose request this step is about, or 0 */
 };
 struct election {
     uint32_t count;

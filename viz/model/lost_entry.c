@@ -64,6 +64,7 @@ static void explain_win(struct loss *loss, const struct trace_event *event, uint
 static void explain_step_down(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
     struct out out = add_step(loss, position);
+    if (state_is_faultless(&loss->model->cluster)) out_add(&out, "All links work now. ");
     out_add(&out,
             "A message with term %llu reaches peer %u, the leader of term %llu. A leader that sees "
             "a higher term steps down and becomes a follower.",

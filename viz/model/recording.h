@@ -45,7 +45,8 @@ void recording_free(struct recording *recording);
 const struct recording_header *recording_get_header(const struct recording *recording);
 /* Return the table that holds the commands of the log entries. The recording owns it. */
 struct entry_texts *recording_texts(const struct recording *recording);
-/* Store the first safety violation in the recording's header. */
+/* Store the first safety violation in the recording's header. If the text is too long, it ends
+ * with "..." after the last clause that fits. */
 void recording_set_violation(struct recording *recording, const char *sentence);
 /* Append `length` bytes to the reproducer, which tells how to repeat the run. Its first line is a
  * shell command whose last word is the name of a plan file. The other lines are that file. */

@@ -138,3 +138,13 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
     else if (message.time_ns > message.detail)
         out_add(&out, ", %.2f ms", (double)(message.time_ns - message.detail) / 1e6);
 }
+
+void space_time_add_fields(struct out *out, const struct trace_event *event)
+{
+    struct message_event message;
+    if (!message_event_decode(event, &message) || message.kind != MESSAGE_APPEND_REQUEST) return;
+    if (message.event != TRACE_SENT && message.event != TRACE_RECEIVED) return;
+    out_add(out, " (prev %llu term %llu", U(message.prev_index), U(message.prev_term));
+    if (message.event == TRACE_SENT) out_add(out, ", commit %llu", U(message.detail));
+    out_add(out, ")");
+}

@@ -7,6 +7,7 @@
 #define VIZ_MODEL_SPACE_TIME_H
 
 #include "base/message_event.h"
+#include "base/text.h"
 #include "viz/model/state.h"
 
 enum { SPACE_TIME_ROWS = 256, SPACE_TIME_KEPT = 128 };
@@ -50,5 +51,7 @@ bool space_time_is_routine(const struct space_time_row *row);
 bool space_time_is_replication(const struct space_time_row *row);
 /* Describe the row's event, for example "3 becomes leader of term 4 ...". */
 void space_time_text(const struct space_time_row *row, char *text, size_t size);
+/* If the event is an append request, add the fields that its receiver checks [R §5.3]. */
+void space_time_add_fields(struct out *out, const struct trace_event *event);
 
 #endif

@@ -60,17 +60,6 @@ static void paint_lane_titles(const struct area *area, const struct model *model
         put_text(area, 0, 1, INK_QUIET, "%u..%u", lanes->first, lanes->first + lanes->count - 1);
 }
 
-/* Add the fields that the receiver of an append request checks [R §5.3]. */
-static void add_append_fields(struct out *out, const struct trace_event *event)
-{
-    struct message_event message;
-    if (!message_event_decode(event, &message) || message.kind != MESSAGE_APPEND_REQUEST) return;
-    if (message.event != TRACE_SENT && message.event != TRACE_RECEIVED) return;
-    out_add(out, " (prev %llu term %llu", U(message.prev_index), U(message.prev_term));
-    if (message.event == TRACE_SENT) out_add(out, ", commit %llu", U(message.detail));
-    out_add(out, ")");
-}
-
 /* Next to another pane, scrolling heartbeats would distract. */
 static bool hides_routine(const struct view *view)
 {
@@ -131,7 +120,7 @@ static void describe_row(const struct space_time_row *row, const struct model *m
     uint64_t index = model->proof.index;
     space_time_text(row, text, size);
     struct out out = { text, size, strlen(text) };
-    add_append_fields(&out, event);
+    space_time_add_fields(&out, event);
     bool has_named_entry = event->kind == TRACE_PROPOSED &&
                            event->first_index < event->last_index && event->first_index <= index &&
                            index <= event->last_index;
