@@ -477,6 +477,12 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     browser_click(browser, "[data-do=page-back]");
     browser_press(browser, "Enter");
     assert_value("byId('number').textContent", "page 2 of 15");
+    browser_click(browser, "[data-do=picture]");
+    browser_press(browser, "ArrowRight");
+    assert_value("byId('number').textContent", "page 3 of 15");
+    browser_press(browser, "ArrowLeft");
+    assert_value("byId('number').textContent", "page 2 of 15");
+    browser_click(browser, "[data-do=terminal]");
     /* a page does not show messages that were lost before it */
     browser_click(browser, "#chapters li:nth-child(5) button");
     assert_value("byId('number').textContent", "page 5 of 15");

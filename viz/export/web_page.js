@@ -322,6 +322,7 @@ const keys = {
   "}": "fault", "!": "failure", Enter: "page", Backspace: "page-back", ",": "back", ".": "step", Home: "first", End: "last",
   PageDown: "page", PageUp: "page-back", "+": "faster", "-": "slower", f: "full-screen",
 };
+const slideKeys = { ArrowLeft: "page-back", ArrowRight: "page" };
 
 function listen() {
   slider.addEventListener("input", () => go(frameAt(+slider.value)));
@@ -333,7 +334,8 @@ function listen() {
     if (event.detail > 0) target.blur(); /* after a click, space and Enter must not press this button again */
   });
   document.addEventListener("keydown", event => {
-    const action = actions[keys[event.key]], on = event.target;
+    const onSlide = document.body.classList.contains("slide") ? slideKeys[event.key] : undefined;
+    const action = actions[onSlide ?? keys[event.key]], on = event.target;
     if (!action || event.ctrlKey || event.altKey || event.metaKey || on.tagName === "SELECT") return;
     if (event.key.startsWith("Page") && marks("p").length === 0) return;
     if ((event.key === " " || event.key === "Enter") && on.closest("button, summary, a")) return;

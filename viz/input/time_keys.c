@@ -96,7 +96,8 @@ bool time_keys_handle(struct view *view, const struct model *model, enum view_ke
     case VIEW_VOTE:
         if (model->recording == NULL || !playback_explain_election(view, model->recording))
             view_show_message(view, false, "there is no election in the recording");
-        else if (view->pane != PANE_LANES) view_show_pane(view, PANE_CLUSTER);
+        else if (view->pane != PANE_LANES && view->pane != PANE_LOG)
+            view_show_pane(view, PANE_CLUSTER);
         break;
     case VIEW_FAULT_BACK:
     case VIEW_FAULT: go_to_event(view, model, key == VIEW_FAULT_BACK, STOP_FAULT); break;
