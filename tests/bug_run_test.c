@@ -49,7 +49,7 @@ static void rules_are_explained(void **state)
 {
     UNUSED(state);
     assert_contains(RUN("bugs").out, "\n  V1    a peer votes at most once");
-    assert_contains(RUN("bugs", "28").out, "\n  CQ    a leader commits");
+    assert_contains(RUN("bugs", "28").out, "\n  CQ    a leader directly commits only");
     assert_null(strstr(RUN("bugs", "28").out, "\n  V1 "));
 }
 
