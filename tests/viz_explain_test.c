@@ -16,7 +16,7 @@ static void record_event(void *context, const struct trace_event *event)
 }
 
 /* A peer reports its new term before its new role, but no moment may show a mix of the two. */
-static void assert_one_leader_per_term(const struct recording *recording)
+static void assert_new_term_makes_a_follower(const struct recording *recording)
 {
     struct model *model = recording_model(recording);
     const struct model_peer *peer = model->cluster.peer;
@@ -47,7 +47,7 @@ static void assert_explanation(const char *faults, const char *const *phrases)
              faults);
     simulate_plan(&config, plan, NULL, &outcome);
     assert_int_equal(outcome.end, PLAN_DONE);
-    assert_one_leader_per_term(recording);
+    assert_new_term_makes_a_follower(recording);
     assert_true(election_explain(recording, &election));
     lost_entry_explain(recording, &election);
     for (uint32_t i = 0; i < election.count; i++) out_add(&out, "%s\n", election.step[i].text);

@@ -15,8 +15,6 @@ static double hue_of(int color)
 /* Return the angle between the hues of two colors, in degrees. */
 static double hue_distance(int color, int other)
 {
-    enum { FIRST_GRAY = 232 }; /* gray has no hue, so it differs from every color */
-    if ((color >= FIRST_GRAY) != (other >= FIRST_GRAY)) return 180;
     double angle = fabs(hue_of(color) - hue_of(other));
     return MIN_OF(angle, 360 - angle);
 }

@@ -72,12 +72,12 @@ static void paint_vote_legend(const struct area *area, int x, const struct clust
         open = open || is_missing;
     }
     if (yes)
-        x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES,
-                       is_running ? "vote" : "voted for leader");
+        x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, is_running ? "vote" : "vote received");
     if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "refused");
     /* after an election, "no reply" would seem to describe the present */
     if (open)
-        put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, is_running ? "no reply" : "did not");
+        put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN,
+                   is_running ? "no reply" : "not received");
 }
 
 /* Explain the visible marks in the last row of `area`, and name the faults that most links have. */

@@ -17,7 +17,7 @@
  * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
  * States are green, yellow, orange, red and violet. Terms cycle through blue, pink, turquoise and
- * khaki or gray, so any four consecutive terms have clearly different hues. */
+ * khaki, so any four consecutive terms have clearly different hues. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -55,7 +55,7 @@
     X(CURSOR, -1, -1, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                             \
     X(CAPTION, -1, -1, -1, -1, A_REVERSE | A_BOLD, -1, -1, A_REVERSE, A_REVERSE)                   \
     X(KEY, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                         \
-    X(TERM_0, 250, -1, 240, -1, 0, COLOR_CYAN, -1, 0, 0)                                           \
+    X(TERM_0, 187, -1, 58, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
     X(TERM_1, 111, -1, 27, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
     X(TERM_2, 176, -1, 162, -1, 0, -1, -1, 0, 0)                                                   \
     X(TERM_3, 80, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
@@ -63,7 +63,7 @@
     X(TERM_5, 147, -1, 62, -1, 0, -1, -1, 0, 0)                                                    \
     X(TERM_6, 218, -1, 127, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
     X(TERM_7, 116, -1, 23, -1, 0, -1, -1, 0, 0)                                                    \
-    X(COMMITTED_0, 16, 250, 16, 250, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
+    X(COMMITTED_0, 16, 187, 16, 143, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
     X(COMMITTED_1, 16, 68, 16, 153, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                      \
     X(COMMITTED_2, 16, 133, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_3, 16, 37, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                      \
