@@ -60,8 +60,8 @@ void selector_resolve_groups(const struct selector *groups, uint32_t count,
                              const struct cluster_view *view, struct rng *rng, peer_set *sets);
 
 /* Parse one or more names. `peers` has the same meaning as in command_parse_line. `first` is true
- * for the first group of a command, in which `rest` is valid only before >. The names end at the
- * end of the line, at | or >, and before any word in `after`. */
+ * for a command's first group, which may contain `rest` only if ">" follows. Parsing stops at the
+ * end of the line, at "|" or ">", or before any word in `after`. */
 void selector_parse(struct line_parser *line, uint32_t peers, bool first, const char *const *after,
                     size_t after_count, struct selector *selector);
 /* Parse exactly one name for a single peer: a number, leader, follower, candidate or random. */

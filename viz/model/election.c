@@ -75,8 +75,8 @@ static bool find_extent(const struct recording *recording, struct model *model,
     return extent->first != end;
 }
 
-/* Return the group of an event. If it has none, add one if `may_add` is true, or return NULL. If
- * there are too many groups, the last one is replaced, so that the win always has a group. */
+/* Return the group of an event. A missing group is added if `may_add` is true; otherwise, return
+ * NULL. If the array is full, replace the last group, so that the win always has one. */
 static struct group *find_group(struct groups *groups, const struct trace_event *event,
                                 bool may_add)
 {

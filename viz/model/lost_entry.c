@@ -71,8 +71,8 @@ static void explain_step_down(struct loss *loss, const struct trace_event *event
             U(event->term), event->self, U(event->old_term));
 }
 
-/* Go back from the last deletion, and explain the write, the new leader's win and the end of the
- * old leader. Each happens only once, unless the peers have a bug. */
+/* Go back from the last deletion, and explain the write, the new leader's win and the old
+ * leader's step-down. Each happens only once, unless the peers have a bug. */
 static void explain_causes(struct loss *loss)
 {
     enum { CAUSES_MAX = ELECTION_STEPS / 2 };

@@ -1,4 +1,4 @@
-/* viz/model/repair.h - the dialog in which a leader finds and repairs a follower's log [R §5.3].
+/* viz/model/repair.h - the messages that check and repair a follower's log [R §5.3].
  * Owns   the wording of the newest append request to a follower, and of the newest reply.
  * Leaves drawing to viz/paint/wide_logs.c and viz/export/web_picture.js. */
 #ifndef VIZ_MODEL_REPAIR_H

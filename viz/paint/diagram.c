@@ -54,7 +54,7 @@ static bool place_label(const struct diagram *diagram, struct point at, int widt
            diagram_reserve(diagram, *place, width);
 }
 
-/* Return the i-th of `step`, `step` - 1, `step` + 1, `step` - 2 and so on. */
+/* Return element `i` of the sequence step, step - 1, step + 1, step - 2, ... */
 static int step_near(int step, int i)
 {
     return step + (i % 2 == 0 ? i / 2 : -i / 2 - 1);

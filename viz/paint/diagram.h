@@ -43,8 +43,8 @@ enum ink diagram_label_ink(const struct diagram *diagram, enum ink ink);
  * words, or the whole label. */
 void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink, char *text,
                          uint32_t from, uint32_t to);
-/* Return the cell closest to `step` of a wire next to which `text` covers no wire. If there is
- * none, return the cell at `step`. */
+/* Find a cell of `wire` that has room for the label `text` next to it, clear of all wires. Return
+ * the one closest to `step`, or the cell at `step` if there is none. */
 struct point diagram_clear_cell(const struct diagram *diagram, const struct wire *wire, int step,
                                 const char *text);
 /* Return the step closest to `progress` whose cell belongs to no other wire. */

@@ -127,7 +127,7 @@ static void add_peer_keys(struct key_bar *bar)
     enum ink ink = marked ? INK_BADGE_PAUSED : badge_ink(bar->model, view->selected);
     out_peers(&out, view_targets(view));
     const char *state = marked ? "marked" : summary_peer(&bar->model->cluster, view->selected);
-    /* on a narrow screen, more keys are more useful than this word, which is also in the table */
+    /* narrow screens omit the state to make room for more keys; the table also shows it */
     if (bar->area->columns >= ROOMY_COLUMNS || marked) out_add(&out, " %s ", state);
     if (bar->x + 1 + (int)(out.length + strlen(" K kill")) > bar->area->columns) return;
     bar->x = put_glyph(bar->area, 0, bar->x, ink, marked ? GLYPH_MARKED : GLYPH_SELECTED);

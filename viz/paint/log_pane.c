@@ -14,7 +14,7 @@ enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 enum { LOAD_PER_S = 10, LAG_MIN = 3 };
-/* Widths of the newest term's band, and of the text " 1.2k behind". */
+/* Widths of the newest term's bar, and of the text " 1.2k behind". */
 enum { BAND_MIN = 16, BAND_MAX = 24, LAG_COLUMNS = 12 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
@@ -400,7 +400,7 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
         enum content content = is_committed ? COMMITTED : UNCOMMITTED;
         if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
-        /* the term stays at the left end, so that it does not move if the band gets shorter */
+        /* the term stays at the left end, so that it does not move if the bar gets shorter */
         if (content == COMMITTED)
             put_fill(area, y, slot->x, width, ink_of_term(term),
                      glyph_char(area->theme, GLYPH_HEAVY_RULE));

@@ -58,8 +58,8 @@ static uint64_t value_of(const struct number_cell *cell, enum series series)
     }
 }
 
-/* Draw one column of a line above a dim body. The line comes from the height `before` and continues
- * at `height`. Both are in dots above the bottom of the area. */
+/* Draw one column of a line graph, and shade the area below the line. `height` is this column's
+ * value and `before` is the previous one, both in Braille dots from the bottom. */
 static void paint_column(const struct area *area, int x, enum ink ink, int before, int height)
 {
     static const int left[DOTS] = { 0x40, 0x04, 0x02, 0x01 },

@@ -192,7 +192,7 @@ static void try_route(struct search *search, const struct wire *wire, int cost)
         cost += length_cost(p[i], p[i + 1]);
         if (distance(p[i], p[i + 1]) > 0) cost += COST_BEND;
     }
-    /* Skip routes that cannot beat the best one. Both ends always cost COST_BLOCKED. */
+    /* Skip routes that cannot beat the best one. Each end is on a box, so it adds COST_BLOCKED. */
     if (cost + 2 * COST_BLOCKED >= search->best_cost) return;
     for (int i = 0; i < 3; i++) cost += obstacle_cost(search, p[i], p[i + 1]);
     if (cost >= search->best_cost) return;
