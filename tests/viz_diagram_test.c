@@ -63,15 +63,27 @@ static void badges_are_separate_and_on_their_side(void **state)
     assert_true(placed > 10000);
 }
 
+static struct fan fan_of(const struct placement *placement, uint32_t leader, uint32_t peers)
+{
+    struct fan fan = { .from = placement->badge[leader] };
+    for (uint32_t to = 1; to <= peers; to++)
+        if (to != leader)
+            fan.target[fan.count++] =
+                (struct wire_target){ .box = placement->badge[to],
+                                      .ends = peer_bit(leader) | peer_bit(to) };
+    return fan;
+}
+
 static void assert_wires_of(const struct placement *placement, uint32_t leader, uint32_t peers,
                             const struct area *area)
 {
     struct wires *wires = wires_new(area);
     for (uint32_t id = 1; id <= peers; id++) wires_avoid(wires, placement->badge[id]);
+    struct fan fan = fan_of(placement, leader, peers);
+    wires_add(wires, &fan);
     for (uint32_t to = 1; to <= peers; to++) {
         if (to == leader) continue;
-        struct wire wire = wires_add(wires, placement->badge[leader], placement->badge[to],
-                                     peer_bit(leader) | peer_bit(to));
+        struct wire wire = fan.target[to - 1 - (to > leader)].wire;
         int length = wire_length(&wire);
         assert_true(contains(placement->badge[leader], wire_cell(&wire, 0)));
         assert_true(contains(placement->badge[to], wire_cell(&wire, length + 1)));
@@ -135,6 +147,65 @@ static void faulty_link_shows_its_direction_and_rate(void **state)
     model->cluster.link[2][5].rule = (struct link_rule){ 0 };
     assert_shows(model, " 2>5 faultless ", true);
     free(model);
+}
+
+static void faults_on_all_links_of_a_peer_become_one_label(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    for (uint32_t id = 1; id <= 4; id++) model->cluster.link[5][id].rule.cut = true;
+    assert_shows(model, " cannot send ", true);
+    assert_shows(model, "5>", false);
+    for (uint32_t id = 2; id <= 5; id++) model->cluster.link[id][1].rule.loss_ppm = PPM / 4;
+    assert_shows(model, " in: drop 25% ", true);
+    assert_shows(model, ">1 drop", false);
+    model->cluster.link[2][1].rule.loss_ppm = PPM / 2;
+    assert_shows(model, " in: ", false);
+    assert_shows(model, " 2>1 drop 50%", true);
+    for (uint32_t id = 2; id <= 5; id++) model->cluster.link[id][1].rule.cut = true;
+    assert_shows(model, " cannot receive ", true);
+    free(model);
+}
+
+/* The sizes are those of the diagram on screens of 80x24, 120x40 and 160x50. */
+static void wires_of_five_peers_never_cross_or_touch(void **state)
+{
+    UNUSED(state);
+    const struct area areas[] = { { .rows = 9, .columns = 80 },
+                                  { .rows = 21, .columns = 58 },
+                                  { .rows = 21, .columns = 76 } };
+    struct model *model = scene_led_by(1, 5);
+    for (size_t i = 0; i < 5 * COUNT(areas); i++) {
+        const struct area *area = &areas[i / 5];
+        struct placement placement;
+        assert_true(
+            placement_choose(&model->cluster, area->rows, area->columns, false, &placement));
+        struct wires *wires = wires_new(area);
+        struct fan fan = fan_of(&placement, 1 + (uint32_t)i % 5, 5);
+        for (uint32_t id = 1; id <= 5; id++) wires_avoid(wires, placement.badge[id]);
+        wires_add(wires, &fan);
+        for (const struct wire_target *to = fan.target; to < fan.target + fan.count; to++)
+            for (int step = 1; step <= wire_length(&to->wire); step++) {
+                struct point p = wire_cell(&to->wire, step);
+                bool is_vertical =
+                    wire_cell(&to->wire, step - 1).x == wire_cell(&to->wire, step + 1).x;
+                assert_int_equal(wires_count(wires, p), 1);
+                if (is_vertical)
+                    assert_int_equal(wires_count(wires, (struct point){ p.y, p.x + 1 }), 0);
+            }
+        wires_free(wires);
+    }
+    free(model);
+}
+
+static void marks_avoid_the_bends_of_a_wire(void **state)
+{
+    UNUSED(state);
+    const struct wire wire = { { { 0, 0 }, { 0, 5 }, { 4, 5 }, { 4, 9 } } };
+    for (int percent = 0; percent <= 100; percent++) {
+        int step = wire_step_at(&wire, percent / 100.0);
+        assert_true(step != 5 && step != 9);
+    }
 }
 
 static void wall_says_whether_a_majority_is_running(void **state)
@@ -212,6 +283,9 @@ int main(void)
         cmocka_unit_test(badges_are_separate_and_on_their_side),
         cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
+        cmocka_unit_test(faults_on_all_links_of_a_peer_become_one_label),
+        cmocka_unit_test(wires_of_five_peers_never_cross_or_touch),
+        cmocka_unit_test(marks_avoid_the_bends_of_a_wire),
         cmocka_unit_test(wall_says_whether_a_majority_is_running),
         cmocka_unit_test(replay_shows_the_candidate_that_it_explains),
         cmocka_unit_test(split_vote_shows_the_deciding_vote),

@@ -41,20 +41,33 @@ static void paint_title(const struct area *badge, const struct model *model,
     if (peer_in(view->marked, id)) put_glyph(badge, 0, x + length, ink, GLYPH_MARKED);
 }
 
+/* Draw a label, and return the rest of its row. */
+static struct area put_row(const struct area *inside, int y, const char *label)
+{
+    int x = put_text(inside, y, 0, INK_QUIET, "%s ", label);
+    return area_part(inside, y, x, 1, inside->columns - x);
+}
+
 /* Draw the rows below the term in a large box: the timer or votes, and the log. */
 static void paint_details(const struct area *inside, int term_end, const struct model *model,
                           const struct view *view, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
+    bool is_running = peer->process.alive && !peer->process.paused;
     uint32_t left;
-    /* a candidate's timer decides when a split vote ends */
-    if (peer->page.role == CANDIDATE && state_timer_left_ppm(&model->cluster, id, &left) &&
-        peer->process.alive && !peer->process.paused && term_end < inside->columns) {
-        paint_votes_or_timer(inside, 0, term_end, inside->columns - term_end, model, id);
-        put_timer(inside, 1, 0, inside->columns, left);
-    } else paint_votes_or_timer(inside, 1, 0, inside->columns, model, id);
-    int x = put_text(inside, 2, 0, INK_QUIET, "log ");
-    struct area log = area_part(inside, 2, x, 1, inside->columns - x);
+    /* a candidate's timer decides when a split vote ends, so its votes move up */
+    if (is_running && state_timer_left_ppm(&model->cluster, id, &left)) {
+        struct area row = put_row(inside, 1, "timer");
+        put_timer(&row, 0, 0, row.columns, left);
+        if (peer->page.role == CANDIDATE && term_end < inside->columns)
+            paint_votes_or_timer(inside, 0, term_end, inside->columns - term_end, model, id);
+    } else if (is_running && summary_is_stale_leader(&model->cluster, id))
+        put_text(inside, 1, 0, INK_QUIET, "outdated term");
+    else if (is_running && peer->page.role != FOLLOWER && peer->page.votes != 0) {
+        struct area row = put_row(inside, 1, "votes");
+        put_votes(&row, 0, 0, row.columns, model, id, 1);
+    }
+    struct area log = put_row(inside, 2, "log");
     if (peer->page.last_index == 0) put_text(&log, 0, 0, INK_QUIET, "empty");
     paint_log_end(&log, model, view, id);
 }

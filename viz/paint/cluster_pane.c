@@ -15,17 +15,18 @@ int cluster_columns(uint32_t peers)
     return 3 * BADGE_COLUMNS + spare;
 }
 
-static const char ISOLATED[] = " isolated ";
-
-/* Get the place of a peer's label "isolated": on the lower edge of its box, or next to a badge
- * without a border. Return false if the peer has no such label. */
-static bool place_isolated(const struct diagram *diagram, uint32_t id, struct point *place)
+/* Return the place of a peer's label: on the lower edge of its box, or next to a badge without a
+ * border. */
+static struct point place_label(const struct diagram *diagram, uint32_t id)
 {
     struct rectangle badge = diagram->placement.badge[id];
     bool has_border = badge.rows > 1 && !diagram->area->is_big;
-    place->y = has_border ? badge.y + badge.rows - 1 : badge.y > 0 ? badge.y - 1 : badge.rows;
-    place->x = badge.x + (badge.columns - (int)strlen(ISOLATED)) / 2;
-    return diagram->placement.sides == 1 && diagram_is_isolated(diagram, id);
+    int width = (int)strlen(diagram->label[id].text);
+    int x = MIN_OF(badge.x + (badge.columns - width) / 2, diagram->area->columns - width);
+    return (struct point){ has_border    ? badge.y + badge.rows - 1
+                           : badge.y > 0 ? badge.y - 1
+                                         : badge.rows,
+                           MAX_OF(x, 0) };
 }
 
 /* Keep wires and labels away from the badges. */
@@ -36,8 +37,9 @@ static void reserve_badges(const struct diagram *diagram)
         wires_avoid(diagram->wires, badge);
         for (int y = 0; y < badge.rows; y++)
             diagram_reserve(diagram, (struct point){ badge.y + y, badge.x }, badge.columns);
-        struct point p;
-        if (place_isolated(diagram, id, &p)) diagram_reserve(diagram, p, (int)strlen(ISOLATED));
+        struct point p = place_label(diagram, id);
+        for (size_t i = 0; i < strlen(diagram->label[id].text); i++, p.x++)
+            diagram_reserve(diagram, p, 1);
     }
 }
 
@@ -48,9 +50,10 @@ static void paint_badges(const struct diagram *diagram)
         struct rectangle at = diagram->placement.badge[id];
         struct area badge = area_part(diagram->area, at.y, at.x, at.rows, at.columns);
         paint_badge(&badge, diagram->model, diagram->view, id);
-        struct point p;
-        if (place_isolated(diagram, id, &p))
-            put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, INK_BAD), "%s", ISOLATED);
+        const struct peer_label *label = &diagram->label[id];
+        struct point p = place_label(diagram, id);
+        enum ink ink = diagram_label_ink(diagram, label->is_cut ? INK_BAD : INK_FAULT);
+        put_text(diagram->area, p.y, p.x, ink, "%s", label->text);
     }
     for (uint32_t a = 1; a <= peers; a++)
         for (uint32_t b = a + 1; b <= peers; b++)
@@ -152,6 +155,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram.is_still =
         model->past ? !view->playback.on : model->cluster.clock.rate_ppm <= PPM / SLOW_CLOCK;
     diagram.is_busy = !diagram.is_still && model->commits_per_s >= 2;
+    diagram_summarize_faults(&diagram);
     reserve_badges(&diagram);
     diagram_add_links(&diagram);
     diagram_add_messages(&diagram);

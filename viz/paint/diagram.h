@@ -14,6 +14,11 @@ struct drawn_message {
     /* draw the message as lost; false on a cut link, where the cut mark already shows the loss */
     bool is_lost;
 };
+/* The faults that all links of a peer have, such as " isolated " or " out: drop 30% ". */
+struct peer_label {
+    char text[LABEL_MAX]; /* "" if the peer has no label */
+    bool is_cut, covers_outgoing, covers_incoming;
+};
 struct diagram {
     const struct area *area;
     const struct model *model;
@@ -27,6 +32,7 @@ struct diagram {
     bool is_busy;   /* clients are writing continuously, so entries are not labeled */
     /* the faults that most links have, as after "drop 10%"; NULL if there are none */
     const struct link_rule *common_rule;
+    struct peer_label label[PLACED_MAX + 1];
     /* if there are too many candidates, the only one whose requests are shown; otherwise 0 */
     uint32_t focus;
     uint32_t messages;
@@ -55,8 +61,8 @@ int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, 
 const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t from, uint32_t to);
 /* Return true if a link is cut, or its faults differ from those of most links. */
 bool diagram_is_faulty(const struct diagram *diagram, uint32_t from, uint32_t to);
-/* Return true if all links of a peer are cut, and the cluster has more than two peers. */
-bool diagram_is_isolated(const struct diagram *diagram, uint32_t id);
+/* Find the faults that most links have, and the labels of the peers. Call this first. */
+void diagram_summarize_faults(struct diagram *diagram);
 /* Draw the walls, and add the wires that are shown even without a message. */
 void diagram_add_links(struct diagram *diagram);
 /* Give a link a wire, unless it has one already. */

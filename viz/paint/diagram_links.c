@@ -16,6 +16,7 @@ static bool have_same_faults(const struct link_rule *a, const struct link_rule *
 {
     char text_a[128] = "", text_b[128] = "";
     if (link_rule_is_faultless(a)) return link_rule_is_faultless(b);
+    if (a->cut || b->cut) return a->cut == b->cut;
     return strcmp(text_rule(a, text_a, sizeof(text_a)), text_rule(b, text_b, sizeof(text_b))) == 0;
 }
 
@@ -70,7 +71,8 @@ static bool crosses_wall(const struct diagram *diagram, uint32_t a, uint32_t b)
     return false;
 }
 
-bool diagram_is_isolated(const struct diagram *diagram, uint32_t id)
+/* Return true if all links of a peer are cut, and the cluster has more than two peers. */
+static bool is_isolated(const struct diagram *diagram, uint32_t id)
 {
     uint32_t peers = diagram->model->cluster.peers;
     for (uint32_t other = 1; other <= peers; other++)
@@ -78,6 +80,61 @@ bool diagram_is_isolated(const struct diagram *diagram, uint32_t id)
             !(diagram_rule(diagram, id, other)->cut && diagram_rule(diagram, other, id)->cut))
             return false;
     return peers > 2;
+}
+
+/* Return the faults that all outgoing or all incoming links of a peer have, or NULL. Cut links count
+ * only if all are cut. At least two links are needed. */
+static const struct link_rule *find_peer_rule(const struct diagram *diagram, uint32_t id,
+                                              bool is_outgoing)
+{
+    const struct link_rule *common = NULL, *cut = NULL;
+    uint32_t count = 0, peers = diagram->model->cluster.peers;
+    for (uint32_t other = 1; other <= peers; other++) {
+        uint32_t from = is_outgoing ? id : other, to = is_outgoing ? other : id;
+        const struct link_rule *rule = diagram_rule(diagram, from, to);
+        if (other == id) continue;
+        if (rule->cut) {
+            cut = rule;
+            continue;
+        }
+        if (count++ == 0) common = rule;
+        if (!diagram_is_faulty(diagram, from, to) || !have_same_faults(rule, common)) return NULL;
+    }
+    if (count == 0) return peers > 2 ? cut : NULL;
+    return count >= 2 && !link_rule_is_faultless(common) ? common : NULL;
+}
+
+/* If all links of a peer have the same faults, label the peer instead of each link. */
+static void label_peer(struct diagram *diagram, uint32_t id)
+{
+    const struct link_rule *out = find_peer_rule(diagram, id, true);
+    const struct link_rule *in = find_peer_rule(diagram, id, false);
+    struct peer_label *label = &diagram->label[id];
+    char faults[128] = "";
+    if (in != NULL && out != NULL && !have_same_faults(in, out)) {
+        if (in->cut) out = NULL;
+        else in = NULL;
+    }
+    const struct link_rule *rule = out != NULL ? out : in;
+    bool is_behind_wall = diagram->placement.sides > 1 && is_isolated(diagram, id);
+    if (rule == NULL || is_behind_wall) return;
+    const char *cut = in == NULL ? "cannot send" : out == NULL ? "cannot receive" : "isolated";
+    const char *direction = in == NULL ? "out: " : out == NULL ? "in: " : "";
+    int length = snprintf(label->text, sizeof(label->text), " %s%s ", rule->cut ? cut : direction,
+                          rule->cut ? "" : text_rule(rule, faults, sizeof(faults)));
+    label->is_cut = rule->cut;
+    label->covers_outgoing = out != NULL;
+    label->covers_incoming = in != NULL;
+    if (length >= (int)sizeof(label->text)) *label = (struct peer_label){ 0 };
+}
+
+/* Return true if the label of a peer describes the faults of a link. */
+static bool is_labeled(const struct diagram *diagram, uint32_t from, uint32_t to)
+{
+    const struct peer_label *sender = &diagram->label[from], *receiver = &diagram->label[to];
+    bool is_cut = diagram_rule(diagram, from, to)->cut;
+    return (sender->covers_outgoing && sender->is_cut == is_cut) ||
+           (receiver->covers_incoming && receiver->is_cut == is_cut);
 }
 
 /* Return true if a peer regularly sends messages to all others, because it leads or asks for
@@ -97,17 +154,30 @@ static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
            !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
 }
 
+/* Give peer `a` a wire to each of `count` other peers. */
+static void add_fan(struct diagram *diagram, uint32_t a, const uint32_t *others, uint32_t count)
+{
+    struct fan fan = { .from = diagram->placement.badge[a], .count = count };
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t b = others[i];
+        /* on a shared trunk, a cut or a dead peer would seem to affect the other wires */
+        bool is_cut = diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut;
+        fan.target[i].box = diagram->placement.badge[b];
+        fan.target[i].ends = is_cut || !is_usable(diagram, a, b) ? 0 : peer_bit(a) | peer_bit(b);
+    }
+    wires_add(diagram->wires, &fan);
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t b = others[i];
+        diagram->wire[a][b] = fan.target[i].wire;
+        diagram->wire[b][a] = wire_reversed(&fan.target[i].wire);
+        diagram->wired[a] |= peer_bit(b);
+        diagram->wired[b] |= peer_bit(a);
+    }
+}
+
 void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b)
 {
-    const struct rectangle *badge = diagram->placement.badge;
-    if (a == b || peer_in(diagram->wired[a], b)) return;
-    /* on a shared trunk, a cut or a dead peer would seem to affect the other wires */
-    bool is_cut = diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut;
-    peer_set ends = is_cut || !is_usable(diagram, a, b) ? 0 : peer_bit(a) | peer_bit(b);
-    diagram->wire[a][b] = wires_add(diagram->wires, badge[a], badge[b], ends);
-    diagram->wire[b][a] = wire_reversed(&diagram->wire[a][b]);
-    diagram->wired[a] |= peer_bit(b);
-    diagram->wired[b] |= peer_bit(a);
+    if (a != b && !peer_in(diagram->wired[a], b)) add_fan(diagram, a, &b, 1);
 }
 
 /* If too many peers are active, return the one whose requests are shown: the candidate that the
@@ -122,7 +192,7 @@ static uint32_t find_focus(const struct diagram *diagram)
     uint32_t candidate = is_explained ? playback->election.step[playback->step].candidate : 0;
     uint32_t active = 0, focus = 0, wanted = candidate != 0 ? candidate : diagram->view->selected;
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {
-        if (!is_active(diagram, id) || diagram_is_isolated(diagram, id)) continue;
+        if (!is_active(diagram, id) || is_isolated(diagram, id)) continue;
         if (active++ == 0 || id == wanted) focus = id;
     }
     if (active <= ACTIVE_MAX || model->cluster.peers <= 3 || diagram->placement.sides > 1) return 0;
@@ -134,22 +204,23 @@ static double slope_between(struct rectangle a, struct rectangle b)
     return abs(a.y - b.y) / (abs(a.x - b.x) + 1.0);
 }
 
-/* Add the wires of an active peer, from the flattest to the steepest. In this order, they rarely
- * cross each other. */
+/* Add the wires of an active peer. Sort them from the flattest to the steepest, because this order
+ * is usually close to the best one. */
 static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
     const struct rectangle *badge = diagram->placement.badge;
-    while (!diagram_is_isolated(diagram, id)) {
-        uint32_t next = 0;
-        for (uint32_t i = 1; i <= diagram->model->cluster.peers; i++) {
-            if (i == id || peer_in(diagram->wired[id], i) || crosses_wall(diagram, id, i)) continue;
-            if (next == 0 ||
-                slope_between(badge[id], badge[i]) < slope_between(badge[id], badge[next]))
-                next = i;
-        }
-        if (next == 0) return;
-        diagram_add_wire(diagram, id, next);
+    uint32_t others[FAN_MAX], count = 0;
+    if (is_isolated(diagram, id)) return;
+    for (uint32_t other = 1; other <= diagram->model->cluster.peers; other++) {
+        if (other == id || peer_in(diagram->wired[id], other) || crosses_wall(diagram, id, other))
+            continue;
+        double slope = slope_between(badge[id], badge[other]);
+        uint32_t i = count++;
+        for (; i > 0 && slope < slope_between(badge[id], badge[others[i - 1]]); i--)
+            others[i] = others[i - 1];
+        others[i] = other;
     }
+    add_fan(diagram, id, others, count);
 }
 
 /* If there are too many candidates to draw all their wires, and all messages have arrived, return
@@ -166,7 +237,7 @@ static uint32_t shown_vote(const struct diagram *diagram, uint32_t id)
 }
 
 /* Add wires for the links that carry traffic or differ from the others. The leader comes first, so
- * that its wires stay in place (WS2). A wall or the word "isolated" replaces many cut links. */
+ * that its wires stay in place (WS2). A wall or the label of a peer replaces many links. */
 static void add_wires(struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
@@ -179,8 +250,8 @@ static void add_wires(struct diagram *diagram)
     }
     for (uint32_t a = 1; a <= cluster->peers; a++)
         for (uint32_t b = 1; b <= cluster->peers; b++) {
-            bool is_implied = crosses_wall(diagram, a, b) || diagram_is_isolated(diagram, a) ||
-                              diagram_is_isolated(diagram, b);
+            bool is_implied = crosses_wall(diagram, a, b) || is_labeled(diagram, a, b) ||
+                              !cluster->peer[a].process.alive || !cluster->peer[b].process.alive;
             if (is_selected(diagram, a, b) || (diagram_is_faulty(diagram, a, b) && !is_implied))
                 diagram_add_wire(diagram, a, b);
         }
@@ -214,7 +285,7 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
     const struct link_rule *rule = diagram_rule(diagram, from, to),
                            *back = diagram_rule(diagram, to, from);
     const struct wire *wire = &diagram->wire[from][to];
-    bool is_both = (rule->cut && back->cut) || have_same_faults(rule, back);
+    bool is_both = have_same_faults(rule, back);
     int step = diagram_own_step_at(diagram, wire, is_both ? 0.5 : 0.72);
     struct point p = wire_cell(wire, step);
     enum ink ink = rule->cut ? INK_BAD : INK_FAULT;
@@ -224,7 +295,7 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
     if (!is_label) {
         if (diagram_reserve(diagram, p, 1))
             put_glyph(diagram->area, p.y, p.x, ink, rule->cut ? GLYPH_LINK_CUT : GLYPH_LINK_FAULTY);
-    } else if (!is_both || !rule->cut) {
+    } else if (!is_labeled(diagram, from, to) && !(is_both && rule->cut)) {
         text_rule(rule, faults, sizeof(faults));
         if (faults[0] == '\0') snprintf(faults, sizeof(faults), "faultless");
         if (is_both) snprintf(text, sizeof(text), "%s", faults);
@@ -278,9 +349,14 @@ static void paint_walls(const struct diagram *diagram)
     }
 }
 
-void diagram_add_links(struct diagram *diagram)
+void diagram_summarize_faults(struct diagram *diagram)
 {
     diagram->common_rule = find_common_rule(diagram);
+    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) label_peer(diagram, id);
+}
+
+void diagram_add_links(struct diagram *diagram)
+{
     diagram->focus = find_focus(diagram);
     paint_walls(diagram);
     add_wires(diagram);

@@ -98,6 +98,16 @@ static bool stack_panes(struct layout *layout, struct area room, const struct mo
     return has_log;
 }
 
+/* Exchange the left and right panes, so that the diagram is always on the left. */
+static void swap_sides(struct layout *layout, int columns)
+{
+    layout->pane.x = columns - layout->pane.columns;
+    for (uint32_t i = 0; i < layout->side_pane_count; i++) {
+        struct area *area = &layout->side_panes[i].area;
+        area->x = columns - area->x - area->columns;
+    }
+}
+
 /* Place more panes next to the selected one, or below it if the screen is narrow. */
 static void place_more_panes(struct layout *layout, const struct model *model,
                              const struct view *view)
@@ -126,6 +136,7 @@ static void place_more_panes(struct layout *layout, const struct model *model,
     bool has_log = stack_panes(layout, room, model, view, !has_log_below, !has_events_below);
     if (has_events_below) place_below(layout, PANE_EVENTS, needed, LIST_ROWS);
     else if (!has_log && view->pane != PANE_LOG) place_below(layout, PANE_LOG, needed, LIST_ROWS);
+    if (view->pane != PANE_CLUSTER) swap_sides(layout, pane->columns + columns);
 }
 
 /* Place the keys, the user's writes, the message, the timeline and the lesson, from the last row
@@ -135,8 +146,6 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
     int roomy = all->rows >= ROOMY_ROWS && !view->big_type;
     layout->bottom = area_part(all, y, 0, 1, columns);
-    y -= roomy;
-    layout->actions = area_part(all, y, 0, roomy, columns);
     /* Writes and the message cover the legend of the timeline, so that no pane moves when they
      * appear. They must not cover the text of a lesson. */
     int shared = roomy + (view->help || strip > 0 ? 1 : 2);
@@ -267,7 +276,7 @@ static bool has_filter(enum pane pane)
 static void paint_boxed_pane(const struct area *box, enum pane pane, const struct model *model,
                              const struct view *view)
 {
-    struct area inside = put_box(box, INK_FAINT);
+    struct area inside = put_box(box, pane == view->pane ? INK_TIMER : INK_FAINT);
     struct area edge = area_part(box, 0, 0, 1, box->columns - 1);
     int x = put_title(box, 1, pane_titles[pane], NULL);
     bool hides_minor = pane == PANE_EVENTS && events_hide_minor(&inside, model, view);
@@ -354,7 +363,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
     paint_header(&layout.header, model, view);
     if (view->help && view->help_top > 0) {
         all.y++;
-        all.rows -= 2 + layout.actions.rows;
+        all.rows -= 2;
         paint_help(&all, view);
     } else {
         if (view->big_type) paint_big_type(&layout, model, view);
@@ -363,7 +372,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
             paint_peers_box(&layout);
             layout.marks_changes = paint_peers(&layout, model, view);
             int legend = paint_log_grid(&layout, model, view);
-            layout.rule_end = layout.marks_changes ? 0 : legend;
+            layout.rule_end = legend;
             paint_latest(&layout.latest, model, view);
         }
         if (!view->help && !view->big_type) paint_panes(&layout, model, view);

@@ -1,5 +1,5 @@
-/* viz/paint/key_hints.c - the keys at the bottom of the screen. Tall screens have two rows: one for
- * keys that change the cluster, and one for keys that change the view. */
+/* viz/paint/key_hints.c - the keys at the bottom of the screen. If the table of peers has a box, the
+ * keys that act on a peer are on its edges. */
 #include "viz/model/summary.h"
 #include "viz/paint/panes.h"
 #include "viz/view/key_table.h"
@@ -12,6 +12,7 @@
 
 enum { GAP = 2 };             /* spaces between two keys */
 enum { ROOMY_COLUMNS = 110 }; /* narrower screens have short labels */
+enum { WIDE_COLUMNS = 150 };  /* wider screens have room for all keys */
 
 /* A row that is filled from left to right. Keys that don't fit are omitted. */
 struct key_bar {
@@ -19,6 +20,7 @@ struct key_bar {
     const struct model *model;
     const struct view *view;
     int x;
+    enum ink key_ink, label_ink;
     bool is_listed[128]; /* for each ASCII key, whether it has been added */
 };
 
@@ -26,8 +28,7 @@ struct key_bar {
 
 static void begin_row(struct key_bar *bar, const struct area *area)
 {
-    bar->area = area;
-    bar->x = 1;
+    *bar = (struct key_bar){ area, bar->model, bar->view, 1, INK_BAR_STRONG, INK_BAR_QUIET, { 0 } };
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
 }
 
@@ -36,8 +37,10 @@ static void add_hint(struct key_bar *bar, const char *key, const char *label, st
     int width = (int)(strlen(key) + 1 + strlen(label));
     if (bar->x + width > bar->area->columns) return;
     put_hit(bar->area, 0, bar->x, 1, width, hit);
-    bar->x = put_text(bar->area, 0, bar->x, INK_BAR_STRONG, "%s", key);
-    bar->x = put_text(bar->area, 0, bar->x, INK_BAR_QUIET, " %s", label) + GAP;
+    /* the spaces hide the edge of a box */
+    put_fill(bar->area, 0, bar->x - 1, width + 2, bar->label_ink, L' ');
+    bar->x = put_text(bar->area, 0, bar->x, bar->key_ink, "%s", key);
+    bar->x = put_text(bar->area, 0, bar->x, bar->label_ink, " %s", label) + GAP;
 }
 
 static void add_view_key(struct key_bar *bar, enum view_key key, const char *label)
@@ -147,28 +150,41 @@ static void add_pane_keys(struct key_bar *bar)
 
 static void add_clock_key(struct key_bar *bar)
 {
-    add_view_key(bar, VIEW_CLOCK,
-                 bar->model->cluster.clock.rate_ppm == 0 ? "run clock" : "stop clock");
-}
-
-static void add_leader_key(struct key_bar *bar)
-{
-    uint32_t leader = bar->model->cluster.leader;
-    if (leader != 0 && leader != bar->view->selected) add_view_key(bar, VIEW_LEADER, "leader");
+    add_view_key(bar, VIEW_CLOCK, bar->model->cluster.clock.rate_ppm == 0 ? "run" : "stop");
 }
 
 /* ---- rows ---- */
 
-/* Draw the keys that select a peer above the table of peers, because a single row has no room. */
-static void paint_selection_keys(const struct layout *layout, const struct model *model)
+/* Draw the keys that select a peer on the upper edge of the table of peers. */
+static void paint_selection_keys(const struct layout *layout, const struct model *model,
+                                 const struct view *view)
 {
-    const struct area *rule = &layout->legend;
-    int x = (int)strlen("- peers -");
-    if (x + (int)strlen(" 1-5 select  g leader ") >= layout->rule_end) return;
-    x = put_text(rule, 0, x, INK_KEY, " 1-%u", MIN_OF(model->cluster.peers, 9));
-    x = put_text(rule, 0, x, INK_TITLE, " select  ");
-    put_hit(rule, 0, x, 1, (int)strlen("g leader"), key_hit(VIEW_LEADER));
-    put_text(rule, 0, put_text(rule, 0, x, INK_KEY, "g"), INK_TITLE, " leader ");
+    bool has_box = layout->peers_box.rows > 0;
+    struct area edge = area_part(has_box ? &layout->peers_box : &layout->legend, 0, 0, 1,
+                                 has_box ? layout->log.x - 1 : layout->rule_end - 1);
+    struct key_bar bar = {
+        &edge, model, view, (int)strlen("- peers - "), INK_KEY, INK_TITLE, { 0 }
+    };
+    char digits[16];
+    if (bar.x + (int)strlen("1-5 select  g leader") > edge.columns) return;
+    snprintf(digits, sizeof(digits), "1-%u", MIN_OF(model->cluster.peers, 9));
+    add_hint(&bar, digits, "select", key_hit(VIEW_DIGITS));
+    add_view_key(&bar, VIEW_LEADER, "leader");
+}
+
+/* Draw the keys that act on the selected peer on the lower edge of the table's box. */
+static void paint_peer_keys(const struct layout *layout, const struct model *model,
+                            const struct view *view)
+{
+    const struct area *box = &layout->peers_box;
+    struct area edge = area_part(box, box->rows - 1, 0, 1, layout->rule_end);
+    struct key_bar bar = { &edge, model, view, 1, INK_KEY, INK_TITLE, { 0 } };
+    char text[PEER_MAX * 3 + 16];
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, view->marked != 0 ? " marked " : " peer ");
+    out_peers(&out, view_targets(view));
+    bar.x = put_if_fits(&edge, 0, 1, INK_PLAIN, "%s: ", text);
+    add_keys(&bar, view->marked != 0 ? "TKIrcZ" : "rKcIZT");
 }
 
 /* Return true if there was an election or a deletion in the last minute. The first term does not
@@ -184,49 +200,38 @@ static bool has_recent_election(const struct model *model)
     return false;
 }
 
-static void fill_single_row(struct key_bar *bar, const struct layout *layout)
+/* Add the most important keys, including those for the selected peer. */
+static void add_short_list(struct key_bar *bar)
 {
-    bool is_stopped = bar->model->cluster.clock.rate_ppm == 0;
-    paint_selection_keys(layout, bar->model);
     add_pane_keys(bar);
     add_peer_keys(bar);
     /* 80 columns have room for only one of H and P, and for only one of v and q */
     add_keys(bar, state_is_faultless(&bar->model->cluster) ? "Pw" : "Hw");
     add_view_key(bar, VIEW_PROMPT, bar->area->columns < ROOMY_COLUMNS ? "cmd" : "command");
-    add_view_key(bar, VIEW_CLOCK, is_stopped ? "run" : "stop");
+    add_clock_key(bar);
     bool has_room = bar->x + (int)strlen("v replay  q quit") <= bar->area->columns;
     add_keys(bar, has_room || has_recent_election(bar->model) ? "vq" : "qv");
     add_keys(bar, "PZTSf/zDL");
 }
 
-static void fill_two_rows(struct key_bar *bar, const struct area *actions)
+/* Add the keys that don't act on the selected peer. */
+static void add_long_list(struct key_bar *bar)
 {
-    char digits[16];
+    bool is_wide = bar->area->columns >= WIDE_COLUMNS;
     add_keys(bar, "q");
     add_pane_keys(bar);
+    add_keys(bar, is_wide || state_is_faultless(&bar->model->cluster) ? "wPH:" : "wH:");
     add_clock_key(bar);
-    add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
+    if (is_wide) add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
     add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
-    add_view_key(bar, VIEW_MANUAL, "step by step");
-    add_keys(bar, "f");
-    add_keys(bar, "v");
-    add_view_key(bar, VIEW_BIG_TYPE, "big type");
-    begin_row(bar, actions);
-    add_peer_keys(bar);
-    add_keys(bar, "ZTwH");
-    snprintf(digits, sizeof(digits), "1-%u", MIN_OF(bar->model->cluster.peers, 9));
-    add_hint(bar, digits, "select", key_hit(VIEW_DIGITS));
-    add_leader_key(bar);
-    add_keys(bar, "P:R");
+    add_keys(bar, "vSf");
+    add_view_key(bar, VIEW_BIG_TYPE, is_wide ? "big type" : "big");
+    add_keys(bar, "PR");
 }
 
 /* Add the keys that navigate a recording. */
-static void fill_playback_rows(struct key_bar *bar, const struct area *actions)
+static void add_playback_keys(struct key_bar *bar)
 {
-    if (actions->rows > 0) {
-        add_keys(bar, bar->model->proof.end != 0 ? "qfbz/" : "qfvbz/");
-        begin_row(bar, actions);
-    }
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : "play");
     if (bar->view->replay) add_keys(bar, "q");
     else add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
@@ -242,7 +247,7 @@ static void fill_playback_rows(struct key_bar *bar, const struct area *actions)
     add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
     add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "message");
     if (bar->view->replay) add_view_key(bar, VIEW_FAILURE, "failure");
-    add_keys(bar, "q");
+    add_keys(bar, bar->model->proof.end != 0 ? "qfbz/" : "qvfbz/");
 }
 
 void paint_keys(const struct layout *layout, const struct model *model, const struct view *view)
@@ -252,7 +257,14 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     begin_row(&bar, &layout->bottom);
     if (view->big_type) add_view_key(&bar, VIEW_BIG_TYPE, "small type");
     add_keys(&bar, "?");
-    if (view->past && model->recording != NULL) fill_playback_rows(&bar, &layout->actions);
-    else if (layout->actions.rows > 0) fill_two_rows(&bar, &layout->actions);
-    else fill_single_row(&bar, layout);
+    if (view->past && model->recording != NULL) {
+        add_playback_keys(&bar);
+        return;
+    }
+    bool shows_table = layout->peers.rows > 0 && !(view->help && view->help_top > 0);
+    if (shows_table) paint_selection_keys(layout, model, view);
+    if (shows_table && layout->peers_box.rows > 0) {
+        paint_peer_keys(layout, model, view);
+        add_long_list(&bar);
+    } else add_short_list(&bar);
 }

@@ -240,8 +240,8 @@ static enum content content_of_entry(const struct status_page *page, uint64_t in
     return index <= page->durable_index ? UNCOMMITTED : VOLATILE;
 }
 
-/* Draw a cell. Committed entries are solid. Brackets or tildes enclose the others: " 4 ", "[4]",
- * "~4~". */
+/* Draw a cell. Committed entries are solid. Brackets or parentheses enclose the others: " 4 ", "[4]",
+ * "(4)". */
 static void put_cell(const struct area *area, int y, int x, int width, enum content content,
                      uint64_t term)
 {
@@ -256,8 +256,8 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
     else put_text(area, y, at, ink, "%" PRIu64, term);
     if (content == UNCOMMITTED || content == VOLATILE) {
-        put_char(area, y, at - 1, INK_PLAIN, content == UNCOMMITTED ? L'[' : L'~');
-        put_char(area, y, at + length, INK_PLAIN, content == UNCOMMITTED ? L']' : L'~');
+        put_char(area, y, at - 1, INK_PLAIN, content == UNCOMMITTED ? L'[' : L'(');
+        put_char(area, y, at + length, INK_PLAIN, content == UNCOMMITTED ? L']' : L')');
     }
 }
 
@@ -296,7 +296,7 @@ void paint_log_end(const struct area *area, const struct model *model, const str
 /* The sample cells in the legend show no term, because users would mistake it for an entry
  * count. */
 static const char *const legend_cells[CONTENT_COUNT] = {
-    [UNCOMMITTED] = "[ ]", [VOLATILE] = "~ ~"
+    [UNCOMMITTED] = "[ ]", [VOLATILE] = "( )"
 };
 
 static int legend_width(const char *title, uint32_t seen)
@@ -318,7 +318,6 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen)
     const struct area *area = &layout->legend;
     const char *title = layout->peers_box.rows > 0 ? "" : "log:  ";
     static const enum content optional[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
-    static const char changed[] = "changed";
     /* above the table of peers, the legend is part of a line that begins with a title */
     bool is_on_top = layout->peers.columns > 0 && layout->peers_box.rows == 0;
     int left = is_on_top ? (int)strlen("- peers -") : 0, room = area->columns - left - is_on_top;
@@ -326,13 +325,14 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen)
     for (size_t i = 0; i < COUNT(optional) && legend_width(title, seen) >= room; i++)
         seen &= ~(1u << optional[i]);
     x = MAX_OF(MIN_OF(x, left + room - legend_width(title, seen)), left + 1);
-    if (layout->marks_changes && x > left + (int)sizeof(changed) + 2) {
-        put_char(area, 0, left, INK_PLAIN, L' ');
-        put_glyph(area, 0, left + 1, INK_WARN, GLYPH_CHANGED);
-        put_text(area, 0, left + 2, INK_TITLE, " %s ", changed);
-    }
-    int begin = x - 1;
+    int begin = x - 1, changed_width = (int)strlen(" * changed ");
     put_fill(area, 0, begin, legend_width(title, seen) + 1, INK_PLAIN, L' ');
+    if (layout->marks_changes && begin >= left + changed_width) {
+        begin -= changed_width;
+        put_char(area, 0, begin, INK_PLAIN, L' ');
+        put_symbol(area, 0, begin + 1, INK_WARN, GLYPH_CHANGED, "changed");
+        put_char(area, 0, x - 2, INK_PLAIN, L' ');
+    }
     x = put_text(area, 0, x, INK_TITLE, "%s", title);
     for (int i = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;

@@ -8,7 +8,8 @@
 #include <string.h>
 
 enum { LABEL = 12, ROWS = 9, TEXT_COLUMNS = 65, SAMPLE_COLUMNS = 50 };
-enum { DOTS = 4 }; /* rows of dots in a braille character */
+enum { HALF_COLUMNS = 56 }; /* a pane that is twice as wide has two columns of text */
+enum { DOTS = 4 };          /* rows of dots in a braille character */
 enum { GRAPH_MIN_COLUMNS = 22, GRAPH_MIN_ROWS = 3, GRAPH_ROOMY_ROWS = 7, GRAPH_MAX_ROWS = 12 };
 enum { GRAPH_GAP = 2 };
 
@@ -24,14 +25,19 @@ static const char *text_us(uint32_t us, char text[32])
 static void paint_samples(struct rows *rows, const char *name, const struct latencies *times,
                           const char *none)
 {
-    char a[32], b[32], count[32];
+    static const uint32_t percentiles[] = { 50, 99 };
+    char text[32];
     row_begin(rows, name);
-    if (times->count == 0) row_add(rows, INK_QUIET, "%s", none);
-    else {
-        row_add(rows, INK_PLAIN, "p50 %-9s p99 %-9s", text_us(latencies_percentile(times, 50), a),
-                text_us(latencies_percentile(times, 99), b));
-        row_add(rows, INK_QUIET, " of %s", text_short(MIN_OF(times->count, NUMBER_SAMPLES), count));
+    if (times->count == 0) {
+        row_add(rows, INK_QUIET, "%s", none);
+        return;
     }
+    for (size_t i = 0; i < COUNT(percentiles); i++) {
+        row_add(rows, INK_QUIET, "p%u ", percentiles[i]);
+        row_add(rows, INK_PLAIN, "%-10s",
+                text_us(latencies_percentile(times, percentiles[i]), text));
+    }
+    row_add(rows, INK_QUIET, "last %s", text_short(MIN_OF(times->count, NUMBER_SAMPLES), text));
 }
 
 /* ---- graphs ---- */
@@ -58,25 +64,12 @@ static uint64_t value_of(const struct number_cell *cell, enum series series)
     }
 }
 
-/* Draw one column of a line graph, and shade the area below the line. `height` is this column's
- * value and `before` is the previous one, both in Braille dots from the bottom. */
-static void paint_column(const struct area *area, int x, enum ink ink, int before, int height)
+/* Draw one column of a graph. `height` is in Braille dots; 0 draws only the base line. */
+static void paint_column(const struct area *area, int x, enum ink ink, int height)
 {
-    static const int left[DOTS] = { 0x40, 0x04, 0x02, 0x01 },
-                     right[DOTS] = { 0x80, 0x20, 0x10, 0x08 };
-    bool ascii = area->theme->ascii;
-    for (int y = area->rows - 1, base = 0; y > 0; y--, base += DOTS) {
-        int dots = 0;
-        for (int i = 0; i < DOTS; i++) {
-            if (base + i >= MIN_OF(before, height) && base + i <= MAX_OF(before, height))
-                dots |= left[i];
-            if (base + i == height) dots |= right[i];
-        }
-        wchar_t plain = height / DOTS == base / DOTS ? L"_--\""[height % DOTS] : L'|';
-        if (dots != 0)
-            put_char(area, y, x, before + height > 0 ? ink : INK_FAINT,
-                     ascii ? plain : L'⠀' + dots);
-        else if (base < height) put_char(area, y, x, INK_FAINT, ascii ? L':' : L'⣿');
+    for (int y = area->rows - 1, left = height + 1; y > 0 && left > 0; y--, left -= DOTS) {
+        const wchar_t *cells = area->theme->ascii ? L"_.:#" : L"⣀⣤⣶⣿";
+        put_char(area, y, x, height > 0 ? ink : INK_FAINT, cells[MIN_OF(left, DOTS) - 1]);
     }
 }
 
@@ -86,7 +79,7 @@ static void paint_graph(const struct area *area, const struct numbers *numbers, 
     static const struct {
         const char *title, *unit;
         enum ink ink;
-    } graphs[] = { [SERIES_LATENCY] = { "commit latency", "", INK_STRONG },
+    } graphs[] = { [SERIES_LATENCY] = { "commit latency", "", INK_TIMER },
                    [SERIES_LAG] = { "follower lag", "", INK_WARN },
                    [SERIES_COMMITS] = { "commits", "/s", INK_GOOD },
                    [SERIES_LOST] = { "lost", "/s", INK_DEAD },
@@ -106,12 +99,10 @@ static void paint_graph(const struct area *area, const struct numbers *numbers, 
     if (top > 0) x = put_if_fits(area, 0, x, INK_PLAIN, "max %s%s ", max, graphs[series].unit);
     put_if_fits(area, 0, x, INK_QUIET, "last %d s", columns / NUMBER_CELLS_PER_S);
     uint64_t dots = DOTS * (uint64_t)(area->rows - 1) - 1;
-    for (int i = columns - 1, before = 0; i >= 0; i--) {
+    for (int i = 0; i < columns; i++) {
         int height = top == 0 ? 0 : (int)((values[i] * dots + top / 2) / top);
-        height = MAX_OF(height, values[i] > 0);
         paint_column(area, area->columns - 1 - i, graphs[series].ink,
-                     i == columns - 1 ? height : before, height);
-        before = height;
+                     MAX_OF(height, values[i] > 0));
     }
 }
 
@@ -221,10 +212,14 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     paint_samples(&rows, "disk", &numbers->disk, "no disk write has been measured yet");
     paint_samples(&rows, "one way", &numbers->delivery, "no message has arrived yet");
     if (numbers->delayed.count > 0) paint_samples(&rows, "delayed", &numbers->delayed, "");
+    int samples_end = rows.y;
+    struct area right = area_part(&text, 0, HALF_COLUMNS, text.rows, text.columns - HALF_COLUMNS);
+    if (right.columns >= HALF_COLUMNS) rows = (struct rows){ &right, LABEL, first_y - 1, 0 };
     paint_elections(&rows, numbers);
     paint_leaderless(&rows, numbers);
     paint_messages(&rows, numbers);
     paint_lost(&rows, numbers);
+    rows.y = MAX_OF(rows.y, samples_end);
     int y = safe ? put_wrapped(&text, rows.y + 1, INK_GOOD, advice) : rows.y + 1;
     int x = is_beside ? TEXT_COLUMNS : 1;
     y = is_beside ? 0 : MAX_OF(y + 1, 0);

@@ -56,18 +56,16 @@ struct layout {
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
     struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
     struct area message;   /* the last row of the message */
-    /* Present only on tall screens: a box around the peers and their logs, and a second row of
-     * keys. */
-    struct area peers_box, actions;
-    bool has_boxes;    /* the area of each pane includes a box around it */
-    struct side_pane { /* panes shown next to the selected one, if there is room */
+    struct area peers_box; /* around the peers and their logs; only on tall screens */
+    bool has_boxes;        /* the area of each pane includes a box around it */
+    struct side_pane {     /* panes shown next to the selected one, if there is room */
         enum pane pane;
         struct area area;
     } side_panes[SIDE_PANES];
     uint32_t side_pane_count;
     bool shows_progress;   /* show match_index and next_index in a row below each follower */
     bool marks_changes;    /* the table of peers marks a changed value, so the legend explains it */
-    int rule_end;          /* the top edge of the peers is free up to this column */
+    int rule_end;          /* the edge that holds the legend is free up to this column */
     uint32_t top, visible; /* the first visible peer, and the number of visible peers */
 };
 

@@ -7,7 +7,7 @@
 
 #include "viz/paint/wires.h"
 
-enum { PLACED_MAX = 11 }; /* maximum number of peers in a diagram */
+enum { PLACED_MAX = FAN_MAX + 1 }; /* maximum number of peers in a diagram */
 struct placement {
     struct rectangle badge[PLACED_MAX + 1]; /* indexed by peer */
     /* The sides of a partition, from top to bottom and largest first. Without walls, there is one

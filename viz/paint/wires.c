@@ -3,6 +3,8 @@
 
 #include <limits.h>
 #include <stdlib.h>
+#include <string.h>
+#include <xxhash.h>
 
 /* The sides of a cell through which wires leave it. */
 enum arm { UP = 1, DOWN = 2, LEFT = 4, RIGHT = 8, VERTICAL = UP | DOWN, HORIZONTAL = LEFT | RIGHT };
@@ -12,10 +14,11 @@ enum arm { UP = 1, DOWN = 2, LEFT = 4, RIGHT = 8, VERTICAL = UP | DOWN, HORIZONT
 enum {
     COST_COLUMN = 2,
     COST_ROW = 4,
-    COST_BEND = 20,
+    COST_BEND = 30,
     COST_OFF_CENTER = 3, /* for each cell between a wire's end and the middle of the box's edge */
-    COST_CROWDED = 8,    /* for each cell that runs along a box or another wire */
-    COST_CROSSING = 50,
+    COST_BESIDE = 14,    /* for each cell that runs right next to a box or another wire */
+    COST_ABOVE = 3,      /* the same for cells above or below a box; rows are farther apart */
+    COST_CROSSING = 70,
     COST_SHARED = 40,    /* for each cell that is shared with a wire of the same peer */
     COST_OVERLAP = 100,  /* for each cell that is shared with an unrelated wire */
     COST_TOO_SHORT = 20, /* for each cell by which a wire is shorter than LENGTH_MIN */
@@ -24,6 +27,8 @@ enum {
 enum { LENGTH_MIN = 6 }; /* a message needs some room to move */
 enum { DETOUR_MAX = 4 }; /* how far a wire may go beyond its ends, in cells */
 enum { PORTS_PER_HALF = 3, PORT_GAP = 3, PORTS_MAX = 36 };
+enum { ORDERS_MAX = 6 }; /* how many other orders are tried for the wires of a fan */
+enum { KNOWN_FANS = 16 };
 
 struct wire_cell {
     peer_set common_ends; /* the peers at which all wires in this cell end */
@@ -84,12 +89,6 @@ int wire_length(const struct wire *wire)
     return distance(p[0], p[1]) + distance(p[1], p[2]) + distance(p[2], p[3]) - 1;
 }
 
-int wire_step_at(const struct wire *wire, double progress)
-{
-    int length = wire_length(wire);
-    return MAX_OF(MIN_OF(1 + (int)(progress * length), length), 1);
-}
-
 struct point wire_cell(const struct wire *wire, int step)
 {
     for (const struct point *p = wire->point; p < wire->point + 3; p++) {
@@ -106,6 +105,18 @@ static unsigned arms_at(const struct wire *wire, int step)
            (step <= wire_length(wire) ? arm_towards(at, wire_cell(wire, step + 1)) : 0);
 }
 
+static bool is_bend(const struct wire *wire, int step)
+{
+    return arms_at(wire, step) != VERTICAL && arms_at(wire, step) != HORIZONTAL;
+}
+
+int wire_step_at(const struct wire *wire, double progress)
+{
+    int length = wire_length(wire), step = MAX_OF(MIN_OF(1 + (int)(progress * length), length), 1);
+    if (length < 3 || !is_bend(wire, step)) return step;
+    return step > 1 ? step - 1 : step + 1;
+}
+
 enum glyph wire_arrow(const struct wire *wire, int step, bool is_hollow)
 {
     static const enum glyph arrows[][2] = { [UP] = { GLYPH_MESSAGE_UP, GLYPH_HELD_UP },
@@ -117,10 +128,14 @@ enum glyph wire_arrow(const struct wire *wire, int step, bool is_hollow)
 
 /* ---- cells ---- */
 
+static size_t cells_size(const struct area *area)
+{
+    return (size_t)area->rows * (size_t)area->columns * sizeof(struct wire_cell);
+}
+
 struct wires *wires_new(const struct area *area)
 {
-    size_t cells = (size_t)area->rows * (size_t)area->columns;
-    struct wires *wires = calloc(1, sizeof(*wires) + cells * sizeof(wires->cell[0]));
+    struct wires *wires = calloc(1, sizeof(*wires) + cells_size(area));
     CHECK(wires != NULL);
     wires->area = area;
     return wires;
@@ -176,7 +191,7 @@ static int obstacle_cost(const struct search *search, struct point from, struct 
         const struct wires *wires = search->wires;
         const struct wire_cell *cell = &wires->cell[index_of(wires, towards(from, to, i))];
         if (cell->is_blocked) cost += COST_BLOCKED;
-        if ((cell->crowded & axis) != 0) cost += COST_CROWDED;
+        if ((cell->crowded & axis) != 0) cost += axis == VERTICAL ? COST_BESIDE : COST_ABOVE;
         if ((cell->arms & axis) != 0)
             cost += (cell->common_ends & search->ends) != 0 ? COST_SHARED : COST_OVERLAP;
         else if (cell->count > 0) cost += COST_CROSSING;
@@ -278,17 +293,75 @@ static void occupy(struct wires *wires, const struct wire *wire, peer_set ends)
     }
 }
 
-struct wire wires_add(struct wires *wires, struct rectangle from, struct rectangle to,
-                      peer_set ends)
+/* Add the cheapest wire to a target, and return its cost. */
+static int add_wire(struct wires *wires, struct rectangle from, struct wire_target *target)
 {
-    struct search search = { .wires = wires, .ends = ends, .best_cost = INT_MAX };
-    struct port starts[PORTS_MAX], targets[PORTS_MAX];
-    int start_count = list_ports(from, starts), target_count = list_ports(to, targets);
-    try_columns(&search, from, to);
+    struct search search = { .wires = wires, .ends = target->ends, .best_cost = INT_MAX };
+    struct port starts[PORTS_MAX], ends[PORTS_MAX];
+    int start_count = list_ports(from, starts), end_count = list_ports(target->box, ends);
+    try_columns(&search, from, target->box);
     for (int i = 0; i < start_count; i++)
-        for (int j = 0; j < target_count; j++) try_ports(&search, &starts[i], &targets[j]);
-    occupy(wires, &search.best, ends);
-    return search.best;
+        for (int j = 0; j < end_count; j++) try_ports(&search, &starts[i], &ends[j]);
+    occupy(wires, &search.best, target->ends);
+    target->wire = search.best;
+    return search.best_cost;
+}
+
+/* ---- fans ---- */
+
+/* Route the wires of a fan in the given order, without adding them. Return their total cost. */
+static int try_order(const struct wires *wires, struct fan *fan, const uint32_t order[FAN_MAX])
+{
+    struct wires *copy = wires_new(wires->area);
+    int cost = 0;
+    memcpy(copy->cell, wires->cell, cells_size(wires->area));
+    for (uint32_t i = 0; i < fan->count; i++)
+        cost += add_wire(copy, fan->from, &fan->target[order[i]]);
+    wires_free(copy);
+    return cost;
+}
+
+/* A wire can block the best route of a later one. Swap wires in the order, neighbors first, and keep
+ * each swap that makes the fan cheaper. */
+static void route_fan(const struct wires *wires, struct fan *fan)
+{
+    uint32_t order[FAN_MAX], other[FAN_MAX], tries = 0;
+    for (uint32_t i = 0; i < FAN_MAX; i++) order[i] = i;
+    int best_cost = try_order(wires, fan, order);
+    for (uint32_t gap = 1; gap < fan->count; gap++)
+        for (uint32_t i = 0; i + gap < fan->count && tries++ < ORDERS_MAX; i++) {
+            struct fan routed = *fan;
+            memcpy(other, order, sizeof(order));
+            other[i] = order[i + gap];
+            other[i + gap] = order[i];
+            int cost = try_order(wires, &routed, other);
+            if (cost >= best_cost) continue;
+            best_cost = cost;
+            *fan = routed;
+            memcpy(order, other, sizeof(order));
+        }
+}
+
+void wires_add(struct wires *wires, struct fan *fan)
+{
+    /* Routing takes milliseconds, and most frames have the same wires as the previous one. */
+    static struct {
+        uint64_t hash;
+        struct fan fan;
+    } known[KNOWN_FANS];
+    static uint32_t next;
+    uint64_t hash = XXH3_64bits_withSeed(fan, sizeof(*fan), (uint64_t)wires->area->columns);
+    hash = XXH3_64bits_withSeed(wires->cell, cells_size(wires->area), hash);
+    uint32_t i = 0;
+    while (i < KNOWN_FANS && known[i].hash != hash) i++;
+    if (i == KNOWN_FANS) {
+        route_fan(wires, fan);
+        i = next++ % KNOWN_FANS;
+        known[i].hash = hash;
+        known[i].fan = *fan;
+    }
+    *fan = known[i].fan;
+    for (i = 0; i < fan->count; i++) occupy(wires, &fan->target[i].wire, fan->target[i].ends);
 }
 
 /* ---- drawing ---- */

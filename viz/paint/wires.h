@@ -21,6 +21,17 @@ struct rectangle {
 struct wire {
     struct point point[4];
 };
+enum { FAN_MAX = 10 };
+/* The wires from one box to others. Initialize unused members to 0. */
+struct fan {
+    struct rectangle from;
+    uint64_t count; /* 0 to FAN_MAX */
+    struct wire_target {
+        struct rectangle box;
+        peer_set ends;    /* the wire may share cells with other wires of these peers */
+        struct wire wire; /* the result of wires_add */
+    } target[FAN_MAX];
+};
 enum wire_style { WIRE_SOLID, WIRE_DASHED, WIRE_HEAVY };
 
 /* Create an empty set of wires for `area`, which must outlive it. Aborts if out of memory. */
@@ -28,17 +39,17 @@ struct wires *wires_new(const struct area *area);
 void wires_free(struct wires *wires);
 /* Make later wires avoid a rectangle, unless there is no other way. */
 void wires_avoid(struct wires *wires, struct rectangle rectangle);
-/* Add a wire between two boxes inside the area. It prefers to be short, straight and separate from
- * other wires. If it has to share cells, it prefers a wire that has one of the peers in `ends`. */
-struct wire wires_add(struct wires *wires, struct rectangle from, struct rectangle to,
-                      peer_set ends);
+/* Route and add the wires of a fan, whose boxes are inside the area. Wires prefer to be short,
+ * straight and separate from each other. Not thread-safe, because it caches routes. */
+void wires_add(struct wires *wires, struct fan *fan);
 /* Return the number of wires that pass through a cell. */
 int wires_count(const struct wires *wires, struct point cell);
 
 struct wire wire_reversed(const struct wire *wire);
 /* Return the number of cells between the two boxes. */
 int wire_length(const struct wire *wire);
-/* Return the step (1 to length) at `progress` (0 to 1) of a wire. */
+/* Return the step (1 to length) at `progress` (0 to 1) of a wire. Avoid bends, because a mark would
+ * hide where the wire goes. */
 int wire_step_at(const struct wire *wire, double progress);
 /* Return the cell that is `step` (0 to length + 1) cells from the first box. */
 struct point wire_cell(const struct wire *wire, int step);
