@@ -107,11 +107,7 @@ static err_t check_command_line(struct command_line *line)
     if (plans == 0 && !options->has_seeds)
         return err_set(ERR_INPUT,
                        "expected a plan or --seeds, for example: ringside sim --seeds 1..1000");
-    if (shared->record_path != NULL && options->has_seeds)
-        return err_set(ERR_INPUT, "--seeds needs no --record: it always records the first seed "
-                                  "that fails, and prints the name of the file");
-    if (single != NULL && (plans != 1 || options->has_seeds))
-        return err_set(ERR_INPUT, "%s requires a single plan, without --seeds", single);
+    if (single != NULL && plans > 1) return err_set(ERR_INPUT, "%s requires a single plan", single);
     if (options->json_path != NULL && (!options->has_seeds || plans > 1))
         return err_set(ERR_INPUT, "--json requires --seeds and takes at most one plan");
     if (shared->node != NULL && shared->bug != NULL)
@@ -197,7 +193,8 @@ int sim_main(int argc, char **argv)
         "If PLAN is -, the plan is read from standard input. If a plan fails, a trace and a "
         "recording are kept in "
         "$TMPDIR or /tmp. With --seeds, the smallest plan that fails for the same reason is also "
-        "kept." EXIT_CODES_HELP,
+        "kept, and --record, --history, --html, --cast and --lanes save the run of that "
+        "plan." EXIT_CODES_HELP,
         0, INT_MAX
     };
     long cpus = sysconf(_SC_NPROCESSORS_ONLN);

@@ -69,7 +69,8 @@ void sim_result_print(const struct sim_result *result, struct tap *tap)
     if (tap_is_terminal(tap)) run_summary_main_counts(result->counts, tap);
     else
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
-            tap_yaml_number(tap, count_label(i), result->counts[i]);
+            if (run_summary_shows(i, result->counts[i]))
+                tap_yaml_number(tap, count_label(i), result->counts[i]);
     tap_yaml_end(tap);
 }
 

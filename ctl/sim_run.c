@@ -100,18 +100,29 @@ static FILE *open_messages(struct virtual_nodes *nodes, struct artifacts *artifa
     return file;
 }
 
-/* Replay a failed run in fresh processes to produce its trace and recording. `path` is the
- * plan's file, or NULL. If `ignored` is not NULL, continue past that violation to the harm. */
-static void save_artifacts(const struct sim_options *options, const struct plan *plan,
-                           const char *path, const struct sim_outcome *ignored,
-                           struct artifacts *artifacts, struct sim_outcome *outcome)
+/* Return `options` without the files that the user has asked for. */
+static struct sim_options without_files(const struct sim_options *options)
 {
+    return (struct sim_options){ .range = options->range, .shared.node = options->shared.node };
+}
+
+/* Replay a failed run in fresh processes to produce its trace and recording. `path` is the
+ * plan's file, or NULL. If `ignored` is not NULL, continue past that violation to the harm. With
+ * --seeds, also write the files that the user has asked for; a single plan writes them itself. */
+static err_t save_artifacts(const struct sim_options *options, const struct plan *plan,
+                            const char *path, const struct sim_outcome *ignored,
+                            struct artifacts *artifacts, struct sim_outcome *outcome)
+{
+    static const struct shared_options no_files;
+    const struct shared_options *files = options->has_seeds ? &options->shared : &no_files;
     struct output output = { .lines = { .peers = plan->peers },
                              .topics = TOPICS_DEFAULT,
+                             .history_path = files->history_path,
                              .is_recording = true,
                              .ignored = ignored };
     struct recording_header head = recording_head_of(plan, options->range.bug);
-    recorder_open(&output.recorder, &head, NULL);
+    err_t err = recorder_open(&output.recorder, &head, &files->exports);
+    if (err != ERR_OK) return err;
     recorder_add_plan(&output.recorder, plan, path, options->shared.node);
     if (ignored == NULL) output.trace = artifact_open("trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
@@ -122,7 +133,8 @@ static void save_artifacts(const struct sim_options *options, const struct plan 
                                     .observer.each_message = record_event,
                                     .observer.each_entry = record_entry,
                                     .observer.context = &output,
-                                    .each_history = write_operations };
+                                    .each_history = write_operations,
+                                    .whole_values = files->history_path != NULL };
     FILE *messages = open_messages(config.user_nodes, artifacts);
     runner_run(&config, plan, NULL, outcome);
     if (output.trace != NULL) artifact_close(output.trace, artifacts->trace);
@@ -132,7 +144,8 @@ static void save_artifacts(const struct sim_options *options, const struct plan 
     }
     recorder_end(&output.recorder, violated_invariant(outcome), outcome->failure);
     recorder_save(&output.recorder, options->shared.record_path, artifacts->recording);
-    recorder_close(&output.recorder, NULL);
+    err = recorder_close(&output.recorder, files->record_path);
+    return err != ERR_OK ? err : output.err;
 }
 
 /* Return true if the user's nodes failed before the plan began, in which case any smaller plan
@@ -178,7 +191,8 @@ static void print_outcome(const struct sim_options *options, const struct plan *
     snprintf(hash, sizeof(hash), "%016llx", U(outcome->hash));
     tap_yaml_text(tap, "hash", hash);
     for (uint32_t i = RUN_COUNT_COUNT; is_complete && i < COUNT_PRINTED; i++)
-        tap_yaml_number(tap, count_label(i), outcome->counts[i]);
+        if (run_summary_shows(i, outcome->counts[i]))
+            tap_yaml_number(tap, count_label(i), outcome->counts[i]);
     tap_yaml_end(tap);
     run_summary_comment(&outcome->summary, tap);
     if (outcome->end != PLAN_DONE) print_failure(outcome, tap);
@@ -191,7 +205,7 @@ static void print_harm(const struct sim_options *options, const struct plan *pla
                        const struct sim_outcome *failed, struct tap *tap)
 {
     if (failed->end != PLAN_UNSAFE || options->range.bug == NULL) return;
-    const struct sim_options rerun = { .range = options->range }; /* without --record */
+    const struct sim_options rerun = without_files(options);
     const struct runner_config config = { .bug = rerun.range.bug, .reports_only_harm = true };
     struct artifacts artifacts = { 0 };
     struct sim_outcome harm;
@@ -214,26 +228,41 @@ static uint64_t time_limit_deadline(const struct sim_options *options)
     return now_ns + MIN_OF(options->range.time_limit_ns, TIME_NEVER - now_ns);
 }
 
-/* Shrink the plan `text`. Then run the smallest plan to write its trace and its recording. */
-static void shrink_and_record(const struct sim_options *options, const char *text,
-                              const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap)
+/* Print the names of a failed seed's files. The command that opens the recording comes last. */
+static void print_files(const struct sim_options *options, const struct artifacts *artifacts,
+                        struct tap *tap)
 {
-    /* skip --record: that file already holds the original run */
-    const struct sim_options rerun = { .range = options->range };
-    struct runner_config config = { .bug = rerun.range.bug, .user_nodes = rerun.range.user_nodes };
+    const struct shared_options *files = &options->shared;
+    if (files->history_path != NULL) tap_comment(tap, "history: %s", files->history_path);
+    if (files->exports.lanes != NULL) tap_comment(tap, "lanes: %s", files->exports.lanes);
+    if (files->exports.html != NULL) tap_comment(tap, "web page: %s", files->exports.html);
+    if (files->exports.cast != NULL) tap_comment(tap, "asciicast: %s", files->exports.cast);
+    artifacts_print(artifacts, tap);
+}
+
+/* Shrink the plan `text`. Then run the smallest plan to write its files. */
+static err_t shrink_and_record(const struct sim_options *options, const char *text,
+                               const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap)
+{
+    struct runner_config config = { .bug = options->range.bug,
+                                    .user_nodes = options->range.user_nodes };
     struct artifacts artifacts = { 0 };
     struct sim_outcome outcome;
     struct parse_error error;
     struct plan plan;
     char *smallest = sim_shrink(&config, text, failed, until_ns, tap);
     CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
-    save_artifacts(&rerun, &plan, "smallest.plan", NULL, &artifacts, &outcome);
-    if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
-    else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
-    if (!sim_shrink_was_interrupted()) print_harm(options, &plan, "smallest.plan", &outcome, tap);
-    artifacts_print(&artifacts, tap);
+    err_t err = save_artifacts(options, &plan, "smallest.plan", NULL, &artifacts, &outcome);
+    if (err == ERR_OK) {
+        if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
+        else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
+        if (!sim_shrink_was_interrupted())
+            print_harm(options, &plan, "smallest.plan", &outcome, tap);
+        print_files(options, &artifacts, tap);
+    }
     plan_free(&plan);
     free(smallest);
+    return err;
 }
 
 /* ---- one plan ---- */
@@ -291,7 +320,8 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     if (outcome.end != PLAN_DONE && options->shrink && !failed_at_start(&outcome)) {
         char *text = plan_print(plan);
         CHECK(text != NULL);
-        shrink_and_record(options, text, &outcome, until_ns, tap);
+        const struct sim_options smallest = without_files(options); /* they hold the whole plan */
+        shrink_and_record(&smallest, text, &outcome, until_ns, tap);
         free(text);
     }
     *code = interpreter_exit_code(outcome.end);
@@ -303,45 +333,66 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
 
 /* ---- a range of seeds ---- */
 
-/* Rerun the first failed seed to write its trace and find a smaller plan. A seed that killed its
- * worker would also kill this process, so in that case only print the plan. */
-static void print_first_failure(const struct sim_options *options, const struct plan *plan,
-                                const char *path, const struct sim_failure *failure,
-                                uint64_t until_ns, struct tap *tap)
+/* If the user has asked for a file, say why it was not written. */
+static void print_nothing_saved(const struct sim_options *options, const char *reason,
+                                struct tap *tap)
 {
-    bool can_rerun = strcmp(failure->invariant, FAILURE_CRASH) != 0 &&
+    const char *option = single_plan_option(&options->shared);
+    if (option != NULL) tap_comment(tap, "%s: nothing was recorded, because %s", option, reason);
+}
+
+/* Rerun the plan `text` of a failed seed, and shrink it. The files that the user has asked for show
+ * the smallest plan. */
+static err_t rerun_seed(const struct sim_options *options, const char *text, const char *path,
+                        uint64_t until_ns, struct tap *tap)
+{
+    const struct sim_options first = options->no_shrink ? *options : without_files(options);
+    struct artifacts artifacts = { 0 };
+    struct sim_outcome outcome;
+    struct parse_error error;
+    struct plan plan;
+    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+    err_t err = save_artifacts(&first, &plan, path, NULL, &artifacts, &outcome);
+    plan_free(&plan);
+    if (err != ERR_OK) return err;
+    if (outcome.end == PLAN_DONE && options->range.user_nodes != NULL)
+        tap_comment(tap, "the seed passes with new processes. Either the node keeps state when it "
+                         "gets a new init message, or it is not deterministic; to find out more, "
+                         "add --twice");
+    if (options->no_shrink || outcome.end == PLAN_DONE) tap_comment(tap, "%s", text);
+    print_files(&first, &artifacts, tap);
+    if (options->no_shrink) return ERR_OK;
+    if (outcome.end != PLAN_DONE && !failed_at_start(&outcome))
+        return shrink_and_record(options, text, &outcome, until_ns, tap);
+    print_nothing_saved(options, "the plan cannot be shrunk; add --no-shrink", tap);
+    return ERR_OK;
+}
+
+/* Print the first failed seed and rerun it. A seed that killed its worker would also kill this
+ * process, so in that case only print the plan. */
+static err_t print_first_failure(const struct sim_options *options, const struct plan *plan,
+                                 const char *path, const struct sim_failure *failure,
+                                 uint64_t until_ns, struct tap *tap)
+{
+    /* a nondeterministic seed (W3) cannot be reproduced, and has already run twice */
+    bool is_random = strcmp(failure->invariant, FAILURE_W3) == 0;
+    bool can_rerun = !is_random && strcmp(failure->invariant, FAILURE_CRASH) != 0 &&
                      strcmp(failure->invariant, FAILURE_HANG) != 0;
     char reason[1100];
     tap_comment(tap, "seed %llu: %s", U(failure->seed),
                 failure_print(failure->invariant, failure->failure, reason, sizeof(reason)));
-    /* a nondeterministic seed (W3) cannot be reproduced, and has already run twice */
-    if (strcmp(failure->invariant, FAILURE_W3) == 0) return;
-    struct parse_error error;
-    struct sim_outcome outcome;
     struct plan seeded = { 0 };
-    struct artifacts artifacts = { 0 };
+    err_t err = ERR_OK;
     if (plan != NULL) seeded = *plan;
     seeded.seed = failure->seed;
     char *text =
         plan != NULL ? plan_print(&seeded) : sim_range_plan(&options->range, failure->seed);
     CHECK(text != NULL);
-    if (can_rerun) {
-        struct plan rerun;
-        CHECK(plan_parse(text, strlen(text), &rerun, &error) == ERR_OK);
-        save_artifacts(options, &rerun, path, NULL, &artifacts, &outcome);
-        plan_free(&rerun);
-        artifacts_print(&artifacts, tap);
-        if (outcome.end == PLAN_DONE && options->range.user_nodes != NULL)
-            tap_comment(tap, "the seed passes with new processes. Either the node keeps state when "
-                             "it gets a new init message, or it is not deterministic; to find "
-                             "out more, add --twice");
-        if (options->no_shrink || outcome.end == PLAN_DONE) tap_comment(tap, "%s", text);
-        else if (!failed_at_start(&outcome))
-            shrink_and_record(options, text, &outcome, until_ns, tap);
-    } else {
-        tap_comment(tap, "%s", text);
-    }
+    if (can_rerun) err = rerun_seed(options, text, path, until_ns, tap);
+    else if (!is_random) tap_comment(tap, "%s", text);
+    if (!can_rerun) print_nothing_saved(options, "this seed cannot be repeated", tap);
     free(text);
+    return err;
 }
 
 /* Print the test point for a range. If --for stopped the range early, say how many seeds ran, so as
@@ -374,9 +425,11 @@ bool sim_run_seeds(const struct sim_options *options, const char *title, const s
      * interrupted */
     err_t err = options->json_path != NULL ? sim_result_write(&result, options->json_path) : ERR_OK;
     print_range(&result, title, tap);
-    if (result.failure_count > 0)
-        print_first_failure(options, plan, plan != NULL ? title : NULL, &result.failures[0],
-                            until_ns, tap);
+    if (result.failure_count > 0) {
+        err_t file_err = print_first_failure(options, plan, plan != NULL ? title : NULL,
+                                             &result.failures[0], until_ns, tap);
+        if (err == ERR_OK) err = file_err;
+    } else print_nothing_saved(options, "no seed failed", tap);
     if (err != ERR_OK) *code = MAX_OF(*code, EXIT_INPUT);
     sim_result_free(&result);
     return err == ERR_OK;

@@ -6,6 +6,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 /* The lanes mark the rows that explain a violation, and keep them on a small screen. */
 static const struct proof_row {
@@ -248,8 +249,27 @@ static void failed_seed_reports_its_harm(void **state)
     struct output output = RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting",
                                "plans/bugs/commit-by-counting.plan");
     assert_contains(output.out, "\n# harm, if the run continues: ");
-    assert_contains(RUN("sim", "--seeds", "1..1", "--record", sandbox_path("a.rec")).err,
-                    "always records the first seed that fails");
+}
+
+static void range_of_seeds_records_its_smallest_plan(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec"), *page = sandbox_path("a.html");
+    const char *plan = sandbox_file("a.plan", "cluster 3\nwait leader\nskew +1% on 3\nkill 1 2\n"
+                                              "wait 1s\nexpect leader within 1s\n");
+    char last_line[512];
+    struct output output = RUN("sim", "--seeds", "1..1", "--record", path);
+    assert_contains(output.out, "\n# --record: nothing was recorded, because no seed failed\n");
+    assert_null(strstr(output.out, "dropped_full: 0"));
+    assert_int_not_equal(access(path, F_OK), 0);
+    snprintf(last_line, sizeof(last_line), "# recording: ringside play %s\n", path);
+    output = RUN("sim", "--seeds", "1..3", "--record", path, "--html", page, plan);
+    assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
+    assert_int_equal(access(page, F_OK), 0);
+    assert_null(strstr(RUN("play", path, "--lanes", "-").out, "skew"));
+    output = RUN("sim", "--seeds", "1..3", "--no-shrink", "--record", path, plan);
+    assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
+    assert_contains(RUN("play", path, "--lanes", "-").out, "skew");
 }
 
 int main(void)
@@ -265,6 +285,7 @@ int main(void)
         IN_SANDBOX_FAILED(failed_plan_shows_why_the_leader_stepped_down),
         IN_SANDBOX_FAILED(steps_of_a_stale_read_name_the_fault_and_the_stale_leader),
         IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
+        IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),
         IN_SANDBOX_FAILED(exports_mark_the_proof),
     };
     GROUP_TESTS(fixed);

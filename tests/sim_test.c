@@ -475,7 +475,7 @@ static const struct bad_row {
     { { "sim", "--seeds", "5..6", "--shard", "3/3" }, "--shard 3/3: there are only 2 seeds" },
     { { "sim", "--seeds", "1..9", "--for", "1us" }, "no seed was run" },
     { { "sim", "--seeds", "1..9", "--bug", "none-such" }, "unknown bug" },
-    { { "sim", "--seeds", "1..9", "--history", "x" }, "single plan" },
+    { { "sim", "--history", "x", "a", "b" }, "single plan" },
     { { "sim", "--merge" }, "expects files" },
     { { "sim", "--merge", "/nowhere.json" },
       "sim: unable to open /nowhere.json: No such file or directory" },

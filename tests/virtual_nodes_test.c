@@ -119,7 +119,7 @@ static void nodes_can_use_snapshots(void **state)
     UNUSED(state);
     struct output output = RUN("sim", "--node", "tests/nodes/snapshots.py", "--seeds", "1..20");
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
-    if (strstr(output.out, "\n  snapshots_installed: 0\n") != NULL) fail_msg("%s", output.out);
+    assert_true(summary_number(output.out, "snapshots_installed") > 0);
 }
 
 /* Each node is killed during a turn. Its log must keep everything the node had stored. */

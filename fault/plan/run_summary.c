@@ -5,6 +5,8 @@
 #include <string.h>
 
 static const char *const labels[] = { RUN_COUNT_LIST(ROW_VALUE) };
+static const enum run_count main_counts[] = { COUNT_COMMITS, COUNT_ELECTIONS, COUNT_KILLS,
+                                              COUNT_LINK_CHANGES };
 
 static int compare_latencies(const void *left, const void *right)
 {
@@ -71,10 +73,15 @@ static void write_text(const char *key, const char *text, struct tap *tap)
     if (text != NULL && text[0] != '\0') tap_yaml_text(tap, key, text);
 }
 
+bool run_summary_shows(uint32_t counter, uint64_t value)
+{
+    for (size_t i = 0; i < COUNT(main_counts); i++)
+        if (counter == main_counts[i]) return true;
+    return value != 0;
+}
+
 void run_summary_main_counts(const uint64_t *counts, struct tap *tap)
 {
-    static const enum run_count main_counts[] = { COUNT_COMMITS, COUNT_ELECTIONS, COUNT_KILLS,
-                                                  COUNT_LINK_CHANGES };
     for (size_t i = 0; i < COUNT(main_counts); i++)
         tap_yaml_number(tap, labels[main_counts[i]], counts[main_counts[i]]);
     tap_yaml_text(tap, "more_counters", "pipe the output, for example to less");
@@ -98,7 +105,8 @@ bool run_summary_yaml(const struct run_fields *fields, struct tap *tap)
         return false;
     }
     for (uint32_t i = 0; i < RUN_COUNT_COUNT; i++)
-        tap_yaml_number(tap, labels[i], fields->counts[i]);
+        if (run_summary_shows(i, fields->counts[i]))
+            tap_yaml_number(tap, labels[i], fields->counts[i]);
     write_latency(summary, "latency_p50_us", summary->p50_ns, tap);
     write_latency(summary, "latency_p99_us", summary->p99_ns, tap);
     write_latency(summary, "latency_max_us", summary->max_ns, tap);

@@ -89,5 +89,8 @@ bool run_summary_yaml(const struct run_fields *fields, struct tap *tap);
 void run_summary_main_counts(const uint64_t *counts, struct tap *tap);
 /* Write a comment for each line of the plan that had no effect. */
 void run_summary_comment(const struct run_summary *summary, struct tap *tap);
+/* Return true if a counter is printed to files and pipes. Of the counters that are 0, only the four
+ * main ones are printed, because the others would hide the verdict. */
+bool run_summary_shows(uint32_t counter, uint64_t value);
 
 #endif

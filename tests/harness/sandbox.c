@@ -1,6 +1,7 @@
 /* tests/harness/sandbox.c - directories, child processes and adopted orphans (SD1..SD3). */
 #include "tests/harness/sandbox.h"
 #include "base/process_stat.h"
+#include "sim/runner.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
 
@@ -363,6 +364,8 @@ long long summary_number(const char *out, const char *key)
 {
     char label[64];
     snprintf(label, sizeof(label), "\n  %s: ", key);
+    for (uint32_t i = 0; i < COUNT_PRINTED; i++) /* counters that are 0 are not printed */
+        if (strcmp(key, count_label(i)) == 0 && strstr(out, label) == NULL) return 0;
     return atoll(value_after(out, label));
 }
 
