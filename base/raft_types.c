@@ -52,8 +52,9 @@ const struct failure_kind *failure_find(const char *name)
 const char *failure_print(const char *name, const char *how, char *text, size_t size)
 {
     const struct failure_kind *kind = failure_find(name);
-    /* for these two kinds, `how` already names the failed check */
-    if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, "LZ") == 0)
+    /* in these cases, `how` already names the failed check */
+    if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, "LZ") == 0 ||
+        (strcmp(kind->name, FAILURE_CHECK) == 0 && strstr(how, kind->title) != NULL))
         snprintf(text, size, "%s", how);
     else snprintf(text, size, "%s: %s: %s", kind->name, kind->title, how);
     return text;

@@ -70,7 +70,7 @@ enum topic topic_find(const char *name);
     X(VOTE_REJECTED_VOTED, VOTE,                                                                   \
       "rejects vote request from {other}: already voted for {a} (term {term})")                    \
     X(VOTE_REJECTED_LOG, VOTE,                                                                     \
-      "rejects vote request from {other}: {other}'s log is behind (it ends at index {b}, "         \
+      "rejects vote request from {other}{behind} (it ends at index {b}, "                          \
       "term {a}; this log at index {d}, term {c})")                                                \
     X(VOTE_COUNTED, VOTE, "receives {vote} (has {a.votes}, needs {b})")                            \
     X(VOTE_LATE, VOTE, "receives vote from {other} after winning the election")                    \
@@ -78,7 +78,7 @@ enum topic topic_find(const char *name);
     X(VOTE_STALE, VOTE, "ignores vote from {other}: stale term {a}, current term is {term}")       \
     X(APPENDED, APPEND, "appends {entries} from leader {other}")                                   \
     X(PROPOSED, APPEND, "appends {entries} from {clients}")                                        \
-    X(TRUNCATED, APPEND, "deletes {entries}: conflict with leader {other}")                        \
+    X(TRUNCATED, APPEND, "deletes {entries}: {conflict}")                                          \
     X(APPEND_REJECTED_TERM, APPEND,                                                                \
       "rejects append request from {other}: stale term {a}, current term is {term}")               \
     X(APPEND_REJECTED_SHORT, APPEND,                                                               \
@@ -164,7 +164,8 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   APPENDED       one event for each term among the entries
  *   RULE           see base/link_rule.h
  *   TIMER_RESET    cluster times of the next timeout and of the reset
- *   TRUNCATED      entry_term: term of the first deleted entry, or 0 if that is unknown
+ *   TRUNCATED      entry_term: term of the first deleted entry, or 0 if that is unknown. other: the
+ *                  leader that asked for the deletion, or the peer itself
  *   COMMITTED      holders: peers that are known to have the entry; index_term: its term
  *   LINKS_CHANGED  other: the peer that `leader` or another word stands for, or 0
  *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a

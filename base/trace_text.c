@@ -66,6 +66,13 @@ static bool out_text_placeholder(struct out *out, const struct trace_event *even
         /* users' nodes do not report how many votes they have */
     } else if (strcmp(name, "votes") == 0) {
         if (event->a > 0) out_add(out, ": %llu of %llu votes suffice", U(event->a), U(event->b));
+    } else if (strcmp(name, "conflict") == 0) {
+        if (event->other == event->self) out_add(out, "no other peer asked for this");
+        else out_add(out, "conflict with leader %u", event->other);
+    } else if (strcmp(name, "behind") == 0) { /* a peer with a bug can reject a newer log */
+        bool is_newer = event->a != event->c ? event->a > event->c : event->b > event->d;
+        out_add(out, is_newer ? ", although %u's log is newer" : ": %u's log is behind",
+                event->other);
     } else if (strcmp(name, "stored_vote") == 0) {
         out_add(out, event->other != PEER_NONE ? "a vote for %u" : "no vote", event->other);
     } else if (strcmp(name, "problem") == 0) {

@@ -250,7 +250,7 @@ static uint64_t record_failure(void *state, const char *invariant, uint32_t line
     /* the trace already contains an event for the violation */
     if (live->supervisor->violated) return live->supervisor->violated_ns;
     cluster->page.violations += unsafe;
-    snprintf(cluster->page.first_violation, sizeof(cluster->page.first_violation), "%s: %.240s",
+    snprintf(cluster->page.first_violation, sizeof(cluster->page.first_violation), "%s: %s",
              invariant, reason);
     cluster_publish_page(cluster);
     struct trace_event event = unsafe ? live->checker.violation : plan_failed_event(line, reason);

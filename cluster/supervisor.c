@@ -26,8 +26,8 @@ static void publish_violation(struct supervisor *supervisor)
 {
     const struct violation *violation = &supervisor->violation;
     struct cluster_page *page = &supervisor->cluster->page;
-    snprintf(page->first_violation, sizeof(page->first_violation), "%s: %.240s",
-             violation->invariant, violation->text);
+    snprintf(page->first_violation, sizeof(page->first_violation), "%s: %s", violation->invariant,
+             violation->text);
     cluster_publish_page(supervisor->cluster);
 }
 

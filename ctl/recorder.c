@@ -215,7 +215,7 @@ static void insert_operations(struct recorder *recorder)
 
 void recorder_end(struct recorder *recorder, const char *invariant, const char *description)
 {
-    char sentence[2 * VIOLATION_TEXT]; /* the recording marks where it cuts off a long text */
+    char sentence[VIOLATION_TEXT];
     flush_batch(recorder);
     if (recorder->reader != NULL) {
         recorder_read(recorder, real_now_ns());

@@ -5,7 +5,7 @@
 
 #include "base/base.h"
 
-#define VIOLATION_TEXT 256
+#define VIOLATION_TEXT 1056 /* the name of a rule, and the 1024 bytes of a failure */
 struct cluster_page {
     uint64_t violations; /* number of safety violations so far */
     uint64_t checked;    /* number of trace events that the safety checker has read */

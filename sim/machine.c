@@ -312,7 +312,12 @@ static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
 {
     struct world *world = machine->world;
     uint64_t random = rng_next(&world->rng);
-    if (world->user_nodes == NULL) return peer_turn(&machine->peer, local_ns, random);
+    if (world->user_nodes == NULL) {
+        world->running = machine->id; /* stays set if a CHECK fails */
+        uint64_t next_ns = peer_turn(&machine->peer, local_ns, random);
+        world->running = 0;
+        return next_ns;
+    }
     bool was_leader = machine->peer.raft.role == LEADER;
     uint64_t due_ns = virtual_nodes_turn(world->user_nodes, &machine->peer, local_ns);
     machine->depositions += was_leader && machine->peer.raft.role != LEADER;

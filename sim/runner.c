@@ -82,7 +82,7 @@ static struct { /* static, because longjmp() makes local variables undefined */
 } run;
 
 /* A CHECK in the core can fail before the oracle has had a chance to detect a violated invariant.
- * In that case, report the violation instead of the failed CHECK. */
+ * In that case, report the violation instead of the failed CHECK. Otherwise, name the peer. */
 static void prefer_violation_to_check(struct sim_outcome *outcome)
 {
     char check[512];
@@ -91,8 +91,11 @@ static void prefer_violation_to_check(struct sim_outcome *outcome)
         const struct machine *machine = &run.world.machines[id];
         if (machine->up) oracle_check_commits(oracle, &machine->peer, machine->commit_seen);
     }
-    if (oracle->violated == NULL) return;
     snprintf(check, sizeof(check), "%.500s", outcome->failure);
+    if (run.world.running != 0)
+        snprintf(outcome->failure, sizeof(outcome->failure), "peer %u stopped: %s",
+                 run.world.running, check);
+    if (oracle->violated == NULL) return;
     snprintf(outcome->invariant, sizeof(outcome->invariant), "%s", oracle->violated);
     outcome->subject[0] = '\0';
     snprintf(outcome->failure, sizeof(outcome->failure), "%s (%.400s)", oracle->text, check);

@@ -292,6 +292,7 @@ static uint64_t record_failure(void *state, const char *invariant, uint32_t line
     if (strcmp(invariant, "LZ") == 0) event = backend->wrong_answer;
     else if (strcmp(invariant, FAILURE_LV) != 0)
         event = (struct trace_event){ .kind = TRACE_UNSAFE, .a = invariant_encode(invariant) };
+    if (strcmp(invariant, FAILURE_CHECK) == 0) event.other = (uint8_t)backend->world->running;
     trace(backend, &event);
     return backend->world->now_ns;
 }

@@ -31,6 +31,7 @@ struct world {
     /* a user's program that runs instead of Ringside's own node (`--node`), or NULL */
     struct virtual_nodes *user_nodes;
     uint32_t peers;
+    uint32_t running; /* the peer that is taking a turn, or 0 */
     uint64_t now_ns;
     /* maximum time between the arrival of a packet and the turn that receives it */
     uint64_t lag_ns;

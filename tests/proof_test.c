@@ -2,6 +2,7 @@
 #include "base/text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "viz/model/proof_search.h"
 #include "viz/model/proof_steps.h"
 
 #include <stdio.h>
@@ -24,7 +25,7 @@ static const struct proof_row {
       { "1 appends entry 1 from a client: put x 6", "1 commits up to 1", "2 deletes entry 1" } },
     { "the proof of a wrong match_index shows the acknowledgment",
       "ack-own-last",
-      { " ack up to " } },
+      { "1 > 3 heartbeat", " ack up to " } },
     { "the proof of a skipped entry shows the request that skipped it",
       "skip-large-entry",
       { "3 > 2 append 38..40" } },
@@ -80,11 +81,67 @@ static void proof_marks_the_ack_that_was_counted(void **state)
     assert_null(strstr(text, "▌2 > 1 no match"));
 }
 
+/* These bugs have no plan of their own. The plans are the smallest ones of failing seeds. */
+static const struct seed_row {
+    const char *name, *bug, *plan, *rows[3];
+} seed_rows[] = {
+    { "the proof says that a rejected log was newer",
+      "both-must-be-newer",
+      "cluster 5 seed 1332 preset fast\nload put 5/s keys 1 clients 8\nat 289ms isolate minority\n"
+      "at 466ms isolate random\nat 467ms kill leader after-write\nat 581ms heal\n"
+      "fail-disk eio on 5\nexpect leader within 15s\n",
+      { "▌3 rejects vote request from 1, although 1's log is newer" } },
+    { "the proof of a failed check shows the state of the peer and its late message",
+      "append-deleted-again",
+      "cluster 5 seed 296 preset lab log-limit 315\nload put 30/s keys 1 clients 8\n"
+      "at 24ms kill minority before-send\nat 46ms drop 7% dup 2% reorder 30% on all\n"
+      "at 269ms kill minority\nat 393ms restart all\nat 1.037s\n",
+      { "▌4 > 1 append 30", "▌1 deletes log entries up to 29", "▌4 > 1 append 28" } },
+    { "the proof of a stuck follower shows that it repeats a snapshot",
+      "old-snapshot-installed",
+      "cluster 3 seed 482 preset fast log-limit 3679\nload put+get 200/s keys 1 clients 8\n"
+      "at 2.911s drop 6% dup 6% on all\nat 3.272s partition 1 | rest\nat 3.661s timeout random\n"
+      "at 7.8s heal\nat 7.8s drop 6% delay 0s..1ms dup 6% on all\nisolate 3\nput last word\n",
+      { "▌1 installs a snapshot up to entry 1470", "▌2 sends a snapshot to 1",
+        "▌1 installs a snapshot up to entry 1470" } },
+};
+
+static void proof_of_a_seed_is_marked(void **state)
+{
+    const struct seed_row *row = *state;
+    const char *text = lanes_of(row->bug, sandbox_file("a.plan", row->plan));
+    for (size_t i = 0; i < COUNT(row->rows) && row->rows[i] != NULL; i++) {
+        text = strstr(text + 1, row->rows[i]);
+        if (text == NULL) fail_msg("missing: %s", row->rows[i]);
+    }
+}
+
+static void header_is_unsafe_from_the_ignored_rule_on(void **state)
+{
+    UNUSED(state);
+    struct recording *recording;
+    struct proof proof;
+    bool is_truncated;
+    char at[24];
+    struct output output =
+        RUN("sim", "--bug", "commit-by-counting", "plans/bugs/commit-by-counting.plan");
+    const char *harm = value_after(output.out, " of the harm: ringside play ");
+    assert_int_equal(recording_load(harm, &recording, &is_truncated), ERR_OK);
+    proof_of_recording(recording, &proof);
+    recording_free(recording);
+    snprintf(at, sizeof(at), "%llu", U(proof.ignored_at - 1));
+    assert_contains(RUN("play", harm, "--dump", "--at", at).out, " safe · ");
+    snprintf(at, sizeof(at), "%llu", U(proof.ignored_at));
+    assert_contains(RUN("play", harm, "--dump", "--at", at).out, " UNSAFE: early commit ");
+    assert_contains(RUN("play", harm, "--dump").out, " UNSAFE: peers diverge ");
+}
+
 static void proof_blames_no_request_for_a_rollback(void **state)
 {
     UNUSED(state);
     const char *text = lanes_of("rollback-on-step-down", "plans/bugs/rollback-on-step-down.plan");
     assert_contains(text, "▌2 steps down");
+    assert_contains(text, "▌2 deletes entry 1: no other peer asked for this");
     assert_null(strstr(text, "▌1 > 2 append"));
 }
 
@@ -131,8 +188,10 @@ static void exports_mark_the_proof(void **state)
     const char *text = RUN("play", path, "--lanes", "-", "--from", "2.9s").out;
     assert_contains(text, "▌2 votes for 1 in term 3");
     assert_contains(text, "▌ marks the proof of ES: ");
-    assert_contains(RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "3.4s").out,
-                    "<title>proof of the failure</title>");
+    text = RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "3.4s").out;
+    assert_contains(text, "<title>proof of the failure</title>");
+    assert_contains(text, " --bug stale-vote-reply stale-vote-reply.plan</text>");
+    assert_contains(text, ">UNSAFE: invalid leader (rule ES: ");
 }
 
 static void small_screen_explains_logs_that_differ(void **state)
@@ -144,6 +203,7 @@ static void small_screen_explains_logs_that_differ(void **state)
                                "put a b\nexpect logs equal within 2s\n"));
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, "plan line 3: partition 1 2 | rest");
+    assert_contains(frame, "\n PLAN FAILED at line 6: expect logs equal within 2s\n");
     assert_contains(frame, "the logs of peers 1 2 end at index ");
 }
 
@@ -208,7 +268,8 @@ static void steps_explain_a_failed_plan_or_check(void **state)
     assert_steps(path, (const char *[]){ "Plan line 4: kill 1.",
                                          "The plan fails at line 5: expect leader", NULL });
     RUN("sim", "--bug", "apply-all", "--record", path, plan);
-    assert_steps(path, (const char *[]){ "receives a message from", "CHECK failed", NULL });
+    assert_steps(path, (const char *[]){ "becomes candidate", "receives a message from",
+                                         " stopped: internal error", NULL });
 }
 
 static void failed_plan_shows_why_the_leader_stepped_down(void **state)
@@ -255,19 +316,20 @@ static void range_of_seeds_records_its_smallest_plan(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec"), *page = sandbox_path("a.html");
-    const char *plan = sandbox_file("a.plan", "cluster 3\nwait leader\nskew +1% on 3\nkill 1 2\n"
-                                              "wait 1s\nexpect leader within 1s\n");
+    const char *plan = sandbox_file("a.plan", "cluster 3\nat 0s skew +1% on 3\nput a b\n");
     char last_line[512];
     struct output output = RUN("sim", "--seeds", "1..1", "--record", path);
     assert_contains(output.out, "\n# --record: nothing was recorded, because no seed failed\n");
     assert_null(strstr(output.out, "dropped_full: 0"));
     assert_int_not_equal(access(path, F_OK), 0);
     snprintf(last_line, sizeof(last_line), "# recording: ringside play %s\n", path);
-    output = RUN("sim", "--seeds", "1..3", "--record", path, "--html", page, plan);
+    output =
+        RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--record", path, "--html", page, plan);
     assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
     assert_int_equal(access(page, F_OK), 0);
     assert_null(strstr(RUN("play", path, "--lanes", "-").out, "skew"));
-    output = RUN("sim", "--seeds", "1..3", "--no-shrink", "--record", path, plan);
+    output =
+        RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--no-shrink", "--record", path, plan);
     assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
     assert_contains(RUN("play", path, "--lanes", "-").out, "skew");
 }
@@ -286,10 +348,13 @@ int main(void)
         IN_SANDBOX_FAILED(steps_of_a_stale_read_name_the_fault_and_the_stale_leader),
         IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
         IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),
+        IN_SANDBOX_FAILED(header_is_unsafe_from_the_ignored_rule_on),
         IN_SANDBOX_FAILED(exports_mark_the_proof),
     };
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(proof_rows, name, lanes_keep_the_proof, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(seed_rows, name, proof_of_a_seed_is_marked, sandbox_setup,
+                    sandbox_teardown_failed);
     GROUP_ROWS_WITH(cause_rows, name, failed_write_states_its_cause, sandbox_setup,
                     sandbox_teardown_failed);
     return group_run("proof");

@@ -95,7 +95,7 @@ static const struct failure_row {
       "sim",
       "apply-all",
       "cluster 3 seed 1\nload put 10/s\nwait 1s\n",
-      "PLAN FAILED: internal error",
+      " stopped: internal error",
       { "plan line 2: load put 10/s" } },
 };
 

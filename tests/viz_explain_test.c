@@ -194,19 +194,27 @@ static void first_lesson_counts_the_lessons(void **state)
     assert_non_null(strstr(lessons[0].parts[0].plan, text));
 }
 
-static void long_failure_text_shows_where_it_is_cut_off(void **state)
+static void file_keeps_the_whole_failure_text(void **state)
 {
     UNUSED(state);
-    struct recording *recording = recording_new(&(struct recording_header){ .peers = 3 }, 0, 0);
-    const char *stored = recording_get_header(recording)->violation;
-    char text[2 * VIOLATION_TEXT];
-    snprintf(text, sizeof(text), "%200s; the logs of peers 3 4 %100s", "first", "end");
-    recording_set_violation(recording, text);
-    assert_string_equal(strstr(stored, "first"), "first; ...");
-    snprintf(text, sizeof(text), "%300s", "no clauses");
-    recording_set_violation(recording, text);
-    assert_string_equal(stored + VIOLATION_TEXT - sizeof("..."), "...");
-    recording_free(recording);
+    static const int lengths[] = { 4, 255, 256, VIOLATION_TEXT - 1 };
+    for (size_t i = 0; i < COUNT(lengths); i++) {
+        struct recording *saved = recording_new(&(struct recording_header){ .peers = 3 }, 0, 0);
+        struct recording *loaded;
+        char text[VIOLATION_TEXT], *bytes;
+        size_t size;
+        bool is_truncated;
+        snprintf(text, sizeof(text), "%*s", lengths[i], "end");
+        recording_set_violation(saved, text);
+        FILE *file = open_memstream(&bytes, &size);
+        assert_true(recording_write(saved, file));
+        fclose(file);
+        assert_int_equal(recording_read(bytes, size, &loaded, &is_truncated), ERR_OK);
+        assert_string_equal(recording_get_header(loaded)->violation, text);
+        recording_free(saved);
+        recording_free(loaded);
+        free(bytes);
+    }
 }
 
 int main(void)
@@ -214,7 +222,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(election_steps_give_reasons),
         cmocka_unit_test(lost_write_is_explained),
-        cmocka_unit_test(long_failure_text_shows_where_it_is_cut_off),
+        cmocka_unit_test(file_keeps_the_whole_failure_text),
         cmocka_unit_test(win_outranks_a_late_candidacy),
         cmocka_unit_test(latest_event_offers_the_replay),
         cmocka_unit_test(replies_describe_the_effect),

@@ -133,6 +133,20 @@ static void messages_and_their_latency_are_counted(void **state)
     assert_int_equal(numbers.delivery_buckets[1][2][0], 0);
 }
 
+static void recent_traffic_forgets_old_losses(void **state)
+{
+    UNUSED(state);
+    send(100, TRACE_SENT, 0);
+    send(100, TRACE_LOST_LOSS, 0);
+    send(1100, TRACE_SENT, 0);
+    assert_int_equal(numbers_recent_traffic(&numbers, 1, 2, 1100 * NS_PER_MS).lost, 1);
+    assert_int_equal(numbers_recent_traffic(&numbers, 2, 1, 1100 * NS_PER_MS).lost, 0);
+    send(2100, TRACE_SENT, 0);
+    assert_int_equal(numbers_recent_traffic(&numbers, 1, 2, 2100 * NS_PER_MS).lost, 0);
+    assert_int_equal(numbers_recent_traffic(&numbers, 1, 2, 2100 * NS_PER_MS).sent, 2);
+    assert_int_equal(numbers_recent_traffic(&numbers, 1, 2, 9000 * NS_PER_MS).sent, 0);
+}
+
 static void messages_to_a_dead_peer_are_counted_as_lost(void **state)
 {
     UNUSED(state);
@@ -268,6 +282,7 @@ int main(void)
         cmocka_unit_test_setup(election_times_are_measured, begin),
         cmocka_unit_test_setup(commit_times_are_measured, begin),
         cmocka_unit_test_setup(messages_and_their_latency_are_counted, begin),
+        cmocka_unit_test_setup(recent_traffic_forgets_old_losses, begin),
         cmocka_unit_test_setup(messages_to_a_dead_peer_are_counted_as_lost, begin),
         cmocka_unit_test_setup(recommended_timeouts_are_shown, begin),
         cmocka_unit_test_setup(advice_is_stable_while_a_link_is_faulty, begin),

@@ -89,6 +89,11 @@ static void leader_cut_off(struct cluster_state *state)
     for (uint32_t id = 3; id <= 5; id++) set_cut(state, 2, id);
 }
 
+static void leader_cannot_send(struct cluster_state *state)
+{
+    for (uint32_t id = 1; id <= 5; id++) state->link[2][id].rule.cut = id != 2;
+}
+
 static void leader_cut_off_in_old_term(struct cluster_state *state)
 {
     leader_cut_off(state);
@@ -192,7 +197,9 @@ static const struct summary_row {
       "No leader for 0.3 s. Peers 1 and 3 ask for votes in term 12. Peer 2 is dead.", 3,
       "candidate" },
     { "links that are cut in one direction", cannot_receive,
-      "Peer 2 leads term 4. Peer 5 can send, but not receive.", 5, "follower" },
+      "Peer 2 leads term 4. Peer 5 cannot receive.", 5, "follower" },
+    { "a leader whose links are cut in one direction", leader_cannot_send,
+      "Peer 2 leads term 4, but cannot send.", 2, "leader (cut)" },
     { "a leader that is cut off", leader_cut_off, "Peer 2 leads term 4, but is cut off.", 2,
       "leader (cut)" },
     { "a leader that is cut off, and a newer term", leader_cut_off_in_old_term,

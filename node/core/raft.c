@@ -96,7 +96,7 @@ void become_follower(struct raft *raft, struct update *update, uint64_t term, ui
     if (was_leader) {
         raft_trace(raft, update, TRACE_STEPPED_DOWN, caused_by)->old_term = old_term;
         uint64_t kept = raft->config.rules->last_kept_index(raft);
-        if (kept < raft->log.last_index) truncate_log(raft, update, kept + 1, caused_by);
+        if (kept < raft->log.last_index) truncate_log(raft, update, kept + 1, raft->config.self);
     }
     if (raft->role != FOLLOWER) {
         raft->role = FOLLOWER;

@@ -34,6 +34,8 @@ static void text_row(struct chart *chart, const struct space_time_row *row)
         put_utf8(chart->file,
                  cells[x].glyph == GLYPH_COUNT ? L' ' : glyph_char(&theme, cells[x].glyph));
     space_time_text(row, text, sizeof(text));
+    if (is_proof)
+        space_time_add_fields(&(struct out){ text, sizeof(text), strlen(text) }, &row->event);
     put_utf8(chart->file, is_proof ? glyph_char(&theme, GLYPH_PROOF) : L' ');
     fprintf(chart->file, "%s\n", text);
 }
@@ -199,11 +201,24 @@ void chart_event(struct chart *chart, const struct trace_event *event)
     if (row != NULL && row->position == position) chart->format->event(chart, event, new_row);
 }
 
+/* The title is the command that repeats the run, or else the name of the cluster. */
+static void write_title(struct chart *chart, const struct recording *recording)
+{
+    const char *command = recording_reproducer(recording);
+    const struct recording_header *header = recording_get_header(recording);
+    struct out out = { chart->title, sizeof(chart->title), 0 };
+    if (command[0] != '\0') out_add(&out, "%.*s", (int)strcspn(command, "\n"), command);
+    else
+        out_add(&out, "Cluster %s%s%s", header->name, header->bug[0] != '\0' ? ", bug " : "",
+                header->bug);
+}
+
 void chart_recording(struct chart *chart, const struct recording *recording)
 {
     struct trace_event event;
     chart->events = recording_first(recording);
     proof_of_recording(recording, &chart->proof);
+    if (chart->path[0] != '\0') write_title(chart, recording);
     snprintf(chart->violation, sizeof(chart->violation), "%s",
              recording_get_header(recording)->violation);
     for (uint64_t position = recording_first(recording); position < recording_end(recording);

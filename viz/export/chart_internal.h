@@ -36,6 +36,7 @@ struct chart {
     /* The failure and its proof are empty if the chart is written while the cluster runs. */
     struct proof proof;
     char violation[VIOLATION_TEXT];
+    char title[256]; /* only for `svg`: the heading, or "" if a web page has its own */
     /* only for `chrome`: `written` is the number of events written so far */
     uint64_t events, sends, written;
     bool failed; /* a write to a temporary file has failed */

@@ -173,22 +173,64 @@ static bool append_file(FILE *from, FILE *to)
     return ok;
 }
 
+/* Write `text` in rows of the drawing's width, starting at *y, and advance *y. If `file` is NULL,
+ * only advance *y. */
+static void put_paragraph(FILE *file, const char *attributes, const char *text, int width, int *y)
+{
+    enum { CHARACTER_WIDTH = 8 };
+    for (int length; *text != '\0'; *y += ROW) {
+        char row[VIOLATION_TEXT];
+        const char *start = text_wrap_next(&text, (size_t)(width / CHARACTER_WIDTH), &length);
+        if (file == NULL) continue;
+        snprintf(row, sizeof(row), "%.*s", length, start);
+        fprintf(file, "<text %s x=\"8\" y=\"%d\">", attributes, *y + ROW);
+        put_escaped(file, row);
+        fputs("</text>\n", file);
+    }
+}
+
+/* Write the title and the verdict on the whole run, unless `file` is NULL. Return their height. */
+static int put_heading(FILE *file, const struct chart *chart, int width)
+{
+    const struct failure_kind *kind = failure_find(chart->violation);
+    const char *colon = strstr(chart->violation, ": ");
+    char verdict[256] = "PLAN FAILED";
+    int y = 0;
+    if (chart->title[0] == '\0') return 0;
+    if (strcmp(kind->name, FAILURE_LV) != 0)
+        snprintf(verdict, sizeof(verdict), "UNSAFE: %s (rule %s: %s)", kind->title, kind->name,
+                 kind->text);
+    put_paragraph(file, "font-weight=\"bold\"", chart->title, width, &y);
+    if (colon == NULL)
+        put_paragraph(file, "class=\"quiet\"", "No failure was recorded.", width, &y);
+    else {
+        put_paragraph(file, "class=\"bad\" font-weight=\"bold\"", verdict, width, &y);
+        put_paragraph(file, "class=\"plain\"", colon + 2, width, &y);
+    }
+    if (chart->proof.count > 0)
+        put_paragraph(file, "class=\"quiet\"", "The shaded rows led to the failure.", width, &y);
+    return y + ROW / 2;
+}
+
 static void end(struct chart *chart)
 {
     int width = lane_x(chart, chart->state.peers + 1) + TEXT_WIDTH;
+    int top = put_heading(NULL, chart, width);
     if (chart->space_time.rows > 0) draw_text(chart, chart_row(chart, 0), chart->space_time.rows);
     for (uint32_t id = 1; id <= chart->state.peers; id++) end_lane(chart, id);
     fprintf(chart->file,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%llu\">\n<title>",
-            width, (unsigned long long)row_y(chart->space_time.rows + 2));
+            width, U(row_y(chart->space_time.rows + 2) + (uint64_t)top));
     put_escaped(chart->file, chart->state.name);
     fprintf(chart->file, "</title>\n%s", style);
+    put_heading(chart->file, chart, width);
+    if (top > 0) fprintf(chart->file, "<g transform=\"translate(0 %d)\">\n", top);
     for (uint32_t id = 1; id <= chart->state.peers; id++)
         fprintf(chart->file, "<text class=\"h\" x=\"%d\" y=\"24\">%u</text>\n", lane_x(chart, id),
                 id);
     bool ok = append_file(chart->lines, chart->file);
     ok = append_file(chart->body, chart->file) && ok;
-    fputs("</svg>\n", chart->file);
+    fputs(top > 0 ? "</g></svg>\n" : "</svg>\n", chart->file);
     chart->failed = !ok;
 }
 

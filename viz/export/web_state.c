@@ -145,18 +145,17 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
         json_array_append_new(sentences, json_string(summary.sentence[i]));
     for (uint32_t id = 1; id <= cluster->peers; id++)
         json_array_append_new(peers, peer_json(model, view, id, first));
-    const char *verdict = cluster->page.violations > 0 ? "UNSAFE"
-                          : cluster->page.missed > 0   ? "unverified"
-                                                       : "safe";
+    const struct failure_kind *broken = model_broken_rule(model);
+    const char *verdict = broken != NULL             ? "UNSAFE"
+                          : cluster->page.missed > 0 ? "unverified"
+                                                     : "safe";
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
                               "onlyLogs", view->pane == PANE_LOG, "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
     if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));
-    if (cluster->page.violations > 0)
-        json_object_set_new(state, "violation",
-                            json_string(failure_find(cluster->page.first_violation)->title));
+    if (broken != NULL) json_object_set_new(state, "violation", json_string(broken->title));
     json_dumpf(state, file, JSON_COMPACT | JSON_ENSURE_ASCII);
     json_decref(state);
 }

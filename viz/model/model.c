@@ -41,3 +41,10 @@ void model_event(struct model *model, const struct trace_event *event,
     model_detect_split_vote(model, event, after);
     timeline_event(&model->timeline, event->kind);
 }
+
+const struct failure_kind *model_broken_rule(const struct model *model)
+{
+    const struct cluster_page *page = &model->cluster.page;
+    if (page->violations > 0) return failure_find(page->first_violation);
+    return model->position > model->proof.ignored_at ? model->proof.ignored : NULL;
+}

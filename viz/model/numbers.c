@@ -184,6 +184,15 @@ static uint32_t bucket_of(uint64_t ns)
     return bucket;
 }
 
+static struct link_traffic *traffic_now(struct numbers *numbers,
+                                        const struct message_event *message)
+{
+    struct recent_cell *recent = &numbers->recent[numbers->cell % RECENT_CELLS];
+    if (recent->cell != numbers->cell) memset(recent, 0, sizeof(*recent));
+    recent->cell = numbers->cell;
+    return &recent->link[message->from][message->to];
+}
+
 static void count_message(struct numbers *numbers, const struct message_event *message,
                           const struct cluster_state *state)
 {
@@ -194,6 +203,7 @@ static void count_message(struct numbers *numbers, const struct message_event *m
     case TRACE_SENT:
         numbers->sent[message->kind]++;
         cell->sent++;
+        traffic_now(numbers, message)->sent++;
         return;
     case TRACE_RECEIVED:
         add_sample(link_rule_max_delay_ns(rule) > 0 ? &numbers->delayed : &numbers->delivery,
@@ -208,6 +218,7 @@ static void count_message(struct numbers *numbers, const struct message_event *m
     default: return;
     }
     cell->lost++;
+    traffic_now(numbers, message)->lost++;
 }
 
 void numbers_clear(struct numbers *numbers)
@@ -256,6 +267,19 @@ uint64_t numbers_commits_per_s(const struct numbers *numbers)
 {
     uint64_t last = (numbers->cell + NUMBER_CELLS - 1) % NUMBER_CELLS;
     return (uint64_t)numbers->cells[last].commits * NUMBER_CELLS_PER_S;
+}
+
+struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32_t from,
+                                           uint32_t to, uint64_t now_ns)
+{
+    struct link_traffic sum = { 0 };
+    for (size_t i = 0; i < RECENT_CELLS; i++) {
+        const struct recent_cell *recent = &numbers->recent[i];
+        if (recent->cell + RECENT_CELLS <= now_ns / NUMBER_CELL_NS) continue;
+        sum.sent += recent->link[from][to].sent;
+        sum.lost += recent->link[from][to].lost;
+    }
+    return sum;
 }
 
 /* The largest value of a fault, and the links that have it. */

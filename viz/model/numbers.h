@@ -24,6 +24,10 @@ struct number_cell {
     uint32_t commit_us; /* the longest commit latency */
     uint32_t lag;       /* the most committed entries that a live peer lacked */
 };
+enum { RECENT_S = 2, RECENT_CELLS = RECENT_S * NUMBER_CELLS_PER_S };
+struct link_traffic {
+    uint32_t sent, lost;
+};
 struct numbers {
     bool begun;
     uint64_t first_ns, last_ns; /* time of the first and last event */
@@ -52,6 +56,11 @@ struct numbers {
     /* Histogram of message latencies for each link, since its faults last changed. The upper bound
      * is 64 us for the first bucket and doubles with each bucket after that. */
     uint32_t delivery_buckets[PEER_MAX + 1][PEER_MAX + 1][NUMBER_BUCKETS];
+    /* The traffic of each link in the newest cells. Cell n uses recent[n % RECENT_CELLS]. */
+    struct recent_cell {
+        uint64_t cell;
+        struct link_traffic link[PEER_MAX + 1][PEER_MAX + 1];
+    } recent[RECENT_CELLS];
 };
 
 struct cluster_state;
@@ -61,6 +70,9 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
 void numbers_clear(struct numbers *numbers);
 /* Return the commits per second of cluster time, in the last complete cell. */
 uint64_t numbers_commits_per_s(const struct numbers *numbers);
+/* Return the traffic of a link in about the last RECENT_S seconds before `now_ns`. */
+struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32_t from,
+                                           uint32_t to, uint64_t now_ns);
 /* Return a percentile of the samples, or 0 if there are none. */
 uint32_t latencies_percentile(const struct latencies *times, uint32_t percent);
 /* Compare latencies and the delays of links with election timeouts, and write the result to `text`.

@@ -14,6 +14,10 @@ struct proof {
     bool is_known;  /* the recording has been searched */
     uint64_t index; /* the log index that the violation names, or 0 */
     uint64_t end;   /* the position of the failure in the recording, or 0 */
+    /* If the run continued past a broken rule to show the harm: that rule, and the position at
+     * which it was broken. Otherwise, NULL and 0. */
+    const struct failure_kind *ignored;
+    uint64_t ignored_at;
     uint32_t count;
     struct space_time_row row[PROOF_MAX]; /* one event in each row, oldest first */
     uint32_t plan_line[PROOF_MAX]; /* for each fault, the line of the plan that injected it, or 0 */

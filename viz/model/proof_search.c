@@ -59,14 +59,14 @@ static void add(struct search *search, uint64_t position)
 }
 
 /* Add the last event of a kind that peer `self` reports in positions from .. to - 1. If `other` is
- * not 0, the event must also mention that peer. */
+ * not 0, the event must also mention that peer; `self` may then be 0 for any peer. */
 static void add_last(struct search *search, uint64_t from, uint64_t to, uint32_t kind,
                      uint64_t self, uint32_t other)
 {
     struct trace_event event;
     while (to > from && recording_event(search->recording, --to, &event)) {
-        if (event.kind != kind || event.self != self || (other != 0 && event.other != other))
-            continue;
+        if (event.kind != kind || (other != 0 && event.other != other)) continue;
+        if (event.self != self && (self != 0 || other == 0)) continue;
         add(search, to);
         return;
     }
@@ -106,9 +106,9 @@ static bool add_last_request(struct search *search, uint64_t at, uint64_t self, 
 }
 
 /* For each of the `followers`, add the last reply before position `at` that tells `leader` that
- * the follower has entry `index`. A rejection never counts. */
-static void add_acks(struct search *search, uint64_t at, uint64_t leader, peer_set followers,
-                     uint64_t index)
+ * the follower has entry `index`. A rejection never counts. Return the position of the oldest. */
+static uint64_t add_acks(struct search *search, uint64_t at, uint64_t leader, peer_set followers,
+                         uint64_t index)
 {
     struct message_event reply;
     while (followers != 0 && previous_message(search, &at, leader, &reply)) {
@@ -118,6 +118,24 @@ static void add_acks(struct search *search, uint64_t at, uint64_t leader, peer_s
         if (!reply.granted || last < index || !peer_in(followers, reply.from)) continue;
         followers &= ~peer_bit(reply.from);
         add(search, at);
+    }
+    return at;
+}
+
+/* Add the append request that the reply received at position `at` answers. */
+static void add_answered_request(struct search *search, uint64_t at)
+{
+    struct message_event reply, sent;
+    struct trace_event event;
+    if (!recording_event(search->recording, at, &event) || !message_event_decode(&event, &reply) ||
+        reply.kind != MESSAGE_APPEND_REPLY)
+        return;
+    while (at > 0 && recording_event(search->recording, --at, &event)) {
+        if (event.kind != TRACE_SENT || !message_event_decode(&event, &sent)) continue;
+        if (sent.from != reply.from || sent.to != reply.to || sent.sequence != reply.sequence)
+            continue;
+        add_last_request(search, at, reply.from, reply.term, reply.prev_index);
+        return;
     }
 }
 
@@ -229,11 +247,20 @@ struct later_events {
     peer_set processes;              /* peers that were stopped or started */
     peer_set kind[TRACE_KIND_COUNT]; /* for each kind of event, the peers that it was about */
     uint32_t link_commands, elections;
+    uint64_t write_term; /* the newest term in which a write was appended */
 };
 
+/* Return true if `peer` has not stored anything from a leader, or left its term, since then. */
+static bool is_stuck(const struct later_events *later, peer_set peer)
+{
+    peer_set moved = later->kind[TRACE_APPENDED] | later->kind[TRACE_TERM_SEEN] |
+                     later->kind[TRACE_BECAME_CANDIDATE];
+    return later->elections == 0 && (moved & peer) == 0;
+}
+
 /* Return true if the event is a fault that may still be in effect, the last election or commit, or
- * a peer's last candidacy or rejection since that election. A step-down also counts if it led to
- * that election. */
+ * a peer's last candidacy, rejection or snapshot since that election. A step-down also counts if it
+ * led to that election. */
 static bool explains_plan(struct later_events *later, const struct trace_event *event)
 {
     enum { LINK_COMMANDS = 4 };
@@ -263,15 +290,22 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     case TRACE_TRUNCATED: return is_first_of_peer;
     case TRACE_BECAME_LEADER: return later->elections++ == 0;
     case TRACE_STEPPED_DOWN: return is_first_of_peer && later->elections <= 1;
+    case TRACE_PROPOSED: /* the last write may have gone to a stale leader */
+        if (event->term <= later->write_term) return false;
+        later->write_term = event->term;
+        return true;
     case TRACE_INJECTED:
-    case TRACE_PROPOSED:
     case TRACE_COMMITTED: return is_first;
     case TRACE_BECAME_CANDIDATE:
     case TRACE_VOTE_REJECTED_VOTED:
-    case TRACE_VOTE_REJECTED_LOG:
-    case TRACE_APPEND_REJECTED_TERM:
+    case TRACE_VOTE_REJECTED_LOG: return is_first_of_peer && later->elections == 0;
     case TRACE_APPEND_REJECTED_SHORT:
-    case TRACE_APPEND_REJECTED_PREV: return is_first_of_peer && later->elections == 0;
+        return is_first_of_peer && is_stuck(later, peer) &&
+               ((later->kind[TRACE_APPEND_REJECTED_PREV] | later->kind[TRACE_SNAPSHOT_INSTALLED]) &
+                peer) == 0;
+    case TRACE_APPEND_REJECTED_TERM:
+    case TRACE_APPEND_REJECTED_PREV:
+    case TRACE_SNAPSHOT_INSTALLED: return is_first_of_peer && is_stuck(later, peer);
     default: return false;
     }
 }
@@ -288,6 +322,36 @@ static void add_first_candidacy(struct search *search, uint64_t at, uint64_t ter
     }
 }
 
+/* Add the last event before position `at` in which `self` has replaced entry `index` with a
+ * snapshot: `kind` is TRACE_COMPACTED or TRACE_SNAPSHOT_INSTALLED. */
+static void add_snapshot_of(struct search *search, uint64_t at, uint32_t kind, uint32_t self,
+                            uint64_t index)
+{
+    struct trace_event event;
+    while (at > 0 && recording_event(search->recording, --at, &event)) {
+        if (event.kind != kind || event.self != self) continue;
+        if (event.index >= index) add(search, at);
+        return;
+    }
+}
+
+/* Add what led to an event in the proof of a failed plan. */
+static void add_cause(struct search *search, uint64_t at, const struct trace_event *event)
+{
+    if (event->kind == TRACE_STEPPED_DOWN && event->term > event->old_term)
+        add_first_candidacy(search, at, event->term);
+    /* the leader may ask about an entry that it no longer has */
+    if (event->kind == TRACE_APPEND_REJECTED_PREV) {
+        add_last_request(search, at, event->self, event->term, event->prev_index);
+        add_snapshot_of(search, at, TRACE_COMPACTED, event->other, event->prev_index);
+    }
+    /* the peer may have had this snapshot already */
+    if (event->kind == TRACE_SNAPSHOT_INSTALLED) {
+        add_snapshot_of(search, at, event->kind, event->self, event->snapshot_index);
+        add_last(search, 0, at, TRACE_SNAPSHOT_SENDING, 0, event->self);
+    }
+}
+
 /* A failed plan names no entry or vote, so find the events that led to the cluster's last state. */
 static void search_failed_plan(struct search *search)
 {
@@ -297,8 +361,7 @@ static void search_failed_plan(struct search *search)
          at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);) {
         if (!explains_plan(&later, &event)) continue;
         add(search, at);
-        if (event.kind == TRACE_STEPPED_DOWN && event.term > event.old_term)
-            add_first_candidacy(search, at, event.term);
+        if (search->count + 2 <= PROOF_MAX) add_cause(search, at, &event);
     }
 }
 
@@ -313,17 +376,53 @@ static void search_open_faults(struct search *search)
             add(search, at);
 }
 
-/* A failed CHECK names no peer either. Also add the message that a peer was handling. */
+/* Add the message that peer `self` was handling at the failure. If the message is late, also add
+ * the last one that has overtaken it. Return false if the peer was not handling a message. */
+static bool add_handled_message(struct search *search, uint32_t self)
+{
+    struct message_event last, earlier;
+    uint64_t at = search->end;
+    if (!previous_message(search, &at, self, &last) || last.time_ns != search->unsafe.time_ns)
+        return false;
+    add(search, at);
+    while (previous_message(search, &at, self, &earlier) && earlier.time_ns >= last.detail) {
+        if (earlier.from != last.from || earlier.sequence <= last.sequence) continue;
+        add(search, at);
+        break;
+    }
+    return true;
+}
+
+static bool begins_role(uint32_t kind)
+{
+    return kind == TRACE_STARTED || kind == TRACE_LEADER_KNOWN || kind == TRACE_BECAME_CANDIDATE ||
+           kind == TRACE_BECAME_LEADER;
+}
+
+/* A failed CHECK is about the state of one peer. Find the last change to each part of that state
+ * since the peer's role began. If the peer is unknown, treat the failure like a failed plan. */
 static void search_failed_check(struct search *search)
 {
+    static const enum trace_kind changes[] = {
+        TRACE_PROPOSED,       TRACE_APPENDED,  TRACE_TRUNCATED,         TRACE_COMMITTED,
+        TRACE_COMMIT_LEARNED, TRACE_COMPACTED, TRACE_SNAPSHOT_RECEIVED, TRACE_SNAPSHOT_INSTALLED,
+    };
     struct trace_event event;
-    search_failed_plan(search);
-    for (uint64_t at = search->end; at > 0 && recording_event(search->recording, --at, &event) &&
-                                    event.time_ns == search->unsafe.time_ns;) {
-        if (event.kind != TRACE_RECEIVED) continue;
-        add(search, at);
+    uint32_t self = search->unsafe.other;
+    uint64_t since = search->end;
+    if (self == 0) {
+        search_failed_plan(search);
         return;
     }
+    while (since > 0 && recording_event(search->recording, --since, &event))
+        if (event.self == self && begins_role(event.kind)) break;
+    add(search, since);
+    for (size_t i = 0; i < COUNT(changes); i++)
+        add_last(search, since, search->end, changes[i], self, 0);
+    add_last(search, since, search->end, TRACE_SNAPSHOT_SENDING, 0, self);
+    if (!add_handled_message(search, self))
+        add_last(search, since, search->end, TRACE_SENT, self, 0);
+    search_open_faults(search);
 }
 
 /* ---- results ---- */
@@ -374,7 +473,8 @@ static void search_disk_fault(struct search *search)
     }
 }
 
-/* Add the acknowledgment that has just set the match_index that `text` describes. */
+/* Add the acknowledgment that has just set the match_index that `text` describes, and the request
+ * that it answers. */
 static void search_match_index(struct search *search, const char *text)
 {
     uint64_t leader[NAMED_MAX] = { 0 }, follower[NAMED_MAX] = { 0 };
@@ -382,8 +482,9 @@ static void search_match_index(struct search *search, const char *text)
     read_numbers(text, "peer ", leader);
     read_numbers(text, " for peer ", follower);
     read_numbers(text, " of peer ", follower);
-    if (follower[0] <= PEER_MAX)
-        add_acks(search, search->end, leader[0], peer_bit((uint32_t)follower[0]), 0);
+    if (follower[0] > PEER_MAX) return;
+    add_answered_request(
+        search, add_acks(search, search->end, leader[0], peer_bit((uint32_t)follower[0]), 0));
 }
 
 static void search_violation(struct search *search, const char *text)
@@ -401,6 +502,17 @@ static void search_violation(struct search *search, const char *text)
     if (strstr(text, " match_index ") != NULL) search_match_index(search, text);
 }
 
+static void find_ignored_rule(const struct recording *recording, uint64_t end, struct proof *proof)
+{
+    struct trace_event event;
+    for (uint64_t at = end; at > 0 && recording_event(recording, --at, &event);) {
+        proof->ignored = trace_ignored_rule(&event);
+        if (proof->ignored == NULL) continue;
+        proof->ignored_at = at;
+        return;
+    }
+}
+
 /* Fill `proof` for the failure that `text` describes. Return false if its event is missing. */
 static bool find_proof(const struct recording *recording, const char *text, struct proof *proof)
 {
@@ -412,6 +524,7 @@ static bool find_proof(const struct recording *recording, const char *text, stru
     if (is_plan) search_failed_plan(&search);
     else if (is_rule(&search, FAILURE_CHECK)) search_failed_check(&search);
     else search_violation(&search, text);
+    find_ignored_rule(recording, search.end, proof);
     proof->end = search.end;
     proof->index = search.index[0];
     make_rows(proof, &search);

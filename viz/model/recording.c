@@ -212,12 +212,7 @@ const struct lesson_page *recording_page(const struct recording *recording, uint
 
 void recording_set_violation(struct recording *recording, const char *sentence)
 {
-    static const char more[] = " ...";
-    char *text = recording->header.violation;
-    if (snprintf(text, VIOLATION_TEXT, "%s", sentence) < VIOLATION_TEXT) return;
-    text[VIOLATION_TEXT - sizeof(more)] = '\0';
-    char *clause = strrchr(text + VIOLATION_TEXT / 2, ';');
-    memcpy(clause != NULL ? clause + 1 : text + strlen(text), more, sizeof(more));
+    snprintf(recording->header.violation, VIOLATION_TEXT, "%s", sentence);
 }
 
 const struct recording_header *recording_get_header(const struct recording *recording)

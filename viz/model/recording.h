@@ -20,7 +20,7 @@ struct recording_header {
     uint32_t peers;
     uint64_t seed, election_min_ns, election_max_ns, heartbeat_ns;
     char name[64], bug[32]; /* all strings are NUL-terminated */
-    /* the first safety violation, such as "CQ: peer 1 ..."; "": none */
+    /* the first safety violation, such as "CQ: peer 1 ..."; "": none. Must be the last member */
     char violation[VIOLATION_TEXT];
 };
 /* Events at which a search stops. STOP_ANY: every event. STOP_EVENT: every event except sent,
@@ -45,8 +45,7 @@ void recording_free(struct recording *recording);
 const struct recording_header *recording_get_header(const struct recording *recording);
 /* Return the table that holds the commands of the log entries. The recording owns it. */
 struct entry_texts *recording_texts(const struct recording *recording);
-/* Store the first safety violation in the recording's header. If the text is too long, it ends
- * with "..." after the last clause that fits. */
+/* Store the first safety violation in the recording's header. */
 void recording_set_violation(struct recording *recording, const char *sentence);
 /* Append `length` bytes to the reproducer, which tells how to repeat the run. Its first line is a
  * shell command whose last word is the name of a plan file. The other lines are that file. */

@@ -17,17 +17,23 @@
 
 enum { FILE_VERSION = 5, SECTION_ITEMS = 128 /* events or commands per section */ };
 enum section_kind { SECTION_KEYFRAME = 1, SECTION_EVENTS, SECTION_TEXTS };
-/* The reproducer is stored in pieces, as commands that have this index and are on no peer. Older
- * readers skip such commands, but would reject a new kind of section. */
+/* The reproducer, and the part of the failure's text that does not fit in the header, are stored in
+ * pieces, as commands that have these indexes and are on no peer. Older readers skip such commands,
+ * but would reject a new kind of section or a longer header. */
 #define REPRODUCER_INDEX UINT64_MAX
+#define VIOLATION_INDEX (UINT64_MAX - 1)
+enum {
+    HEADER_VIOLATION_LENGTH = 255,
+    HEADER_BYTES = offsetof(struct recording_header, violation) + HEADER_VIOLATION_LENGTH + 1
+};
 static const char magic[16] = "ringside record";
 
 struct file_header {
     char magic[16];
     uint32_t version, byte_order; /* `byte_order` is the number 1 in the writer's byte order */
     uint64_t layout_hash;         /* hash of the data layout (layout_hash) */
-    struct recording_header header;
-    uint64_t hash; /* hash of all preceding members */
+    char header[HEADER_BYTES];    /* the start of struct recording_header */
+    uint64_t hash;                /* hash of all preceding members */
 };
 struct section {
     uint32_t kind, reserved;
@@ -90,15 +96,14 @@ static bool put_texts(FILE *file, const struct entry_texts *texts)
     return ok && (count == 0 || put_section(file, SECTION_TEXTS, batch, count * sizeof(batch[0])));
 }
 
-static bool put_reproducer(FILE *file, const struct recording *recording)
+static bool put_pieces(FILE *file, uint64_t index, const char *text)
 {
     struct entry_text piece;
-    const size_t room = sizeof(piece.entry.text) - 1;
-    for (size_t at = 0; at < recording->reproducer_length; at += room) {
+    const size_t room = sizeof(piece.entry.text) - 1, length = strlen(text);
+    for (size_t at = 0; at < length; at += room) {
         memset(&piece, 0, sizeof(piece));
-        piece.entry.index = REPRODUCER_INDEX;
-        memcpy(piece.entry.text, recording->reproducer + at,
-               MIN_OF(recording->reproducer_length - at, room));
+        piece.entry.index = index;
+        memcpy(piece.entry.text, text + at, MIN_OF(length - at, room));
         if (!put_section(file, SECTION_TEXTS, &piece, sizeof(piece))) return false;
     }
     return true;
@@ -108,11 +113,14 @@ bool recording_write(const struct recording *recording, FILE *file)
 {
     struct file_header header = { .version = FILE_VERSION,
                                   .byte_order = 1,
-                                  .layout_hash = layout_hash(),
-                                  .header = recording->header };
+                                  .layout_hash = layout_hash() };
+    const char *violation = recording->header.violation;
+    memcpy(header.header, &recording->header, HEADER_BYTES - 1);
     memcpy(header.magic, magic, sizeof(header.magic));
     header.hash = XXH3_64bits(&header, offsetof(struct file_header, hash));
-    if (!write_bytes(file, &header, sizeof(header)) || !put_reproducer(file, recording))
+    if (!write_bytes(file, &header, sizeof(header)) ||
+        !put_pieces(file, REPRODUCER_INDEX, recording_reproducer(recording)) ||
+        !put_pieces(file, VIOLATION_INDEX, violation + strnlen(violation, HEADER_VIOLATION_LENGTH)))
         return false;
     for (uint32_t i = 0; i < recording->count; i++)
         if (!put_block(file, recording->blocks[i])) return false;
@@ -213,13 +221,13 @@ static err_t read_header(struct input *input, struct recording_header *found)
         return err_set(ERR_VERSION,
                        "the recording was written by a different version of Ringside, or "
                        "on a different kind of machine");
+    memcpy(found, header.header, HEADER_BYTES);
     if (header.hash != XXH3_64bits(&header, offsetof(struct file_header, hash)) ||
-        header.header.peers < 1 || header.header.peers > PEER_MAX ||
-        memchr(header.header.name, '\0', sizeof(header.header.name)) == NULL ||
-        memchr(header.header.bug, '\0', sizeof(header.header.bug)) == NULL ||
-        memchr(header.header.violation, '\0', sizeof(header.header.violation)) == NULL)
+        found->peers < 1 || found->peers > PEER_MAX ||
+        memchr(found->name, '\0', sizeof(found->name)) == NULL ||
+        memchr(found->bug, '\0', sizeof(found->bug)) == NULL ||
+        memchr(found->violation, '\0', HEADER_VIOLATION_LENGTH + 1) == NULL)
         return err_set(ERR_CORRUPT, "the recording is damaged: invalid header");
-    *found = header.header;
     return ERR_OK;
 }
 
@@ -297,9 +305,13 @@ static bool read_texts(struct recording *recording, const uint8_t *bytes, uint64
     for (; size > 0; bytes += sizeof(text), size -= sizeof(text)) {
         memcpy(&text, bytes, sizeof(text));
         if (text.entry.index == 0) return false;
+        size_t length = strnlen(text.entry.text, sizeof(text.entry.text));
+        char *violation = recording->header.violation;
         if (text.entry.index == REPRODUCER_INDEX && text.peers == 0)
-            recording_add_reproducer(recording, text.entry.text,
-                                     strnlen(text.entry.text, sizeof(text.entry.text)));
+            recording_add_reproducer(recording, text.entry.text, length);
+        if (text.entry.index == VIOLATION_INDEX && text.peers == 0)
+            strncat(violation, text.entry.text,
+                    MIN_OF(length, VIOLATION_TEXT - 1 - strlen(violation)));
         for (uint32_t peer = 1; peer <= PEER_MAX; peer++)
             if (peer_in(text.peers, peer)) entries_add(recording->texts, peer, &text.entry);
     }

@@ -26,6 +26,27 @@ static bool can_reach_majority(const struct cluster_state *state, uint32_t id)
     return 2 * peer_count(connected_peers(state, id)) > state->peers;
 }
 
+/* The ways in which cut links can separate a peer from the majority. */
+enum cut { CUT_BOTH, CUT_SEND, CUT_RECEIVE, CUT_COUNT };
+static const char *const cut_texts[CUT_COUNT][2] = {
+    /* for one peer, and for several */
+    [CUT_BOTH] = { "is cut off", "are cut off" },
+    [CUT_SEND] = { "cannot send", "cannot send" },
+    [CUT_RECEIVE] = { "cannot receive", "cannot receive" },
+};
+
+/* Return the way in which peer `id` is separated. It must not be able to reach a majority. */
+static enum cut cut_of(const struct cluster_state *state, uint32_t id)
+{
+    uint32_t receivers = 0, senders = 0;
+    for (uint32_t other = 1; other <= state->peers; other++) {
+        receivers += other == id || !state->link[id][other].rule.cut;
+        senders += other == id || !state->link[other][id].rule.cut;
+    }
+    bool sends = 2 * receivers > state->peers, receives = 2 * senders > state->peers;
+    return sends == receives ? CUT_BOTH : sends ? CUT_RECEIVE : CUT_SEND;
+}
+
 uint32_t summary_partition(const struct cluster_state *state, peer_set groups[PEER_MAX])
 {
     uint32_t count = 0;
@@ -155,11 +176,13 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
     const struct model_peer *leader = &state->peer[state->leader];
     bool has_majority = 2 * peer_count(working) > state->peers, split = is_split(state, working);
     struct out out = begin_sentence(summary);
+    char cut[32];
+    snprintf(cut, sizeof(cut), ", but %s", cut_texts[cut_of(state, state->leader)][0]);
     if (state->leader != 0)
         out_add(&out, "Peer %u leads term %" PRIu64 "%s.", state->leader, leader->page.term,
                 leader->process.paused                      ? ", but is paused"
                 : split                                     ? ", but no majority can communicate"
-                : !can_reach_majority(state, state->leader) ? ", but is cut off"
+                : !can_reach_majority(state, state->leader) ? cut
                 : !has_majority                             ? ", but has no majority"
                                                             : "");
     else if (waiting > 0) out_add(&out, "The peers are starting.");
@@ -198,7 +221,7 @@ static bool describe_partition(struct summary *summary, const struct cluster_sta
 static void describe_cut_off(struct summary *summary, const struct cluster_state *state,
                              peer_set peers)
 {
-    bool sends = true, receives = true;
+    peer_set by_cut[CUT_COUNT] = { 0 };
     uint32_t cuts = 0, sender = 0, receiver = 0;
     for (uint32_t from = 1; from <= state->peers; from++)
         for (uint32_t to = 1; to <= state->peers; to++) {
@@ -206,15 +229,16 @@ static void describe_cut_off(struct summary *summary, const struct cluster_state
             cuts++;
             sender = from;
             receiver = to;
-            sends = sends && !peer_in(peers, from);
-            receives = receives && !peer_in(peers, to);
         }
-    const char *one_way = sends ? "can send, but not receive" : "can receive, but not send";
     if (cuts == 1) {
         struct out out = begin_sentence(summary);
         out_add(&out, "Link %u > %u is cut.", sender, receiver);
-    } else if (sends || receives) describe(summary, peers, one_way, one_way);
-    else describe(summary, peers, "is cut off", "are cut off");
+        return;
+    }
+    for (uint32_t id = 1; id <= state->peers; id++)
+        if (peer_in(peers, id)) by_cut[cut_of(state, id)] |= peer_bit(id);
+    for (uint32_t cut = 0; cut < CUT_COUNT; cut++)
+        describe(summary, by_cut[cut], cut_texts[cut][0], cut_texts[cut][1]);
 }
 
 /* Describe the links that have faults other than a cut. */

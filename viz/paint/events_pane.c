@@ -199,13 +199,15 @@ static void paint_sentences(const struct area *area, const struct sentence *sent
     int rows = 0;
     for (int i = 0; i < count; i++) rows += sentences[i].rows;
     while (rows > area->rows && count > 1) rows -= sentences[--count].rows;
-    int y = MIN_OF(area->rows - rows, 0);
+    int y = 0;
     for (int i = count - 1; i >= 0; i--) {
         bool same_time = i + 1 < count &&
                          sentences[i].time_ns / NS_PER_MS == sentences[i + 1].time_ns / NS_PER_MS;
         paint_sentence(area, y, &sentences[i], same_time && y > 0, model, width);
         y += sentences[i].rows;
     }
+    if (y > area->rows) /* a single long failure; a zoomed pane shows all of it */
+        put_glyph(area, area->rows - 1, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 
 /* The events that the pane shows, newest first. */

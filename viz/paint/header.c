@@ -65,12 +65,12 @@ static void add_speed(struct header *header, const struct model *model, const st
         add(header, 3, INK_BAR, "clock %gx", (double)model->cluster.clock.rate_ppm / PPM);
 }
 
-static void add_safety(struct header *header, const struct cluster_page *cluster_page)
+static void add_safety(struct header *header, const struct model *model)
 {
+    const struct cluster_page *cluster_page = &model->cluster.page;
+    const struct failure_kind *broken = model_broken_rule(model);
     char count[32];
-    if (cluster_page->violations > 0)
-        add(header, 0, INK_BAR_BAD, " UNSAFE: %s ",
-            failure_find(cluster_page->first_violation)->title);
+    if (broken != NULL) add(header, 0, INK_BAR_BAD, " UNSAFE: %s ", broken->title);
     else if (cluster_page->missed > 0)
         add(header, 0, INK_BAR_WARN, "unverified: %s missed",
             text_count(cluster_page->missed, count));
@@ -123,7 +123,7 @@ void paint_header(const struct area *area, const struct model *model, const stru
         add(&header, 11, INK_BAR_QUIET, "%s commits/s",
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
     add_speed(&header, model, view);
-    add_safety(&header, &model->cluster.page);
+    add_safety(&header, model);
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
     if (has_plan_failed(&model->feed) && !in_lesson) add(&header, 0, INK_BAR_BAD, " PLAN FAILED ");
     /* In a recording, the time must stay visible. */

@@ -67,15 +67,29 @@ static int link_rank(const struct model *model, uint32_t from, uint32_t to)
     return from == model->cluster.leader || to == model->cluster.leader ? 3 : 4;
 }
 
+/* Write the share of the recent messages that were lost, or "-" if there were none. Return the ink
+ * for the text. */
+static enum ink recent_loss(const struct model *model, uint32_t from, uint32_t to, char text[32])
+{
+    struct link_traffic recent =
+        numbers_recent_traffic(&model->numbers, from, to, model->cluster.time_ns);
+    uint64_t total = MAX_OF(recent.sent, recent.lost);
+    if (total == 0) snprintf(text, 32, "-");
+    else snprintf(text, 32, "%llu%% lost", U((100ull * recent.lost + total - 1) / total));
+    return recent.lost > 0 ? INK_FAULT : INK_QUIET;
+}
+
 static void paint_table_row(const struct area *area, int y, const struct model *model,
                             uint32_t from, uint32_t to)
 {
     const struct model_link *link = &model->cluster.link[from][to];
     const struct process_page *receiver = &model->cluster.peer[to].process;
     char text[128], sent[32], lost[32], held[32];
-    int x = put_text(area, y, 1, INK_PLAIN, "%2u > %-2u %5s %5s %9s  ", from, to,
-                     text_short(link->sent, sent), text_short(link->dropped, lost),
-                     text_short(link->held, held));
+    int x = put_text(area, y, 1, INK_PLAIN, "%2u > %-2u %5s %5s ", from, to,
+                     text_short(link->sent, sent), text_short(link->dropped, lost));
+    enum ink ink = recent_loss(model, from, to, text);
+    x = put_text(area, y, x, ink, "%9s", text);
+    x = put_text(area, y, x, INK_PLAIN, " %9s  ", text_short(link->held, held));
     struct rows row = { area, 0, y, x };
     if (text_rule(&link->rule, text, sizeof(text))[0] != '\0')
         row_add(&row, link->rule.cut ? INK_DEAD : INK_FAULT, "%s  ", text);
@@ -98,7 +112,8 @@ static void paint_table(const struct area *area, int y, const struct model *mode
                 if (y < area->rows) paint_table_row(area, y++, model, from, to);
                 else omitted++;
             }
-    int x = put_text(area, title_y, 1, INK_TITLE, " link    sent  lost in flight  faults");
+    int x = put_text(area, title_y, 1, INK_TITLE,
+                     " link    sent  lost  last %d s in flight  faults", RECENT_S);
     if (omitted > 0) put_if_fits(area, title_y, x + 2, INK_QUIET, "(%u more links)", omitted);
 }
 
@@ -178,6 +193,35 @@ static void paint_latencies(const struct area *area, int y, const uint32_t bucke
     }
 }
 
+/* Draw "lost 12 (drop 10, cut 2)", and the recent loss. */
+static void paint_losses(const struct area *area, int y, const struct model *model, uint32_t from,
+                         uint32_t to)
+{
+    const struct model_link *link = &model->cluster.link[from][to];
+    const struct {
+        const char *label;
+        uint64_t count;
+    } causes[] = { { "drop", link->lost },
+                   { "cut", link->cut },
+                   { "corrupt", link->corrupted },
+                   { "ring full", link->refused },
+                   { "peer down", link->down } };
+    char text[160] = "", count[32];
+    struct out out = { text, sizeof(text), 0 };
+    for (size_t i = 0; i < COUNT(causes); i++) {
+        if (causes[i].count == 0) continue;
+        out_add(&out, "%s%s", out.length == 0 ? " (" : ", ", causes[i].label);
+        if (causes[i].count != link->dropped)
+            out_add(&out, " %s", text_short(causes[i].count, count));
+    }
+    if (out.length > 0) out_add(&out, ")");
+    int x = put_text(area, y, 1, INK_QUIET, "lost ");
+    x = put_text(area, y, x, INK_PLAIN, "%s", text_short(link->dropped, count));
+    x = put_text(area, y, x, INK_QUIET, "%s  last %d s: ", text, RECENT_S);
+    enum ink ink = recent_loss(model, from, to, count);
+    put_text(area, y, x, ink, "%s", count[0] == '-' ? "nothing sent" : count);
+}
+
 /* Draw all details of one link. */
 static void paint_link_details(const struct area *area, int y, const struct model *model,
                                uint32_t from, uint32_t to)
@@ -191,12 +235,6 @@ static void paint_link_details(const struct area *area, int y, const struct mode
         { "sent", link->sent },
         { "arrived", link->delivered },
         { "in flight", link->held },
-        { "lost", link->dropped },
-        { "dropped", link->lost },
-        { "lost to a cut", link->cut },
-        { "corrupted", link->corrupted },
-        { "ring full", link->refused },
-        { "peer down", link->down },
         { "duplicated", link->duplicated },
         { "unread bytes", model->past || !is_paused ? 0 : link->queued_bytes },
     };
@@ -207,7 +245,7 @@ static void paint_link_details(const struct area *area, int y, const struct mode
              rule[0] != '\0' ? rule : "no faults");
     x = 1;
     for (size_t i = 0; i < COUNT(counters); i++) {
-        enum { ALWAYS = 4 }; /* later counters are shown only if they are not 0 */
+        enum { ALWAYS = 3 }; /* later counters are shown only if they are not 0 */
         if (i >= ALWAYS && counters[i].count == 0) continue;
         /* reserve the same width for every count, so that the rows stay where they are */
         int width = (int)strlen(counters[i].label) + (int)strlen(" 1.2k");
@@ -219,8 +257,8 @@ static void paint_link_details(const struct area *area, int y, const struct mode
                  "%s", text_short(counters[i].count, count));
         x += width + 1;
     }
-    y++;
-    paint_latencies(area, y, model->numbers.delivery_buckets[from][to]);
+    paint_losses(area, y + 1, model, from, to);
+    paint_latencies(area, y + 2, model->numbers.delivery_buckets[from][to]);
 }
 
 void paint_links(const struct area *area, const struct model *model, const struct view *view)

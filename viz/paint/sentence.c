@@ -70,7 +70,8 @@ static void put_failure(struct out *out, const char *name, const char *descripti
     out->length = 0;
     /* omit the line of the plan, because it is not the cause of the violation */
     if (history != NULL) out_add(out, "UNSAFE: %s", history);
-    else if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) {
+    else if (strcmp(kind->name, FAILURE_CHECK) == 0) out_add(out, "UNSAFE: %s", description);
+    else if (strcmp(kind->name, FAILURE_LV) == 0) {
         text_plan_failure(description, out->text, out->size);
         out->length = strlen(out->text);
     } else {
@@ -265,6 +266,18 @@ void sentence_shorten(struct sentence *sentence, uint32_t kind, size_t width)
     sentence_shorten_text(sentence->text, kind, 2 * width);
 }
 
+/* Change "PLAN FAILED at line 8: ..." to "PLAN FAILED at line 8: expect leader within 1s". */
+static void put_plan_headline(struct sentence *sentence, const char *violation)
+{
+    const char *description = violation + strcspn(violation, " ");
+    description += *description == ' ';
+    const char *reason = plan_failure_reason(description);
+    if (reason == description) sentence->text[strcspn(sentence->text, ":")] = '\0';
+    else
+        snprintf(sentence->text, sizeof(sentence->text), "PLAN FAILED at %.*s",
+                 (int)(reason - description - 2), description);
+}
+
 void sentence_split_failure(struct sentence *sentence, const struct model *model,
                             enum failure_part part)
 {
@@ -272,9 +285,11 @@ void sentence_split_failure(struct sentence *sentence, const struct model *model
     char *text = sentence->text, *rule = strstr(text, ". Rule ");
     if (part == PART_DETAILS) {
         if (rule != NULL) *rule = '\0';
-    } else if (sentence->kind == TRACE_PLAN_FAILED) text[strcspn(text, ":")] = '\0';
+    } else if (sentence->kind == TRACE_PLAN_FAILED)
+        put_plan_headline(sentence, model->cluster.page.first_violation);
     else if (model->cluster.page.first_violation[0] == '\0') return;
-    else if (part == PART_TITLE) snprintf(text, sizeof(sentence->text), "UNSAFE: %s", kind->title);
+    else if (part == PART_TITLE || strcmp(kind->name, FAILURE_CHECK) == 0)
+        snprintf(text, sizeof(sentence->text), "UNSAFE: %s", kind->title);
     else
         snprintf(text, sizeof(sentence->text), "Rule %s is broken%s %s", kind->name,
                  kind->is_rule ? ". It requires that" : ":", kind->text);

@@ -6,7 +6,7 @@
 
 #include "viz/paint/paint.h"
 
-enum { SENTENCE_MAX = 320 };
+enum { SENTENCE_MAX = VIOLATION_TEXT + 160 };
 enum failure_part { PART_TITLE, PART_DETAILS, PART_RULE };
 struct sentence {
     uint64_t time_ns;
