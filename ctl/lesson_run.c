@@ -14,13 +14,19 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 /* Fast-forward clock rate, used when the reader presses Enter during a running lesson. */
 enum { FAST_PPM = 4 * PPM };
+enum { SLOW_MOTION_PPM = PPM / 10 };
 /* Real time allowed for the peers to finish their turns before a page is recorded. */
 static const uint64_t SETTLE_NS = NS_PER_S / 5;
 /* Real time that a long `wait TIME` takes while a lesson returns to a page. */
 static const uint64_t REPLAYED_WAIT_NS = NS_PER_S / 4;
+/* Real time after which a lesson stops waiting for a peer that does not run. */
+static const uint64_t CATCH_UP_NS = 5 * NS_PER_S;
+/* In slow motion, the clock runs at most this far past the event that a step waits for. */
+static const uint64_t OVERSHOOT_NS = 2 * NS_PER_MS;
 
 struct running_lesson {
     /* This must be the first member: the backend's callbacks receive a pointer to it and cast that
@@ -118,6 +124,31 @@ static bool try_continue(struct running_lesson *lesson)
     return true;
 }
 
+static bool peers_have_published(const struct cluster *cluster, uint64_t since_ns)
+{
+    struct status_page page;
+    for (uint32_t id = 1; id <= cluster->config.peers; id++)
+        if (cluster_peer_has_started(cluster, id) && !cluster->children[id].paused &&
+            cluster_read_status(cluster, id, &page) && page.published_ns < since_ns)
+            return false;
+    return true;
+}
+
+/* Hold the clock until all running peers have handled everything that is due, so that a busy
+ * machine does not change what a page shows. This takes two turns, because the first one may have
+ * begun earlier. */
+static void let_peers_catch_up(struct running_lesson *lesson)
+{
+    struct cluster *cluster = lesson->supervisor.cluster;
+    uint64_t end_ns = real_now_ns() + CATCH_UP_NS;
+    clock_stop_at(lesson_clock(lesson), real_now_ns(), 1);
+    for (int turn = 0; turn < 2; turn++) {
+        uint64_t since_ns = real_now_ns();
+        cluster_wake_all(cluster);
+        while (!peers_have_published(cluster, since_ns) && real_now_ns() < end_ns) usleep(500);
+    }
+}
+
 /* Show the text of a `say` statement. The clock is stopped until the reader continues. */
 static bool say(void *state, const char *text, enum pane pane)
 {
@@ -129,6 +160,8 @@ static bool say(void *state, const char *text, enum pane pane)
     else if (lesson->reader.continued == lesson->continued)
         lesson->page.rate_ppm = cluster_clock_rate(lesson->supervisor.cluster);
     cluster_set_clock_rate(lesson->supervisor.cluster, 0);
+    let_peers_catch_up(lesson);
+    clock_stop_at(lesson_clock(lesson), real_now_ns(), 0); /* the reader may start the clock */
     show_page(lesson, LESSON_WAITS, text, pane, "continues");
     return false;
 }
@@ -140,6 +173,7 @@ static void limit_clock(struct running_lesson *lesson, const struct step *step)
     if (step == lesson->step) return;
     lesson->step = step;
     bool waits = is_timed_wait(step);
+    if (waits) let_peers_catch_up(lesson);
     clock_stop_at(lesson_clock(lesson), real_now_ns(),
                   waits ? lesson->live.cluster_ns + step->time_ns : 0);
     if (is_returning(lesson) && lesson->page.state == LESSON_RUNS) {
@@ -147,6 +181,22 @@ static void limit_clock(struct running_lesson *lesson, const struct step *step)
         cluster_set_clock_rate(lesson->supervisor.cluster, MAX_OF(lesson->plan_rate_ppm, fast_ppm));
     }
     cluster_wake_all(lesson->supervisor.cluster);
+}
+
+/* Return the real time of the plan's next poll. If a step waits for an event in slow motion, let
+ * the clock run only a little further each time, so that it cannot run far past the event. */
+static uint64_t prepare_next_poll(struct running_lesson *lesson, uint64_t plan_ns)
+{
+    uint64_t rate_ppm = cluster_clock_rate(lesson->supervisor.cluster);
+    const struct step *step = lesson->step;
+    if (step != NULL && step->kind == STEP_WAIT && !is_timed_wait(step) && rate_ppm > 0 &&
+        rate_ppm <= SLOW_MOTION_PPM) {
+        let_peers_catch_up(lesson);
+        clock_stop_at(lesson_clock(lesson), real_now_ns(), lesson->live.cluster_ns + OVERSHOOT_NS);
+        cluster_wake_all(lesson->supervisor.cluster);
+        plan_ns = MIN_OF(plan_ns, lesson->live.plan_ns + OVERSHOOT_NS / 2);
+    }
+    return live_backend_real_ns(&lesson->live, plan_ns);
 }
 
 /* Execute one of the plan's verbs. Clock rate changes only set the lesson's pace, so they are
@@ -264,7 +314,7 @@ static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const
            interpreter_poll(interpreter) == PLAN_RUNNING) {
         limit_clock(lesson, interpreter_current_step(interpreter));
         if (lesson->page.state == LESSON_RUNS) speed_up(lesson);
-        supervise(lesson, live_backend_real_ns(&lesson->live, interpreter_wake_ns(interpreter)));
+        supervise(lesson, prepare_next_poll(lesson, interpreter_wake_ns(interpreter)));
     }
     if (!has_left) show_closing_page(lesson, interpreter_result(interpreter));
     while (!has_left && !try_continue(lesson)) {
