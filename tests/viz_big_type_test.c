@@ -88,7 +88,8 @@ static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
     strip_update(view, model);
     char *frame = frame_text(model, view, 80, 24);
     static const char *const texts[] = { "candidate      term 5", "votes: 4 5  no: 2 3",
-                                         "voted for 5", "isolated", "was term 2" };
+                                         "voted for 5",           "rejected 5",
+                                         "═ partition ═",         "was term 2" };
     for (size_t i = 0; i < COUNT(texts); i++) assert_non_null(strstr(frame, texts[i]));
     free(frame);
     assert_true(page_shows(model, PANE_LOG, " was term 2"));
@@ -215,10 +216,22 @@ static void big_type_has_wires_and_uses_block_digits_only_if_they_fit(void **sta
     assert_non_null(strstr(small, "━━━"));
     assert_null(strstr(small, "█"));
     assert_non_null(strstr(large, "█"));
-    assert_non_null(strstr(large, "2 LEADER"));
-    assert_non_null(strstr(large, " 1   2   3   4   5 ")); /* the voters */
+    assert_non_null(strstr(large, "peer    LEADER  term "));
+    assert_null(strstr(large, " index "));                /* the log is too long */
+    assert_non_null(strstr(large, " 1   2   3   4   5")); /* the voters */
     free(small);
     free(large);
+    free(model);
+}
+
+static void big_badge_shows_the_indexes_of_a_short_log(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.last_index = 3;
+    char *frame = cluster_page(model, "b", 120, 40);
+    assert_non_null(strstr(frame, " index  1   2   3"));
+    free(frame);
     free(model);
 }
 
@@ -292,6 +305,7 @@ int main(void)
         cmocka_unit_test(replay_hides_earlier_pages_and_ignores_enter),
         cmocka_unit_test(big_type_has_wires_and_uses_block_digits_only_if_they_fit),
         cmocka_unit_test(lesson_shows_each_log_once_even_if_it_is_empty),
+        cmocka_unit_test(big_badge_shows_the_indexes_of_a_short_log),
         cmocka_unit_test(big_type_shows_two_writes),
         cmocka_unit_test(live_logs_show_commands_and_a_stale_leader),
     };

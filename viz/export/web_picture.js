@@ -100,17 +100,23 @@ function drawEntry(x, size, term, isCommitted, was, command) {
     was ? pill(0, command ? 21 : 17, "was", `was ${was}`) : "");
 }
 
+/* Return the peers below whose rows a partition runs: all links across that line are cut. */
+const wallsOf = peers => [...peers.keys()].filter(id => id > 0 &&
+  peers.every(({ cut }, from) => peers.every((_, to) => from < id === to < id || cut.includes(to + 1))));
+
 /* Describe the replies that a candidate or leader has received, or a follower's own vote. */
-function voteText({ role, votes, votedFor, cutOff }) {
+function voteText({ role, term, votes, votedFor, cutOff }, id, peers) {
   if (role === "dead") return "";
   const list = (word, mark) => votes.includes(mark) ? [word, ...[...votes].flatMap((vote, i) => vote === mark ? [i + 1] : [])].join(" ") : "";
-  const parts = role === "paused" ? [] : votes ? [list("votes:", "y"), list("no:", "n")] : [votedFor ? `voted for ${votedFor}` : "not voted"];
-  return [...parts, cutOff].filter(Boolean).join(" · ");
+  const rejected = 1 + peers.findIndex(other => other.term === term && other.votes?.[id - 1] === "n");
+  const parts = role === "paused" ? [] : votes ? [list("votes:", "y"), list("no:", "n")] :
+    [votedFor ? `voted for ${votedFor}` : rejected ? `rejected ${rejected}` : ""];
+  return [...parts, wallsOf(peers).length > 0 ? "" : cutOff].filter(Boolean).join(" · ");
 }
 
 /* Without a ring, the names of the peers also show their roles, terms and votes. */
-function drawName(peer, id, size) {
-  const width = size.name - 10, left = 12 - width / 2, shape = box(width, size.row - 7, 9), vote = peer.was && size.row > 50 && voteText(peer);
+function drawName(peer, id, size, peers) {
+  const width = size.name - 10, left = 12 - width / 2, shape = box(width, size.row - 7, 9), vote = peer.was && size.row > 50 && voteText(peer, id, peers);
   if (size.name < 100) return at(width / 2, 0, roleClass(peer.role), shape,
     label(0, 0, "name", size.name > 50 ? `${id} ${peer.label}` : id + peer.label.slice(1, 2)));
   return at(width / 2, 0, roleClass(peer.role), shape, label(left, vote ? -10 : 0, "name start", `${id} ${peer.role}`),
@@ -138,16 +144,19 @@ const drawBallot = (x, { role, term, votedFor }, candidate) => role === "followe
 function drawLogs(state, columnCount, isNarrow) {
   const { peers, first, repair } = state, count = Math.max(peers[0].log.length, columnCount, 3), columns = [...Array(count).keys()];
   const size = logSizes(state, count, isNarrow), xOf = x => size.name + (x + 0.5) * size.column, HEAD = 26, MARKS = 42;
-  const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0);
+  const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24;
+  const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0) + WALL * walls.filter(wall => wall < id).length;
   const probed = repair?.probed >= 0 ? [repair.peer, repair.lines.at(-1)[0]].map(id =>
     at(xOf(repair.probed), yOf(id), "probed", box(size.column, size.row - 1, 8))) : [];
   const candidate = repair && state.onlyLogs ? peers.find(peer => peer.role === "candidate") : undefined, right = xOf(count - 0.5) + 2;
   return drawing("logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
     label(size.name - 12, 11, "note end", "index"), ...drawIndexes(first, columns, xOf, size),
-    ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size),
+    ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size, peers),
       ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && peer.was?.[x], peer.commands?.[x])),
       drawBallot(right + 22, peer, candidate),
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
+    ...walls.map(id => at(0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", { d: `M0 0H${right}` }),
+      pill(size.name / 2, 0, "rejection", "partition"))),
     ...probed, repair ? at(0, yOf(repair.peer), "marks", ...drawMarks(repair, xOf, size)) : "");
 }
 

@@ -14,13 +14,14 @@ enum { LEFT = 8 /* width of a peer's name */, CELLS_MIN = 12, WIDTH_MIN = 6 };
 enum { CELLS_SHORT = 5, STATE_COLUMNS = 30 /* width of a peer's role, term and vote */ };
 enum { CELLS_SHORT_MIN = 3, TALL_ROWS = 3, TALLEST_ROWS = 5 };
 enum { ROLE_LEFT = 15 /* width of the longest role */, COMMAND_WIDTH_MIN = 9 };
+enum { BALLOT_LEFT = LEFT + 12 /* width of a name and "votes for 1" */ };
 enum { WORDY_WIDTH = 20 }; /* a cell of this width has room for the word "term" and a command */
 
 struct cells {
-    uint64_t first; /* the first visible index */
-    int left;       /* the column of the first cell */
-    int width;      /* width of a cell, including the gap after it */
-    bool is_hollow; /* only committed entries have a background */
+    uint64_t first;       /* the first visible index */
+    int left;             /* the column of the first cell */
+    int width;            /* width of a cell, including the gap after it */
+    bool has_plain_names; /* the names of the peers have no background */
     bool has_commands;
 };
 
@@ -53,8 +54,27 @@ static void put_filled(const struct area *cell, enum ink ink, const char *text)
              glyph_char(cell->theme, GLYPH_UPPER_HALF));
 }
 
-/* Draw an entry in the color of its term, so that equal entries look alike in all logs. Brackets
- * mark an uncommitted entry. */
+/* Draw a cell without a background. If it has several rows, it gets an outline. */
+static void put_hollow(const struct area *cell, enum ink ink, const char *text)
+{
+    int bottom = cell->rows - 1, right = cell->columns - 1;
+    for (int y = 0; bottom > 0 && y <= bottom; y++) {
+        bool is_edge = y == 0 || y == bottom;
+        if (is_edge) put_fill(cell, y, 0, right, ink, glyph_char(cell->theme, GLYPH_RULE));
+        put_glyph(cell, y, 0, ink,
+                  !is_edge ? GLYPH_DIVIDER
+                  : y == 0 ? GLYPH_TOP_LEFT
+                           : GLYPH_BOTTOM_LEFT);
+        put_glyph(cell, y, right, ink,
+                  !is_edge ? GLYPH_DIVIDER
+                  : y == 0 ? GLYPH_TOP_RIGHT
+                           : GLYPH_BOTTOM_RIGHT);
+    }
+    put_centered(cell, ink, text);
+}
+
+/* Draw an entry in the color of its term. As in all other views, a committed entry is filled, and
+ * an uncommitted entry is in brackets. */
 static void paint_entry(const struct area *cell, const struct cells *cells,
                         const struct model *model, uint32_t id, uint64_t index, uint64_t term)
 {
@@ -68,8 +88,8 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     while (command != NULL && (int)(strlen(text) + strlen(command)) + 2 > cell->columns)
         if ((command = strchr(command, ' ')) != NULL) command++;
     if (command != NULL) out_add(&out, "  %s", command);
-    if (cells->is_hollow && !is_committed) put_centered(cell, ink_of_term(term), text);
-    else put_filled(cell, ink_of_committed(term), text);
+    if (is_committed) put_filled(cell, ink_of_committed(term), text);
+    else put_hollow(cell, ink_of_term(term), text);
 }
 
 static void paint_log(const struct area *row, const struct cells *cells, const struct model *model,
@@ -80,7 +100,7 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
     struct area name = area_part(row, 0, 1, row->rows, LEFT - 2);
     put_peer(row, row->rows / 2, model, view, id);
     snprintf(text, sizeof(text), "%2u %-3s", id, strip_peer_label(view, id, label));
-    if (cells->is_hollow) put_text(row, 0, 1, peer_ink(model, id), "peer %u", id);
+    if (cells->has_plain_names) put_text(row, 0, 1, peer_ink(model, id), "peer %u", id);
     else put_filled(&name, badge_ink(model, id), text);
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         struct area cell = cell_of(row, cells, index);
@@ -121,6 +141,7 @@ static void paint_marks(const struct area *row, const struct cells *cells,
     const struct follower_progress *follower = &cluster->peer[cluster->leader].page.followers[id];
     struct area match = cell_of(row, cells, follower->match_index);
     struct area next = cell_of(row, cells, follower->next_index);
+    if (next.columns == 4) next = area_part(row, 0, next.x - row->x, 1, 5); /* use the gap */
     put_filled(&match, INK_BADGE, match.columns > 6 ? "o match" : "o");
     put_filled(&next, INK_CAPTION,
                next.columns > 11  ? "^ next_index"
@@ -219,12 +240,41 @@ static int put_voters(const struct area *area, int x, enum ink ink, const char *
     return x + 2;
 }
 
-/* Draw a peer's role and term. Below them, draw its vote or the replies to its vote requests, and a
- * label if it is cut off. */
-static void paint_state(const struct area *area, const struct model *model, uint32_t id)
+/* Return the peer whose vote request peer `id` has rejected in its current term, or 0. */
+static uint32_t find_rejected(const struct cluster_state *cluster, uint32_t id)
+{
+    for (uint32_t other = 1; other <= cluster->peers; other++)
+        if (cluster->peer[other].page.term == cluster->peer[id].page.term &&
+            peer_in(state_rejections(&cluster->peer[other]), id))
+            return other;
+    return 0;
+}
+
+/* Return the peers below whose rows a partition runs: all links across that line are cut. */
+static peer_set find_walls(const struct cluster_state *cluster)
+{
+    peer_set walls = peers_up_to(cluster->peers) & ~peer_bit(cluster->peers);
+    for (uint32_t upper = 1; upper <= cluster->peers; upper++)
+        for (uint32_t lower = upper + 1; lower <= cluster->peers; lower++)
+            if (!cluster->link[upper][lower].rule.cut || !cluster->link[lower][upper].rule.cut)
+                walls &= ~(peers_up_to(lower - 1) & ~(peer_bit(upper) - 1));
+    return walls;
+}
+
+static void paint_wall(const struct area *area, int y)
+{
+    put_fill(area, y, 1, area->columns - 2, INK_BAD, glyph_char(area->theme, GLYPH_WALL));
+    put_text(area, y, LEFT - 1, INK_BAD, " partition ");
+}
+
+/* Draw a peer's role and term. Below them, draw its vote or the replies to its vote requests. If it
+ * is cut off and no wall shows this, add a label. */
+static void paint_state(const struct area *area, const struct model *model, uint32_t id,
+                        bool has_walls)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    const char *cut_off = summary_cut_off(&model->cluster, id);
+    const char *cut_off = has_walls ? NULL : summary_cut_off(&model->cluster, id);
+    uint32_t rejected = find_rejected(&model->cluster, id);
     int x = 0;
     put_text(area, 0, 0, peer_ink(model, id), "%s", summary_peer(&model->cluster, id));
     if (!peer->published || !peer->process.alive) return;
@@ -232,8 +282,9 @@ static void paint_state(const struct area *area, const struct model *model, uint
     if (peer->page.role != FOLLOWER && !peer->process.paused) {
         x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
         x = put_voters(area, x, INK_BAD, "no:", state_rejections(peer));
-    } else if (peer->page.voted_for == 0) put_text(area, 1, 0, INK_QUIET, "not voted");
-    else put_text(area, 1, 0, INK_QUIET, "voted for %" PRIu64, peer->page.voted_for);
+    } else if (peer->page.voted_for != 0)
+        put_text(area, 1, 0, INK_QUIET, "voted for %" PRIu64, peer->page.voted_for);
+    else if (rejected != 0) put_text(area, 1, 0, INK_BAD, "rejected %u", rejected);
     if (cut_off != NULL) put_text(area, 1, MAX_OF(x - 1, 14), INK_BADGE_DEAD, " %s ", cut_off);
 }
 
@@ -248,7 +299,7 @@ static uint32_t find_candidate(const struct cluster_state *cluster, uint64_t ter
     return 0;
 }
 
-/* Draw the role of a peer below its name. For a follower, draw only its vote in an election. */
+/* Draw the role of a peer. For a follower, draw only its vote in an election. */
 static void paint_role(const struct area *row, const struct model *model, uint32_t id)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
@@ -269,15 +320,17 @@ static bool is_short_figure(const struct model *model, const struct view *view)
 }
 
 /* Divide a row into cells. If there are few entries, the cells are wide enough for commands. */
-static struct cells choose_cells(int columns, const struct model *model, const struct view *view)
+static struct cells choose_cells(int columns, const struct model *model, const struct view *view,
+                                 bool has_ballots)
 {
     bool is_short = is_short_figure(model, view), is_lesson = strip_is_active(view);
     struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : is_lesson ? LEFT : ROLE_LEFT };
+    if (has_ballots) cells.left = BALLOT_LEFT;
     int room = MAX_OF(columns - cells.left, 0);
     uint64_t log_end = model->cluster.log_end;
     cells.has_commands = is_lesson ? is_short : log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
     int count = cells.has_commands ? MAX_OF((int)log_end, CELLS_SHORT_MIN) : CELLS_MIN;
-    cells.width = MAX_OF(room / count, WIDTH_MIN);
+    cells.width = MAX_OF(room / count, WIDTH_MIN - has_ballots);
     return cells;
 }
 
@@ -296,9 +349,13 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
         reserved += 2;
     }
     int peers = (int)peer_count(shown);
-    int pitch = MIN_OF((area->rows - reserved) / peers, TALLEST_ROWS + 2);
-    int rows = pitch > TALLEST_ROWS ? TALLEST_ROWS : pitch >= TALL_ROWS ? TALL_ROWS : 1;
-    struct cells cells = choose_cells(area->columns, model, view);
+    /* a short figure has a row for a wall below each log but the last */
+    int pitch = MIN_OF((area->rows - reserved + is_short) / peers, TALLEST_ROWS + 2);
+    int rows = pitch > TALLEST_ROWS ? TALLEST_ROWS : pitch >= TALL_ROWS + is_short ? TALL_ROWS : 1;
+    peer_set walls = is_short && pitch >= TALL_ROWS ? find_walls(cluster) : 0;
+    /* roles and votes are in the row of their peer */
+    bool has_ballots = has_watched && peers == (int)cluster->peers;
+    struct cells cells = choose_cells(area->columns, model, view, has_ballots);
     int y = MAX_OF(area->rows - 2 - pitch * peers, 0) / 2;
     if (peers < (int)cluster->peers) y = MAX_OF(y, 1); /* below the note */
     paint_indexes(area, y++, &cells, cluster->log_end);
@@ -313,14 +370,19 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
         marks[id] = area_part(area, y + (is_short ? MAX_OF(rows - 1, 1) : MIN_OF(pitch - 1, rows)),
                               0, 1, area->columns);
         paint_log(&row, &cells, model, view, id);
-        if (is_short) paint_state(&state, model, id);
+        if (is_short) paint_state(&state, model, id, walls != 0);
+        if (peer_in(walls, id)) paint_wall(area, y + pitch - 1);
+        struct area ballot = area_part(&row, rows / 2, LEFT - 1, 1, BALLOT_LEFT - LEFT + 1);
+        if (has_ballots) paint_role(&ballot, model, id);
+        else if (has_watched && id == cluster->leader)
+            put_text(&row, rows / 2 + 1, 1, badge_ink(model, id), "leader");
         y += pitch;
     }
     /* the marks come last, because they may cover the upper edge of the next log */
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         if (!peer_in(shown, id)) continue;
         if (cells.has_commands) paint_overwritten(&marks[id], &cells, model, id);
-        if (!is_short) paint_role(&marks[id], model, id);
+        if (!is_short && !has_watched) paint_role(&marks[id], model, id);
         if (has_watched ? id == watched : strip_is_active(view) && !is_short)
             paint_marks(&marks[id], &cells, cluster, id);
     }
@@ -339,7 +401,7 @@ void paint_side_logs(const struct area *area, const struct model *model, const s
     put_text(area, y - 1, 0, INK_STRONG, "logs");
     struct cells cells = { .left = LEFT,
                            .width = model->cluster.term > 9 ? 5 : 4,
-                           .is_hollow = true };
+                           .has_plain_names = true };
     paint_indexes(area, y++, &cells, model->cluster.log_end);
     for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {
         struct area row = area_part(area, y, 0, 1, area->columns);
