@@ -93,7 +93,7 @@ static void show_page(struct running_lesson *lesson, enum lesson_state state, co
     page->page += !page->is_on_hold;
     page->time_ns = lesson->live.cluster_ns;
     page->pane = pane;
-    snprintf(page->text, sizeof(page->text), "%s", text);
+    lesson_set_text(page, text);
     snprintf(page->enter, sizeof(page->enter), "%s", enter);
     publish_page(lesson);
 }

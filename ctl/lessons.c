@@ -4,6 +4,7 @@
 #include "base/embed.h"
 #include "ctl/subcommands.h"
 
+#include <stdio.h>
 #include <string.h>
 
 EMBED(lesson_election, "plans/lessons/01-election.plan")
@@ -85,4 +86,24 @@ err_t lesson_parse(const struct lesson_part *part, struct plan *plan)
     err_t err = plan_parse(part->plan, strlen(part->plan), plan, &error);
     if (err == ERR_OK) return ERR_OK;
     return err_set(err, "%s:%u:%u: %s", part->file, error.line, error.column, error.text);
+}
+
+/* Copy `text` up to the next separator. Return the text after the separator, or NULL. */
+static const char *copy_field(char *field, size_t size, const char *text)
+{
+    static const char separator[] = " | ";
+    const char *end = strstr(text, separator);
+    snprintf(field, size, "%.*s", (int)(end != NULL ? (size_t)(end - text) : strlen(text)), text);
+    return end != NULL ? end + strlen(separator) : NULL;
+}
+
+void lesson_set_text(struct lesson_page *page, const char *text)
+{
+    memset(page->choices, 0, sizeof(page->choices));
+    page->right_choice = 0;
+    text = copy_field(page->text, sizeof(page->text), text);
+    for (uint32_t i = 0; i < LESSON_CHOICES && text != NULL; i++) {
+        if (*text == '*') page->right_choice = i + 1;
+        text = copy_field(page->choices[i], sizeof(page->choices[i]), text + (*text == '*'));
+    }
 }

@@ -10,6 +10,7 @@
 
 #include "bugs/bug.h"
 #include "fault/plan/plan.h"
+#include "shm/lesson_page.h"
 
 enum { LESSON_PARTS = 3 };
 struct lesson_part {
@@ -31,5 +32,8 @@ uint32_t lesson_pages_before(uint32_t number, uint32_t parts);
 uint32_t lesson_count_pages(uint32_t number);
 /* Parse the part's plan. On ERR_INPUT, err_context() gives the line number. */
 err_t lesson_parse(const struct lesson_part *part, struct plan *plan);
+/* Store the text of a `say` statement in a page. The text may end with the choices of a prediction,
+ * of which a star marks the right one: "Who wins? | peer 1 | *no candidate". */
+void lesson_set_text(struct lesson_page *page, const char *text);
 
 #endif

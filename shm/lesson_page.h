@@ -7,6 +7,7 @@
 
 /* In the state LESSON_WAITS, the lesson is paused until the user continues. */
 enum lesson_state { LESSON_NONE, LESSON_WAITS, LESSON_RUNS, LESSON_OVER };
+enum { LESSON_CHOICES = 4 };
 struct lesson_page {
     uint64_t state;     /* enum lesson_state */
     uint64_t number;    /* lesson number, starting at 1 */
@@ -24,7 +25,11 @@ struct lesson_page {
     uint64_t watched_peer; /* the follower that the text is about, or 0 */
     /* for each peer from 1, its letter in a figure of the paper, or "-"; see strip_peer_label */
     char peer_letters[8];
-    char title[96];  /* title of the lesson; all three strings are null-terminated */
+    /* If the text ends with a question, the reader can predict the answer. The next page reveals
+     * it. `right_choice` counts from 1, and is 0 without a question. Unused choices are empty. */
+    uint64_t right_choice;
+    char choices[LESSON_CHOICES][32];
+    char title[96];  /* title of the lesson; all strings are null-terminated */
     char enter[96];  /* what the Enter key does, such as "continues" */
     char text[1024]; /* the lesson text; words in `backquotes` refer to something on the screen */
 };

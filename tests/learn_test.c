@@ -16,7 +16,7 @@
 #include "viz/paint/paint.h"
 #include "viz/view/key_table.h"
 
-enum { AT_ONCE = 2, COLUMNS = 80, TEXT_ROWS = 4, TITLE_MAX = 26, LESSONS_MAX = 32 };
+enum { AT_ONCE = 2, COLUMNS = 80, LESSONS_MAX = 32 };
 
 /* ---- on a terminal ---- */
 
@@ -327,57 +327,6 @@ static void lesson_text_matches_the_screen(void **state)
     if (run->walk.error_text[0] != '\0') fail_msg("%s\n%s", run->walk.text, run->walk.error_text);
 }
 
-/* ---- texts ---- */
-
-static uint32_t rows_of(const char *text)
-{
-    uint32_t rows = 0;
-    for (int length; *text != '\0'; rows++) text_wrap_next(&text, COLUMNS - 2, &length);
-    return rows;
-}
-
-/* Each part of a lesson has at least three pages, and ends with one. Every page fits on a small
- * screen. */
-static void lesson_texts_fit_a_small_screen(void **state)
-{
-    UNUSED(state);
-    for (uint32_t i = 0; i < lesson_count; i++) {
-        assert_true(strlen(lessons[i].title) <= TITLE_MAX);
-        for (int p = 0; p < LESSON_PARTS; p++) {
-            const struct lesson_part *part = &lessons[i].parts[p];
-            struct plan plan;
-            struct parse_error error;
-            uint32_t pages = 0;
-            if (part->plan == NULL) continue;
-            /* a part of a lesson must fail if it has a bug, and pass otherwise */
-            assert_true((part->bug != NULL) == (part->expected_code != 0));
-            assert_int_equal(plan_parse(part->plan, strlen(part->plan), &plan, &error), ERR_OK);
-            for (size_t s = 0; s < plan.count; s++) {
-                const char *text = plan.steps[s].value;
-                if (plan.steps[s].kind != STEP_SAY) continue;
-                pages++;
-                uint32_t marks = 0;
-                for (const char *c = text; *c != '\0'; c++) marks += *c == '`';
-                if (rows_of(text) > TEXT_ROWS || marks % 2 != 0)
-                    fail_msg("%s: too long, or a ` is missing: %s", part->file, text);
-            }
-            assert_true(pages >= 3);
-            assert_int_equal(plan.steps[plan.count - 1].kind, STEP_SAY);
-            plan_free(&plan);
-        }
-    }
-}
-
-static void citation_stays_in_one_row(void **state)
-{
-    UNUSED(state);
-    const char *text = "as the paper says [Raft 5.3].";
-    int length;
-    text_wrap_next(&text, 25, &length);
-    assert_int_equal(length, strlen("as the paper says"));
-    assert_string_equal(text, "[Raft 5.3].");
-}
-
 /* ---- a reader at a terminal ---- */
 
 /* Return true if the dashboard has drawn a frame. Until then, it ignores all keys. */
@@ -583,8 +532,6 @@ int main(int argc, char **argv)
 {
     const struct CMUnitTest others[] = {
         IN_SANDBOX(writes_do_not_wait_for_each_other),
-        cmocka_unit_test(lesson_texts_fit_a_small_screen),
-        cmocka_unit_test(citation_stays_in_one_row),
         IN_SANDBOX(a_reader_can_finish_a_lesson),
         IN_SANDBOX(dashboard_crash_is_reported),
         IN_SANDBOX(lesson_cluster_ends_with_its_program),

@@ -440,6 +440,22 @@ static void assert_picture_matches_lesson(void)
     free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
 
+/* Page 5 of lesson 8 asks for a prediction, and its first choice is right. */
+static void assert_answer_is_revealed(void)
+{
+    assert_value("go(firstFrame('#page=5')) ?? location.hash", "#page=5");
+    assert_value("document.querySelector('.wall').textContent", "partition");
+    free(browser_evaluate(browser, "byId('choices').scrollIntoView({ block: 'center' })"));
+    browser_click(browser, "#choices button");
+    browser_click(browser, "[data-do=page]");
+    assert_value("byId('answer').textContent", "Right! Answer: yes, it can.");
+    browser_press(browser, "Backspace");
+    browser_press(browser, "a");
+    browser_press(browser, "Enter");
+    assert_value("byId('answer').textContent", "Not quite. Answer: yes, it can.");
+    assert_value("go(firstFrame('#lesson=8&page=2')) ?? byId('answer').hidden", "true");
+}
+
 /* Lesson 8 has three parts with 15 pages in total. */
 static void recorded_lesson_can_be_read_on_a_phone(void **state)
 {
@@ -458,6 +474,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
     assert_value("document.querySelector('.logs .log').textContent.slice(-10)", "1one[2]two");
+    assert_answer_is_revealed();
     assert_nothing_is_clipped();
     /* the menu lists all pages */
     assert_value("byId('pages').selectedIndex + ' of ' + byId('pages').length", "1 of 15");

@@ -69,19 +69,24 @@ static char *row_text(struct page *page, WINDOW *window, int y)
     return text;
 }
 
-/* Add the title and the text of a lesson's page. A closing page may end with an exercise, so also
- * add the number with which the reader can start the lesson. */
+static void put_field(FILE *file, const char *text, size_t size)
+{
+    for (size_t at = 0; at < size && text[at] != '\0'; at++)
+        fputc(text[at] >= ' ' && text[at] <= '~' ? text[at] : ' ', file);
+    fputc('\t', file);
+}
+
+/* Add a lesson's title, the text of a page, the lesson's number, the right choice and the choices.
+ * The number is only set on a closing page, whose exercise tells how to start the lesson. */
 static void put_lesson(FILE *file, const struct lesson_page *page)
 {
-    const char *const texts[] = { page->title, page->text };
-    const size_t sizes[] = { sizeof(page->title), sizeof(page->text) };
-    for (size_t i = 0; i < COUNT(texts); i++) {
-        fputc('\t', file);
-        if (i == 0) fprintf(file, "Raft lesson %llu: ", U(page->number));
-        for (size_t at = 0; at < sizes[i] && texts[i][at] != '\0'; at++)
-            fputc(texts[i][at] >= ' ' && texts[i][at] <= '~' ? texts[i][at] : ' ', file);
-    }
-    if (page->state == LESSON_OVER && !page->is_on_hold) fprintf(file, "\t%llu", U(page->number));
+    fprintf(file, "\tRaft lesson %llu: ", U(page->number));
+    put_field(file, page->title, sizeof(page->title));
+    put_field(file, page->text, sizeof(page->text));
+    if (page->state == LESSON_OVER && !page->is_on_hold) fprintf(file, "%llu", U(page->number));
+    fprintf(file, "\t%llu\t", U(page->right_choice));
+    for (size_t i = 0; i < LESSON_CHOICES; i++)
+        put_field(file, page->choices[i], sizeof(page->choices[i]));
 }
 
 static void add_frame(void *context, const struct film_frame *frame)

@@ -7,6 +7,7 @@ const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the 
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
 let chosenView = "terminal"; /* or "picture" or "messages" */
 const logColumns = new Map(); /* by lesson title */
+let ownLink; /* the newest address that go() has set */
 let zoom = 1; /* of the diagram */
 let stops = []; /* the frames at the slider's whole numbers */
 const button = action => document.querySelector(`[data-do=${action}]`);
@@ -38,11 +39,13 @@ function readRecordings(text) {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, state, ...lines] = frame.split("\n");
-      const [time, at, mark, row, event, line, caption, title, text, closes] = head.split("\t");
+      const [time, at, mark, row, event, line, caption, title, text, closes, right, ...choices] = head.split("\t");
       rows = lines.map((line, y) => line || rows[y]);
       /* outside of lessons, the reason for a failure has its own place on the page */
       lastCaption = text ? "" : mark === "x" && !lesson ? byId("verdict").textContent : caption || lastCaption;
-      if (text) lesson = readPage(title, text, closes);
+      /* `asked` is the page whose question this page answers */
+      if (text) lesson = { ...readPage(title, text, closes), choices: choices.filter(Boolean), right: right - 1,
+        asked: lesson?.right >= 0 && lesson.title === title ? lesson : null };
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption,
         line: +line, lesson, rows, state, part: diagrams.length });
     }
@@ -127,6 +130,27 @@ function titleOf({ title }) {
   return [make("small", {}, number), " ", first.toUpperCase() + rest];
 }
 
+/* Show the choices of a prediction, or the answer to the previous page's question. */
+function showPrediction({ choices, choice, asked }) {
+  byId("choices").hidden = choices.length === 0;
+  byId("choices").replaceChildren(make("b", {}, "Your prediction"), ...choices.map((text, i) =>
+    make("button", { "data-do": "choose", value: i, "aria-pressed": i === choice }, text)));
+  byId("answer").hidden = !asked;
+  if (!asked) return;
+  const [style, verdict] = asked.choice === undefined ? ["", ""] : asked.choice === asked.right ? ["right", "Right! "] : ["wrong", "Not quite. "];
+  byId("answer").className = style;
+  byId("answer").replaceChildren(make("b", {}, verdict), `Answer: ${asked.choices[asked.right]}.`);
+}
+
+/* Store the reader's prediction. Without a button, move on to the next choice. */
+function choose(pressed) {
+  const { lesson } = frames[current], buttons = byId("choices").querySelectorAll("button");
+  if (!lesson?.choices.length) return;
+  lesson.choice = pressed ? +pressed.value : ((lesson.choice ?? -1) + 1) % buttons.length;
+  buttons.forEach((item, i) => item.setAttribute("aria-pressed", i === lesson.choice));
+  buttons[lesson.choice].scrollIntoView({ block: "nearest" });
+}
+
 function showLesson(lesson) {
   byId("lesson").hidden = !lesson;
   if (!lesson) return;
@@ -142,6 +166,7 @@ function showLesson(lesson) {
   document.title = lesson.title;
   document.querySelector("h1").replaceChildren(...titleOf(lesson));
   byId("text").replaceChildren(...markUp(lesson.text));
+  showPrediction(lesson);
   byId("exercise").hidden = !lesson.exercise;
   byId("exercise").lastChild.replaceChildren(...markUp(lesson.exercise ?? ""));
 }
@@ -278,7 +303,17 @@ function go(number) {
   play(false);
   if (number === undefined || number < 0) return;
   show(number);
-  location.replace("#" + current);
+  location.replace(ownLink = linkTo(current));
+}
+
+const lessonNumber = frame => frames[frame].lesson.title.match(/\d+/)[0];
+const pagesOf = number => marks("p").filter(i => lessonNumber(i) === number);
+
+/* Return "#page=4" for a page of a lesson, "#lesson=7&page=4" if there are several lessons, or else the frame's number. */
+function linkTo(frame) {
+  if (frames[frame].mark !== "p") return "#" + frame;
+  const number = lessonNumber(frame), pages = pagesOf(number);
+  return `#${pages.length < marks("p").length ? `lesson=${number}&` : ""}page=${pages.indexOf(frame) + 1}`;
 }
 
 /* Show the picture, the terminal or the space-time diagram. A phone is too small for the terminal. */
@@ -302,6 +337,7 @@ const actions = {
   terminal: () => showView("terminal"),
   messages: () => showView("messages"),
   "full-screen": () => document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen?.(),
+  choose,
   play: () => play(!playing),
   back: () => go(current - 1),
   step: () => go(current + 1),
@@ -320,7 +356,7 @@ const actions = {
 const keys = {
   " ": "play", ArrowLeft: "back", ArrowRight: "step", "<": "election-back", ">": "election", "{": "fault-back",
   "}": "fault", "!": "failure", Enter: "page", Backspace: "page-back", ",": "back", ".": "step", Home: "first", End: "last",
-  PageDown: "page", PageUp: "page-back", "+": "faster", "-": "slower", f: "full-screen",
+  PageDown: "page", PageUp: "page-back", "+": "faster", "-": "slower", f: "full-screen", a: "choose",
 };
 const slideKeys = { ArrowLeft: "page-back", ArrowRight: "page" };
 
@@ -330,7 +366,7 @@ function listen() {
   document.addEventListener("click", event => {
     const target = event.target.closest("button");
     if (!target) return;
-    target.dataset.do ? actions[target.dataset.do]() : go(+target.value);
+    target.dataset.do ? actions[target.dataset.do](target) : go(+target.value);
     if (event.detail > 0) target.blur(); /* after a click, space and Enter must not press this button again */
   });
   document.addEventListener("keydown", event => {
@@ -338,11 +374,13 @@ function listen() {
     const action = actions[onSlide ?? keys[event.key]], on = event.target;
     if (!action || event.ctrlKey || event.altKey || event.metaKey || on.tagName === "SELECT") return;
     if (event.key.startsWith("Page") && marks("p").length === 0) return;
-    if ((event.key === " " || event.key === "Enter") && on.closest("button, summary, a")) return;
+    if ((event.key === " " || event.key === "Enter") && on.closest("button, summary, a") &&
+      !(event.key === "Enter" && on.matches("#choices [aria-pressed=true]"))) return;
     event.preventDefault();
     action();
   });
   diagram.addEventListener("click", clickDiagram);
+  addEventListener("hashchange", () => { if (location.hash !== ownLink) go(firstFrame(location.hash)); });
   addEventListener("beforeprint", drawHandout);
   button("full-screen").hidden = !document.fullscreenEnabled;
   addEventListener("resize", () => { drawDiagram(frames[current].part); showView(chosenView); });
@@ -429,13 +467,16 @@ function drawHandout() {
       make("div", { class: "picture" }, ...pictureOf(frame, false)),
       make("div", {}, make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
         make("p", {}, ...markUp(lesson?.text ?? frame.caption)),
+        lesson?.choices.length ? make("ul", {}, ...lesson.choices.map(text => make("li", {}, text))) : "",
         lesson?.exercise ? make("p", { class: "exercise" }, make("b", {}, "Exercise"), ...markUp(lesson.exercise)) : ""))];
   }));
 }
 
-/* Return the frame that a link such as "#120" names. Without one, start at the lesson or the failure. */
+/* Return the frame that a link from linkTo() names. Without one, start at the lesson or the failure. */
 function firstFrame(hash) {
-  return /^#\d+$/.test(hash) ? +hash.slice(1) : marks("p")[0] ?? marks("x")[0] ?? 0;
+  if (/^#\d+$/.test(hash)) return +hash.slice(1);
+  const link = new URLSearchParams(hash.slice(1)), pages = link.has("lesson") ? pagesOf(link.get("lesson")) : marks("p");
+  return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ?? marks("x")[0] ?? 0;
 }
 
 /* An open frame delays the load event. Otherwise, `chromium --print-to-pdf` could print before the page is ready. */

@@ -134,8 +134,8 @@ static void handle_typed_label(struct view *view, const struct model *model)
     else view_key(view, model, key);
 }
 
-/* Handle the keys that turn the pages of a lesson, and return false for all other keys.
- * Presentation clickers send PageDown and PageUp. */
+/* Handle the keys that turn the pages of a lesson or make a prediction, and return false for all
+ * other keys. Presentation clickers send PageDown and PageUp. */
 static bool handle_lesson_key(struct view *view, const struct model *model, bool is_function_key,
                               wint_t key)
 {
@@ -144,6 +144,11 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
     bool is_back =
         is_function_key ? key == KEY_BACKSPACE || key == KEY_PPAGE : key == 0x7f || key == '\b';
     if (!strip_is_active(view)) return false;
+    uint32_t choices = strip_choice_count(view);
+    if (!is_function_key && key == 'a' && choices > 0) {
+        strip_choose(view, strip_shown(&view->strip)->choice % choices + 1);
+        return true;
+    }
     if (is_back) {
         strip_back(view);
         return true;

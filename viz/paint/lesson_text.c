@@ -29,6 +29,8 @@ int strip_rows(const struct view *view, int columns)
     int rows = 1, length, margin = margin_of(view, columns);
     for (; *text != '\0' && rows < STRIP_ROWS; rows++)
         text_wrap_next(&text, (size_t)(columns - 2 * margin), &length);
+    /* choices and answers have a row of their own; in a caption, they use an empty one */
+    if (margin == 1) rows += (strip_choice_count(view) > 0) + (strip_answered(view) != NULL);
     return MAX_OF(rows, columns < WIDE ? 5 : 4) + 2 * (margin > 1);
 }
 
@@ -71,6 +73,38 @@ static void paint_title(const struct area *area, const struct view *view)
     else if (!view->big_type) put_key(area, x, "b", "big type", key_hit(VIEW_BIG_TYPE));
 }
 
+/* Draw the choices of a prediction in row y. */
+static void paint_choices(const struct area *area, int y, const struct view *view)
+{
+    const struct strip_page *shown = strip_shown(&view->strip);
+    int left = margin_of(view, area->columns);
+    int x = put_text(area, y, left, INK_BADGE_CANDIDATE, " Press 'a' to %s ",
+                     shown->choice == 0 ? "choose" : "change");
+    put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
+    for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {
+        bool is_chosen = choice == shown->choice;
+        enum ink ink = is_chosen == view->big_type ? INK_STRONG : INK_CAPTION;
+        int begin = x + 1;
+        x = put_text(area, y, begin, ink, " ");
+        x = put_glyph(area, y, x, ink, is_chosen ? GLYPH_VOTE_YES : GLYPH_VOTE_OPEN);
+        x = put_text(area, y, x, ink, " %s ", shown->page.choices[choice - 1]);
+        put_hit(area, y, begin, 1, x - begin, (struct hit){ HIT_CHOICE, choice, 0 });
+    }
+}
+
+/* Reveal the answer to the previous page's question in the first row. */
+static void paint_answer(const struct area *area, const struct view *view)
+{
+    const struct strip_page *previous = strip_answered(view);
+    const char *answer = previous->page.choices[previous->page.right_choice - 1];
+    int x = margin_of(view, area->columns);
+    if (previous->choice == previous->page.right_choice)
+        x = put_text(area, 1, x, INK_BADGE_LEADER, " Right! ") + 1;
+    else if (previous->choice != 0)
+        x = put_text(area, 1, x, INK_BADGE_CANDIDATE, " Not quite. ") + 1;
+    put_text(area, 1, x, view->big_type ? INK_CAPTION : INK_STRONG, "Answer: %s.", answer);
+}
+
 /* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. In big
  * type, the text is the caption of a slide: bold, on a solid background. */
 static void paint_text(const struct area *area, const struct view *view)
@@ -80,7 +114,9 @@ static void paint_text(const struct area *area, const struct view *view)
     enum ink marked = view->big_type ? INK_STRONG : INK_KEY, ink = plain;
     int margin = margin_of(view, area->columns);
     for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, plain, L' ');
-    for (int y = 1 + (margin > 1), length; *text != '\0'; y++) {
+    if (strip_answered(view) != NULL) paint_answer(area, view);
+    if (strip_choice_count(view) > 0) paint_choices(area, area->rows - 1, view);
+    for (int y = 1 + (margin > 1 || strip_answered(view) != NULL), length; *text != '\0'; y++) {
         const char *row = text_wrap_next(&text, (size_t)(area->columns - 2 * margin), &length);
         for (int i = 0, x = margin; i < length; i++)
             if (row[i] == '`') ink = ink == plain ? marked : plain;

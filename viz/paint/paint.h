@@ -23,13 +23,14 @@ enum hit_kind {
     HIT_MOMENT,
     HIT_SLIDER,
     HIT_PENDING,
-    HIT_ENTRY
+    HIT_ENTRY,
+    HIT_CHOICE
 };
 struct hit {
     enum hit_kind kind;
     /* The meaning of these numbers depends on the kind of target: a key, a peer, the sender and
      * receiver of a link, a pane, an event of the recording, a slider and its step, a row of the
-     * pending pane, or a log index. */
+     * pending pane, a log index, or a choice in a lesson. */
     uint64_t a, b;
 };
 enum { HITS_MAX = 1024 };

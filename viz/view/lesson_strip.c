@@ -35,6 +35,9 @@ static void sanitize(struct lesson_page *page)
     text_sanitize(page->title, sizeof(page->title));
     text_sanitize(page->enter, sizeof(page->enter));
     text_sanitize(page->text, sizeof(page->text));
+    for (uint32_t i = 0; i < LESSON_CHOICES; i++)
+        text_sanitize(page->choices[i], sizeof(page->choices[i]));
+    if (page->right_choice > LESSON_CHOICES) page->right_choice = 0;
     if (page->pane >= PANE_COUNT) page->pane = PANE_CLUSTER;
 }
 
@@ -45,7 +48,7 @@ static void add_page(struct lesson_strip *strip, const struct lesson_page *page,
         memmove(&strip->pages[0], &strip->pages[1], (STRIP_PAGES - 1) * sizeof(strip->pages[0]));
         strip->count--;
     }
-    strip->pages[strip->count] = (struct strip_page){ *page, recording, position };
+    strip->pages[strip->count] = (struct strip_page){ *page, recording, position, 0 };
     sanitize(&strip->pages[strip->count++].page);
 }
 
@@ -102,6 +105,33 @@ void strip_update(struct view *view, const struct model *live)
     if (strip->lesson.rate_ppm != 0) view->previous_rate_ppm = strip->lesson.rate_ppm;
     if (strip->back > 0) strip->back++; /* if the user has paged back, stay on that page */
     else if (!strip->lesson.is_on_hold) open_pane(view);
+}
+
+/* ---- predictions ---- */
+
+uint32_t strip_choice_count(const struct view *view)
+{
+    if (!strip_is_active(view) || strip_is_returning(view)) return 0;
+    const struct lesson_page *page = &strip_shown(&view->strip)->page;
+    uint32_t count = 0;
+    while (count < LESSON_CHOICES && page->choices[count][0] != '\0') count++;
+    return count;
+}
+
+void strip_choose(struct view *view, uint32_t choice)
+{
+    struct lesson_strip *strip = &view->strip;
+    if (choice <= strip_choice_count(view) && strip_is_active(view))
+        strip->pages[strip->count - 1 - strip->back].choice = choice;
+}
+
+const struct strip_page *strip_answered(const struct view *view)
+{
+    const struct lesson_strip *strip = &view->strip;
+    if (strip->back + 1 >= strip->count || strip_is_returning(view)) return NULL;
+    const struct strip_page *shown = strip_shown(strip), *before = shown - 1;
+    bool is_next = shown->page.page == before->page.page + 1 && !shown->page.is_on_hold;
+    return is_next && before->page.right_choice != 0 ? before : NULL;
 }
 
 /* ---- moving between pages ---- */

@@ -1,5 +1,6 @@
 /* viz/view/lesson_strip.h - the pages of a lesson, which appear in a strip below the panes.
- * Owns   view->strip: the pages shown so far, the current page, and which pane a page opens.
+ * Owns   view->strip: the pages shown so far, the current page, the reader's predictions, and which
+ *        pane a page opens.
  * Leaves keys to viz/input/keys.c, drawing to viz/paint/lesson_text.c, and the lesson itself to the
  *        supervisor, which receives the commands `next`, `page` and `lesson`. */
 #ifndef VIZ_VIEW_LESSON_STRIP_H
@@ -19,6 +20,12 @@ const struct strip_page *strip_shown(const struct lesson_strip *strip);
 const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]);
 /* Return the follower whose log repair the lesson explains, or 0. */
 uint32_t strip_watched_peer(const struct view *view);
+/* Return the number of choices on the page that is shown, or 0 if it asks for no prediction. */
+uint32_t strip_choice_count(const struct view *view);
+/* Store the reader's prediction for the page that is shown. Choices count from 1. */
+void strip_choose(struct view *view, uint32_t choice);
+/* Return the page whose question the shown page answers, or NULL. */
+const struct strip_page *strip_answered(const struct view *view);
 /* Show the next page, or let the lesson continue. */
 void strip_forward(struct view *view, const struct model *model);
 /* If an earlier page is shown, save the outgoing command, and replace it with a request to replay

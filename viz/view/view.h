@@ -40,6 +40,7 @@ struct strip_page {
     struct lesson_page page;           /* a copy with sanitized strings */
     const struct recording *recording; /* recording of this page's lesson part, or NULL */
     uint64_t position;                 /* last recorded event when the page appeared */
+    uint32_t choice;                   /* the reader's prediction, from 1; 0: none */
 };
 struct lesson_strip {
     struct lesson_page lesson; /* the current page, with sanitized strings */

@@ -1,0 +1,128 @@
+/* tests/learn_text_test.c - the texts of the lessons and their predictions, without a cluster. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "ctl/lessons.h"
+#include "tests/harness/cmocka.h"
+#include "tests/harness/frames.h"
+#include "tests/harness/scenes.h"
+#include "viz/paint/paint.h"
+#include "viz/view/lesson_strip.h"
+
+enum { COLUMNS = 80, ROWS = 24, STRIP_ROWS = 5, TITLE_MAX = 26 };
+
+static void add_page(struct view *view, struct model *model, const char *text)
+{
+    model->lesson.state = LESSON_WAITS;
+    model->lesson.page = ++model->lesson.say_count;
+    lesson_set_text(&model->lesson, text);
+    strip_update(view, model);
+}
+
+static bool shows(const struct model *model, struct view *view, const char *text)
+{
+    char *frame = frame_text(model, view, COLUMNS, ROWS);
+    bool is_shown = strstr(frame, text) != NULL;
+    free(frame);
+    return is_shown;
+}
+
+/* Check the page that is shown. Return true if it asks for a prediction. */
+static bool check_page(const struct model *model, struct view *view)
+{
+    const struct lesson_page *page = &model->lesson;
+    uint32_t marks = 0, choices = strip_choice_count(view);
+    for (const char *c = page->text; *c != '\0'; c++) marks += *c == '`';
+    if (strip_rows(view, COLUMNS) > STRIP_ROWS || marks % 2 != 0)
+        fail_msg("too long, or a ` is missing: %s", page->text);
+    if (choices == 0) return false;
+    assert_true(choices >= 2 && page->right_choice != 0);
+    if (!shows(model, view, page->choices[choices - 1])) fail_msg("choices: %s", page->text);
+    return true;
+}
+
+/* Each part of a lesson has at least three pages, and ends with one. Return the number of
+ * predictions. */
+static uint32_t check_part(const struct lesson_part *part)
+{
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    struct plan plan;
+    uint32_t predictions = 0;
+    /* a part of a lesson must fail if it has a bug, and pass otherwise */
+    assert_true((part->bug != NULL) == (part->expected_code != 0));
+    assert_int_equal(lesson_parse(part, &plan), ERR_OK);
+    for (size_t i = 0; i < plan.count; i++) {
+        if (plan.steps[i].kind != STEP_SAY) continue;
+        add_page(view, model, plan.steps[i].value);
+        predictions += check_page(model, view);
+    }
+    assert_true(model->lesson.page >= 3);
+    assert_int_equal(plan.steps[plan.count - 1].kind, STEP_SAY);
+    assert_int_equal(strip_choice_count(view), 0); /* no page could reveal the answer */
+    plan_free(&plan);
+    free(view);
+    free(model);
+    return predictions;
+}
+
+static void each_lesson_fits_a_small_screen_and_has_a_prediction(void **state)
+{
+    UNUSED(state);
+    for (uint32_t i = 0; i < lesson_count; i++) {
+        uint32_t predictions = 0;
+        assert_true(strlen(lessons[i].title) <= TITLE_MAX);
+        for (int p = 0; p < LESSON_PARTS; p++)
+            if (lessons[i].parts[p].plan != NULL) predictions += check_part(&lessons[i].parts[p]);
+        assert_true(predictions >= 1);
+    }
+}
+
+static void next_page_reveals_the_answer(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        const char *keys, *choices, *answer;
+    } rows[] = { { "", "○ one   ○ two", "\n Answer: two." },
+                 { "a", "● one   ○ two", "Not quite.  Answer: two." },
+                 { "aa", "○ one   ● two", "Right!  Answer: two." },
+                 { "baaa", "● one   ○ two", "Not quite.  Answer: two." } };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct model *model = scene_steady();
+        struct view *view = new_view(model, false);
+        add_page(view, model, "How many? | one | *two");
+        type_keys(view, model, rows[i].keys);
+        assert_true(shows(model, view, rows[i].choices));
+        strip_forward(view, model);
+        assert_string_equal(view->outgoing, "next");
+        add_page(view, model, "This is why.");
+        assert_true(shows(model, view, rows[i].answer));
+        add_page(view, model, "The end.");
+        assert_false(shows(model, view, "Answer:"));
+        free(view);
+        free(model);
+    }
+}
+
+static void citation_stays_in_one_row(void **state)
+{
+    UNUSED(state);
+    const char *text = "as the paper says [Raft 5.3].";
+    int length;
+    text_wrap_next(&text, 25, &length);
+    assert_int_equal(length, strlen("as the paper says"));
+    assert_string_equal(text, "[Raft 5.3].");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_lesson_fits_a_small_screen_and_has_a_prediction),
+        cmocka_unit_test(next_page_reveals_the_answer),
+        cmocka_unit_test(citation_stays_in_one_row),
+    };
+    frames_open();
+    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    frames_close();
+    return failed;
+}
