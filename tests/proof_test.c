@@ -162,9 +162,9 @@ static void unequal_logs_name_the_cut_links(void **state)
 static void assert_steps(const char *path, const char *const *phrases)
 {
     struct recording *recording;
-    struct election steps;
+    struct explanation steps;
     bool is_truncated;
-    char text[ELECTION_STEPS * ELECTION_TEXT];
+    char text[EXPLANATION_STEPS * EXPLANATION_TEXT];
     struct out out = { text, sizeof(text), 0 };
     assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
     assert_true(proof_explain(recording, &steps));

@@ -197,8 +197,8 @@ static void replay_shows_the_candidate_that_it_explains(void **state)
     struct view *view = new_view(model, false);
     send_vote_request(model);
     model->past = true;
-    view->playback.election.count = 1;
-    view->playback.election.step[0].candidate = 4;
+    view->playback.explanation.count = 1;
+    view->playback.explanation.step[0].candidate = 4;
     char *frame = frame_text(model, view, 80, 24);
     assert_non_null(strstr(frame, "only peer 4's requests"));
     free(frame);

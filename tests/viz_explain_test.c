@@ -8,6 +8,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/scenes.h"
+#include "viz/model/election.h"
 #include "viz/model/lost_entry.h"
 
 static void record_event(void *context, const struct trace_event *event)
@@ -40,17 +41,18 @@ static void assert_explanation(const char *faults, const char *const *phrases)
                                     .observer.each_message = record_event,
                                     .observer.context = recording };
     struct sim_outcome outcome;
-    struct election election;
-    char plan[256], text[ELECTION_STEPS * ELECTION_TEXT];
+    struct explanation explanation;
+    char plan[256], text[EXPLANATION_STEPS * EXPLANATION_TEXT];
     struct out out = { text, sizeof(text), 0 };
     snprintf(plan, sizeof(plan), "cluster 5 seed 3\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
              faults);
     simulate_plan(&config, plan, NULL, &outcome);
     assert_int_equal(outcome.end, PLAN_DONE);
     assert_new_term_makes_a_follower(recording);
-    assert_true(election_explain(recording, &election));
-    lost_entry_explain(recording, &election);
-    for (uint32_t i = 0; i < election.count; i++) out_add(&out, "%s\n", election.step[i].text);
+    assert_true(election_explain(recording, &explanation));
+    lost_entry_explain(recording, &explanation);
+    for (uint32_t i = 0; i < explanation.count; i++)
+        out_add(&out, "%s\n", explanation.step[i].text);
     for (const char *at = text; *phrases != NULL; phrases++)
         if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
     recording_free(recording);

@@ -93,8 +93,8 @@ bool time_keys_handle(struct view *view, const struct model *model, enum view_ke
     case VIEW_MESSAGE: go_to_event(view, model, key == VIEW_MESSAGE_BACK, STOP_ANY); break;
     case VIEW_ELECTION_BACK:
     case VIEW_ELECTION: go_to_event(view, model, key == VIEW_ELECTION_BACK, STOP_ELECTION); break;
-    case VIEW_VOTE:
-        if (model->recording == NULL || !playback_explain_election(view, model->recording))
+    case VIEW_EXPLAIN:
+        if (model->recording == NULL || !playback_explain(view, model->recording))
             view_show_message(view, false, "there is no election in the recording");
         else if (view->pane != PANE_LANES && view->pane != PANE_LOG)
             view_show_pane(view, PANE_CLUSTER);

@@ -16,7 +16,7 @@ struct group {
 };
 struct groups {
     uint32_t count;
-    struct group group[ELECTION_STEPS - 1]; /* the race of the timers has no group */
+    struct group group[EXPLANATION_STEPS - 1]; /* the race of the timers has no group */
 };
 enum { OUTCOME = TRACE_VOTE_REJECTION_RECEIVED };
 
@@ -252,21 +252,9 @@ static uint64_t skip_effects(const struct recording *recording, uint64_t positio
     return position;
 }
 
-/* Add a step at an event, but not before `time_ns`. Return the buffer for its text. */
-static struct out add_step(struct election *election, const struct recording *recording,
-                           uint64_t position, uint64_t time_ns)
-{
-    struct election_step *step = &election->step[election->count++];
-    struct trace_event event = { 0 };
-    recording_event(recording, position, &event);
-    if (election->count > 1) time_ns = MAX_OF(time_ns, step[-1].time_ns);
-    *step = (struct election_step){ position, MAX_OF(event.time_ns, time_ns), "", 0 };
-    return (struct out){ step->text, sizeof(step->text), 0 };
-}
-
 /* Add the moment when the first candidate's timer was last reset, or the last fault if that is
  * later. There is no race if a command started the election. */
-static void add_race(struct election *election, const struct recording *recording,
+static void add_race(struct explanation *steps, const struct recording *recording,
                      const struct extent *extent, struct model *model)
 {
     struct trace_event first;
@@ -278,12 +266,13 @@ static void add_race(struct election *election, const struct recording *recordin
     if (fault < extent->first) at = MAX_OF(at, fault);
     if (at >= extent->first) return;
     at = skip_effects(recording, at, extent->first);
-    struct out out = add_step(election, recording, at, time_ns);
+    struct explanation_step step = { .position = at, .time_ns = time_ns };
+    struct out out = explanation_add_step(steps, recording, step);
     recording_show(recording, extent->first, model);
     explain_race(&out, &model->cluster, extent->old_leader, first.self);
 }
 
-static void add_steps(struct election *election, const struct recording *recording,
+static void add_steps(struct explanation *steps, const struct recording *recording,
                       const struct extent *extent, struct model *model)
 {
     struct groups groups = { 0 };
@@ -292,27 +281,28 @@ static void add_steps(struct election *election, const struct recording *recordi
         if (recording_event(recording, at, &event) && !peer_in(extent->bystanders, event.self))
             add_event(&groups, &event, at);
     qsort(groups.group, groups.count, sizeof(groups.group[0]), compare_groups);
-    add_race(election, recording, extent, model);
+    add_race(steps, recording, extent, model);
     for (uint32_t i = 0; i < groups.count; i++) {
         const struct group *group = &groups.group[i];
         bool is_won = event.kind == TRACE_BECAME_LEADER && event.term == group->event.term;
         if (group->event.kind == OUTCOME && is_won) continue;
         uint64_t limit = i + 1 < groups.count ? group[1].position : group->position;
         uint64_t at = skip_effects(recording, group->position, limit);
-        struct out out = add_step(election, recording, at, 0);
+        struct explanation_step step = { .position = at };
+        if (is_answer(group->event.kind) || group->event.kind == TRACE_STEPPED_DOWN)
+            step.candidate = group->event.other;
+        struct out out = explanation_add_step(steps, recording, step);
         recording_show(recording, at, model);
         explain_group(&out, group, &model->cluster);
-        if (is_answer(group->event.kind) || group->event.kind == TRACE_STEPPED_DOWN)
-            election->step[election->count - 1].candidate = group->event.other;
     }
 }
 
-bool election_explain(const struct recording *recording, struct election *election)
+bool election_explain(const struct recording *recording, struct explanation *steps)
 {
     struct model *model = recording_model(recording);
     struct extent extent;
-    election->count = 0;
-    if (find_extent(recording, model, &extent)) add_steps(election, recording, &extent, model);
+    steps->count = 0;
+    if (find_extent(recording, model, &extent)) add_steps(steps, recording, &extent, model);
     model_free(model);
-    return election->count > 0;
+    return steps->count > 0;
 }

@@ -8,22 +8,19 @@
 struct loss {
     const struct recording *recording;
     struct model *model;
-    struct election *steps;
+    struct explanation *steps;
     struct trace_event deletion; /* the last one, if several peers delete the entry */
     uint64_t index, term;        /* the first deleted entry */
     uint64_t first, last;        /* the positions of the first and the last deletion */
     peer_set peers;              /* the peers that have deleted the entry */
 };
 
-/* Insert a step in the order of the recording, and make the model show its moment. Return the
- * buffer for its text. */
-static struct out add_step(struct loss *loss, uint64_t position)
+/* Add a step, and make the model show its moment. Return the buffer for its text. */
+static struct out begin_step(struct loss *loss, uint64_t position)
 {
-    struct election_step *step = &loss->steps->step[loss->steps->count++];
-    for (; step > loss->steps->step && step[-1].position > position; step--) *step = step[-1];
     recording_show(loss->recording, position, loss->model);
-    *step = (struct election_step){ position, loss->model->cluster.time_ns, "", 0 };
-    return (struct out){ step->text, sizeof(step->text), 0 };
+    struct explanation_step step = { .position = position };
+    return explanation_add_step(loss->steps, loss->recording, step);
 }
 
 /* Write "entry 3 (put color red)". */
@@ -41,7 +38,7 @@ static bool covers(const struct trace_event *event, uint64_t index)
 
 static void explain_write(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
-    struct out out = add_step(loss, position);
+    struct out out = begin_step(loss, position);
     out_add(&out, "Leader %u appends ", event->self);
     put_entry(&out, loss, event->self, loss->term);
     out_add(&out, " in term %llu. To commit it, a majority must store it", U(loss->term));
@@ -52,7 +49,7 @@ static void explain_write(struct loss *loss, const struct trace_event *event, ui
 
 static void explain_win(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
-    struct out out = add_step(loss, position);
+    struct out out = begin_step(loss, position);
     const struct cluster_state *state = &loss->model->cluster;
     peer_set stale = summary_leaders(state) & ~peer_bit(event->self);
     out_add(&out, "Peer %u wins term %llu.", event->self, U(event->term));
@@ -63,7 +60,7 @@ static void explain_win(struct loss *loss, const struct trace_event *event, uint
 
 static void explain_step_down(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
-    struct out out = add_step(loss, position);
+    struct out out = begin_step(loss, position);
     if (state_is_faultless(&loss->model->cluster)) out_add(&out, "All links work now. ");
     out_add(&out,
             "A message with term %llu reaches peer %u, the leader of term %llu. A leader that sees "
@@ -75,7 +72,7 @@ static void explain_step_down(struct loss *loss, const struct trace_event *event
  * leader's step-down. Each happens only once, unless the peers have a bug. */
 static void explain_causes(struct loss *loss)
 {
-    enum { CAUSES_MAX = ELECTION_STEPS / 2 };
+    enum { CAUSES_MAX = EXPLANATION_STEPS / 2 };
     uint64_t end = recording_end(loss->recording), at = loss->last;
     struct trace_event event;
     while ((at = recording_find(loss->recording, at, true, STOP_EVENT)) != end &&
@@ -109,7 +106,7 @@ static uint32_t explain_conflict(struct loss *loss)
     if (holders == 0 || leader < 1 || leader > state->peers || peer_in(holders, leader) ||
         state_entry(state, leader, loss->index, &term) != ENTRY_PRESENT)
         return peer_count(holders);
-    struct out out = add_step(loss, before);
+    struct out out = begin_step(loss, before);
     out_add(&out, "The logs conflict at index %llu. ", U(loss->index));
     summary_name_peers(&out, holders);
     out_add(&out, " %s an entry of term %llu there, but leader %u has one of term %llu.",
@@ -119,7 +116,7 @@ static uint32_t explain_conflict(struct loss *loss)
 
 static void explain_deletion(struct loss *loss)
 {
-    struct out out = add_step(loss, loss->last);
+    struct out out = begin_step(loss, loss->last);
     peer_set earlier = loss->peers & ~peer_bit(loss->deletion.self);
     out_add(&out, "Peer %u deletes ", loss->deletion.self);
     put_entry(&out, loss, loss->deletion.self, loss->term);
@@ -141,7 +138,7 @@ static uint64_t explain_replacement(struct loss *loss)
         if (event.kind != TRACE_APPENDED || event.self != loss->deletion.self ||
             !covers(&event, loss->index))
             continue;
-        struct out out = add_step(loss, at);
+        struct out out = begin_step(loss, at);
         out_add(&out, "Leader %u's ", event.other);
         put_entry(&out, loss, event.self, event.entry_term);
         out_add(&out, " takes its place, so the logs agree at index %llu.", U(loss->index));
@@ -152,7 +149,7 @@ static uint64_t explain_replacement(struct loss *loss)
 
 static void explain_safety(struct loss *loss, uint64_t position, uint32_t copies)
 {
-    struct out out = add_step(loss, position);
+    struct out out = begin_step(loss, position);
     uint32_t peers = loss->model->cluster.peers;
     if (recording_get_header(loss->recording)->violation[0] != '\0' ||
         recording_end_state(loss->recording)->page.violations > 0) {
@@ -165,7 +162,7 @@ static void explain_safety(struct loss *loss, uint64_t position, uint32_t copies
     out_add(&out, "was never committed, so no client was told that it had succeeded.");
 }
 
-bool lost_entry_explain(const struct recording *recording, struct election *steps)
+bool lost_entry_explain(const struct recording *recording, struct explanation *steps)
 {
     uint64_t end = recording_end(recording);
     uint64_t after =
@@ -190,9 +187,6 @@ bool lost_entry_explain(const struct recording *recording, struct election *step
     uint32_t copies = explain_conflict(&loss);
     explain_deletion(&loss);
     explain_safety(&loss, explain_replacement(&loss), copies);
-    /* the events of different peers can be recorded slightly out of order */
-    for (uint32_t i = 1; i < steps->count; i++)
-        steps->step[i].time_ns = MAX_OF(steps->step[i].time_ns, steps->step[i - 1].time_ns);
     model_free(loss.model);
     return true;
 }

@@ -4,10 +4,10 @@
 #ifndef VIZ_MODEL_LOST_ENTRY_H
 #define VIZ_MODEL_LOST_ENTRY_H
 
-#include "viz/model/election.h"
+#include "viz/model/explanation.h"
 
 /* If a peer has deleted conflicting entries after the last of `steps`, replace the steps with those
  * of the last deletion, from the write to its replacement. Otherwise, return false. */
-bool lost_entry_explain(const struct recording *recording, struct election *steps);
+bool lost_entry_explain(const struct recording *recording, struct explanation *steps);
 
 #endif

@@ -9,15 +9,6 @@
 #include <ctype.h>
 #include <string.h>
 
-static struct out add_step(struct election *steps, uint64_t position, uint64_t time_ns)
-{
-    struct election_step *step = &steps->step[steps->count++];
-    /* the events of different peers can be recorded slightly out of order */
-    if (steps->count > 1) time_ns = MAX_OF(time_ns, step[-1].time_ns);
-    *step = (struct election_step){ position, time_ns, "", 0 };
-    return (struct out){ step->text, sizeof(step->text), 0 };
-}
-
 static void add_rule(struct out *out, const struct failure_kind *kind)
 {
     out_add(out, "rule %s%s %s.", kind->name, kind->is_rule ? ", which requires that" : ":",
@@ -74,20 +65,20 @@ static void explain_failure(struct out *out, const char *violation)
     add_rule(out, kind);
 }
 
-bool proof_explain(const struct recording *recording, struct election *steps)
+bool proof_explain(const struct recording *recording, struct explanation *steps)
 {
     struct proof proof;
     struct trace_event failure;
     proof_of_recording(recording, &proof);
     if (proof.end == 0 || !recording_event(recording, proof.end, &failure)) return false;
     steps->count = 0;
-    for (uint32_t i = proof.count - MIN_OF(proof.count, ELECTION_STEPS - 1u); i < proof.count;
-         i++) {
-        const struct space_time_row *row = &proof.row[i];
-        struct out out = add_step(steps, row->position, row->event.time_ns);
+    for (uint32_t i = 0; i < proof.count; i++) {
+        struct explanation_step step = { .position = proof.row[i].position };
+        struct out out = explanation_add_step(steps, recording, step);
         explain_event(&out, &proof, i, recording_texts(recording));
     }
-    struct out out = add_step(steps, proof.end, failure.time_ns);
+    struct explanation_step last = { .position = proof.end };
+    struct out out = explanation_add_step(steps, recording, last);
     explain_failure(&out, recording_get_header(recording)->violation);
     return true;
 }

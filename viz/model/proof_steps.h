@@ -5,10 +5,10 @@
 #ifndef VIZ_MODEL_PROOF_STEPS_H
 #define VIZ_MODEL_PROOF_STEPS_H
 
-#include "viz/model/election.h"
+#include "viz/model/explanation.h"
 
-/* Fill `steps` with the proof, followed by the broken rule or the unmet expectation. If the proof
- * is too long, omit its oldest events. Return false if the recording contains no failure. */
-bool proof_explain(const struct recording *recording, struct election *steps);
+/* Fill `steps` with the proof, followed by the broken rule or the unmet expectation. Return false
+ * if the recording contains no failure. */
+bool proof_explain(const struct recording *recording, struct explanation *steps);
 
 #endif

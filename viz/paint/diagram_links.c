@@ -118,8 +118,8 @@ static uint32_t find_focus(const struct diagram *diagram)
 {
     const struct model *model = diagram->model;
     const struct playback *playback = &diagram->view->playback;
-    bool is_explained = model->past && playback->election.count > 0;
-    uint32_t candidate = is_explained ? playback->election.step[playback->step].candidate : 0;
+    bool is_explained = model->past && playback->explanation.count > 0;
+    uint32_t candidate = is_explained ? playback->explanation.step[playback->step].candidate : 0;
     uint32_t active = 0, focus = 0, wanted = candidate != 0 ? candidate : diagram->view->selected;
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {
         if (!is_active(diagram, id) || diagram_is_isolated(diagram, id)) continue;

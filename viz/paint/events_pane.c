@@ -400,7 +400,7 @@ static int offer_replay(const struct area *area, const struct feed_line *line,
         !(is_win || line->is_split_vote || line->event.kind == TRACE_TRUNCATED))
         return 0;
     int width = (int)strlen(" v why? "), x = area->columns - width;
-    put_hit(area, 0, x, 1, width, key_hit(VIEW_VOTE));
+    put_hit(area, 0, x, 1, width, key_hit(VIEW_EXPLAIN));
     put_text(area, 0, put_text(area, 0, x + 1, INK_KEY, "v"), INK_PLAIN, " why?");
     return width;
 }

@@ -230,12 +230,12 @@ static void fill_playback_rows(struct key_bar *bar, const struct area *actions)
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : "play");
     if (bar->view->replay) add_keys(bar, "q");
     else add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
-    if (bar->view->playback.election.count > 0) {
+    if (bar->view->playback.explanation.count > 0) {
         add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "previous or next step");
         add_keys(bar, "vq");
         return;
     }
-    if (bar->model->proof.end != 0) add_view_key(bar, VIEW_VOTE, "why?");
+    if (bar->model->proof.end != 0) add_view_key(bar, VIEW_EXPLAIN, "why?");
     add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
     add_pair(bar, VIEW_ELECTION_BACK, VIEW_ELECTION, "election");
     add_pair(bar, VIEW_FAULT_BACK, VIEW_FAULT, "fault");

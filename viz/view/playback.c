@@ -1,6 +1,7 @@
 /* viz/view/playback.c - advances a recording from one frame to the next. */
 #include "viz/view/playback.h"
 
+#include "viz/model/election.h"
 #include "viz/model/lost_entry.h"
 #include "viz/model/proof_steps.h"
 #include "viz/view/past.h"
@@ -14,7 +15,7 @@
 /* Maximum time that playback can advance in one frame, so that it resumes where it left off after a
  * long stall. */
 #define FRAME_MAX_NS (NS_PER_S / 4)
-/* An election rests at each step for READ_NS per character. It then moves to the next step in
+/* An explanation rests at each step for READ_NS per character. It then moves to the next step in
  * MOVE_NS, or in RACE_NS if timers run down in between. */
 #define READ_NS (30 * NS_PER_MS)
 #define MOVE_NS (3 * NS_PER_S / 2)
@@ -62,15 +63,15 @@ static uint64_t visible_until(const struct playback *playback, const struct trac
     return due_ns < event->time_ns + FLIGHT_NS / PPM * playback->rate_ppm ? due_ns : 0;
 }
 
-/* ---- elections (PY4) ---- */
+/* ---- explanations (PY4) ---- */
 
 /* Show the text of the current step until another message replaces it. */
 static void show_step_text(struct view *view)
 {
     const struct playback *playback = &view->playback;
-    char text[ELECTION_TEXT + 32];
-    snprintf(text, sizeof(text), "Step %u/%u: %s", playback->step + 1, playback->election.count,
-             playback->election.step[playback->step].text);
+    char text[EXPLANATION_TEXT + 32];
+    snprintf(text, sizeof(text), "Step %u/%u: %s", playback->step + 1, playback->explanation.count,
+             playback->explanation.step[playback->step].text);
     view_show_message(view, true, text);
     view->message_until_ns = UINT64_MAX;
 }
@@ -78,23 +79,23 @@ static void show_step_text(struct view *view)
 static void show_step(struct view *view, uint32_t number)
 {
     struct playback *playback = &view->playback;
-    view->at = playback->election.step[number].position;
-    playback_freeze(view, playback->election.step[number].time_ns);
+    view->at = playback->explanation.step[number].position;
+    playback_freeze(view, playback->explanation.step[number].time_ns);
     playback->step = number;
     playback->step_ns = 0;
-    if (number + 1 == playback->election.count) playback->on = false;
+    if (number + 1 == playback->explanation.count) playback->on = false;
     show_step_text(view);
 }
 
-bool playback_explain_election(struct view *view, const struct recording *recording)
+bool playback_explain(struct view *view, const struct recording *recording)
 {
-    struct election election;
-    if (!proof_explain(recording, &election)) {
-        bool has_election = election_explain(recording, &election);
-        if (!lost_entry_explain(recording, &election) && !has_election) return false;
+    struct explanation explanation;
+    if (!proof_explain(recording, &explanation)) {
+        bool has_election = election_explain(recording, &explanation);
+        if (!lost_entry_explain(recording, &explanation) && !has_election) return false;
     }
-    past_show(view, recording, election.step[0].position);
-    view->playback.election = election;
+    past_show(view, recording, explanation.step[0].position);
+    view->playback.explanation = explanation;
     view->playback.on = true;
     view->playback.real_ns = real_now_ns();
     show_step(view, 0);
@@ -104,18 +105,19 @@ bool playback_explain_election(struct view *view, const struct recording *record
 bool playback_turn_step(struct view *view, bool back)
 {
     struct playback *playback = &view->playback;
-    if (playback->election.count == 0) return false;
+    if (playback->explanation.count == 0) return false;
     playback->on = false;
     show_step(view, back ? playback->step - (playback->step > 0)
-                         : MIN_OF(playback->step + 1, playback->election.count - 1));
+                         : MIN_OF(playback->step + 1, playback->explanation.count - 1));
     return true;
 }
 
-static void advance_election(struct view *view, const struct recording *recording,
-                             uint64_t passed_ns)
+static void advance_explanation(struct view *view, const struct recording *recording,
+                                uint64_t passed_ns)
 {
     struct playback *playback = &view->playback;
-    const struct election_step *from = &playback->election.step[playback->step], *to = from + 1;
+    const struct explanation_step *from = &playback->explanation.step[playback->step],
+                                  *to = from + 1;
     uint64_t span_ns = to->time_ns - from->time_ns, rest_ns = strlen(from->text) * READ_NS;
     bool is_race = span_ns > recording_get_header(recording)->election_min_ns / 10;
     uint64_t move_ns = span_ns == 0 ? 0 : is_race ? RACE_NS : MOVE_NS;
@@ -162,12 +164,12 @@ void playback_toggle(struct view *view, const struct model *past)
         playback->on = false;
         return;
     }
-    /* after the last step of an election, continue with the rest of the recording */
-    if (playback->step + 1 == playback->election.count) past_show(view, recording, view->at);
+    /* after the last step of an explanation, continue with the rest of the recording */
+    if (playback->step + 1 == playback->explanation.count) past_show(view, recording, view->at);
     if (view->replay && view->at + 1 >= recording_end(recording)) past_show(view, recording, 0);
     playback->on = true;
     playback->real_ns = real_now_ns();
-    if (playback->election.count > 0) return;
+    if (playback->explanation.count > 0) return;
     playback->slow_ppm = slow_motion(recording, view->at);
     for (uint64_t at = view->at - MIN_OF(view->at, IN_FLIGHT_EVENTS); at <= view->at; at++)
         if (recording_event(recording, at, &event))
@@ -214,9 +216,9 @@ void playback_advance(struct view *view, struct model *past, uint64_t now_ns)
     struct playback *playback = &view->playback;
     const struct recording *recording = past->recording;
     uint64_t passed_ns = MIN_OF(now_ns - MIN_OF(playback->real_ns, now_ns), FRAME_MAX_NS);
-    if (playback->election.count > 0) {
+    if (playback->explanation.count > 0) {
         playback->real_ns = now_ns;
-        if (playback->on) advance_election(view, recording, passed_ns);
+        if (playback->on) advance_explanation(view, recording, passed_ns);
         if (view->message[0] == L'\0') show_step_text(view); /* every key clears the message */
         return;
     }

@@ -18,7 +18,7 @@
 void playback_toggle(struct view *view, const struct model *past);
 /* Play the proof of a failure, or else the last election or lost write (PY4). Return false if there
  * is none. */
-bool playback_explain_election(struct view *view, const struct recording *recording);
+bool playback_explain(struct view *view, const struct recording *recording);
 /* Pause at the next or previous step of the election. Return false if no election is shown. */
 bool playback_turn_step(struct view *view, bool back);
 /* Advance playback. Call it once per frame. At the end, return to the live cluster, or stop if

@@ -6,7 +6,7 @@
 #define VIZ_VIEW_VIEW_H
 
 #include "base/pane.h"
-#include "viz/model/election.h"
+#include "viz/model/explanation.h"
 #include "viz/model/model.h"
 #include "viz/model/writes.h"
 #include "viz/view/prompt.h"
@@ -28,10 +28,10 @@ struct playback {
     uint64_t slow_until_ns; /* cluster time at which slow motion ends */
     /* playback position in cluster time, or 0 if it is just after the current event */
     uint64_t time_ns;
-    uint64_t real_ns;         /* real time at which time_ns was computed */
-    struct election election; /* the election that is being explained; it has no steps otherwise */
-    uint32_t step;            /* the step whose text is shown */
-    uint64_t step_ns;         /* how long this step has been played, in real time */
+    uint64_t real_ns;               /* real time at which time_ns was computed */
+    struct explanation explanation; /* has no steps unless the user has asked for one */
+    uint32_t step;                  /* the step whose text is shown */
+    uint64_t step_ns;               /* how long this step has been played, in real time */
 };
 
 /* The pages of a lesson (viz/view/lesson_strip.h). */

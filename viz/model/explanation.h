@@ -1,0 +1,28 @@
+/* viz/model/explanation.h - a few moments of a recording, each with a text that explains it.
+ * Owns   struct explanation, and the order of its steps.
+ * Leaves the choice of moments and their texts to viz/model/election.h, viz/model/lost_entry.h and
+ *        viz/model/proof_steps.h, and playing the steps to viz/view/playback.h. */
+#ifndef VIZ_MODEL_EXPLANATION_H
+#define VIZ_MODEL_EXPLANATION_H
+
+#include "base/text.h"
+#include "viz/model/recording.h"
+
+enum { EXPLANATION_STEPS = PROOF_MAX + 1, EXPLANATION_TEXT = 384 };
+
+struct explanation_step {
+    uint64_t position, time_ns; /* the last event before the moment, and the moment's time */
+    uint32_t candidate;         /* the peer whose request this step is about, or 0 */
+    char text[EXPLANATION_TEXT];
+};
+struct explanation {
+    uint32_t count;
+    struct explanation_step step[EXPLANATION_STEPS]; /* in the order of the recording */
+};
+
+/* Insert a copy of `step`, and return the buffer for its text. The buffer is valid until the next
+ * call. If the step's time is earlier than its event or the previous step, it is raised. */
+struct out explanation_add_step(struct explanation *explanation, const struct recording *recording,
+                                struct explanation_step step);
+
+#endif
