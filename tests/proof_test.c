@@ -189,7 +189,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_steps(harm, (const char *[]){ "Peer 1 commits up to 1.\nThis already breaks rule CQ",
                                          "Peer 3 deletes entry 1", "This breaks rule SM", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
-    assert_contains(frame, "v why?");
+    assert_contains(frame, "v explain");
     assert_contains(frame, "majority has stored");
     assert_null(strstr(RUN("play", harm, "--lanes", "-").out, "▌1 > 2 heartbeat"));
     const char *page = RUN("play", harm, "--html", "-").out;

@@ -114,7 +114,7 @@ static void win_outranks_a_late_candidacy(void **state)
 }
 
 /* At 80 columns, the latest event keeps its reason next to the key. */
-static void latest_event_offers_the_replay(void **state)
+static void latest_event_offers_the_explanation(void **state)
 {
     UNUSED(state);
     struct recording_header head = { .peers = 5 };
@@ -136,7 +136,7 @@ static void latest_event_offers_the_replay(void **state)
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, "term 14: returning peer 5's inflated term deposed peer 1"));
-    assert_non_null(strstr(text, " v why?"));
+    assert_non_null(strstr(text, " v explain"));
     free(text);
     free(view);
     free(model);
@@ -218,7 +218,7 @@ int main(void)
         cmocka_unit_test(lost_write_is_explained),
         cmocka_unit_test(long_failure_text_shows_where_it_is_cut_off),
         cmocka_unit_test(win_outranks_a_late_candidacy),
-        cmocka_unit_test(latest_event_offers_the_replay),
+        cmocka_unit_test(latest_event_offers_the_explanation),
         cmocka_unit_test(replies_describe_the_effect),
         cmocka_unit_test(first_lesson_counts_the_lessons),
     };

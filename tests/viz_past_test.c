@@ -369,14 +369,14 @@ static void past_does_not_report_writes_as_lost(void **state)
     recording_free(recording);
 }
 
-static void key_that_replays_an_election_is_shown(void **state)
+static void key_that_explains_an_election_is_shown(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
     char *small = frame_text(model, view, 80, 24), *large = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(small, "v replay"));
-    assert_non_null(strstr(large, "v replay"));
+    assert_non_null(strstr(small, "v explain"));
+    assert_non_null(strstr(large, "v explain"));
     free(small);
     free(large);
     free(view);
@@ -416,7 +416,7 @@ int main(void)
         cmocka_unit_test(past_does_not_report_writes_as_lost),
         cmocka_unit_test(timeline_shows_the_term_of_the_leader),
         cmocka_unit_test(shortened_plan_step_keeps_its_command),
-        cmocka_unit_test(key_that_replays_an_election_is_shown),
+        cmocka_unit_test(key_that_explains_an_election_is_shown),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

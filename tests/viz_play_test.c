@@ -226,8 +226,8 @@ static void last_election_can_be_watched(void **state)
     uint64_t end = recording_end(viewer.recording), time_ns = 0;
     past_show(view, viewer.recording, UINT64_MAX);
     type_keys(view, viewer.past, "v");
-    assert_true(view->past && view->playback.on);
-    assert_non_null(wcsstr(view->message, L"Watch them race"));
+    assert_true(view->past && !view->playback.on);
+    assert_non_null(wcsstr(view->message, L"will run out first"));
     keys_handle(view, viewer.past, true, KEY_RIGHT);
     assert_false(view->playback.on);
     assert_non_null(wcsstr(view->message, L"becomes a candidate"));

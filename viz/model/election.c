@@ -143,8 +143,7 @@ static void explain_race(struct out *out, const struct cluster_state *state, uin
     else if (old->page.role != LEADER)
         out_add(out, "Leader %u has stepped down, so its heartbeats have stopped.", leader);
     else out_add(out, "The heartbeats of leader %u do not reach peer %u.", leader, first);
-    out_add(out, " Each timer has a random length. Watch them race: peer %u's runs out first.",
-            first);
+    out_add(out, " Each timer has a random length, and peer %u's will run out first.", first);
 }
 
 static void explain_outcome(struct out *out, const struct group *group,

@@ -111,7 +111,7 @@ void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b)
 }
 
 /* If too many peers are active, return the one whose requests are shown: the candidate that the
- * replay of an election explains, or the selected peer, or else the first active peer. Return 0 to
+ * current step explains, or the selected peer, or else the first active peer. Return 0 to
  * show all requests. All are shown if there are few wires (three peers, or a partition), and at a
  * recorded event, which may concern any peer. */
 static uint32_t find_focus(const struct diagram *diagram)

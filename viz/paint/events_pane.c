@@ -392,16 +392,16 @@ static void add_survivors(struct sentence *sentence, const struct cluster_state 
 }
 
 /* If `v` would explain this event, draw the key at the end of the row. Return its width. */
-static int offer_replay(const struct area *area, const struct feed_line *line,
-                        const struct model *model, const struct view *view)
+static int offer_explanation(const struct area *area, const struct feed_line *line,
+                             const struct model *model, const struct view *view)
 {
     bool is_win = line->event.kind == TRACE_BECAME_LEADER && line->event.term > 1;
     if (view->past || view->help || model->recording == NULL || strip_is_active(view) ||
         !(is_win || line->is_split_vote || line->event.kind == TRACE_TRUNCATED))
         return 0;
-    int width = (int)strlen(" v why? "), x = area->columns - width;
+    int width = (int)strlen(" v explain "), x = area->columns - width;
     put_hit(area, 0, x, 1, width, key_hit(VIEW_EXPLAIN));
-    put_text(area, 0, put_text(area, 0, x + 1, INK_KEY, "v"), INK_PLAIN, " why?");
+    put_text(area, 0, put_text(area, 0, x + 1, INK_KEY, "v"), INK_PLAIN, " explain");
     return width;
 }
 
@@ -442,7 +442,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         paint_failure(&rest, sentence.text);
         return;
     }
-    int offer = offer_replay(area, line, model, view), x = 1;
+    int offer = offer_explanation(area, line, model, view), x = 1;
     /* next to the key, the reason for the event matters more than the label and the time */
     int spare = area->columns - offer - (int)(strlen(" peer 1 ") + strcspn(sentence.text, ";"));
     if (offer == 0 || spare >= (int)strlen("latest event ") + TIME_WIDTH)

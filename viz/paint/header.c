@@ -52,7 +52,7 @@ static void add_summary(struct header *header, const struct cluster_state *clust
 static void add_speed(struct header *header, const struct model *model, const struct view *view)
 {
     double rate = (double)view->playback.rate_ppm / PPM;
-    if (view->past && view->playback.explanation.count > 0) add(header, 2, INK_BAR_WARN, "REPLAY");
+    if (view->past && view->playback.explanation.count > 0) add(header, 2, INK_BAR_WARN, "EXPLAIN");
     else if (view->past && view->playback.on && view->playback.slow_ppm < PPM)
         add(header, 2, INK_BAR_WARN, "playing %gx, messages slower", rate);
     else if (view->past && view->playback.on) add(header, 2, INK_BAR_WARN, "playing %gx", rate);

@@ -194,8 +194,11 @@ static void fill_single_row(struct key_bar *bar, const struct layout *layout)
     add_keys(bar, state_is_faultless(&bar->model->cluster) ? "Pw" : "Hw");
     add_view_key(bar, VIEW_PROMPT, bar->area->columns < ROOMY_COLUMNS ? "cmd" : "command");
     add_view_key(bar, VIEW_CLOCK, is_stopped ? "run" : "stop");
-    bool has_room = bar->x + (int)strlen("v replay  q quit") <= bar->area->columns;
-    add_keys(bar, has_room || has_recent_election(bar->model) ? "vq" : "qv");
+    bool has_room = bar->x + (int)strlen("v explain  q quit") <= bar->area->columns;
+    bool prefers_v = has_room || has_recent_election(bar->model);
+    /* next to P, the key fits in 80 columns only with a smaller gap */
+    if (prefers_v && bar->x + (int)strlen("v explain") == bar->area->columns + 1) bar->x--;
+    add_keys(bar, prefers_v ? "vq" : "qv");
     add_keys(bar, "PZTSf/zDL");
 }
 
@@ -227,15 +230,17 @@ static void fill_playback_rows(struct key_bar *bar, const struct area *actions)
         add_keys(bar, bar->model->proof.end != 0 ? "qfbz/" : "qfvbz/");
         begin_row(bar, actions);
     }
-    add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : "play");
+    bool explains = bar->view->playback.explanation.count > 0;
+    const char *play = explains ? "play all steps" : "play";
+    if (explains) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "previous or next step");
+    add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : play);
     if (bar->view->replay) add_keys(bar, "q");
     else add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
-    if (bar->view->playback.explanation.count > 0) {
-        add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "previous or next step");
-        add_keys(bar, "vq");
+    if (explains) {
+        add_keys(bar, "q");
         return;
     }
-    if (bar->model->proof.end != 0) add_view_key(bar, VIEW_EXPLAIN, "why?");
+    if (bar->model->proof.end != 0) add_keys(bar, "v");
     add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
     add_pair(bar, VIEW_ELECTION_BACK, VIEW_ELECTION, "election");
     add_pair(bar, VIEW_FAULT_BACK, VIEW_FAULT, "fault");

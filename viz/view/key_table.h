@@ -44,7 +44,7 @@
     X(MESSAGE, "", ".", NULL, NULL, "show the next event or message (also Shift+Right)")           \
     X(ELECTION_BACK, "<", "<", NULL, NULL, "go back to the previous election")                     \
     X(ELECTION, ">", ">", NULL, NULL, "go to the next election")                                   \
-    X(EXPLAIN, "v", "v", "replay", NULL, "explain a failure, the last election or a lost write")   \
+    X(EXPLAIN, "v", "v", "explain", NULL, "explain a failure, the last election or a lost write")  \
     X(FAULT_BACK, "{", "{", NULL, NULL,                                                            \
       "go back to the previous fault, such as a kill or a cut link")                               \
     X(FAULT, "}", "}", NULL, NULL, "go to the next fault")                                         \

@@ -96,8 +96,6 @@ bool playback_explain(struct view *view, const struct recording *recording)
     }
     past_show(view, recording, explanation.step[0].position);
     view->playback.explanation = explanation;
-    view->playback.on = true;
-    view->playback.real_ns = real_now_ns();
     show_step(view, 0);
     return true;
 }

@@ -7,8 +7,8 @@
  *        (PY2) playback slows down while messages are in flight: elections are seconds apart, but
  *              messages take milliseconds
  *        (PY3) events recorded while the clock was stopped play one at a time
- *        (PY4) an election plays step by step. It rests at each step, so that the user can read its
- *              text, and stops at the last one. */
+ *        (PY4) an explanation waits at its first step. If the user plays it, it rests at each step,
+ *              so that the user can read the text, and stops at the last one. */
 #ifndef VIZ_VIEW_PLAYBACK_H
 #define VIZ_VIEW_PLAYBACK_H
 
@@ -16,10 +16,10 @@
 
 /* Start or stop playback. At the end of a recording, start from the beginning. */
 void playback_toggle(struct view *view, const struct model *past);
-/* Play the proof of a failure, or else the last election or lost write (PY4). Return false if there
- * is none. */
+/* Explain the failure, or else the last election or lost write (PY4). Return false if there is
+ * none. */
 bool playback_explain(struct view *view, const struct recording *recording);
-/* Pause at the next or previous step of the election. Return false if no election is shown. */
+/* Pause at the next or previous step. Return false if no explanation is shown. */
 bool playback_turn_step(struct view *view, bool back);
 /* Advance playback. Call it once per frame. At the end, return to the live cluster, or stop if
  * there is none. */
