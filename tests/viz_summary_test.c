@@ -203,11 +203,11 @@ static const struct summary_row {
     { "a leader that was replaced", old_leader_cut_off,
       "Peer 4 leads term 5. Peer 2 thinks it leads term 4.", 2, "stale leader" },
     { "a leader that was replaced by a peer that has died", new_leader_dead,
-      "There is no leader. Peer 4 is dead. Peer 2 is a stale leader.", 2, "stale leader" },
+      "No leader has a majority. Peer 4 is dead. Peer 2 thinks it leads.", 2, "stale leader" },
     { "a leader that was replaced, but all peers in the newer term are dead",
       all_peers_in_new_term_dead,
-      "No leader: only 2 of 5 peers are working. Peers 3, 4 and 5 are dead. Peer 2 is a stale "
-      "leader.",
+      "No leader: only 2 of 5 peers are working. Peers 3, 4 and 5 are dead. Peer 2 thinks it "
+      "leads.",
       2, "stale leader" },
     { "a leader with a majority, and a peer in a newer term", follower_in_new_term,
       "Peer 2 leads term 4.", 2, "leader" },

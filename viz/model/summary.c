@@ -168,6 +168,7 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
         out_add(&out, "No leader: only %u of %u peers are working.", peer_count(working),
                 state->peers);
     else if (split) out_add(&out, "No leader: no majority can communicate.");
+    else if (summary_leaders(state) != 0) out_add(&out, "No leader has a majority.");
     else if (state->term == 0) out_add(&out, "There is no leader yet.");
     else if (state->leaderless_ns < NS_PER_S / 20) out_add(&out, "There is no leader.");
     else out_add(&out, "No leader for %.1f s.", (double)state->leaderless_ns / (double)NS_PER_S);
@@ -330,8 +331,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     else if (summary->count > 1) /* after several sentences, only a short one fits in 80 columns */
         snprintf(still_leads, sizeof(still_leads), "thinks it leads");
     else snprintf(still_leads, sizeof(still_leads), "thinks it leads term %" PRIu64, term);
-    describe(summary, stale, state->leader != 0 ? still_leads : "is a stale leader",
-             "are stale leaders");
+    describe(summary, stale, still_leads, "think they lead");
     describe(summary, failing, "cannot write to its disk", "cannot write to their disks");
     describe(summary, paused, "is paused", "are paused");
     describe(summary, slow, "has a slow disk", "have slow disks");
