@@ -186,7 +186,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
                                 "Peer 2 becomes leader of term 3", "ack up to 1",
                                 "by counting replicas. This breaks rule CQ, which requires that ",
                                 NULL });
-    assert_steps(harm, (const char *[]){ "Peer 1 commits up to 1.\nThis already breaks rule CQ",
+    assert_steps(harm, (const char *[]){ "could still overwrite it.\nThis already breaks rule CQ",
                                          "Peer 3 deletes entry 1", "This breaks rule SM", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, "v explain");
@@ -195,6 +195,36 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     const char *page = RUN("play", harm, "--html", "-").out;
     assert_contains(page, "<title>commit-by-counting.plan");
     assert_contains(page, "first reports an earlier failure: rule CQ");
+}
+
+static void steps_say_why_each_event_matters(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        const char *bug, *phrases[4];
+    } rows[] = {
+        { "vote-forgotten", { "votes for 2 in term 2. This is its second vote in this term" } },
+        { "stale-vote-reply",
+          { "cast in term 3, so it must not count in term 4", "But peer 1 has already won" } },
+        { "half-is-enough", { "But a majority is 3 votes" } },
+        { "longer-log-wins",
+          { "every later leader must have it", "It should refuse",
+            "lacks the committed entry 4" } },
+        { "truncate-on-overlap",
+          { "only up to index 1", "so there is no conflict", "in only 1 of 3 logs" } },
+        { "prev-by-index", { "(prevLogTerm), but its own is of term 2" } },
+        { "ack-own-last", { "but that peer's entry is of term 1" } },
+        { "two-terms", { "should have rejected the leader of term 3" } },
+        { "rollback-on-step-down", { "must keep its log", "no peer may delete it" } },
+        { "failed-write-unsaid", { "what it cannot write", "on disk before it acknowledges" } },
+    };
+    const char *path = sandbox_path("a.rec");
+    char plan[128];
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", rows[i].bug);
+        RUN("sim", "--bug", rows[i].bug, "--record", path, plan);
+        assert_steps(path, rows[i].phrases);
+    }
 }
 
 static void steps_explain_a_failed_plan_or_check(void **state)
@@ -261,6 +291,7 @@ int main(void)
         IN_SANDBOX_FAILED(proof_blames_no_request_for_a_rollback),
         IN_SANDBOX_FAILED(unequal_logs_name_the_cut_links),
         IN_SANDBOX_FAILED(steps_explain_a_violation_and_its_harm),
+        IN_SANDBOX_FAILED(steps_say_why_each_event_matters),
         IN_SANDBOX_FAILED(steps_explain_a_failed_plan_or_check),
         IN_SANDBOX_FAILED(failed_plan_shows_why_the_leader_stepped_down),
         IN_SANDBOX_FAILED(steps_of_a_stale_read_name_the_fault_and_the_stale_leader),

@@ -10,6 +10,8 @@
 #include "tests/harness/scenes.h"
 #include "viz/model/election.h"
 #include "viz/model/lost_entry.h"
+#include "viz/model/summary.h"
+#include "viz/view/playback.h"
 
 static void record_event(void *context, const struct trace_event *event)
 {
@@ -30,7 +32,27 @@ static void assert_new_term_makes_a_follower(const struct recording *recording)
     model_free(model);
 }
 
-/* Check that the steps that `v` shows for a plan contain the phrases, in this order. */
+/* A leader that has just stepped down must also have a timer. */
+static void assert_followers_have_timers(struct recording *recording)
+{
+    struct model *model = recording_model(recording);
+    struct view *view = new_view(model, true);
+    uint32_t left_ppm;
+    model->recording = recording;
+    assert_true(playback_explain(view, recording));
+    for (uint32_t i = 0; i < view->playback.explanation.count; i++) {
+        playback_show(view, model);
+        for (uint32_t id = 1; id <= model->cluster.peers; id++)
+            if (strcmp(summary_peer(&model->cluster, id), "follower") == 0)
+                assert_true(state_timer_left_ppm(&model->cluster, id, &left_ppm));
+        playback_turn_step(view, false);
+    }
+    free(view);
+    model_free(model);
+}
+
+/* Check that the steps that `v` shows for a plan contain the phrases, in this order. Each step ends
+ * with the peers and the index that it highlights, as in "<1 2 @3>". */
 static void assert_explanation(const char *faults, const char *const *phrases)
 {
     struct recording_header head = { .peers = 5,
@@ -51,10 +73,14 @@ static void assert_explanation(const char *faults, const char *const *phrases)
     assert_new_term_makes_a_follower(recording);
     assert_true(election_explain(recording, &explanation));
     lost_entry_explain(recording, &explanation);
-    for (uint32_t i = 0; i < explanation.count; i++)
-        out_add(&out, "%s\n", explanation.step[i].text);
+    for (uint32_t i = 0; i < explanation.count; i++) {
+        out_add(&out, "%s <", explanation.step[i].text);
+        out_peers(&out, explanation.step[i].peers);
+        out_add(&out, " @%llu>\n", U(explanation.step[i].index));
+    }
     for (const char *at = text; *phrases != NULL; phrases++)
         if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
+    assert_followers_have_timers(recording);
     recording_free(recording);
 }
 
@@ -92,8 +118,39 @@ static void lost_write_is_explained(void **state)
                           "cut off from the majority", "All links work now", "steps down",
                           "conflict at index 2", " deletes entry 2", "has already done so",
                           "takes its place", "only 2 of 5 peers and was never committed", NULL });
+    assert_explanation(
+        "at 1s isolate 1\npropose 1\nwait 1s\nput a b\nkill 2 3 4 5\nrestart 2 3 4 5\nwait 1s\nput "
+        "c d\nheal\nwait 1s\n",
+        (const char *[]){ "The new leader", "from term 1 there, but leader", "requires entry ",
+                          "(prevLogIndex) to be from term 2 (prevLogTerm)", "retries",
+                          "from term 2, not 1. Peer 1 deletes entry 2", "never committed", "<1 @2>",
+                          "has survived as entry ", NULL });
     assert_explanation("at 1s isolate 1\npropose 1\nwait 1s\nheal\nwait 1s\ntimeout 1\nwait 1s\n",
                        (const char *[]){ "Peer 1 times out", "Peer 1 wins", NULL });
+}
+
+static void step_highlights_its_peers_and_its_index(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_figure_7();
+    struct view *view = new_view(model, false);
+    struct explanation_step *step = &view->playback.explanation.step[0];
+    state_derive(&model->cluster);
+    view->playback.explanation.count = 1;
+    char *plain = frame_text(model, view, 200, 60);
+    step->peers = peer_bit(1);
+    char *boxed = frame_text(model, view, 200, 60), *before = frame_colors(model, view, 200, 60);
+    step->index = model->cluster.log_end;
+    char *after = frame_colors(model, view, 200, 60);
+    assert_null(strstr(plain, "┏"));
+    assert_non_null(strstr(boxed, "┏"));
+    assert_string_not_equal(before, after);
+    free(plain);
+    free(boxed);
+    free(before);
+    free(after);
+    free(view);
+    free(model);
 }
 
 static void win_outranks_a_late_candidacy(void **state)
@@ -217,6 +274,7 @@ int main(void)
         cmocka_unit_test(election_steps_give_reasons),
         cmocka_unit_test(lost_write_is_explained),
         cmocka_unit_test(long_failure_text_shows_where_it_is_cut_off),
+        cmocka_unit_test(step_highlights_its_peers_and_its_index),
         cmocka_unit_test(win_outranks_a_late_candidacy),
         cmocka_unit_test(latest_event_offers_the_explanation),
         cmocka_unit_test(replies_describe_the_effect),

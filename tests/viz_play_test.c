@@ -216,7 +216,7 @@ static void playback_does_not_affect_the_cluster(void **state)
     close_viewer(&viewer);
 }
 
-/* v plays the last election step by step, from the race of the timers to the win (PY4). */
+/* v explains the last election step by step, from the race of the timers to the win (PY4). */
 static void last_election_can_be_watched(void **state)
 {
     UNUSED(state);

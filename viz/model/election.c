@@ -265,7 +265,9 @@ static void add_race(struct explanation *steps, const struct recording *recordin
     if (fault < extent->first) at = MAX_OF(at, fault);
     if (at >= extent->first) return;
     at = skip_effects(recording, at, extent->first);
-    struct explanation_step step = { .position = at, .time_ns = time_ns };
+    struct explanation_step step = {
+        at, time_ns, .peers = explanation_peer(first.self) | explanation_peer(extent->old_leader)
+    };
     struct out out = explanation_add_step(steps, recording, step);
     recording_show(recording, extent->first, model);
     explain_race(&out, &model->cluster, extent->old_leader, first.self);
@@ -287,9 +289,13 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
         if (group->event.kind == OUTCOME && is_won) continue;
         uint64_t limit = i + 1 < groups.count ? group[1].position : group->position;
         uint64_t at = skip_effects(recording, group->position, limit);
-        struct explanation_step step = { .position = at };
+        struct explanation_step step = { .position = at, .peers = group->peers };
         if (is_answer(group->event.kind) || group->event.kind == TRACE_STEPPED_DOWN)
             step.candidate = group->event.other;
+        if (group->event.kind != TRACE_VOTE_REJECTED_VOTED)
+            step.peers |= explanation_peer(step.candidate);
+        if (group->event.kind == TRACE_VOTE_REJECTED_LOG)
+            step.index = group->event.candidate_last_index;
         struct out out = explanation_add_step(steps, recording, step);
         recording_show(recording, at, model);
         explain_group(&out, group, &model->cluster);

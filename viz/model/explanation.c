@@ -17,3 +17,8 @@ struct out explanation_add_step(struct explanation *explanation, const struct re
         steps[i].time_ns = MAX_OF(steps[i].time_ns, steps[i - 1].time_ns);
     return (struct out){ steps[at].text, sizeof(steps[at].text), 0 };
 }
+
+peer_set explanation_peer(uint32_t id)
+{
+    return id >= 1 && id <= PEER_MAX ? peer_bit(id) : 0;
+}

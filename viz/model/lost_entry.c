@@ -13,22 +13,36 @@ struct loss {
     uint64_t index, term;        /* the first deleted entry */
     uint64_t first, last;        /* the positions of the first and the last deletion */
     peer_set peers;              /* the peers that have deleted the entry */
+    uint64_t new_term;  /* the term of the new leader's entry at `index`, or 0 if it is unknown */
+    uint64_t rejection; /* the position at which the last peer first rejects a request, or 0 */
+    struct trace_event rival; /* the new leader's last write before the deletion, if there is one */
 };
 
-/* Add a step, and make the model show its moment. Return the buffer for its text. */
-static struct out begin_step(struct loss *loss, uint64_t position)
+/* Add a step about `peers` and a log index, and make the model show its moment. Return the buffer
+ * for its text. */
+static struct out begin_step(struct loss *loss, uint64_t position, peer_set peers, uint64_t index)
 {
     recording_show(loss->recording, position, loss->model);
-    struct explanation_step step = { .position = position };
+    struct explanation_step step = { .position = position, .peers = peers, .index = index };
     return explanation_add_step(loss->steps, loss->recording, step);
 }
 
 /* Write "entry 3 (put color red)". */
-static void put_entry(struct out *out, const struct loss *loss, uint32_t peer, uint64_t term)
+static void put_entry(struct out *out, const struct loss *loss, uint32_t peer, uint64_t index,
+                      uint64_t term)
+{
+    const char *command = entries_text(recording_texts(loss->recording), peer, index, term);
+    out_add(out, "entry %llu", U(index));
+    if (command != NULL) out_add(out, " (%s)", command);
+}
+
+/* Write '"put color red" from term 1' for an entry at the index of the conflict. */
+static void put_command(struct out *out, const struct loss *loss, uint32_t peer, uint64_t term)
 {
     const char *command = entries_text(recording_texts(loss->recording), peer, loss->index, term);
-    out_add(out, "entry %llu", U(loss->index));
-    if (command != NULL) out_add(out, " (%s)", command);
+    const char *quote = command == NULL || command[0] == '"' ? "" : "\"";
+    out_add(out, "%s%s%s from term %llu", quote, command != NULL ? command : "an entry", quote,
+            U(term));
 }
 
 static bool covers(const struct trace_event *event, uint64_t index)
@@ -38,9 +52,9 @@ static bool covers(const struct trace_event *event, uint64_t index)
 
 static void explain_write(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
-    struct out out = begin_step(loss, position);
+    struct out out = begin_step(loss, position, explanation_peer(event->self), loss->index);
     out_add(&out, "Leader %u appends ", event->self);
-    put_entry(&out, loss, event->self, loss->term);
+    put_entry(&out, loss, event->self, loss->index, loss->term);
     out_add(&out, " in term %llu. To commit it, a majority must store it", U(loss->term));
     if (summary_cut_off(&loss->model->cluster, event->self) != NULL)
         out_add(&out, ", but peer %u is cut off from the majority", event->self);
@@ -49,9 +63,10 @@ static void explain_write(struct loss *loss, const struct trace_event *event, ui
 
 static void explain_win(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
-    struct out out = begin_step(loss, position);
-    const struct cluster_state *state = &loss->model->cluster;
-    peer_set stale = summary_leaders(state) & ~peer_bit(event->self);
+    recording_show(loss->recording, position, loss->model);
+    peer_set leaders = summary_leaders(&loss->model->cluster);
+    peer_set stale = leaders & ~explanation_peer(event->self);
+    struct out out = begin_step(loss, position, leaders, 0);
     out_add(&out, "Peer %u wins term %llu.", event->self, U(event->term));
     if (peer_count(stale) == 1)
         out_add(&out, " Peer %d has not heard of that term, so it still acts as a leader.",
@@ -60,7 +75,7 @@ static void explain_win(struct loss *loss, const struct trace_event *event, uint
 
 static void explain_step_down(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
-    struct out out = begin_step(loss, position);
+    struct out out = begin_step(loss, position, explanation_peer(event->self), 0);
     if (state_is_faultless(&loss->model->cluster)) out_add(&out, "All links work now. ");
     out_add(&out,
             "A message with term %llu reaches peer %u, the leader of term %llu. A leader that sees "
@@ -68,7 +83,18 @@ static void explain_step_down(struct loss *loss, const struct trace_event *event
             U(event->term), event->self, U(event->old_term));
 }
 
-/* Go back from the last deletion, and explain the write, the new leader's win and the old
+static void explain_rival(struct loss *loss, const struct trace_event *event, uint64_t position)
+{
+    struct out out = begin_step(loss, position, explanation_peer(event->self), event->last_index);
+    out_add(&out, "The new leader, peer %u, appends ", event->self);
+    put_entry(&out, loss, event->self, event->last_index, event->term);
+    out_add(&out, " in term %llu.", U(event->term));
+    if (summary_cut_off(&loss->model->cluster, event->self) == NULL)
+        out_add(&out, " It can reach a majority, so it can commit this entry.");
+    loss->rival = *event;
+}
+
+/* Go back from the last deletion, and explain the writes, the new leader's win and the old
  * leader's step-down. Each happens only once, unless the peers have a bug. */
 static void explain_causes(struct loss *loss)
 {
@@ -84,6 +110,15 @@ static void explain_causes(struct loss *loss)
         }
         if (event.kind == TRACE_PROPOSED && event.term == loss->term && covers(&event, loss->index))
             explain_write(loss, &event, at);
+        if (event.kind == TRACE_PROPOSED && event.term == loss->deletion.term &&
+            event.term != loss->term && loss->rival.self == 0 &&
+            !entries_are_reads(recording_texts(loss->recording), &event))
+            explain_rival(loss, &event, at);
+        if ((event.kind == TRACE_APPEND_REJECTED_PREV ||
+             event.kind == TRACE_APPEND_REJECTED_SHORT) &&
+            event.self == loss->deletion.self && event.term == loss->deletion.term &&
+            event.prev_index >= loss->index)
+            loss->rejection = at;
         if (event.kind == TRACE_STEPPED_DOWN && event.old_term == loss->term)
             explain_step_down(loss, &event, at);
         if (event.kind != TRACE_BECAME_LEADER) continue;
@@ -92,12 +127,14 @@ static void explain_causes(struct loss *loss)
     }
 }
 
-/* Explain the logs just before the first deletion. Return how many peers had the entry then. */
+/* Explain the logs just before a peer notices the conflict. Return how many peers had the entry. */
 static uint32_t explain_conflict(struct loss *loss)
 {
     const struct cluster_state *state = &loss->model->cluster;
     uint32_t leader = loss->deletion.other;
-    uint64_t term, before = loss->first - (loss->first > recording_first(loss->recording));
+    uint64_t term,
+        before = loss->rejection != 0 ? MIN_OF(loss->rejection, loss->first) : loss->first;
+    before -= before > recording_first(loss->recording);
     peer_set holders = 0;
     recording_show(loss->recording, before, loss->model);
     for (uint32_t id = 1; id <= state->peers; id++)
@@ -106,20 +143,47 @@ static uint32_t explain_conflict(struct loss *loss)
     if (holders == 0 || leader < 1 || leader > state->peers || peer_in(holders, leader) ||
         state_entry(state, leader, loss->index, &term) != ENTRY_PRESENT)
         return peer_count(holders);
-    struct out out = begin_step(loss, before);
+    struct out out = begin_step(loss, before, holders | peer_bit(leader), loss->index);
     out_add(&out, "The logs conflict at index %llu. ", U(loss->index));
     summary_name_peers(&out, holders);
-    out_add(&out, " %s an entry of term %llu there, but leader %u has one of term %llu.",
-            peer_count(holders) == 1 ? "has" : "have", U(loss->term), leader, U(term));
+    out_add(&out, peer_count(holders) == 1 ? " has " : " have ");
+    put_command(&out, loss, loss->deletion.self, loss->term);
+    out_add(&out, " there, but leader %u has ", leader);
+    put_command(&out, loss, leader, term);
+    out_add(&out, ".");
+    loss->new_term = term;
     return peer_count(holders);
+}
+
+/* Explain the consistency check, if it failed before the deletion. */
+static void explain_rejection(struct loss *loss)
+{
+    struct trace_event event;
+    if (loss->rejection == 0 || !recording_event(loss->recording, loss->rejection, &event)) return;
+    struct out out =
+        begin_step(loss, loss->rejection, peer_bit(event.self) | explanation_peer(event.other),
+                   event.prev_index);
+    out_add(&out, "Leader %u's request requires entry %llu (prevLogIndex)", event.other,
+            U(event.prev_index));
+    if (event.kind == TRACE_APPEND_REJECTED_SHORT)
+        out_add(&out, ", but peer %u's log ends at index %llu.", event.self, U(event.last_index));
+    else
+        out_add(&out, " to be from term %llu (prevLogTerm), but peer %u's is from term %llu.",
+                U(event.prev_term), event.self, U(event.own_term));
+    out_add(&out, " The peer rejects the request, so the leader retries "
+                  "with earlier entries.");
 }
 
 static void explain_deletion(struct loss *loss)
 {
-    struct out out = begin_step(loss, loss->last);
+    struct out out = begin_step(loss, loss->last,
+                                loss->peers | explanation_peer(loss->deletion.other), loss->index);
     peer_set earlier = loss->peers & ~peer_bit(loss->deletion.self);
+    if (loss->new_term != 0 && loss->new_term != loss->term)
+        out_add(&out, "Leader %u sends its entry %llu, which is from term %llu, not %llu. ",
+                loss->deletion.other, U(loss->index), U(loss->new_term), U(loss->term));
     out_add(&out, "Peer %u deletes ", loss->deletion.self);
-    put_entry(&out, loss, loss->deletion.self, loss->term);
+    put_entry(&out, loss, loss->deletion.self, loss->index, loss->term);
     out_add(&out, "%s. In a conflict, the leader's log always wins.",
             loss->deletion.last_index > loss->index ? " and all later entries" : "");
     if (earlier == 0) return;
@@ -138,9 +202,10 @@ static uint64_t explain_replacement(struct loss *loss)
         if (event.kind != TRACE_APPENDED || event.self != loss->deletion.self ||
             !covers(&event, loss->index))
             continue;
-        struct out out = begin_step(loss, at);
+        struct out out =
+            begin_step(loss, at, peer_bit(event.self) | explanation_peer(event.other), loss->index);
         out_add(&out, "Leader %u's ", event.other);
-        put_entry(&out, loss, event.self, event.entry_term);
+        put_entry(&out, loss, event.self, loss->index, event.entry_term);
         out_add(&out, " takes its place, so the logs agree at index %llu.", U(loss->index));
         return at;
     }
@@ -149,7 +214,7 @@ static uint64_t explain_replacement(struct loss *loss)
 
 static void explain_safety(struct loss *loss, uint64_t position, uint32_t copies)
 {
-    struct out out = begin_step(loss, position);
+    struct out out = begin_step(loss, position, loss->peers, loss->index);
     uint32_t peers = loss->model->cluster.peers;
     if (recording_get_header(loss->recording)->violation[0] != '\0' ||
         recording_end_state(loss->recording)->page.violations > 0) {
@@ -160,6 +225,27 @@ static void explain_safety(struct loss *loss, uint64_t position, uint32_t copies
     out_add(&out, "This is safe: the deleted entry ");
     if (2 * copies <= peers) out_add(&out, "was on only %u of %u peers and ", copies, peers);
     out_add(&out, "was never committed, so no client was told that it had succeeded.");
+}
+
+/* Say that the new leader's write is still there, if it is committed at `position`. */
+static void explain_survivor(struct loss *loss, uint64_t position)
+{
+    const struct cluster_state *state = &loss->model->cluster;
+    const struct trace_event *write = &loss->rival;
+    peer_set holders = 0;
+    uint64_t term;
+    recording_show(loss->recording, position, loss->model);
+    for (uint32_t id = 1; id <= state->peers; id++)
+        if (state_entry(state, id, write->last_index, &term) == ENTRY_PRESENT &&
+            term == write->term)
+            holders |= peer_bit(id);
+    if ((holders & explanation_peer(write->self)) == 0 ||
+        state->peer[write->self].page.commit_index < write->last_index)
+        return;
+    struct out out = begin_step(loss, position, holders, write->last_index);
+    out_add(&out, "The write to leader %u has survived as ", write->self);
+    put_entry(&out, loss, write->self, write->last_index, write->term);
+    out_add(&out, ". A majority stored it, so it is committed and can never be deleted.");
 }
 
 bool lost_entry_explain(const struct recording *recording, struct explanation *steps)
@@ -185,8 +271,11 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     steps->count = 0;
     explain_causes(&loss);
     uint32_t copies = explain_conflict(&loss);
+    explain_rejection(&loss);
     explain_deletion(&loss);
-    explain_safety(&loss, explain_replacement(&loss), copies);
+    uint64_t last = explain_replacement(&loss);
+    explain_safety(&loss, last, copies);
+    if (loss.rival.self != 0) explain_survivor(&loss, last);
     model_free(loss.model);
     return true;
 }

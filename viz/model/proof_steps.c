@@ -4,9 +4,11 @@
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
+#include "viz/model/proof_reasons.h"
 #include "viz/model/proof_search.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 static void add_rule(struct out *out, const struct failure_kind *kind)
@@ -65,20 +67,41 @@ static void explain_failure(struct out *out, const char *violation)
     add_rule(out, kind);
 }
 
+/* Return the peers that a text names, as in "peer 2" or "Leader 3". A violation has no other record
+ * of its peers. */
+static peer_set find_named_peers(const char *text)
+{
+    static const char *const words[] = { "peer ", "peers ", "leader " };
+    peer_set peers = 0;
+    for (size_t i = 0; i < COUNT(words); i++)
+        for (const char *at = text; (at = strcasestr(at, words[i])) != NULL; at++)
+            peers |= explanation_peer((uint32_t)strtoul(at + strlen(words[i]), NULL, 10));
+    return peers;
+}
+
 bool proof_explain(const struct recording *recording, struct explanation *steps)
 {
     struct proof proof;
-    struct trace_event failure;
     proof_of_recording(recording, &proof);
-    if (proof.end == 0 || !recording_event(recording, proof.end, &failure)) return false;
+    if (proof.end == 0) return false;
+    struct proof_walk walk = { recording, &proof, recording_model(recording), 0 };
+    struct explanation_step step = { .index = proof.index };
     steps->count = 0;
     for (uint32_t i = 0; i < proof.count; i++) {
-        struct explanation_step step = { .position = proof.row[i].position };
+        step.position = proof.row[i].position;
+        /* a restarted peer reports its vote as the other peer */
+        step.peers = proof.row[i].event.kind == TRACE_STARTED
+                         ? 0
+                         : explanation_peer(proof.row[i].event.other);
         struct out out = explanation_add_step(steps, recording, step);
         explain_event(&out, &proof, i, recording_texts(recording));
+        proof_add_reason(&out, &walk, i);
     }
-    struct explanation_step last = { .position = proof.end };
-    struct out out = explanation_add_step(steps, recording, last);
+    model_free(walk.model);
+    step = (struct explanation_step){ .position = proof.end, .index = proof.index };
+    struct out out = explanation_add_step(steps, recording, step);
     explain_failure(&out, recording_get_header(recording)->violation);
+    for (uint32_t i = 0; i < steps->count; i++)
+        steps->step[i].peers |= find_named_peers(steps->step[i].text);
     return true;
 }

@@ -1,7 +1,7 @@
-/* viz/model/proof_steps.h - the proof of a failure, as steps with one sentence each.
+/* viz/model/proof_steps.h - the proof of a failure, as the steps of an explanation.
  * Owns   the text of each step.
- * Leaves the choice of events to viz/model/proof_search.h, and playing the steps to
- *        viz/view/playback.h. */
+ * Leaves the choice of events to viz/model/proof_search.h, their reasons to
+ *        viz/model/proof_reasons.h, and playing the steps to viz/view/playback.h. */
 #ifndef VIZ_MODEL_PROOF_STEPS_H
 #define VIZ_MODEL_PROOF_STEPS_H
 

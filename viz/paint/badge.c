@@ -33,6 +33,7 @@ static void paint_title(const struct area *badge, const struct model *model,
     bool has_box = badge->rows > 1;
     /* don't color the title of a follower's box, so that the other roles stand out */
     enum ink ink = has_box && peer_ink(model, id) == INK_PLAIN ? INK_PLAIN : badge_ink(model, id);
+    if (highlight_has_peer(view, id) && peer_ink(model, id) == INK_PLAIN) ink = INK_CAPTION;
     if (has_box) put_fill(badge, 0, x - 1, length + 2, ink, L' ');
     else put_fill(badge, 0, 0, badge->columns, ink, L' ');
     put_text(badge, 0, x, ink, "%s", text);
@@ -70,6 +71,7 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
     }
     for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
     if (badge->rows > 1) put_box(badge, ink == INK_PLAIN ? INK_QUIET : ink);
+    if (badge->rows > 1 && highlight_has_peer(view, id)) highlight_box(badge, ink);
     paint_title(badge, model, view, id);
     put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
     if (badge->rows == 1 || !peer->published) return;

@@ -54,10 +54,12 @@ static int digits_of(uint64_t number)
     return digits;
 }
 
-/* Return the entry that must have its own column: the selected one, or else the one that a safety
- * violation names. Return 0 if there is none. */
+/* Return the entry that must have its own column: the selected one, or else the one that an
+ * explanation or a safety violation names. Return 0 if there is none. */
 static uint64_t focus_index(const struct model *model, const struct view *view)
 {
+    uint64_t explained = highlight_index(view);
+    if (view->entry == 0 && explained != 0 && explained <= model->cluster.log_end) return explained;
     if (view->entry != 0 || view->pane == PANE_LOG) return view->entry;
     return model->proof.index <= model->cluster.log_end ? model->proof.index : 0;
 }
@@ -354,6 +356,10 @@ static void paint_indexes(const struct area *area, const struct grid *grid,
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         enum ink ink = slot->last == chosen ? INK_SELECTED : INK_TITLE;
+        if (slot->last == highlight_index(view)) {
+            ink = INK_CAPTION;
+            put_fill(area, 0, slot->x, slot->width - grid->gap, ink, L' ');
+        }
         if (grid->has_bands) put_number(area, 0, slot->x, ink, slot->width - grid->gap, slot->last);
         else if (slot->first == slot->last)
             put_number(area, 0, slot->x, ink, slot->width - grid->gap - 1, slot->last);
@@ -362,7 +368,7 @@ static void paint_indexes(const struct area *area, const struct grid *grid,
 }
 
 static void paint_cells(const struct area *area, int y, struct grid *grid,
-                        const struct model *model, uint32_t id)
+                        const struct model *model, const struct view *view, uint32_t id)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
     for (uint32_t i = 0; i < grid->count; i++) {
@@ -380,6 +386,8 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
             continue;
         }
         put_cell(area, y, slot->x, slot->width - grid->gap, content, term);
+        if (highlight_has_peer(view, id) && slot->last == highlight_index(view))
+            highlight_cell(area, y, slot->x, slot->width - grid->gap);
         grid->seen |= 1u << content;
     }
 }
@@ -475,7 +483,7 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         if (x > LABEL + 2)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
         if (grid.has_bands) paint_bands(area, y, &grid, model, id);
-        else paint_cells(area, y, &grid, model, id);
+        else paint_cells(area, y, &grid, model, view, id);
         paint_lag(area, y++, &grid, model, view, id);
         /* the row below the leader is empty, so omit it to make room for the last follower */
         if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;

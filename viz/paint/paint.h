@@ -101,6 +101,15 @@ void put_fill(const struct area *area, int y, int x, int columns, enum ink ink, 
 /* Change the colors of text that is already drawn. */
 void put_colors(const struct area *area, int y, int x, int columns, enum ink ink);
 
+/* Return true if the current step of an explanation names a peer. */
+bool highlight_has_peer(const struct view *view, uint32_t id);
+/* Return the log index that the current step of an explanation names, or 0. */
+uint64_t highlight_index(const struct view *view);
+/* Draw a box with heavy lines. */
+void highlight_box(const struct area *box, enum ink ink);
+/* Underline text that is already drawn. Its colors stay, because they show a term or a commit. */
+void highlight_cell(const struct area *area, int y, int x, int columns);
+
 /* Scroll a list with rows 1 .. all so that `chosen` is centered among the `visible` rows, if
  * possible. Return the first visible row. */
 uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all);

@@ -62,6 +62,7 @@ void put_peer(const struct area *area, int y, const struct model *model, const s
     /* a two-digit number leaves room for only one symbol */
     if (peer_in(view->marked, id) && (id < 10 || !selected))
         put_glyph(area, y, id < 10, INK_FAULT, GLYPH_MARKED);
+    if (highlight_has_peer(view, id) && y < area->rows) put_colors(area, y, 0, LABEL, INK_CAPTION);
     put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_PEER, id, 0 });
 }
 
@@ -334,6 +335,9 @@ static bool paint_row(const struct layout *layout, const struct model *model,
         marks_changes = marks_changes || changed;
         cell.x += cell.width + GAP;
     }
+    if (highlight_has_peer(view, id) && y < cell.area->rows)
+        put_colors(cell.area, y, LABEL, widths[COLUMN_ROLE],
+                   peer_ink(model, id) == INK_PLAIN ? INK_CAPTION : badge_ink(model, id));
     return marks_changes;
 }
 

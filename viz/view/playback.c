@@ -137,9 +137,26 @@ static void advance_explanation(struct view *view, const struct recording *recor
 
 /* ---- time ---- */
 
+/* A peer reports its timer at the end of its turn. If a leader has just stepped down, apply that
+ * event early, so that the new follower has a timer. */
+static void show_new_timers(const struct view *view, struct model *past)
+{
+    enum { TURN_EVENTS = 64 };
+    struct trace_event event;
+    for (uint64_t at = view->at + 1;
+         at < view->at + TURN_EVENTS && recording_event(past->recording, at, &event); at++) {
+        if (event.kind != TRACE_TIMER_RESET || event.self > past->cluster.peers) continue;
+        struct status_page *page = &past->cluster.peer[event.self].page;
+        if (page->role != FOLLOWER || page->timer_deadline_ns != TIME_NEVER) continue;
+        page->timer_deadline_ns = event.deadline_ns;
+        page->timer_started_ns = event.reset_ns;
+    }
+}
+
 void playback_show(const struct view *view, struct model *past)
 {
     recording_show(past->recording, view->at, past);
+    if (view->playback.explanation.count > 0) show_new_timers(view, past);
     if (view->playback.time_ns != 0)
         recording_advance(past, view->playback.time_ns, playback_slow_rate(&view->playback));
 }

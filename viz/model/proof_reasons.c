@@ -1,0 +1,357 @@
+/* viz/model/proof_reasons.c - compares each event of a proof with the earlier events and with the
+ * peers' logs, and says what Raft requires at that point. */
+#include "viz/model/proof_reasons.h"
+
+#include "base/trace_text.h"
+#include "viz/model/summary.h"
+
+#include <string.h>
+
+/* An event of the proof, and the cluster just after it. */
+struct moment {
+    struct out *out;
+    struct proof_walk *walk;
+    uint32_t row;
+    const struct trace_event *event;
+    const struct cluster_state *state;
+    uint64_t index;    /* the index that the violation names, or 0 */
+    uint64_t old_term; /* the term of the peer's entry at that index before the event, or 0 */
+};
+
+/* ---- facts ---- */
+
+static bool breaks(const struct moment *now, const char *rule)
+{
+    const char *violation = recording_get_header(now->walk->recording)->violation;
+    return strcmp(failure_find(violation)->name, rule) == 0;
+}
+
+/* Return the term of a peer's entry, or 0 if it is missing or unknown. */
+static uint64_t term_at(const struct cluster_state *state, uint32_t peer, uint64_t index)
+{
+    uint64_t term;
+    if (peer < 1 || peer > state->peers || index == 0) return 0;
+    return state_entry(state, peer, index, &term) == ENTRY_PRESENT ? term : 0;
+}
+
+static bool ends_before(const struct cluster_state *state, uint32_t peer, uint64_t index)
+{
+    return state->peer[peer].published && state->peer[peer].page.last_index < index;
+}
+
+static uint32_t majority(const struct moment *now)
+{
+    return now->state->peers / 2 + 1;
+}
+
+/* Return the last earlier event of a kind in the proof, or NULL. If `self` is not 0, that peer
+ * must have reported it. */
+static const struct trace_event *find_earlier(const struct moment *now, uint32_t kind,
+                                              uint32_t self)
+{
+    for (uint32_t row = now->row; row > 0; row--) {
+        const struct trace_event *event = &now->walk->proof->row[row - 1].event;
+        if (event->kind == kind && (self == 0 || event->self == self)) return event;
+    }
+    return NULL;
+}
+
+/* ---- elections ---- */
+
+static void explain_candidacy(const struct moment *now)
+{
+    const struct cluster_state *state = now->state;
+    if (breaks(now, "ST"))
+        out_add(now->out, " The leader's heartbeats should have prevented this timeout.");
+    else if (breaks(now, "PR") || breaks(now, "TM") || breaks(now, "V1"))
+        out_add(now->out, " It must store the new term and its vote together, before it asks "
+                          "for votes.");
+    else if (state->leader != 0 && state->peer[state->leader].page.term < now->event->term)
+        out_add(now->out, " Leader %u must step down if it sees this term.", state->leader);
+    else out_add(now->out, " It needs %u of %u votes to win.", majority(now), state->peers);
+}
+
+static void explain_vote(const struct moment *now)
+{
+    const struct trace_event *vote = now->event,
+                             *earlier = find_earlier(now, TRACE_VOTE_GRANTED, vote->self),
+                             *candidacy = find_earlier(now, TRACE_BECAME_CANDIDATE, vote->self);
+    const struct status_page *own = &now->state->peer[vote->self].page,
+                             *theirs = &now->state->peer[vote->other].page;
+    bool is_behind = theirs->last_term != own->last_term ? theirs->last_term < own->last_term
+                                                         : theirs->last_index < own->last_index;
+    if (earlier != NULL && earlier->term == vote->term && earlier->other != vote->other)
+        out_add(now->out,
+                " This is its second vote in this term: it has already voted for peer %u.",
+                earlier->other);
+    else if (candidacy != NULL && candidacy->term == vote->term && vote->other != vote->self)
+        out_add(now->out,
+                " This is its second vote in this term: it has already voted for itself.");
+    else if (is_behind && now->index != 0)
+        out_add(now->out,
+                " It should refuse, because peer %u's log is behind: it ends at index %llu, term "
+                "%llu, and the voter's log at index %llu, term %llu.",
+                vote->other, U(theirs->last_index), U(theirs->last_term), U(own->last_index),
+                U(own->last_term));
+    else if (now->index != 0)
+        out_add(now->out, " From now on, it must reject the leaders of earlier terms.");
+    else
+        out_add(now->out, " The vote counts only in term %llu, and it must not give a second one.",
+                U(vote->term));
+}
+
+static void explain_count(const struct moment *now)
+{
+    const struct trace_event *count = now->event,
+                             *vote = find_earlier(now, TRACE_VOTE_GRANTED, count->other);
+    if (vote != NULL && vote->term != count->term)
+        out_add(now->out, " That vote was cast in term %llu, so it must not count in term %llu.",
+                U(vote->term), U(count->term));
+    else if (now->state->peer[count->self].page.role == FOLLOWER)
+        out_add(now->out, " It is no longer a candidate, so it must not count votes.");
+    else if (vote != NULL) out_add(now->out, " The vote is from this term, so it counts.");
+}
+
+static void explain_win(const struct moment *now)
+{
+    const struct trace_event *win = now->event, *rival = find_earlier(now, TRACE_BECAME_LEADER, 0);
+    uint64_t committed = now->walk->committed_term, term = now->old_term;
+    bool is_missing = ends_before(now->state, win->self, now->index + (win->extra != 0));
+    if (rival != NULL && rival->term == win->term && rival->self != win->self)
+        out_add(now->out, " But peer %u has already won this term.", rival->self);
+    else if (win->votes != 0 && win->votes < majority(now))
+        out_add(now->out, " But a majority is %u votes.", majority(now));
+    else if (committed != 0 && (is_missing || (term != 0 && term != committed)))
+        out_add(now->out, " But its log lacks the committed entry %llu of term %llu.",
+                U(now->index), U(committed));
+    else if (term != 0)
+        out_add(now->out, " It has entry %llu of term %llu, and will copy it to its followers.",
+                U(now->index), U(term));
+    else if (now->index != 0 && is_missing)
+        out_add(now->out, " It has no entry %llu yet, so it can put its own there.", U(now->index));
+    else if (breaks(now, "ES")) out_add(now->out, " No other peer may win this term.");
+    else if (find_earlier(now, TRACE_CONFLICTING, 0) != NULL)
+        out_add(now->out, " Its answers must reflect all writes that earlier leaders confirmed.");
+    else out_add(now->out, " Clients now depend on this peer.");
+}
+
+/* ---- entries ---- */
+
+static void explain_append(const struct moment *now)
+{
+    const struct cluster_state *state = now->state;
+    uint64_t index = now->index != 0 ? now->index : now->event->last_index;
+    uint64_t term = term_at(state, now->event->self, index);
+    uint32_t copies = 0, rival = 0;
+    if (term == 0) return;
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        uint64_t other = term_at(state, id, index);
+        copies += other == term;
+        if (other != term && other != 0) rival = id;
+    }
+    const struct status_page *sender = &state->peer[now->event->other].page;
+    uint64_t own_term = state->peer[now->event->self].page.term;
+    if (now->event->kind == TRACE_APPENDED && sender->role == LEADER && sender->term < own_term)
+        out_add(now->out,
+                " It is in term %llu, so it should have rejected the leader of term %llu.",
+                U(own_term), U(sender->term));
+    else if (now->event->kind == TRACE_APPENDED && breaks(now, "PR"))
+        out_add(now->out, " It must store entry %llu on disk before it acknowledges it.", U(index));
+    else if (now->event->kind == TRACE_APPENDED && breaks(now, "LM"))
+        out_add(now->out, " Its log must now equal the leader's up to entry %llu.", U(index));
+    else if (now->event->kind == TRACE_APPENDED)
+        out_add(now->out, " Entry %llu of term %llu is now in %u of %u logs.", U(index), U(term),
+                copies, state->peers);
+    else if (rival != 0)
+        out_add(now->out,
+                " Peer %u has a different entry %llu, of term %llu. Only one of them may ever be "
+                "committed.",
+                rival, U(index), U(term_at(state, rival, index)));
+    else out_add(now->out, " To commit entry %llu, a majority must store it.", U(index));
+}
+
+static void explain_ack(const struct moment *now, const struct message_event *ack)
+{
+    uint64_t index = now->index != 0 ? now->index : message_event_last_index(ack);
+    uint64_t theirs = term_at(now->state, ack->from, index),
+             own = term_at(now->state, ack->to, index);
+    if (!ack->granted || message_event_last_index(ack) < index) return;
+    out_add(now->out, " The leader concludes that peer %u has its entry %llu", ack->from, U(index));
+    if (ends_before(now->state, ack->from, index)) out_add(now->out, ", but that is not true now");
+    else if (theirs != 0 && own != 0 && theirs != own)
+        out_add(now->out, " of term %llu, but that peer's entry is of term %llu", U(own),
+                U(theirs));
+    out_add(now->out, ".");
+}
+
+static void explain_request(const struct moment *now, const struct message_event *request)
+{
+    const struct status_page *page = &now->state->peer[request->to].page;
+    uint64_t own = term_at(now->state, request->to, request->prev_index);
+    if (request->term < page->term)
+        out_add(now->out, " It is already in term %llu, so it must reject this.", U(page->term));
+    else if (breaks(now, "ST")) out_add(now->out, " This is the last request before its timeout.");
+    else if (own != 0 && own != request->prev_term)
+        out_add(now->out,
+                " The leader's entry %llu is of term %llu (prevLogTerm), but its own is of term "
+                "%llu, so it must reject this.",
+                U(request->prev_index), U(request->prev_term), U(own));
+    else if (now->index != 0 && now->index <= page->commit_index)
+        out_add(now->out, " It knows that entry %llu is committed, and no message may undo that.",
+                U(now->index));
+    else if (now->index > message_event_last_index(request))
+        out_add(now->out,
+                " This verifies its log only up to index %llu, so it is no reason to commit or "
+                "delete entry %llu.",
+                U(message_event_last_index(request)), U(now->index));
+    else if (now->index > request->prev_index)
+        out_add(now->out, " The message carries the leader's entry %llu.", U(now->index));
+}
+
+static void explain_commit(const struct moment *now)
+{
+    const struct trace_event *commit = now->event;
+    const struct cluster_state *state = now->state;
+    uint64_t index = now->index, earlier = now->walk->committed_term, term = now->old_term;
+    uint32_t lacking = 0;
+    if (index == 0) {
+        out_add(now->out, " Up to this point, the cluster makes progress.");
+        return;
+    }
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        uint64_t other = term_at(state, id, index);
+        lacking += ends_before(state, id, index) || (other != 0 && term != 0 && other != term);
+    }
+    if (earlier != 0 && term != 0 && term != earlier)
+        out_add(now->out, " Its entry %llu is of term %llu, but the committed one is of term %llu.",
+                U(index), U(term), U(earlier));
+    else if (commit->kind == TRACE_COMMIT_LEARNED)
+        out_add(now->out, " It now knows that entry %llu must never change.", U(index));
+    else if (commit->index_term != 0 && commit->index_term < commit->term)
+        out_add(now->out,
+                " Entry %llu is of term %llu, not of its own term %llu, so a later leader could "
+                "still overwrite it.",
+                U(commit->index), U(commit->index_term), U(commit->term));
+    else if (state->peers - lacking < majority(now))
+        out_add(now->out, " But entry %llu is in only %u of %u logs.", U(index),
+                state->peers - lacking, state->peers);
+    else
+        out_add(now->out, " Entry %llu is now committed, so every later leader must have it.",
+                U(index));
+    if (earlier == 0) now->walk->committed_term = term;
+}
+
+static void explain_deletion(const struct moment *now)
+{
+    if (now->old_term == 0) return;
+    if (now->old_term == now->walk->committed_term)
+        out_add(now->out, " But entry %llu is committed, so no peer may delete it.", U(now->index));
+    else if (now->old_term == term_at(now->state, now->event->other, now->index))
+        out_add(now->out, " But the leader has the same entry %llu, so there is no conflict.",
+                U(now->index));
+    else out_add(now->out, " This is allowed for an entry that is not committed.");
+}
+
+/* ---- clients and faults ---- */
+
+static void explain_operation(const struct moment *now)
+{
+    char text[128];
+    trace_event_text(now->event, text, sizeof(text));
+    bool is_read = strstr(text, "calls get ") != NULL || strstr(text, "answers get ") != NULL;
+    if (now->event->kind == TRACE_CALLED)
+        out_add(now->out, is_read ? " It must see every write that was answered before now."
+                                  : " It must take effect at most once, before its answer.");
+    else if (now->walk->proof->by_stale_leader[now->row])
+        out_add(now->out, " It cannot know what a newer leader has written.");
+    else if (is_read) out_add(now->out, " Compare this value with the earlier writes.");
+    else out_add(now->out, " Every later read must reflect this operation.");
+}
+
+static void explain_stop(const struct moment *now)
+{
+    uint32_t running = 0;
+    for (uint32_t id = 1; id <= now->state->peers; id++)
+        running += now->state->peer[id].process.alive && !now->state->peer[id].process.paused;
+    out_add(now->out, " That leaves %u of %u peers, which is %s a majority.", running,
+            now->state->peers, running >= majority(now) ? "still" : "not");
+}
+
+static void explain_links(const struct moment *now)
+{
+    peer_set cut_off = 0;
+    for (uint32_t id = 1; id <= now->state->peers; id++)
+        if (summary_cut_off(now->state, id) != NULL) cut_off |= peer_bit(id);
+    if (cut_off == 0) return;
+    out_add(now->out, " ");
+    summary_name_peers(now->out, cut_off);
+    out_add(now->out, " cannot hear from a majority now.");
+}
+
+static void explain_injection(const struct moment *now)
+{
+    char text[128];
+    trace_event_text(now->event, text, sizeof(text));
+    if (text_begins_with_word(text, "fail-disk") && strstr(text, " off") == NULL)
+        out_add(now->out, " A peer must not confirm what it cannot write to its disk.");
+}
+
+/* The reasons that do not depend on the state. */
+static const char *const fixed_reasons[TRACE_KIND_COUNT] = {
+    [TRACE_STARTED] = "After a restart, it knows only what it had stored on disk.",
+    [TRACE_TERM_SEEN] = "It has one vote in the new term, and must never return to an older term.",
+    [TRACE_STEPPED_DOWN] = "It can no longer commit entries, but must keep its log.",
+    [TRACE_VOTE_REJECTED_VOTED] = "If the votes are split, no candidate gets a majority.",
+    [TRACE_VOTE_REJECTED_LOG] = "Only a candidate with an up-to-date log can get this vote.",
+    [TRACE_APPEND_REJECTED_TERM] = "Such a request must have no effect, not even on the timer.",
+    [TRACE_APPEND_REJECTED_SHORT] = "The leader must retry with earlier entries.",
+    [TRACE_APPEND_REJECTED_PREV] = "The leader must retry with earlier entries.",
+    [TRACE_DISK_FAILED] = "Until then, it can neither vote nor count itself for an entry.",
+    [TRACE_SKEWED] = "This changes how fast that peer's timers run.",
+};
+
+static void explain(const struct moment *now)
+{
+    uint32_t kind = now->event->kind;
+    struct message_event message;
+    switch (kind) {
+    case TRACE_BECAME_CANDIDATE: explain_candidacy(now); break;
+    case TRACE_VOTE_GRANTED: explain_vote(now); break;
+    case TRACE_VOTE_COUNTED: explain_count(now); break;
+    case TRACE_BECAME_LEADER: explain_win(now); break;
+    case TRACE_PROPOSED:
+    case TRACE_APPENDED: explain_append(now); break;
+    case TRACE_COMMITTED:
+    case TRACE_COMMIT_LEARNED: explain_commit(now); break;
+    case TRACE_TRUNCATED: explain_deletion(now); break;
+    case TRACE_CALLED:
+    case TRACE_ANSWERED:
+    case TRACE_CONFLICTING: explain_operation(now); break;
+    case TRACE_KILLED:
+    case TRACE_DIED:
+    case TRACE_PAUSED: explain_stop(now); break;
+    case TRACE_LINKS_CHANGED: explain_links(now); break;
+    case TRACE_INJECTED: explain_injection(now); break;
+    case TRACE_RECEIVED:
+        if (!message_event_decode(now->event, &message)) break;
+        if (message.kind == MESSAGE_APPEND_REPLY) explain_ack(now, &message);
+        if (message.kind == MESSAGE_APPEND_REQUEST) explain_request(now, &message);
+        break;
+    default:
+        if (kind < TRACE_KIND_COUNT && fixed_reasons[kind] != NULL)
+            out_add(now->out, " %s", fixed_reasons[kind]);
+    }
+}
+
+void proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row)
+{
+    const struct trace_event *event = &walk->proof->row[row].event;
+    const struct cluster_state *state = &walk->model->cluster;
+    uint64_t position = walk->proof->row[row].position;
+    struct moment now = { out, walk, row, event, state, walk->proof->index, 0 };
+    recording_show(walk->recording, position - (position > 0), walk->model);
+    if (event->self > state->peers || event->other > state->peers) return;
+    now.old_term = term_at(state, event->self, now.index);
+    recording_show(walk->recording, position, walk->model);
+    explain(&now);
+}

@@ -1,0 +1,22 @@
+/* viz/model/proof_reasons.h - says why an event of a proof matters for the failure.
+ * Owns   one sentence for each event. It follows from the recorded events and the broken rule,
+ *        never from the name of a bug, so it also applies to a user's own node.
+ * Leaves the description of the event itself to viz/model/proof_steps.h. */
+#ifndef VIZ_MODEL_PROOF_REASONS_H
+#define VIZ_MODEL_PROOF_REASONS_H
+
+#include "base/text.h"
+#include "viz/model/recording.h"
+
+struct proof_walk {
+    const struct recording *recording;
+    const struct proof *proof;
+    struct model *model;     /* a model of the recording, which each call moves to its event */
+    uint64_t committed_term; /* the term of the first entry committed at proof->index, or 0 */
+};
+
+/* Append a space and the reason for a row of the proof, or nothing if there is no reason. Call it
+ * for each row in order. */
+void proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row);
+
+#endif
