@@ -312,6 +312,7 @@ static void unmet_expectation_can_be_repeated_from_the_page(void **state)
                   "# comment\ncluster 3 seed 9\nat 1s\nput a <b>&amp;\n\nexpect value a c\n", NULL,
                   2);
     assert_value("byId('verdict').textContent", "Plan failed");
+    browser_click(browser, "#verdict");
     assert_value("byId('failure').firstChild.textContent", "line 6: expect value a c");
     assert_value("document.querySelector('#steps .failed[aria-current=true]').value", "6");
     assert_value("showView('picture') ?? document.querySelector('.badges').textContent",
@@ -333,6 +334,15 @@ static void violation_is_explained_once_and_has_a_proof(void **state)
         "cluster 3\nwait leader\nload put+get 200/s keys 2 clients 32\nrepeat 4\nwait 300ms\n"
         "isolate leader\nwait 1s\nheal\nend\nload off\nexpect linearizable\n",
         "--bug=read-without-quorum", 3);
+    assert_value("chosenView + ' ' + explanationSteps()[0].getAttribute('aria-current')",
+                 "picture true");
+    browser_click(browser, "#explanation li:nth-child(2) button");
+    assert_value("current === explainedFrames()[1] && current > explainedFrames()[0]", "true");
+    browser_press(browser, "v");
+    assert_value("current === explainedFrames()[0]", "true");
+    assert_value("document.querySelectorAll('#picture .named').length > 0", "true");
+    assert_value("frames[explainedFrames().at(-1)].mark", "x");
+    browser_click(browser, "[data-do=terminal]");
     assert_page_fits_a_small_window();
     assert_value("byId('command').textContent",
                  "ringside sim --seed 1 --bug read-without-quorum stale.plan");

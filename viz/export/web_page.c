@@ -17,6 +17,7 @@
 #include "viz/export/export_file.h"
 #include "viz/export/film.h"
 #include "viz/export/web_state.h"
+#include "viz/model/proof_steps.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -220,6 +221,23 @@ static void put_failure(FILE *file, const char *violation)
     fputs("</p>", file);
 }
 
+/* Write the steps that explain a failure, with the event, the peers and the index of each. */
+static void put_explanation(FILE *file, const struct recording *recording)
+{
+    struct explanation steps;
+    if (!proof_explain(recording, &steps)) return;
+    for (const struct explanation_step *step = steps.step; step < steps.step + steps.count;
+         step++) {
+        fprintf(file, "<li><button data-event=%llu data-index=%llu data-peers='", U(step->position),
+                U(step->index));
+        for (uint32_t id = 1; id <= PEER_MAX; id++)
+            if (peer_in(step->peers, id)) fprintf(file, "%u ", id);
+        fputs("'>", file);
+        put_escaped(file, step->text);
+        fputs("</button></li>", file);
+    }
+}
+
 /* If the run continued past a broken rule, say that the command stops there first. */
 static void put_ignored_rule(FILE *file, const struct recording *recording)
 {
@@ -256,6 +274,7 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     else if (strncmp(name, "about", 5) == 0) put_summary(file, header);
     else if (strncmp(name, "verdict", 7) == 0) put_verdict(file, page->first);
     else if (strncmp(name, "failure", 7) == 0) put_failure(file, header->violation);
+    else if (strncmp(name, "explanation", 11) == 0) put_explanation(file, page->first);
     else if (strncmp(name, "ignored", 7) == 0) put_ignored_rule(file, page->first);
     else if (strncmp(name, "reproducer", 6) == 0)
         put_lines(file, recording_reproducer(page->first));

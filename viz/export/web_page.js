@@ -73,8 +73,8 @@ function columnsOf(title) {
   return logColumns.get(title);
 }
 
-const pictureOf = ({ state, lesson, mark }, isNarrow) =>
-  drawPicture({ ...JSON.parse(state), isFailure: mark === "x" }, lesson ? columnsOf(lesson.title) : undefined, isNarrow);
+const pictureOf = ({ state, lesson, mark, named }, isNarrow) =>
+  drawPicture({ ...JSON.parse(state), isFailure: mark === "x", named }, lesson ? columnsOf(lesson.title) : undefined, isNarrow);
 
 function drawScreen() {
   const { rows } = frames[current];
@@ -105,6 +105,7 @@ function show(number) {
   followDiagram(frame);
   showLesson(frame.lesson);
   followChapters();
+  followExplanation();
   followPlan();
 }
 
@@ -144,6 +145,35 @@ function showLesson(lesson) {
   byId("text").replaceChildren(...markUp(lesson.text));
   byId("exercise").hidden = !lesson.exercise;
   byId("exercise").lastChild.replaceChildren(...markUp(lesson.exercise ?? ""));
+}
+
+/* ---- explanation ---- */
+
+const explanationSteps = () => [...byId("explanation").querySelectorAll("button:enabled")];
+const explainedFrames = () => explanationSteps().map(step => +step.value);
+
+/* Link each step to the first frame that includes its event. --from and --to can leave a step without one. */
+function addExplanation() {
+  if (marks("p").length > 0) return;
+  for (const step of explanationSteps()) {
+    const { event, peers, index } = step.dataset;
+    step.value = +event < frames[0].event ? -1 : frames.findIndex(frame => frame.event >= +event);
+    step.disabled = step.value < 0;
+    if (!step.disabled) frames[step.value].named = { peers: peers.split(" ").map(Number), index: +index };
+  }
+  if (explanationSteps().length === 0) return;
+  document.body.classList.add("explained");
+  byId("explanation").hidden = byId("plan").open = false;
+  byId("keys").insertAdjacentHTML("beforeend", " &ensp;<kbd>↑</kbd> <kbd>↓</kbd> explain");
+}
+
+function followExplanation() {
+  const list = byId("explanation").lastElementChild;
+  for (const step of explanationSteps()) {
+    const isCurrent = +step.value === current;
+    if (isCurrent) list.scrollTop = Math.min(step.offsetTop, Math.max(list.scrollTop, step.offsetTop + 2 * step.offsetHeight - list.clientHeight));
+    step.setAttribute("aria-current", isCurrent);
+  }
 }
 
 /* ---- plan ---- */
@@ -294,6 +324,7 @@ function showView(view) {
   drawScreen();
   followDiagram(frames[current]);
   followChapters();
+  followExplanation();
   followPlan();
 }
 
@@ -310,6 +341,9 @@ const actions = {
   fault: () => go(marks("fx").find(i => i > current)),
   "fault-back": () => go(marks("fx").findLast(i => i < current)),
   failure: () => go(marks("x")[0]),
+  explain: () => go(explainedFrames()[0]),
+  "explain-next": () => go(explainedFrames().find(i => i > current)),
+  "explain-back": () => go(explainedFrames().findLast(i => i < current)),
   page: () => go(marks("p").find(i => i > current)),
   "page-back": () => go(marks("p").findLast(i => i < current)),
   first: () => go(0),
@@ -321,6 +355,7 @@ const keys = {
   " ": "play", ArrowLeft: "back", ArrowRight: "step", "<": "election-back", ">": "election", "{": "fault-back",
   "}": "fault", "!": "failure", Enter: "page", Backspace: "page-back", ",": "back", ".": "step", Home: "first", End: "last",
   PageDown: "page", PageUp: "page-back", "+": "faster", "-": "slower", f: "full-screen",
+  v: "explain", ArrowDown: "explain-next", ArrowUp: "explain-back",
 };
 const slideKeys = { ArrowLeft: "page-back", ArrowRight: "page" };
 
@@ -338,6 +373,7 @@ function listen() {
     const action = actions[onSlide ?? keys[event.key]], on = event.target;
     if (!action || event.ctrlKey || event.altKey || event.metaKey || on.tagName === "SELECT") return;
     if (event.key.startsWith("Page") && marks("p").length === 0) return;
+    if (keys[event.key].startsWith("explain") && byId("explanation").hidden) return;
     if ((event.key === " " || event.key === "Enter") && on.closest("button, summary, a")) return;
     event.preventDefault();
     action();
@@ -433,9 +469,9 @@ function drawHandout() {
   }));
 }
 
-/* Return the frame that a link such as "#120" names. Without one, start at the lesson or the failure. */
+/* Return the frame that a link such as "#120" names. Without one, start at the lesson, the explanation or the failure. */
 function firstFrame(hash) {
-  return /^#\d+$/.test(hash) ? +hash.slice(1) : marks("p")[0] ?? marks("x")[0] ?? 0;
+  return /^#\d+$/.test(hash) ? +hash.slice(1) : marks("p")[0] ?? explainedFrames()[0] ?? marks("x")[0] ?? 0;
 }
 
 /* An open frame delays the load event. Otherwise, `chromium --print-to-pdf` could print before the page is ready. */
@@ -446,7 +482,8 @@ unpack(byId("frames").textContent).then(text => {
   readRecordings(text);
   addChapters();
   addPlan();
+  addExplanation();
   listen();
   show(firstFrame(location.hash));
-  showView(marks("p").length > 0 ? "picture" : "terminal");
+  showView(marks("p").length > 0 || !byId("explanation").hidden ? "picture" : "terminal");
 }).finally(() => { loading.contentDocument.close(); loading.remove(); });

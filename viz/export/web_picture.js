@@ -58,7 +58,7 @@ function linkOf(from, to, count, shift) {
 }
 
 /* A link is faint unless it carries a message or is cut. Each direction shows only its newest message. */
-function drawRing({ peers, messages }) {
+function drawRing({ peers, messages, named }) {
   const count = peers.length, lines = [], marks = [];
   const newest = new Map(messages.map(([from, to, text]) => [`${from} ${to}`, text]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
@@ -76,8 +76,10 @@ function drawRing({ peers, messages }) {
     } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].role === "dead"))
       lines.unshift(link.line("idle"));
   }
+  const outlines = peers.flatMap((_, i) => named?.peers.includes(i + 1) ?
+    at(...placeOf(i + 1, count), "named", box(cardScale(count) * CARD.width + 9, cardScale(count) * CARD.height + 9, 16)) : []);
   return drawing("ring", "Peers and messages", RING.width, RING.height,
-    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count), count)), ...marks);
+    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count), count)), ...outlines, ...marks);
 }
 
 /* ---- logs ---- */
@@ -136,11 +138,13 @@ const drawBallot = (x, { role, term, votedFor }, candidate) => role === "followe
   pill(x, 0, votedFor ? "vote" : "rejection", votedFor ? "yes" : "no") : "";
 
 function drawLogs(state, columnCount, isNarrow) {
-  const { peers, first, repair } = state, count = Math.max(peers[0].log.length, columnCount, 3), columns = [...Array(count).keys()];
+  const { peers, first, repair, named } = state, count = Math.max(peers[0].log.length, columnCount, 3), columns = [...Array(count).keys()];
   const size = logSizes(state, count, isNarrow), xOf = x => size.name + (x + 0.5) * size.column, HEAD = 26, MARKS = 42;
   const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0);
   const probed = repair?.probed >= 0 ? [repair.peer, repair.lines.at(-1)[0]].map(id =>
     at(xOf(repair.probed), yOf(id), "probed", box(size.column, size.row - 1, 8))) : [];
+  const outlines = peers.flatMap((peer, i) => named?.peers.includes(i + 1) && peer.log[named.index - first] ?
+    at(xOf(named.index - first), yOf(i + 1), "named", box(size.column, size.row - 1, 8)) : []);
   const candidate = repair && state.onlyLogs ? peers.find(peer => peer.role === "candidate") : undefined, right = xOf(count - 0.5) + 2;
   return drawing("logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
     label(size.name - 12, 11, "note end", "index"), ...drawIndexes(first, columns, xOf, size),
@@ -148,7 +152,7 @@ function drawLogs(state, columnCount, isNarrow) {
       ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && peer.was?.[x], peer.commands?.[x])),
       drawBallot(right + 22, peer, candidate),
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
-    ...probed, repair ? at(0, yOf(repair.peer), "marks", ...drawMarks(repair, xOf, size)) : "");
+    ...probed, ...outlines, repair ? at(0, yOf(repair.peer), "marks", ...drawMarks(repair, xOf, size)) : "");
 }
 
 /* ---- picture ---- */
@@ -161,7 +165,8 @@ const drawLegend = ({ commands }) => make("p", { class: "legend" }, `Each cell s
   make("span", {}, make("i", { class: "t1 committed" }, "1"), " committed"), " ",
   make("span", {}, make("i", { class: "t1" }, "[1]"), " not known to be committed"));
 
-/* In a lesson, `columns` is the same on all pages, so that the cells stay in place, and empty logs are left out. */
+/* `state.named` has the peers and the index that a step of an explanation names.
+ * In a lesson, `columns` is the same on all pages, so that the cells stay in place, and empty logs are left out. */
 function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
