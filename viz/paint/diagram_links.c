@@ -181,15 +181,15 @@ void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b)
 }
 
 /* If too many peers are active, return the one whose requests are shown: the candidate that the
- * replay of an election explains, or the selected peer, or else the first active peer. Return 0 to
+ * current step explains, or the selected peer, or else the first active peer. Return 0 to
  * show all requests. All are shown if there are few wires (three peers, or a partition), and at a
  * recorded event, which may concern any peer. */
 static uint32_t find_focus(const struct diagram *diagram)
 {
     const struct model *model = diagram->model;
     const struct playback *playback = &diagram->view->playback;
-    bool is_explained = model->past && playback->election.count > 0;
-    uint32_t candidate = is_explained ? playback->election.step[playback->step].candidate : 0;
+    bool is_explained = model->past && playback->explanation.count > 0;
+    uint32_t candidate = is_explained ? playback->explanation.step[playback->step].candidate : 0;
     uint32_t active = 0, focus = 0, wanted = candidate != 0 ? candidate : diagram->view->selected;
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {
         if (!is_active(diagram, id) || is_isolated(diagram, id)) continue;
