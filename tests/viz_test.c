@@ -286,7 +286,7 @@ static void two_writes_do_not_cover_the_timeline(void **state)
 {
     static const struct {
         int columns, rows, marks; /* `marks` is the row with the line, counted from the bottom */
-    } sizes[] = { { 80, 24, 3 }, { 120, 40, 5 } };
+    } sizes[] = { { 80, 24, 3 }, { 120, 40, 4 } };
     UNUSED(state);
     struct model *model = scene_timeline();
     for (size_t i = 0; i < COUNT(sizes); i++) {
