@@ -27,7 +27,7 @@ enum {
 enum { LENGTH_MIN = 6 }; /* a message needs some room to move */
 enum { DETOUR_MAX = 4 }; /* how far a wire may go beyond its ends, in cells */
 enum { PORTS_PER_HALF = 3, PORT_GAP = 3, PORTS_MAX = 36 };
-enum { ORDERS_MAX = 6 }; /* how many other orders are tried for the wires of a fan */
+enum { SWAPS_MAX = 6 }; /* how many changes to the order of a fan are tried */
 enum { KNOWN_FANS = 16 };
 
 struct wire_cell {
@@ -329,7 +329,7 @@ static void route_fan(const struct wires *wires, struct fan *fan)
     for (uint32_t i = 0; i < FAN_MAX; i++) order[i] = i;
     int best_cost = try_order(wires, fan, order);
     for (uint32_t gap = 1; gap < fan->count; gap++)
-        for (uint32_t i = 0; i + gap < fan->count && tries++ < ORDERS_MAX; i++) {
+        for (uint32_t i = 0; i + gap < fan->count && tries++ < SWAPS_MAX; i++) {
             struct fan routed = *fan;
             memcpy(other, order, sizeof(order));
             other[i] = order[i + gap];
