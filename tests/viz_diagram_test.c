@@ -13,12 +13,17 @@ static bool contains(struct rectangle box, struct point p)
     return p.y >= box.y && p.y < box.y + box.rows && p.x >= box.x && p.x < box.x + box.columns;
 }
 
-/* Separate the peers 1 to `size` from the others. */
-static void partition(struct model *model, uint32_t size)
+static void separate(struct model *model, peer_set side)
 {
     for (uint32_t a = 1; a <= model->cluster.peers; a++)
         for (uint32_t b = 1; b <= model->cluster.peers; b++)
-            model->cluster.link[a][b].rule.cut = (a <= size) != (b <= size);
+            model->cluster.link[a][b].rule.cut = peer_in(side, a) != peer_in(side, b);
+}
+
+/* Separate the peers 1 to `size` from the others. */
+static void partition(struct model *model, uint32_t size)
+{
+    separate(model, peers_up_to(size));
 }
 
 static void assert_separate(const struct placement *placement, uint32_t peers, int rows,
@@ -32,7 +37,11 @@ static void assert_separate(const struct placement *placement, uint32_t peers, i
             struct rectangle b = placement->badge[j];
             assert_true(abs(a.y - b.y) > a.rows || abs(a.x - b.x) > a.columns);
         }
-        for (uint32_t side = 0, is_below = true; side + 1 < placement->sides; side++) {
+        for (int cell = 0; placement->has_fence && cell < a.rows * a.columns; cell++)
+            assert_false(placement_is_wall(
+                placement, (struct point){ a.y + cell / a.columns, a.x + cell % a.columns }));
+        for (uint32_t side = 0, is_below = true;
+             !placement->has_fence && side + 1 < placement->sides; side++) {
             is_below = is_below && !peer_in(placement->side[side], i);
             int wall_y = placement->wall_y[side];
             assert_true(is_below ? a.y > wall_y : a.y + a.rows <= wall_y);
@@ -167,16 +176,17 @@ static void faults_on_all_links_of_a_peer_become_one_label(void **state)
     free(model);
 }
 
-/* The sizes are those of the diagram on screens of 80x24, 120x40 and 160x50. */
+/* The sizes of the diagram on screens of 80x24, 120x40 and 160x50. */
+static const struct area usual_areas[] = { { .rows = 9, .columns = 80 },
+                                           { .rows = 21, .columns = 58 },
+                                           { .rows = 21, .columns = 76 } };
+
 static void wires_of_five_peers_never_cross_or_touch(void **state)
 {
     UNUSED(state);
-    const struct area areas[] = { { .rows = 9, .columns = 80 },
-                                  { .rows = 21, .columns = 58 },
-                                  { .rows = 21, .columns = 76 } };
     struct model *model = scene_led_by(1, 5);
-    for (size_t i = 0; i < 5 * COUNT(areas); i++) {
-        const struct area *area = &areas[i / 5];
+    for (size_t i = 0; i < 5 * COUNT(usual_areas); i++) {
+        const struct area *area = &usual_areas[i / 5];
         struct placement placement;
         assert_true(
             placement_choose(&model->cluster, area->rows, area->columns, false, &placement));
@@ -198,6 +208,47 @@ static void wires_of_five_peers_never_cross_or_touch(void **state)
     free(model);
 }
 
+static void assert_avoids_walls(const struct placement *placement, peer_set side, uint32_t leader,
+                                const struct area *area)
+{
+    struct wires *wires = wires_new(area);
+    struct fan fan = { .from = placement->badge[leader] };
+    for (int i = 0; i < area->rows * area->columns; i++) {
+        struct point p = { i / area->columns, i % area->columns };
+        if (placement_is_wall(placement, p))
+            wires_avoid(wires, (struct rectangle){ p.y, p.x, 1, 1 });
+    }
+    for (uint32_t id = 1; id <= 5; id++) {
+        wires_avoid(wires, placement->badge[id]);
+        if (id != leader && peer_in(side, id) == peer_in(side, leader))
+            fan.target[fan.count++].box = placement->badge[id];
+    }
+    wires_add(wires, &fan);
+    for (const struct wire_target *to = fan.target; to < fan.target + fan.count; to++)
+        for (int step = 1; step <= wire_length(&to->wire); step++)
+            assert_false(placement_is_wall(placement, wire_cell(&to->wire, step)));
+    wires_free(wires);
+}
+
+static void partition_of_neighbors_moves_no_peer(void **state)
+{
+    UNUSED(state);
+    for (size_t i = 0; i < 5 * COUNT(usual_areas); i++) {
+        const struct area *area = &usual_areas[i / 5];
+        struct model *model = scene_led_by(1, 5);
+        struct placement before, after;
+        peer_set side = peer_bit(1 + (uint32_t)i % 5) | peer_bit(1 + (uint32_t)(i + 1) % 5);
+        assert_true(placement_choose(&model->cluster, area->rows, area->columns, false, &before));
+        separate(model, side);
+        assert_true(placement_choose(&model->cluster, area->rows, area->columns, false, &after));
+        assert_true(after.has_fence);
+        assert_memory_equal(before.badge, after.badge, sizeof(before.badge));
+        for (uint32_t leader = 1; leader <= 5; leader++)
+            assert_avoids_walls(&after, side, leader, area);
+        free(model);
+    }
+}
+
 static void marks_avoid_the_bends_of_a_wire(void **state)
 {
     UNUSED(state);
@@ -216,9 +267,33 @@ static void wall_says_whether_a_majority_is_running(void **state)
     assert_shows(model, " isolated ", true);
     assert_shows(model, "═", false);
     partition(model, 2);
-    assert_shows(model, "═ partition: the upper side has a majority ═", true);
+    assert_shows(model, "═ partition ═", true);
+    assert_shows(model, " minority ", true);
+    separate(model, peer_bit(1) | peer_bit(3));
+    assert_shows(model, "═ partition: 2 4 5 have a majority ═", true);
     model->cluster.peer[5].process.alive = 0;
     assert_shows(model, "═ partition: no side has a majority ═", true);
+    free(model);
+}
+
+static void box_names_the_end_of_a_log_that_is_behind(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(1, 5);
+    model->cluster.peer[1].page.last_index = 12;
+    model->cluster.peer[2].page.last_index = 0;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    for (uint64_t last = 1; last <= 9; last++) {
+        char expected[32];
+        model->cluster.peer[3].page.last_index = last;
+        snprintf(expected, sizeof(expected), "log … to %llu ", U(last));
+        char *frame = frame_text(model, view, 120, 40);
+        assert_non_null(strstr(frame, "log empty"));
+        assert_non_null(strstr(frame, expected));
+        free(frame);
+    }
+    free(view);
     free(model);
 }
 
@@ -285,6 +360,8 @@ int main(void)
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
         cmocka_unit_test(faults_on_all_links_of_a_peer_become_one_label),
         cmocka_unit_test(wires_of_five_peers_never_cross_or_touch),
+        cmocka_unit_test(partition_of_neighbors_moves_no_peer),
+        cmocka_unit_test(box_names_the_end_of_a_log_that_is_behind),
         cmocka_unit_test(marks_avoid_the_bends_of_a_wire),
         cmocka_unit_test(wall_says_whether_a_majority_is_running),
         cmocka_unit_test(replay_shows_the_candidate_that_it_explains),

@@ -52,7 +52,7 @@ static void paint_badges(const struct diagram *diagram)
         paint_badge(&badge, diagram->model, diagram->view, id);
         const struct peer_label *label = &diagram->label[id];
         struct point p = place_label(diagram, id);
-        enum ink ink = diagram_label_ink(diagram, label->is_cut ? INK_BAD : INK_FAULT);
+        enum ink ink = diagram_label_ink(diagram, label->ink);
         put_text(diagram->area, p.y, p.x, ink, "%s", label->text);
     }
     for (uint32_t a = 1; a <= peers; a++)
@@ -155,8 +155,9 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram.is_still =
         model->past ? !view->playback.on : model->cluster.clock.rate_ppm <= PPM / SLOW_CLOCK;
     diagram.is_busy = !diagram.is_still && model->commits_per_s >= 2;
-    diagram_summarize_faults(&diagram);
+    diagram_summarize(&diagram);
     reserve_badges(&diagram);
+    diagram_paint_walls(&diagram);
     diagram_add_links(&diagram);
     diagram_add_messages(&diagram);
     diagram_paint_wires(&diagram);
@@ -167,7 +168,6 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     if (!diagram.is_still) diagram_paint_link_faults(&diagram, true);
     diagram_paint_message_labels(&diagram);
     if (diagram.is_still) diagram_paint_link_faults(&diagram, true);
-    diagram_paint_votes(&diagram);
     diagram_paint_arrowheads(&diagram, false);
     paint_badges(&diagram);
     paint_legend(&diagram, area);

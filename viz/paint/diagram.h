@@ -14,10 +14,11 @@ struct drawn_message {
     /* draw the message as lost; false on a cut link, where the cut mark already shows the loss */
     bool is_lost;
 };
-/* The faults that all links of a peer have, such as " isolated " or " out: drop 30% ". */
+/* The words on the lower edge of a badge, such as " isolated " or " out: drop 30% ". */
 struct peer_label {
     char text[LABEL_MAX]; /* "" if the peer has no label */
-    bool is_cut, covers_outgoing, covers_incoming;
+    enum ink ink;
+    bool is_cut, covers_outgoing, covers_incoming; /* the links that need no label of their own */
 };
 struct diagram {
     const struct area *area;
@@ -56,22 +57,26 @@ struct point diagram_clear_cell(const struct diagram *diagram, const struct wire
 /* Return the step closest to `progress` whose cell belongs to no other wire. */
 int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, double progress);
 
+/* ---- walls: diagram_walls.c ---- */
+
+/* Draw the walls of a partition, and keep wires and labels away from them. */
+void diagram_paint_walls(const struct diagram *diagram);
+
 /* ---- links: diagram_links.c ---- */
 
 const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t from, uint32_t to);
 /* Return true if a link is cut, or its faults differ from those of most links. */
 bool diagram_is_faulty(const struct diagram *diagram, uint32_t from, uint32_t to);
-/* Find the faults that most links have, and the labels of the peers. Call this first. */
-void diagram_summarize_faults(struct diagram *diagram);
-/* Draw the walls, and add the wires that are shown even without a message. */
+/* Find the faults that most links have, the focus and the labels of the peers. Call this first. */
+void diagram_summarize(struct diagram *diagram);
+/* Add wires for the links that carry traffic or differ from the others. A wall or the label of a
+ * peer replaces many links. */
 void diagram_add_links(struct diagram *diagram);
 /* Give a link a wire, unless it has one already. */
 void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b);
 void diagram_paint_wires(const struct diagram *diagram);
 /* Draw either the marks or the labels of the faulty links. */
 void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels);
-/* In a split vote, label the wire from each follower to the candidate that has its vote. */
-void diagram_paint_votes(const struct diagram *diagram);
 
 /* ---- messages: diagram_messages.c ---- */
 

@@ -1,4 +1,4 @@
-/* viz/paint/diagram_links.c - the links of the cluster diagram: wires, faults and partitions. */
+/* viz/paint/diagram_links.c - the links of the cluster diagram: wires and their faults. */
 #include "viz/paint/diagram.h"
 
 #include <stdlib.h>
@@ -105,7 +105,7 @@ static const struct link_rule *find_peer_rule(const struct diagram *diagram, uin
 }
 
 /* If all links of a peer have the same faults, label the peer instead of each link. */
-static void label_peer(struct diagram *diagram, uint32_t id)
+static void label_faults(struct diagram *diagram, uint32_t id)
 {
     const struct link_rule *out = find_peer_rule(diagram, id, true);
     const struct link_rule *in = find_peer_rule(diagram, id, false);
@@ -122,6 +122,7 @@ static void label_peer(struct diagram *diagram, uint32_t id)
     const char *direction = in == NULL ? "out: " : out == NULL ? "in: " : "";
     int length = snprintf(label->text, sizeof(label->text), " %s%s ", rule->cut ? cut : direction,
                           rule->cut ? "" : text_rule(rule, faults, sizeof(faults)));
+    label->ink = rule->cut ? INK_BAD : INK_FAULT;
     label->is_cut = rule->cut;
     label->covers_outgoing = out != NULL;
     label->covers_incoming = in != NULL;
@@ -236,11 +237,10 @@ static uint32_t shown_vote(const struct diagram *diagram, uint32_t id)
     return chosen->role == CANDIDATE && chosen->term == page->term ? (uint32_t)page->voted_for : 0;
 }
 
-/* Add wires for the links that carry traffic or differ from the others. The leader comes first, so
- * that its wires stay in place (WS2). A wall or the label of a peer replaces many links. */
-static void add_wires(struct diagram *diagram)
+void diagram_add_links(struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
+    /* the leader comes first, so that its wires stay in place (WS2) */
     for (uint32_t id = 1; id <= cluster->peers; id++)
         if (id == cluster->leader && is_active(diagram, id)) add_wires_of(diagram, id);
     for (uint32_t id = 1; id <= cluster->peers; id++) {
@@ -312,54 +312,28 @@ void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels)
             if (peer_in(diagram->wired[from], to)) paint_link_fault(diagram, from, to, are_labels);
 }
 
-void diagram_paint_votes(const struct diagram *diagram)
+/* Label a peer whose links need no label: with its vote in a split vote, or as part of a minority
+ * behind a fence. */
+static void label_state(struct diagram *diagram, uint32_t id)
 {
-    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
-        uint32_t candidate = shown_vote(diagram, id);
-        if (candidate == 0) continue;
-        const struct wire *wire = &diagram->wire[id][candidate];
-        char text[LABEL_MAX];
-        snprintf(text, sizeof(text), "voted for %u", candidate);
-        struct point at = diagram_clear_cell(diagram, wire, wire_step_at(wire, 0.3), text);
-        diagram_paint_label(diagram, at, INK_GOOD, text, id, candidate);
-    }
+    const struct placement *placement = &diagram->placement;
+    struct peer_label *label = &diagram->label[id];
+    if (shown_vote(diagram, id) != 0) {
+        snprintf(label->text, sizeof(label->text), " voted for %u ", shown_vote(diagram, id));
+        label->ink = INK_GOOD;
+    } else if (placement->has_fence && peer_in(placement->side[1], id) &&
+               peer_count(placement->side[1]) < peer_count(placement->side[0]))
+        *label = (struct peer_label){ .text = " minority ", .ink = INK_QUIET };
 }
 
-/* Say which side of a partition can still elect a leader and commit. */
-static const char *partition_text(const struct diagram *diagram)
-{
-    const struct cluster_state *cluster = &diagram->model->cluster;
-    uint32_t alive = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++)
-        alive += peer_in(diagram->placement.side[0], id) && cluster->peer[id].process.alive;
-    return 2 * alive > cluster->peers ? " partition: the upper side has a majority "
-                                      : " partition: no side has a majority ";
-}
-
-static void paint_walls(const struct diagram *diagram)
-{
-    const struct area *area = diagram->area;
-    for (uint32_t i = 0; i + 1 < diagram->placement.sides; i++) {
-        int y = diagram->placement.wall_y[i];
-        const char *text = i == 0 ? partition_text(diagram) : " partition ";
-        wires_avoid(diagram->wires, (struct rectangle){ y, 0, 1, area->columns });
-        diagram_reserve(diagram, (struct point){ y, 0 }, area->columns);
-        put_fill(area, y, 1, area->columns - 2, INK_DEAD, glyph_char(area->theme, GLYPH_WALL));
-        put_text(area, y, (area->columns - (int)strlen(text)) / 2, INK_BAD, "%s", text);
-    }
-}
-
-void diagram_summarize_faults(struct diagram *diagram)
+void diagram_summarize(struct diagram *diagram)
 {
     diagram->common_rule = find_common_rule(diagram);
-    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) label_peer(diagram, id);
-}
-
-void diagram_add_links(struct diagram *diagram)
-{
     diagram->focus = find_focus(diagram);
-    paint_walls(diagram);
-    add_wires(diagram);
+    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
+        label_faults(diagram, id);
+        if (diagram->label[id].text[0] == '\0') label_state(diagram, id);
+    }
 }
 
 void diagram_paint_wires(const struct diagram *diagram)

@@ -9,7 +9,6 @@ enum {
     PANE_MIN = 6,      /* minimum height of the selected pane, including its title */
     ROOMY_ROWS = 34,   /* screens with at least this many rows draw a box around each section */
     GRID_MIN = 24,     /* minimum width of the log next to the table of peers */
-    ROOMY_TABS = 112,  /* screens with at least this many columns show each pane's shortcut */
     BORDERS = 2,       /* rows or columns that a box takes up */
     LIST_ROWS = 9,     /* minimum height of the events and log panes, including their boxes */
     DIAGRAM_ROWS = 12, /* minimum size of the cluster diagram including its box */
@@ -226,7 +225,7 @@ static void paint_tabs(const struct layout *layout, const struct model *model,
 {
     const struct area *area = &layout->tabs;
     uint32_t waiting = count_waiting(model);
-    bool has_keys = area->columns >= ROOMY_TABS, is_bar = !layout->has_boxes;
+    bool has_keys = area->columns >= LONG_LABEL_COLUMNS, is_bar = !layout->has_boxes;
     enum ink key = is_bar ? INK_BAR_STRONG : INK_KEY, name = is_bar ? INK_BAR_QUIET : INK_QUIET;
     put_fill(area, 0, 0, area->columns, name, L' ');
     int x = has_keys ? 0 : put_text(area, 0, 1, key, "tab ");
@@ -240,6 +239,11 @@ static void paint_tabs(const struct layout *layout, const struct model *model,
         put_hit(area, 0, begin, 1, x - begin, (struct hit){ HIT_PANE, i, 0 });
         x += has_keys;
     }
+    /* the row of keys has no room for v */
+    int offer = area->columns - (int)strlen("v explain ");
+    if (has_keys || view->past || strip_is_active(view) || x > offer) return;
+    put_hit(area, 0, offer, 1, area->columns - offer, key_hit(VIEW_EXPLAIN));
+    put_text(area, 0, put_text(area, 0, offer, key, "v"), name, " explain");
 }
 
 /* Starting at column x, report which events are hidden from the events pane. Return false if none
@@ -312,7 +316,7 @@ static void paint_peers_box(const struct layout *layout)
         put_fill(box, 0, 0, box->columns, INK_FAINT, glyph_char(box->theme, GLYPH_RULE));
     } else {
         put_box(box, INK_FAINT);
-        put_if_fits(box, 0, layout->log.x, INK_TITLE, " the term of each log entry ");
+        put_title(box, layout->log.x, "logs", "the term of each entry");
     }
     put_title(box, 1, "peers", NULL);
 }

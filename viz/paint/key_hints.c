@@ -10,9 +10,8 @@
 
 #include <string.h>
 
-enum { GAP = 2 };             /* spaces between two keys */
-enum { ROOMY_COLUMNS = 110 }; /* narrower screens have short labels */
-enum { WIDE_COLUMNS = 150 };  /* wider screens have room for all keys */
+enum { GAP = 2 };            /* spaces between two keys */
+enum { WIDE_COLUMNS = 150 }; /* wider screens have room for all keys */
 
 /* A row that is filled from left to right. Keys that don't fit are omitted. */
 struct key_bar {
@@ -131,7 +130,7 @@ static void add_peer_keys(struct key_bar *bar)
     out_peers(&out, view_targets(view));
     const char *state = marked ? "marked" : summary_peer(&bar->model->cluster, view->selected);
     /* narrow screens omit the state to make room for more keys; the table also shows it */
-    if (bar->area->columns >= ROOMY_COLUMNS || marked) out_add(&out, " %s ", state);
+    if (bar->area->columns >= LONG_LABEL_COLUMNS || marked) out_add(&out, " %s ", state);
     if (bar->x + 1 + (int)(out.length + strlen(" K kill")) > bar->area->columns) return;
     bar->x = put_glyph(bar->area, 0, bar->x, ink, marked ? GLYPH_MARKED : GLYPH_SELECTED);
     bar->x = put_text(bar->area, 0, bar->x, ink, "%s", peers) + 1;
@@ -187,34 +186,17 @@ static void paint_peer_keys(const struct layout *layout, const struct model *mod
     add_keys(&bar, view->marked != 0 ? "TKIrcZ" : "rKcIZT");
 }
 
-/* Return true if there was an election or a deletion in the last minute. The first term does not
- * count, so that the first screen shows how to quit. */
-static bool has_recent_election(const struct model *model)
-{
-    for (uint32_t i = model->feed.count; i > 0; i--) {
-        const struct trace_event *event = &model->feed.lines[i - 1].event;
-        if (event->kind == TRACE_BECAME_CANDIDATE || event->kind == TRACE_BECAME_LEADER ||
-            event->kind == TRACE_TRUNCATED)
-            return event->term > 1 && event->time_ns + 60 * NS_PER_S > model->cluster.time_ns;
-    }
-    return false;
-}
-
 /* Add the most important keys, including those for the selected peer. */
 static void add_short_list(struct key_bar *bar)
 {
     add_pane_keys(bar);
     add_peer_keys(bar);
-    /* 80 columns have room for only one of H and P, and for only one of v and q */
+    /* 80 columns have room for only one of H and P. The key v is next to the tabs. */
     add_keys(bar, state_is_faultless(&bar->model->cluster) ? "Pw" : "Hw");
-    add_view_key(bar, VIEW_PROMPT, bar->area->columns < ROOMY_COLUMNS ? "cmd" : "command");
+    add_view_key(bar, VIEW_PROMPT, bar->area->columns < LONG_LABEL_COLUMNS ? "cmd" : "command");
     add_clock_key(bar);
-    bool has_room = bar->x + (int)strlen("v explain  q quit") <= bar->area->columns;
-    bool prefers_v = has_room || has_recent_election(bar->model);
-    /* next to P, the key fits in 80 columns only with a smaller gap */
-    if (prefers_v && bar->x + (int)strlen("v explain") == bar->area->columns + 1) bar->x--;
-    add_keys(bar, prefers_v ? "vq" : "qv");
-    add_keys(bar, "PZTSf/zDL");
+    add_keys(bar, bar->area->columns < LONG_LABEL_COLUMNS && !bar->view->big_type ? "qPZTSf/zDL"
+                                                                                  : "vqPZTSf/zDL");
 }
 
 /* Add the keys that don't act on the selected peer. */

@@ -268,7 +268,8 @@ void paint_log_end(const struct area *area, const struct model *model, const str
 {
     const struct cluster_state *cluster = &model->cluster;
     const struct status_page *page = &cluster->peer[id].page;
-    if (is_under_load(model, view) && page->last_index > 0) { /* single cells would flicker */
+    if (page->last_index == 0) return;
+    if (is_under_load(model, view)) { /* single cells would flicker */
         char last[32];
         put_text(area, 0, 0, area->is_big ? ink_of_committed(page->last_term) : INK_QUIET,
                  "up to %s", text_short(page->last_index, last));
@@ -282,7 +283,7 @@ void paint_log_end(const struct area *area, const struct model *model, const str
         x = put_glyph(area, 0, 0, area->is_big ? INK_BADGE : INK_QUIET, GLYPH_OLDER) + area->is_big;
         uint64_t cells = (uint64_t)(MAX_OF(room - x, 0) / pitch);
         first = cluster->log_end - cells + 1;
-        if (page->last_index > 0 && page->last_index < first - 1)
+        if (page->last_index < first)
             put_if_fits(area, 0, x + 1, area->is_big ? INK_BADGE : INK_QUIET, "to %" PRIu64,
                         page->last_index);
     }
@@ -469,10 +470,11 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     if (is_narrow && !is_crowded && model->cluster.log_end > 0) {
         x = put_text(area, 0, 0, INK_TITLE, "index ");
         put_text(area, 1, 1, INK_TITLE, "term");
-    } else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0)
-        x = put_text(area, 0, 1, INK_TITLE, "index") + 1 +
-            (view->strip.lesson.peer_letters[0] != '\0');
-    else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
+    } else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0) {
+        bool has_letters = view->strip.lesson.peer_letters[0] != '\0';
+        x = put_text(area, 0, 1, INK_TITLE, "index") + 1 + has_letters;
+        if (has_table && !has_letters) put_text(area, 1, 2, INK_TITLE, "term");
+    } else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
     if (steady != 0) choose_bands(&grid, area, &model->cluster, steady, x);
     else choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);

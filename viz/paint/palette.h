@@ -60,7 +60,7 @@
     X(TERM_2, 176, -1, 162, -1, 0, -1, -1, 0, 0)                                                   \
     X(TERM_3, 80, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
     X(TERM_4, 144, -1, 58, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
-    X(TERM_5, 189, -1, 62, -1, 0, -1, -1, 0, 0)                                                    \
+    X(TERM_5, 147, -1, 62, -1, 0, -1, -1, 0, 0)                                                    \
     X(TERM_6, 218, -1, 127, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
     X(TERM_7, 116, -1, 23, -1, 0, -1, -1, 0, 0)                                                    \
     X(COMMITTED_0, 16, 187, 16, 143, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
@@ -68,7 +68,7 @@
     X(COMMITTED_2, 16, 133, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_3, 16, 37, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                      \
     X(COMMITTED_4, 16, 144, 16, 187, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_5, 16, 189, 16, 147, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_5, 16, 147, 16, 147, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_6, 16, 218, 16, 176, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(COMMITTED_7, 16, 116, 16, 109, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
 #define INK_ENUM(name, ...) INK_##name,
@@ -99,6 +99,11 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(MESSAGE_LEFT, L'◀', L'<', NULL)                                                              \
     X(MESSAGE_UP, L'▲', L'^', NULL)                                                                \
     X(WALL, L'═', L'=', "cluster: a partition; no message crosses this line")                      \
+    X(WALL_VERTICAL, L'║', L'#', NULL)                                                             \
+    X(WALL_TOP_LEFT, L'╔', L'#', NULL)                                                             \
+    X(WALL_TOP_RIGHT, L'╗', L'#', NULL)                                                            \
+    X(WALL_BOTTOM_LEFT, L'╚', L'#', NULL)                                                          \
+    X(WALL_BOTTOM_RIGHT, L'╝', L'#', NULL)                                                         \
     X(COPY, L'²', L'"', "cluster: the second copy of a duplicated message")                        \
     X(HELD, L'▷', L')', "cluster: a message that waits for manual delivery")                       \
     X(HELD_DOWN, L'▽', L'u', NULL)                                                                 \

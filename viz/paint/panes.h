@@ -8,6 +8,8 @@
 
 #include "viz/paint/paint.h"
 
+enum { LONG_LABEL_COLUMNS = 112 }; /* narrower screens have short labels for tabs and keys */
+
 struct pane_row {
     uint32_t function_key; /* number of the function key, such as 2 for F2 */
     const char *subtitle;  /* what the pane shows, in a few words */

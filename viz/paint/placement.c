@@ -24,6 +24,8 @@ static const struct badge_size {
 /* the greatest distance between neighbors in a band, in columns, unless the badges are very wide */
 enum { SPREAD_MAX = 44 };
 
+/* ---- circles ---- */
+
 static bool are_apart(struct rectangle a, struct rectangle b, const struct badge_size *size)
 {
     return MAX_OF(a.y - b.y, b.y - a.y) >= size->rows + size->gap_rows ||
@@ -64,10 +66,76 @@ static bool place_circle(struct placement *placement, uint32_t peers, struct rec
                                 (int)columns / 2 + (int)(width / 2 * sin(angle) / widest * 0.9999),
                                 size->rows, size->columns };
     }
-    placement->sides = 1;
-    placement->side[0] = peers_up_to(peers);
-    return has_gaps(placement, placement->side[0], size);
+    return has_gaps(placement, peers_up_to(peers), size);
 }
+
+/* ---- fences ---- */
+
+static bool overlap(struct rectangle a, struct rectangle b)
+{
+    return a.y < b.y + b.rows && b.y < a.y + a.rows && a.x < b.x + b.columns &&
+           b.x < a.x + a.columns;
+}
+
+/* Add a margin to a badge, and extend it far in a direction. If the direction has no vertical or no
+ * horizontal part, extend the badge both ways on that axis. */
+static struct rectangle extend(struct rectangle badge, struct point margin, struct point direction)
+{
+    enum { FAR = 10000 };
+    int up = direction.y > 0 ? margin.y : FAR, down = direction.y < 0 ? margin.y : FAR;
+    int left = direction.x > 0 ? margin.x : FAR, right = direction.x < 0 ? margin.x : FAR;
+    return (struct rectangle){ badge.y - up, badge.x - left, up + badge.rows + down,
+                               left + badge.columns + right };
+}
+
+/* Fence off the smaller side. Return false if the wall would be too close to another peer. */
+static bool try_fence(struct placement *placement, struct point margin, struct point direction)
+{
+    struct point clearance = { 2 * margin.y - 1, margin.x + 2 };
+    for (uint32_t id = 1; id <= PLACED_MAX; id++) {
+        if (!peer_in(placement->side[1], id)) continue;
+        struct rectangle clear = extend(placement->badge[id], clearance, direction);
+        for (uint32_t other = 1; other <= PLACED_MAX; other++)
+            if (peer_in(placement->side[0], other) && overlap(clear, placement->badge[other]))
+                return false;
+        placement->fenced[id] = extend(placement->badge[id], margin, direction);
+    }
+    return placement->has_fence = true;
+}
+
+/* Separate two sides without moving a peer. Prefer straight walls, and then wide margins. */
+static bool place_fence(struct placement *placement)
+{
+    static const struct point margins[] = { { 2, 4 }, { 2, 2 }, { 1, 4 }, { 1, 2 } };
+    static const struct point directions[] = { { 1, 0 }, { -1, 0 }, { 0, 1 },  { 0, -1 },
+                                               { 1, 1 }, { 1, -1 }, { -1, 1 }, { -1, -1 } };
+    for (size_t i = 0; placement->sides == 2 && i < COUNT(directions); i++)
+        for (size_t j = 0; j < COUNT(margins); j++)
+            if (try_fence(placement, margins[j], directions[i])) return true;
+    return false;
+}
+
+static bool is_fenced(const struct placement *placement, int y, int x)
+{
+    for (uint32_t id = 1; id <= PLACED_MAX; id++)
+        if (peer_in(placement->side[1], id) &&
+            overlap(placement->fenced[id], (struct rectangle){ y, x, 1, 1 }))
+            return true;
+    return false;
+}
+
+bool placement_is_wall(const struct placement *placement, struct point cell)
+{
+    for (uint32_t i = 0; !placement->has_fence && i + 1 < placement->sides; i++)
+        if (cell.y == placement->wall_y[i]) return true;
+    if (!placement->has_fence || !is_fenced(placement, cell.y, cell.x)) return false;
+    for (int i = 0; i < 4; i++)
+        if (!is_fenced(placement, cell.y + (i / 2 == 0 ? -1 : 1), cell.x + (i % 2 == 0 ? -1 : 1)))
+            return true;
+    return false;
+}
+
+/* ---- bands ---- */
 
 /* Place one side of a partition from left to right. If the band is high enough, alternate between
  * two levels. Otherwise, leave a row below the badges for wires. */
@@ -119,30 +187,37 @@ static bool place_bands(struct placement *placement, struct rectangle room,
     return true;
 }
 
-/* Find the sides of a partition, largest first. Return false if the circle shows it well enough,
- * because at most one side has several peers. */
-static bool find_sides(const struct cluster_state *cluster, struct placement *placement)
+/* ---- choice ---- */
+
+/* Find the sides of a partition, largest first. If at most one side has several peers, labels show
+ * the partition well enough, so all peers get one side. */
+static void find_sides(const struct cluster_state *cluster, struct placement *placement)
 {
     peer_set groups[PEER_MAX];
     uint32_t count = summary_partition(cluster, groups);
-    placement->sides = 0;
     for (uint32_t size = cluster->peers; size > 0; size--)
         for (uint32_t i = 0; i < count; i++)
             if (peer_count(groups[i]) == size) placement->side[placement->sides++] = groups[i];
-    return placement->sides > 1 && peer_count(placement->side[1]) > 1;
+    if (placement->sides > 1 && peer_count(placement->side[1]) > 1) return;
+    placement->sides = 1;
+    placement->side[0] = peers_up_to(cluster->peers);
 }
 
 bool placement_choose(const struct cluster_state *cluster, int rows, int columns, bool is_big,
                       struct placement *placement)
 {
     struct rectangle room = { 0, 0, rows, columns };
+    const struct badge_size *first = is_big ? big_sizes : sizes, *size = first;
+    const struct badge_size *end = first + (is_big ? COUNT(big_sizes) : COUNT(sizes));
     if (cluster->peers > PLACED_MAX) return false;
-    bool has_sides = find_sides(cluster, placement);
-    const struct badge_size *end = is_big ? big_sizes + COUNT(big_sizes) : sizes + COUNT(sizes);
-    for (const struct badge_size *size = is_big ? big_sizes : sizes; size < end; size++)
-        if (has_sides ? place_bands(placement, room, size)
-                      : place_circle(placement, cluster->peers, room, size, true) ||
-                            place_circle(placement, cluster->peers, room, size, false))
-            return true;
+    *placement = (struct placement){ 0 };
+    find_sides(cluster, placement);
+    while (size < end && !place_circle(placement, cluster->peers, room, size, true) &&
+           !place_circle(placement, cluster->peers, room, size, false))
+        size++;
+    if (placement->sides == 1) return size < end;
+    if (size < end && place_fence(placement)) return true;
+    for (size = first; size < end; size++)
+        if (place_bands(placement, room, size)) return true;
     return false;
 }

@@ -86,6 +86,20 @@ static void omit_repeated_elections(struct columns *columns)
     }
 }
 
+/* If the marks would break the line into bits, omit the least important kinds: first writes, then
+ * elections, which the colors of the terms also show. */
+static void thin_out(struct columns *columns)
+{
+    enum { COLUMNS_PER_MARK = 6 };
+    for (unsigned kind = TIMELINE_WRITE; kind <= TIMELINE_ELECTION; kind++) {
+        int count = 0;
+        for (int x = 0; x < columns->count; x++) count += columns->cell[x].mark != TIMELINE_NO_MARK;
+        if (count * COLUMNS_PER_MARK <= columns->area.columns) return;
+        for (int x = 0; x < columns->count; x++)
+            if (columns->cell[x].mark == kind) columns->cell[x].mark = TIMELINE_NO_MARK;
+    }
+}
+
 /* ---- rows ---- */
 
 static enum ink ink_of_cell(const struct timeline_cell *cell)
@@ -186,6 +200,7 @@ void paint_timeline(const struct area *area, const struct model *model, const st
         if (view->past && is_new && cell->begin_ns <= model->cluster.time_ns) columns.current = x;
     }
     omit_repeated_elections(&columns);
+    thin_out(&columns);
     paint_line(&columns);
     paint_legend(area, &columns);
     uint64_t end_ns = MAX_OF(columns.cell[columns.count - 1].begin_ns, model->cluster.time_ns);
