@@ -224,14 +224,12 @@ static void add_wires_of(struct diagram *diagram, uint32_t id)
     add_fan(diagram, id, others, count);
 }
 
-/* If there are too many candidates to draw all their wires, and all messages have arrived, return
- * the candidate that follower `id` has voted for in the current term. Otherwise, return 0. */
+/* Return the candidate that follower `id` has voted for in the current term, or 0. */
 static uint32_t shown_vote(const struct diagram *diagram, uint32_t id)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
     const struct status_page *page = &cluster->peer[id].page;
-    if (diagram->focus == 0 || cluster->in_flight.count > 0 || page->role != FOLLOWER ||
-        page->voted_for == 0 || page->voted_for > cluster->peers)
+    if (page->role != FOLLOWER || page->voted_for == 0 || page->voted_for > cluster->peers)
         return 0;
     const struct status_page *chosen = &cluster->peer[page->voted_for].page;
     return chosen->role == CANDIDATE && chosen->term == page->term ? (uint32_t)page->voted_for : 0;
@@ -246,7 +244,9 @@ void diagram_add_links(struct diagram *diagram)
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         bool has_focus = diagram->focus == id && cluster->in_flight.count > 0;
         if (is_active(diagram, id) && (diagram->focus == 0 || has_focus)) add_wires_of(diagram, id);
-        if (shown_vote(diagram, id) != 0) diagram_add_wire(diagram, id, shown_vote(diagram, id));
+        bool is_settled = diagram->focus != 0 && cluster->in_flight.count == 0;
+        if (is_settled && shown_vote(diagram, id) != 0)
+            diagram_add_wire(diagram, id, shown_vote(diagram, id));
     }
     for (uint32_t a = 1; a <= cluster->peers; a++)
         for (uint32_t b = 1; b <= cluster->peers; b++) {
@@ -312,7 +312,7 @@ void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels)
             if (peer_in(diagram->wired[from], to)) paint_link_fault(diagram, from, to, are_labels);
 }
 
-/* Label a peer whose links need no label: with its vote in a split vote, or as part of a minority
+/* Label a peer whose links need no label: with its vote in an election, or as part of a minority
  * behind a fence. */
 static void label_state(struct diagram *diagram, uint32_t id)
 {

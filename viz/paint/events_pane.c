@@ -394,19 +394,20 @@ static void add_survivors(struct sentence *sentence, const struct cluster_state 
     else if (summary_partition(cluster, groups) == 1) out_add(&out, ", still a majority");
 }
 
-/* Return true if `v` would explain this event. */
-static bool can_explain(const struct feed_line *line, const struct model *model,
-                        const struct view *view)
+/* Return true if `v` would explain this event. On narrow screens, always offer the key, because the
+ * row of keys has no room for it. */
+static bool should_offer(const struct area *area, const struct feed_line *line,
+                         const struct view *view)
 {
     bool is_win = line->event.kind == TRACE_BECAME_LEADER && line->event.term > 1;
-    return !view->past && !view->help && model->recording != NULL && !strip_is_active(view) &&
-           (is_win || line->is_split_vote || line->event.kind == TRACE_TRUNCATED);
+    if (view->past || view->help || view->is_film || strip_is_active(view)) return false;
+    return (area->columns < LONG_LABEL_COLUMNS && !view->big_type) || is_win ||
+           line->is_split_vote || line->event.kind == TRACE_TRUNCATED;
 }
 
-/* Draw the key `v` at the end of the row, unless it is next to the tabs. Return its width. */
+/* Draw the key `v` at the end of the row. Return its width. */
 static int offer_explanation(const struct area *area)
 {
-    if (area->columns < LONG_LABEL_COLUMNS) return 0;
     int width = (int)strlen(" v explain "), x = area->columns - width;
     put_hit(area, 0, x, 1, width, key_hit(VIEW_EXPLAIN));
     put_text(area, 0, put_text(area, 0, x + 1, INK_KEY, "v"), INK_PLAIN, " explain");
@@ -450,19 +451,18 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         paint_failure(&rest, sentence.text);
         return;
     }
-    bool has_reason = can_explain(line, model, view);
-    int offer = has_reason ? offer_explanation(area) : 0, x = 1;
-    /* the reason for the event matters more than the label and the time */
+    int offer = should_offer(area, line, view) ? offer_explanation(area) : 0, x = 1;
+    /* next to the key, the reason for the event matters more than the label and the time */
     int spare = area->columns - offer - (int)(strlen(" peer 1 ") + strcspn(sentence.text, ";"));
-    if (!has_reason || spare >= (int)strlen("latest event ") + TIME_WIDTH)
+    if (offer == 0 || spare >= (int)strlen("latest event ") + TIME_WIDTH)
         x = put_text(area, 0, x, INK_TITLE, line == &recorded ? "event" : "latest event") + 1;
     if (line == &recorded)
         x = put_text(area, 0, x, INK_TITLE, "%" PRIu64 " of %" PRIu64, view->at,
                      recording_end(model->recording) - 1) +
             1;
-    if (!has_reason || spare >= TIME_WIDTH)
+    if (offer == 0 || spare >= TIME_WIDTH)
         x = put_text(area, 0, x, INK_QUIET, "%s", text_time(sentence.time_ns, text)) + 1;
-    if (has_reason && spare < 0) shorten_win(sentence.text);
+    if (offer > 0 && spare < 0) shorten_win(sentence.text);
     if (line->event.kind == TRACE_KILLED && line != &recorded)
         add_survivors(&sentence, &model->cluster);
     if (has_subject(&line->event)) x = put_actors(area, x, &sentence, model) + 1;

@@ -239,11 +239,6 @@ static void paint_tabs(const struct layout *layout, const struct model *model,
         put_hit(area, 0, begin, 1, x - begin, (struct hit){ HIT_PANE, i, 0 });
         x += has_keys;
     }
-    /* the row of keys has no room for v */
-    int offer = area->columns - (int)strlen("v explain ");
-    if (has_keys || view->past || strip_is_active(view) || x > offer) return;
-    put_hit(area, 0, offer, 1, area->columns - offer, key_hit(VIEW_EXPLAIN));
-    put_text(area, 0, put_text(area, 0, offer, key, "v"), name, " explain");
 }
 
 /* Starting at column x, report which events are hidden from the events pane. Return false if none

@@ -191,7 +191,7 @@ static void add_short_list(struct key_bar *bar)
 {
     add_pane_keys(bar);
     add_peer_keys(bar);
-    /* 80 columns have room for only one of H and P. The key v is next to the tabs. */
+    /* 80 columns have room for only one of H and P. The key v is next to the latest event. */
     add_keys(bar, state_is_faultless(&bar->model->cluster) ? "Pw" : "Hw");
     add_view_key(bar, VIEW_PROMPT, bar->area->columns < LONG_LABEL_COLUMNS ? "cmd" : "command");
     add_clock_key(bar);
