@@ -336,7 +336,7 @@ static bool paint_row(const struct layout *layout, const struct model *model,
         cell.x += cell.width + GAP;
     }
     if (highlight_has_peer(view, id) && y < cell.area->rows)
-        put_colors(cell.area, y, LABEL, widths[COLUMN_ROLE],
+        put_colors(cell.area, y, 0, LABEL + widths[COLUMN_ROLE],
                    peer_ink(model, id) == INK_PLAIN ? INK_CAPTION : badge_ink(model, id));
     return marks_changes;
 }

@@ -49,6 +49,9 @@ static bool place_circle(struct placement *placement, uint32_t peers, struct rec
                          const struct badge_size *size, bool is_even)
 {
     double rows = room.rows - size->rows, columns = room.columns - size->columns;
+    /* in a tall area, a few peers stay together in the middle */
+    int spare = MAX_OF((int)rows - (int)(peers / 2) * (2 * size->rows + 3), 0) * (peers > 1);
+    rows -= spare;
     double width = MIN_OF(columns - 2, rows * 5 + 30), lowest = -1, widest = 0.001;
     if (rows < 0 || width < 0) return false;
     for (uint32_t i = 0; i < peers; i++) {
@@ -62,7 +65,7 @@ static bool place_circle(struct placement *placement, uint32_t peers, struct rec
         if (is_even && peers > 1) down = (double)level / last_level;
         /* subtract an epsilon, so that both sides of the circle round the same way */
         placement->badge[i + 1] =
-            (struct rectangle){ (int)lround(rows * down - 1e-6),
+            (struct rectangle){ spare / 2 + (int)lround(rows * down - 1e-6),
                                 (int)columns / 2 + (int)(width / 2 * sin(angle) / widest * 0.9999),
                                 size->rows, size->columns };
     }

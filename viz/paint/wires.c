@@ -427,8 +427,11 @@ static void put_junction(const struct area *area, struct point p, unsigned arm)
     cchar_t cell;
     if (mvwin_wch(area->window, area->y + p.y, area->x + p.x, &cell) == ERR) return;
     getcchar(&cell, text, &attributes, &pair, NULL);
-    if (text[0] != glyph_char(area->theme, glyph_of(edge, WIRE_SOLID))) return;
-    text[0] = glyph_char(area->theme, glyph_of(edge | arm, WIRE_SOLID));
+    if (text[0] == glyph_char(area->theme, glyph_of(edge, WIRE_SOLID)))
+        text[0] = glyph_char(area->theme, glyph_of(edge | arm, WIRE_SOLID));
+    else if (!area->theme->ascii && text[0] == (edge == HORIZONTAL ? L'━' : L'┃'))
+        text[0] = arm == UP ? L'┷' : arm == DOWN ? L'┯' : arm == LEFT ? L'┨' : L'┠';
+    else return;
     setcchar(&cell, text, attributes, pair, NULL);
     wadd_wchnstr(area->window, &cell, 1);
 }
