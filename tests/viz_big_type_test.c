@@ -207,7 +207,7 @@ static char *cluster_page(struct model *model, const char *keys, int columns, in
     return frame;
 }
 
-static void big_type_has_wires_and_uses_block_digits_only_if_they_fit(void **state)
+static void big_type_has_wires_and_uses_block_letters_only_if_they_fit(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -216,9 +216,9 @@ static void big_type_has_wires_and_uses_block_digits_only_if_they_fit(void **sta
     assert_non_null(strstr(small, "━━━"));
     assert_null(strstr(small, "█"));
     assert_non_null(strstr(large, "█"));
-    assert_non_null(strstr(large, "peer    LEADER  term "));
-    assert_null(strstr(large, " index "));                /* the log is too long */
-    assert_non_null(strstr(large, " 1   2   3   4   5")); /* the voters */
+    assert_non_null(strstr(small, "┃ timer ■"));
+    assert_non_null(strstr(large, "█   █▄  █▄█ █ █ █▄  █▄▀")); /* the middle of LEADER */
+    assert_non_null(strstr(large, " votes  1"));
     free(small);
     free(large);
     free(model);
@@ -229,9 +229,43 @@ static void big_badge_shows_the_indexes_of_a_short_log(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.last_index = 3;
-    char *frame = cluster_page(model, "b", 120, 40);
-    assert_non_null(strstr(frame, " index  1   2   3"));
+    model->commits_per_s = 0;
+    char *frame = cluster_page(model, "b", 160, 50);
+    assert_non_null(strstr(frame, "index   1     2     3"));
     free(frame);
+    free(model);
+}
+
+static void small_candidate_has_votes_and_a_timer(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    model->cluster.peer[1].page.role = CANDIDATE;
+    model->cluster.peer[1].page.votes = peer_bit(1);
+    char *frame = cluster_page(model, "b", 80, 24);
+    assert_non_null(strstr(frame, "●○○○○ timer ■"));
+    free(frame);
+    free(model);
+}
+
+static void explanation_marks_its_peers_in_big_type(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    view->big_type = true;
+    view->playback.explanation.count = 1;
+    for (int is_log = 0; is_log < 2; is_log++) {
+        view->pane = is_log ? PANE_LOG : PANE_CLUSTER;
+        view->playback.explanation.step[0].peers = peer_bit(3);
+        char *third = frame_colors(model, view, 120, 40);
+        view->playback.explanation.step[0].peers = peer_bit(4);
+        char *fourth = frame_colors(model, view, 120, 40);
+        assert_string_not_equal(third, fourth);
+        free(third);
+        free(fourth);
+    }
+    free(view);
     free(model);
 }
 
@@ -303,9 +337,11 @@ int main(void)
         cmocka_unit_test(repair_shows_the_rejection_and_the_next_probe),
         cmocka_unit_test(small_lesson_screen_has_boxes_and_logs_instead_of_the_table),
         cmocka_unit_test(replay_hides_earlier_pages_and_ignores_enter),
-        cmocka_unit_test(big_type_has_wires_and_uses_block_digits_only_if_they_fit),
+        cmocka_unit_test(big_type_has_wires_and_uses_block_letters_only_if_they_fit),
         cmocka_unit_test(lesson_shows_each_log_once_even_if_it_is_empty),
         cmocka_unit_test(big_badge_shows_the_indexes_of_a_short_log),
+        cmocka_unit_test(small_candidate_has_votes_and_a_timer),
+        cmocka_unit_test(explanation_marks_its_peers_in_big_type),
         cmocka_unit_test(big_type_shows_two_writes),
         cmocka_unit_test(live_logs_show_commands_and_a_stale_leader),
     };

@@ -1,5 +1,5 @@
-/* viz/paint/big_badge.c - draws a peer in big type: a box that is filled with its role's color.
- * If the box is tall, the peer's number uses block digits, and each vote is a tile. */
+/* viz/paint/big_badge.c - draws a peer in big type: a heavy box below a band in its role's color.
+ * If the box is tall, the peer's number and role use block letters. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
 
@@ -8,134 +8,184 @@
 #include <stdio.h>
 #include <string.h>
 
-/* At scale 1, a pixel is one cell wide and half a cell high. */
-enum { FONT_WIDTH = 5, FONT_HEIGHT = 7, FONT_PITCH = FONT_WIDTH + 1, ROWS_PER_SCALE = 4 };
-enum { TALL_ROWS = 8, TILE_PITCH = 4 };
+/* A pixel is one cell wide and half a cell high. Each glyph ends at a "|". */
+enum { FONT_HEIGHT = 5, FONT_ROWS = 3, LOG_ROWS = 3, TALL_ROWS = FONT_ROWS + LOG_ROWS + 2 };
+static const char characters[] = "0123456789ACDEFGIKLNOPRSTUW";
 static const char *const font[FONT_HEIGHT] = {
-    " ###    #    ###   ###     #  #####  ###  #####  ###   ### ",
-    "#   #  ##   #   # #   #   ##  #     #         # #   # #   #",
-    "#   #   #       #     #  # #  ####  #        #  #   # #   #",
-    "#   #   #      #    ##  #  #      # ####    #    ###   ####",
-    "#   #   #     #       # #####     # #   #  #    #   #     #",
-    "#   #   #    #    #   #    #  #   # #   #  #    #   #     #",
-    " ###   ###  #####  ###     #   ###   ###   #     ###   ### ",
+    "###| # |## |## |# #|###| ##|###|###|###|"
+    " # | ##|## |###|###| ###|#|# #|#  |#  #|###|## |## | ##|###|# #|#   #|",
+    "# #|## |  #|  #|# #|#  |#  |  #|# #|# #|"
+    "# #|#  |# #|#  |#  |#   |#|# #|#  |## #|# #|# #|# #|#  | # |# #|#   #|",
+    "# #| # | # | # |###|## |###| # |###|###|"
+    "###|#  |# #|## |## |# ##|#|## |#  |# ##|# #|## |## | # | # |# #|# # #|",
+    "# #| # |#  |  #|  #|  #|# #| # |# #|  #|"
+    "# #|#  |# #|#  |#  |#  #|#|# #|#  |#  #|# #|#  |# #|  #| # |# #|# # #|",
+    "###|###|###|## |  #|## |###| # |###|## |"
+    "# #| ##|## |###|#  | ## |#|# #|###|#  #|###|#  |# #|## | # |###| # # |",
 };
 
-static bool has_pixel(uint32_t digit, int scale, int half_row, int column)
-{
-    return half_row >= 0 && half_row < FONT_HEIGHT * scale &&
-           font[half_row / scale][(int)digit * FONT_PITCH + column / scale] == '#';
-}
-
-/* Draw a peer's number in block digits at the left of an area. Return the rest of the area. */
-static struct area put_block_number(const struct area *area, enum ink ink, uint32_t id)
+/* Draw a character in the block font, if the font has it. Return the column for the next one. */
+static int put_block(const struct area *area, int x, enum ink ink, int character)
 {
     static const enum glyph halves[] = { GLYPH_UPPER_HALF, GLYPH_LOWER_HALF, GLYPH_FULL };
-    char digits[16];
-    int scale = (area->rows - 2) / ROWS_PER_SCALE, left = 0;
-    snprintf(digits, sizeof(digits), "%u", id);
-    for (const char *c = digits; *c != '\0'; c++, left += FONT_PITCH * scale)
-        for (int y = 0; y < ROWS_PER_SCALE * scale; y++)
-            for (int x = 0; x < FONT_WIDTH * scale; x++) {
-                int half = has_pixel((uint32_t)(*c - '0'), scale, 2 * y - scale, x) +
-                           2 * has_pixel((uint32_t)(*c - '0'), scale, 2 * y + 1 - scale, x);
-                if (half > 0) put_glyph(area, 2 + y, left + x, ink, halves[half - 1]);
-            }
-    put_text(area, 0, 0, ink, "peer");
-    return area_part(area, 0, left + 2, area->rows, area->columns - left - 2);
+    const char *found = strchr(characters, toupper(character));
+    size_t at = 0;
+    if (found == NULL) return x;
+    for (const char *c = characters; c < found; c++) at += strcspn(font[0] + at, "|") + 1;
+    for (; font[0][at] != '|'; at++, x++)
+        for (int y = 0; y < FONT_ROWS; y++) {
+            int half = (y > 0 && font[2 * y - 1][at] == '#') + 2 * (font[2 * y][at] == '#');
+            if (half > 0) put_glyph(area, y, x, ink, halves[half - 1]);
+        }
+    return x + 1;
 }
 
-/* Draw a voter's reply. In a tile of several rows, the voter's number is below it. */
-static void paint_vote(const struct area *tile, enum ink ink, const struct model_peer *candidate,
-                       uint32_t voter)
+/* Draw a peer's number and the first word of its role in block letters, and the rest in text. */
+static void paint_block_title(const struct area *area, const struct model *model, uint32_t id)
 {
-    bool is_yes = peer_in(state_votes(candidate), voter);
-    bool is_no = !is_yes && peer_in(state_rejections(candidate), voter);
-    if (tile->rows > 1 && (is_yes || is_no)) ink = is_yes ? INK_CAPTION : INK_BADGE_DEAD;
-    for (int y = 0; y < tile->rows; y++) put_fill(tile, y, 0, tile->columns, ink, L' ');
-    put_glyph(tile, 0, tile->columns / 2, ink,
-              is_yes  ? GLYPH_VOTE_YES
-              : is_no ? GLYPH_VOTE_NO
-                      : GLYPH_VOTE_OPEN);
-    if (tile->rows > 1) put_if_fits(tile, 1, tile->columns / 2, ink, "%u", voter);
+    const char *role = summary_peer(&model->cluster, id);
+    enum ink ink = peer_ink(model, id) == INK_PLAIN ? INK_QUIET : peer_ink(model, id);
+    int x = id > 9 ? put_block(area, 0, INK_STRONG, '0' + (int)id / 10) : 0;
+    x = put_block(area, x, INK_STRONG, '0' + (int)id % 10) + 2;
+    for (; isalpha(*role); role++) x = put_block(area, x, ink, *role);
+    for (; *role != '\0'; role++)
+        x = put_char(area, FONT_ROWS - 1, x, ink, (wchar_t)toupper(*role));
 }
 
-static void paint_timer(const struct area *row, const struct model *model, uint32_t id)
-{
-    uint32_t left_ppm;
-    if (!state_timer_left_ppm(&model->cluster, id, &left_ppm)) return;
-    int left = (int)(((uint64_t)row->columns * left_ppm + PPM - 1) / PPM);
-    for (int x = 0; x < row->columns; x++)
-        put_glyph(row, 0, x, badge_ink(model, id), x < left ? GLYPH_HEAVY_TIMER : GLYPH_DOT);
-}
-
-/* Draw the votes of a candidate or leader, in the colors of the badge. */
-static void paint_votes(const struct area *row, const struct model *model, uint32_t id)
+static bool has_timer(const struct model *model, uint32_t id, uint32_t *left_ppm)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    enum ink ink = badge_ink(model, id);
-    int peers = (int)model->cluster.peers;
-    int step = MIN_OF((row->columns + 1) / MAX_OF(peers, 1), row->rows > 1 ? TILE_PITCH : 2);
-    step = MAX_OF(step, 1);
-    /* users' nodes do not report their votes, and the votes of a stale leader no longer count */
-    if (peer->page.votes == 0 || summary_is_stale_leader(&model->cluster, id)) return;
-    if (peers > row->columns)
-        put_text(row, 0, 0, ink, "%u/%d", peer_count(state_votes(peer)), peers);
-    for (uint32_t other = 1; (int)other <= peers && peers <= row->columns; other++) {
-        struct area tile =
-            area_part(row, 0, (int)(other - 1) * step, row->rows, MAX_OF(step - 1, 1));
-        paint_vote(&tile, ink, peer, other);
-    }
+    return peer->process.alive && !peer->process.paused &&
+           state_timer_left_ppm(&model->cluster, id, left_ppm);
 }
 
-/* Draw the log in the last row of an area. If the area is tall and all entries fit, also draw their
- * indexes. */
-static void paint_log(const struct area *area, const struct model *model, const struct view *view,
-                      uint32_t id)
+/* Draw the election timer from column x of row y. */
+static void paint_timer(const struct area *area, int y, int x, enum ink ink,
+                        const struct model *model, uint32_t id)
 {
-    static const char label[] = "index ";
-    enum ink ink = badge_ink(model, id);
-    uint64_t last = model->cluster.peer[id].page.last_index;
-    int y = area->rows - 1, x = put_text(area, y, 0, ink, last == 0 ? "log empty" : "log ");
-    int width = snprintf(NULL, 0, "[%" PRIu64 "]", (uint64_t)model->cluster.term);
-    int room = MAX_OF(area->columns - (int)strlen(label) + 1, 0) / (width + 1);
-    if (last == 0) return;
-    if (area->rows > BADGE_BOX_ROWS && model->cluster.log_end <= (uint64_t)room) {
-        x = put_text(area, y - 1, 0, ink, "%s", label);
-        for (int i = 0; i < MIN_OF((int)last, room); i++)
-            put_text(area, y - 1, x + i * (width + 1) + width / 2, ink, "%d", i + 1);
+    enum { LABELED_MIN = 12 };
+    uint32_t left_ppm;
+    if (!has_timer(model, id, &left_ppm) || x >= area->columns) return;
+    if (area->columns - x >= LABELED_MIN)
+        x = put_text(area, y, x, ink == INK_TIMER ? INK_QUIET : ink, "timer ");
+    int end = x + (int)(((uint64_t)(area->columns - x) * left_ppm + PPM - 1) / PPM);
+    for (; x < area->columns; x++)
+        put_glyph(area, y, x, ink, x < end ? GLYPH_HEAVY_TIMER : GLYPH_DOT);
+}
+
+static bool has_votes(const struct model *model, uint32_t id)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    /* users' nodes do not report their votes, and the votes of a stale leader no longer count */
+    return peer->process.alive && !peer->process.paused && peer->page.role != FOLLOWER &&
+           peer->page.votes != 0 && !summary_is_stale_leader(&model->cluster, id);
+}
+
+/* Draw the replies to a peer's vote requests from column x of row y. If there is room, each reply
+ * is a tile with the voter's number. Return the next free column. */
+static int paint_votes(const struct area *area, int y, int x, const struct model *model,
+                       uint32_t id)
+{
+    enum { TILE = 5 };
+    const struct model_peer *peer = &model->cluster.peer[id];
+    int peers = (int)model->cluster.peers;
+    if (x + peers * TILE > area->columns) {
+        put_votes(area, y, x, area->columns - x, model, id, 1);
+        return x + peers + 1;
     }
+    for (uint32_t voter = 1; (int)voter <= peers; voter++) {
+        bool is_yes = peer_in(state_votes(peer), voter);
+        bool is_no = !is_yes && peer_in(state_rejections(peer), voter);
+        enum ink ink = is_yes ? INK_BADGE_LEADER : is_no ? INK_BADGE_DEAD : INK_QUIET;
+        x = put_text(area, y, x, ink, " %u", voter);
+        x = put_glyph(area, y, x, ink,
+                      is_yes  ? GLYPH_VOTE_YES
+                      : is_no ? GLYPH_VOTE_NO
+                              : GLYPH_VOTE_OPEN);
+        x = put_text(area, y, put_text(area, y, x, ink, " "), INK_PLAIN, " ");
+    }
+    return x;
+}
+
+/* Draw the log in row y, which may be the lower edge of the box. */
+static void paint_log(const struct area *area, int y, const struct model *model,
+                      const struct view *view, uint32_t id)
+{
+    bool is_empty = model->cluster.peer[id].page.last_index == 0;
+    int x = put_text(area, y, 0, INK_QUIET, is_empty ? "log empty " : "log ");
     struct area cells = area_part(area, y, x, 1, area->columns - x);
-    paint_log_end(&cells, model, view, id);
+    if (!is_empty) paint_log_end(&cells, model, view, id);
+}
+
+/* The band has the term and the timer, and the lower edge has the votes. */
+static void paint_tall(const struct area *text, enum ink band, const struct model *model,
+                       const struct view *view, uint32_t id)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    int bottom = text->rows - 1, log_rows = LOG_ROWS + (text->rows > TALL_ROWS);
+    struct area title = area_part(text, 1, 0, FONT_ROWS, text->columns);
+    struct area log = area_part(text, bottom - log_rows, 0, log_rows, text->columns);
+    paint_block_title(&title, model, id);
+    if (!peer->published) return;
+    paint_timer(text, 0, put_text(text, 0, 0, band, "term %" PRIu64, peer->page.term) + 3, band,
+                model, id);
+    if (peer->page.last_index == 0 || log_is_under_load(model, view))
+        paint_log(text, bottom - 2, model, view, id);
+    else paint_tall_log(&log, model, view, id);
+    if (has_votes(model, id))
+        paint_votes(text, bottom, put_text(text, bottom, 0, INK_QUIET, " votes "), model, id);
+}
+
+/* The band has the role and, if it fits, the term. In a box of three rows, the votes and the timer
+ * share a row, and the log is on the lower edge. */
+static void paint_low(const struct area *text, enum ink band, const struct model *model,
+                      const struct view *view, uint32_t id)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    bool is_roomy = text->rows > BADGE_BOX_ROWS;
+    char term[32];
+    uint32_t left_ppm;
+    int x = 0, end = put_text(text, 0, 0, band, "%u ", id);
+    for (const char *c = summary_peer(&model->cluster, id); *c != '\0'; c++)
+        end = put_char(text, 0, end, band, (wchar_t)toupper(*c));
+    if (!peer->published) return;
+    int start = text->columns - snprintf(term, sizeof(term), "term %" PRIu64, peer->page.term);
+    if (start > end) put_text(text, 0, start, band, "%s", term);
+    else x = put_text(text, 1, 0, INK_STRONG, "%s ", term);
+    if (has_votes(model, id)) {
+        bool has_label = is_roomy || (x == 0 && !has_timer(model, id, &left_ppm));
+        int left = has_label ? put_text(text, 1 + is_roomy, 0, INK_QUIET, "votes ") : x;
+        end = paint_votes(text, 1 + is_roomy, left, model, id);
+        if (!is_roomy) x = end;
+    }
+    paint_timer(text, 1, x, INK_TIMER, model, id);
+    paint_log(text, text->rows - 1 - is_roomy, model, view, id);
 }
 
 void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
                      uint32_t id)
 {
-    const struct model_peer *peer = &model->cluster.peer[id];
-    enum ink ink = badge_ink(model, id);
-    for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, ink, L' ');
+    bool is_plain = peer_ink(model, id) == INK_PLAIN, is_named = highlight_has_peer(view, id);
+    enum ink band = is_plain && is_named ? INK_CAPTION : badge_ink(model, id);
+    bool has_edge = badge->theme->scheme == VIZ_256;
+    for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
+    highlight_box(badge, has_edge ? ink_of_edge(badge_ink(model, id)) : peer_ink(model, id));
+    put_fill(badge, 0, 0, badge->columns, band, L' ');
+    if (has_edge && !is_named && !badge->theme->ascii) { /* align the band with the lines */
+        put_char(badge, 0, 0, ink_of_edge(band), L'▐');
+        put_char(badge, 0, badge->columns - 1, ink_of_edge(band), L'▌');
+    }
+    for (int y = 1; is_named && y < badge->rows; y++) { /* make the frame solid */
+        bool is_edge = y + 1 == badge->rows;
+        put_fill(badge, y, 0, badge->columns, is_edge && y >= BADGE_BOX_ROWS ? band : INK_PLAIN,
+                 L' ');
+        put_char(badge, y, 0, band, L' ');
+        put_char(badge, y, badge->columns - 1, band, L' ');
+    }
     put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
-    bool is_tall = badge->rows >= TALL_ROWS;
-    int rows = is_tall ? badge->rows - 2 : BADGE_BOX_ROWS,
-        left = 1 + (badge->rows > BADGE_BOX_ROWS);
-    struct area text =
-        area_part(badge, (badge->rows - rows) / 2, left, rows, badge->columns - 2 * left);
-    if (id == view->selected) put_glyph(badge, text.y - badge->y, left - 1, ink, GLYPH_SELECTED);
-    if (is_tall) text = put_block_number(&text, ink, id);
-    int x = is_tall ? 0 : put_text(&text, 0, 0, ink, "%u ", id);
-    for (const char *c = summary_peer(&model->cluster, id); *c != '\0'; c++)
-        x = put_char(&text, 0, x, ink, (wchar_t)toupper(*c));
-    if (peer_in(view->marked, id)) put_glyph(&text, 0, x, ink, GLYPH_MARKED);
-    if (!peer->published) return;
-    x = put_text(&text, !is_tall, is_tall ? x + 2 : 0, ink, "term %" PRIu64 " ", peer->page.term);
-    paint_log(&text, model, view, id);
-    if (!peer->process.alive || peer->process.paused) return;
-    int votes_y = rows / 2 - 1 - (peer->page.role == LEADER); /* a leader has no timer */
-    /* in a low badge, the votes take the place of the timer */
-    struct area timer = is_tall ? area_part(&text, rows / 2 - 2, 0, 1, text.columns)
-                                : area_part(&text, 1, x, 1, text.columns - x);
-    struct area votes = is_tall ? area_part(&text, votes_y, 0, 2, text.columns) : timer;
-    if (is_tall || peer->page.role == FOLLOWER) paint_timer(&timer, model, id);
-    if (peer->page.role != FOLLOWER) paint_votes(&votes, model, id);
+    if (id == view->selected) put_glyph(badge, 0, 1, band, GLYPH_SELECTED);
+    if (peer_in(view->marked, id)) put_glyph(badge, 0, badge->columns - 2, band, GLYPH_MARKED);
+    struct area text = area_part(badge, 0, 2, badge->rows, badge->columns - 4);
+    if (badge->rows >= TALL_ROWS) paint_tall(&text, band, model, view, id);
+    else paint_low(&text, band, model, view, id);
 }

@@ -75,7 +75,7 @@ static uint64_t lag_of(const struct model *model, uint32_t id)
 }
 
 /* Return true if entries arrive too fast to be followed. */
-static bool is_under_load(const struct model *model, const struct view *view)
+bool log_is_under_load(const struct model *model, const struct view *view)
 {
     bool is_moving = view->past ? view->playback.on && view->playback.rate_ppm >= PPM
                                 : model->cluster.clock.rate_ppm >= PPM;
@@ -87,7 +87,7 @@ static bool is_under_load(const struct model *model, const struct view *view)
 static uint64_t steady_index(const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
-    if (!is_under_load(model, view)) return 0;
+    if (!log_is_under_load(model, view)) return 0;
     uint64_t slack = (uint64_t)MIN_OF(model->commits_per_s, 1e9), steady = 0; /* one second */
     if (cluster->log_end <= slack) return 0; /* the load has only just begun */
     for (uint32_t id = 1; id <= cluster->peers; id++) {
@@ -268,7 +268,7 @@ void paint_log_end(const struct area *area, const struct model *model, const str
 {
     const struct cluster_state *cluster = &model->cluster;
     const struct status_page *page = &cluster->peer[id].page;
-    if (is_under_load(model, view) && page->last_index > 0) { /* single cells would flicker */
+    if (log_is_under_load(model, view) && page->last_index > 0) { /* single cells would flicker */
         char last[32];
         put_text(area, 0, 0, area->is_big ? ink_of_committed(page->last_term) : INK_QUIET,
                  "up to %s", text_short(page->last_index, last));
@@ -279,12 +279,11 @@ void paint_log_end(const struct area *area, const struct model *model, const str
     int room = area->columns + area->is_big; /* the last cell needs no gap after it */
     uint64_t first = 1, term;
     if (cluster->log_end > (uint64_t)(room / pitch)) {
-        x = put_glyph(area, 0, 0, area->is_big ? INK_BADGE : INK_QUIET, GLYPH_OLDER) + area->is_big;
+        x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER) + area->is_big;
         uint64_t cells = (uint64_t)(MAX_OF(room - x, 0) / pitch);
         first = cluster->log_end - cells + 1;
         if (page->last_index > 0 && page->last_index < first - 1)
-            put_if_fits(area, 0, x + 1, area->is_big ? INK_BADGE : INK_QUIET, "to %" PRIu64,
-                        page->last_index);
+            put_if_fits(area, 0, x + 1, INK_QUIET, "to %" PRIu64, page->last_index);
     }
     for (uint64_t index = first; index <= page->last_index && x + width <= area->columns;
          index++, x += pitch) {

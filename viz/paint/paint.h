@@ -48,7 +48,7 @@ struct area {
     /* list to which drawing functions add mouse targets; NULL: no targets are needed */
     struct hits *hits;
     int y, x, rows, columns;
-    bool is_big; /* big type: text is bold, wires are heavy, and badges and labels are filled */
+    bool is_big; /* big type: text is bold, wires are heavy, and labels are filled */
 };
 enum { SIDE_PANES = 4 };
 enum { CALLOUT_COLUMNS = 3 }; /* the width of a number with which the help marks an area */
@@ -197,6 +197,8 @@ void paint_latest(const struct area *area, const struct model *model, const stru
  * or has just been committed or lost. */
 int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
+/* Return true if entries are committed so quickly that single cells would flicker. */
+bool log_is_under_load(const struct model *model, const struct view *view);
 /* Draw a peer's entries at the cluster's highest indexes, so that the rows of all peers line up. */
 void paint_log_end(const struct area *area, const struct model *model, const struct view *view,
                    uint32_t id);
@@ -224,6 +226,10 @@ void paint_faults(const struct area *area, const struct model *model, const stru
 void paint_peer(const struct area *area, const struct model *model, const struct view *view);
 /* Draw each log as a row of wide cells. The area needs two rows per peer, and one more. */
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
+/* Draw the end of a peer's log as cells of three rows. If the area has a fourth row, also draw the
+ * indexes. */
+void paint_tall_log(const struct area *area, const struct model *model, const struct view *view,
+                    uint32_t id);
 /* Draw the newest entries of each log in a narrow area, next to a lesson's cluster diagram. */
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */

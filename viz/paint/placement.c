@@ -14,9 +14,10 @@ static const struct badge_size {
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
     { 1, BADGE_COLUMNS, 1, 1 },
 }, big_sizes[] = {
-    { 12, 46, 3, 14 },
-    { 8, 36, 2, 12 },
+    { 10, 46, 3, 12 },
+    { 8, 44, 2, 12 },
     { 5, 28, 2, 10 },
+    { BADGE_BOX_ROWS, 24, 1, 6 },
     { BADGE_BOX_ROWS, 22, 1, 6 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
     { 1, BADGE_COLUMNS, 1, 1 },
@@ -58,11 +59,14 @@ static bool place_circle(struct placement *placement, uint32_t peers, struct rec
         double down = lowest > -1 ? (1 - cos(angle)) / (1 + lowest) : 0.5;
         uint32_t level = MIN_OF(i, peers - i), last_level = peers / 2;
         if (is_even && peers > 1) down = (double)level / last_level;
+        double across = sin(angle) / widest;
+        /* very wide badges need the corners of the area */
+        if (size->columns > 2 * BADGE_COLUMNS) across = copysign(sqrt(fabs(across)), across);
         /* subtract an epsilon, so that both sides of the circle round the same way */
         placement->badge[i + 1] =
             (struct rectangle){ (int)lround(rows * down - 1e-6),
-                                (int)columns / 2 + (int)(width / 2 * sin(angle) / widest * 0.9999),
-                                size->rows, size->columns };
+                                (int)columns / 2 + (int)(width / 2 * across * 0.9999), size->rows,
+                                size->columns };
     }
     placement->sides = 1;
     placement->side[0] = peers_up_to(peers);

@@ -23,6 +23,7 @@ struct cells {
     int width;            /* width of a cell, including the gap after it */
     bool has_plain_names; /* the names of the peers have no background */
     bool has_commands;
+    bool is_all_filled; /* terms matter most, so only brackets mark uncommitted entries */
 };
 
 /* Return the part of a row that belongs to an index. It is empty if the index is not visible. */
@@ -73,6 +74,14 @@ static void put_hollow(const struct area *cell, enum ink ink, const char *text)
     put_centered(cell, ink, text);
 }
 
+/* Shorten "put color red" to "color red" or "red". Return NULL if not even that fits. */
+static const char *fit_command(const char *command, int columns)
+{
+    while (command != NULL && (int)strlen(command) > columns)
+        if ((command = strchr(command, ' ')) != NULL) command++;
+    return command;
+}
+
 /* Draw an entry in the color of its term. As in all other views, a committed entry is filled, and
  * an uncommitted entry is in brackets. */
 static void paint_entry(const struct area *cell, const struct cells *cells,
@@ -84,24 +93,16 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
     out_add(&out, is_committed ? "%s%" PRIu64 : "[%s%" PRIu64 "]",
             cells->has_commands && cells->width >= WORDY_WIDTH ? "term " : "", term);
-    /* shorten "put color red" to "color red" or "red" */
-    while (command != NULL && (int)(strlen(text) + strlen(command)) + 2 > cell->columns)
-        if ((command = strchr(command, ' ')) != NULL) command++;
+    command = fit_command(command, cell->columns - (int)strlen(text) - 2);
     if (command != NULL) out_add(&out, "  %s", command);
-    if (is_committed) put_filled(cell, ink_of_committed(term), text);
+    if (is_committed || cells->is_all_filled) put_filled(cell, ink_of_committed(term), text);
     else put_hollow(cell, ink_of_term(term), text);
 }
 
-static void paint_log(const struct area *row, const struct cells *cells, const struct model *model,
-                      const struct view *view, uint32_t id)
+static void paint_cells(const struct area *row, const struct cells *cells,
+                        const struct model *model, const struct view *view, uint32_t id)
 {
-    char text[24], label[4];
     uint64_t term;
-    struct area name = area_part(row, 0, 1, row->rows, LEFT - 2);
-    put_peer(row, row->rows / 2, model, view, id);
-    snprintf(text, sizeof(text), "%2u %-3s", id, strip_peer_label(view, id, label));
-    if (cells->has_plain_names) put_text(row, 0, 1, peer_ink(model, id), "peer %u", id);
-    else put_filled(&name, badge_ink(model, id), text);
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         struct area cell = cell_of(row, cells, index);
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
@@ -112,14 +113,31 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
         if (found == ENTRY_MISSING)
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
         if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
+        if (highlight_has_peer(view, id) && index == highlight_index(view))
+            highlight_cell(&cell, cell.rows / 2, 0, cell.columns);
     }
 }
 
-/* Choose the newest indexes that fit, and draw them in row y. */
+static void paint_log(const struct area *row, const struct cells *cells, const struct model *model,
+                      const struct view *view, uint32_t id)
+{
+    char text[24], label[4];
+    struct area name = area_part(row, 0, 1, row->rows, LEFT - 2);
+    bool is_marked = highlight_has_peer(view, id) && peer_ink(model, id) == INK_PLAIN;
+    put_peer(row, row->rows / 2, model, view, id);
+    snprintf(text, sizeof(text), "%2u %-3s", id, strip_peer_label(view, id, label));
+    if (cells->has_plain_names)
+        put_text(row, 0, 1, is_marked ? INK_CAPTION : peer_ink(model, id), "peer %u", id);
+    else put_filled(&name, is_marked ? INK_TAB : badge_ink(model, id), text);
+    if (highlight_has_peer(view, id)) put_glyph(row, row->rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
+    paint_cells(row, cells, model, view, id);
+}
+
+/* Choose the newest indexes that fit, and draw them in row y, unless y is negative. */
 static void paint_indexes(const struct area *area, int y, struct cells *cells, uint64_t log_end)
 {
     char text[24];
-    struct area titles = area_part(area, y, 0, 1, area->columns);
+    struct area titles = area_part(area, y, 0, y >= 0, area->columns);
     uint64_t count = (uint64_t)(MAX_OF(area->columns - cells->left, 0) / cells->width);
     cells->first = log_end > count ? log_end - count + 1 : 1;
     put_text(&titles, 0, MAX_OF(cells->left - LEFT + 1, 0), INK_TITLE, "index");
@@ -200,10 +218,10 @@ static void paint_overwritten(const struct area *row, const struct cells *cells,
         struct area cell = cell_of(row, cells, index);
         uint64_t term = entries_overwritten_term(model, id, index);
         if (term == 0) continue;
-        const char *command = entries_text(model->texts, id, index, term);
+        const char *command = fit_command(entries_text(model->texts, id, index, term),
+                                          cell.columns - (int)strlen("was "));
         if (command == NULL) snprintf(text, sizeof(text), "was term %" PRIu64, term);
-        else if (cells->width < WORDY_WIDTH) snprintf(text, sizeof(text), "was %s", command);
-        else snprintf(text, sizeof(text), "was term %" PRIu64 "  %s", term, command);
+        else snprintf(text, sizeof(text), "was %s", command);
         put_filled(&cell, INK_BADGE_DEAD, text);
     }
 }
@@ -277,8 +295,9 @@ static void paint_state(const struct area *area, const struct model *model, uint
     uint32_t rejected = find_rejected(&model->cluster, id);
     int x = 0;
     put_text(area, 0, 0, peer_ink(model, id), "%s", summary_peer(&model->cluster, id));
-    if (!peer->published || !peer->process.alive) return;
+    if (!peer->published) return;
     put_text(area, 0, 15, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term);
+    if (!peer->process.alive) return;
     if (peer->page.role != FOLLOWER && !peer->process.paused) {
         x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
         x = put_voters(area, x, INK_BAD, "no:", state_rejections(peer));
@@ -326,6 +345,7 @@ static struct cells choose_cells(int columns, const struct model *model, const s
     bool is_short = is_short_figure(model, view), is_lesson = strip_is_active(view);
     struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : is_lesson ? LEFT : ROLE_LEFT };
     if (has_ballots) cells.left = BALLOT_LEFT;
+    cells.is_all_filled = strip_watched_peer(view) != 0;
     int room = MAX_OF(columns - cells.left, 0);
     uint64_t log_end = model->cluster.log_end;
     cells.has_commands = is_lesson ? is_short : log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
@@ -392,6 +412,23 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     if (watched == 0 || watched > cluster->peers || y >= area->rows) return;
     struct area last = area_part(area, y + (y + 1 < area->rows), 0, 1, area->columns);
     paint_repair(&last, &marks[watched], &cells, cluster, watched);
+}
+
+void paint_tall_log(const struct area *area, const struct model *model, const struct view *view,
+                    uint32_t id)
+{
+    struct area all = area_part(area, 0, 0, area->rows, area->columns + 1); /* with the last gap */
+    struct area row = area_part(&all, all.rows - TALL_ROWS, 0, TALL_ROWS, all.columns);
+    struct cells cells = { .left = LEFT - 2, .width = model->cluster.term > 9 ? 7 : 6 };
+    uint64_t last = model->cluster.peer[id].page.last_index;
+    paint_indexes(&all, all.rows - TALL_ROWS - 1, &cells, model->cluster.log_end);
+    put_text(&row, 1, 0, INK_QUIET, "log");
+    if (last < cells.first) {
+        put_text(&row, 1, cells.left, INK_QUIET, "ends at index %" PRIu64, last);
+        return;
+    }
+    if (cells.first > 1) put_glyph(&row, 1, cells.left - 2, INK_QUIET, GLYPH_OLDER);
+    paint_cells(&row, &cells, model, view, id);
 }
 
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view)
