@@ -198,13 +198,14 @@ int learn_main(int argc, char **argv)
         "trap, and more. Start with lesson N (default: 1). The cluster's clock is stopped while "
         "you read. Enter continues, and speeds up a running lesson. Backspace returns to the "
         "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
-        "so a presentation clicker works. If a page asks for a prediction, the a key chooses an "
+        "so a presentation clicker works. If a page asks for a prediction, Up and Down choose an "
         "answer, and the next page reveals the right one. :lesson N jumps to lesson N, and :page N "
         "to page N. "
         "All other dashboard keys work as usual, also on an earlier page. "
         "If you change the cluster, Enter undoes your changes and returns to your "
         "page. For a projector, enlarge the terminal's font, because every lesson fits in "
-        "80x24. The b key fills the screen with the diagram or the logs, in bold and solid colors.",
+        "80x24. The b key fills the screen with the diagram or the logs, with large roles and "
+        "cells.",
         0, 1
     };
     struct learn learn = { .dashboard = dashboard_defaults("learn") };

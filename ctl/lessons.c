@@ -89,9 +89,8 @@ err_t lesson_parse(const struct lesson_part *part, struct plan *plan)
 }
 
 /* Copy `text` up to the next separator. Return the text after the separator, or NULL. */
-static const char *copy_field(char *field, size_t size, const char *text)
+static const char *copy_field(char *field, size_t size, const char *text, const char *separator)
 {
-    static const char separator[] = " | ";
     const char *end = strstr(text, separator);
     snprintf(field, size, "%.*s", (int)(end != NULL ? (size_t)(end - text) : strlen(text)), text);
     return end != NULL ? end + strlen(separator) : NULL;
@@ -101,9 +100,12 @@ void lesson_set_text(struct lesson_page *page, const char *text)
 {
     memset(page->choices, 0, sizeof(page->choices));
     page->right_choice = 0;
-    text = copy_field(page->text, sizeof(page->text), text);
+    const char *web_text = copy_field(page->text, sizeof(page->text), text, " || ");
+    snprintf(page->web_text, sizeof(page->web_text), "%s", web_text != NULL ? web_text : "");
+    if (web_text != NULL) return;
+    text = copy_field(page->text, sizeof(page->text), text, " | ");
     for (uint32_t i = 0; i < LESSON_CHOICES && text != NULL; i++) {
         if (*text == '*') page->right_choice = i + 1;
-        text = copy_field(page->choices[i], sizeof(page->choices[i]), text + (*text == '*'));
+        text = copy_field(page->choices[i], sizeof(page->choices[i]), text + (*text == '*'), " | ");
     }
 }

@@ -32,6 +32,9 @@ struct lesson_page {
     char title[96];  /* title of the lesson; all strings are null-terminated */
     char enter[96];  /* what the Enter key does, such as "continues" */
     char text[1024]; /* the lesson text; words in `backquotes` refer to something on the screen */
+    /* If the text needs a terminal, web pages show this text instead. It may end with a question
+     * and its answer, which is hidden at first. */
+    char web_text[512];
 };
 #define LESSON_PAGE_WORDS (sizeof(struct lesson_page) / sizeof(uint64_t))
 _Static_assert(sizeof(struct lesson_page) % sizeof(uint64_t) == 0,

@@ -6,6 +6,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
+#include "viz/input/keys.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
 
@@ -35,6 +36,10 @@ static bool check_page(const struct model *model, struct view *view)
     for (const char *c = page->text; *c != '\0'; c++) marks += *c == '`';
     if (strip_rows(view, COLUMNS) > STRIP_ROWS || marks % 2 != 0)
         fail_msg("too long, or a ` is missing: %s", page->text);
+    const char *for_web = page->web_text[0] != '\0' ? page->web_text : page->text;
+    if (strcasestr(for_web, "press ") != NULL || strstr(for_web, "ringside ") != NULL)
+        fail_msg("a web page has no terminal: %s", for_web);
+    assert_true(strlen(page->web_text) + 1 < sizeof(page->web_text));
     if (choices == 0) return false;
     assert_true(choices >= 2 && page->right_choice != 0);
     if (!shows(model, view, page->choices[choices - 1])) fail_msg("choices: %s", page->text);
@@ -104,6 +109,24 @@ static void next_page_reveals_the_answer(void **state)
     }
 }
 
+static void arrows_choose_and_a_replay_keeps_the_choice(void **state)
+{
+    UNUSED(state);
+    struct what_if shared = { 0 };
+    for (int is_replay = 0; is_replay < 2; is_replay++) {
+        struct model *model = scene_steady();
+        struct view *view = new_view(model, false);
+        view->strip.what_if = &shared;
+        add_page(view, model, "How many? | one | *two | three");
+        static const int keys[] = { KEY_DOWN, KEY_UP, KEY_UP };
+        for (size_t i = 0; i < COUNT(keys) && !is_replay; i++)
+            keys_handle(view, model, true, (wint_t)keys[i]);
+        assert_true(shows(model, view, "● two"));
+        free(view);
+        free(model);
+    }
+}
+
 static void citation_stays_in_one_row(void **state)
 {
     UNUSED(state);
@@ -119,6 +142,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_lesson_fits_a_small_screen_and_has_a_prediction),
         cmocka_unit_test(next_page_reveals_the_answer),
+        cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),
         cmocka_unit_test(citation_stays_in_one_row),
     };
     frames_open();

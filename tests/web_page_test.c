@@ -395,8 +395,7 @@ static void assert_nothing_is_clipped(void)
                  "");
     assert_value("show(marks('p')[3]) ?? byId('picture').innerText.includes('safe')", "true");
     assert_value("show(marks('p')[4]) ?? byId('picture').innerText.includes('UNSAFE')", "true");
-    assert_value("show(marks('p')[11]) ?? byId('exercise').textContent.includes('Restart peer 1')",
-                 "true");
+    assert_value("show(marks('p')[11]) ?? byId('answer').textContent", "Answer: no, it cannot.");
     assert_value("showView('messages') ?? [...diagram.querySelectorAll('tspan')].map(line => "
                  "line.getBoundingClientRect().right <= "
                  "byId('diagram').getBoundingClientRect().right).reduce((a, b) => a && b)",
@@ -432,7 +431,7 @@ static void assert_picture_matches_lesson(void)
     assert_value("document.querySelector('.log').children.length <= 5", "true");
     assert_value("document.querySelector('.logs .marks')", "null");
     /* the lesson waits for equal logs before page 11 */
-    assert_value("show(marks('p')[10]) ?? /^2 followerterm 5.*was 2/.test("
+    assert_value("show(marks('p')[10]) ?? /^2 followerterm 5.*was pear/.test("
                  "document.querySelectorAll('.log')[1].textContent)",
                  "true");
     assert_value("marks('p').some(i => (show(i), /1 dead/.test(document.querySelector('.logs')"
@@ -441,12 +440,23 @@ static void assert_picture_matches_lesson(void)
     assert_value("[...byId('marks').children].every((mark, i, all) => i === 0 || mark.offsetLeft - "
                  "all[i - 1].offsetLeft >= mark.offsetWidth)",
                  "true");
-    assert_value("readPage('', 'Press `T`.', '1').exercise.endsWith('Press `T`.')", "true");
     assert_value("dispatchEvent(new Event('beforeprint')) && "
                  "byId('handout').querySelectorAll('.picture').length",
                  "15");
-    assert_value("byId('handout').querySelector('.exercise').textContent.includes('never returns')",
-                 "true");
+    free(browser_evaluate(browser, "show(marks('p')[0])"));
+}
+
+/* The next key press reveals the solution, and the one after it turns the page. */
+static void assert_exercise_asks_first(void)
+{
+    free(browser_evaluate(browser, "Object.assign(frames[marks('p')[1]].lesson, readPage("
+                                   "frames[current].lesson.title, 'Press T.', 'Look. Who wins? "
+                                   "Peer 2 does.')), show(marks('p')[1])"));
+    assert_value("/^Look.\\s+EXERCISE\\s+Who wins.$/.test(byId('words').innerText.trim())", "true");
+    browser_press(browser, "Enter");
+    assert_value("byId('words').innerText.trim().endsWith('Peer 2 does.')", "true");
+    browser_press(browser, "Enter");
+    assert_value("byId('number').textContent", "page 3 of 15");
     free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
 
@@ -483,7 +493,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_value("byId('number').textContent", "page 1 of 15");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
-    assert_value("document.querySelector('.logs .log').textContent.slice(-10)", "1one[2]two");
+    assert_value("document.querySelector('.logs .log').textContent.slice(-13)", "1apple[2]pear");
     assert_answer_is_revealed();
     assert_nothing_is_clipped();
     /* the menu lists all pages */
@@ -497,6 +507,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_value("byId('number').textContent", "page 1 of 15");
     assert_picture_matches_lesson();
     assert_lesson_is_a_slide();
+    assert_exercise_asks_first();
     browser_click(browser, "[data-do=terminal]");
     assert_page_fits_a_small_window();
     assert_value("screenBox.textContent.includes('When is an entry safe')", "false");

@@ -19,6 +19,7 @@ struct what_if {
     uint64_t lesson, page; /* both are 0 if there is no command */
     uint32_t selected;     /* the selected peer */
     char command[4096], next_command[64];
+    uint8_t choices[16][24]; /* the reader's predictions by lesson and page, which a replay keeps */
 };
 struct viz_options {
     struct region *region;    /* shared memory of the live cluster; NULL if `replay` is set */

@@ -77,15 +77,15 @@ static void put_field(FILE *file, const char *text, size_t size)
     fputc('\t', file);
 }
 
-/* Add a lesson's title, the text of a page, the lesson's number, the right choice and the choices.
- * The number is only set on a closing page, whose exercise tells how to start the lesson. */
+/* Add a lesson's title, the text of a page, its text for the web, the right choice and the
+ * choices. */
 static void put_lesson(FILE *file, const struct lesson_page *page)
 {
     fprintf(file, "\tRaft lesson %llu: ", U(page->number));
     put_field(file, page->title, sizeof(page->title));
     put_field(file, page->text, sizeof(page->text));
-    if (page->state == LESSON_OVER && !page->is_on_hold) fprintf(file, "%llu", U(page->number));
-    fprintf(file, "\t%llu\t", U(page->right_choice));
+    put_field(file, page->web_text, sizeof(page->web_text));
+    fprintf(file, "%llu\t", U(page->right_choice));
     for (size_t i = 0; i < LESSON_CHOICES; i++)
         put_field(file, page->choices[i], sizeof(page->choices[i]));
 }

@@ -22,14 +22,10 @@ async function unpack(text) {
   return new Response(stream).text();
 }
 
-/* The closing page of a lesson may end with an exercise for the terminal. It begins with the first
- * sentence that tells the reader to use the cluster. */
-function readPage(title, text, closes) {
-  const sentences = text.split(/(?<=[.!?]) /);
-  const first = closes ? sentences.findIndex(s => /\b(press|try it|yourself|you control)\b|type `|` selects/i.test(s)) : -1;
-  if (first < 0) return { title, text };
-  return { title, text: sentences.slice(0, first).join(" "),
-    exercise: `Run \`ringside learn ${closes}\` and go to this page. ${sentences.slice(first).join(" ")}` };
+/* A page that needs a terminal has another text for the web. It may end with an exercise: a question and its solution. */
+function readPage(title, text, webText) {
+  const [, before, exercise, solution] = webText.match(/^(.*?)(?:^|(?<=\.) )([^.]*\?) (.*)/) ?? [];
+  return { title, text: before ?? (webText || text), exercise, solution };
 }
 
 /* The format is described in web_page.c. An empty row is the same as in the previous frame. */
@@ -39,12 +35,12 @@ function readRecordings(text) {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, state, ...lines] = frame.split("\n");
-      const [time, at, mark, row, event, line, caption, title, text, closes, right, ...choices] = head.split("\t");
+      const [time, at, mark, row, event, line, caption, title, text, webText, right, ...choices] = head.split("\t");
       rows = lines.map((line, y) => line || rows[y]);
       /* outside of lessons, the reason for a failure has its own place on the page */
       lastCaption = text ? "" : mark === "x" && !lesson ? byId("verdict").textContent : caption || lastCaption;
       /* `asked` is the page whose question this page answers */
-      if (text) lesson = { ...readPage(title, text, closes), choices: choices.filter(Boolean), right: right - 1,
+      if (text) lesson = { ...readPage(title, text, webText), choices: choices.filter(Boolean), right: right - 1,
         asked: lesson?.right >= 0 && lesson.title === title ? lesson : null };
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption,
         line: +line, lesson, rows, state, part: diagrams.length });
@@ -152,12 +148,25 @@ function choose(pressed) {
   buttons[lesson.choice].scrollIntoView({ block: "nearest" });
 }
 
+const isUnsolved = lesson => lesson?.exercise && !lesson.isSolved;
+
+/* Reveal the solution of this page's exercise, or else go to the next page. */
+function turnPage() {
+  const { lesson } = frames[current];
+  if (!isUnsolved(lesson)) return go(marks("p").find(i => i > current));
+  lesson.isSolved = true;
+  showLesson(lesson);
+  byId("solution").scrollIntoView({ block: "nearest" });
+}
+
 function showLesson(lesson) {
   byId("lesson").hidden = !lesson;
   if (!lesson) return;
   const all = marks("p"), pages = all.filter(i => frames[i].lesson.title === lesson.title);
   button("page-back").setAttribute("aria-disabled", current <= all[0]);
-  button("page").setAttribute("aria-disabled", current >= all.at(-1));
+  button("page").setAttribute("aria-disabled", current >= all.at(-1) && !isUnsolved(lesson));
+  button("page").textContent = isUnsolved(lesson) ? "Answer" : "Next";
+  byId("solution").hidden = !lesson.isSolved;
   if (lesson === shownLesson) return;
   shownLesson = lesson;
   byId("number").textContent = `page ${pages.filter(i => i <= current).length} of ${pages.length}`;
@@ -170,6 +179,7 @@ function showLesson(lesson) {
   showPrediction(lesson);
   byId("exercise").hidden = !lesson.exercise;
   byId("exercise").lastChild.replaceChildren(...markUp(lesson.exercise ?? ""));
+  byId("solution").lastChild.replaceChildren(...markUp(lesson.solution ?? ""));
 }
 
 /* ---- explanation ---- */
@@ -380,7 +390,7 @@ const actions = {
   explain: () => go(explainedFrames()[0]),
   "explain-next": () => go(explainedFrames().find(i => i > current)),
   "explain-back": () => go(explainedFrames().findLast(i => i < current)),
-  page: () => go(marks("p").find(i => i > current)),
+  page: turnPage,
   "page-back": () => go(marks("p").findLast(i => i < current)),
   first: () => go(0),
   last: () => go(frames.length - 1),

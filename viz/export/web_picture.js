@@ -92,14 +92,21 @@ function logSizes({ peers, repair, onlyLogs }, count, isNarrow) {
   return isNarrow ? { name: 46, column: 380 / count, row: 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
 
-function drawEntry(x, size, term, isCommitted, was, command) {
+/* Name the command that an entry has overwritten, in a label that fits into the cell. */
+function drawOverwritten(y, size, was) {
+  const text = `was ${was.replaceAll('"', "")}`, scale = Math.min(0.8, (size.column - 10) / (14 + 8 * text.length));
+  return make("g", { transform: `translate(0 ${y}) scale(${scale})` }, pill(0, 0, "was", text));
+}
+
+/* A log repair is about terms, so all cells are solid, and only brackets mark uncommitted entries. */
+function drawEntry(x, size, term, isCommitted, isRepair, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
   const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.5 * size.column / (String(term).length + 2));
-  const top = (command ? -9 : 0) - (was ? 8 : 0), words = command?.replaceAll('"', ""), room = Math.floor(size.column / 9);
-  return at(x, 0, `entry t${term % 8} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
-    command ? label(0, was ? 1 : 13, "command", words.length > room ? `…${words.slice(1 - room)}` : words) : "",
-    was ? pill(0, command ? 21 : 17, "was", `was ${was}`) : "");
+  const top = (command ? -9 : 0) - (was ? (command ? 7 : 8) : 0), words = command?.replaceAll('"', ""), room = Math.floor(size.column / 9);
+  return at(x, 0, `entry t${term % 8} ${isCommitted ? "committed" : isRepair ? "solid" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
+    command ? label(0, was ? -1 : 13, "command", words.length > room ? `…${words.slice(1 - room)}` : words) : "",
+    was ? drawOverwritten(17, size, was) : "");
 }
 
 /* Return the peers below whose rows a partition runs: all links across that line are cut. */
@@ -136,7 +143,7 @@ function drawMarks({ match, next }, xOf, size) {
 function drawIndexes(first, columns, xOf, size) {
   const DIGIT_WIDTH = 8.5, width = DIGIT_WIDTH * (String(first + columns.at(-1)).length + 1);
   const step = [1, 2].find(step => step * size.column >= width) ?? 5;
-  return columns.filter(x => (first + x) % step === 0).map(x => label(xOf(x), 11, "note index", first + x));
+  return columns.filter(x => (first + x) % step === 0).map(x => label(xOf(x), 29, "note index", first + x));
 }
 
 /* During an election, show the vote of each follower that knows the candidate's term. */
@@ -145,7 +152,7 @@ const drawBallot = (x, { role, term, votedFor }, candidate) => role === "followe
 
 function drawLogs(state, columnCount, isNarrow) {
   const { peers, first, repair, named } = state, count = Math.max(peers[0].log.length, columnCount, 3), columns = [...Array(count).keys()];
-  const size = logSizes(state, count, isNarrow), xOf = x => size.name + (x + 0.5) * size.column, HEAD = 26, MARKS = 42;
+  const size = logSizes(state, count, isNarrow), xOf = x => size.name + (x + 0.5) * size.column, HEAD = 44, MARKS = 42;
   const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24;
   const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0) + WALL * walls.filter(wall => wall < id).length;
   const probed = repair?.probed >= 0 ? [repair.peer, repair.lines.at(-1)[0]].map(id =>
@@ -154,9 +161,10 @@ function drawLogs(state, columnCount, isNarrow) {
     at(xOf(named.index - first), yOf(i + 1), "named", box(size.column, size.row - 1, 8)) : []);
   const candidate = repair && state.onlyLogs ? peers.find(peer => peer.role === "candidate") : undefined, right = xOf(count - 0.5) + 2;
   return drawing("logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
-    label(size.name - 12, 11, "note end", "index"), ...drawIndexes(first, columns, xOf, size),
+    label(size.name < 100 ? size.name / 2 - 4 : 13, 29, size.name < 100 ? "note" : "note start", "peer"),
+    label(xOf(-0.5) + 3, 10, "note start", "index"), ...drawIndexes(first, columns, xOf, size),
     ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size, peers),
-      ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && peer.was?.[x], peer.commands?.[x])),
+      ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, repair, !repair && peer.was?.[x], peer.commands?.[x])),
       drawBallot(right + 22, peer, candidate),
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
     ...walls.map(id => at(0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", { d: `M0 0H${right}` }),
@@ -170,9 +178,9 @@ function drawLogs(state, columnCount, isNarrow) {
 const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, to, text, isRejection]) =>
   make("span", { class: isRejection ? "message rejection" : "message" }, make("b", {}, `${from} → ${to}`), ` ${text}`)));
 
-const drawLegend = ({ commands }) => make("p", { class: "legend" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `,
+const drawLegend = ({ commands }, isRepair) => make("p", { class: "legend" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `,
   make("span", {}, make("i", { class: "t1 committed" }, "1"), " committed"), " ",
-  make("span", {}, make("i", { class: "t1" }, "[1]"), " not known to be committed"));
+  make("span", {}, make("i", { class: isRepair ? "t1 solid" : "t1" }, "[1]"), " not known to be committed"));
 
 /* `state.named` has the peers and the index that a step of an explanation names.
  * In a lesson, `columns` is the same on all pages, so that the cells stay in place, and empty logs are left out. */
@@ -185,5 +193,5 @@ function drawPicture(state, columns, isNarrow) {
   const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
   return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
     make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
-    state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend(state.peers[0]) : make("p", { class: "legend" }, "All logs are empty.")];
+    state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend(state.peers[0], state.repair) : make("p", { class: "legend" }, "All logs are empty.")];
 }

@@ -45,14 +45,22 @@ static json_t *votes_json(const struct model_peer *candidate, uint32_t peers)
     return json_stringn(votes, peers);
 }
 
-/* Add the details of a figure about logs: the peer's vote, whether it is cut off, and the term that
- * it has overwritten at each index (0: none). */
+/* Describe the entry that a peer has overwritten at an index. Return null if there is none. */
+static json_t *overwritten_json(const struct model *model, uint32_t id, uint64_t index)
+{
+    uint64_t term = entries_overwritten_term(model, id, index);
+    if (term == 0) return json_null();
+    json_t *command = json_string(entries_text(model->texts, id, index, term));
+    return command != NULL ? command : json_sprintf("term %llu", U(term));
+}
+
+/* Add the details of a figure about logs: the peer's vote, whether it is cut off, and the entries
+ * that it has overwritten. */
 static void add_details(json_t *json, const struct model *model, uint32_t id, uint64_t first)
 {
     json_t *was = json_array();
     for (uint64_t index = first; index <= model->cluster.log_end; index++)
-        json_array_append_new(was,
-                              json_integer((json_int_t)entries_overwritten_term(model, id, index)));
+        json_array_append_new(was, overwritten_json(model, id, index));
     json_object_update_new(json, json_pack("{s:o,s:I,s:s*}", "was", was, "votedFor",
                                            (json_int_t)model->cluster.peer[id].page.voted_for,
                                            "cutOff", summary_cut_off(&model->cluster, id)));

@@ -145,8 +145,14 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
         is_function_key ? key == KEY_BACKSPACE || key == KEY_PPAGE : key == 0x7f || key == '\b';
     if (!strip_is_active(view)) return false;
     uint32_t choices = strip_choice_count(view);
-    if (!is_function_key && key == 'a' && choices > 0) {
-        strip_choose(view, strip_shown(&view->strip)->choice % choices + 1);
+    uint32_t choice = strip_shown(&view->strip)->choice;
+    /* in other panes and in an explanation, the arrows keep their meaning */
+    bool is_arrow = is_function_key && (key == KEY_UP || key == KEY_DOWN) &&
+                    view->pane == strip_shown(&view->strip)->page.pane &&
+                    view->playback.explanation.count == 0;
+    if (choices > 0 && (is_arrow || (!is_function_key && key == 'a'))) {
+        if (key == KEY_UP) strip_choose(view, choice > 1 ? choice - 1 : choices);
+        else strip_choose(view, choice % choices + 1);
         return true;
     }
     if (is_back) {

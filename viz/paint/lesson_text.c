@@ -78,7 +78,7 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 {
     const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
-    int x = put_text(area, y, left, INK_BADGE_CANDIDATE, " Press 'a' to %s ",
+    int x = put_text(area, y, left, INK_BADGE_CANDIDATE, " Up/Down: %s ",
                      shown->choice == 0 ? "choose" : "change");
     put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
     for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {

@@ -41,6 +41,16 @@ static void sanitize(struct lesson_page *page)
     if (page->pane >= PANE_COUNT) page->pane = PANE_CLUSTER;
 }
 
+/* Return the place where the prediction for a page survives a replay, or NULL. */
+static uint8_t *saved_choice(const struct lesson_strip *strip, const struct lesson_page *page)
+{
+    struct what_if *shared = strip->what_if;
+    if (shared == NULL || page->number >= COUNT(shared->choices) ||
+        page->page >= COUNT(shared->choices[0]))
+        return NULL;
+    return &shared->choices[page->number][page->page];
+}
+
 static void add_page(struct lesson_strip *strip, const struct lesson_page *page,
                      const struct recording *recording, uint64_t position)
 {
@@ -48,7 +58,9 @@ static void add_page(struct lesson_strip *strip, const struct lesson_page *page,
         memmove(&strip->pages[0], &strip->pages[1], (STRIP_PAGES - 1) * sizeof(strip->pages[0]));
         strip->count--;
     }
-    strip->pages[strip->count] = (struct strip_page){ *page, recording, position, 0 };
+    const uint8_t *saved = saved_choice(strip, page);
+    strip->pages[strip->count] =
+        (struct strip_page){ *page, recording, position, saved != NULL ? *saved : 0 };
     sanitize(&strip->pages[strip->count++].page);
 }
 
@@ -121,8 +133,10 @@ uint32_t strip_choice_count(const struct view *view)
 void strip_choose(struct view *view, uint32_t choice)
 {
     struct lesson_strip *strip = &view->strip;
-    if (choice <= strip_choice_count(view) && strip_is_active(view))
-        strip->pages[strip->count - 1 - strip->back].choice = choice;
+    if (choice > strip_choice_count(view) || !strip_is_active(view)) return;
+    strip->pages[strip->count - 1 - strip->back].choice = choice;
+    uint8_t *saved = saved_choice(strip, &strip_shown(strip)->page);
+    if (saved != NULL) *saved = (uint8_t)choice;
 }
 
 const struct strip_page *strip_answered(const struct view *view)
@@ -183,8 +197,9 @@ void strip_defer_command(struct view *view)
     struct what_if *what_if = view->strip.what_if;
     if (view->strip.back == 0 || what_if == NULL) return;
     const struct lesson_page *page = &strip_shown(&view->strip)->page;
-    *what_if =
-        (struct what_if){ .lesson = page->number, .page = page->page, .selected = view->selected };
+    what_if->lesson = page->number;
+    what_if->page = page->page;
+    what_if->selected = view->selected;
     snprintf(what_if->command, sizeof(what_if->command), "%s", view->outgoing);
     snprintf(what_if->next_command, sizeof(what_if->next_command), "%s", view->next_command);
     view->next_command[0] = '\0';
