@@ -82,8 +82,8 @@ static bool is_isolated(const struct diagram *diagram, uint32_t id)
     return peers > 2;
 }
 
-/* Return the faults that all outgoing or all incoming links of a peer have, or NULL. Cut links count
- * only if all are cut. At least two links are needed. */
+/* Return the faults that all outgoing or all incoming links of a peer have, or NULL. Cut links
+ * count only if all are cut. At least two links are needed. */
 static const struct link_rule *find_peer_rule(const struct diagram *diagram, uint32_t id,
                                               bool is_outgoing)
 {

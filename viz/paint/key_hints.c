@@ -1,5 +1,5 @@
-/* viz/paint/key_hints.c - the keys at the bottom of the screen. If the table of peers has a box, the
- * keys that act on a peer are on its edges. */
+/* viz/paint/key_hints.c - the keys at the bottom of the screen. If the table of peers has a box,
+ * the keys that act on a peer are on its edges. */
 #include "viz/model/summary.h"
 #include "viz/paint/panes.h"
 #include "viz/view/key_table.h"

@@ -321,8 +321,8 @@ static int try_order(const struct wires *wires, struct fan *fan, const uint32_t 
     return cost;
 }
 
-/* A wire can block the best route of a later one. Swap wires in the order, neighbors first, and keep
- * each swap that makes the fan cheaper. */
+/* A wire can block the best route of a later one. Swap wires in the order, neighbors first, and
+ * keep each swap that makes the fan cheaper. */
 static void route_fan(const struct wires *wires, struct fan *fan)
 {
     uint32_t order[FAN_MAX], other[FAN_MAX], tries = 0;
