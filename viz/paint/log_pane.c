@@ -285,7 +285,7 @@ void paint_log_end(const struct area *area, const struct model *model, const str
         x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER) + area->is_big;
         int cells = MAX_OF(room - x, 0) / pitch;
         first = page->last_index + 1 - (uint64_t)cells;
-        put_text(area, 0, x + cells * pitch, INK_QUIET, "%s", end);
+        put_text(area, 0, MIN_OF(x + cells * pitch + 1, room + area->is_big), INK_QUIET, "%s", end);
     }
     for (uint64_t index = first; index <= page->last_index && x + width <= area->columns;
          index++, x += pitch) {
