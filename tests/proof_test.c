@@ -2,6 +2,7 @@
 #include "base/text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "viz/model/proof_cause.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/proof_steps.h"
 
@@ -230,7 +231,12 @@ static void assert_steps(const char *path, const char *const *phrases)
     assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
     assert_true(proof_explain(recording, &steps));
     recording_free(recording);
-    for (uint32_t i = 0; i < steps.count; i++) out_add(&out, "%s\n", steps.step[i].text);
+    for (uint32_t i = 0; i < steps.count; i++) {
+        const char *step = steps.step[i].text;
+        assert_int_equal(steps.step[i].is_cause, text_begins_with_word(step, "Cause:"));
+        assert_in_range(strlen(step), 1, 3 * 78 - strlen("Step 10/12: ") + 2);
+        out_add(&out, "%s\n", step);
+    }
     for (const char *at = text; *phrases != NULL; phrases++)
         if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
 }
@@ -242,13 +248,14 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     struct output output = RUN("sim", "--bug", "commit-by-counting", "--record", path,
                                "plans/bugs/commit-by-counting.plan");
     const char *harm = value_after(output.out, " of the harm: ringside play ");
-    assert_steps(
-        path, (const char *[]){ " appends entry 1 from a client in term 2",
-                                "Peer 2 becomes leader of term 3", "ack up to 1",
-                                "by counting replicas. This breaks rule CQ, which requires that ",
-                                NULL });
-    assert_steps(harm, (const char *[]){ "could still overwrite it.\nThis already breaks rule CQ",
-                                         "Peer 3 deletes entry 1", "This breaks rule SM", NULL });
+    assert_steps(path,
+                 (const char *[]){ " appends entry 1 from a client in term 2",
+                                   "Peer 2 becomes leader of term 3", "ack up to 1",
+                                   "Cause: leader 1 of term 4 commits entry 1 of term 2",
+                                   "\nRule broken: ", "This breaks rule CQ (early commit)", NULL });
+    assert_steps(harm, (const char *[]){ "(section 5.4.2).\nRule broken: ", "rule CQ",
+                                         "Peer 3 deletes entry 1",
+                                         "\nHarm: ", "State Machine Safety (rule SM)", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, "v explain");
     assert_contains(frame, "majority has stored");
@@ -262,22 +269,28 @@ static void steps_say_why_each_event_matters(void **state)
 {
     UNUSED(state);
     static const struct {
-        const char *bug, *phrases[4];
+        const char *bug, *phrases[5];
     } rows[] = {
-        { "vote-forgotten", { "votes for 2 in term 2. This is its second vote in this term" } },
+        { "vote-forgotten", { "Cause: peer 3 votes for peer 2 in term 2, but has already voted" } },
         { "stale-vote-reply",
-          { "cast in term 3, so it must not count in term 4", "But peer 1 has already won" } },
-        { "half-is-enough", { "But a majority is 3 votes" } },
+          { "Cause: peer 1 counts peer 2's vote from term 3", "But peer 1 has already won" } },
+        { "half-is-enough", { "Cause: peer 2 becomes leader of term 1 with only 2 of 4 votes" } },
         { "longer-log-wins",
-          { "every later leader must have it", "It should refuse",
-            "lacks the committed entry 4" } },
+          { "Cause: peer 3 votes for peer 1, whose log is older", "last terms first",
+            "Leader Completeness (rule LC)", "only breaks a tie (section 5.4.1)" } },
         { "truncate-on-overlap",
-          { "only up to index 1", "so there is no conflict", "in only 1 of 3 logs" } },
-        { "prev-by-index", { "(prevLogTerm), but its own is of term 2" } },
-        { "ack-own-last", { "but that peer's entry is of term 1" } },
-        { "two-terms", { "should have rejected the leader of term 3" } },
-        { "rollback-on-step-down", { "must keep its log", "no peer may delete it" } },
-        { "failed-write-unsaid", { "what it cannot write", "on disk before it acknowledges" } },
+          { "only up to index 1", "Cause: peer 2 deletes entry 2", "in only 1 of 3 logs" } },
+        { "prev-by-index", { "(prevLogTerm), but its own is of term 2", "Cause: peer 1 accepts" } },
+        { "commit-own-tail", { "a noop, an entry without a command", "Cause: peer 3 commits" } },
+        { "ack-own-last", { "Cause: peer 3 acknowledges leader 1's entry 185" } },
+        { "two-terms", { "Cause: peer 3 is in term 4, but accepts entries" } },
+        { "rollback-on-step-down", { "must keep its log", "Cause: peer 2 deletes entry 1" } },
+        { "failed-write-unsaid", { "what it cannot write", "Cause: peer 2 acknowledges" } },
+        { "asked-is-contact", { "Cause: peer 2 rejects", "still resets its election timer" } },
+        { "same-timeout", { "Cause: peers 2 and 3 both time out after exactly 150 ms" } },
+        { "sync-rpc", { "Cause: leader 2 has sent nothing to peer 3" } },
+        { "heartbeats-without-disk", { "Cause: leader 3 cannot write to its disk" } },
+        { "read-before-own-commit", { "Cause: new leader 3 answers a read before" } },
     };
     const char *path = sandbox_path("a.rec");
     char plan[128];
@@ -286,6 +299,82 @@ static void steps_say_why_each_event_matters(void **state)
         RUN("sim", "--bug", rows[i].bug, "--record", path, plan);
         assert_steps(path, rows[i].phrases);
     }
+}
+
+static void harm_shows_the_restart_that_loses_a_vote(void **state)
+{
+    UNUSED(state);
+    struct output output =
+        RUN("sim", "--bug", "vote-not-stored", "plans/bugs/vote-not-stored.plan");
+    assert_steps(value_after(output.out, " of the harm: ringside play "),
+                 (const char *[]){ "peer 3 votes in term 1, but the vote is not on its disk",
+                                   "Peer 3 votes for 1 in term 2", "kill 3",
+                                   "Cause: peer 3 starts in term 2, with no vote",
+                                   "has already voted for peer 1", "Election Safety (rule ES)",
+                                   "In short: peer 3 starts in term 2", "(step 7)", NULL });
+    output = RUN("sim", "--bug", "failed-write-unsaid", "plans/bugs/failed-write-unsaid.plan");
+    assert_steps(value_after(output.out, " of the harm: ringside play "),
+                 (const char *[]){ "Cause: peer 2 starts in term 2 without entry 4", NULL });
+}
+
+static void broken_rule_without_harm_says_so(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+        sandbox_file("a.plan", "cluster 3 seed 1 preset lab\nload put 20/s keys 1 clients 8\n"
+                               "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
+                               "at 1.16s heal\nwait 2s\n"));
+    assert_steps(path, (const char *[]){ "Watch index 23", ": \"put k1 ", "is now committed",
+                                         "Cause: ", "does no harm here", NULL });
+}
+
+static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    struct recording *recording;
+    struct explanation steps;
+    bool is_truncated;
+    RUN("sim", "--bug", "read-without-quorum", "--record", path,
+        sandbox_file("smallest.plan", "cluster 3 seed 1\ndrop 5% on all\nwait leader\n"
+                                      "load put+get 200/s keys 2 clients 32\nrepeat 4\nwait 300ms\n"
+                                      "isolate leader\nwait 1s\nheal leader\nend\n"));
+    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    assert_true(proof_explain(recording, &steps));
+    recording_free(recording);
+    assert_null(strstr(steps.step[0].text, "drop"));
+    const char *page = RUN("play", path, "--html", "-").out;
+    assert_contains(page, "<title>Bug read-without-quorum, seed 1");
+    assert_contains(page, "<h2>not linearizable</h2><p>key k");
+}
+
+/* Treat every event of a run with many faults as a proof (PF2). */
+static void correct_peers_are_never_blamed(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    struct recording *recording;
+    struct mistake mistake;
+    struct proof proof = { .count = 1 };
+    struct space_time_row *row = proof.row;
+    bool is_truncated;
+    RUN("sim", "--record", path,
+        sandbox_file("a.plan", "cluster 5 seed 1\ndrop 10% delay 0s..30ms dup 10% on all\n"
+                               "load put 10/s\nrepeat 6\nwait leader\nisolate leader\nwait 600ms\n"
+                               "kill random\nheal\ndrop 10% delay 0s..30ms dup 10% on all\n"
+                               "wait 300ms\nrestart all\ntimeout all\nend\n"));
+    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    struct model *model = recording_model(recording);
+    for (; recording_event(recording, row->position, &row->event); row->position++) {
+        if (!recording_stop_matches(STOP_EVENT, &row->event)) continue;
+        proof.index = row->event.first_index;
+        if (proof_find_mistake(recording, &proof, 0, model, &mistake))
+            fail_msg("event %llu: %s", U(row->position), mistake.action);
+    }
+    assert_true(row->position > 1000);
+    model_free(model);
+    recording_free(recording);
 }
 
 static void steps_explain_a_failed_plan_or_check(void **state)
@@ -298,7 +387,7 @@ static void steps_explain_a_failed_plan_or_check(void **state)
     assert_steps(path, (const char *[]){ "Plan line 4: kill 1.",
                                          "The plan fails at line 5: expect leader", NULL });
     RUN("sim", "--bug", "apply-all", "--record", path, plan);
-    assert_steps(path, (const char *[]){ "becomes candidate", "receives a message from",
+    assert_steps(path, (const char *[]){ "becomes candidate", "to RequestVote from",
                                          " stopped: internal error", NULL });
 }
 
@@ -328,10 +417,11 @@ static void steps_of_a_stale_read_name_the_fault_and_the_stale_leader(void **sta
     const char *path = sandbox_path("a.rec");
     RUN("sim", "--bug", "read-without-quorum", "--record", path,
         "plans/bugs/read-without-quorum.plan");
-    assert_steps(path,
-                 (const char *[]){ "Peer 3 answers put", "isolate leader (peer 3)",
-                                   "Peer 1 answers put", "Peer 3, a stale leader, answers get",
-                                   "rule LZ, which requires that", NULL });
+    assert_steps(path, (const char *[]){ "Peer 3 answers put", "isolate leader (peer 3)",
+                                         "Peer 1 answers put",
+                                         "Cause: stale leader 3 answers a read without using "
+                                         "the log or asking a majority",
+                                         "linearizability (rule LZ)", NULL });
 }
 
 static void failed_seed_reports_its_harm(void **state)
@@ -373,6 +463,10 @@ int main(void)
         IN_SANDBOX_FAILED(proof_blames_no_request_for_a_rollback),
         IN_SANDBOX_FAILED(unequal_logs_name_the_cut_links),
         IN_SANDBOX_FAILED(steps_explain_a_violation_and_its_harm),
+        IN_SANDBOX_FAILED(harm_shows_the_restart_that_loses_a_vote),
+        IN_SANDBOX_FAILED(broken_rule_without_harm_says_so),
+        IN_SANDBOX_FAILED(shrunk_run_starts_with_its_story_and_names_its_page),
+        IN_SANDBOX_FAILED(correct_peers_are_never_blamed),
         IN_SANDBOX_FAILED(steps_say_why_each_event_matters),
         IN_SANDBOX_FAILED(steps_explain_a_failed_plan_or_check),
         IN_SANDBOX_FAILED(failed_plan_shows_why_the_leader_stepped_down),

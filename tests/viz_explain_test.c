@@ -91,9 +91,11 @@ static void election_steps_give_reasons(void **state)
                        (const char *[]){ "Leader 1 is dead", "times out", "had not voted in term 2",
                                          "wins term 2", NULL });
     assert_explanation("at 1s timeout all\nwait 1s\n",
-                       (const char *[]){ "Peers 2, 3, 4 and 5 time out", "Peer 1 steps down",
-                                         "one vote per term", "The vote is split", "wins term 3",
-                                         NULL });
+                       (const char *[]){ "Peer 1 leads term 1. A command",
+                                         "Peers 2, 3, 4 and 5 time out", "Peer 1 steps down",
+                                         " refuses to vote for ",
+                                         "one vote per term, and it has voted for ",
+                                         "The vote is split", "wins term 3", NULL });
     assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
                        (const char *[]){ "cut links block the votes", NULL });
     assert_explanation("at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
@@ -113,11 +115,16 @@ static void lost_write_is_explained(void **state)
 {
     UNUSED(state);
     assert_explanation(
+        "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\n"
+        "delay 20ms on 3 4 5 > 2\nwait 1s\n",
+        (const char *[]){ "Peer 1 deletes entry 2", "Peer 2 also deletes it", NULL });
+    assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
-        (const char *[]){ "wins term 2. Peer 1 has not heard", "Leader 1 appends entry 2",
-                          "cut off from the majority", "All links work now", "steps down",
-                          "conflict at index 2", " deletes entry 2", "has already done so",
-                          "takes its place", "only 2 of 5 peers and was never committed", NULL });
+        (const char *[]){ "wins term 2. It appends a noop", "Peer 1 has not heard",
+                          "Leader 1 appends entry 2", "cut off from the majority",
+                          "All links work now", "steps down", "conflict at index 2",
+                          "Peer 1 deletes entry 2", "Peer 2 also deletes it", "takes its place",
+                          "only 2 of 5 peers and was never committed", NULL });
     assert_explanation(
         "at 1s isolate 1\npropose 1\nwait 1s\nput a b\nkill 2 3 4 5\nrestart 2 3 4 5\nwait 1s\nput "
         "c d\nheal\nwait 1s\n",
@@ -127,6 +134,35 @@ static void lost_write_is_explained(void **state)
                           "has survived as entry ", NULL });
     assert_explanation("at 1s isolate 1\npropose 1\nwait 1s\nheal\nwait 1s\ntimeout 1\nwait 1s\n",
                        (const char *[]){ "Peer 1 times out", "Peer 1 wins", NULL });
+}
+
+static void refusal_of_a_newer_log_is_a_mistake(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = recording_new(&(struct recording_header){ .peers = 3 }, 0, 0);
+    struct explanation steps;
+    const struct trace_event events[] = {
+        { 1, TRACE_BECAME_CANDIDATE, .self = 1, .term = 6 },
+        { 2, TRACE_VOTE_REJECTED_LOG, .self = 2, .other = 1, .term = 6, .candidate_last_term = 5,
+          .candidate_last_index = 3, .voter_last_term = 4, .voter_last_index = 9 },
+    };
+    for (size_t i = 0; i < COUNT(events); i++) record_event(recording, &events[i]);
+    assert_true(election_explain(recording, &steps));
+    assert_non_null(strstr(steps.step[1].text, "although its log is up to date"));
+    recording_free(recording);
+}
+
+static void long_step_loses_its_last_sentences(void **state)
+{
+    UNUSED(state);
+    struct explanation steps = { .count = 2 };
+    struct out out = { steps.step[0].text, EXPLANATION_TEXT, 0 };
+    for (int i = 0; i < 30; i++) out_add(&out, "It is long. ");
+    out = (struct out){ steps.step[1].text, EXPLANATION_TEXT, 0 };
+    for (int i = 0; i < 70; i++) out_add(&out, "word ");
+    explanation_shorten(&steps);
+    assert_string_equal(steps.step[0].text + 17 * strlen("It is long. "), "It is long.");
+    assert_string_equal(steps.step[1].text + 41 * strlen("word "), "word...");
 }
 
 static void step_highlights_its_peers_and_its_index(void **state)
@@ -281,6 +317,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(election_steps_give_reasons),
         cmocka_unit_test(lost_write_is_explained),
+        cmocka_unit_test(refusal_of_a_newer_log_is_a_mistake),
+        cmocka_unit_test(long_step_loses_its_last_sentences),
         cmocka_unit_test(file_keeps_the_whole_failure_text),
         cmocka_unit_test(step_highlights_its_peers_and_its_index),
         cmocka_unit_test(win_outranks_a_late_candidacy),

@@ -334,7 +334,7 @@ static void violation_is_explained_once_and_has_a_proof(void **state)
         "cluster 3\nwait leader\nload put+get 200/s keys 2 clients 32\nrepeat 4\nwait 300ms\n"
         "isolate leader\nwait 1s\nheal\nend\nload off\nexpect linearizable\n",
         "--bug=read-without-quorum", 3);
-    assert_value("chosenView + ' ' + explanationSteps()[0].getAttribute('aria-current')",
+    assert_value("chosenView + ' ' + document.querySelector('.cause').getAttribute('aria-current')",
                  "picture true");
     browser_click(browser, "#explanation li:nth-child(2) button");
     assert_value("current === explainedFrames()[1] && current > explainedFrames()[0]", "true");

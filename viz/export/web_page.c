@@ -172,7 +172,8 @@ static void put_colors(FILE *file, const struct page *page)
     fputs("}\n", file);
 }
 
-/* The title is the name of the plan's file, or else the name of the cluster. */
+/* The title is the name of the plan's file, or else the name of the cluster. A plan that was
+ * shrunk has no name of its own, so its bug and seed name it. */
 static void put_title(FILE *file, const struct recording *recording)
 {
     const char *reproducer = recording_reproducer(recording),
@@ -180,7 +181,13 @@ static void put_title(FILE *file, const struct recording *recording)
     const char *end = strchrnul(reproducer, '\n'),
                *space = memrchr(reproducer, ' ', (size_t)(end - reproducer));
     char title[128];
-    if (space != NULL) snprintf(title, sizeof(title), "%.*s", (int)(end - space - 1), space + 1);
+    const struct recording_header *header = recording_get_header(recording);
+    bool is_shrunk = space != NULL && strncmp(space, " smallest.plan\n", 15) == 0;
+    if (is_shrunk && header->bug[0] != '\0')
+        snprintf(title, sizeof(title), "Bug %s, seed %llu", header->bug, U(header->seed));
+    else if (is_shrunk) snprintf(title, sizeof(title), "Failure of seed %llu", U(header->seed));
+    else if (space != NULL)
+        snprintf(title, sizeof(title), "%.*s", (int)(end - space - 1), space + 1);
     else if (strcmp(name, SIMULATED_NAME) == 0) snprintf(title, sizeof(title), "Simulated run");
     else snprintf(title, sizeof(title), "Cluster %s", name);
     put_escaped(file, title);
@@ -216,8 +223,14 @@ static void put_failure(FILE *file, const char *violation)
     if (colon == NULL) return;
     const char *description = colon + 2, *reason = plan_failure_reason(description);
     char heading[VIOLATION_TEXT];
-    if (reason == description)
-        snprintf(heading, sizeof(heading), "%s", failure_find(violation)->title);
+    const struct failure_kind *kind = failure_find(violation);
+    const char *history = strstr(description, "not linearizable: ");
+    if (history != NULL && kind->is_rule) {
+        snprintf(heading, sizeof(heading), "%s", kind->title);
+        reason = history + strlen("not linearizable: ");
+    } else if (reason == description && proof_rule_name(kind) != kind->title)
+        snprintf(heading, sizeof(heading), "%s violated: %s", proof_rule_name(kind), kind->title);
+    else if (reason == description) snprintf(heading, sizeof(heading), "%s", kind->title);
     else snprintf(heading, sizeof(heading), "%.*s", (int)(reason - description - 2), description);
     fputs("<h2>", file);
     put_escaped(file, heading);
@@ -233,8 +246,8 @@ static void put_explanation(FILE *file, const struct recording *recording)
     if (!proof_explain(recording, &steps)) return;
     for (const struct explanation_step *step = steps.step; step < steps.step + steps.count;
          step++) {
-        fprintf(file, "<li><button data-event=%llu data-index=%llu data-peers='", U(step->position),
-                U(step->index));
+        fprintf(file, "<li><button%s data-event=%llu data-index=%llu data-peers='",
+                step->is_cause ? " class=cause" : "", U(step->position), U(step->index));
         for (uint32_t id = 1; id <= PEER_MAX; id++)
             if (peer_in(step->peers, id)) fprintf(file, "%u ", id);
         fputs("'>", file);

@@ -176,6 +176,7 @@ function showLesson(lesson) {
 
 const explanationSteps = () => [...byId("explanation").querySelectorAll("button:enabled")];
 const explainedFrames = () => explanationSteps().map(step => +step.value);
+const causeFrame = () => explainedFrames()[explanationSteps().findIndex(step => step.matches(".cause"))];
 
 /* Link each step to the first frame that includes its event. --from and --to can leave a step without one. */
 function addExplanation() {
@@ -508,11 +509,11 @@ function drawHandout() {
   }));
 }
 
-/* Return the frame that a link from linkTo() names. Without one, start at the lesson, the explanation or the failure. */
+/* Return the frame that a link from linkTo() names. Without one, start at the lesson, the cause or the failure. */
 function firstFrame(hash) {
   if (/^#\d+$/.test(hash)) return +hash.slice(1);
   const link = new URLSearchParams(hash.slice(1)), pages = link.has("lesson") ? pagesOf(link.get("lesson")) : marks("p");
-  return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ?? explainedFrames()[0] ?? marks("x")[0] ?? 0;
+  return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ?? causeFrame() ?? marks("x")[0] ?? explainedFrames().at(-1) ?? 0;
 }
 
 /* An open frame delays the load event. Otherwise, `chromium --print-to-pdf` could print before the page is ready. */

@@ -57,11 +57,12 @@ function linkOf(from, to, count, shift) {
   return { point, shape, line: style => make("path", { class: style, d: `M${point(0)}L${point(1)}` }) };
 }
 
-/* A link is faint unless it carries a message or is cut. Each direction shows only its newest message. */
+/* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its newest message. */
 function drawRing({ peers, messages, named }) {
   const count = peers.length, lines = [], marks = [];
   const newest = new Map(messages.map(([from, to, text]) => [`${from} ${to}`, text]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
+  const isFaulty = (from, to) => peers[from - 1].faulty?.includes(to);
   for (let from = 1; from <= count; from++) for (let to = 1; to <= count; to++) {
     if (from === to) continue;
     const isMutual = isCut(from, to) && isCut(to, from), isShared = isUsed(to, from) && !isMutual;
@@ -74,7 +75,7 @@ function drawRing({ peers, messages, named }) {
       lines.push(make("g", { class: style }, link.line("link"), link.shape(1, "", "M3 0l-13 6.5v-13z")));
       marks.push(pill(...link.point(isShared ? 0.6 : 0.45), style, text));
     } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].role === "dead"))
-      lines.unshift(link.line("idle"));
+      lines.unshift(link.line(isFaulty(from, to) || isFaulty(to, from) ? "idle faulty" : "idle"));
   }
   const outlines = peers.flatMap((_, i) => named?.peers.includes(i + 1) ?
     at(...placeOf(i + 1, count), "named", box(cardScale(count) * CARD.width + 9, cardScale(count) * CARD.height + 9, 16)) : []);

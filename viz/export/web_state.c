@@ -77,14 +77,19 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     const struct model_peer *peer = &cluster->peer[id];
     char label[4];
     uint32_t left_ppm;
-    json_t *cut = json_array();
-    for (uint32_t to = 1; to <= cluster->peers; to++)
-        if (to != id && cluster->link[id][to].rule.cut)
-            json_array_append_new(cut, json_integer(to));
+    json_t *cut = json_array(), *faulty = json_array();
+    for (uint32_t to = 1; to <= cluster->peers; to++) {
+        struct link_rule rule = cluster->link[id][to].rule;
+        rule.delay_min_ns = rule.delay_max_ns = 0; /* a slow link is drawn like any other */
+        if (to != id && !link_rule_is_faultless(&rule))
+            json_array_append_new(rule.cut ? cut : faulty, json_integer(to));
+    }
     json_t *json = json_pack("{s:s,s:s,s:I,s:o,s:i,s:o}", "role", summary_peer(cluster, id),
                              "label", strip_peer_label(view, id, label), "term",
                              (json_int_t)peer->page.term, "log", log_json(cluster, id, first),
                              "commit", column_of(peer->page.commit_index, first), "cut", cut);
+    if (json_array_size(faulty) > 0) json_object_set(json, "faulty", faulty);
+    json_decref(faulty);
     if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
     if (peer->page.role != FOLLOWER && peer->page.votes != 0)

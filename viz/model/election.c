@@ -12,6 +12,7 @@
 struct group {
     struct trace_event event; /* the first one; its kind is OUTCOME for a term without a winner */
     peer_set peers;           /* the peers that reported the events; OUTCOME: the candidates */
+    peer_set refused;         /* the candidates that the first of these peers has answered */
     uint64_t position;        /* the last one */
 };
 struct groups {
@@ -33,6 +34,15 @@ static bool is_answer(uint32_t kind)
 {
     return kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_REJECTED_TERM ||
            kind == TRACE_VOTE_REJECTED_VOTED || kind == TRACE_VOTE_REJECTED_LOG;
+}
+
+/* Return true if a VOTE_REJECTED_LOG event refuses a log that is up to date [R §5.4.1]. */
+static bool is_wrong_refusal(const struct trace_event *event)
+{
+    if (event->kind != TRACE_VOTE_REJECTED_LOG || event->voter_last_term == 0) return false;
+    return event->candidate_last_term != event->voter_last_term
+               ? event->candidate_last_term > event->voter_last_term
+               : event->candidate_last_index >= event->voter_last_index;
 }
 
 /* If the cluster has a leader with a majority, return the peers that are cut off. */
@@ -85,6 +95,7 @@ static struct group *find_group(struct groups *groups, const struct trace_event 
                             event->kind == TRACE_VOTE_REJECTED_TERM;
     for (struct group *group = groups->group; group < groups->group + groups->count; group++)
         if (group->event.kind == event->kind && group->event.term == event->term &&
+            is_wrong_refusal(&group->event) == is_wrong_refusal(event) &&
             (!is_per_candidate || group->event.other == event->other))
             return group;
     if (!may_add) return NULL;
@@ -105,6 +116,7 @@ static void add_event(struct groups *groups, const struct trace_event *event, ui
         is_answer(event->kind)) {
         group = find_group(groups, event, true);
         group->peers |= peer_bit(event->self);
+        if (event->self == group->event.self) group->refused |= explanation_peer(event->other);
         group->position = position;
     }
     /* the outcome of a term is known after its last vote */
@@ -165,18 +177,39 @@ static void explain_outcome(struct out *out, const struct group *group,
     out_add(out, ". A candidate that does not win tries again at its next timeout.");
 }
 
+/* Name the candidates that the first peer refuses. The others may refuse different ones. */
+static void explain_used_vote(struct out *out, const struct group *group)
+{
+    const struct trace_event *event = &group->event;
+    peer_set others = group->peers & ~peer_bit(event->self);
+    out_add(out, "Peer %u refuses to vote for ", event->self);
+    feed_list_peers(out, group->refused);
+    out_add(out, ": a peer has one vote per term, and it has voted for ");
+    if (event->voted_for == event->self) out_add(out, "itself");
+    else out_add(out, "%llu", U(event->voted_for));
+    out_add(out, " in term %llu.", U(event->term));
+    if (others == 0) return;
+    out_add(out, " ");
+    put_subject(out, others, "has", "have");
+    out_add(out, " also voted, and refuse%s other candidates.", peer_count(others) == 1 ? "s" : "");
+}
+
 static void explain_refusal(struct out *out, const struct group *group)
 {
     const struct trace_event *event = &group->event;
+    if (event->kind == TRACE_VOTE_REJECTED_VOTED) {
+        explain_used_vote(out, group);
+        return;
+    }
     put_subject(out, group->peers, "refuses", "refuse");
-    if (event->kind == TRACE_VOTE_REJECTED_VOTED)
-        out_add(
-            out,
-            " further requests: a peer has one vote per term, and %s already voted in term %llu.",
-            peer_count(group->peers) == 1 ? "it has" : "they have", U(event->term));
-    else if (event->kind == TRACE_VOTE_REJECTED_TERM)
+    if (event->kind == TRACE_VOTE_REJECTED_TERM)
         out_add(out, " to vote for %u: it asks in term %llu, but term %llu has already begun.",
                 event->other, U(event->stale_term), U(event->term));
+    else if (is_wrong_refusal(event))
+        out_add(out,
+                " to vote for %u, although its log is up to date (it ends at index %llu, term "
+                "%llu). That is a mistake: the last terms must be compared first (section 5.4.1).",
+                event->other, U(event->candidate_last_index), U(event->candidate_last_term));
     else
         out_add(out,
                 " to vote for %u: its log is behind (it ends at index %llu, term %llu), and a "
@@ -206,7 +239,7 @@ static void explain_group(struct out *out, const struct group *group,
         put_subject(out, group->peers, "times out. It", "time out. Each");
         out_add(out,
                 " becomes a candidate in term %llu, votes for itself and asks the others for "
-                "their votes.",
+                "their votes (RequestVote).",
                 U(event->term));
         break;
     case TRACE_VOTE_GRANTED:
@@ -226,8 +259,8 @@ static void explain_group(struct out *out, const struct group *group,
         if (2 * event->votes > state->peers)
             out_add(out, ": %llu of %u votes are a majority, so no other peer can", U(event->votes),
                     state->peers);
-        out_add(out, ". It %ssends heartbeats, which reset the timers.",
-                event->extra == 1 ? "appends an empty entry and " : "");
+        out_add(out, ". It %ssends heartbeats (AppendEntries), which reset the timers.",
+                event->extra == 1 ? "appends a noop, an entry without a command, and " : "");
         break;
     case OUTCOME: explain_outcome(out, group, state); break;
     default: explain_refusal(out, group); break;
@@ -251,14 +284,40 @@ static uint64_t skip_effects(const struct recording *recording, uint64_t positio
     return position;
 }
 
+/* If a command caused the candidacy at `position`, add the moment before it. */
+static void add_command(struct explanation *steps, const struct recording *recording,
+                        uint64_t position, struct model *model)
+{
+    struct trace_event first, event;
+    recording_event(recording, position, &first);
+    do {
+        if (position == 0 || !recording_event(recording, --position, &event)) return;
+    } while (event.self != first.self || event.kind == TRACE_TIMER_RESET ||
+             trace_is_hidden(event.kind));
+    if (event.kind != TRACE_TIMEOUT_FORCED) return;
+    recording_show(recording, position, model);
+    uint32_t leader = model->cluster.leader;
+    struct explanation_step step = { position, .peers = explanation_peer(leader) };
+    struct out out = explanation_add_step(steps, recording, step);
+    if (leader != 0)
+        out_add(&out, "Peer %u leads term %llu. ", leader,
+                U(model->cluster.peer[leader].page.term));
+    out_add(&out, "A command makes election timers run out early, so this election does not "
+                  "start because of missing heartbeats.");
+}
+
 /* Add the moment when the first candidate's timer was last reset, or the last fault if that is
- * later. There is no race if a command started the election. */
+ * later. */
 static void add_race(struct explanation *steps, const struct recording *recording,
                      const struct extent *extent, struct model *model)
 {
     struct trace_event first;
     recording_event(recording, extent->first, &first);
-    if (first.kind != TRACE_BECAME_CANDIDATE || first.waited_ns == 0) return;
+    if (first.kind != TRACE_BECAME_CANDIDATE) return;
+    if (first.waited_ns == 0) {
+        add_command(steps, recording, extent->first, model);
+        return;
+    }
     uint64_t time_ns = first.time_ns - MIN_OF(first.waited_ns, first.time_ns);
     uint64_t at = recording_find_time(recording, time_ns);
     uint64_t fault = recording_find(recording, extent->first, true, STOP_FAULT);
@@ -269,7 +328,15 @@ static void add_race(struct explanation *steps, const struct recording *recordin
         at, time_ns, .peers = explanation_peer(first.self) | explanation_peer(extent->old_leader)
     };
     struct out out = explanation_add_step(steps, recording, step);
-    recording_show(recording, extent->first, model);
+    recording_show(recording, extent->first - 1, model);
+    if (first.self <= model->cluster.peers &&
+        model->cluster.peer[first.self].page.role == CANDIDATE) {
+        out_add(&out,
+                "Peer %u has not won term %llu. Its timer will run out first, so it will try "
+                "again.",
+                first.self, U(model->cluster.peer[first.self].page.term));
+        return;
+    }
     explain_race(&out, &model->cluster, extent->old_leader, first.self);
 }
 
@@ -308,6 +375,7 @@ bool election_explain(const struct recording *recording, struct explanation *ste
     struct extent extent;
     steps->count = 0;
     if (find_extent(recording, model, &extent)) add_steps(steps, recording, &extent, model);
+    explanation_shorten(steps);
     model_free(model);
     return steps->count > 0;
 }

@@ -1,6 +1,8 @@
 /* viz/model/explanation.c - keeps the steps of an explanation in order. */
 #include "viz/model/explanation.h"
 
+#include <string.h>
+
 struct out explanation_add_step(struct explanation *explanation, const struct recording *recording,
                                 struct explanation_step step)
 {
@@ -16,6 +18,45 @@ struct out explanation_add_step(struct explanation *explanation, const struct re
     for (uint32_t i = 1; i < explanation->count; i++)
         steps[i].time_ns = MAX_OF(steps[i].time_ns, steps[i - 1].time_ns);
     return (struct out){ steps[at].text, sizeof(steps[at].text), 0 };
+}
+
+/* Return how many bytes of a step fit in three rows after "Step 10/12: ". */
+static size_t fitting_bytes(const char *text)
+{
+    enum { ROWS = 3, COLUMNS = 78, PREFIX = 12 };
+    size_t at = 0, length = strlen(text);
+    for (size_t row = 0; row < ROWS; row++) {
+        size_t end = at + COLUMNS - (row == 0 ? PREFIX : 0);
+        if (end >= length) return length;
+        while (end > at && text[end] != ' ') end--;
+        at = end + 1;
+    }
+    return at - 1;
+}
+
+void explanation_shorten(struct explanation *explanation)
+{
+    for (uint32_t i = 0; i < explanation->count; i++) {
+        char *text = explanation->step[i].text;
+        size_t room = fitting_bytes(text), end = room;
+        if (text[room] == '\0' || room < strlen("...")) continue;
+        while (end > 0 && !(text[end] == ' ' && strchr(".;", text[end - 1]) != NULL)) end--;
+        if (end > 0) memcpy(text + end - 1, ".", sizeof("."));
+        else {
+            for (end = room - strlen("..."); end > 0 && text[end] != ' ';) end--;
+            memcpy(text + end, "...", sizeof("..."));
+        }
+    }
+}
+
+void explanation_quote(struct out *out, const char *command)
+{
+    enum { BYTES_MAX = 24 };
+    int length = (int)strnlen(command, BYTES_MAX);
+    while (length > 0 && (command[length] & 0xc0) == 0x80) length--; /* keep characters whole */
+    bool is_cut = command[length] != '\0', is_quoted = command[0] == '"';
+    out_add(out, "%s%.*s%s%s", is_quoted ? "" : "\"", length, command, is_cut ? "..." : "",
+            is_quoted && !is_cut ? "" : "\"");
 }
 
 peer_set explanation_peer(uint32_t id)

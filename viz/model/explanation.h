@@ -8,13 +8,14 @@
 #include "base/text.h"
 #include "viz/model/recording.h"
 
-enum { EXPLANATION_STEPS = PROOF_MAX + 1, EXPLANATION_TEXT = 384 };
+enum { EXPLANATION_STEPS = PROOF_MAX + 2, EXPLANATION_TEXT = 384 };
 
 struct explanation_step {
     uint64_t position, time_ns; /* the last event before the moment, and the moment's time */
     uint32_t candidate;         /* the peer whose request this step is about, or 0 */
     peer_set peers;             /* the peers that the text names */
     uint64_t index;             /* the log index that the text names, or 0 */
+    bool is_cause;              /* a peer makes the mistake that leads to the failure */
     char text[EXPLANATION_TEXT];
 };
 struct explanation {
@@ -26,6 +27,10 @@ struct explanation {
  * call. If the step's time is earlier than its event or the previous step, it is raised. */
 struct out explanation_add_step(struct explanation *explanation, const struct recording *recording,
                                 struct explanation_step step);
+/* Remove the last sentences of each step that would take more than three rows of 80 columns. */
+void explanation_shorten(struct explanation *explanation);
+/* Write a command in quotes, and shorten a long one. */
+void explanation_quote(struct out *out, const char *command);
 /* Return the set that contains peer `id`, or the empty set if an untrusted ID is invalid. */
 peer_set explanation_peer(uint32_t id);
 

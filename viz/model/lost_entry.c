@@ -5,14 +5,16 @@
 #include "viz/model/entries.h"
 #include "viz/model/summary.h"
 
+#include <string.h>
+
 struct loss {
     const struct recording *recording;
     struct model *model;
     struct explanation *steps;
-    struct trace_event deletion; /* the last one, if several peers delete the entry */
+    struct trace_event deletion; /* by the entry's writer if possible, or else the last one */
     uint64_t index, term;        /* the first deleted entry */
-    uint64_t first, last;        /* the positions of the first and the last deletion */
-    peer_set peers;              /* the peers that have deleted the entry */
+    uint64_t first, last;        /* the positions of the first deletion and of that one */
+    peer_set peers;              /* the peers that delete the entry */
     uint64_t new_term;  /* the term of the new leader's entry at `index`, or 0 if it is unknown */
     uint64_t rejection; /* the position at which the last peer first rejects a request, or 0 */
     struct trace_event rival; /* the new leader's last write before the deletion, if there is one */
@@ -27,22 +29,27 @@ static struct out begin_step(struct loss *loss, uint64_t position, peer_set peer
     return explanation_add_step(loss->steps, loss->recording, step);
 }
 
-/* Write "entry 3 (put color red)". */
+/* Write 'entry 3 ("put color red")'. */
 static void put_entry(struct out *out, const struct loss *loss, uint32_t peer, uint64_t index,
                       uint64_t term)
 {
     const char *command = entries_text(recording_texts(loss->recording), peer, index, term);
     out_add(out, "entry %llu", U(index));
-    if (command != NULL) out_add(out, " (%s)", command);
+    if (command == NULL) return;
+    out_add(out, " (");
+    if (strcmp(command, "noop") == 0) out_add(out, "a noop");
+    else explanation_quote(out, command);
+    out_add(out, ")");
 }
 
 /* Write '"put color red" from term 1' for an entry at the index of the conflict. */
 static void put_command(struct out *out, const struct loss *loss, uint32_t peer, uint64_t term)
 {
     const char *command = entries_text(recording_texts(loss->recording), peer, loss->index, term);
-    const char *quote = command == NULL || command[0] == '"' ? "" : "\"";
-    out_add(out, "%s%s%s from term %llu", quote, command != NULL ? command : "an entry", quote,
-            U(term));
+    if (command == NULL) out_add(out, "an entry");
+    else if (strcmp(command, "noop") == 0) out_add(out, "a noop");
+    else explanation_quote(out, command);
+    out_add(out, " from term %llu", U(term));
 }
 
 static bool covers(const struct trace_event *event, uint64_t index)
@@ -68,8 +75,9 @@ static void explain_win(struct loss *loss, const struct trace_event *event, uint
     peer_set stale = leaders & ~explanation_peer(event->self);
     struct out out = begin_step(loss, position, leaders, 0);
     out_add(&out, "Peer %u wins term %llu.", event->self, U(event->term));
+    if (event->extra == 1) out_add(&out, " It appends a noop, an entry without a command.");
     if (peer_count(stale) == 1)
-        out_add(&out, " Peer %d has not heard of that term, so it still acts as a leader.",
+        out_add(&out, " Peer %d has not heard of the new term, so it still acts as a leader.",
                 __builtin_ctzll(stale));
 }
 
@@ -104,10 +112,8 @@ static void explain_causes(struct loss *loss)
     while ((at = recording_find(loss->recording, at, true, STOP_EVENT)) != end &&
            recording_event(loss->recording, at, &event) && loss->steps->count < CAUSES_MAX) {
         if (event.kind == TRACE_TRUNCATED && event.first_index == loss->index &&
-            event.term == loss->deletion.term) {
-            loss->peers |= peer_bit(event.self);
+            event.term == loss->deletion.term)
             loss->first = at;
-        }
         if (event.kind == TRACE_PROPOSED && event.term == loss->term && covers(&event, loss->index))
             explain_write(loss, &event, at);
         if (event.kind == TRACE_PROPOSED && event.term == loss->deletion.term &&
@@ -163,22 +169,21 @@ static void explain_rejection(struct loss *loss)
     struct out out =
         begin_step(loss, loss->rejection, peer_bit(event.self) | explanation_peer(event.other),
                    event.prev_index);
-    out_add(&out, "Leader %u's request requires entry %llu (prevLogIndex)", event.other,
+    out_add(&out, "Leader %u's AppendEntries requires entry %llu (prevLogIndex)", event.other,
             U(event.prev_index));
     if (event.kind == TRACE_APPEND_REJECTED_SHORT)
         out_add(&out, ", but peer %u's log ends at index %llu.", event.self, U(event.last_index));
     else
         out_add(&out, " to be from term %llu (prevLogTerm), but peer %u's is from term %llu.",
                 U(event.prev_term), event.self, U(event.own_term));
-    out_add(&out, " The peer rejects the request, so the leader retries "
-                  "with earlier entries.");
+    out_add(&out, " The peer rejects it, so the leader retries with earlier entries.");
 }
 
 static void explain_deletion(struct loss *loss)
 {
     struct out out = begin_step(loss, loss->last,
                                 loss->peers | explanation_peer(loss->deletion.other), loss->index);
-    peer_set earlier = loss->peers & ~peer_bit(loss->deletion.self);
+    peer_set others = loss->peers & ~peer_bit(loss->deletion.self);
     if (loss->new_term != 0 && loss->new_term != loss->term)
         out_add(&out, "Leader %u sends its entry %llu, which is from term %llu, not %llu. ",
                 loss->deletion.other, U(loss->index), U(loss->new_term), U(loss->term));
@@ -186,10 +191,10 @@ static void explain_deletion(struct loss *loss)
     put_entry(&out, loss, loss->deletion.self, loss->index, loss->term);
     out_add(&out, "%s. In a conflict, the leader's log always wins.",
             loss->deletion.last_index > loss->index ? " and all later entries" : "");
-    if (earlier == 0) return;
+    if (others == 0) return;
     out_add(&out, " ");
-    summary_name_peers(&out, earlier);
-    out_add(&out, " %s already done so.", peer_count(earlier) == 1 ? "has" : "have");
+    summary_name_peers(&out, others);
+    out_add(&out, " also delete%s it.", peer_count(others) == 1 ? "s" : "");
 }
 
 /* Explain the entry that replaces the deleted one. Return the position of the last step. */
@@ -206,7 +211,8 @@ static uint64_t explain_replacement(struct loss *loss)
             begin_step(loss, at, peer_bit(event.self) | explanation_peer(event.other), loss->index);
         out_add(&out, "Leader %u's ", event.other);
         put_entry(&out, loss, event.self, loss->index, event.entry_term);
-        out_add(&out, " takes its place, so the logs agree at index %llu.", U(loss->index));
+        out_add(&out, " takes its place, so peer %u agrees with the leader at index %llu.",
+                event.self, U(loss->index));
         return at;
     }
     return loss->last;
@@ -248,6 +254,30 @@ static void explain_survivor(struct loss *loss, uint64_t position)
     out_add(&out, ". A majority stored it, so it is committed and can never be deleted.");
 }
 
+/* If the leader that appended the entry also deletes it, follow that peer, because the user wrote
+ * to it. */
+static void follow_writer(struct loss *loss)
+{
+    uint64_t end = recording_end(loss->recording), at = loss->last,
+             deleted_at[PEER_MAX + 1] = { 0 };
+    struct trace_event event;
+    while ((at = recording_find(loss->recording, at, true, STOP_EVENT)) != end &&
+           recording_event(loss->recording, at, &event)) {
+        if (event.self > loss->model->cluster.peers) continue;
+        if (event.kind == TRACE_TRUNCATED && event.first_index == loss->index &&
+            event.term == loss->deletion.term) {
+            deleted_at[event.self] = at;
+            loss->peers |= peer_bit(event.self);
+        }
+        if (event.kind != TRACE_BECAME_LEADER || event.term > loss->term) continue;
+        if (event.term == loss->term && deleted_at[event.self] != 0) {
+            loss->first = loss->last = deleted_at[event.self];
+            recording_event(loss->recording, loss->last, &loss->deletion);
+        }
+        return;
+    }
+}
+
 bool lost_entry_explain(const struct recording *recording, struct explanation *steps)
 {
     uint64_t end = recording_end(recording);
@@ -269,6 +299,7 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     recording_show(recording, loss.last - 1, loss.model);
     state_entry(&loss.model->cluster, loss.deletion.self, loss.index, &loss.term);
     steps->count = 0;
+    follow_writer(&loss);
     explain_causes(&loss);
     uint32_t copies = explain_conflict(&loss);
     explain_rejection(&loss);
@@ -276,6 +307,7 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     uint64_t last = explain_replacement(&loss);
     explain_safety(&loss, last, copies);
     if (loss.rival.self != 0) explain_survivor(&loss, last);
+    explanation_shorten(steps);
     model_free(loss.model);
     return true;
 }

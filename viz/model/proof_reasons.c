@@ -26,14 +26,6 @@ static bool breaks(const struct moment *now, const char *rule)
     return strcmp(failure_find(violation)->name, rule) == 0;
 }
 
-/* Return the term of a peer's entry, or 0 if it is missing or unknown. */
-static uint64_t term_at(const struct cluster_state *state, uint32_t peer, uint64_t index)
-{
-    uint64_t term;
-    if (peer < 1 || peer > state->peers || index == 0) return 0;
-    return state_entry(state, peer, index, &term) == ENTRY_PRESENT ? term : 0;
-}
-
 static bool ends_before(const struct cluster_state *state, uint32_t peer, uint64_t index)
 {
     return state->peer[peer].published && state->peer[peer].page.last_index < index;
@@ -68,48 +60,26 @@ static void explain_candidacy(const struct moment *now)
                           "for votes.");
     else if (state->leader != 0 && state->peer[state->leader].page.term < now->event->term)
         out_add(now->out, " Leader %u must step down if it sees this term.", state->leader);
-    else out_add(now->out, " It needs %u of %u votes to win.", majority(now), state->peers);
+    else
+        out_add(now->out, " It sends RequestVote and needs %u of %u votes.", majority(now),
+                state->peers);
 }
 
 static void explain_vote(const struct moment *now)
 {
-    const struct trace_event *vote = now->event,
-                             *earlier = find_earlier(now, TRACE_VOTE_GRANTED, vote->self),
-                             *candidacy = find_earlier(now, TRACE_BECAME_CANDIDATE, vote->self);
-    const struct status_page *own = &now->state->peer[vote->self].page,
-                             *theirs = &now->state->peer[vote->other].page;
-    bool is_behind = theirs->last_term != own->last_term ? theirs->last_term < own->last_term
-                                                         : theirs->last_index < own->last_index;
-    if (earlier != NULL && earlier->term == vote->term && earlier->other != vote->other)
-        out_add(now->out,
-                " This is its second vote in this term: it has already voted for peer %u.",
-                earlier->other);
-    else if (candidacy != NULL && candidacy->term == vote->term && vote->other != vote->self)
-        out_add(now->out,
-                " This is its second vote in this term: it has already voted for itself.");
-    else if (is_behind && now->index != 0)
-        out_add(now->out,
-                " It should refuse, because peer %u's log is behind: it ends at index %llu, term "
-                "%llu, and the voter's log at index %llu, term %llu.",
-                vote->other, U(theirs->last_index), U(theirs->last_term), U(own->last_index),
-                U(own->last_term));
-    else if (now->index != 0)
+    if (now->index != 0)
         out_add(now->out, " From now on, it must reject the leaders of earlier terms.");
-    else
-        out_add(now->out, " The vote counts only in term %llu, and it must not give a second one.",
-                U(vote->term));
+    else out_add(now->out, " It must not vote for another peer in term %llu.", U(now->event->term));
 }
 
 static void explain_count(const struct moment *now)
 {
     const struct trace_event *count = now->event,
                              *vote = find_earlier(now, TRACE_VOTE_GRANTED, count->other);
-    if (vote != NULL && vote->term != count->term)
-        out_add(now->out, " That vote was cast in term %llu, so it must not count in term %llu.",
-                U(vote->term), U(count->term));
-    else if (now->state->peer[count->self].page.role == FOLLOWER)
+    if (now->state->peer[count->self].page.role == FOLLOWER)
         out_add(now->out, " It is no longer a candidate, so it must not count votes.");
-    else if (vote != NULL) out_add(now->out, " The vote is from this term, so it counts.");
+    else if (vote != NULL && vote->term == count->term)
+        out_add(now->out, " The vote is from this term, so it counts.");
 }
 
 static void explain_win(const struct moment *now)
@@ -119,16 +89,23 @@ static void explain_win(const struct moment *now)
     bool is_missing = ends_before(now->state, win->self, now->index + (win->extra != 0));
     if (rival != NULL && rival->term == win->term && rival->self != win->self)
         out_add(now->out, " But peer %u has already won this term.", rival->self);
-    else if (win->votes != 0 && win->votes < majority(now))
-        out_add(now->out, " But a majority is %u votes.", majority(now));
     else if (committed != 0 && (is_missing || (term != 0 && term != committed)))
         out_add(now->out, " But its log lacks the committed entry %llu of term %llu.",
                 U(now->index), U(committed));
     else if (term != 0)
         out_add(now->out, " It has entry %llu of term %llu, and will copy it to its followers.",
                 U(now->index), U(term));
-    else if (now->index != 0 && is_missing)
-        out_add(now->out, " It has no entry %llu yet, so it can put its own there.", U(now->index));
+    else if (win->extra == 1 && state_term_at(now->state, win->self, now->index) == win->term)
+        out_add(now->out, " It appends a noop, an entry without a command, as entry %llu.",
+                U(now->index));
+    else if (now->index != 0 && now->row == 0)
+        out_add(now->out, " Watch index %llu of the logs: the failure will happen there.",
+                U(now->index));
+    else if (now->index != 0 && is_missing && find_earlier(now, TRACE_PROPOSED, 0) != NULL &&
+             find_earlier(now, TRACE_COMMITTED, 0) == NULL)
+        out_add(now->out, " It lacks entry %llu. That is allowed, because it is not committed.",
+                U(now->index));
+    else if (now->index != 0) return;
     else if (breaks(now, "ES")) out_add(now->out, " No other peer may win this term.");
     else if (find_earlier(now, TRACE_CONFLICTING, 0) != NULL)
         out_add(now->out, " Its answers must reflect all writes that earlier leaders confirmed.");
@@ -141,21 +118,16 @@ static void explain_append(const struct moment *now)
 {
     const struct cluster_state *state = now->state;
     uint64_t index = now->index != 0 ? now->index : now->event->last_index;
-    uint64_t term = term_at(state, now->event->self, index);
+    uint64_t term = state_term_at(state, now->event->self, index);
     uint32_t copies = 0, rival = 0;
     if (term == 0) return;
     for (uint32_t id = 1; id <= state->peers; id++) {
-        uint64_t other = term_at(state, id, index);
+        uint64_t other = state_term_at(state, id, index);
         copies += other == term;
         if (other != term && other != 0) rival = id;
     }
-    const struct status_page *sender = &state->peer[now->event->other].page;
-    uint64_t own_term = state->peer[now->event->self].page.term;
-    if (now->event->kind == TRACE_APPENDED && sender->role == LEADER && sender->term < own_term)
-        out_add(now->out,
-                " It is in term %llu, so it should have rejected the leader of term %llu.",
-                U(own_term), U(sender->term));
-    else if (now->event->kind == TRACE_APPENDED && breaks(now, "PR"))
+    if (now->event->kind == TRACE_APPENDED && breaks(now, "PR") &&
+        now->row + 1 == now->walk->proof->count)
         out_add(now->out, " It must store entry %llu on disk before it acknowledges it.", U(index));
     else if (now->event->kind == TRACE_APPENDED && breaks(now, "LM"))
         out_add(now->out, " Its log must now equal the leader's up to entry %llu.", U(index));
@@ -166,15 +138,15 @@ static void explain_append(const struct moment *now)
         out_add(now->out,
                 " Peer %u has a different entry %llu, of term %llu. Only one of them may ever be "
                 "committed.",
-                rival, U(index), U(term_at(state, rival, index)));
+                rival, U(index), U(state_term_at(state, rival, index)));
     else out_add(now->out, " To commit entry %llu, a majority must store it.", U(index));
 }
 
 static void explain_ack(const struct moment *now, const struct message_event *ack)
 {
     uint64_t index = now->index != 0 ? now->index : message_event_last_index(ack);
-    uint64_t theirs = term_at(now->state, ack->from, index),
-             own = term_at(now->state, ack->to, index);
+    uint64_t theirs = state_term_at(now->state, ack->from, index),
+             own = state_term_at(now->state, ack->to, index);
     if (!ack->granted || message_event_last_index(ack) < index) return;
     out_add(now->out, " The leader concludes that peer %u has its entry %llu", ack->from, U(index));
     if (ends_before(now->state, ack->from, index)) out_add(now->out, ", but that is not true now");
@@ -187,7 +159,7 @@ static void explain_ack(const struct moment *now, const struct message_event *ac
 static void explain_request(const struct moment *now, const struct message_event *request)
 {
     const struct status_page *page = &now->state->peer[request->to].page;
-    uint64_t own = term_at(now->state, request->to, request->prev_index);
+    uint64_t own = state_term_at(now->state, request->to, request->prev_index);
     if (request->term < page->term)
         out_add(now->out, " It is already in term %llu, so it must reject this.", U(page->term));
     else if (breaks(now, "ST")) out_add(now->out, " This is the last request before its timeout.");
@@ -219,7 +191,7 @@ static void explain_commit(const struct moment *now)
         return;
     }
     for (uint32_t id = 1; id <= state->peers; id++) {
-        uint64_t other = term_at(state, id, index);
+        uint64_t other = state_term_at(state, id, index);
         lacking += ends_before(state, id, index) || (other != 0 && term != 0 && other != term);
     }
     if (earlier != 0 && term != 0 && term != earlier)
@@ -227,15 +199,10 @@ static void explain_commit(const struct moment *now)
                 U(index), U(term), U(earlier));
     else if (commit->kind == TRACE_COMMIT_LEARNED)
         out_add(now->out, " It now knows that entry %llu must never change.", U(index));
-    else if (commit->index_term != 0 && commit->index_term < commit->term)
-        out_add(now->out,
-                " Entry %llu is of term %llu, not of its own term %llu, so a later leader could "
-                "still overwrite it.",
-                U(commit->index), U(commit->index_term), U(commit->term));
     else if (state->peers - lacking < majority(now))
         out_add(now->out, " But entry %llu is in only %u of %u logs.", U(index),
                 state->peers - lacking, state->peers);
-    else
+    else if (!breaks(now, "CQ") || now->row + 1 < now->walk->proof->count)
         out_add(now->out, " Entry %llu is now committed, so every later leader must have it.",
                 U(index));
     if (earlier == 0) now->walk->committed_term = term;
@@ -245,11 +212,9 @@ static void explain_deletion(const struct moment *now)
 {
     if (now->old_term == 0) return;
     if (now->old_term == now->walk->committed_term)
-        out_add(now->out, " But entry %llu is committed, so no peer may delete it.", U(now->index));
-    else if (now->old_term == term_at(now->state, now->event->other, now->index))
-        out_add(now->out, " But the leader has the same entry %llu, so there is no conflict.",
-                U(now->index));
-    else out_add(now->out, " This is allowed for an entry that is not committed.");
+        out_add(now->out, " Entry %llu was committed, and this copy is now lost.", U(now->index));
+    else if (now->walk->committed_term != 0)
+        out_add(now->out, " This is allowed, because a different entry is committed there.");
 }
 
 /* ---- clients and faults ---- */
@@ -351,7 +316,7 @@ void proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row)
     struct moment now = { out, walk, row, event, state, walk->proof->index, 0 };
     recording_show(walk->recording, position - (position > 0), walk->model);
     if (event->self > state->peers || event->other > state->peers) return;
-    now.old_term = term_at(state, event->self, now.index);
+    now.old_term = state_term_at(state, event->self, now.index);
     recording_show(walk->recording, position, walk->model);
     explain(&now);
 }

@@ -197,15 +197,58 @@ static bool is_proof(struct search *search, const struct trace_event *event)
     return search->index[0] != 0 ? is_about_entry(search, event) : is_about_vote(search, event);
 }
 
+/* Add the last restart of peer `self` in positions from .. to - 1, and the death before it. */
+static void add_restart(struct search *search, uint64_t from, uint64_t to, uint64_t self)
+{
+    struct trace_event event;
+    bool has_started = false;
+    while (to > from && recording_event(search->recording, --to, &event)) {
+        bool is_death = (event.kind == TRACE_KILLED || event.kind == TRACE_DIED) &&
+                        event.other == self && !trace_confirms_kill(&event);
+        if (has_started ? !is_death : event.kind != TRACE_STARTED || event.self != self) continue;
+        add(search, to);
+        if (has_started) return;
+        has_started = true;
+    }
+}
+
+/* Add the vote that `count` counts at position `at`. It may be from another term. If the proof has
+ * an earlier vote of that voter, also add a restart between the two. */
+static void add_vote(struct search *search, uint64_t at, const struct trace_event *count)
+{
+    struct trace_event event;
+    add_last(search, 0, at, TRACE_VOTE_GRANTED, count->other, count->self);
+    for (uint32_t i = 0; i < search->count; i++) {
+        if (!recording_event(search->recording, search->found[i], &event) ||
+            event.kind != TRACE_VOTE_GRANTED || event.self != count->other)
+            continue;
+        add_restart(search, search->found[i], at, count->other);
+        return;
+    }
+}
+
+/* Add the last election before position `at`, with its votes. */
+static void add_election(struct search *search, uint64_t at)
+{
+    struct trace_event event, win = { 0 };
+    while (at > 0 && recording_event(search->recording, --at, &event)) {
+        if (win.self == 0 && event.kind == TRACE_BECAME_LEADER) win = event;
+        if (win.self == 0 || event.term != win.term) continue;
+        if (event.kind == TRACE_BECAME_CANDIDATE && event.self == win.self) return;
+        if (event.kind == TRACE_BECAME_LEADER ||
+            (event.kind == TRACE_VOTE_GRANTED && event.other == win.self))
+            add(search, at);
+    }
+}
+
 static void search_recording(struct search *search)
 {
     struct trace_event event;
     for (uint64_t at = recording_first(search->recording); at < search->end; at++) {
         if (!recording_event(search->recording, at, &event) || !is_proof(search, &event)) continue;
         add(search, at);
-        /* the vote that was counted may be from another term */
-        if (event.kind == TRACE_VOTE_COUNTED)
-            add_last(search, 0, at, TRACE_VOTE_GRANTED, event.other, event.self);
+        if (event.kind == TRACE_VOTE_COUNTED) add_vote(search, at, &event);
+        if (trace_ignored_rule(&event) == failure_find("LC")) add_election(search, at);
         /* if no leader asked for the deletion, the peer's own change of role caused it */
         if (event.kind == TRACE_TRUNCATED &&
             !add_last_request(search, at, event.self, event.term, event.first_index))
@@ -219,7 +262,7 @@ static void search_recording(struct search *search)
     }
     /* a peer may have forgotten something when it restarted */
     for (size_t i = 0; i < NAMED_MAX && search->peer[i] != 0 && search->count > 0; i++)
-        add_last(search, search->found[0], search->end, TRACE_STARTED, search->peer[i], 0);
+        add_restart(search, search->found[0], search->end, search->peer[i]);
     /* for these rules, the follower's last append request is usually the cause */
     if (is_rule(search, "ST") || is_rule(search, "CM") || is_rule(search, "SM"))
         add_last_request(search, search->end, search->peer[0], 0, UINT64_MAX);

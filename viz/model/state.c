@@ -117,6 +117,13 @@ static bool logs_diverge_at(const struct cluster_state *state, uint64_t index)
     return (term == 0 && term_before != 0) || (missing & ~missing_before) != 0;
 }
 
+uint64_t state_term_at(const struct cluster_state *state, uint32_t peer, uint64_t index)
+{
+    uint64_t term;
+    if (peer < 1 || peer > state->peers || index == 0) return 0;
+    return state_entry(state, peer, index, &term) == ENTRY_PRESENT ? term : 0;
+}
+
 uint64_t state_divergence(const struct cluster_state *state, uint64_t after)
 {
     uint64_t found = 0;

@@ -70,6 +70,8 @@ enum entry_state { ENTRY_PRESENT, ENTRY_MISSING, ENTRY_UNKNOWN, ENTRY_COMPACTED,
  * *term is set for the last such entry. */
 enum entry_state state_entry(const struct cluster_state *state, uint32_t peer, uint64_t index,
                              uint64_t *term);
+/* Return the term of a peer's entry, or 0 if it is missing or unknown, or `peer` is invalid. */
+uint64_t state_term_at(const struct cluster_state *state, uint32_t peer, uint64_t index);
 /* Return the first index after `after` at which two peers' logs diverge, either because their terms
  * differ or because one log ends. Return 0 if there is none. */
 uint64_t state_divergence(const struct cluster_state *state, uint64_t after);

@@ -72,7 +72,7 @@ static void show_step_text(struct view *view)
     char text[EXPLANATION_TEXT + 32];
     snprintf(text, sizeof(text), "Step %u/%u: %s", playback->step + 1, playback->explanation.count,
              playback->explanation.step[playback->step].text);
-    view_show_message(view, true, text);
+    view_show_message(view, !playback->explanation.step[playback->step].is_cause, text);
     view->message_until_ns = UINT64_MAX;
 }
 

@@ -1,0 +1,440 @@
+/* viz/model/proof_cause.c - compares what a peer does with what it knew at that moment. */
+#include "viz/model/proof_cause.h"
+
+#include "base/text.h"
+#include "base/trace_text.h"
+#include "viz/model/entries.h"
+
+#include <string.h>
+
+static const char ONE_VOTE[] =
+    "A peer may vote only once in a term, even if it restarts (section 5.2).";
+static const char STORE_FIRST[] =
+    "A peer must store its term, vote and log on disk before it sends or answers an RPC "
+    "(Figure 2).";
+static const char COMPARE_LOGS[] = "RequestVote compares the logs' last terms first. The length "
+                                   "only breaks a tie (section 5.4.1).";
+static const char ACKNOWLEDGE[] =
+    "matchIndex may cover only entries that the follower has stored, and never decreases "
+    "(Figure 2).";
+
+/* An event of the proof, and the cluster just after it. Each check_ function writes the mistake to
+ * `out` and returns the rule, or returns NULL. */
+struct suspect {
+    const struct recording *recording;
+    const struct proof *proof;
+    const struct trace_event *event;
+    const struct cluster_state *state;
+    uint64_t position;
+    uint64_t old_term; /* the term of the peer's entry at proof->index before the event, or 0 */
+    struct out *out;
+};
+
+/* ---- facts ---- */
+
+/* Get the last earlier event of a kind that `self` has reported. If `other` is not 0, the event
+ * must mention that peer. Return its position, or 0. */
+static uint64_t find_last(const struct suspect *now, uint32_t kind, uint32_t self, uint32_t other,
+                          struct trace_event *event)
+{
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, event);)
+        if (event->kind == kind && event->self == self && (other == 0 || event->other == other))
+            return at;
+    return 0;
+}
+
+static bool has_failed(const struct suspect *now, const char *rule)
+{
+    return failure_find(recording_get_header(now->recording)->violation) == failure_find(rule) ||
+           now->proof->ignored == failure_find(rule);
+}
+
+/* Return true if the peer, a follower, resets its timer because of the message that it rejects. */
+static bool resets_timer(const struct suspect *now)
+{
+    struct trace_event event;
+    uint32_t self = now->event->self;
+    uint64_t at = find_last(now, TRACE_RECEIVED, self, 0, &event);
+    if (at == 0 || now->state->peer[self].page.role != FOLLOWER) return false;
+    while (recording_event(now->recording, ++at, &event) && event.time_ns <= now->event->time_ns) {
+        if (event.self != self) continue;
+        if (event.kind == TRACE_RECEIVED || event.kind == TRACE_BECAME_FOLLOWER) break;
+        if (event.kind == TRACE_TIMER_RESET) return true;
+    }
+    return false;
+}
+
+/* ---- elections ---- */
+
+static const char *check_candidacy(const struct suspect *now)
+{
+    const struct trace_event *event = now->event;
+    struct trace_event own, other;
+    if (event->waited_ns == 0) return NULL;
+    if (has_failed(now, "ST") && find_last(now, TRACE_LEADER_KNOWN, event->self, 0, &own) != 0 &&
+        own.other <= now->state->peers && now->state->peer[own.other].page.role == LEADER &&
+        now->state->peer[own.other].process.alive && !now->state->peer[own.other].process.paused &&
+        find_last(now, TRACE_SENT, own.other, event->self, &other) != 0 &&
+        other.time_ns + now->state->election_min_ns <= event->time_ns) {
+        out_add(now->out, "leader %u has sent nothing to peer %u for %llu ms, so peer %u times out",
+                own.other, event->self, U((event->time_ns - other.time_ns) / NS_PER_MS),
+                event->self);
+        return "A leader must send heartbeats to all followers, even if one does not answer "
+               "(section 5.2).";
+    }
+    if (find_last(now, TRACE_BECAME_CANDIDATE, event->self, 0, &own) == 0) return NULL;
+    for (uint32_t id = 1; id <= now->state->peers && own.waited_ns == event->waited_ns; id++) {
+        if (id == event->self || find_last(now, TRACE_BECAME_CANDIDATE, id, 0, &other) == 0 ||
+            other.term != event->term || other.waited_ns != event->waited_ns)
+            continue;
+        out_add(now->out,
+                "peers %u and %u both time out after exactly %llu ms, and split term %llu", id,
+                event->self, U(event->waited_ns / NS_PER_MS), U(event->term));
+        return "Each election timeout must be random, so that one candidate starts first (section "
+               "5.2).";
+    }
+    return NULL;
+}
+
+/* Get the candidate's last RequestVote, which describes its log. */
+static bool find_request(const struct suspect *now, struct message_event *request)
+{
+    struct trace_event event;
+    return find_last(now, TRACE_RECEIVED, now->event->self, now->event->other, &event) != 0 &&
+           message_event_decode(&event, request) && request->kind == MESSAGE_VOTE_REQUEST &&
+           request->term == now->event->term;
+}
+
+static const char *check_vote(const struct suspect *now)
+{
+    const struct trace_event *vote = now->event;
+    const struct status_page *own = &now->state->peer[vote->self].page;
+    struct trace_event earlier;
+    struct message_event request;
+    uint32_t first = 0;
+    if (find_last(now, TRACE_BECAME_CANDIDATE, vote->self, 0, &earlier) != 0 &&
+        earlier.term == vote->term)
+        first = vote->self;
+    if (find_last(now, TRACE_VOTE_GRANTED, vote->self, 0, &earlier) != 0 &&
+        earlier.term == vote->term)
+        first = earlier.other;
+    if (first != 0 && first != vote->other && (has_failed(now, "V1") || has_failed(now, "ES"))) {
+        out_add(now->out,
+                "peer %u votes for peer %u in term %llu, but has already voted for peer %u",
+                vote->self, vote->other, U(vote->term), first);
+        return ONE_VOTE;
+    }
+    if (!find_request(now, &request) || request.prev_term > own->last_term ||
+        (request.prev_term == own->last_term && request.prev_index >= own->last_index))
+        return NULL;
+    bool is_tie = request.prev_term == own->last_term;
+    out_add(now->out,
+            "peer %u votes for peer %u, whose log is older: its last %s is %llu, the voter's %llu",
+            vote->self, vote->other, is_tie ? "index" : "term",
+            U(is_tie ? request.prev_index : request.prev_term),
+            U(is_tie ? own->last_index : own->last_term));
+    return COMPARE_LOGS;
+}
+
+static const char *check_rejection(const struct suspect *now)
+{
+    const struct trace_event *event = now->event;
+    if (event->kind == TRACE_VOTE_REJECTED_LOG &&
+        event->candidate_last_term > event->voter_last_term) {
+        out_add(
+            now->out,
+            "peer %u refuses peer %u, whose log is newer: its last term is %llu, the voter's %llu",
+            event->self, event->other, U(event->candidate_last_term), U(event->voter_last_term));
+        return COMPARE_LOGS;
+    }
+    if (!resets_timer(now)) return NULL;
+    out_add(now->out, "peer %u rejects peer %u's %s, but still resets its election timer",
+            event->self, event->other,
+            event->kind == TRACE_APPEND_REJECTED_TERM ? "stale AppendEntries" : "RequestVote");
+    return "Only a granted vote or the current leader may reset the timer (Figure 2).";
+}
+
+static const char *check_count(const struct suspect *now)
+{
+    const struct trace_event *count = now->event;
+    struct trace_event vote;
+    if (count->other == count->self) return NULL;
+    if (find_last(now, TRACE_VOTE_GRANTED, count->other, count->self, &vote) == 0 ||
+        vote.term >= count->term)
+        return NULL;
+    out_add(now->out, "peer %u counts peer %u's vote from term %llu in term %llu", count->self,
+            count->other, U(vote.term), U(count->term));
+    return "A candidate must ignore a reply to RequestVote from an earlier term (section 5.2).";
+}
+
+static const char *check_win(const struct suspect *now)
+{
+    const struct trace_event *win = now->event;
+    if (win->votes == 0 || 2 * win->votes > now->state->peers) return NULL;
+    out_add(now->out, "peer %u becomes leader of term %llu with only %llu of %u votes", win->self,
+            U(win->term), U(win->votes), now->state->peers);
+    return "A candidate needs votes from more than half of all peers (section 5.2).";
+}
+
+/* Return the last index that the peer has acknowledged since it last started or deleted entries, or
+ * 0. */
+static uint64_t acknowledged_index(const struct suspect *now)
+{
+    struct trace_event event;
+    struct message_event ack;
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
+        if (event.self != now->event->self) continue;
+        if (event.kind == TRACE_STARTED || event.kind == TRACE_TRUNCATED ||
+            event.kind == TRACE_SNAPSHOT_INSTALLED)
+            break;
+        if (event.kind == TRACE_SENT && message_event_decode(&event, &ack) &&
+            ack.kind == MESSAGE_APPEND_REPLY && ack.granted)
+            return message_event_last_index(&ack);
+    }
+    return 0;
+}
+
+static const char *check_restart(const struct suspect *now)
+{
+    const struct trace_event *start = now->event;
+    struct trace_event promise;
+    uint64_t at = find_last(now, TRACE_PROMISED, start->self, 0, &promise);
+    if (at == 0 || start->log_hash == UNREPORTED) return NULL;
+    out_add(now->out, "peer %u starts in term %llu", start->self, U(start->term));
+    if (promise.other != PEER_NONE && promise.term >= start->term &&
+        (promise.term > start->term || start->other != promise.other))
+        out_add(now->out, "%s: it has lost its vote for peer %u in term %llu",
+                start->other == PEER_NONE ? ", with no vote" : "", promise.other, U(promise.term));
+    else if (promise.term > start->term)
+        out_add(now->out, ", but had already answered in term %llu", U(promise.term));
+    else if (acknowledged_index(now) > start->last_index)
+        out_add(now->out, " without entry %llu, which it had acknowledged",
+                U(start->last_index + 1));
+    else return NULL;
+    return STORE_FIRST;
+}
+
+/* ---- entries ---- */
+
+static const char *check_append(const struct suspect *now)
+{
+    const struct trace_event *event = now->event;
+    const struct entry_texts *texts = recording_texts(now->recording);
+    uint64_t index = now->proof->index, term = state_term_at(now->state, event->self, index);
+    uint64_t own_term = now->state->peer[event->self].page.term;
+    struct trace_event received;
+    struct message_event request;
+    if (find_last(now, TRACE_RECEIVED, event->self, event->other, &received) != 0 &&
+        message_event_decode(&received, &request) && request.kind == MESSAGE_APPEND_REQUEST &&
+        request.term < own_term) {
+        out_add(now->out,
+                "peer %u is in term %llu, but accepts entries from leader %u of term %llu",
+                event->self, U(own_term), event->other, U(request.term));
+        return "A peer must reject AppendEntries from an earlier term (section 5.1).";
+    }
+    if (term == 0) return NULL;
+    const char *own = entries_text(texts, event->self, index, term),
+               *theirs = entries_text(texts, event->other, index, term);
+    if (own == NULL || theirs == NULL || strcmp(own, theirs) == 0) return NULL;
+    out_add(now->out, "peer %u gets a different command at index %llu than leader %u has there",
+            event->self, U(index), event->other);
+    return "AppendEntries must copy the leader's entries in order, without gaps (section 5.3).";
+}
+
+static const char *check_ack(const struct suspect *now)
+{
+    struct message_event ack;
+    uint64_t index = now->proof->index;
+    if (!message_event_decode(now->event, &ack) || ack.kind != MESSAGE_APPEND_REPLY ||
+        !ack.granted || message_event_last_index(&ack) < index || !has_failed(now, "MI"))
+        return NULL;
+    uint64_t theirs = state_term_at(now->state, ack.from, index),
+             own = state_term_at(now->state, ack.to, index);
+    if (theirs == 0 || own == 0 || theirs == own || theirs > ack.term) return NULL;
+    out_add(now->out,
+            "peer %u acknowledges leader %u's entry %llu, but has one of term %llu, not %llu",
+            ack.from, ack.to, U(index), U(theirs), U(own));
+    return ACKNOWLEDGE;
+}
+
+static const char *check_commit(const struct suspect *now)
+{
+    const struct trace_event *commit = now->event;
+    uint32_t holders = peer_count(commit->holders | peer_bit(commit->self));
+    if (commit->index_term != 0 && commit->index_term < commit->term) {
+        out_add(now->out,
+                "leader %u of term %llu commits entry %llu of term %llu by counting copies",
+                commit->self, U(commit->term), U(commit->index), U(commit->index_term));
+        return "A leader may count only entries of its own term. Older ones commit with them "
+               "(section 5.4.2).";
+    }
+    if (commit->holders == 0 || 2 * holders > now->state->peers) return NULL;
+    out_add(now->out, "leader %u commits entry %llu, although it knows of only %u of %u copies",
+            commit->self, U(commit->index), holders, now->state->peers);
+    return "More than half of all peers must store an entry before it is committed (section 5.3).";
+}
+
+static const char *check_commit_learned(const struct suspect *now)
+{
+    const struct trace_event *commit = now->event;
+    struct trace_event received;
+    struct message_event request;
+    if (find_last(now, TRACE_RECEIVED, commit->self, 0, &received) == 0 ||
+        !message_event_decode(&received, &request) || request.kind != MESSAGE_APPEND_REQUEST ||
+        received.time_ns != commit->time_ns)
+        return NULL;
+    uint64_t own = state_term_at(now->state, commit->self, request.prev_index);
+    if (own != 0 && own != request.prev_term) {
+        out_add(now->out,
+                "peer %u accepts AppendEntries, although its entry %llu is of term %llu, and the "
+                "leader's of term %llu",
+                commit->self, U(request.prev_index), U(own), U(request.prev_term));
+        return "A follower must reject the request if prevLogTerm does not match (section 5.3).";
+    }
+    if (commit->index <= message_event_last_index(&request) || now->old_term == 0 ||
+        state_term_at(now->state, request.from, now->proof->index) == now->old_term)
+        return NULL;
+    out_add(now->out,
+            "peer %u commits up to %llu, but AppendEntries verified its log only up to %llu",
+            commit->self, U(commit->index), U(message_event_last_index(&request)));
+    return "A follower may commit only entries that are known to match the leader's (Figure 2).";
+}
+
+static const char *check_deletion(const struct suspect *now)
+{
+    const struct trace_event *event = now->event;
+    uint64_t term = state_term_at(now->state, event->other, now->proof->index);
+    if (event->other == event->self)
+        out_add(now->out, "peer %u deletes entry %llu, although no leader has asked for that",
+                event->self, U(event->first_index));
+    else if (term != 0 && term == now->old_term)
+        out_add(now->out, "peer %u deletes entry %llu, although leader %u has the same entry",
+                event->self, U(now->proof->index), event->other);
+    else return NULL;
+    return "A peer may delete an entry only if the leader sends one with the same index and "
+           "another term (section 5.3).";
+}
+
+static const char *check_disk(const struct suspect *now)
+{
+    struct trace_event event;
+    struct message_event message;
+    uint64_t deadline_ns = now->event->time_ns + now->state->election_max_ns;
+    for (uint64_t at = now->position; recording_event(now->recording, ++at, &event);) {
+        if (event.self != now->event->self) continue;
+        if (event.kind == TRACE_DISK_RESUMED || event.kind == TRACE_STARTED) break;
+        if (event.kind != TRACE_SENT || event.time_ns < deadline_ns ||
+            !message_event_decode(&event, &message) || message.kind != MESSAGE_APPEND_REQUEST)
+            continue;
+        out_add(now->out, "leader %u cannot write to its disk, but keeps sending heartbeats",
+                event.self);
+        return "Heartbeats prevent elections (section 5.2), so a leader that cannot work must stop "
+               "them.";
+    }
+    return NULL;
+}
+
+/* ---- clients ---- */
+
+/* Return true if the peer has neither committed an entry nor heard from a majority since the call
+ * that it answers. Return false if that is unknown. */
+static bool answers_alone(const struct suspect *now)
+{
+    struct trace_event event;
+    peer_set heard = peer_bit(now->event->self);
+    if (find_last(now, TRACE_RECEIVED, now->event->self, 0, &event) == 0) return false;
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
+        if (event.kind == TRACE_CALLED && event.extra == now->event->extra)
+            return 2 * peer_count(heard) <= now->state->peers;
+        if (event.self != now->event->self) continue;
+        if (event.kind == TRACE_COMMITTED) break;
+        if (event.kind == TRACE_RECEIVED && event.other <= PEER_MAX) heard |= peer_bit(event.other);
+    }
+    return false;
+}
+
+static const char *check_read(const struct suspect *now)
+{
+    const struct status_page *page = &now->state->peer[now->event->self].page;
+    struct trace_event commit;
+    char text[128];
+    trace_event_text(now->event, text, sizeof(text));
+    if (!text_begins_with_word(text, "answers get") || page->role != LEADER) return NULL;
+    if (page->term >= now->state->term &&
+        (find_last(now, TRACE_COMMITTED, now->event->self, 0, &commit) == 0 ||
+         commit.term != page->term)) {
+        if (!page->knows_disk) return NULL; /* a user's node may report its commits late */
+        out_add(now->out,
+                "new leader %u answers a read before it has committed an entry of term %llu",
+                now->event->self, U(page->term));
+        return "Only such a commit tells a leader which earlier writes are committed (section 8).";
+    }
+    if (!answers_alone(now)) return NULL;
+    out_add(now->out, "%sleader %u answers a read without using the log or asking a majority",
+            page->term < now->state->term ? "stale " : "", now->event->self);
+    return "A leader must first check that no newer leader has replaced it (section 8).";
+}
+
+/* ---- results ---- */
+
+static const char *check(const struct suspect *now, bool is_last)
+{
+    switch (now->event->kind) {
+    case TRACE_BECAME_CANDIDATE: return check_candidacy(now);
+    case TRACE_VOTE_GRANTED: return check_vote(now);
+    case TRACE_VOTE_REJECTED_LOG:
+    case TRACE_VOTE_REJECTED_VOTED:
+    case TRACE_APPEND_REJECTED_TERM: return check_rejection(now);
+    case TRACE_VOTE_COUNTED: return check_count(now);
+    case TRACE_BECAME_LEADER: return check_win(now);
+    case TRACE_STARTED: return check_restart(now);
+    case TRACE_APPENDED: return check_append(now);
+    case TRACE_RECEIVED: return check_ack(now);
+    case TRACE_COMMITTED: return check_commit(now);
+    case TRACE_COMMIT_LEARNED: return check_commit_learned(now);
+    case TRACE_TRUNCATED: return check_deletion(now);
+    case TRACE_DISK_FAILED: return check_disk(now);
+    case TRACE_CONFLICTING: return is_last ? check_read(now) : NULL; /* the wrong answer */
+    default: return NULL;
+    }
+}
+
+bool proof_find_mistake(const struct recording *recording, const struct proof *proof, uint32_t row,
+                        struct model *model, struct mistake *mistake)
+{
+    const struct trace_event *event = &proof->row[row].event;
+    const struct cluster_state *state = &model->cluster;
+    uint64_t position = proof->row[row].position;
+    struct out out = { mistake->action, sizeof(mistake->action), 0 };
+    recording_show(recording, position - (position > 0), model);
+    if (event->self == 0 || event->self > state->peers || event->other > state->peers) return false;
+    uint64_t old_term = state_term_at(state, event->self, proof->index);
+    recording_show(recording, position, model);
+    struct suspect now = { recording, proof, event, state, position, old_term, &out };
+    mistake->rule = check(&now, row + 1 == proof->count);
+    return mistake->rule != NULL;
+}
+
+const char *proof_violated_rule(const char *violation)
+{
+    static const struct {
+        const char *name, *rule;
+    } rules[] = {
+        { "PR", STORE_FIRST },
+        { "V1", ONE_VOTE },
+        { "CQ", "A majority must have an entry on disk before it is committed (section 5.3)." },
+        { "MI", ACKNOWLEDGE },
+        { "TM", "A peer's term must never decrease, even if it restarts (section 5.1)." },
+        { "LA", "A leader must never change or delete its own entries (section 5.3)." },
+        { "CM",
+          "A peer must never lower its commit index or delete a committed entry (Figure 2)." },
+        { "X1", "A deposed leader must not report a failure: the next one may commit the entry "
+                "(section 8)." },
+    };
+    const struct failure_kind *kind = failure_find(violation);
+    for (size_t i = 0; i < COUNT(rules); i++)
+        if (strcmp(kind->name, rules[i].name) == 0) return rules[i].rule;
+    if (strcmp(kind->name, "LZ") == 0 && strstr(violation, " contains it twice") != NULL)
+        return "A retried command must be executed only once (section 8).";
+    return NULL;
+}

@@ -1,0 +1,23 @@
+/* viz/model/proof_cause.h - recognizes the events of a proof in which a peer ignores a Raft rule.
+ * Owns   the description of each mistake, and the rule in plain words.
+ * Leaves events that are merely the results of a mistake to viz/model/proof_reasons.h.
+ * Always (PF2) a mistake follows from the recorded events, never from the name of a bug. A correct
+ *              peer is never blamed. */
+#ifndef VIZ_MODEL_PROOF_CAUSE_H
+#define VIZ_MODEL_PROOF_CAUSE_H
+
+#include "viz/model/recording.h"
+
+struct mistake {
+    char action[192]; /* starts in lower case and has no final period */
+    const char *rule; /* whole sentences that cite the paper */
+};
+
+/* Return true if a row of the proof is a mistake, and describe it. Moves `model` to that row. */
+bool proof_find_mistake(const struct recording *recording, const struct proof *proof, uint32_t row,
+                        struct model *model, struct mistake *mistake);
+/* Return the rule in plain words if the violation itself describes a mistake. Otherwise, return
+ * NULL. */
+const char *proof_violated_rule(const char *violation);
+
+#endif
