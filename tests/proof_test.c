@@ -420,7 +420,7 @@ static void steps_of_a_stale_read_name_the_fault_and_the_stale_leader(void **sta
     assert_steps(path, (const char *[]){ "Peer 3 answers put", "isolate leader (peer 3)",
                                          "Peer 1 answers put",
                                          "Cause: stale leader 3 answers a read without using "
-                                         "the log or asking a majority",
+                                         "the log or contacting a majority",
                                          "linearizability (rule LZ)", NULL });
 }
 

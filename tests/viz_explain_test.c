@@ -91,9 +91,9 @@ static void election_steps_give_reasons(void **state)
                        (const char *[]){ "Leader 1 is dead", "times out", "had not voted in term 2",
                                          "wins term 2", NULL });
     assert_explanation("at 1s timeout all\nwait 1s\n",
-                       (const char *[]){ "Peer 1 leads term 1. A command",
-                                         "Peers 2, 3, 4 and 5 time out", "Peer 1 steps down",
-                                         " refuses to vote for ",
+                       (const char *[]){ "Peer 1 leads term 1. Now a command",
+                                         "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
+                                         "Peer 1 steps down", " refuses to vote for peers ",
                                          "one vote per term, and it has voted for ",
                                          "The vote is split", "wins term 3", NULL });
     assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",

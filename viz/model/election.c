@@ -183,7 +183,9 @@ static void explain_used_vote(struct out *out, const struct group *group)
     const struct trace_event *event = &group->event;
     peer_set others = group->peers & ~peer_bit(event->self);
     out_add(out, "Peer %u refuses to vote for ", event->self);
-    feed_list_peers(out, group->refused);
+    char names[EXPLANATION_TEXT] = "";
+    summary_name_peers(&(struct out){ names, sizeof(names), 0 }, group->refused);
+    out_add(out, "p%s", names + 1);
     out_add(out, ": a peer has one vote per term, and it has voted for ");
     if (event->voted_for == event->self) out_add(out, "itself");
     else out_add(out, "%llu", U(event->voted_for));
@@ -229,6 +231,13 @@ static void explain_step_down(struct out *out, const struct group *group,
                 event->other);
 }
 
+static void explain_stale_leaders(struct out *out, const struct cluster_state *state)
+{
+    for (uint32_t id = 1; id <= state->peers; id++)
+        if (peer_in(summary_leaders(state), id) && state_is_outdated(state, id))
+            out_add(out, " Leader %u is now stale: a majority has left its term.", id);
+}
+
 static void explain_group(struct out *out, const struct group *group,
                           const struct cluster_state *state)
 {
@@ -241,6 +250,7 @@ static void explain_group(struct out *out, const struct group *group,
                 " becomes a candidate in term %llu, votes for itself and asks the others for "
                 "their votes (RequestVote).",
                 U(event->term));
+        explain_stale_leaders(out, state);
         break;
     case TRACE_VOTE_GRANTED:
         put_subject(out, group->peers, "votes", "vote");
@@ -302,8 +312,7 @@ static void add_command(struct explanation *steps, const struct recording *recor
     if (leader != 0)
         out_add(&out, "Peer %u leads term %llu. ", leader,
                 U(model->cluster.peer[leader].page.term));
-    out_add(&out, "A command makes election timers run out early, so this election does not "
-                  "start because of missing heartbeats.");
+    out_add(&out, "Now a command makes election timers run out early.");
 }
 
 /* Add the moment when the first candidate's timer was last reset, or the last fault if that is

@@ -370,7 +370,7 @@ static const char *check_read(const struct suspect *now)
         return "Only such a commit tells a leader which earlier writes are committed (section 8).";
     }
     if (!answers_alone(now)) return NULL;
-    out_add(now->out, "%sleader %u answers a read without using the log or asking a majority",
+    out_add(now->out, "%sleader %u answers a read without using the log or contacting a majority",
             page->term < now->state->term ? "stale " : "", now->event->self);
     return "A leader must first check that no newer leader has replaced it (section 8).";
 }
