@@ -285,7 +285,7 @@ static void first_lesson_counts_the_lessons(void **state)
 {
     UNUSED(state);
     char text[64];
-    snprintf(text, sizeof(text), "There are %u lessons.", lesson_count);
+    snprintf(text, sizeof(text), "To list all %u lessons", lesson_count);
     assert_non_null(strstr(lessons[0].parts[0].plan, text));
 }
 
