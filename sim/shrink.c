@@ -6,9 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* If more than FEW_LINES lines remain, also try other seeds. If at most PAIR_LINES lines remain,
- * also try removing pairs of lines. */
-enum { FEW_LINES = 10, PAIR_LINES = 16, SEEDS_TRIED = 20 };
+/* If at most PAIR_LINES lines remain, also try removing pairs of lines. */
+enum { FEW_LINES = 10, PAIR_LINES = 16 };
+/* How many seeds to try. A user's nodes are slow, so a plan that already has FEW_LINES lines gets
+ * only FEW_SEEDS with them. */
+enum { SEEDS_TRIED = 20, FEW_SEEDS = 3 };
 
 struct shrink {
     struct runner_config config;
@@ -245,6 +247,12 @@ static void remove_commands(struct shrink *shrink)
 
 /* ---- changes within a line ---- */
 
+/* Casting away const is safe, because the plan owns its commands. */
+static struct command *command_of(struct step *step)
+{
+    return (struct command *)(uintptr_t)step->command;
+}
+
 /* Make one small change to a command. Return false if the change number is out of range. */
 static bool weaken_command(struct command *command, uint32_t change)
 {
@@ -291,9 +299,7 @@ static bool move_earlier(struct plan *plan, size_t index)
 static bool weaken_step(struct plan *plan, size_t index, uint32_t change)
 {
     struct step *step = &plan->steps[index];
-    /* casting away const is safe, because the plan owns its commands */
-    if (step->command != NULL)
-        return weaken_command((struct command *)(uintptr_t)step->command, change);
+    if (step->command != NULL) return weaken_command(command_of(step), change);
     if (change > 0) return false;
     if (step->kind == STEP_AT) return move_earlier(plan, index);
     if (step->kind == STEP_WAIT && step->time_ns >= 2 * NS_PER_MS) {
@@ -318,31 +324,64 @@ static bool weaken(struct shrink *shrink, size_t index, uint32_t change, bool *i
     return changed;
 }
 
-static void weaken_lines(struct shrink *shrink)
+static void weaken_lines(struct shrink *shrink, bool only_link_faults)
 {
     struct plan plan;
     if (!parse_plan(shrink->text, &plan)) return;
-    size_t steps = plan.count;
-    plan_free(&plan);
-    for (size_t index = 0; index < steps && !has_reached_limit(shrink); index++) {
+    for (size_t index = 0; index < plan.count && !has_reached_limit(shrink); index++) {
+        const struct command *command = plan.steps[index].command;
         bool improved;
+        if (only_link_faults && (command == NULL || !verb_is_link_fault(command->verb))) continue;
         for (uint32_t change = 0;
              !has_reached_limit(shrink) && weaken(shrink, index, change, &improved);)
             /* after a successful change, the same number selects the next candidate, so don't
              * advance */
             change += !improved;
     }
+    plan_free(&plan);
+}
+
+/* Remove `count` peers, starting at peer `first`, and renumber the peers after them. */
+static void remove_peers(struct plan *plan, uint32_t first, uint32_t count)
+{
+    peer_set before = peers_up_to(first - 1);
+    plan->peers -= count;
+    for (size_t i = 0; i < plan->count; i++) {
+        struct command *command = command_of(&plan->steps[i]);
+        for (uint32_t group = 0; command != NULL && group < command->groups; group++) {
+            peer_set *set = &command->group[group].peers;
+            *set = (*set & before) | ((*set & ~peers_up_to(first + count - 1)) >> count);
+        }
+    }
+}
+
+/* Return true if the plan still fails after `count` adjacent peers were removed. */
+static bool try_fewer_peers(struct shrink *shrink, uint32_t count)
+{
+    struct plan plan;
+    bool improved = false, has_more = true;
+    char *last = xstrdup(""); /* removing different peers often gives the same plan */
+    for (uint32_t after = 0; has_more && !improved && parse_plan(shrink->text, &plan); after++) {
+        has_more = plan.peers > count && plan.peers >= count + after;
+        if (has_more) {
+            remove_peers(&plan, plan.peers - count - after + 1, count);
+            char *text = print_plan(&plan);
+            improved = strcmp(text, last) != 0 && try_plan(shrink, xstrdup(text));
+            free(last);
+            last = text;
+        }
+        plan_free(&plan);
+    }
+    free(last);
+    return improved;
 }
 
 /* Try fewer peers and the default log limit. */
 static void simplify_cluster(struct shrink *shrink)
 {
     struct plan plan;
-    bool improved = true;
-    while (improved && parse_plan(shrink->text, &plan)) {
-        improved = plan.peers-- > 1 && try_plan(shrink, print_plan(&plan));
-        plan_free(&plan);
-    }
+    /* some bugs need an odd or an even number of peers, so also remove two at once */
+    while (try_fewer_peers(shrink, 2) || try_fewer_peers(shrink, 1)) continue;
     if (!parse_plan(shrink->text, &plan)) return;
     plan.log_limit = 0;
     try_plan(shrink, print_plan(&plan));
@@ -386,6 +425,18 @@ static void trim_end(struct shrink *shrink)
     }
 }
 
+/* A peer or a fault often remains only because the seed's schedule depends on it. */
+static void shrink_with_other_seeds(struct shrink *shrink)
+{
+    bool is_short = count_lines(shrink->text) <= FEW_LINES;
+    shrink->seeds = is_short && shrink->config.user_nodes != NULL ? FEW_SEEDS : SEEDS_TRIED;
+    remove_lines(shrink);
+    simplify_cluster(shrink);
+    remove_chunks(shrink, 1);
+    weaken_lines(shrink, true);
+    shrink->seeds = 1;
+}
+
 static void shrink_all(struct shrink *shrink)
 {
     /* first remove the faults but keep their delays, because correct Raft may need that time to
@@ -393,14 +444,9 @@ static void shrink_all(struct shrink *shrink)
     if (shrink->correct == NULL) remove_commands(shrink);
     remove_lines(shrink);
     simplify_cluster(shrink);
-    weaken_lines(shrink);
+    weaken_lines(shrink, false);
     remove_lines(shrink);
-    if (count_lines(shrink->text) > FEW_LINES) {
-        shrink->seeds = SEEDS_TRIED;
-        remove_lines(shrink);
-        simplify_cluster(shrink);
-        shrink->seeds = 1;
-    }
+    shrink_with_other_seeds(shrink);
     while (remove_pairs(shrink)) remove_lines(shrink);
     remove_commands(shrink);
     simplify_cluster(shrink);

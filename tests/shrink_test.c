@@ -180,6 +180,23 @@ static void last_wait_ends_at_the_failure(void **state)
     free(smallest);
 }
 
+/* The partition names the last peers, so they cannot be removed without renumbering. */
+static void named_peers_are_removed(void **state)
+{
+    UNUSED(state);
+    static const char plan[] = "cluster 9 seed 8\nload get+cas 10/s keys 1 clients 4\n"
+                               "drop 25% delay 0s..1ms dup 6% on all\n"
+                               "at 554ms partition 4 7 8 9 | rest\nat 4s\n";
+    const struct runner_config config = { .bug = bug_find("read-without-quorum") };
+    struct sim_outcome failed;
+    run_text(plan, config.bug, &failed);
+    char *smallest = shrink_plan(&config, &correct, plan, &failed, 10 * RUNS_MAX);
+    check_shrunk(config.bug, smallest, &failed, true);
+    assert_contains(smallest, "cluster 3 ");
+    assert_null(strstr(smallest, "dup"));
+    free(smallest);
+}
+
 /* ---- a limited search ---- */
 
 static uint32_t calls;
@@ -264,6 +281,7 @@ int main(void)
     const struct CMUnitTest ends[] = {
         cmocka_unit_test(line_after_the_failure_is_removed),
         cmocka_unit_test(last_wait_ends_at_the_failure),
+        cmocka_unit_test(named_peers_are_removed),
         cmocka_unit_test(stopped_search_returns_the_best_so_far),
         IN_SANDBOX_FAILED(shrinking_stops_at_the_time_limit),
         IN_SANDBOX_FAILED(interrupted_search_prints_the_best_plan),
