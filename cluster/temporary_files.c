@@ -48,6 +48,18 @@ FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PAT
     return NULL;
 }
 
+FILE *artifact_open_beside(const char *recording, const char *kind, const char *suffix,
+                           char path[ARTIFACT_PATH_MAX])
+{
+    const char *dot = recording != NULL ? strrchr(recording, '.') : NULL;
+    FILE *file = NULL;
+    if (dot != NULL && strcmp(dot, ".rec") == 0 &&
+        snprintf(path, ARTIFACT_PATH_MAX, "%.*s-%s%s", (int)(dot - recording), recording, kind,
+                 suffix) < ARTIFACT_PATH_MAX)
+        file = fopen(path, "we");
+    return file != NULL ? file : artifact_open(kind, suffix, path);
+}
+
 void artifact_close(FILE *file, char path[ARTIFACT_PATH_MAX])
 {
     bool is_complete = ferror(file) == 0;
@@ -61,7 +73,7 @@ void artifacts_print(const struct artifacts *artifacts, struct tap *tap)
 {
     const char *play = access(artifacts->recording, R_OK) == 0 ? "ringside play " : "";
     if (artifacts->trace[0] != '\0') tap_comment(tap, "trace: %s", artifacts->trace);
+    if (artifacts->logs[0] != '\0') tap_comment(tap, "stderr of the nodes: %s", artifacts->logs);
     if (artifacts->recording[0] != '\0')
         tap_comment(tap, "recording: %s%s", play, artifacts->recording);
-    if (artifacts->logs[0] != '\0') tap_comment(tap, "stderr of the nodes: %s", artifacts->logs);
 }

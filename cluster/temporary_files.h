@@ -1,6 +1,7 @@
 /* cluster/temporary_files.h - creates files in $TMPDIR or /tmp: artifacts, which are kept for
  * examining a failure, and unnamed files.
- * Owns   the names of artifacts: ringside-KIND-XXXXXX.SUFFIX. */
+ * Owns   the names of artifacts: ringside-KIND-XXXXXX.SUFFIX, or NAME-KIND.SUFFIX next to the
+ *        user's NAME.rec. */
 #ifndef CLUSTER_TEMPORARY_FILES_H
 #define CLUSTER_TEMPORARY_FILES_H
 
@@ -20,6 +21,10 @@ struct artifacts {
  * and `suffix` is a file extension such as ".log". If that fails, return NULL and write the reason
  * to `path`. */
 FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PATH_MAX]);
+/* If `recording` is NAME.rec, create or replace NAME-KIND.SUFFIX. If it is NULL or has another
+ * suffix, or if that fails, act like artifact_open. */
+FILE *artifact_open_beside(const char *recording, const char *kind, const char *suffix,
+                           char path[ARTIFACT_PATH_MAX]);
 /* Close the file. If it could not be written completely, append the error message to `path`. */
 void artifact_close(FILE *file, char path[ARTIFACT_PATH_MAX]);
 /* Open an unnamed file for reading and writing. It disappears when its last descriptor is
@@ -29,7 +34,7 @@ int unnamed_file_open(const char *directory, int flags);
 /* Copy the contents of `fd` from `offset` onward to the stream `to`. Return the end-of-file
  * offset. */
 off_t file_copy(int fd, off_t offset, FILE *to);
-/* Print the paths as TAP comments. */
+/* Print the paths as TAP comments. The command that opens the recording comes last. */
 void artifacts_print(const struct artifacts *artifacts, struct tap *tap);
 
 #endif

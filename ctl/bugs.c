@@ -1,12 +1,14 @@
 /* ctl/bugs.c - `ringside bugs`: list published bugs, or explain one. */
 #include "bugs/bug_story.h"
 #include "ctl/options.h"
+#include "ctl/sim_run.h"
 #include "ctl/subcommands.h"
 
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define SEARCH_COMMAND "ringside sim --bug %s --seeds 1..10000"
 
@@ -28,8 +30,11 @@ static void print_legend(const struct bug *first, size_t count)
 static void print_table(void)
 {
     char number[16];
+    printf("To read about a bug:  ringside bugs NAME\n"
+           "To see it fail:       ringside bugs NAME --play\n"
+           "To run peers with it: ringside up --bug NAME\n");
     for (uint32_t group = 0; group < BUG_GROUP_COUNT; group++) {
-        printf("%s%s\n", group > 0 ? "\n" : "", bug_group_name((enum bug_group)group));
+        printf("\n%s\n", bug_group_name((enum bug_group)group));
         for (size_t i = 0; i < bug_count; i++) {
             const struct bug *bug = &bugs[i];
             if (bug->group != (enum bug_group)group) continue;
@@ -40,8 +45,7 @@ static void print_table(void)
     printf("\nThe last column names the safety rules that a bug breaks, or the failures that it "
            "causes:\n");
     print_legend(bugs, bug_count);
-    printf("\nTo read about a bug: ringside bugs NAME\nTo run all peers with it: ringside up --bug "
-           "NAME\n");
+    printf("\nTo see a bug fail: ringside bugs NAME --play\n");
 }
 
 /* ---- one bug ---- */
@@ -80,25 +84,37 @@ static void print_bug(const struct bug *bug)
         printf("number %s in the catalog of published bugs, ", bug_number(bug, number));
     printf("%s; breaks %s\n", bug_group_name(bug->group), bug->breaks);
     print_legend(bug, 1);
+    if (bug->plan != NULL) printf("\nTo see the bug: ringside bugs %s --play\n", bug->name);
+    else printf("\nTo see the bug: " SEARCH_COMMAND "\n", bug->name);
+    printf("To watch a cluster with the bug: ringside up --bug %s\n", bug->name);
     printf("\n%.*s\n\n%.*s\n", (int)story.bytes, story.text, (int)source.bytes, source.text);
     print_code("right", bug->right);
     print_code("wrong", bug->wrong);
-    if (bug->plan != NULL)
-        printf("\nTo see the bug: ringside bugs %s --plan | ringside sim --bug %s -\n", bug->name,
-               bug->name);
-    else printf("\nTo see the bug: " SEARCH_COMMAND "\n", bug->name);
-    printf("To watch a cluster with the bug: ringside up --bug %s\n", bug->name);
 }
 
-static err_t print_plan(const struct bug *bug, bool is_json)
+static err_t check_plan(const struct bug *bug, const char *option, bool is_json)
 {
     if (bug == NULL || is_json)
-        return err_set(ERR_INPUT, "--plan requires a bug name and cannot be used with --json");
+        return err_set(ERR_INPUT, "%s requires a bug name and cannot be used with --json", option);
     if (bug->plan == NULL)
         return err_set(ERR_INPUT, "this bug has no plan; try: " SEARCH_COMMAND, bug->name);
+    return ERR_OK;
+}
+
+static int print_plan(const struct bug *bug)
+{
     struct span plan = bug_plan(bug);
     fwrite(plan.text, 1, plan.bytes, stdout);
-    return ERR_OK;
+    return EXIT_OK;
+}
+
+static int play_plan(const struct bug *bug)
+{
+    char name[] = "play", path[ARTIFACT_PATH_MAX];
+    if (sim_record_bug(bug, path) != ERR_OK) return subcommand_fail("bugs");
+    int code = play_main(2, (char *[]){ name, path, NULL });
+    unlink(path);
+    return code;
 }
 
 /* ---- JSON output ---- */
@@ -151,9 +167,11 @@ int bugs_main(int argc, char **argv)
         "--bug option of up, run, sim or explore.",
         0, 1
     };
-    bool is_json = false, prints_plan = false;
+    bool is_json = false, prints_plan = false, plays = false;
     const struct option_row rows[] = {
         { "json", 0, NULL, "print one JSON object per line", .flag = &is_json },
+        { "play", 0, NULL, "simulate the bug's plan, and open the failure in the dashboard",
+          .flag = &plays },
         { "plan", 0, NULL, "print the plan that reproduces the bug", .flag = &prints_plan },
         { 0 },
     };
@@ -161,7 +179,11 @@ int bugs_main(int argc, char **argv)
     if (first < 0) return EXIT_INPUT;
     const struct bug *bug = first < argc ? bug_find(argv[first]) : NULL;
     if (first < argc && bug == NULL) return subcommand_fail("bugs");
-    if (prints_plan) return print_plan(bug, is_json) == ERR_OK ? EXIT_OK : subcommand_fail("bugs");
+    if (plays || prints_plan) {
+        if (check_plan(bug, plays ? "--play" : "--plan", is_json) != ERR_OK)
+            return subcommand_fail("bugs");
+        return plays ? play_plan(bug) : print_plan(bug);
+    }
     for (size_t i = 0; is_json && i < bug_count; i++)
         if (bug == NULL || bug == &bugs[i]) print_json(&bugs[i]);
     if (is_json) return EXIT_OK;

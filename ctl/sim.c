@@ -192,7 +192,8 @@ int sim_main(int argc, char **argv)
         "thousand times faster than real time, and the same seed always gives the same run.\v"
         "If PLAN is -, the plan is read from standard input. If a plan fails, a trace and a "
         "recording are kept in "
-        "$TMPDIR or /tmp. With --seeds, the smallest plan that fails for the same reason is also "
+        "$TMPDIR or /tmp, or next to the file of --record. With --seeds, the smallest plan that "
+        "fails for the same reason is also "
         "kept, and --record, --history, --html, --cast and --lanes save the run of that "
         "plan." EXIT_CODES_HELP,
         0, INT_MAX

@@ -1,6 +1,7 @@
 /* ctl/sim_result.c - aggregates results and converts them to YAML and JSON. */
 #include "ctl/sim_result.h"
 
+#include "base/text.h"
 #include "ctl/options.h"
 #include "ctl/subcommands.h"
 
@@ -46,14 +47,28 @@ int sim_result_exit_code(const struct sim_result *result)
 
 /* ---- printing ---- */
 
-void sim_result_print(const struct sim_result *result, struct tap *tap)
+/* Print the counters of all faults that happened in one line, so that they don't bury a failure. */
+static void print_faults(const struct sim_result *result, struct tap *tap)
+{
+    char text[1200] = "";
+    struct out out = { text, sizeof(text), 0 };
+    for (uint32_t i = COUNT_LOST; i < COUNT_PRINTED; i++)
+        if (result->counts[i] > 0 && i != COUNT_VIRTUAL_MS && i != COUNT_TURNS)
+            out_add(&out, "%s%s %llu", out.length > 0 ? ", " : "", count_label(i),
+                    U(result->counts[i]));
+    if (out.length > 0 && !tap_is_terminal(tap)) tap_yaml_text(tap, "faults", text);
+}
+
+void sim_result_print(const struct sim_result *result, bool is_brief, struct tap *tap)
 {
     char text[1200];
     tap_yaml_begin(tap);
-    for (size_t i = 0; i < MIN_OF(result->failure_count, SHOWN_MAX); i++) {
+    for (size_t i = 0; i < MIN_OF(result->failure_count, is_brief ? 1u : SHOWN_MAX); i++) {
         const struct sim_failure *failure = &result->failures[i];
-        snprintf(text, sizeof(text), "seed %llu: %s: %s: %s", U(failure->seed), failure->invariant,
-                 failure_find(failure->invariant)->title, failure->failure);
+        struct out out = { text, sizeof(text), 0 };
+        out_add(&out, "seed %llu: %s: %s", U(failure->seed), failure->invariant,
+                failure_find(failure->invariant)->title);
+        if (!is_brief) out_add(&out, ": %s", failure->failure);
         tap_yaml_text(tap, i == 0 ? "failure" : "also", text);
     }
     if (result->bug[0] != '\0') tap_yaml_text(tap, "bug", result->bug);
@@ -66,7 +81,8 @@ void sim_result_print(const struct sim_result *result, struct tap *tap)
     snprintf(text, sizeof(text), "%.1f s, %.*f seeds/s, %.0f times real time", result->seconds,
              per_s < 10, per_s, virtual_s / result->seconds);
     if (result->seconds > 0) tap_yaml_text(tap, "speed", text);
-    if (tap_is_terminal(tap)) run_summary_main_counts(result->counts, tap);
+    if (result->failure_count > 0) print_faults(result, tap);
+    else if (tap_is_terminal(tap)) run_summary_main_counts(result->counts, tap);
     else
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             if (run_summary_shows(i, result->counts[i]))

@@ -6,6 +6,7 @@
 #include "base/preset.h"
 #include "base/trace_line.h"
 #include "base/trace_text.h"
+#include "bugs/bug_story.h"
 #include "ctl/recorder.h"
 #include "ctl/sim_shrink.h"
 #include "ctl/subcommands.h"
@@ -14,6 +15,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* ---- the log of one run, and its history ---- */
 
@@ -92,10 +94,11 @@ static const char *violated_invariant(const struct sim_outcome *outcome)
 
 /* If the peers run a user's node, start logging their messages to a new file. Otherwise, return
  * NULL. */
-static FILE *open_messages(struct virtual_nodes *nodes, struct artifacts *artifacts)
+static FILE *open_messages(struct virtual_nodes *nodes, const char *record_path,
+                           struct artifacts *artifacts)
 {
     if (nodes == NULL) return NULL;
-    FILE *file = artifact_open("messages", ".log", artifacts->logs);
+    FILE *file = artifact_open_beside(record_path, "messages", ".log", artifacts->logs);
     virtual_nodes_log(nodes, file, true);
     return file;
 }
@@ -106,6 +109,15 @@ static struct sim_options without_files(const struct sim_options *options)
     return (struct sim_options){ .range = options->range, .shared.node = options->shared.node };
 }
 
+static void save_harm(const struct recording *recording, const char *record_path,
+                      char path[ARTIFACT_PATH_MAX])
+{
+    FILE *file = artifact_open_beside(record_path, "harm", ".rec", path);
+    if (file == NULL) return;
+    recording_write(recording, file);
+    artifact_close(file, path);
+}
+
 /* Replay a failed run in fresh processes to produce its trace and recording. `path` is the
  * plan's file, or NULL. If `ignored` is not NULL, continue past that violation to the harm. With
  * --seeds, also write the files that the user has asked for; a single plan writes them itself. */
@@ -114,7 +126,9 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
                             struct artifacts *artifacts, struct sim_outcome *outcome)
 {
     static const struct shared_options no_files;
-    const struct shared_options *files = options->has_seeds ? &options->shared : &no_files;
+    const struct shared_options *files =
+        options->has_seeds && ignored == NULL ? &options->shared : &no_files;
+    const char *record_path = options->shared.record_path;
     struct output output = { .lines = { .peers = plan->peers },
                              .topics = TOPICS_DEFAULT,
                              .history_path = files->history_path,
@@ -124,7 +138,8 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
     err_t err = recorder_open(&output.recorder, &head, &files->exports);
     if (err != ERR_OK) return err;
     recorder_add_plan(&output.recorder, plan, path, options->shared.node);
-    if (ignored == NULL) output.trace = artifact_open("trace", ".log", artifacts->trace);
+    if (ignored == NULL)
+        output.trace = artifact_open_beside(record_path, "trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
                                     .user_nodes = options->range.user_nodes,
                                     .is_fresh = true,
@@ -135,7 +150,7 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
                                     .observer.context = &output,
                                     .each_history = write_operations,
                                     .whole_values = files->history_path != NULL };
-    FILE *messages = open_messages(config.user_nodes, artifacts);
+    FILE *messages = open_messages(config.user_nodes, record_path, artifacts);
     runner_run(&config, plan, NULL, outcome);
     if (output.trace != NULL) artifact_close(output.trace, artifacts->trace);
     if (messages != NULL) {
@@ -143,7 +158,8 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
         artifact_close(messages, artifacts->logs);
     }
     recorder_end(&output.recorder, violated_invariant(outcome), outcome->failure);
-    recorder_save(&output.recorder, options->shared.record_path, artifacts->recording);
+    if (ignored == NULL) recorder_save(&output.recorder, record_path, artifacts->recording);
+    else save_harm(output.recorder.recording, record_path, artifacts->recording);
     err = recorder_close(&output.recorder, files->record_path);
     return err != ERR_OK ? err : output.err;
 }
@@ -199,26 +215,50 @@ static void print_outcome(const struct sim_options *options, const struct plan *
     artifacts_print(artifacts, tap);
 }
 
-/* A museum bug has violated a safety rule. To show why the rule matters, replay the run and
- * continue past the violation until it causes visible damage. This never changes the verdict. */
+/* A museum bug has violated a safety rule. To show why the rule matters, run the plan again and
+ * continue past the violation. Return true if that causes other, visible damage. */
+static bool find_harm(const struct bug *bug, const struct plan *plan,
+                      const struct sim_outcome *failed, struct sim_outcome *harm)
+{
+    runner_run(&(struct runner_config){ .bug = bug, .reports_only_harm = true }, plan, NULL, harm);
+    return harm->end != PLAN_DONE && strcmp(harm->failure, failed->failure) != 0 &&
+           strcmp(harm->invariant, FAILURE_CHECK) != 0;
+}
+
+/* Print and record the harm. This never changes the verdict. */
 static void print_harm(const struct sim_options *options, const struct plan *plan, const char *path,
                        const struct sim_outcome *failed, struct tap *tap)
 {
     if (failed->end != PLAN_UNSAFE || options->range.bug == NULL) return;
-    const struct sim_options rerun = without_files(options);
-    const struct runner_config config = { .bug = rerun.range.bug, .reports_only_harm = true };
     struct artifacts artifacts = { 0 };
     struct sim_outcome harm;
     char text[1100];
-    runner_run(&config, plan, NULL, &harm);
-    if (harm.end == PLAN_DONE)
+    if (find_harm(options->range.bug, plan, failed, &harm)) {
+        save_artifacts(options, plan, path, failed, &artifacts, &harm);
+        tap_comment(tap, "harm, if the run continues: %s",
+                    failure_print(harm.invariant, harm.failure, text, sizeof(text)));
+        tap_comment(tap, "recording of the harm: ringside play %s", artifacts.recording);
+    } else if (harm.end == PLAN_DONE)
         tap_comment(tap, "harm, if the run continues: none before this plan ends");
-    if (harm.end == PLAN_DONE || strcmp(harm.failure, failed->failure) == 0) return;
-    if (strcmp(harm.invariant, FAILURE_CHECK) == 0) return;
-    save_artifacts(&rerun, plan, path, failed, &artifacts, &harm);
-    tap_comment(tap, "harm, if the run continues: %s",
-                failure_print(harm.invariant, harm.failure, text, sizeof(text)));
-    tap_comment(tap, "recording of the harm: ringside play %s", artifacts.recording);
+}
+
+err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX])
+{
+    const struct sim_options options = { .range.bug = bug };
+    struct artifacts artifacts = { 0 };
+    struct sim_outcome failed, harm;
+    struct parse_error error;
+    struct plan plan;
+    struct span text = bug_plan(bug);
+    CHECK(plan_parse(text.text, text.bytes, &plan, &error) == ERR_OK);
+    runner_run(&(struct runner_config){ .bug = bug }, &plan, NULL, &failed);
+    bool has_harm = failed.end == PLAN_UNSAFE && find_harm(bug, &plan, &failed, &harm);
+    err_t err =
+        save_artifacts(&options, &plan, bug->plan, has_harm ? &failed : NULL, &artifacts, &harm);
+    plan_free(&plan);
+    if (!has_harm) unlink(artifacts.trace);
+    memcpy(path, artifacts.recording, ARTIFACT_PATH_MAX);
+    return err;
 }
 
 /* Return the real time at which a run that starts now reaches the --for limit. */
@@ -250,7 +290,7 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
     struct sim_outcome outcome;
     struct parse_error error;
     struct plan plan;
-    char *smallest = sim_shrink(&config, text, failed, until_ns, tap);
+    char *smallest = sim_shrink(&config, text, failed, until_ns, options->shared.record_path, tap);
     CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
     err_t err = save_artifacts(options, &plan, "smallest.plan", NULL, &artifacts, &outcome);
     if (err == ERR_OK) {
@@ -341,31 +381,48 @@ static void print_nothing_saved(const struct sim_options *options, const char *r
     if (option != NULL) tap_comment(tap, "%s: nothing was recorded, because %s", option, reason);
 }
 
-/* Rerun the plan `text` of a failed seed, and shrink it. The files that the user has asked for show
- * the smallest plan. */
-static err_t rerun_seed(const struct sim_options *options, const char *text, const char *path,
-                        uint64_t until_ns, struct tap *tap)
+static void print_seed(const struct sim_failure *failure, struct tap *tap)
 {
-    const struct sim_options first = options->no_shrink ? *options : without_files(options);
+    char reason[1100];
+    tap_comment(tap, "seed %llu: %s", U(failure->seed),
+                failure_print(failure->invariant, failure->failure, reason, sizeof(reason)));
+}
+
+/* Report the plan `text` of a failed seed as it is, and write its files. */
+static err_t record_seed(const struct sim_options *options, const struct plan *plan,
+                         const char *text, const char *path, struct tap *tap)
+{
     struct artifacts artifacts = { 0 };
     struct sim_outcome outcome;
-    struct parse_error error;
-    struct plan plan;
-    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
-    err_t err = save_artifacts(&first, &plan, path, NULL, &artifacts, &outcome);
-    plan_free(&plan);
+    err_t err = save_artifacts(options, plan, path, NULL, &artifacts, &outcome);
     if (err != ERR_OK) return err;
     if (outcome.end == PLAN_DONE && options->range.user_nodes != NULL)
         tap_comment(tap, "the seed passes with new processes. Either the node keeps state when it "
                          "gets a new init message, or it is not deterministic; to find out more, "
                          "add --twice");
     if (options->no_shrink || outcome.end == PLAN_DONE) tap_comment(tap, "%s", text);
-    print_files(&first, &artifacts, tap);
-    if (options->no_shrink) return ERR_OK;
-    if (outcome.end != PLAN_DONE && !failed_at_start(&outcome))
-        return shrink_and_record(options, text, &outcome, until_ns, tap);
-    print_nothing_saved(options, "the plan cannot be shrunk; add --no-shrink", tap);
+    print_files(options, &artifacts, tap);
     return ERR_OK;
+}
+
+/* Rerun the plan `text` of a failed seed. If it can be shrunk, report only the smallest plan. */
+static err_t rerun_seed(const struct sim_options *options, const char *text, const char *path,
+                        const struct sim_failure *failure, uint64_t until_ns, struct tap *tap)
+{
+    const struct runner_config config = { .bug = options->range.bug,
+                                          .user_nodes = options->range.user_nodes,
+                                          .is_fresh = true };
+    struct sim_outcome outcome = { .end = PLAN_DONE };
+    struct parse_error error;
+    struct plan plan;
+    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+    if (!options->no_shrink) runner_run(&config, &plan, NULL, &outcome);
+    bool shrinks = outcome.end != PLAN_DONE && !failed_at_start(&outcome);
+    if (!shrinks) print_seed(failure, tap);
+    err_t err = shrinks ? shrink_and_record(options, text, &outcome, until_ns, tap)
+                        : record_seed(options, &plan, text, path, tap);
+    plan_free(&plan);
+    return err;
 }
 
 /* Print the first failed seed and rerun it. A seed that killed its worker would also kill this
@@ -378,9 +435,6 @@ static err_t print_first_failure(const struct sim_options *options, const struct
     bool is_random = strcmp(failure->invariant, FAILURE_W3) == 0;
     bool can_rerun = !is_random && strcmp(failure->invariant, FAILURE_CRASH) != 0 &&
                      strcmp(failure->invariant, FAILURE_HANG) != 0;
-    char reason[1100];
-    tap_comment(tap, "seed %llu: %s", U(failure->seed),
-                failure_print(failure->invariant, failure->failure, reason, sizeof(reason)));
     struct plan seeded = { 0 };
     err_t err = ERR_OK;
     if (plan != NULL) seeded = *plan;
@@ -388,23 +442,27 @@ static err_t print_first_failure(const struct sim_options *options, const struct
     char *text =
         plan != NULL ? plan_print(&seeded) : sim_range_plan(&options->range, failure->seed);
     CHECK(text != NULL);
-    if (can_rerun) err = rerun_seed(options, text, path, until_ns, tap);
-    else if (!is_random) tap_comment(tap, "%s", text);
-    if (!can_rerun) print_nothing_saved(options, "this seed cannot be repeated", tap);
+    if (can_rerun) err = rerun_seed(options, text, path, failure, until_ns, tap);
+    else {
+        print_seed(failure, tap);
+        if (!is_random) tap_comment(tap, "%s", text);
+        print_nothing_saved(options, "this seed cannot be repeated", tap);
+    }
     free(text);
     return err;
 }
 
 /* Print the test point for a range. If --for stopped the range early, say how many seeds ran, so as
  * not to claim that all of them passed. */
-static void print_range(const struct sim_result *result, const char *title, struct tap *tap)
+static void print_range(const struct sim_result *result, const char *title, bool is_brief,
+                        struct tap *tap)
 {
     bool passed = result->failure_count == 0;
     char count[40] = "";
     if (passed && result->seeds < sim_result_total(result))
         snprintf(count, sizeof(count), "%llu of the ", U(result->seeds));
     tap_point(tap, passed, "%s, %sseeds %llu..%llu", title, count, U(result->from), U(result->to));
-    sim_result_print(result, tap);
+    sim_result_print(result, is_brief, tap);
 }
 
 bool sim_run_seeds(const struct sim_options *options, const char *title, const struct plan *plan,
@@ -424,7 +482,7 @@ bool sim_run_seeds(const struct sim_options *options, const char *title, const s
     /* write the JSON file first, because the search for a smaller plan may take a long time or be
      * interrupted */
     err_t err = options->json_path != NULL ? sim_result_write(&result, options->json_path) : ERR_OK;
-    print_range(&result, title, tap);
+    print_range(&result, title, !range.continues_after_failure, tap);
     if (result.failure_count > 0) {
         err_t file_err = print_first_failure(options, plan, plan != NULL ? title : NULL,
                                              &result.failures[0], until_ns, tap);
@@ -471,7 +529,7 @@ bool sim_merge_results(char **paths, size_t count, const char *json_path, struct
         char title[32];
         snprintf(title, sizeof(title), "%u shards", sum.shards);
         sum.shards = 1;
-        print_range(&sum, title, tap);
+        print_range(&sum, title, false, tap);
         if (json_path != NULL) err = sim_result_write(&sum, json_path);
         if (err != ERR_OK) *code = MAX_OF(*code, EXIT_INPUT);
     }

@@ -4,6 +4,7 @@
 #ifndef CTL_SIM_RUN_H
 #define CTL_SIM_RUN_H
 
+#include "cluster/temporary_files.h"
 #include "ctl/shared_options.h"
 #include "ctl/sim_range.h"
 
@@ -29,5 +30,9 @@ bool sim_run_seeds(const struct sim_options *options, const char *title, const s
  * do not belong together, or if one is missing. */
 bool sim_merge_results(char **paths, size_t count, const char *json_path, struct tap *tap,
                        int *code);
+
+/* Run the plan of a bug that has one, up to the harm if there is any. Save the recording in a
+ * temporary file, and write its name to `path`. */
+err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX]);
 
 #endif

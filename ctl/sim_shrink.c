@@ -66,13 +66,14 @@ static void print_plan(const char *text, struct tap *tap)
 }
 
 char *sim_shrink(const struct runner_config *config, const char *text,
-                 const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap)
+                 const struct sim_outcome *failed, uint64_t until_ns, const char *record_path,
+                 struct tap *tap)
 {
     char path[ARTIFACT_PATH_MAX];
     const struct bug *bug = config->bug;
     limit_ns = until_ns;
     char *smallest = search(config, text, failed, tap);
-    FILE *file = artifact_open("smallest", ".plan", path);
+    FILE *file = artifact_open_beside(record_path, "smallest", ".plan", path);
     if (file != NULL) {
         /* put the comment last, so that line numbers in the file match those in the recording */
         fprintf(file, "%s# before shrinking: %s\n", smallest, failed->failure);

@@ -9,9 +9,10 @@
 
 /* Shrink the plan `text`, which ended with the outcome `failed` under `config`. `until_ns` is the
  * real time at which the search stops, or TIME_NEVER. Return the smallest plan, which the caller
- * frees. */
+ * frees. It is saved next to `record_path`, which may be NULL. */
 char *sim_shrink(const struct runner_config *config, const char *text,
-                 const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap);
+                 const struct sim_outcome *failed, uint64_t until_ns, const char *record_path,
+                 struct tap *tap);
 /* Return true if a signal has stopped a search. The program should then exit soon. */
 bool sim_shrink_was_interrupted(void);
 

@@ -1,6 +1,7 @@
 /* tests/bug_run_test.c - `ringside bugs`, and the plans in plans/bugs on real processes. Every
  * plan passes without its bug, and some plans must always fail with it. */
 #include "bugs/bug_story.h"
+#include "ctl/sim_run.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/tap.h"
@@ -41,7 +42,7 @@ static void each_bug_is_described(void **state)
         assert_contains(output.out, "Source: ");
         assert_contains(output.out, "right (");
         assert_contains(output.out, "wrong (bugs/wrong_");
-        assert_contains(output.out, bugs[i].plan != NULL ? " --plan | " : " --seeds ");
+        assert_contains(output.out, bugs[i].plan != NULL ? " --play\n" : " --seeds ");
     }
 }
 
@@ -63,6 +64,41 @@ static void printed_plans_reproduce_their_bugs(void **state)
         if (RUN("sim", "--bug", bug->name, sandbox_file("a.plan", plan.out)).code < 2)
             fail_msg("the plan does not reproduce %s", bug->name);
     }
+}
+
+static void files_go_next_to_the_recording(void **state)
+{
+    UNUSED(state);
+    const char *out = RUN("sim", "--bug", "vote-not-stored", "--record", sandbox_path("f.rec"),
+                          "plans/bugs/vote-not-stored.plan")
+                          .out;
+    assert_string_equal(value_after(out, " of the harm: ringside play "),
+                        sandbox_path("f-harm.rec"));
+    assert_string_equal(value_after(out, "\n# trace: "), sandbox_path("f-trace.log"));
+    assert_contains(RUN("play", sandbox_path("f-harm.rec"), "--dump").out, " UNSAFE: ");
+}
+
+static void failed_seed_reports_one_failure(void **state)
+{
+    UNUSED(state);
+    const char *out =
+        RUN("sim", "--bug", "vote-forgotten", "--seeds", "1..9", "--record", sandbox_path("f.rec"))
+            .out;
+    assert_contains(out, sandbox_path("f-smallest.plan"));
+    assert_null(strstr(strstr(out, "votes for") + 1, "votes for"));
+    assert_null(strstr(out, "\n  rpcs: "));
+    assert_null(strstr(out, "ringside-recording"));
+}
+
+/* `bugs NAME --play` opens this recording. */
+static void recording_of_a_bug_ends_at_its_harm(void **state)
+{
+    UNUSED(state);
+    char path[ARTIFACT_PATH_MAX];
+    assert_int_equal(sim_record_bug(bug_find("vote-not-stored"), path), ERR_OK);
+    assert_contains(RUN("play", path, "--dump").out, " UNSAFE: invalid leader ");
+    unlink(path);
+    assert_contains(RUN("bugs", "--play").err, "--play requires a bug name");
 }
 
 /* A run stops at the first safety violation. The simulator also shows the resulting harm. */
@@ -224,6 +260,9 @@ int main(void)
     GROUP_TEST(rules_are_explained);
     GROUP_TEST(printed_plans_reproduce_their_bugs);
     GROUP_TEST(plans_show_the_harm_of_their_bugs);
+    GROUP_TEST(files_go_next_to_the_recording);
+    GROUP_TEST(failed_seed_reports_one_failure);
+    GROUP_TEST(recording_of_a_bug_ends_at_its_harm);
     GROUP_TEST(json_contains_every_bug);
     GROUP_TEST(bad_input_causes_a_one_line_error);
     GROUP_TEST(status_names_the_bug);
