@@ -122,7 +122,7 @@ static err_t check_writer(struct history_file *file)
 
 err_t history_file_get(struct history_file *file, struct load *load, uint64_t version, int *fd)
 {
-    if (load == NULL) return err_set(ERR_DOWN, "no load has run yet; start one with: load OPS");
+    if (load == NULL) return err_set(ERR_DOWN, "no load has run yet; start one with: load 50/s");
     if (load_is_running(load) && !load_is_finishing(load))
         return err_set(ERR_DOWN, "the load is still running; stop it with: load off");
     if (load_is_running(load)) return ERR_EMPTY;

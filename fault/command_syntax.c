@@ -437,10 +437,14 @@ static void parse_load(struct line_parser *line, uint32_t peers, struct command 
 {
     UNUSED(peers);
     if (line_accept(line, "off")) return;
-    for (bool more = true; more;) {
+    if (line_at_digit(line)) command->load.ops = LOAD_PUT | LOAD_GET;
+    for (bool more = command->load.ops == 0; more;) {
         more = line_split(line, "+");
-        size_t i =
-            line_one_of(line, "'off' or operations joined by +", operation_names, OPERATION_COUNT);
+        size_t i = line_one_of(line,
+                               command->load.ops != 0
+                                   ? "an operation"
+                                   : "a rate like 50/s, 'off' or operations joined by +",
+                               operation_names, OPERATION_COUNT);
         if (i == OPERATION_COUNT) return;
         command->load.ops |= 1u << i;
     }

@@ -280,6 +280,9 @@ static const struct good_row {
       NULL,
       { VERB_APPEND, 1, { { SELECT_BIT(RANDOM), 0 } }, .key = "on", .value = "on" } },
     { "load off", NULL, { .verb = VERB_LOAD } },
+    { "load 50/s",
+      "load put+get 50/s",
+      { .verb = VERB_LOAD, .load = { LOAD_PUT | LOAD_GET, 50, 16, 16, 16 } } },
     { "load get", NULL, { .verb = VERB_LOAD, .load = { LOAD_GET, 0, 16, 16, 16 } } },
     { "load cas+put+put",
       "load put+cas",
@@ -446,17 +449,16 @@ static const struct bad_row {
     { "get \xc3\xbc \xff", 8,
       "expected the end of the line, found '\\xff'; text with spaces needs double quotes" },
     { "load", 5,
-      "expected 'off' or operations joined by + (put, get, del, append, cas), found the end of the "
-      "line" },
+      "expected a rate like 50/s, 'off' or operations joined by + (put, get, del, append, cas), "
+      "found the end of the line" },
     { "load put+got", 10,
-      "expected 'off' or operations joined by + (put, get, del, append, cas), found 'got'; did you "
+      "expected an operation (put, get, del, append, cas), found 'got'; did you "
       "mean 'get'?" },
     { "get k on", 9, ONE_PEER_EXPECTED FOUND_END },
     { "put k v on all", 12, ONE_PEER_EXPECTED ", found 'all'" },
     { "del k on 6", 10, ONE_PEER_EXPECTED ", found '6'" },
     { "append k v on 1 2", 17, "expected the end of the line, found '2'" },
-    { "load put+ 5/s", 11,
-      "expected 'off' or operations joined by + (put, get, del, append, cas), found '5/s'" },
+    { "load put+ 5/s", 11, "expected an operation (put, get, del, append, cas), found '5/s'" },
     { "load put 0/s", 10, "expected operations per second (1 to 1000000), found '0'" },
     { "load put 200", 13, "expected a rate like 200/s, found the end of the line" },
     { "load put 200/m", 14, "expected a rate like 200/s, found 'm'" },

@@ -218,6 +218,33 @@ static void cells_keep_the_worst_latency_and_lag(void **state)
     assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].lag, 8);
 }
 
+static void loss_is_a_warning(void **state)
+{
+    UNUSED(state);
+    char text[320];
+    cluster.election_min_ns = 1500 * NS_PER_MS;
+    cluster.link[1][2].rule.loss_ppm = PPM / 4;
+    send(10, TRACE_RECEIVED, 8);
+    assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
+    assert_string_equal(text,
+                        "25% loss on link 1 > 2 can cause elections; otherwise, timing is safe");
+}
+
+static void cells_mark_faults_and_count_the_lag_of_dead_peers(void **state)
+{
+    UNUSED(state);
+    for (uint32_t id = 1; id <= 2; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
+    add_event(1000, 1, TRACE_BECAME_LEADER, 0, 1, 0, 0);
+    add_event(1500, 0, TRACE_KILLED, 2, 0, 0, 0);
+    add_event(2000, 1, TRACE_PROPOSED, 0, 1, 1, 7);
+    add_event(2000, 1, TRACE_COMMITTED, 0, 1, 7, 0);
+    send(4000, TRACE_SENT, 0);
+    assert_int_equal(numbers.cells[2].mark, TIMELINE_ELECTION);
+    assert_int_equal(numbers.cells[3].mark, TIMELINE_KILL);
+    assert_int_equal(numbers.cells[4].mark, TIMELINE_NO_MARK);
+    assert_int_equal(numbers_last_cell(&numbers)->lag, 7); /* a cell without events */
+}
+
 /* ---- a whole run ---- */
 
 static void take(void *context, const struct trace_event *event)
@@ -287,6 +314,8 @@ int main(void)
         cmocka_unit_test_setup(recommended_timeouts_are_shown, begin),
         cmocka_unit_test_setup(advice_is_stable_while_a_link_is_faulty, begin),
         cmocka_unit_test_setup(cells_keep_the_worst_latency_and_lag, begin),
+        cmocka_unit_test_setup(loss_is_a_warning, begin),
+        cmocka_unit_test_setup(cells_mark_faults_and_count_the_lag_of_dead_peers, begin),
         cmocka_unit_test_setup(numbers_match_the_simulator_counters, begin),
         cmocka_unit_test_setup(random_events_cause_no_crash, begin),
     };

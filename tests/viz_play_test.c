@@ -486,9 +486,18 @@ static void old_rejection_stays_in_the_lanes_with_its_reason(void **state)
     model_event(model, &event, &model->cluster, 0);
     for (event.kind = TRACE_COMMITTED; event.index < 2 * SPACE_TIME_ROWS; event.index++)
         model_event(model, &event, &model->cluster, 0);
-    type_keys(view, model, "\367f");
+    event = (struct trace_event){ 4 * NS_PER_S, TRACE_PROPOSED, 2, 0, 0, 4, 1, 1, 0, 0 };
+    for (int i = 0; i < 4 * SPACE_TIME_ROWS; i++, event.time_ns += 20 * NS_PER_MS) /* a load */
+        model_event(model, &event, &model->cluster, 0);
+    model->commits_per_s = 50;
+    type_keys(view, model, "\367");
     char *frame = frame_text(model, view, 80, 24);
     assert_non_null(strstr(frame, " 1 rejects 3: 3's log is behind"));
+    assert_non_null(strstr(frame, "routine events are hidden above this line"));
+    free(frame);
+    type_keys(view, model, "f");
+    frame = frame_text(model, view, 80, 24);
+    assert_null(strstr(frame, " 1 rejects 3"));
     free(frame);
     free(view);
     free(model);

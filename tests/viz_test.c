@@ -65,9 +65,7 @@ static const struct screen screens[] = {
     { "lanes-80x24", scene_messages_in_flight, 80, 24, false, "\xf7" },
     { "lanes-zoom-120x40-ascii", scene_messages_in_flight, 120, 40, true, "\xf7z" },
     { "lanes-many-80x24", scene_many, 80, 24, false, "\xf7z" },
-    { "lanes-none-160x50", scene_flight, 160, 50, false,
-      "\xf7"
-      "f" },
+    { "lanes-none-160x50", scene_flight, 160, 50, false, "\362f\367" },
     { "busy-80x24", scene_busy, 80, 24, false, "" },
     { "lonely-80x24", scene_stale_leader, 80, 24, false, "" },
     { "large-80x24", scene_steady, 80, 24, false, "2b" },
@@ -189,7 +187,7 @@ static void empty_lanes_are_explained(void **state)
     type_keys(view, model, "\xf7");
     char *all = frame_text(model, view, 80, 24);
     assert_null(strstr(all, "press f"));
-    type_keys(view, model, "f");
+    type_keys(view, model, "\362f\367");
     model->commits_per_s = 100; /* without a load, f keeps the entries of clients */
     char *hidden = frame_text(model, view, 80, 24);
     assert_non_null(strstr(hidden, "only routine events; press f to show them"));

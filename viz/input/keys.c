@@ -36,6 +36,24 @@ static void select_link(struct view *view, const struct model *model, bool back)
     while (view->link_to == view->selected);
 }
 
+static void toggle_detail(struct view *view, const struct model *model)
+{
+    if (view_has_live_lanes(view, model)) {
+        view->shows_all_lanes = view->hide_routine || !view->shows_all_lanes;
+        view->hide_routine = false;
+        view_show_message(view, false,
+                          view->shows_all_lanes
+                              ? "detail on: the lanes show every heartbeat, append and ack"
+                              : "detail off: the lanes show only the newest routine events");
+        return;
+    }
+    view->hide_routine = !view->hide_routine;
+    view_show_message(view, false,
+                      view->hide_routine
+                          ? "detail off: routine events (replication, lost messages) are hidden"
+                          : "detail on: routine events (replication, lost messages) are shown");
+}
+
 static void view_key(struct view *view, const struct model *model, enum view_key key)
 {
     if (time_keys_handle(view, model, key)) return;
@@ -83,13 +101,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     case VIEW_ZOOM: view->zoom = !view->zoom; break;
     case VIEW_BIG_TYPE: view->big_type = !view->big_type; break;
     case VIEW_DIVERGENCE: log_selection_next_divergence(view, model); break;
-    case VIEW_ROUTINE:
-        view->hide_routine = !view->hide_routine;
-        view_show_message(view, false,
-                          view->hide_routine
-                              ? "detail off: routine events (replication, lost messages) are hidden"
-                              : "detail on: routine events (replication, lost messages) are shown");
-        break;
+    case VIEW_ROUTINE: toggle_detail(view, model); break;
     case VIEW_REDRAW: break; /* nothing to do here, because viz/loop.c redraws the screen */
     case VIEW_QUIT: view->quit = true; break;
     default: break;

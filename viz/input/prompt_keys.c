@@ -138,11 +138,11 @@ void prompt_keys_handle(struct view *view, const struct model *model, bool is_fu
                         wint_t key)
 {
     struct prompt *prompt = &view->prompt;
-    char groups[MISSING_MAX];
+    char arguments[MISSING_MAX];
     bool accepts = is_function_key ? key == KEY_ENTER : key == '\r' || key == '\n' || key == '\t';
-    if (accepts && verb_line_suggest(view, model, groups, sizeof(groups))) {
+    if (accepts && verb_line_suggest(view, model, arguments, sizeof(arguments))) {
         char line[MISSING_MAX + 16];
-        snprintf(line, sizeof(line), "%s %s", verb_rows[VERB_PARTITION].word, groups);
+        snprintf(line, sizeof(line), "%.15ls%s", prompt->text, arguments);
         prompt_open(prompt, L':', line);
         if (key == '\t') return;
     }

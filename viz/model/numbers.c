@@ -67,8 +67,10 @@ static void advance_time(struct numbers *numbers, uint64_t time_ns)
             cell_now(numbers)->leaderless_ms += (uint32_t)((end_ns - from_ns) / NS_PER_MS);
         from_ns = MAX_OF(from_ns, end_ns);
         if (numbers->cell >= target) break;
+        /* lag remains in a cell without events; measure_lag measures it in the others */
+        uint32_t lag = numbers->cell + 1 < target ? cell_now(numbers)->lag : 0;
         numbers->cell++;
-        *cell_now(numbers) = (struct number_cell){ 0 };
+        *cell_now(numbers) = (struct number_cell){ .lag = lag };
     }
     numbers->last_ns = time_ns;
 }
@@ -123,6 +125,17 @@ static void start_election(struct numbers *numbers, const struct trace_event *ev
     numbers->election_term = MAX_OF(numbers->election_term, event->term);
 }
 
+/* Mark faults and elections. Omit the elections that an isolated peer keeps starting. */
+static void mark_cell(struct numbers *numbers, uint32_t kind)
+{
+    enum timeline_mark mark =
+        kind == TRACE_BECAME_LEADER ? TIMELINE_ELECTION : timeline_mark_of(kind);
+    if (mark == TIMELINE_WRITE ||
+        (kind == TRACE_BECAME_CANDIDATE && numbers->leader_gaps.has_leader))
+        return;
+    cell_now(numbers)->mark = MAX_OF(cell_now(numbers)->mark, mark);
+}
+
 /* ---- entries ---- */
 
 static void add_proposal(struct numbers *numbers, const struct trace_event *event)
@@ -145,15 +158,19 @@ static void add_commit_latency(struct numbers *numbers, uint64_t ns)
     cell->commit_us = (uint32_t)MAX_OF(cell->commit_us, MIN_OF(ns / 1000, UINT32_MAX));
 }
 
+uint64_t numbers_lag(const struct cluster_state *state, uint64_t committed)
+{
+    uint64_t shortest = committed;
+    for (uint32_t id = 1; id <= state->peers; id++)
+        if (state->peer[id].published) shortest = MIN_OF(shortest, state->peer[id].page.last_index);
+    return committed - shortest;
+}
+
 static void measure_lag(struct numbers *numbers, const struct cluster_state *state)
 {
     struct number_cell *cell = cell_now(numbers);
-    for (uint32_t id = 1; id <= state->peers; id++) {
-        const struct model_peer *peer = &state->peer[id];
-        uint64_t lag = numbers->committed - MIN_OF(peer->page.last_index, numbers->committed);
-        if (peer->published && peer->process.alive && lag > cell->lag)
-            cell->lag = (uint32_t)MIN_OF(lag, UINT32_MAX);
-    }
+    uint64_t lag = numbers_lag(state, numbers->committed);
+    cell->lag = (uint32_t)MIN_OF(MAX_OF(lag, cell->lag), UINT32_MAX);
 }
 
 /* Measure the latency of entries that their leader has committed. Forget entries from earlier
@@ -234,7 +251,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     bool first = !numbers->begun;
     uint64_t cell = numbers->cell;
     advance_time(numbers, event->time_ns);
-    if (numbers->cell != cell || event->kind == TRACE_COMMITTED) measure_lag(numbers, after);
+    if (numbers->cell != cell) measure_lag(numbers, after);
     if (first || concerns_leader(event)) update_leader(numbers, after);
     if (message_event_decode(event, &message)) {
         count_message(numbers, &message, after);
@@ -243,6 +260,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         count_message(numbers, &message, after);
         return;
     }
+    mark_cell(numbers, event->kind);
     switch (event->kind) {
     case TRACE_BECAME_LEADER: count_election(numbers, event); break;
     case TRACE_BECAME_CANDIDATE: start_election(numbers, event); break;
@@ -253,7 +271,10 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
                    sizeof(numbers->delivery_buckets[0][0]));
         break;
     case TRACE_PROPOSED: add_proposal(numbers, event); break;
-    case TRACE_COMMITTED: commit(numbers, event); break;
+    case TRACE_COMMITTED:
+        commit(numbers, event);
+        measure_lag(numbers, after);
+        break;
     case TRACE_STORED:
         if (event->extra > 0) add_sample(&numbers->disk, (uint64_t)event->extra * 1000);
         break;
@@ -263,10 +284,14 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
 
 /* ---- results ---- */
 
+const struct number_cell *numbers_last_cell(const struct numbers *numbers)
+{
+    return &numbers->cells[(numbers->cell + NUMBER_CELLS - 1) % NUMBER_CELLS];
+}
+
 uint64_t numbers_commits_per_s(const struct numbers *numbers)
 {
-    uint64_t last = (numbers->cell + NUMBER_CELLS - 1) % NUMBER_CELLS;
-    return (uint64_t)numbers->cells[last].commits * NUMBER_CELLS_PER_S;
+    return (uint64_t)numbers_last_cell(numbers)->commits * NUMBER_CELLS_PER_S;
 }
 
 struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32_t from,
@@ -328,12 +353,16 @@ static bool describe_timing(struct out *out, const struct numbers *numbers,
     }
     double both_delays_ms = delay_ms + (double)delay_of(cluster, slowest->to, slowest->from) / 1e6;
     bool is_safe = MAX_OF(round_trip_ms, both_delays_ms) * SAFE_FACTOR <= timeout_ms;
+    if (is_safe && out->length > 0) { /* keep the warning about loss short */
+        out_add(out, "otherwise, timing is safe");
+        return true;
+    }
     out_add(out, "%s", is_safe ? "timing is safe: " : "");
     if (both_delays_ms > (is_safe ? 0 : round_trip_ms)) {
         out_add(out, "delays reach %g ms", delay_ms);
         out_links(out, slowest);
     } else out_add(out, "messages take %.1f ms (p99)%s", one_way_ms, is_safe ? "" : " one way");
-    if (is_safe) out_add(out, ", election timeouts are at least %.0f ms", timeout_ms);
+    if (is_safe) out_add(out, ", timeouts are at least %.0f ms", timeout_ms);
     else
         out_add(out,
                 ": raise election timeouts from %.0f to %.0f ms, or healthy leaders may be deposed",
@@ -353,11 +382,10 @@ bool numbers_advice(const struct numbers *numbers, const struct cluster_state *c
             add_link(&slowest, delay_of(cluster, from, to), from, to);
             add_link(&lossiest, rule->loss_ppm, from, to);
         }
-    bool is_safe = describe_timing(&out, numbers, cluster, &slowest);
     if (lossiest.value > 0) {
-        out_add(&out, "; %g%% loss", (double)lossiest.value * 100 / PPM);
+        out_add(&out, "%g%% loss", (double)lossiest.value * 100 / PPM);
         out_links(&out, &lossiest);
-        out_add(&out, is_safe ? " can still cause elections" : " adds to the risk");
+        out_add(&out, " can cause elections; ");
     }
-    return is_safe;
+    return describe_timing(&out, numbers, cluster, &slowest) && lossiest.value == 0;
 }

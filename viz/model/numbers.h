@@ -1,7 +1,7 @@
 /* viz/model/numbers.h - statistics of a live or recorded cluster, computed from its trace events.
  * Owns   the newest samples of each latency, and a time series of commits, commit latency,
  *        follower lag, messages and time without a leader.
- * Leaves drawing to viz/paint/numbers_pane.c.
+ * Leaves drawing to viz/paint/numbers_pane.c and viz/paint/graphs.c.
  * Always (NM1) memory is bounded
  *        (NM2) events with any content are accepted in any order. */
 #ifndef VIZ_MODEL_NUMBERS_H
@@ -9,6 +9,7 @@
 
 #include "base/message_event.h"
 #include "fault/plan/leader_gaps.h"
+#include "viz/model/timeline.h"
 
 enum { NUMBER_SAMPLES = 512, NUMBER_CELLS = 128, NUMBER_PROPOSALS = 256, NUMBER_BUCKETS = 16 };
 #define NUMBER_CELLS_PER_S 2
@@ -21,8 +22,9 @@ struct latencies { /* the most recent samples of one kind of latency */
 struct number_cell {
     uint32_t commits, sent, lost;
     uint32_t leaderless_ms;
-    uint32_t commit_us; /* the longest commit latency */
-    uint32_t lag;       /* the most committed entries that a live peer lacked */
+    uint32_t commit_us;      /* the longest commit latency */
+    uint32_t lag;            /* the most committed entries that a peer lacked */
+    enum timeline_mark mark; /* the most important fault or election */
 };
 enum { RECENT_S = 2, RECENT_CELLS = RECENT_S * NUMBER_CELLS_PER_S };
 struct link_traffic {
@@ -68,6 +70,10 @@ struct cluster_state;
 void numbers_event(struct numbers *numbers, const struct trace_event *event,
                    const struct cluster_state *after);
 void numbers_clear(struct numbers *numbers);
+/* Return the newest cell that is complete. */
+const struct number_cell *numbers_last_cell(const struct numbers *numbers);
+/* Return the most entries up to `committed` that one peer lacks, whether it is dead or alive. */
+uint64_t numbers_lag(const struct cluster_state *state, uint64_t committed);
 /* Return the commits per second of cluster time, in the last complete cell. */
 uint64_t numbers_commits_per_s(const struct numbers *numbers);
 /* Return the traffic of a link in about the last RECENT_S seconds before `now_ns`. */
@@ -76,8 +82,8 @@ struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32
 /* Return a percentile of the samples, or 0 if there are none. */
 uint32_t latencies_percentile(const struct latencies *times, uint32_t percent);
 /* Compare latencies and the delays of links with election timeouts, and write the result to `text`.
- * It names the slowest link and the link that drops the most messages. If the timing is not safe,
- * return false, explain the problem and suggest a timeout. */
+ * It names the slowest link and the link that drops the most messages. Return false if the text is
+ * a warning, because the timing is not safe or links drop messages. */
 bool numbers_advice(const struct numbers *numbers, const struct cluster_state *cluster, char *text,
                     size_t size);
 

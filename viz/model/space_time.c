@@ -54,6 +54,21 @@ static bool received_before(struct space_time *diagram, const struct message_eve
     return before;
 }
 
+/* Keep a row that is about to be overwritten. Of a steady load, keep only the first rows, because
+ * the others would soon replace all rare events. */
+static void keep_row(struct space_time *diagram, const struct space_time_row *row)
+{
+    enum { BURST_MAX = 16, BURST_GAP_MS = 500 };
+    if (space_time_is_replication(row)) return;
+    if (space_time_is_routine(row)) {
+        bool is_quick = row->first_ns - diagram->client_ns < BURST_GAP_MS * NS_PER_MS;
+        diagram->burst = is_quick ? diagram->burst + 1 : 0;
+        diagram->client_ns = row->first_ns;
+        if (diagram->burst >= BURST_MAX) return;
+    }
+    diagram->kept[diagram->kept_rows++ % SPACE_TIME_KEPT] = *row;
+}
+
 bool space_time_event(struct space_time *diagram, const struct cluster_state *state,
                       const struct trace_event *event, uint64_t position)
 {
@@ -67,8 +82,7 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     bool new = diagram->rows == 0 || !same_row(row, event);
     if (new) {
         row = &diagram->row[diagram->rows++ % SPACE_TIME_ROWS];
-        if (diagram->rows > SPACE_TIME_ROWS && !space_time_is_replication(row))
-            diagram->kept[diagram->kept_rows++ % SPACE_TIME_KEPT] = *row;
+        if (diagram->rows > SPACE_TIME_ROWS) keep_row(diagram, row);
         *row = (struct space_time_row){ .first_ns = event->time_ns };
     }
     row->event = *event;

@@ -24,8 +24,10 @@ struct space_time_row {
 struct space_time {
     uint64_t rows; /* number of rows so far; the newest one is row[(rows - 1) % SPACE_TIME_ROWS] */
     struct space_time_row row[SPACE_TIME_ROWS];
-    /* Rows that are too old for `row` move here, unless they only show replication. */
+    /* Rows that are too old for `row` move here, unless they only show replication or a load. */
     uint64_t kept_rows;
+    /* the time of the last client row that left `row`, and how many came in quick succession */
+    uint64_t client_ns, burst;
     struct space_time_row kept[SPACE_TIME_KEPT];
     struct received_message {
         uint64_t sequence, sent_ns;

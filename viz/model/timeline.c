@@ -22,7 +22,7 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
     while (timeline->count < wanted) timeline->cells[timeline->count++ % TIMELINE_CELLS] = *now;
 }
 
-static enum timeline_mark mark_of(uint32_t kind)
+enum timeline_mark timeline_mark_of(uint32_t kind)
 {
     switch (kind) {
     case TRACE_UNSAFE: return TIMELINE_UNSAFE;
@@ -41,7 +41,7 @@ static enum timeline_mark mark_of(uint32_t kind)
 
 void timeline_event(struct timeline *timeline, uint32_t kind)
 {
-    enum timeline_mark mark = mark_of(kind);
+    enum timeline_mark mark = timeline_mark_of(kind);
     if (timeline->count == 0) return;
     struct timeline_cell *cell = &timeline->cells[(timeline->count - 1) % TIMELINE_CELLS];
     cell->mark = MAX_OF(cell->mark, mark); /* keep the most important mark (TL2) */

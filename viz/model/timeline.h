@@ -43,6 +43,7 @@ struct timeline {
 /* Advance to real time `now_ns`. Call it once per frame. New cells are copies of `now`. */
 void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
                    const struct timeline_cell *now);
+enum timeline_mark timeline_mark_of(uint32_t kind);
 /* Mark the newest cell if this kind of event has a mark. */
 void timeline_event(struct timeline *timeline, uint32_t kind);
 

@@ -13,7 +13,7 @@ struct header_field {
     enum ink ink;
     char text[SUMMARY_BYTES];
 };
-enum { FIELDS_MAX = SUMMARY_SENTENCES + 7, FIELD_GAP = 3, RANK_MAX = 12 };
+enum { FIELDS_MAX = SUMMARY_SENTENCES + 8, FIELD_GAP = 3, RANK_MAX = 12 };
 struct header {
     /* number of fields; the first `sentences` fields are on the left, and all others on the
      * right */
@@ -63,6 +63,16 @@ static void add_speed(struct header *header, const struct model *model, const st
     else if (model->cluster.clock.rate_ppm == 0) add(header, 2, INK_BAR_WARN, "clock stopped");
     else if (model->cluster.clock.rate_ppm != PPM)
         add(header, 3, INK_BAR, "clock %gx", (double)model->cluster.clock.rate_ppm / PPM);
+}
+
+static void add_load(struct header *header, const struct model *model)
+{
+    char text[32];
+    bool is_on = model->cluster.page.load_on != 0;
+    if (is_on) add(header, 3, INK_BAR, "load on");
+    if (is_on || model->commits_per_s >= 2)
+        add(header, 11, INK_BAR_QUIET, "%s commits/s",
+            text_count((uint64_t)(model->commits_per_s + 0.5), text));
 }
 
 static void add_safety(struct header *header, const struct model *model)
@@ -119,9 +129,7 @@ void paint_header(const struct area *area, const struct model *model, const stru
     if (strcmp(model->cluster.name, "main") != 0 && !in_lesson)
         add(&header, 12, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
     if (model->cluster.bug[0] != '\0') add(&header, 2, INK_BAR_WARN, "bug %s", model->cluster.bug);
-    if (model->commits_per_s >= 2 && !in_lesson)
-        add(&header, 11, INK_BAR_QUIET, "%s commits/s",
-            text_count((uint64_t)(model->commits_per_s + 0.5), text));
+    if (!in_lesson) add_load(&header, model);
     add_speed(&header, model, view);
     add_safety(&header, model);
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */

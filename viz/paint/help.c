@@ -108,6 +108,10 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     put_text(&area, y + roomy, KEY, INK_KEY, "down");
     explain(&area, y + roomy, KEY + 6,
             "All keys and symbols. b shows big type for projectors. Esc closes this.");
+    if (view->replay || !roomy) return;
+    put_text(&area, y + 2, KEY, INK_KEY, "F8");
+    explain(&area, y + 2, KEY + 6,
+            "Graphs. Start clients with :load 50/s, and stop them with :load off.");
 }
 
 /* ---- the other pages are generated from the tables ---- */

@@ -66,10 +66,17 @@ static bool hides_routine(const struct view *view)
     return view->hide_routine || view->pane != PANE_LANES;
 }
 
+/* Return true if only the newest rows may be routine, so that rare events stay visible. */
+static bool limits_routine(const struct model *model, const struct view *view)
+{
+    return view_has_live_lanes(view, model) && !view->shows_all_lanes && !view->hide_routine &&
+           view->filter[0] == L'\0' && model->proof.count == 0;
+}
+
 /* Return true if the filter or the f key hides a row. The f key never hides the proof of a
  * violation, and it hides client operations only if there are many, or if there is a proof. */
 static bool is_hidden(const struct space_time_row *row, const struct model *model,
-                      const struct view *view)
+                      const struct view *view, bool is_old)
 {
     char text[256];
     if (view->filter[0] != L'\0') {
@@ -78,7 +85,7 @@ static bool is_hidden(const struct space_time_row *row, const struct model *mode
     }
     if (proof_contains(&model->proof, &row->event, row->peers)) return false;
     bool hides_clients = model->commits_per_s >= LOAD_PER_S || model->proof.count > 0;
-    return hides_routine(view) &&
+    return (hides_routine(view) || is_old) &&
            (space_time_is_replication(row) || (hides_clients && space_time_is_routine(row)));
 }
 
@@ -213,6 +220,7 @@ struct shown_rows {
     const struct space_time_row *row[SHOWN_MAX];
     int times[SHOWN_MAX]; /* how often each row occurred */
     int count;
+    int fresh;  /* if older rows omit routine events, the number of newest rows that don't; or 0 */
     int recent; /* number of consecutive rows; the others are older proof */
 };
 
@@ -288,14 +296,19 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
 {
     const struct space_time *diagram = &model->space_time;
     const struct space_time_row *row;
-    bool is_filtered = hides_routine(view) || view->filter[0] != L'\0';
+    bool is_limited = limits_routine(model, view) && diagram->rows > (uint64_t)rows;
+    bool is_filtered = is_limited || hides_routine(view) || view->filter[0] != L'\0';
     uint64_t ages = SPACE_TIME_ROWS + (is_filtered ? SPACE_TIME_KEPT : 0);
     uint32_t skip = view->pane == PANE_LANES ? view->scroll_offset : 0;
     int older = 0;
     shown->count = 0;
+    shown->fresh = is_limited && skip == 0 ? rows / 4 : 0;
+    rows -= shown->fresh > 0; /* for the line between the two parts */
     for (uint64_t age = 0; age < ages; age++) {
         if ((row = space_time_row_at(diagram, age)) == NULL) break;
-        if (is_hidden(row, model, view) || (skip > 0 && skip-- > 0)) continue;
+        if (is_hidden(row, model, view, is_limited && shown->count >= shown->fresh) ||
+            (skip > 0 && skip-- > 0))
+            continue;
         if (!proof_contains(&model->proof, &row->event, row->peers) && fold_loss(shown, row))
             continue;
         if (shown->count >= rows) break;
@@ -318,7 +331,7 @@ static void fit_rows(struct shown_rows *shown, const struct area *area, const st
     char text[SENTENCE_MAX];
     for (int rows = area->rows - 1, excess;; rows = MAX_OF(rows - MAX_OF(excess / 3, 1), 1)) {
         choose_rows(shown, model, view, rows);
-        excess = (shown->count > shown->recent) - (area->rows - 1);
+        excess = (shown->count > shown->recent || shown->fresh > 0) - (area->rows - 1);
         for (int i = 0; i < shown->count; i++)
             excess += is_shown_in_full(shown->row[i], view)
                           ? row_text(shown->row[i], shown->times[i], model, view, text_room, text)
@@ -344,9 +357,11 @@ void paint_space_time(const struct area *area, const struct model *model, const 
         if (is_first || row->first_ns / NS_PER_MS != shown.row[i + 1]->first_ns / NS_PER_MS)
             put_text(area, y, 1, INK_QUIET, "%s", text_time(row->first_ns, time));
         y += paint_row(area, y, model, view, row, shown.times[i], &lanes);
-        if (i != shown.recent) continue;
+        if (i != shown.recent && (i != shown.fresh || i == 0)) continue;
         put_fill(area, y, 1, area->columns - 2, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
-        put_text(area, y++, TIME_WIDTH, INK_QUIET, " only the proof is shown above this line ");
+        put_text(area, y++, TIME_WIDTH, INK_QUIET,
+                 i == shown.recent ? " only the proof is shown above this line "
+                                   : " routine events are hidden above this line; f shows all ");
     }
     if (shown.count == 0)
         put_text(area, 1, 1, INK_QUIET, "%s",

@@ -27,6 +27,7 @@ static void write_example(struct out *out, enum verb verb, const struct cluster_
                           uint32_t selected)
 {
     if (verb == VERB_PUT) describe_target(out, cluster, selected);
+    if (verb == VERB_LOAD) out_add(out, "such as: 50/s, or put+cas 200/s keys 4");
     if (verb != VERB_PARTITION) return;
     out_add(out, "such as: ");
     partition_example(out, cluster->peers);
@@ -47,12 +48,18 @@ static void paint_prompt_hint(const struct layout *layout, const struct model *m
                  "show events that contain this text; Enter keeps the filter, Esc clears it");
     } else if (verb_line_suggest(view, model, words, sizeof(words))) {
         put_text(&row, 0, 1, INK_BAR,
-                 "Enter splits the network like this; or type your own groups");
+                 verb != &verb_rows[VERB_LOAD]
+                     ? "Enter splits the network like this; or type your own groups"
+                 : model->cluster.page.load_on
+                     ? "Enter stops the load; or type a new one, such as: put+cas 200/s keys 4"
+                     : "Enter starts puts and gets; or type a load, such as: put+cas 200/s keys 4");
     } else if (verb != NULL) {
         int x = put_text(&row, 0, 1, INK_BAR_STRONG, "%s ", verb->word);
         struct out example = { words, sizeof(words), 0 };
         write_example(&example, (enum verb)(verb - verb_rows), &model->cluster, view->selected);
-        x = put_text(&row, 0, x, INK_BAR, "%s  ", verb->arguments);
+        if (verb == &verb_rows[VERB_LOAD] && row.columns < 100)
+            x = put_text(&row, 0, x, INK_BAR, "[OPS] [RATE/s] ... | off  ");
+        else x = put_text(&row, 0, x, INK_BAR, "%s  ", verb->arguments);
         if (words[0] != '\0') {
             put_text(&row, 0, x, INK_BAR, "%s", words);
             return;

@@ -23,6 +23,11 @@ static const struct {
     [TIMELINE_UNSAFE] = { INK_BAR_BAD, GLYPH_TIMELINE_UNSAFE, "unsafe" },
 };
 
+void put_timeline_mark(const struct area *area, int y, int x, enum timeline_mark mark)
+{
+    put_glyph(area, y, x, marks[mark].ink, marks[mark].glyph);
+}
+
 /* The timeline's cells, merged into one cell per screen column. */
 struct columns {
     struct area area;

@@ -62,7 +62,8 @@
     X(PAGE_UP, "", "pgup", NULL, NULL, "move up one page in the pane")                             \
     X(PAGE_DOWN, "", "pgdn", NULL, NULL, "move down one page in the pane")                         \
     X(ROUTINE, "f", "f", "detail", NULL,                                                           \
-      "events: hide or show appends, commits and lost messages; left and right skip hidden ones")  \
+      "events, lanes: hide or show replication and lost messages; left and right skip hidden "     \
+      "ones")                                                                                      \
     X(FILTER, "/", "/", "filter", NULL,                                                            \
       "events, lanes: show only rows that match a filter; Esc clears it")                          \
     X(DIVERGENCE, "d", "d", "difference", NULL,                                                    \

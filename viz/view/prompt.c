@@ -168,7 +168,12 @@ static void find_words(const struct prompt *prompt, struct words *words, const w
         add_completion(words, *typed, verb_rows[v].word, strlen(verb_rows[v].word));
     const struct verb_row *verb = space == NULL ? NULL : prompt_verb(prompt);
     if (verb == NULL) return;
-    add_argument_completions(words, *typed, verb->arguments);
+    const wchar_t *plus = verb == &verb_rows[VERB_LOAD] ? wcsrchr(*typed, L'+') : NULL;
+    if (plus != NULL) *typed = plus + 1;
+    else add_argument_completions(words, *typed, verb->arguments);
+    bool is_first = space == prompt->text + strlen(verb->word);
+    for (size_t i = 0; verb == &verb_rows[VERB_LOAD] && is_first && i < OPERATION_COUNT; i++)
+        add_completion(words, *typed, operation_names[i], strlen(operation_names[i]));
     if (strstr(verb->arguments, "PEERS") != NULL || strstr(verb->arguments, "LINKS") != NULL)
         add_peer_completions(words, *typed);
 }

@@ -42,8 +42,13 @@ bool verb_line_suggest(const struct view *view, const struct model *model, char 
 {
     uint32_t peers = model->cluster.peers;
     peer_set minority = peer_bit(view->selected);
-    if (peers < 2 || view->prompt.sign != L':' || wcscmp(view->prompt.text, L"partition ") != 0)
-        return false;
+    const wchar_t *typed = view->prompt.sign == L':' ? view->prompt.text : L"";
+    if (wcscmp(typed, L"load") == 0 || wcscmp(typed, L"load ") == 0) {
+        snprintf(text, size, "%s%s", typed[4] == L' ' ? "" : " ",
+                 model->cluster.page.load_on ? "off" : "50/s");
+        return true;
+    }
+    if (peers < 2 || wcscmp(typed, L"partition ") != 0) return false;
     for (uint32_t i = 1; i < (peers - 1) / 2; i++)
         minority |= peer_bit((view->selected - 1 + i) % peers + 1);
     struct out out = { text, size, 0 };

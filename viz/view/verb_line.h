@@ -10,8 +10,9 @@
  * prompt. */
 bool verb_line(const struct view *view, const struct model *model, enum verb verb, char *text,
                size_t size);
-/* If the prompt waits for the groups of a partition, write those that Enter accepts and return
- * true. The selected peer and the peers after it form the largest possible minority. */
+/* If the prompt waits for the arguments of `load` or `partition`, write those that Enter accepts
+ * and return true. The load starts or stops. In the partition, the selected peer and the peers
+ * after it form the largest possible minority. */
 bool verb_line_suggest(const struct view *view, const struct model *model, char *text, size_t size);
 
 #endif

@@ -101,3 +101,9 @@ bool view_refuse_command(struct view *view)
                                        : "commands need the live cluster: press End or type :live");
     return view->past;
 }
+
+bool view_has_live_lanes(const struct view *view, const struct model *model)
+{
+    return view->pane == PANE_LANES && !view->past && view->strip.count == 0 &&
+           model->cluster.page.holding == 0;
+}

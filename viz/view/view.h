@@ -75,6 +75,7 @@ struct view {
     uint32_t pending_row;   /* number of the selected row in the pending pane */
     wchar_t filter[64];     /* show only events that contain this text; "": show all events */
     bool hide_routine;      /* hide the events of normal replication, and lost messages */
+    bool shows_all_lanes;   /* routine rows may fill the lanes of a live cluster */
     bool past;              /* show the recording instead of the live cluster */
     uint64_t at;            /* number of the current event in the recording; see also `playback` */
     bool replay;            /* there is no live cluster, only a recording */
@@ -131,5 +132,9 @@ bool view_refuse_command(struct view *view);
  * if the result would exceed `max`, or if the previous digit was typed too long ago. */
 uint32_t view_type_digit(struct view *view, const struct model *model, uint32_t digit,
                          uint32_t max);
+
+/* Return true if the lanes pane shows a cluster that runs by itself. Routine rows would then push
+ * all others off the screen within seconds. */
+bool view_has_live_lanes(const struct view *view, const struct model *model);
 
 #endif
