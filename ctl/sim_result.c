@@ -47,21 +47,10 @@ int sim_result_exit_code(const struct sim_result *result)
 
 /* ---- printing ---- */
 
-/* Print the counters of all faults that happened in one line, so that they don't bury a failure. */
-static void print_faults(const struct sim_result *result, struct tap *tap)
-{
-    char text[1200] = "";
-    struct out out = { text, sizeof(text), 0 };
-    for (uint32_t i = COUNT_LOST; i < COUNT_PRINTED; i++)
-        if (result->counts[i] > 0 && i != COUNT_VIRTUAL_MS && i != COUNT_TURNS)
-            out_add(&out, "%s%s %llu", out.length > 0 ? ", " : "", count_label(i),
-                    U(result->counts[i]));
-    if (out.length > 0 && !tap_is_terminal(tap)) tap_yaml_text(tap, "faults", text);
-}
-
 void sim_result_print(const struct sim_result *result, bool is_brief, struct tap *tap)
 {
     char text[1200];
+    is_brief = is_brief && tap_is_terminal(tap); /* programs rely on the complete output */
     tap_yaml_begin(tap);
     for (size_t i = 0; i < MIN_OF(result->failure_count, is_brief ? 1u : SHOWN_MAX); i++) {
         const struct sim_failure *failure = &result->failures[i];
@@ -81,9 +70,9 @@ void sim_result_print(const struct sim_result *result, bool is_brief, struct tap
     snprintf(text, sizeof(text), "%.1f s, %.*f seeds/s, %.0f times real time", result->seconds,
              per_s < 10, per_s, virtual_s / result->seconds);
     if (result->seconds > 0) tap_yaml_text(tap, "speed", text);
-    if (result->failure_count > 0) print_faults(result, tap);
-    else if (tap_is_terminal(tap)) run_summary_main_counts(result->counts, tap);
-    else
+    if (tap_is_terminal(tap) && result->failure_count == 0)
+        run_summary_main_counts(result->counts, tap);
+    else if (!tap_is_terminal(tap))
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             if (run_summary_shows(i, result->counts[i]))
                 tap_yaml_number(tap, count_label(i), result->counts[i]);

@@ -30,8 +30,8 @@ void sim_result_add_failure(struct sim_result *result, const struct sim_failure 
 uint64_t sim_result_total(const struct sim_result *result);
 /* Return the exit code of the worst failure. */
 int sim_result_exit_code(const struct sim_result *result);
-/* Print the counts and the failures as YAML after a test point. If `is_brief`, name only the
- * first failure and omit its details, which the caller prints afterwards. */
+/* Print the counts and the failures as YAML after a test point. If `is_brief`, a terminal gets
+ * only the first failure, without the details that the caller prints afterwards. */
 void sim_result_print(const struct sim_result *result, bool is_brief, struct tap *tap);
 
 /* Write the result as a JSON object. Return ERR_SYSTEM if the file cannot be written. */

@@ -78,15 +78,14 @@ static void files_go_next_to_the_recording(void **state)
     assert_contains(RUN("play", sandbox_path("f-harm.rec"), "--dump").out, " UNSAFE: ");
 }
 
-static void failed_seed_reports_one_failure(void **state)
+static void failed_seed_keeps_its_counters_and_makes_one_recording(void **state)
 {
     UNUSED(state);
     const char *out =
         RUN("sim", "--bug", "vote-forgotten", "--seeds", "1..9", "--record", sandbox_path("f.rec"))
             .out;
     assert_contains(out, sandbox_path("f-smallest.plan"));
-    assert_null(strstr(strstr(out, "votes for") + 1, "votes for"));
-    assert_null(strstr(out, "\n  rpcs: "));
+    assert_contains(out, "\n  kills: "); /* programs read these keys */
     assert_null(strstr(out, "ringside-recording"));
 }
 
@@ -261,7 +260,7 @@ int main(void)
     GROUP_TEST(printed_plans_reproduce_their_bugs);
     GROUP_TEST(plans_show_the_harm_of_their_bugs);
     GROUP_TEST(files_go_next_to_the_recording);
-    GROUP_TEST(failed_seed_reports_one_failure);
+    GROUP_TEST(failed_seed_keeps_its_counters_and_makes_one_recording);
     GROUP_TEST(recording_of_a_bug_ends_at_its_harm);
     GROUP_TEST(json_contains_every_bug);
     GROUP_TEST(bad_input_causes_a_one_line_error);
