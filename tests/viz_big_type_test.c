@@ -319,7 +319,7 @@ static void live_logs_show_commands_and_a_stale_leader(void **state)
     char *frame = frame_text(model, view, 80, 24);
     assert_non_null(strstr(frame, "[4]  red"));
     assert_non_null(strstr(frame, "\n stale leader"));
-    assert_non_null(strstr(frame, "[ ] possibly uncommitted"));
+    assert_non_null(strstr(frame, "[ ] maybe uncommitted"));
     assert_null(strstr(frame, "^"));
     free(frame);
     free(model->texts);

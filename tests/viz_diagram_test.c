@@ -176,16 +176,18 @@ static void faults_on_all_links_of_a_peer_become_one_label(void **state)
     free(model);
 }
 
-/* The sizes of the diagram on screens of 80x24, 120x40 and 160x50. */
+/* The sizes of the diagram on screens of 80x24, 120x40 and 160x50, and next to the sidebar. */
 static const struct area usual_areas[] = { { .rows = 9, .columns = 80 },
                                            { .rows = 21, .columns = 58 },
-                                           { .rows = 21, .columns = 76 } };
+                                           { .rows = 21, .columns = 76 },
+                                           { .rows = 14, .columns = 54 } };
 
 static void wires_of_five_peers_never_cross_or_touch(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(1, 5);
-    for (size_t i = 0; i < 5 * COUNT(usual_areas); i++) {
+    /* next to the sidebar, two wires of a lower peer have to cross */
+    for (size_t i = 0; i < 5 * (COUNT(usual_areas) - 1); i++) {
         const struct area *area = &usual_areas[i / 5];
         struct placement placement;
         assert_true(
@@ -297,6 +299,21 @@ static void box_names_the_end_of_a_log_that_is_behind(void **state)
     free(model);
 }
 
+static void small_screen_lists_roles_and_logs_next_to_the_diagram(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    model->cluster.peer[4].process.alive = 0;
+    assert_shows(model, "│  4 dead ", true);
+    assert_shows(model, "│     1  1 ", true);
+    assert_shows(model, "1-5 select  g leader", true);
+    assert_shows(model, "voted for", false);
+    free(model);
+    model = scene_led_by(2, 7);
+    assert_shows(model, "voted for", true); /* the sidebar has no room for seven peers */
+    free(model);
+}
+
 static void send_vote_request(struct model *model)
 {
     struct trace_event event;
@@ -362,6 +379,7 @@ int main(void)
         cmocka_unit_test(wires_of_five_peers_never_cross_or_touch),
         cmocka_unit_test(partition_of_neighbors_moves_no_peer),
         cmocka_unit_test(box_names_the_end_of_a_log_that_is_behind),
+        cmocka_unit_test(small_screen_lists_roles_and_logs_next_to_the_diagram),
         cmocka_unit_test(marks_avoid_the_bends_of_a_wire),
         cmocka_unit_test(wall_says_whether_a_majority_is_running),
         cmocka_unit_test(replay_shows_the_candidate_that_it_explains),

@@ -276,9 +276,9 @@ static void small_grid_ends_at_the_commit_index_under_load(void **state)
     model->commits_per_s = 200;
     model->cluster.peer[1].page.commit_index = 880;
     model->cluster.peer[3].page.commit_index = 100; /* this peer doesn't keep up */
-    assert_small_screen_has(model, " 880\n");
+    assert_small_screen_has(model, " 880 |\n");
     model->cluster.clock.rate_ppm = 0;
-    assert_small_screen_has(model, " 900\n");
+    assert_small_screen_has(model, " 899 900 ");
     free(model);
 }
 

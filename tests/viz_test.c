@@ -356,6 +356,7 @@ static void long_timers_are_in_minutes(void **state)
     struct view *view = new_view(model, true);
     model->cluster.peer[2].page.timer_deadline_ns = model->cluster.time_ns + 10 * NS_PER_S - 1;
     model->cluster.peer[3].page.timer_deadline_ns = model->cluster.time_ns + 6699 * NS_PER_S;
+    view_show_pane(view, PANE_EVENTS); /* this pane has the table of peers */
     char *text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, " in 10.0 s\n"));
     assert_non_null(strstr(text, " in 112min\n"));

@@ -1,6 +1,8 @@
 /* viz/paint/diagram.c - finds room on the cluster diagram for marks and labels. */
 #include "viz/paint/diagram.h"
 
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
 static bool *cells_at(const struct diagram *diagram, struct point p)
@@ -107,6 +109,23 @@ void diagram_paint_label(const struct diagram *diagram, struct point at, enum in
     int end = put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, ink), " %s ", text);
     if (is_cut) put_glyph(diagram->area, p.y, end - 1, ink, GLYPH_MORE_RIGHT);
     put_hit(diagram->area, p.y, p.x, 1, end - p.x, (struct hit){ HIT_LINK, from, to });
+}
+
+void diagram_find_room(const struct diagram *diagram, const char *text, struct point *at)
+{
+    struct point wanted = *at, place;
+    int best = INT_MAX, width = (int)strlen(text) + 2;
+    if (find_place(diagram, wanted, width, true, &place)) return;
+    for (int y = 0; y < diagram->area->rows; y++)
+        for (int x = -1; x + width < diagram->area->columns; x++) {
+            int distance = 2 * abs(y - wanted.y) + abs(x + width / 2 - wanted.x);
+            place = (struct point){ y, x + 1 };
+            if (distance >= best || !is_free(diagram, place, width) ||
+                covers_wire(diagram, place, width))
+                continue;
+            best = distance;
+            *at = (struct point){ y, x };
+        }
 }
 
 int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, double progress)

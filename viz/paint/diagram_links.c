@@ -300,8 +300,9 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
         if (faults[0] == '\0') snprintf(faults, sizeof(faults), "faultless");
         if (is_both) snprintf(text, sizeof(text), "%s", faults);
         else snprintf(text, sizeof(text), "%u>%u %s", from, to, faults);
-        diagram_paint_label(diagram, diagram_clear_cell(diagram, wire, step, text), ink, text, from,
-                            to);
+        p = diagram_clear_cell(diagram, wire, step, text);
+        if (!is_both) diagram_find_room(diagram, text, &p); /* the label names its link */
+        diagram_paint_label(diagram, p, ink, text, from, to);
     }
 }
 

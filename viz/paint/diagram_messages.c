@@ -144,8 +144,10 @@ static void paint_message_label(const struct diagram *diagram, const struct draw
     char text[LABEL_MAX];
     transit_text(transit, several, text);
     if (is_crowded) text[strcspn(text, " ")] = '\0';
-    diagram_paint_label(diagram, wire_cell(&message->wire, step), message_ink(diagram, message),
-                        text, transit->sent.from, transit->sent.to);
+    struct point at = moves ? diagram_clear_cell(diagram, &message->wire, step, text)
+                            : wire_cell(&message->wire, step);
+    diagram_paint_label(diagram, at, message_ink(diagram, message), text, transit->sent.from,
+                        transit->sent.to);
 }
 
 /* Rank messages by importance: votes and entries first, then heartbeats, then

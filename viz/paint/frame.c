@@ -15,6 +15,7 @@ enum {
     DIAGRAM_COLUMNS = 59,
     LANES_ROWS = 18,         /* the lanes join the other panes only if they get this many rows */
     DIAGRAM_ROOMY_ROWS = 23, /* the diagram does not need more rows than this */
+    SIDEBAR_ROWS = 10,       /* the rows that a screen with a sidebar needs, apart from the peers */
     SLIDE_ROWS = 24,         /* a lesson needs this many rows for both the table and the diagram */
 };
 
@@ -174,6 +175,33 @@ static bool is_slide(const struct area *above, const struct model *model, const 
            above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
 }
 
+/* Return true if a live cluster's diagram and the table of peers would crowd the screen. */
+static bool needs_sidebar(const struct area *above, const struct model *model,
+                          const struct view *view)
+{
+    int peers = (int)model->cluster.peers;
+    return view->pane == PANE_CLUSTER && !view->help && !view->replay && !view->is_film &&
+           !strip_is_active(view) && above->rows < SLIDE_ROWS &&
+           above->rows >= 2 * peers + SIDEBAR_ROWS &&
+           above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
+}
+
+/* Take the latest event and a list of the peers' roles and logs from the pane. */
+static void place_sidebar(struct layout *layout, const struct model *model)
+{
+    struct area *pane = &layout->pane;
+    int columns = MAX_OF(pane->columns / 3 - BORDERS, GRID_MIN),
+        rows = 1 + 2 * (int)model->cluster.peers;
+    layout->latest = area_part(pane, pane->rows - 1, 0, 1, pane->columns);
+    layout->sidebar = area_part(pane, 0, pane->columns - columns, pane->rows - 1, columns);
+    layout->log = area_part(&layout->sidebar, 2, 1, rows, columns - BORDERS);
+    layout->legend =
+        area_part(&layout->sidebar, 3 + rows, 2, layout->sidebar.rows - 4 - rows, columns - 3);
+    layout->visible = model->cluster.peers;
+    pane->rows--;
+    pane->columns -= columns;
+}
+
 /* Make room for the numbers that the first page of the help puts before these rows. */
 static void indent_for_callouts(struct layout *layout)
 {
@@ -191,7 +219,8 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     struct area above = area_part(all, 0, 0, end, all->columns);
     bool has_peers = !view->zoom && !view->big_type;
     bool has_side_logs = has_peers && is_slide(&above, model, view);
-    has_peers = has_peers && !has_side_logs;
+    bool has_sidebar = has_peers && needs_sidebar(&above, model, view);
+    has_peers = has_peers && !has_side_logs && !has_sidebar;
     int y = has_peers ? place_peers(&layout, &above, model, view) : 1;
     layout.tabs = area_part(all, y, 0, !view->big_type && !view->help, all->columns);
     y += layout.tabs.rows;
@@ -202,8 +231,10 @@ struct layout layout_compute(const struct area *all, const struct model *model,
         layout.side_logs =
             area_part(all, y, layout.pane.columns, end - y, all->columns - layout.pane.columns);
     }
+    if (has_sidebar) place_sidebar(&layout, model);
     if (has_peers && !view->help) place_more_panes(&layout, model, view);
-    layout.has_boxes = layout.side_pane_count > 0 || (all->rows >= ROOMY_ROWS && !view->zoom);
+    layout.has_boxes =
+        layout.side_pane_count > 0 || has_sidebar || (all->rows >= ROOMY_ROWS && !view->zoom);
     if (view->help && view->help_top == 0) indent_for_callouts(&layout);
     return layout;
 }
@@ -272,10 +303,10 @@ static bool has_filter(enum pane pane)
     return pane == PANE_EVENTS || pane == PANE_LANES;
 }
 
-static void paint_boxed_pane(const struct area *box, enum pane pane, const struct model *model,
-                             const struct view *view)
+static void paint_boxed_pane(const struct area *box, enum pane pane, bool is_focus,
+                             const struct model *model, const struct view *view)
 {
-    struct area inside = put_box(box, pane == view->pane ? INK_TIMER : INK_FAINT);
+    struct area inside = put_box(box, is_focus ? INK_TIMER : INK_FAINT);
     struct area edge = area_part(box, 0, 0, 1, box->columns - 1);
     int x = put_title(box, 1, pane_titles[pane], NULL);
     bool hides_minor = pane == PANE_EVENTS && events_hide_minor(&inside, model, view);
@@ -290,7 +321,8 @@ static void paint_panes(const struct layout *layout, const struct model *model,
 {
     const struct area *pane = &layout->pane;
     paint_tabs(layout, model, view);
-    if (layout->has_boxes) paint_boxed_pane(pane, view->pane, model, view);
+    if (layout->has_boxes)
+        paint_boxed_pane(pane, view->pane, layout->side_pane_count > 0, model, view);
     else {
         struct area below = area_part(pane, 1, 0, pane->rows - 1, pane->columns);
         bool hides_minor = view->pane == PANE_EVENTS && events_hide_minor(&below, model, view);
@@ -299,7 +331,8 @@ static void paint_panes(const struct layout *layout, const struct model *model,
         pane_rows[view->pane].paint(&body, model, view);
     }
     for (uint32_t i = 0; i < layout->side_pane_count; i++)
-        paint_boxed_pane(&layout->side_panes[i].area, layout->side_panes[i].pane, model, view);
+        paint_boxed_pane(&layout->side_panes[i].area, layout->side_panes[i].pane, false, model,
+                         view);
 }
 
 /* Draw the box around the peers. Small screens have only its top edge, which holds the legend. */
@@ -314,6 +347,16 @@ static void paint_peers_box(const struct layout *layout)
         put_title(box, layout->log.x, "logs", "the term of each entry");
     }
     put_title(box, 1, "peers", NULL);
+}
+
+static void paint_sidebar(const struct layout *layout, const struct model *model,
+                          const struct view *view)
+{
+    struct area inside = put_box(&layout->sidebar, INK_FAINT);
+    put_title(&layout->sidebar, 1, "peers and logs", NULL);
+    if (model->cluster.log_end > 0) put_text(&inside, 0, 1, INK_TITLE, "term at each index");
+    paint_log_grid(layout, model, view);
+    paint_latest(&layout->latest, model, view);
 }
 
 /* Draw the cluster diagram or the logs on the whole screen, for a projector. The header has the
@@ -367,6 +410,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
     } else {
         if (view->big_type) paint_big_type(&layout, model, view);
         else if (layout.side_logs.rows > 0) paint_side_logs(&layout.side_logs, model, view);
+        else if (layout.sidebar.rows > 0) paint_sidebar(&layout, model, view);
         else if (layout.peers.rows > 0) {
             paint_peers_box(&layout);
             layout.marks_changes = paint_peers(&layout, model, view);

@@ -154,16 +154,11 @@ static void add_clock_key(struct key_bar *bar)
 
 /* ---- rows ---- */
 
-/* Draw the keys that select a peer on the upper edge of the table of peers. */
-static void paint_selection_keys(const struct layout *layout, const struct model *model,
+/* Draw the keys that select a peer, from column x of `edge`. */
+static void paint_selection_keys(struct area edge, int x, const struct model *model,
                                  const struct view *view)
 {
-    bool has_box = layout->peers_box.rows > 0;
-    struct area edge = area_part(has_box ? &layout->peers_box : &layout->legend, 0, 0, 1,
-                                 has_box ? layout->log.x - 1 : layout->rule_end - 1);
-    struct key_bar bar = {
-        &edge, model, view, (int)strlen("- peers - "), INK_KEY, INK_TITLE, { 0 }
-    };
+    struct key_bar bar = { &edge, model, view, x, INK_KEY, INK_TITLE, { 0 } };
     char digits[16];
     if (bar.x + (int)strlen("1-5 select  g leader") > edge.columns) return;
     snprintf(digits, sizeof(digits), "1-%u", MIN_OF(model->cluster.peers, 9));
@@ -249,8 +244,16 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
         return;
     }
     bool shows_table = layout->peers.rows > 0 && !(view->help && view->help_top > 0);
-    if (shows_table) paint_selection_keys(layout, model, view);
-    if (shows_table && layout->peers_box.rows > 0) {
+    bool has_box = layout->peers_box.rows > 0;
+    const struct area *sidebar = &layout->sidebar;
+    if (sidebar->rows > 0)
+        paint_selection_keys(area_part(sidebar, sidebar->rows - 1, 0, 1, sidebar->columns - 1), 2,
+                             model, view);
+    else if (shows_table)
+        paint_selection_keys(area_part(has_box ? &layout->peers_box : &layout->legend, 0, 0, 1,
+                                       (has_box ? layout->log.x : layout->rule_end) - 1),
+                             (int)strlen("- peers - "), model, view);
+    if (shows_table && has_box) {
         paint_peer_keys(layout, model, view);
         add_long_list(&bar);
     } else add_short_list(&bar);

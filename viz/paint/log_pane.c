@@ -1,6 +1,7 @@
 /* viz/paint/log_pane.c - the logs as a grid: one row per peer, one column per index. */
 #include "viz/paint/paint.h"
 
+#include "viz/model/summary.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/log_selection.h"
 
@@ -227,7 +228,7 @@ static const struct {
     const char *meaning;
 } contents[CONTENT_COUNT] = {
     [COMMITTED] = { GLYPH_COUNT, "committed" },
-    [UNCOMMITTED] = { GLYPH_COUNT, "possibly uncommitted" },
+    [UNCOMMITTED] = { GLYPH_COUNT, "maybe uncommitted" },
     [VOLATILE] = { GLYPH_COUNT, "not on disk" },
     [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
     [OLDER] = { GLYPH_OLDER, "older" },
@@ -312,6 +313,25 @@ static int legend_width(const char *title, uint32_t seen)
     return width - 1;
 }
 
+static int put_legend_item(const struct area *area, int y, int x, enum content content)
+{
+    if (legend_cells[content] != NULL)
+        x = put_text(area, y, x, INK_QUIET, "%s", legend_cells[content]);
+    else
+        x = put_glyph(area, y, x, INK_QUIET,
+                      content == COMMITTED ? GLYPH_COMMITTED : contents[content].glyph);
+    return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
+}
+
+/* Draw the legend with one row for each kind of cell. Return its first column. */
+static int paint_legend_rows(const struct area *area, uint32_t seen)
+{
+    for (int i = 0, y = 0; i < CONTENT_COUNT; i++)
+        if ((seen & 1u << i) != 0 || i <= UNCOMMITTED)
+            put_legend_item(area, y++, 0, (enum content)i);
+    return 0;
+}
+
 /* Draw the legend for the cells, and for the change marker in the table of peers. Committed and
  * uncommitted cells are always listed, because a legend that keeps changing is hard to read. The
  * legend begins at column `x`, or further left if it is too long. If it still does not fit, omit
@@ -339,11 +359,7 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen)
     x = put_text(area, 0, x, INK_TITLE, "%s", title);
     for (int i = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
-        if (legend_cells[i] != NULL) x = put_text(area, 0, x, INK_QUIET, "%s", legend_cells[i]);
-        else
-            x = put_glyph(area, 0, x, INK_QUIET,
-                          i == COMMITTED ? GLYPH_COMMITTED : contents[i].glyph);
-        x = put_text(area, 0, x + 1, INK_TITLE, "%s", contents[i].meaning) + 2;
+        x = put_legend_item(area, 0, x, (enum content)i) + 2;
     }
     return begin;
 }
@@ -462,7 +478,8 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     int x = has_table ? 1 : LABEL, y = 1;
     /* lessons refer to single entries, and need all the room for them */
     bool is_narrow = has_table && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
-    uint64_t steady = has_table && focus_index(model, view) == 0 ? steady_index(model, view) : 0;
+    bool is_beside = has_table || layout->sidebar.rows > 0;
+    uint64_t steady = is_beside && focus_index(model, view) == 0 ? steady_index(model, view) : 0;
     if (is_narrow && steady == 0) choose_columns(&grid, layout, model, view, (int)strlen("index "));
     /* logs that differ are more important than the label */
     bool is_crowded = grid.is_mixed && state_divergence(&model->cluster, 0) != 0 &&
@@ -478,10 +495,15 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     if (steady != 0) choose_bands(&grid, area, &model->cluster, steady, x);
     else choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);
-    if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
+    if (model->cluster.log_end == 0)
+        put_text(area, 0, x, INK_TITLE,
+                 layout->sidebar.rows > 0 ? "no entries" : "no log entries to show");
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
         if (!has_table) put_peer(area, y, model, view, id);
+        if (layout->sidebar.rows > 0)
+            put_text(area, y++, LABEL, peer_ink(model, id), "%s",
+                     summary_peer(&model->cluster, id));
         if (x > LABEL + 2)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
         if (grid.has_bands) paint_bands(area, y, &grid, model, id);
@@ -495,6 +517,7 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         put_hit(area, 0, grid.slot[i].x, y, grid.slot[i].width,
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
     if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
+    if (layout->sidebar.rows > 0) return paint_legend_rows(&layout->legend, grid.seen);
     return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen);
 }
 

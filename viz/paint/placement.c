@@ -67,10 +67,14 @@ static bool place_circle(struct placement *placement, uint32_t peers, struct rec
         double across = sin(angle) / widest;
         /* very wide badges need the corners of the area */
         if (size->columns > 2 * BADGE_COLUMNS) across = copysign(sqrt(fabs(across)), across);
+        /* in a narrow area, make room for a wire between the two lowest peers */
+        double least = MIN_OF((size->columns + size->gap_columns + 3) / (width + 0.001), 1);
+        if (peers % 2 == 1 && level == last_level && level > 0 && size->columns == BADGE_COLUMNS)
+            across = copysign(MAX_OF(fabs(across), least), across);
         /* subtract an epsilon, so that both sides of the circle round the same way */
         placement->badge[i + 1] =
             (struct rectangle){ spare / 2 + (int)lround(rows * down - 1e-6),
-                                (int)columns / 2 + (int)(width / 2 * across * 0.9999), size->rows,
+                                (int)columns / 2 + (int)(width / 2 * across * 1.0001), size->rows,
                                 size->columns };
     }
     return has_gaps(placement, peers_up_to(peers), size);

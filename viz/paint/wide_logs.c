@@ -407,7 +407,7 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
             paint_marks(&marks[id], &cells, cluster, id);
     }
     if (!strip_is_active(view))
-        put_text(area, y, 1, INK_QUIET, "cells show the term%s   [ ] possibly uncommitted",
+        put_text(area, y, 1, INK_QUIET, "cells show the term%s   [ ] maybe uncommitted",
                  cells.has_commands ? " and the command" : "");
     if (watched == 0 || watched > cluster->peers || y >= area->rows) return;
     struct area last = area_part(area, y + (y + 1 < area->rows), 0, 1, area->columns);

@@ -24,7 +24,7 @@ enum {
     COST_TOO_SHORT = 20, /* for each cell by which a wire is shorter than LENGTH_MIN */
     COST_BLOCKED = 1000,
 };
-enum { LENGTH_MIN = 6 }; /* a message needs some room to move */
+enum { LENGTH_MIN = 6 }; /* a message needs some room to move, in columns */
 enum { DETOUR_MAX = 4 }; /* how far a wire may go beyond its ends, in cells */
 enum { PORTS_PER_HALF = 3, PORT_GAP = 3, PORTS_MAX = 36 };
 enum { SWAPS_MAX = 6 }; /* how many changes to the order of a fan are tried */
@@ -202,11 +202,12 @@ static int obstacle_cost(const struct search *search, struct point from, struct 
 static void try_route(struct search *search, const struct wire *wire, int cost)
 {
     const struct point *p = wire->point;
-    cost += MAX_OF(LENGTH_MIN - wire_length(wire), 0) * COST_TOO_SHORT;
+    int length = 0;
     for (int i = 0; i < 3; i++) {
-        cost += length_cost(p[i], p[i + 1]);
+        length += length_cost(p[i], p[i + 1]);
         if (distance(p[i], p[i + 1]) > 0) cost += COST_BEND;
     }
+    cost += length + MAX_OF(LENGTH_MIN + 1 - length / COST_COLUMN, 0) * COST_TOO_SHORT;
     /* Skip routes that cannot beat the best one. Each end is on a box, so it adds COST_BLOCKED. */
     if (cost + 2 * COST_BLOCKED >= search->best_cost) return;
     for (int i = 0; i < 3; i++) cost += obstacle_cost(search, p[i], p[i + 1]);
