@@ -286,10 +286,10 @@ static void box_names_the_end_of_a_log_that_is_behind(void **state)
     model->cluster.peer[2].page.last_index = 0;
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
-    for (uint64_t last = 4; last <= 9; last++) {
+    for (uint64_t last = 1; last <= 9; last++) {
         char expected[32];
         model->cluster.peer[3].page.last_index = last;
-        snprintf(expected, sizeof(expected), "#%llu ", U(last));
+        snprintf(expected, sizeof(expected), "log … to %llu ", U(last));
         char *frame = frame_text(model, view, 120, 40);
         assert_non_null(strstr(frame, "log empty"));
         assert_non_null(strstr(frame, expected));

@@ -78,7 +78,7 @@ static const struct fault_row {
     void (*change)(struct model *model);
     const char *keys, *shown[2];
 } fault_rows[] = {
-    { "a follower that lags under load says how far", lag_behind, "", { " 56 behind", "1000" } },
+    { "a follower that lags under load says how far", lag_behind, "", { " lags by 56", "1000" } },
     { "the slowest bucket begins where the one before ends",
       deliver_slowly,
       "\xf4"
@@ -88,7 +88,7 @@ static const struct fault_row {
     { "under load, the log is one band per term",
       lag_at_full_speed,
       "",
-      { " 56 behind", "          1000" } },
+      { " lags by 56", "          1000" } },
     { "the sliders say which links the keys change",
       delay_one_link,
       "\xfa",

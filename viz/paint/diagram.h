@@ -54,7 +54,7 @@ void diagram_paint_label(const struct diagram *diagram, struct point at, enum in
  * the one closest to `step`, or the cell at `step` if there is none. */
 struct point diagram_clear_cell(const struct diagram *diagram, const struct wire *wire, int step,
                                 const char *text);
-/* If the label `text` has no room next to the cell `at`, change `at` to the closest cell that has. */
+/* Move `at` to the closest cell that has room for the label `text` next to it. */
 void diagram_find_room(const struct diagram *diagram, const char *text, struct point *at);
 /* Return the step closest to `progress` whose cell belongs to no other wire. */
 int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, double progress);

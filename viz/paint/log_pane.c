@@ -11,12 +11,12 @@
 enum { LABEL = 4, ENTRIES_AFTER = 4, SLOTS_MAX = 128, DIGITS_MAX = 4 };
 enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
 /* Limits on how many of the newest entries get their own column. NEWEST_WITH_TABLE is the maximum
- * when the grid is next to the peer table. */
+ * when the grid is next to the peer table, unless the logs are short. */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 enum { LOAD_PER_S = 10, LAG_MIN = 3 };
-/* Widths of the newest term's bar, and of the text " 1.2k behind". */
-enum { BAND_MIN = 16, BAND_MAX = 24, LAG_COLUMNS = 12 };
+/* Widths of the newest term's bar, and of the text " lags by 1.2k". */
+enum { BAND_MIN = 16, BAND_MAX = 24, LAG_COLUMNS = 13 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
 struct slot {
@@ -177,7 +177,9 @@ static void choose_columns(struct grid *grid, const struct layout *layout,
     const struct area *area = &layout->log;
     uint64_t last_index = last_visible_index(layout, model, view), focus = focus_index(model, view),
              oldest;
-    uint64_t newest = layout->peers.columns > 0 ? NEWEST_WITH_TABLE : NEWEST_MAX;
+    uint64_t newest = layout->peers.columns > 0 && last_index > 2 * NEWEST_WITH_TABLE
+                          ? NEWEST_WITH_TABLE
+                          : NEWEST_MAX;
     uint64_t divergence = state_divergence(&model->cluster, 0);
     /* 0 means none; subtracting 1 wraps around to UINT64_MAX */
     uint64_t needed = MIN_OF(divergence - 1, focus - 1);
@@ -280,13 +282,11 @@ void paint_log_end(const struct area *area, const struct model *model, const str
         x = 0;
     int room = area->columns + area->is_big; /* the last cell needs no gap after it */
     uint64_t first = 1, term;
-    if (page->last_index > (uint64_t)(room / pitch)) {
-        char end[32];
-        room -= snprintf(end, sizeof(end), "#%" PRIu64, page->last_index) + area->is_big;
+    if (cluster->log_end > (uint64_t)(room / pitch)) {
         x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER) + area->is_big;
-        int cells = MAX_OF(room - x, 0) / pitch;
-        first = page->last_index + 1 - (uint64_t)cells;
-        put_text(area, 0, MIN_OF(x + cells * pitch + 1, room + area->is_big), INK_QUIET, "%s", end);
+        first = cluster->log_end + 1 - (uint64_t)(MAX_OF(room - x, 0) / pitch);
+        if (page->last_index < first)
+            put_if_fits(area, 0, x + 1, INK_QUIET, "to %" PRIu64, page->last_index);
     }
     for (uint64_t index = first; index <= page->last_index && x + width <= area->columns;
          index++, x += pitch) {
@@ -442,7 +442,7 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
     if (lag == 0 || grid->count == 0 || strip_is_active(view)) return;
     /* count from the end of the log, as the grid does, unless only the disk is behind */
     if (last_index < model->cluster.commit_index) lag = model->cluster.commit_index - last_index;
-    int width = snprintf(text, sizeof(text), " %s behind", text_short(lag, count));
+    int width = snprintf(text, sizeof(text), " lags by %s", text_short(lag, count));
     int x = MAX_OF(grid->slot[0].x + grid->slot[0].width - grid->gap - width, 0), free_x = 0;
     for (uint32_t i = grid->count; i > 0; i--)
         if (grid->slot[i - 1].first <= last_index)
@@ -501,9 +501,9 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
         if (!has_table) put_peer(area, y, model, view, id);
+        enum ink role = peer_ink(model, id) == INK_PLAIN ? INK_QUIET : peer_ink(model, id);
         if (layout->sidebar.rows > 0)
-            put_text(area, y++, LABEL, peer_ink(model, id), "%s",
-                     summary_peer(&model->cluster, id));
+            put_text(area, y++, LABEL, role, "%s", summary_peer(&model->cluster, id));
         if (x > LABEL + 2)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
         if (grid.has_bands) paint_bands(area, y, &grid, model, id);

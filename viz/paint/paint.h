@@ -200,7 +200,7 @@ int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
 /* Return true if entries are committed so quickly that single cells would flicker. */
 bool log_is_under_load(const struct model *model, const struct view *view);
-/* Draw a peer's log in one row. If it is too long, draw its newest entries and its last index. */
+/* Draw a peer's entries at the cluster's highest indexes, so that the rows of all peers line up. */
 void paint_log_end(const struct area *area, const struct model *model, const struct view *view,
                    uint32_t id);
 

@@ -124,7 +124,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(TIMELINE_HERE, L'▲', L'^', "timeline: the current position")                                 \
     X(TIMELINE_WRITE, L'•', L'w', "timeline: a client sent a command")                             \
     X(TIMELINE_ELECTION, L'◇', L'e', "timeline: an election started")                              \
-    X(TIMELINE_KILL, L'✕', L'x', "timeline: a peer was killed or died")                            \
+    X(TIMELINE_KILL, L'†', L'x', "timeline: a peer was killed or died")                            \
     X(TIMELINE_PAUSE, L'‖', L'p', "timeline: a peer was paused")                                   \
     X(TIMELINE_RESTART, L'+', L'+', "timeline: a peer was restarted or resumed")                   \
     X(TIMELINE_LINKS, L'/', L'/', "timeline: links were cut, healed or given faults")              \
