@@ -361,6 +361,8 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     lesson->page.pages = lesson_count_pages(config->number);
     const char *letters = strstr(config->part->plan, "\n# letters: ");
     if (letters != NULL) sscanf(letters, "\n# letters: %7s", lesson->page.peer_letters);
+    const char *label = strstr(config->part->plan, "\n# label: ");
+    if (label != NULL) sscanf(label, "\n# label: %23[^\n]", lesson->page.label);
     const char *watch = strstr(config->part->plan, "\n# watch: ");
     if (watch != NULL) lesson->page.watched_peer = strtoul(strchr(watch, ':') + 1, NULL, 10);
     if (config->first_page > lesson->page.page + 1) lesson->page.wanted_page = config->first_page;

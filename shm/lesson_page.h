@@ -30,7 +30,8 @@ struct lesson_page {
     uint64_t right_choice;
     char choices[LESSON_CHOICES][32];
     char title[96];  /* title of the lesson; all strings are null-terminated */
-    char enter[96];  /* what the Enter key does, such as "continues" */
+    char enter[72];  /* what the Enter key does, such as "continues" */
+    char label[24];  /* shown in place of the name of a bug, such as "correct rule" */
     char text[1024]; /* the lesson text; words in `backquotes` refer to something on the screen */
     /* If the text needs a terminal, web pages show this text instead. It may end with a question
      * and its answer, which is hidden at first. */

@@ -89,7 +89,7 @@ static void next_page_reveals_the_answer(void **state)
     static const struct {
         const char *keys, *choices, *answer;
     } rows[] = { { "", "○ one   ○ two", "\n Answer: two." },
-                 { "a", "● one   ○ two", "Not quite.  Answer: two." },
+                 { "a", "● one   ○ two", "Not quite.  Answer: two. You chose: one." },
                  { "aa", "○ one   ● two", "Right!  Answer: two." },
                  { "baaa", "● one   ○ two", "Not quite.  Answer: two." } };
     for (size_t i = 0; i < COUNT(rows); i++) {
@@ -118,7 +118,7 @@ static void arrows_choose_and_a_replay_keeps_the_choice(void **state)
         struct view *view = new_view(model, false);
         view->strip.what_if = &shared;
         add_page(view, model, "How many? | one | *two | three");
-        static const int keys[] = { KEY_DOWN, KEY_UP, KEY_UP };
+        static const int keys[] = { KEY_DOWN, KEY_UP, KEY_RIGHT, KEY_LEFT, KEY_LEFT };
         for (size_t i = 0; i < COUNT(keys) && !is_replay; i++)
             keys_handle(view, model, true, (wint_t)keys[i]);
         assert_true(shows(model, view, "● two"));

@@ -96,9 +96,9 @@ static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
     model->texts = calloc(1, sizeof(*model->texts));
     entries_add(model->texts, 2, &(struct preview_entry){ .index = 2, .term = 2, .text = "old" });
     entries_add(model->texts, 2, &(struct preview_entry){ .index = 2, .term = 3, .text = "new" });
-    assert_true(page_shows(model, PANE_LOG, " [3]  new "));
+    assert_true(page_shows(model, PANE_LOG, "[term 3] new"));
     assert_true(page_shows(model, PANE_LOG, " was old "));
-    assert_true(page_shows(model, PANE_LOG, "never") && page_shows(model, PANE_LOG, " ok."));
+    assert_true(page_shows(model, PANE_LOG, " was not") && page_shows(model, PANE_LOG, " ok."));
     model->cluster.peer[1].page.term_runs[0].term = 2;
     model->cluster.peer[1].page.commit_index = 2;
     assert_true(page_shows(model, PANE_LOG, " is lost."));
@@ -146,6 +146,7 @@ static void repair_shows_the_rejection_and_the_next_probe(void **state)
         assert_non_null(strstr(
             frame, "7 to 1  no, I have term 3 from entry 7   1 to 7  is entry 6 of term 5?"));
         assert_non_null(strstr(frame, "  term 5? "));
+        assert_null(strchr(frame, '[')); /* Figure 7 does not show commits */
         free(frame);
     }
     free(view);
@@ -230,9 +231,47 @@ static void big_badge_shows_the_indexes_of_a_short_log(void **state)
     struct model *model = scene_steady();
     for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.last_index = 3;
     model->commits_per_s = 0;
-    char *frame = cluster_page(model, "b", 160, 50);
-    assert_non_null(strstr(frame, "index   1     2     3"));
+    char *frame = cluster_page(model, "b", 160, 50), *small = cluster_page(model, "b", 80, 24);
+    assert_non_null(strstr(frame, "index    1       2       3"));
+    assert_non_null(strstr(frame, " follower ")); /* not in block letters */
+    assert_non_null(strstr(small, "┃ log "));     /* not on the lower edge */
     free(frame);
+    free(small);
+    free(model);
+}
+
+static void step_about_an_index_shows_that_index_of_all_logs(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.last_index = 40;
+    state_derive(&model->cluster);
+    view->big_type = true;
+    view->pane = PANE_CLUSTER;
+    view->playback.explanation.count = 1;
+    view->playback.explanation.step[0].index = 4;
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, " index    3     4     5 "));
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void lesson_hides_its_setup_and_shows_its_label(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    model->lesson = (struct lesson_page){ .state = LESSON_RUNS, .label = "correct rule" };
+    for (; model->lesson.say_count < 2; model->lesson.say_count++) {
+        strip_update(view, model);
+        char *frame = frame_text(model, view, 120, 40);
+        assert_int_equal(strstr(frame, " term ") != NULL, model->lesson.say_count);
+        assert_int_equal(strstr(frame, "correct rule") != NULL, model->lesson.say_count);
+        free(frame);
+    }
+    free(view);
     free(model);
 }
 
@@ -343,6 +382,8 @@ int main(void)
         cmocka_unit_test(small_candidate_has_votes_and_a_timer),
         cmocka_unit_test(explanation_marks_its_peers_in_big_type),
         cmocka_unit_test(big_type_shows_two_writes),
+        cmocka_unit_test(step_about_an_index_shows_that_index_of_all_logs),
+        cmocka_unit_test(lesson_hides_its_setup_and_shows_its_label),
         cmocka_unit_test(live_logs_show_commands_and_a_stale_leader),
     };
     frames_open();

@@ -430,10 +430,11 @@ static void assert_picture_matches_lesson(void)
                  "bug commit-by-countingUNSAFE: early commit");
     assert_value("document.querySelector('.log').children.length <= 5", "true");
     assert_value("document.querySelector('.logs .marks')", "null");
-    /* the lesson waits for equal logs before page 11 */
-    assert_value("show(marks('p')[10]) ?? /^2 followerterm 5.*was pear/.test("
+    /* page 11 has a newer entry, so the harmless overwrite is no longer labeled */
+    assert_value("show(marks('p')[10]) ?? /^2 followerterm 5(?!.*was pear).*kiwi/.test("
                  "document.querySelectorAll('.log')[1].textContent)",
                  "true");
+    assert_value("document.querySelector('.badges').textContent", "correct rulesafe");
     assert_value("marks('p').some(i => (show(i), /1 dead/.test(document.querySelector('.logs')"
                  ".textContent)))",
                  "true");
@@ -472,7 +473,8 @@ static void assert_answer_is_revealed(void)
     browser_press(browser, "Backspace");
     browser_press(browser, "a");
     browser_press(browser, "Enter");
-    assert_value("byId('answer').textContent", "Not quite. Answer: yes, it can.");
+    assert_value("byId('answer').textContent",
+                 "Not quite. Answer: yes, it can. You chose: no, peers 2 and 3 reject it.");
     assert_value("go(firstFrame('#lesson=8&page=2')) ?? byId('answer').hidden", "true");
 }
 

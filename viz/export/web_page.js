@@ -72,12 +72,12 @@ function columnsOf(title) {
   return logColumns.get(title);
 }
 
-const pictureOf = ({ state, lesson, mark, named }, isNarrow) =>
-  drawPicture({ ...JSON.parse(state), isFailure: mark === "x", named }, lesson ? columnsOf(lesson.title) : undefined, isNarrow);
+const pictureOf = ({ state, lesson, mark, named }, isNarrow, isTall) =>
+  drawPicture({ ...JSON.parse(state), isFailure: mark === "x", named, isTall }, lesson ? columnsOf(lesson.title) : undefined, isNarrow);
 
 function drawScreen() {
   const { rows } = frames[current];
-  if (screenBox.hidden) return byId("picture").replaceChildren(...pictureOf(frames[current], isPhone()));
+  if (screenBox.hidden) return byId("picture").replaceChildren(...pictureOf(frames[current], isPhone(), frames[current].lesson && innerWidth >= 900));
   rows.forEach((row, y) => {
     const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
     if (drawn[y] === row) return;
@@ -136,7 +136,8 @@ function showPrediction({ choices, choice, asked }) {
   if (!asked) return;
   const [style, verdict] = asked.choice === undefined ? ["", ""] : asked.choice === asked.right ? ["right", "Right! "] : ["wrong", "Not quite. "];
   byId("answer").className = style;
-  byId("answer").replaceChildren(make("b", {}, verdict), `Answer: ${asked.choices[asked.right]}.`);
+  byId("answer").replaceChildren(make("b", {}, verdict), `Answer: ${asked.choices[asked.right]}.`,
+    style === "wrong" ? ` You chose: ${asked.choices[asked.choice]}.` : "");
 }
 
 /* Store the reader's prediction. Without a button, move on to the next choice. */

@@ -1,7 +1,9 @@
 "use strict";
 /* Draws a frame's state (web_state.c) as a picture: a headline, the peers in a ring, and their logs.
  * The ring and the logs are SVG drawings with the same unit, so they grow with the window. */
-const RING = { width: 480, height: 380, x: 180, y: 156, peers: 9 }, CARD = { width: 116, height: 62 }, TIMER_STEPS = 20;
+const RING = { width: 480, height: 380, x: 180, y: 156, power: 1, peers: 9 }, CARD = { width: 116, height: 62 }, TIMER_STEPS = 20;
+/* Next to the logs on a slide, the ring is taller and has wider corners, so that both drawings can grow. */
+const TALL_RING = { width: 410, height: 480, x: 148, y: 204, power: 0.5 };
 const COLUMNS_MAX = 12;
 
 function make(tag, attributes, ...children) {
@@ -22,10 +24,11 @@ const roleClass = role => "role " + (role.match(/dead|disk|paused|stale|leader|c
 
 /* ---- ring ---- */
 
-function placeOf(id, count) {
+function placeOf(id, count, ring) {
   const angle = 2 * Math.PI * (id - 1) / count, lowest = -Math.cos(2 * Math.PI * Math.floor(count / 2) / count);
   const down = count > 1 ? (1 - Math.cos(angle)) / (1 + lowest) : 0.5;
-  return [RING.width / 2 + RING.x * Math.sin(angle), RING.height / 2 + RING.y * (2 * down ** 0.8 - 1)];
+  const across = Math.sign(Math.sin(angle)) * Math.abs(Math.sin(angle)) ** ring.power;
+  return [ring.width / 2 + ring.x * across, ring.height / 2 + ring.y * (2 * down ** 0.8 - 1)];
 }
 
 const cardScale = count => count > 6 ? 0.75 : 1;
@@ -48,8 +51,8 @@ function drawPeer(peer, id, [x, y], count) {
 }
 
 /* Return the two ends of the visible part of a link. `shift` moves it sideways, away from the opposite direction. */
-function linkOf(from, to, count, shift) {
-  const [x, y] = placeOf(from, count), [toX, toY] = placeOf(to, count), length = Math.hypot(toX - x, toY - y);
+function linkOf(from, to, count, ring, shift) {
+  const [x, y] = placeOf(from, count, ring), [toX, toY] = placeOf(to, count, ring), length = Math.hypot(toX - x, toY - y);
   const dx = (toX - x) / length, dy = (toY - y) / length;
   const edge = cardScale(count) * Math.min(CARD.width / 2 / Math.abs(dx), CARD.height / 2 / Math.abs(dy)) + 5 + shift / 2;
   const point = part => [x + dx * (edge + part * (length - 2 * edge)) - dy * shift, y + dy * (edge + part * (length - 2 * edge)) + dx * shift];
@@ -58,7 +61,7 @@ function linkOf(from, to, count, shift) {
 }
 
 /* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its newest message. */
-function drawRing({ peers, messages, named }) {
+function drawRing({ peers, messages, named }, ring) {
   const count = peers.length, lines = [], marks = [];
   const newest = new Map(messages.map(([from, to, text]) => [`${from} ${to}`, text]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
@@ -66,7 +69,7 @@ function drawRing({ peers, messages, named }) {
   for (let from = 1; from <= count; from++) for (let to = 1; to <= count; to++) {
     if (from === to) continue;
     const isMutual = isCut(from, to) && isCut(to, from), isShared = isUsed(to, from) && !isMutual;
-    const link = linkOf(from, to, count, isShared && isUsed(from, to) ? 12 : 0), text = newest.get(`${from} ${to}`);
+    const link = linkOf(from, to, count, ring, isShared && isUsed(from, to) ? 12 : 0), text = newest.get(`${from} ${to}`);
     if (isCut(from, to) && !(isMutual && to < from)) {
       lines.push(link.line("cut"), isMutual ? "" : link.shape(1, "cross", "M-8-5l8 5-8 5"));
       marks.push(link.shape(0.5, "cross", "M-5-5l10 10m0-10l-10 10"));
@@ -78,18 +81,19 @@ function drawRing({ peers, messages, named }) {
       lines.unshift(link.line(isFaulty(from, to) || isFaulty(to, from) ? "idle faulty" : "idle"));
   }
   const outlines = peers.flatMap((_, i) => named?.peers.includes(i + 1) ?
-    at(...placeOf(i + 1, count), "named", box(cardScale(count) * CARD.width + 9, cardScale(count) * CARD.height + 9, 16)) : []);
-  return drawing("ring", "Peers and messages", RING.width, RING.height,
-    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count), count)), ...outlines, ...marks);
+    at(...placeOf(i + 1, count, ring), "named", box(cardScale(count) * CARD.width + 9, cardScale(count) * CARD.height + 9, 16)) : []);
+  return drawing("ring", "Peers and messages", ring.width, ring.height,
+    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), count)), ...outlines, ...marks);
 }
 
 /* ---- logs ---- */
 
 /* Return the width of a peer's name, and the distances between columns and rows. */
-function logSizes({ peers, repair, onlyLogs }, count, isNarrow) {
+function logSizes({ peers, repair, onlyLogs, isTall }, count, isNarrow) {
   if (peers.length > RING.peers && !isNarrow) return { name: 250, column: 660 / count, row: 31 };
   if (repair) return isNarrow ? { name: 46, column: 30, row: 38 } : { name: 78, column: 52, row: 42 };
   if (onlyLogs) return isNarrow ? { name: 236, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
+  if (isTall && count <= 6) return { name: 46, column: Math.min(64, 270 / count), row: 60 };
   return isNarrow ? { name: 46, column: 380 / count, row: 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
 
@@ -99,13 +103,12 @@ function drawOverwritten(y, size, was) {
   return make("g", { transform: `translate(0 ${y}) scale(${scale})` }, pill(0, 0, "was", text));
 }
 
-/* A log repair is about terms, so all cells are solid, and only brackets mark uncommitted entries. */
-function drawEntry(x, size, term, isCommitted, isRepair, was, command) {
+function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
-  const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.5 * size.column / (String(term).length + 2));
+  const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.6 * size.column / (String(term).length + 2));
   const top = (command ? -9 : 0) - (was ? (command ? 7 : 8) : 0), words = command?.replaceAll('"', ""), room = Math.floor(size.column / 9);
-  return at(x, 0, `entry t${term % 8} ${isCommitted ? "committed" : isRepair ? "solid" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
+  return at(x, 0, `entry t${term % 8} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
     command ? label(0, was ? -1 : 13, "command", words.length > room ? `…${words.slice(1 - room)}` : words) : "",
     was ? drawOverwritten(17, size, was) : "");
 }
@@ -154,18 +157,18 @@ const drawBallot = (x, { role, term, votedFor }, candidate) => role === "followe
 function drawLogs(state, columnCount, isNarrow) {
   const { peers, first, repair, named } = state, count = Math.max(peers[0].log.length, columnCount, 3), columns = [...Array(count).keys()];
   const size = logSizes(state, count, isNarrow), xOf = x => size.name + (x + 0.5) * size.column, HEAD = 44, MARKS = 42;
-  const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24;
+  const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24, isSafe = state.verdict !== "UNSAFE";
   const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0) + WALL * walls.filter(wall => wall < id).length;
   const probed = repair?.probed >= 0 ? [repair.peer, repair.lines.at(-1)[0]].map(id =>
     at(xOf(repair.probed), yOf(id), "probed", box(size.column, size.row - 1, 8))) : [];
   const outlines = peers.flatMap((peer, i) => named?.peers.includes(i + 1) && peer.log[named.index - first] ?
     at(xOf(named.index - first), yOf(i + 1), "named", box(size.column, size.row - 1, 8)) : []);
   const candidate = repair && state.onlyLogs ? peers.find(peer => peer.role === "candidate") : undefined, right = xOf(count - 0.5) + 2;
-  return drawing("logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
+  return drawing(isSafe ? "logs harmless" : "logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
     label(size.name < 100 ? size.name / 2 - 4 : 13, 29, size.name < 100 ? "note" : "note start", "peer"),
     label(xOf(-0.5) + 3, 10, "note start", "index"), ...drawIndexes(first, columns, xOf, size),
     ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size, peers),
-      ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, repair, !repair && peer.was?.[x], peer.commands?.[x])),
+      ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], repair || x <= peer.commit, !repair && (!isSafe || x === peers[0].log.length - 1) && peer.was?.[x], peer.commands?.[x])),
       drawBallot(right + 22, peer, candidate),
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
     ...walls.map(id => at(0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", { d: `M0 0H${right}` }),
@@ -179,9 +182,10 @@ function drawLogs(state, columnCount, isNarrow) {
 const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, to, text, isRejection]) =>
   make("span", { class: isRejection ? "message rejection" : "message" }, make("b", {}, `${from} → ${to}`), ` ${text}`)));
 
-const drawLegend = ({ commands }, isRepair) => make("p", { class: "legend" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `,
+/* As in Figure 7, a log repair does not show which entries are committed. */
+const drawLegend = ({ commands }, isRepair) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") : make("p", { class: "legend" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `,
   make("span", {}, make("i", { class: "t1 committed" }, "1"), " committed"), " ",
-  make("span", {}, make("i", { class: isRepair ? "t1 solid" : "t1" }, "[1]"), " not known to be committed"));
+  make("span", {}, make("i", { class: "t1" }, "[1]"), " not known to be committed"));
 
 /* `state.named` has the peers and the index that a step of an explanation names.
  * In a lesson, `columns` is the same on all pages, so that the cells stay in place, and empty logs are left out. */
@@ -189,10 +193,11 @@ function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
+    state.label ? make("b", { class: "safe" }, state.label) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),
     state.isFailure && !state.violation ? make("b", { class: "failed" }, "PLAN FAILED") : "");
   const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
   return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
-    make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
+    make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, state.isTall && hasLogs && state.peers.length <= 5 ? TALL_RING : RING) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
     state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend(state.peers[0], state.repair) : make("p", { class: "legend" }, "All logs are empty.")];
 }

@@ -165,6 +165,8 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
                               "onlyLogs", view->pane == PANE_LOG, "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));
+    if (strip_is_active(view) && strip_shown(&view->strip)->page.label[0] != '\0')
+        json_object_set_new(state, "label", json_string(strip_shown(&view->strip)->page.label));
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
     if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));

@@ -159,11 +159,12 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
     uint32_t choices = strip_choice_count(view);
     uint32_t choice = strip_shown(&view->strip)->choice;
     /* in other panes and in an explanation, the arrows keep their meaning */
-    bool is_arrow = is_function_key && (key == KEY_UP || key == KEY_DOWN) &&
+    bool is_previous = key == KEY_UP || key == KEY_LEFT;
+    bool is_arrow = is_function_key && (is_previous || key == KEY_DOWN || key == KEY_RIGHT) &&
                     view->pane == strip_shown(&view->strip)->page.pane &&
                     view->playback.explanation.count == 0;
     if (choices > 0 && (is_arrow || (!is_function_key && key == 'a'))) {
-        if (key == KEY_UP) strip_choose(view, choice > 1 ? choice - 1 : choices);
+        if (is_previous) strip_choose(view, choice > 1 ? choice - 1 : choices);
         else strip_choose(view, choice % choices + 1);
         return true;
     }

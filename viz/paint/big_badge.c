@@ -1,5 +1,5 @@
 /* viz/paint/big_badge.c - draws a peer in big type: a heavy box below a band in its role's color.
- * If the box is tall, the peer's number and role use block letters. */
+ * If the box is tall, the peer's number, role and term use block letters. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
 
@@ -8,48 +8,33 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A pixel is one cell wide and half a cell high. Each glyph ends at a "|". */
-enum { FONT_HEIGHT = 5, FONT_ROWS = 3, LOG_ROWS = 3, TALL_ROWS = FONT_ROWS + LOG_ROWS + 2 };
-static const char characters[] = "0123456789ACDEFGIKLNOPRSTUW";
-static const char *const font[FONT_HEIGHT] = {
-    "###| # |## |## |# #|###| ##|###|###|###|"
-    " # | ##|## |###|###| ###|#|# #|#  |#  #|###|## |## | ##|###|# #|#   #|",
-    "# #|## |  #|  #|# #|#  |#  |  #|# #|# #|"
-    "# #|#  |# #|#  |#  |#   |#|# #|#  |## #|# #|# #|# #|#  | # |# #|#   #|",
-    "# #| # | # | # |###|## |###| # |###|###|"
-    "###|#  |# #|## |## |# ##|#|## |#  |# ##|# #|## |## | # | # |# #|# # #|",
-    "# #| # |#  |  #|  #|  #|# #| # |# #|  #|"
-    "# #|#  |# #|#  |#  |#  #|#|# #|#  |#  #|# #|#  |# #|  #| # |# #|# # #|",
-    "###|###|###|## |  #|## |###| # |###|## |"
-    "# #| ##|## |###|#  | ## |#|# #|###|#  #|###|#  |# #|## | # |###| # # |",
-};
+enum { TALL_ROWS = 2 * BLOCK_ROWS + 2 };
 
-/* Draw a character in the block font, if the font has it. Return the column for the next one. */
-static int put_block(const struct area *area, int x, enum ink ink, int character)
+/* Draw a peer's number in block digits. The first word of its role is also in block letters, unless
+ * the peer is a follower. Return the next free column. */
+static int paint_block_title(const struct area *area, const struct model *model, uint32_t id)
 {
-    static const enum glyph halves[] = { GLYPH_UPPER_HALF, GLYPH_LOWER_HALF, GLYPH_FULL };
-    const char *found = strchr(characters, toupper(character));
-    size_t at = 0;
-    if (found == NULL) return x;
-    for (const char *c = characters; c < found; c++) at += strcspn(font[0] + at, "|") + 1;
-    for (; font[0][at] != '|'; at++, x++)
-        for (int y = 0; y < FONT_ROWS; y++) {
-            int half = (y > 0 && font[2 * y - 1][at] == '#') + 2 * (font[2 * y][at] == '#');
-            if (half > 0) put_glyph(area, y, x, ink, halves[half - 1]);
-        }
-    return x + 1;
+    char number[16];
+    const char *role = summary_peer(&model->cluster, id);
+    enum ink ink = peer_ink(model, id);
+    snprintf(number, sizeof(number), "%u", id);
+    int x = put_blocks(area, 1, 0, INK_STRONG, number) + 2;
+    if (ink == INK_PLAIN) return put_text(area, BLOCK_ROWS - 1, x, INK_QUIET, "%s", role);
+    x = put_blocks(area, 1, x, ink, role);
+    const char *space = strchr(role, ' ');
+    return space == NULL ? x : put_text(area, BLOCK_ROWS - 1, x, ink, "%s ", space + 1);
 }
 
-/* Draw a peer's number and the first word of its role in block letters, and the rest in text. */
-static void paint_block_title(const struct area *area, const struct model *model, uint32_t id)
+/* Draw a term in block digits at the right end. Return false if it does not fit after column x. */
+static bool paint_block_term(const struct area *area, int x, uint64_t term)
 {
-    const char *role = summary_peer(&model->cluster, id);
-    enum ink ink = peer_ink(model, id) == INK_PLAIN ? INK_QUIET : peer_ink(model, id);
-    int x = id > 9 ? put_block(area, 0, INK_STRONG, '0' + (int)id / 10) : 0;
-    x = put_block(area, x, INK_STRONG, '0' + (int)id % 10) + 2;
-    for (; isalpha(*role); role++) x = put_block(area, x, ink, *role);
-    for (; *role != '\0'; role++)
-        x = put_char(area, FONT_ROWS - 1, x, ink, (wchar_t)toupper(*role));
+    char digits[24];
+    int length = snprintf(digits, sizeof(digits), "%" PRIu64, term);
+    int start = area->columns + 1 - length * BLOCK_DIGIT_COLUMNS - (int)strlen("term ");
+    if (start < x) return false;
+    x = put_text(area, BLOCK_ROWS - 1, start, ink_of_term(term), "term ");
+    put_blocks(area, 1, x, ink_of_term(term), digits);
+    return true;
 }
 
 static bool has_timer(const struct model *model, uint32_t id, uint32_t *left_ppm)
@@ -82,7 +67,7 @@ static bool has_votes(const struct model *model, uint32_t id)
 }
 
 /* Draw the replies to a peer's vote requests from column x of row y. If there is room, each reply
- * is a tile with the voter's number. Return the next free column. */
+ * has the voter's number. Return the next free column. */
 static int paint_votes(const struct area *area, int y, int x, const struct model *model,
                        uint32_t id)
 {
@@ -96,7 +81,7 @@ static int paint_votes(const struct area *area, int y, int x, const struct model
     for (uint32_t voter = 1; (int)voter <= peers; voter++) {
         bool is_yes = peer_in(state_votes(peer), voter);
         bool is_no = !is_yes && peer_in(state_rejections(peer), voter);
-        enum ink ink = is_yes ? INK_BADGE_LEADER : is_no ? INK_BADGE_DEAD : INK_QUIET;
+        enum ink ink = is_yes ? INK_LEADER : is_no ? INK_BAD : INK_QUIET;
         x = put_text(area, y, x, ink, " %u", voter);
         x = put_glyph(area, y, x, ink,
                       is_yes  ? GLYPH_VOTE_YES
@@ -107,42 +92,31 @@ static int paint_votes(const struct area *area, int y, int x, const struct model
     return x;
 }
 
-/* Draw the log in row y, which may be the lower edge of the box. */
-static void paint_log(const struct area *area, int y, const struct model *model,
-                      const struct view *view, uint32_t id)
-{
-    bool is_empty = model->cluster.peer[id].page.last_index == 0;
-    int x = put_text(area, y, 0, INK_QUIET, is_empty ? "log empty " : "log ");
-    struct area cells = area_part(area, y, x, 1, area->columns - x);
-    if (!is_empty) paint_log_end(&cells, model, view, id);
-}
-
-/* The band has the term and the timer, and the lower edge has the votes. */
+/* The band has the timer, and the lower edge has the votes. */
 static void paint_tall(const struct area *text, enum ink band, const struct model *model,
                        const struct view *view, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    int bottom = text->rows - 1, log_rows = LOG_ROWS + (text->rows > TALL_ROWS);
-    struct area title = area_part(text, 1, 0, FONT_ROWS, text->columns);
-    struct area log = area_part(text, bottom - log_rows, 0, log_rows, text->columns);
-    paint_block_title(&title, model, id);
+    int bottom = text->rows - 1, x = put_text(text, 0, 0, band, "peer %u   ", id);
+    struct area title = area_part(text, 1, 0, BLOCK_ROWS, text->columns);
+    struct area log = area_part(text, 1 + BLOCK_ROWS, 0, bottom - 1 - BLOCK_ROWS, text->columns);
+    int end = paint_block_title(&title, model, id);
     if (!peer->published) return;
-    paint_timer(text, 0, put_text(text, 0, 0, band, "term %" PRIu64, peer->page.term) + 3, band,
-                model, id);
-    if (peer->page.last_index == 0 || log_is_under_load(model, view))
-        paint_log(text, bottom - 2, model, view, id);
-    else paint_tall_log(&log, model, view, id);
+    if (!paint_block_term(&title, end, peer->page.term))
+        x = put_text(text, 0, x, band, "TERM %" PRIu64 "   ", peer->page.term);
+    paint_timer(text, 0, x, band, model, id);
+    paint_box_log(&log, model, view, id);
     if (has_votes(model, id))
         paint_votes(text, bottom, put_text(text, bottom, 0, INK_QUIET, " votes "), model, id);
 }
 
-/* The band has the role and, if it fits, the term. In a box of three rows, the votes and the timer
- * share a row, and the log is on the lower edge. */
+/* The band has the role and, if it fits, the term. In a box of less than five rows, the votes and
+ * the timer share a row. A box of three rows has no room for the log. */
 static void paint_low(const struct area *text, enum ink band, const struct model *model,
                       const struct view *view, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    bool is_roomy = text->rows > BADGE_BOX_ROWS;
+    bool is_roomy = text->rows >= BADGE_LARGE_ROWS;
     char term[32];
     uint32_t left_ppm;
     int x = 0, end = put_text(text, 0, 0, band, "%u ", id);
@@ -159,7 +133,8 @@ static void paint_low(const struct area *text, enum ink band, const struct model
         if (!is_roomy) x = end;
     }
     paint_timer(text, 1, x, INK_TIMER, model, id);
-    paint_log(text, text->rows - 1 - is_roomy, model, view, id);
+    struct area log = area_part(text, text->rows - 2, 0, 1, text->columns);
+    if (text->rows > BADGE_BOX_ROWS) paint_box_log(&log, model, view, id);
 }
 
 void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
@@ -177,8 +152,7 @@ void paint_big_badge(const struct area *badge, const struct model *model, const 
     }
     for (int y = 1; is_named && y < badge->rows; y++) { /* make the frame solid */
         bool is_edge = y + 1 == badge->rows;
-        put_fill(badge, y, 0, badge->columns, is_edge && y >= BADGE_BOX_ROWS ? band : INK_PLAIN,
-                 L' ');
+        put_fill(badge, y, 0, badge->columns, is_edge ? band : INK_PLAIN, L' ');
         put_char(badge, y, 0, band, L' ');
         put_char(badge, y, badge->columns - 1, band, L' ');
     }

@@ -105,7 +105,8 @@ void diagram_paint_label(const struct diagram *diagram, struct point at, enum in
         is_cut = true;
     }
     int end = put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, ink), " %s ", text);
-    if (is_cut) put_glyph(diagram->area, p.y, end - 1, ink, GLYPH_MORE_RIGHT);
+    /* "+2" is complete without the word "entries" */
+    if (is_cut && text[0] != '+') put_glyph(diagram->area, p.y, end - 1, ink, GLYPH_MORE_RIGHT);
     put_hit(diagram->area, p.y, p.x, 1, end - p.x, (struct hit){ HIT_LINK, from, to });
 }
 

@@ -334,8 +334,8 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
         struct area latest = area_part(&slide, slide.rows, 0, 1, slide.columns);
         paint_latest(&latest, model, view);
     }
-    if (view->pane == PANE_LOG && slide.rows > 2 * (int)cluster->peers)
-        paint_wide_logs(&slide, model, view);
+    bool is_about_logs = view->pane == PANE_LOG || highlight_index(view) != 0;
+    if (is_about_logs && slide.rows > 2 * (int)cluster->peers) paint_wide_logs(&slide, model, view);
     else paint_cluster(&slide, model, view);
 }
 
@@ -359,8 +359,10 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         return;
     }
     struct layout layout = layout_compute(&all, model, view);
-    paint_header(&layout.header, model, view);
-    if (view->help && view->help_top > 0) {
+    bool is_blank = strip_is_preparing(view) && !view->help;
+    if (!is_blank) paint_header(&layout.header, model, view);
+    if (is_blank) paint_strip(&layout.strip, view);
+    else if (view->help && view->help_top > 0) {
         all.y++;
         all.rows -= 2;
         paint_help(&all, view);

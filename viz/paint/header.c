@@ -1,6 +1,7 @@
 /* viz/paint/header.c - the first line: the state of the cluster, its safety and its clock. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
+#include "viz/view/lesson_strip.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -129,6 +130,8 @@ void paint_header(const struct area *area, const struct model *model, const stru
     if (strcmp(model->cluster.name, "main") != 0 && !in_lesson)
         add(&header, 12, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
     if (model->cluster.bug[0] != '\0') add(&header, 2, INK_BAR_WARN, "bug %s", model->cluster.bug);
+    const char *label = in_lesson ? strip_shown(&view->strip)->page.label : "";
+    if (label[0] != '\0') add(&header, 1, INK_BAR_GOOD, "%s", label);
     if (!in_lesson) add_load(&header, model);
     add_speed(&header, model, view);
     add_safety(&header, model);

@@ -10,7 +10,8 @@ enum { WIDE = 120, TITLE_MAX = 26, STRIP_ROWS = 7, CAPTION_COLUMNS = 104 };
 static const char *shown_text(const struct view *view)
 {
     if (strip_is_returning(view)) return "The lesson is replaying its earlier steps.";
-    return strip_is_active(view) ? strip_shown(&view->strip)->page.text : "Setting up the cluster.";
+    return strip_is_active(view) ? strip_shown(&view->strip)->page.text
+                                 : "Preparing the next page.";
 }
 
 /* Return the number of empty columns on each side of the text. In big type, a wide screen has short
@@ -78,7 +79,7 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 {
     const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
-    int x = put_text(area, y, left, INK_BADGE_CANDIDATE, " Up/Down: %s ",
+    int x = put_text(area, y, left, INK_BADGE_CANDIDATE, " Arrows: %s ",
                      shown->choice == 0 ? "choose" : "change");
     put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
     for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {
@@ -102,7 +103,11 @@ static void paint_answer(const struct area *area, const struct view *view)
         x = put_text(area, 1, x, INK_BADGE_LEADER, " Right! ") + 1;
     else if (previous->choice != 0)
         x = put_text(area, 1, x, INK_BADGE_CANDIDATE, " Not quite. ") + 1;
-    put_text(area, 1, x, view->big_type ? INK_CAPTION : INK_STRONG, "Answer: %s.", answer);
+    enum ink ink = view->big_type ? INK_CAPTION : INK_STRONG;
+    x = put_text(area, 1, x, ink, "Answer: %s. ", answer);
+    if (previous->choice != 0 && previous->choice != previous->page.right_choice)
+        put_if_fits(area, 1, x, view->big_type ? ink : INK_QUIET, "You chose: %s.",
+                    previous->page.choices[previous->choice - 1]);
 }
 
 /* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. In big

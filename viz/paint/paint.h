@@ -80,6 +80,9 @@ int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t charac
 int put_wide(const struct area *area, int y, int x, enum ink ink, const wchar_t *text);
 int put_text(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
+enum { BLOCK_ROWS = 3, BLOCK_DIGIT_COLUMNS = 4 /* including the gap after the digit */ };
+/* Draw the first word of a string in block letters, below `top` empty half rows. */
+int put_blocks(const struct area *area, int top, int x, enum ink ink, const char *word);
 /* Draw a number right-aligned in `width` columns. If it is too long, omit its first digits, because
  * the last ones change most often. */
 int put_number(const struct area *area, int y, int x, enum ink ink, int width, uint64_t number);
@@ -232,10 +235,10 @@ void paint_faults(const struct area *area, const struct model *model, const stru
 void paint_peer(const struct area *area, const struct model *model, const struct view *view);
 /* Draw each log as a row of wide cells. The area needs two rows per peer, and one more. */
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
-/* Draw the end of a peer's log as cells of three rows. If the area has a fourth row, also draw the
- * indexes. */
-void paint_tall_log(const struct area *area, const struct model *model, const struct view *view,
-                    uint32_t id);
+/* Draw a peer's log in a big badge. All badges show the same indexes. The cells grow with the area,
+ * and an area of five rows also has the indexes. */
+void paint_box_log(const struct area *area, const struct model *model, const struct view *view,
+                   uint32_t id);
 /* Draw the newest entries of each log in a narrow area, next to a lesson's cluster diagram. */
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */

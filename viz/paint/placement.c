@@ -15,9 +15,11 @@ static const struct badge_size {
     { 1, BADGE_COLUMNS, 1, 1 },
 }, big_sizes[] = {
     { 10, 46, 3, 12 },
+    { 9, 44, 1, 12 },
     { 8, 44, 2, 12 },
     { 5, 28, 2, 10 },
-    { BADGE_BOX_ROWS, 24, 1, 6 },
+    { 4, 24, 1, 6 },
+    { 4, 22, 1, 6 },
     { BADGE_BOX_ROWS, 22, 1, 6 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
     { 1, BADGE_COLUMNS, 1, 1 },

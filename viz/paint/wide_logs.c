@@ -11,11 +11,11 @@
 #include <string.h>
 
 enum { LEFT = 8 /* width of a peer's name */, CELLS_MIN = 12, WIDTH_MIN = 6 };
-enum { CELLS_SHORT = 5, STATE_COLUMNS = 30 /* width of a peer's role, term and vote */ };
-enum { CELLS_SHORT_MIN = 3, TALL_ROWS = 3, TALLEST_ROWS = 5 };
+enum { CELLS_SHORT = 5, STATE_COLUMNS = 27 /* width of a peer's role, term and vote */ };
+enum { CELLS_SHORT_MIN = 3, TALL_ROWS = 3, TALLEST_ROWS = 5, BLOCK_CELL_ROWS = BLOCK_ROWS + 1 };
 enum { ROLE_LEFT = 15 /* width of the longest role */, COMMAND_WIDTH_MIN = 9 };
 enum { BALLOT_LEFT = LEFT + 12 /* width of a name and "votes for 1" */ };
-enum { WORDY_WIDTH = 20 }; /* a cell of this width has room for the word "term" and a command */
+enum { WORDY_WIDTH = 15 }; /* a cell of this width has room for the word "term" and a command */
 
 struct cells {
     uint64_t first;       /* the first visible index */
@@ -23,7 +23,8 @@ struct cells {
     int width;            /* width of a cell, including the gap after it */
     bool has_plain_names; /* the names of the peers have no background */
     bool has_commands;
-    bool is_all_filled; /* terms matter most, so only brackets mark uncommitted entries */
+    bool hides_commits; /* as in Figure 7, all entries look alike except for their terms */
+    uint64_t named;     /* an index that must be visible, or 0 */
 };
 
 /* Return the part of a row that belongs to an index. It is empty if the index is not visible. */
@@ -42,15 +43,17 @@ static void put_centered(const struct area *cell, enum ink ink, const char *text
              text);
 }
 
-/* Draw a filled cell. If it has several rows, it fills only half of the first and the last. */
+/* Draw a filled cell. If it has several rows, it fills only half of the first and the last. Block
+ * digits need all of the last row. */
 static void put_filled(const struct area *cell, enum ink ink, const char *text)
 {
-    int edge = cell->rows > 1;
-    for (int y = edge; y < cell->rows - edge; y++) put_fill(cell, y, 0, cell->columns, ink, L' ');
+    int top = cell->rows > 1, bottom = top && cell->rows != BLOCK_CELL_ROWS;
+    for (int y = top; y < cell->rows - bottom; y++) put_fill(cell, y, 0, cell->columns, ink, L' ');
     put_centered(cell, ink, text);
-    if (!edge || cell->theme->scheme != VIZ_256 || cell->theme->ascii) return;
+    if (!top || cell->theme->scheme != VIZ_256 || cell->theme->ascii) return;
     put_fill(cell, 0, 0, cell->columns, ink_of_edge(ink),
              glyph_char(cell->theme, GLYPH_LOWER_HALF));
+    if (!bottom) return;
     put_fill(cell, cell->rows - 1, 0, cell->columns, ink_of_edge(ink),
              glyph_char(cell->theme, GLYPH_UPPER_HALF));
 }
@@ -82,20 +85,61 @@ static const char *fit_command(const char *command, int columns)
     return command;
 }
 
+/* Draw the brackets around an uncommitted entry with block digits. */
+static void put_tall_brackets(const struct area *cell, enum ink ink)
+{
+    put_hollow(cell, ink, "");
+    put_fill(cell, 0, 1, cell->columns - 2, INK_PLAIN, L' ');
+    put_fill(cell, cell->rows - 1, 1, cell->columns - 2, INK_PLAIN, L' ');
+}
+
+/* Draw an entry with its term in block digits. Return false if the cell is too small. */
+static bool paint_block_entry(const struct area *cell, uint64_t term, const char *command,
+                              bool is_filled)
+{
+    char digits[24];
+    int width = snprintf(digits, sizeof(digits), "%" PRIu64, term) * BLOCK_DIGIT_COLUMNS - 1;
+    if (cell->rows != BLOCK_CELL_ROWS || cell->columns < width + 2 || cell->theme->ascii)
+        return false;
+    enum ink ink = is_filled ? ink_of_committed(term) : ink_of_term(term);
+    const char *word = cell->columns + 1 >= WORDY_WIDTH ? "term " : "";
+    width += (int)strlen(word);
+    const char *shown = fit_command(command, cell->columns - width - 4);
+    if (shown != NULL) width += 2 + (int)strlen(shown);
+    if (is_filled) put_filled(cell, ink, "");
+    else put_tall_brackets(cell, ink);
+    int x = put_text(cell, BLOCK_ROWS - 1, (cell->columns - width) / 2, ink, "%s", word);
+    x = put_blocks(cell, 2, x, ink, digits);
+    if (shown != NULL) put_text(cell, BLOCK_ROWS - 1, x + 1, ink, "%s", shown);
+    return true;
+}
+
+/* Return the command of an entry without its quotes, or NULL if it is unknown. */
+static const char *unquote(const char *command, char *text, size_t size)
+{
+    if (command == NULL || command[0] != '"') return command;
+    snprintf(text, size, "%.*s", (int)strcspn(command + 1, "\""), command + 1);
+    return text;
+}
+
 /* Draw an entry in the color of its term. As in all other views, a committed entry is filled, and
  * an uncommitted entry is in brackets. */
 static void paint_entry(const struct area *cell, const struct cells *cells,
                         const struct model *model, uint32_t id, uint64_t index, uint64_t term)
 {
-    char text[128];
+    char text[128], unquoted[128];
     struct out out = { .text = text, .size = sizeof(text) };
-    bool is_committed = index <= model->cluster.peer[id].page.commit_index;
+    bool is_filled = cells->hides_commits || index <= model->cluster.peer[id].page.commit_index;
+    bool is_wordy = cells->has_commands && cells->width >= WORDY_WIDTH;
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
-    out_add(&out, is_committed ? "%s%" PRIu64 : "[%s%" PRIu64 "]",
-            cells->has_commands && cells->width >= WORDY_WIDTH ? "term " : "", term);
-    command = fit_command(command, cell->columns - (int)strlen(text) - 2);
-    if (command != NULL) out_add(&out, "  %s", command);
-    if (is_committed || cells->is_all_filled) put_filled(cell, ink_of_committed(term), text);
+    command = unquote(command, unquoted, sizeof(unquoted));
+    if (paint_block_entry(cell, term, command, is_filled)) return;
+    out_add(&out, is_filled ? "%s%" PRIu64 : "[%s%" PRIu64 "]", is_wordy ? "term " : "", term);
+    int gap = is_wordy && cells->width < WORDY_WIDTH + 8 ? 1 : 2;
+    int outline = !is_filled && cell->rows > 1 ? 2 : 0;
+    command = fit_command(command, cell->columns - (int)strlen(text) - gap - outline);
+    if (command != NULL) out_add(&out, "%*s%s", gap, "", command);
+    if (is_filled) put_filled(cell, ink_of_committed(term), text);
     else put_hollow(cell, ink_of_term(term), text);
 }
 
@@ -113,7 +157,8 @@ static void paint_cells(const struct area *row, const struct cells *cells,
         if (found == ENTRY_MISSING)
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
         if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
-        if (highlight_has_peer(view, id) && index == highlight_index(view))
+        if (highlight_has_peer(view, id) && index == highlight_index(view) &&
+            cell.rows != BLOCK_CELL_ROWS)
             highlight_cell(&cell, cell.rows / 2, 0, cell.columns);
     }
 }
@@ -140,6 +185,8 @@ static void paint_indexes(const struct area *area, int y, struct cells *cells, u
     struct area titles = area_part(area, y, 0, y >= 0, area->columns);
     uint64_t count = (uint64_t)(MAX_OF(area->columns - cells->left, 0) / cells->width);
     cells->first = log_end > count ? log_end - count + 1 : 1;
+    if (cells->named != 0 && cells->named <= cells->first)
+        cells->first = MAX_OF(cells->named - 1, 1);
     put_text(&titles, 0, MAX_OF(cells->left - LEFT + 1, 0), INK_TITLE, "index");
     if (log_end == 0) put_text(&titles, 0, cells->left + 1, INK_QUIET, "(no entries)");
     for (uint64_t index = cells->first; index <= log_end; index++) {
@@ -147,6 +194,7 @@ static void paint_indexes(const struct area *area, int y, struct cells *cells, u
         snprintf(text, sizeof(text), "%" PRIu64, index);
         if ((int)strlen(text) > cell.columns)
             put_number(&cell, 0, 0, INK_STRONG, cell.columns, index);
+        else if (index == cells->named) put_filled(&cell, INK_CAPTION, text);
         else put_centered(&cell, INK_STRONG, text);
     }
 }
@@ -209,20 +257,24 @@ static bool is_repaired_first(const struct cluster_state *cluster, uint32_t id)
     return id != 0 && id != cluster->leader;
 }
 
-/* Below each entry that has recently replaced another one, describe the old entry. */
+/* Below each entry that has recently replaced another one, describe the old entry. If the
+ * cluster is safe, the label is calm, and a lesson drops it when the next entry arrives. */
 static void paint_overwritten(const struct area *row, const struct cells *cells,
-                              const struct model *model, uint32_t id)
+                              const struct model *model, const struct view *view, uint32_t id)
 {
-    char text[128];
+    char text[128], unquoted[128];
+    bool is_safe = model->cluster.page.violations == 0;
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         struct area cell = cell_of(row, cells, index);
         uint64_t term = entries_overwritten_term(model, id, index);
-        if (term == 0) continue;
-        const char *command = fit_command(entries_text(model->texts, id, index, term),
-                                          cell.columns - (int)strlen("was "));
+        if (term == 0 || (is_safe && strip_is_active(view) && index < model->cluster.log_end))
+            continue;
+        const char *command = entries_text(model->texts, id, index, term);
+        command = fit_command(unquote(command, unquoted, sizeof(unquoted)),
+                              cell.columns - (int)strlen("was "));
         if (command == NULL) snprintf(text, sizeof(text), "was term %" PRIu64, term);
         else snprintf(text, sizeof(text), "was %s", command);
-        put_filled(&cell, INK_BADGE_DEAD, text);
+        put_filled(&cell, is_safe ? INK_BADGE : INK_BADGE_DEAD, text);
     }
 }
 
@@ -241,7 +293,7 @@ static void paint_outcome(const struct area *area, const struct model *model)
     char text[256];
     snprintf(text, sizeof(text),
              was_committed ? "%s was committed, so a client could get an ok. Now it is lost."
-                           : "%s was never committed, so no client could get an ok.",
+                           : "%s was not committed, so no client could get an ok.",
              old->text);
     put_wrapped(area, 0, was_committed ? INK_BAD : INK_STRONG, text);
 }
@@ -345,13 +397,24 @@ static struct cells choose_cells(int columns, const struct model *model, const s
     bool is_short = is_short_figure(model, view), is_lesson = strip_is_active(view);
     struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : is_lesson ? LEFT : ROLE_LEFT };
     if (has_ballots) cells.left = BALLOT_LEFT;
-    cells.is_all_filled = strip_watched_peer(view) != 0;
+    cells.hides_commits = strip_watched_peer(view) != 0;
+    cells.named = highlight_index(view);
     int room = MAX_OF(columns - cells.left, 0);
     uint64_t log_end = model->cluster.log_end;
     cells.has_commands = is_lesson ? is_short : log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
     int count = cells.has_commands ? MAX_OF((int)log_end, CELLS_SHORT_MIN) : CELLS_MIN;
     cells.width = MAX_OF(room / count, WIDTH_MIN - has_ballots);
     return cells;
+}
+
+/* Return the height of a cell if the logs are `pitch` rows apart. */
+static int cell_rows(const struct area *area, int peers, int pitch, bool is_short)
+{
+    /* block digits leave three rows for the indexes, the last marks and the legend */
+    bool has_room =
+        area->rows >= peers * BLOCK_CELL_ROWS + 3 && pitch >= BLOCK_CELL_ROWS + is_short;
+    if (area->is_big && has_room) return BLOCK_CELL_ROWS;
+    return pitch > TALLEST_ROWS ? TALLEST_ROWS : pitch >= TALL_ROWS + is_short ? TALL_ROWS : 1;
 }
 
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view)
@@ -371,7 +434,7 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     int peers = (int)peer_count(shown);
     /* a short figure has a row for a wall below each log but the last */
     int pitch = MIN_OF((area->rows - reserved + is_short) / peers, TALLEST_ROWS + 2);
-    int rows = pitch > TALLEST_ROWS ? TALLEST_ROWS : pitch >= TALL_ROWS + is_short ? TALL_ROWS : 1;
+    int rows = cell_rows(area, peers, pitch, is_short);
     peer_set walls = is_short && pitch >= TALL_ROWS ? find_walls(cluster) : 0;
     /* roles and votes are in the row of their peer */
     bool has_ballots = has_watched && peers == (int)cluster->peers;
@@ -386,9 +449,11 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         if (!peer_in(shown, id)) continue;
         struct area row = area_part(area, y, 0, rows, area->columns);
-        struct area state = area_part(area, y + row.rows / 2, LEFT, 2, STATE_COLUMNS - 1);
-        marks[id] = area_part(area, y + (is_short ? MAX_OF(rows - 1, 1) : MIN_OF(pitch - 1, rows)),
-                              0, 1, area->columns);
+        struct area state = area_part(area, y + rows / 2, LEFT, 2, STATE_COLUMNS - 1);
+        int below = rows == BLOCK_CELL_ROWS ? rows
+                    : is_short              ? MAX_OF(rows - 1, 1)
+                                            : MIN_OF(pitch - 1, rows);
+        marks[id] = area_part(area, y + below, 0, 1, area->columns);
         paint_log(&row, &cells, model, view, id);
         if (is_short) paint_state(&state, model, id, walls != 0);
         if (peer_in(walls, id)) paint_wall(area, y + pitch - 1);
@@ -401,34 +466,44 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     /* the marks come last, because they may cover the upper edge of the next log */
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         if (!peer_in(shown, id)) continue;
-        if (cells.has_commands) paint_overwritten(&marks[id], &cells, model, id);
+        if (cells.has_commands) paint_overwritten(&marks[id], &cells, model, view, id);
         if (!is_short && !has_watched) paint_role(&marks[id], model, id);
         if (has_watched ? id == watched : strip_is_active(view) && !is_short)
             paint_marks(&marks[id], &cells, cluster, id);
     }
     if (!strip_is_active(view))
-        put_text(area, y, 1, INK_QUIET, "cells show the term%s   [ ] possibly uncommitted",
+        put_text(area, y + (pitch == BLOCK_CELL_ROWS && rows == pitch), 1, INK_QUIET,
+                 "cells show the term%s   [ ] possibly uncommitted",
                  cells.has_commands ? " and the command" : "");
     if (watched == 0 || watched > cluster->peers || y >= area->rows) return;
     struct area last = area_part(area, y + (y + 1 < area->rows), 0, 1, area->columns);
     paint_repair(&last, &marks[watched], &cells, cluster, watched);
 }
 
-void paint_tall_log(const struct area *area, const struct model *model, const struct view *view,
-                    uint32_t id)
+void paint_box_log(const struct area *area, const struct model *model, const struct view *view,
+                   uint32_t id)
 {
-    struct area all = area_part(area, 0, 0, area->rows, area->columns + 1); /* with the last gap */
-    struct area row = area_part(&all, all.rows - TALL_ROWS, 0, TALL_ROWS, all.columns);
-    struct cells cells = { .left = LEFT - 2, .width = model->cluster.term > 9 ? 7 : 6 };
+    char text[32];
+    int rows = MIN_OF(area->rows, BLOCK_CELL_ROWS), digits = model->cluster.term > 9 ? 2 : 1;
+    struct area all = area_part(area, 0, 0, area->rows, area->columns);
+    all.columns++; /* the gap after the last cell is in the margin of the box */
+    struct area row = area_part(&all, all.rows - rows, 0, rows, all.columns);
+    struct cells cells = { .left = rows > 1 ? LEFT - 2 : 5,
+                           .width = rows == BLOCK_CELL_ROWS ? 4 + digits * BLOCK_DIGIT_COLUMNS
+                                                            : 3 + digits + 2 * (rows > 1) };
     uint64_t last = model->cluster.peer[id].page.last_index;
-    paint_indexes(&all, all.rows - TALL_ROWS - 1, &cells, model->cluster.log_end);
-    put_text(&row, 1, 0, INK_QUIET, "log");
-    if (last < cells.first) {
-        put_text(&row, 1, cells.left, INK_QUIET, "ends at index %" PRIu64, last);
-        return;
+    bool is_busy = log_is_under_load(model, view); /* single cells would flicker */
+    int y = rows / 2;
+    paint_indexes(&all, last == 0 || is_busy ? -1 : all.rows - rows - 1, &cells,
+                  model->cluster.log_end);
+    put_text(&row, y, 0, INK_QUIET, "log");
+    if (last == 0) put_text(&row, y, 4, INK_QUIET, "empty");
+    else if (is_busy || last < cells.first)
+        put_text(&row, y, 4, INK_QUIET, "up to %s", text_short(last, text));
+    else {
+        if (cells.first > 1) put_glyph(&row, y, cells.left - 1, INK_QUIET, GLYPH_OLDER);
+        paint_cells(&row, &cells, model, view, id);
     }
-    if (cells.first > 1) put_glyph(&row, 1, cells.left - 2, INK_QUIET, GLYPH_OLDER);
-    paint_cells(&row, &cells, model, view, id);
 }
 
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view)

@@ -22,6 +22,12 @@ bool strip_is_returning(const struct view *view)
     return view->strip.lesson.page < view->strip.lesson.wanted_page;
 }
 
+bool strip_is_preparing(const struct view *view)
+{
+    if (view->strip.lesson.state == LESSON_NONE || view->is_film) return false;
+    return !strip_is_active(view) || strip_is_returning(view);
+}
+
 /* Return true if the lesson is waiting for the user. */
 static bool is_waiting(const struct lesson_strip *strip)
 {
@@ -34,6 +40,7 @@ static void sanitize(struct lesson_page *page)
 {
     text_sanitize(page->title, sizeof(page->title));
     text_sanitize(page->enter, sizeof(page->enter));
+    text_sanitize(page->label, sizeof(page->label));
     text_sanitize(page->text, sizeof(page->text));
     for (uint32_t i = 0; i < LESSON_CHOICES; i++)
         text_sanitize(page->choices[i], sizeof(page->choices[i]));

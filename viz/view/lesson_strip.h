@@ -14,6 +14,8 @@ void strip_update(struct view *view, const struct model *live);
 bool strip_is_active(const struct view *view);
 /* Return true while the lesson is replayed up to a later page. Pages cannot be turned then. */
 bool strip_is_returning(const struct view *view);
+/* Return true while the lesson builds the state for a page. The cluster is hidden then. */
+bool strip_is_preparing(const struct view *view);
 /* Return the page that is shown. The strip must be active. */
 const struct strip_page *strip_shown(const struct lesson_strip *strip);
 /* Return a peer's label in the lesson's figure, such as "(a)", or "" if it has none. */
