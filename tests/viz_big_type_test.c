@@ -98,7 +98,7 @@ static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
     entries_add(model->texts, 2, &(struct preview_entry){ .index = 2, .term = 3, .text = "new" });
     assert_true(page_shows(model, PANE_LOG, "[term 3] new"));
     assert_true(page_shows(model, PANE_LOG, " was old "));
-    assert_true(page_shows(model, PANE_LOG, " was not") && page_shows(model, PANE_LOG, " ok."));
+    assert_true(page_shows(model, PANE_LOG, "No leader") && page_shows(model, PANE_LOG, " ok."));
     model->cluster.peer[1].page.term_runs[0].term = 2;
     model->cluster.peer[1].page.commit_index = 2;
     assert_true(page_shows(model, PANE_LOG, " is lost."));
