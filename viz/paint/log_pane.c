@@ -274,22 +274,19 @@ void paint_log_end(const struct area *area, const struct model *model, const str
     if (page->last_index == 0) return;
     if (log_is_under_load(model, view)) { /* single cells would flicker */
         char last[32];
-        put_text(area, 0, 0, area->is_big ? ink_of_committed(page->last_term) : INK_QUIET,
-                 "up to %s", text_short(page->last_index, last));
+        put_text(area, 0, 0, INK_QUIET, "up to %s", text_short(page->last_index, last));
         return;
     }
-    int width = digits_of(MAX_OF(cluster->term, page->term)) + 2, pitch = width + area->is_big,
-        x = 0;
-    int room = area->columns + area->is_big; /* the last cell needs no gap after it */
+    int width = digits_of(MAX_OF(cluster->term, page->term)) + 2, x = 0;
     uint64_t first = 1, term;
-    if (cluster->log_end > (uint64_t)(room / pitch)) {
-        x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER) + area->is_big;
-        first = cluster->log_end + 1 - (uint64_t)(MAX_OF(room - x, 0) / pitch);
+    if (cluster->log_end > (uint64_t)(area->columns / width)) {
+        x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER);
+        first = cluster->log_end + 1 - (uint64_t)(MAX_OF(area->columns - x, 0) / width);
         if (page->last_index < first)
             put_if_fits(area, 0, x + 1, INK_QUIET, "to %" PRIu64, page->last_index);
     }
     for (uint64_t index = first; index <= page->last_index && x + width <= area->columns;
-         index++, x += pitch) {
+         index++, x += width) {
         enum entry_state found = state_entry(cluster, id, index, &term);
         if (found != ENTRY_PRESENT)
             put_cell(area, 0, x, width, found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN, 0);
