@@ -110,6 +110,10 @@ void message_event_text(const struct message_event *message_event, char *text, s
         if (message_event->count > 1) out_add(&out, "..%llu", U(last));
         break;
     case MESSAGE_APPEND_REPLY:
+        if (message_event->prev_term == PREV_TERM_UNCHECKED) {
+            out_add(&out, "rejected: the term is now %llu", U(message_event->term));
+            return;
+        }
         out_add(&out, granted ? "ack up to %llu" : "no match at %llu", U(granted ? last : prev));
         break;
     case MESSAGE_SNAPSHOT_REQUEST:
@@ -152,6 +156,7 @@ void message_event_full_text(const struct message_event *message_event, char *te
         out_add(&out, "AppendEntries, results: term %llu, success %s (prevLogIndex was %llu",
                 U(term), granted, U(prev));
         if (message_event->granted) out_add(&out, ", matches up to %llu", U(last));
+        else if (prev_term == PREV_TERM_UNCHECKED) out_add(&out, ", stale term");
         else if (sent) out_add(&out, ", conflict from %llu on", U(message_event->detail));
         out_add(&out, ")");
         break;

@@ -12,6 +12,9 @@
 #include "base/raft_types.h"
 #include "base/trace_event.h"
 
+/* The prev_term of an append reply that rejects the request's term, without comparing the logs. */
+#define PREV_TERM_UNCHECKED UINT64_MAX
+
 struct message_event {
     uint64_t time_ns; /* cluster time */
     uint32_t event;   /* one of TRACE_SENT .. TRACE_LOST_DEAD */

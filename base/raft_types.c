@@ -49,6 +49,20 @@ const struct failure_kind *failure_find(const char *name)
     return &unknown;
 }
 
+const char *failure_rule_name(const struct failure_kind *kind)
+{
+    static const char *const names[][2] = {
+        { "ES", "Election Safety" },      { "LA", "Leader Append-Only" },
+        { "LM", "Log Matching" },         { "LC", "Leader Completeness" },
+        { "SM", "State Machine Safety" }, { "LZ", "Linearizability" },
+        { "V1", "The one-vote rule" },    { "PR", "The store-first rule" },
+        { "CQ", "The commit rule" },      { "MI", "The matchIndex rule" },
+    };
+    for (size_t i = 0; i < COUNT(names); i++)
+        if (strcmp(kind->name, names[i][0]) == 0) return names[i][1];
+    return "A safety rule";
+}
+
 const char *failure_print(const char *name, const char *how, char *text, size_t size)
 {
     const struct failure_kind *kind = failure_find(name);

@@ -124,6 +124,9 @@ struct failure_kind {
     bool is_rule; /* `text` states a requirement; otherwise, it describes the failure */
 };
 const struct failure_kind *failure_find(const char *name);
+/* Return the name of a rule, as the subject of a sentence: "Election Safety" [R Fig.3] or "The
+ * commit rule". */
+const char *failure_rule_name(const struct failure_kind *kind);
 /* Describe a failure: "CQ: early commit: `how`". Return `text`. */
 const char *failure_print(const char *name, const char *how, char *text, size_t size);
 

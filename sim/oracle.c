@@ -408,8 +408,11 @@ void oracle_check_commits(struct oracle *oracle, const struct peer *peer, uint64
         uint64_t term = is_compacted ? stored_term(&oracle->disks[id], i) : log_term(&raft->log, i);
         if (i > oracle->committed.count) commit_entry(oracle, raft, i, term);
         else if (term != stored_term(&oracle->committed, i))
-            oracle_report(oracle, "SM", "peer %u commits index %llu term %llu, but %s", id, U(i),
-                          U(term), describe_commit(oracle, i).text);
+            oracle_report(oracle, "SM",
+                          "peer %u commits an entry of term %llu at index %llu, but an entry of %s "
+                          "is already committed there",
+                          id, U(term), U(i),
+                          strstr(describe_index(&oracle->committed, i).text, "term "));
     }
 }
 

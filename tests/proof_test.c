@@ -192,7 +192,7 @@ static void exports_mark_the_proof(void **state)
     text = RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "3.4s").out;
     assert_contains(text, "<title>proof of the failure</title>");
     assert_contains(text, " --bug stale-vote-reply stale-vote-reply.plan</text>");
-    assert_contains(text, ">UNSAFE: invalid leader (rule ES: ");
+    assert_contains(text, ">UNSAFE: invalid leader (Election Safety: ");
 }
 
 static void small_screen_explains_logs_that_differ(void **state)
@@ -231,7 +231,10 @@ static void assert_steps(const char *path, const char *const *phrases)
     assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
     assert_true(proof_explain(recording, &steps));
     recording_free(recording);
+    assert_in_range(steps.count, 1, 9);
     for (uint32_t i = 0; i < steps.count; i++) {
+        if (steps.step[i].is_cause)
+            assert_int_equal(steps.step[0].position, steps.step[i].position);
         const char *step = steps.step[i].text;
         assert_int_equal(steps.step[i].is_cause, text_begins_with_word(step, "Cause:"));
         assert_in_range(strlen(step), 1, 3 * 78 - strlen("Step 10/12: ") + 2);
@@ -248,21 +251,22 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     struct output output = RUN("sim", "--bug", "commit-by-counting", "--record", path,
                                "plans/bugs/commit-by-counting.plan");
     const char *harm = value_after(output.out, " of the harm: ringside play ");
-    assert_steps(path,
-                 (const char *[]){ " appends entry 1 from a client in term 2",
-                                   "Peer 2 becomes leader of term 3", "ack up to 1",
-                                   "Cause: leader 1 of term 4 commits entry 1 of term 2",
-                                   "\nRule broken: ", "This breaks rule CQ (early commit)", NULL });
-    assert_steps(harm, (const char *[]){ "(section 5.4.2).\nRule broken: ", "rule CQ",
-                                         "Peer 3 deletes entry 1",
-                                         "\nHarm: ", "State Machine Safety (rule SM)", NULL });
+    assert_steps(
+        path, (const char *[]){
+                  " appends entry 1 from a client in term 2",
+                  "A partition cut leader 1 off from the majority. Peer 2 becomes leader of term 3",
+                  "Cause: leader 1 of term 4 commits entry 1 of term 2",
+                  "The commit rule is broken. A later leader could lack the entry", NULL });
+    assert_steps(harm, (const char *[]){ "(section 5.4.2). The commit rule is broken.",
+                                         "lacks the committed entry 1",
+                                         "\nHarm: ", "State Machine Safety is broken", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, "v explain");
     assert_contains(frame, "majority has stored");
     assert_null(strstr(RUN("play", harm, "--lanes", "-").out, "▌1 > 2 heartbeat"));
     const char *page = RUN("play", harm, "--html", "-").out;
     assert_contains(page, "<title>commit-by-counting.plan");
-    assert_contains(page, "first reports an earlier failure: rule CQ");
+    assert_contains(page, "first reports an earlier failure: early commit");
 }
 
 static void steps_say_why_each_event_matters(void **state)
@@ -277,7 +281,7 @@ static void steps_say_why_each_event_matters(void **state)
         { "half-is-enough", { "Cause: peer 2 becomes leader of term 1 with only 2 of 4 votes" } },
         { "longer-log-wins",
           { "Cause: peer 3 votes for peer 1, whose log is older", "last terms first",
-            "Leader Completeness (rule LC)", "only breaks a tie (section 5.4.1)" } },
+            "only in a tie (section 5.4.1)", "Leader Completeness is broken" } },
         { "truncate-on-overlap",
           { "only up to index 1", "Cause: peer 2 deletes entry 2", "in only 1 of 3 logs" } },
         { "prev-by-index", { "(prevLogTerm), but its own is of term 2", "Cause: peer 1 accepts" } },
@@ -307,14 +311,77 @@ static void harm_shows_the_restart_that_loses_a_vote(void **state)
     struct output output =
         RUN("sim", "--bug", "vote-not-stored", "plans/bugs/vote-not-stored.plan");
     assert_steps(value_after(output.out, " of the harm: ringside play "),
-                 (const char *[]){ "peer 3 votes in term 1, but the vote is not on its disk",
-                                   "Peer 3 votes for 1 in term 2", "kill 3",
-                                   "Cause: peer 3 starts in term 2, with no vote",
-                                   "has already voted for peer 1", "Election Safety (rule ES)",
-                                   "In short: peer 3 starts in term 2", "(step 7)", NULL });
+                 (const char *[]){
+                     "In short: peer 3 starts in term 2", "both lead term 2",
+                     "peer 3 votes in term 1, but the vote is not on its disk",
+                     "Peer 3 votes for 1 in term 2", "Cause: peer 3 starts in term 2, with no vote",
+                     "has already voted for peer 1", "Election Safety is broken", NULL });
     output = RUN("sim", "--bug", "failed-write-unsaid", "plans/bugs/failed-write-unsaid.plan");
     assert_steps(value_after(output.out, " of the harm: ringside play "),
                  (const char *[]){ "Cause: peer 2 starts in term 2 without entry 4", NULL });
+}
+
+/* Return the recording of the harm that a bug's plan causes. */
+static const char *harm_of(const char *bug)
+{
+    char plan[128];
+    snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", bug);
+    return value_after(RUN("sim", "--bug", bug, plan).out, " of the harm: ringside play ");
+}
+
+static void long_story_opens_with_its_summary_and_merges_steps(void **state)
+{
+    UNUSED(state);
+    assert_steps(
+        harm_of("longer-log-wins"),
+        (const char *[]){ "In short: peer 3 votes for peer 1", "Harm: the peers disagree",
+                          "\nCause: ", "Raft requires that", "Peer 2 makes the same mistake",
+                          "term 6 (terms 4-5 had no winner)", "Leader Completeness is broken",
+                          "but an entry of term 3 (a noop) is already committed there", NULL });
+}
+
+static void screens_name_the_rule_and_both_leaders(void **state)
+{
+    UNUSED(state);
+    const char *frame = RUN("play", harm_of("vote-not-stored"), "--dump", "--size", "80x24").out;
+    assert_contains(frame, " Peers 1 and 2 both lead term 2. ");
+    assert_contains(frame, "Election Safety");
+    frame = RUN("play", harm_of("longer-log-wins"), "--dump", "events", "--size", "160x50").out;
+    assert_contains(frame, "  Leader Completeness is broken; the run continues");
+    assert_null(strstr(frame, "action: Leader"));
+    assert_null(strstr(frame, "Rule SM"));
+}
+
+static void restarted_peer_shows_its_log_at_once(void **state)
+{
+    UNUSED(state);
+    struct recording *recording;
+    struct trace_event event;
+    bool is_truncated;
+    uint32_t restarts = 0;
+    assert_int_equal(recording_load(harm_of("longer-log-wins"), &recording, &is_truncated), ERR_OK);
+    struct model *model = recording_model(recording);
+    for (uint64_t at = 0; recording_event(recording, at, &event); at++) {
+        if (event.kind != TRACE_STARTED || event.last_index == 0) continue;
+        recording_show(recording, at, model);
+        assert_int_equal(state_term_at(&model->cluster, event.self, 3), 2);
+        restarts++;
+    }
+    assert_int_equal(restarts, 1);
+    model_free(model);
+    recording_free(recording);
+}
+
+static void reply_to_a_stale_term_does_not_blame_the_log(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--record", path,
+        sandbox_file("a.plan", "cluster 3 seed 1\nat 0s timeout 1\nwait leader\ncut 2 3 > 1\n"
+                               "timeout 2\nwait 1s\n"));
+    const char *text = RUN("play", path, "--lanes", "-").out;
+    assert_contains(text, "3 > 1 rejected: the term is now 2");
+    assert_null(strstr(text, "no match"));
 }
 
 static void broken_rule_without_harm_says_so(void **state)
@@ -325,8 +392,9 @@ static void broken_rule_without_harm_says_so(void **state)
         sandbox_file("a.plan", "cluster 3 seed 1 preset lab\nload put 20/s keys 1 clients 8\n"
                                "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
                                "at 1.16s heal\nwait 2s\n"));
-    assert_steps(path, (const char *[]){ "Watch index 23", ": \"put k1 ", "is now committed",
-                                         "Cause: ", "does no harm here", NULL });
+    assert_steps(path, (const char *[]){
+                           "In short: ", ": \"put k1 ", "A partition cut leader 3 off",
+                           "Cause: ", "was already committed, but a later leader could", NULL });
 }
 
 static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
@@ -421,7 +489,7 @@ static void steps_of_a_stale_read_name_the_fault_and_the_stale_leader(void **sta
                                          "Peer 1 answers put",
                                          "Cause: stale leader 3 answers a read without using "
                                          "the log or contacting a majority",
-                                         "linearizability (rule LZ)", NULL });
+                                         "Linearizability is broken", NULL });
 }
 
 static void failed_seed_reports_its_harm(void **state)
@@ -464,6 +532,10 @@ int main(void)
         IN_SANDBOX_FAILED(unequal_logs_name_the_cut_links),
         IN_SANDBOX_FAILED(steps_explain_a_violation_and_its_harm),
         IN_SANDBOX_FAILED(harm_shows_the_restart_that_loses_a_vote),
+        IN_SANDBOX_FAILED(long_story_opens_with_its_summary_and_merges_steps),
+        IN_SANDBOX_FAILED(screens_name_the_rule_and_both_leaders),
+        IN_SANDBOX_FAILED(restarted_peer_shows_its_log_at_once),
+        IN_SANDBOX_FAILED(reply_to_a_stale_term_does_not_blame_the_log),
         IN_SANDBOX_FAILED(broken_rule_without_harm_says_so),
         IN_SANDBOX_FAILED(shrunk_run_starts_with_its_story_and_names_its_page),
         IN_SANDBOX_FAILED(correct_peers_are_never_blamed),

@@ -193,7 +193,7 @@ static void recording_opens_at_the_wrong_answer(void **state)
             RUN(commands[i], "--bug", "read-without-quorum", "plans/bugs/read-without-quorum.plan");
         if (i > 0 && failed.code != 3) skip(); /* on real processes, the bug depends on timing */
         const char *peer = value_after(failed.out, " on peer ");
-        snprintf(time, sizeof(time), " 00:%06.3f Rule LZ is broken. It requires that ",
+        snprintf(time, sizeof(time), " 00:%06.3f Linearizability is broken. It requires that ",
                  atof(value_after(peer, " at ")));
         const char *frame =
             RUN("play", value_after(failed.out, "ringside play "), "--dump", "--size", "250x40")

@@ -51,9 +51,8 @@ static void assert_followers_have_timers(struct recording *recording)
     model_free(model);
 }
 
-/* Check that the steps that `v` shows for a plan contain the phrases, in this order. Each step ends
- * with the peers and the index that it highlights, as in "<1 2 @3>". */
-static void assert_explanation(const char *faults, const char *const *phrases)
+/* Return the recording of a plan in which peer 1 leads five peers at first. */
+static struct recording *record(const char *faults)
 {
     struct recording_header head = { .peers = 5,
                                      .election_min_ns = 150 * NS_PER_MS,
@@ -63,13 +62,22 @@ static void assert_explanation(const char *faults, const char *const *phrases)
                                     .observer.each_message = record_event,
                                     .observer.context = recording };
     struct sim_outcome outcome;
-    struct explanation explanation;
-    char plan[256], text[EXPLANATION_STEPS * EXPLANATION_TEXT];
-    struct out out = { text, sizeof(text), 0 };
+    char plan[256];
     snprintf(plan, sizeof(plan), "cluster 5 seed 3\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
              faults);
     simulate_plan(&config, plan, NULL, &outcome);
     assert_int_equal(outcome.end, PLAN_DONE);
+    return recording;
+}
+
+/* Check that the steps that `v` shows for a plan contain the phrases, in this order. Each step ends
+ * with the peers and the index that it highlights, as in "<1 2 @3>". */
+static void assert_explanation(const char *faults, const char *const *phrases)
+{
+    struct recording *recording = record(faults);
+    struct explanation explanation;
+    char text[EXPLANATION_STEPS * EXPLANATION_TEXT];
+    struct out out = { text, sizeof(text), 0 };
     assert_new_term_makes_a_follower(recording);
     assert_true(election_explain(recording, &explanation));
     lost_entry_explain(recording, &explanation);
@@ -90,12 +98,11 @@ static void election_steps_give_reasons(void **state)
     assert_explanation("at 1s kill 1\nwait 1s\n",
                        (const char *[]){ "Leader 1 is dead", "times out", "had not voted in term 2",
                                          "wins term 2", NULL });
-    assert_explanation("at 1s timeout all\nwait 1s\n",
-                       (const char *[]){ "Peer 1 leads term 1. Now a command",
-                                         "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
-                                         "Peer 1 steps down", " refuses to vote for peers ",
-                                         "one vote per term, and it has voted for ",
-                                         "The vote is split", "wins term 3", NULL });
+    assert_explanation(
+        "at 1s timeout all\nwait 1s\n",
+        (const char *[]){ "The vote in term 2 will split. Peer 1 leads term 1. Now a command",
+                          "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
+                          "The vote is split: a peer has one vote per term", "wins term 3", NULL });
     assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
                        (const char *[]){ "cut links block the votes", NULL });
     assert_explanation("at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
@@ -105,10 +112,77 @@ static void election_steps_give_reasons(void **state)
     assert_explanation(
         "at 1s delay 20ms on 2 > 3\nkill 1\ncut 2 > 4\ncut 2 > 5\ntimeout 2\ntimeout 3\n"
         "timeout 3\ndelay 30ms on 3 > 4\ndelay 30ms on 3 > 5\nwait 200ms\n",
-        (const char *[]){ "Peer 3 refuses to vote for 2: it asks in term 2, but term 3", NULL });
+        (const char *[]){ "Peers 2 and 3 each have fewer than", "wins term 3", NULL });
     assert_explanation("at 1s isolate 5\nput a b\nkill 1\nheal\ntimeout 5\nwait 1s\n",
                        (const char *[]){ "to vote for 5: its log is behind",
-                                         "Peer 5 lacks a majority", "wins term", NULL });
+                                         "Peer 5 has fewer than the 3 votes needed", "wins term",
+                                         NULL });
+}
+
+static void split_vote_takes_five_steps_in_the_order_of_terms(void **state)
+{
+    UNUSED(state);
+    static const char *const plans[] = {
+        "at 1s timeout all\nwait 1s\n",
+        "at 1s delay 20ms..40ms on all\ntimeout all\nwait 25ms\ntimeout 3\nwait 1s\n",
+    };
+    for (size_t i = 0; i < COUNT(plans); i++) {
+        struct recording *recording = record(plans[i]);
+        struct explanation steps;
+        uint32_t stale = 0;
+        bool has_term_3 = false;
+        assert_true(election_explain(recording, &steps));
+        assert_int_equal(steps.count, 5);
+        for (const struct explanation_step *step = steps.step; step < steps.step + 5; step++) {
+            stale += strstr(step->text, "is now stale") != NULL;
+            if (has_term_3) assert_null(strstr(step->text, "term 2"));
+            has_term_3 |= strstr(step->text, "term 3") != NULL;
+        }
+        assert_int_equal(stale, 1);
+        recording_free(recording);
+    }
+}
+
+static void old_election_is_dated_and_starts_at_the_kill(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record("at 1s timeout 2\nat 2s kill 2\nat 6s drop 1% on all\n");
+    struct model *model = recording_model(recording);
+    struct view *view = new_view(model, true);
+    const struct explanation *steps = &view->playback.explanation;
+    model->recording = recording;
+    view->strip.lesson.state = LESSON_WAITS;
+    assert_true(playback_explain(view, recording));
+    playback_show(view, model);
+    assert_non_null(strstr(steps->step[0].text, "The last election, 3 s ago: leader 2 is dead"));
+    assert_int_equal(model->cluster.leaderless_ns, 0);
+    assert_int_equal(steps->step[2].peers,
+                     steps->step[1].peers); /* the candidate, not its voters */
+    assert_int_equal(strip_rows(view, 80), 0);
+    free(view);
+    model_free(model);
+    recording_free(recording);
+}
+
+static void long_headline_keeps_the_label_and_the_time(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record("at 1s kill 5\npartition 1 2 | rest\nwait 1s\n");
+    struct model *model = recording_model(recording);
+    struct view *view = new_view(model, true);
+    recording_show(recording, recording_end(recording) - 1, model);
+    char *text = frame_text(model, view, 80, 24);
+    assert_true(strstr(text, "00:0") < strchr(text, '\n'));
+    free(text);
+    model->recording = recording;
+    assert_true(playback_explain(view, recording));
+    text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, "but no majority can communicate."));
+    assert_non_null(strstr(text, "EXPLAIN"));
+    free(text);
+    free(view);
+    model_free(model);
+    recording_free(recording);
 }
 
 static void lost_write_is_explained(void **state)
@@ -145,10 +219,12 @@ static void refusal_of_a_newer_log_is_a_mistake(void **state)
         { 1, TRACE_BECAME_CANDIDATE, .self = 1, .term = 6 },
         { 2, TRACE_VOTE_REJECTED_LOG, .self = 2, .other = 1, .term = 6, .candidate_last_term = 5,
           .candidate_last_index = 3, .voter_last_term = 4, .voter_last_index = 9 },
+        { 3, TRACE_VOTE_REJECTED_TERM, .self = 1, .other = 3, .term = 6, .stale_term = 5 },
     };
     for (size_t i = 0; i < COUNT(events); i++) record_event(recording, &events[i]);
     assert_true(election_explain(recording, &steps));
     assert_non_null(strstr(steps.step[1].text, "although its log is up to date"));
+    assert_non_null(strstr(steps.step[2].text, "it asks in term 5, but term 6"));
     recording_free(recording);
 }
 
@@ -316,6 +392,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(election_steps_give_reasons),
+        cmocka_unit_test(split_vote_takes_five_steps_in_the_order_of_terms),
+        cmocka_unit_test(old_election_is_dated_and_starts_at_the_kill),
+        cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
         cmocka_unit_test(lost_write_is_explained),
         cmocka_unit_test(refusal_of_a_newer_log_is_a_mistake),
         cmocka_unit_test(long_step_loses_its_last_sentences),

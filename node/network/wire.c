@@ -193,5 +193,6 @@ void message_event_set_frame(struct message_event *message_event, const struct f
     message_event->term = frame->term;
     message_event->prev_index = frame->raft.prev.index;
     message_event->prev_term = rejected ? frame->raft.conflict.term : frame->raft.prev.term;
+    if (rejected && frame->raft.conflict.index == 0) message_event->prev_term = PREV_TERM_UNCHECKED;
     if (message_event->event == TRACE_SENT) message_event->detail = detail;
 }

@@ -198,8 +198,8 @@ static int put_heading(FILE *file, const struct chart *chart, int width)
     int y = 0;
     if (chart->title[0] == '\0') return 0;
     if (strcmp(kind->name, FAILURE_LV) != 0)
-        snprintf(verdict, sizeof(verdict), "UNSAFE: %s (rule %s: %s)", kind->title, kind->name,
-                 kind->text);
+        snprintf(verdict, sizeof(verdict), "UNSAFE: %s (%s: %s)", kind->title,
+                 failure_rule_name(kind), kind->text);
     put_paragraph(file, "font-weight=\"bold\"", chart->title, width, &y);
     if (colon == NULL)
         put_paragraph(file, "class=\"quiet\"", "No failure was recorded.", width, &y);

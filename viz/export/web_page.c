@@ -228,8 +228,9 @@ static void put_failure(FILE *file, const char *violation)
     if (history != NULL && kind->is_rule) {
         snprintf(heading, sizeof(heading), "%s", kind->title);
         reason = history + strlen("not linearizable: ");
-    } else if (reason == description && proof_rule_name(kind) != kind->title)
-        snprintf(heading, sizeof(heading), "%s violated: %s", proof_rule_name(kind), kind->title);
+    } else if (reason == description && kind->is_rule)
+        snprintf(heading, sizeof(heading), "%s is broken: %s", failure_rule_name(kind),
+                 kind->title);
     else if (reason == description) snprintf(heading, sizeof(heading), "%s", kind->title);
     else snprintf(heading, sizeof(heading), "%.*s", (int)(reason - description - 2), description);
     fputs("<h2>", file);
@@ -244,8 +245,9 @@ static void put_explanation(FILE *file, const struct recording *recording)
 {
     struct explanation steps;
     if (!proof_explain(recording, &steps)) return;
-    for (const struct explanation_step *step = steps.step; step < steps.step + steps.count;
-         step++) {
+    /* the page shows all steps at once and opens at the cause, so it needs no summary */
+    for (const struct explanation_step *step = steps.step + steps.has_summary;
+         step < steps.step + steps.count; step++) {
         fprintf(file, "<li><button%s data-event=%llu data-index=%llu data-peers='",
                 step->is_cause ? " class=cause" : "", U(step->position), U(step->index));
         for (uint32_t id = 1; id <= PEER_MAX; id++)
@@ -264,9 +266,9 @@ static void put_ignored_rule(FILE *file, const struct recording *recording)
         const struct failure_kind *rule = trace_ignored_rule(&event);
         if (rule == NULL) continue;
         fprintf(file,
-                "<p>The command first reports an earlier failure: rule %s (%s). It then continues "
+                "<p>The command first reports an earlier failure: %s. It then continues "
                 "the run and saves this recording as the “recording of the harm”.</p>",
-                rule->name, rule->title);
+                rule->title);
         return;
     }
 }

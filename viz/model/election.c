@@ -4,6 +4,8 @@
 #include "base/text.h"
 #include "viz/model/summary.h"
 
+#include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #define EFFECT_NS (5 * NS_PER_MS) /* enough for a peer to store its vote and send it */
@@ -17,6 +19,8 @@ struct group {
 };
 struct groups {
     uint32_t count;
+    uint64_t term;                             /* the term of the newest candidacy so far */
+    uint64_t won_term;                         /* the term in which the election is won, or 0 */
     struct group group[EXPLANATION_STEPS - 1]; /* the race of the timers has no group */
 };
 enum { OUTCOME = TRACE_VOTE_REJECTION_RECEIVED };
@@ -112,6 +116,10 @@ static void add_event(struct groups *groups, const struct trace_event *event, ui
     bool is_vote_message =
         message_event_decode(event, &message) &&
         (message.kind == MESSAGE_VOTE_REQUEST || message.kind == MESSAGE_VOTE_REPLY);
+    uint64_t term = is_vote_message ? message.term : event->term;
+    /* terms can overlap, but the steps must not jump back and forth between them */
+    if (term < groups->term || (groups->won_term != 0 && term > groups->won_term)) return;
+    if (is_candidacy) groups->term = term;
     if (is_candidacy || event->kind == TRACE_BECAME_LEADER || event->kind == TRACE_STEPPED_DOWN ||
         is_answer(event->kind)) {
         group = find_group(groups, event, true);
@@ -120,8 +128,7 @@ static void add_event(struct groups *groups, const struct trace_event *event, ui
         group->position = position;
     }
     /* the outcome of a term is known after its last vote */
-    struct trace_event outcome = { .kind = OUTCOME,
-                                   .term = is_vote_message ? message.term : event->term };
+    struct trace_event outcome = { .kind = OUTCOME, .term = term };
     if (!is_vote_message && trace_topic(event->kind) != TOPIC_VOTE) return;
     if ((group = find_group(groups, &outcome, is_candidacy)) == NULL) return;
     if (is_candidacy) group->peers |= peer_bit(event->self);
@@ -133,6 +140,42 @@ static int compare_groups(const void *left, const void *right)
     const struct group *a = left, *b = right;
     if (a->position != b->position) return a->position < b->position ? -1 : 1;
     return (a->event.kind == OUTCOME) - (b->event.kind == OUTCOME);
+}
+
+/* Return true if the group is the outcome of a split vote. `state` is the cluster at its end. */
+static bool is_split(const struct group *group, const struct cluster_state *state)
+{
+    uint64_t term;
+    return group->event.kind == OUTCOME && summary_split_vote(state, &term) != 0 &&
+           term == group->event.term;
+}
+
+/* If several candidates have failed in one term, that is the story. Remove the single votes, but
+ * keep the refusals that depend on a log. Return the first term with a split vote, or 0. */
+static uint64_t condense(struct groups *groups, const struct recording *recording,
+                         struct model *model)
+{
+    uint64_t split_term = 0;
+    bool is_contested = false;
+    uint32_t count = 0;
+    for (const struct group *group = groups->group; group < groups->group + groups->count;
+         group++) {
+        if (group->event.kind != OUTCOME || peer_count(group->peers) < 2) continue;
+        recording_show(recording, group->position, model);
+        if (split_term == 0 && group->event.term != groups->won_term &&
+            is_split(group, &model->cluster))
+            split_term = group->event.term;
+        is_contested |= split_term != 0 || group->event.term < groups->term;
+    }
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct trace_event *event = &groups->group[i].event;
+        bool is_detail = event->kind == TRACE_STEPPED_DOWN ||
+                         (is_answer(event->kind) && event->kind != TRACE_VOTE_REJECTED_LOG);
+        if (event->kind == OUTCOME && event->term == groups->won_term) continue;
+        if (!is_contested || !is_detail) groups->group[count++] = groups->group[i];
+    }
+    groups->count = count;
+    return split_term;
 }
 
 /* ---- explanations ---- */
@@ -162,17 +205,16 @@ static void explain_outcome(struct out *out, const struct group *group,
                             const struct cluster_state *state)
 {
     uint32_t needed = state->peers / 2 + 1, first = (uint32_t)__builtin_ctzll(group->peers);
-    uint64_t term;
-    if (summary_split_vote(state, &term) != 0 && term == group->event.term) {
+    if (is_split(group, state)) {
         out_add(out,
-                "The vote is split: %u candidates share the votes, so none gets %u. "
+                "The vote is split: a peer has one vote per term, and %u candidates share the "
+                "votes, so none gets the %u that it needs. "
                 "Their new timers are random, so one will probably be first next time.",
                 peer_count(group->peers), needed);
         return;
     }
-    put_subject(out, group->peers, "lacks", "lack");
-    out_add(out, " a majority (%u of %u votes) in term %llu", needed, state->peers,
-            U(group->event.term));
+    put_subject(out, group->peers, "has", "each have");
+    out_add(out, " fewer than the %u votes needed to win term %llu", needed, U(group->event.term));
     if (summary_cut_off(state, first) != NULL) out_add(out, ": cut links block the votes");
     out_add(out, ". A candidate that does not win tries again at its next timeout.");
 }
@@ -231,11 +273,16 @@ static void explain_step_down(struct out *out, const struct group *group,
                 event->other);
 }
 
-static void explain_stale_leaders(struct out *out, const struct cluster_state *state)
+/* Name the stale leaders that are not in `*named` yet, and add them. */
+static void explain_stale_leaders(struct out *out, const struct cluster_state *state,
+                                  peer_set *named)
 {
-    for (uint32_t id = 1; id <= state->peers; id++)
-        if (peer_in(summary_leaders(state), id) && state_is_outdated(state, id))
-            out_add(out, " Leader %u is now stale: a majority has left its term.", id);
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        if (!peer_in(summary_leaders(state) & ~*named, id) || !state_is_outdated(state, id))
+            continue;
+        out_add(out, " Leader %u is now stale: a majority has left its term.", id);
+        *named |= peer_bit(id);
+    }
 }
 
 static void explain_group(struct out *out, const struct group *group,
@@ -250,7 +297,6 @@ static void explain_group(struct out *out, const struct group *group,
                 " becomes a candidate in term %llu, votes for itself and asks the others for "
                 "their votes (RequestVote).",
                 U(event->term));
-        explain_stale_leaders(out, state);
         break;
     case TRACE_VOTE_GRANTED:
         put_subject(out, group->peers, "votes", "vote");
@@ -354,20 +400,24 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
 {
     struct groups groups = { 0 };
     struct trace_event event = { 0 };
+    peer_set stale = 0;
+    recording_event(recording, extent->last, &event);
+    if (event.kind == TRACE_BECAME_LEADER) groups.won_term = event.term;
     for (uint64_t at = extent->first; at <= extent->last; at++)
         if (recording_event(recording, at, &event) && !peer_in(extent->bystanders, event.self))
             add_event(&groups, &event, at);
     qsort(groups.group, groups.count, sizeof(groups.group[0]), compare_groups);
+    uint64_t split_term = condense(&groups, recording, model);
     add_race(steps, recording, extent, model);
     for (uint32_t i = 0; i < groups.count; i++) {
         const struct group *group = &groups.group[i];
-        bool is_won = event.kind == TRACE_BECAME_LEADER && event.term == group->event.term;
-        if (group->event.kind == OUTCOME && is_won) continue;
         uint64_t limit = i + 1 < groups.count ? group[1].position : group->position;
         uint64_t at = skip_effects(recording, group->position, limit);
         struct explanation_step step = { .position = at, .peers = group->peers };
         if (is_answer(group->event.kind) || group->event.kind == TRACE_STEPPED_DOWN)
             step.candidate = group->event.other;
+        /* highlighted voters would outshine their candidate */
+        if (group->event.kind == TRACE_VOTE_GRANTED) step.peers = 0;
         if (group->event.kind != TRACE_VOTE_REJECTED_VOTED)
             step.peers |= explanation_peer(step.candidate);
         if (group->event.kind == TRACE_VOTE_REJECTED_LOG)
@@ -375,7 +425,13 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
         struct out out = explanation_add_step(steps, recording, step);
         recording_show(recording, at, model);
         explain_group(&out, group, &model->cluster);
+        if (group->event.kind == TRACE_BECAME_CANDIDATE)
+            explain_stale_leaders(&out, &model->cluster, &stale);
     }
+    if (split_term == 0) return;
+    char opening[64];
+    snprintf(opening, sizeof(opening), "The vote in term %llu will split. ", U(split_term));
+    explanation_prepend(&steps->step[0], opening);
 }
 
 bool election_explain(const struct recording *recording, struct explanation *steps)
@@ -383,8 +439,23 @@ bool election_explain(const struct recording *recording, struct explanation *ste
     struct model *model = recording_model(recording);
     struct extent extent;
     steps->count = 0;
+    steps->has_summary = false;
     if (find_extent(recording, model, &extent)) add_steps(steps, recording, &extent, model);
     explanation_shorten(steps);
     model_free(model);
     return steps->count > 0;
+}
+
+void election_add_age(const struct recording *recording, struct explanation *steps)
+{
+    struct trace_event last = { 0 };
+    char age[64];
+    recording_event(recording, recording_end(recording) - 1, &last);
+    uint64_t end_ns = steps->step[steps->count - 1].time_ns;
+    if (last.time_ns < end_ns + NS_PER_S) return;
+    snprintf(age, sizeof(age),
+             "The last election, %llu s ago: ", U((last.time_ns - end_ns) / NS_PER_S));
+    steps->step[0].text[0] = (char)tolower((unsigned char)steps->step[0].text[0]);
+    explanation_prepend(&steps->step[0], age);
+    explanation_shorten(steps);
 }

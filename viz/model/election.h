@@ -10,5 +10,7 @@
  * long time, start at one of the most recent candidacies. Ignore peers that keep timing out while
  * they are cut off from a working leader. Return false if there was no election. */
 bool election_explain(const struct recording *recording, struct explanation *steps);
+/* If the election ended at least a second before the last event, say so in the first step. */
+void election_add_age(const struct recording *recording, struct explanation *steps);
 
 #endif

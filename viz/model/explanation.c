@@ -20,6 +20,13 @@ struct out explanation_add_step(struct explanation *explanation, const struct re
     return (struct out){ steps[at].text, sizeof(steps[at].text), 0 };
 }
 
+void explanation_prepend(struct explanation_step *step, const char *text)
+{
+    char joined[EXPLANATION_TEXT] = "";
+    out_add(&(struct out){ joined, sizeof(joined), 0 }, "%s%s", text, step->text);
+    memcpy(step->text, joined, sizeof(joined));
+}
+
 /* Return how many bytes of a step fit in three rows after "Step 10/12: ". */
 static size_t fitting_bytes(const char *text)
 {

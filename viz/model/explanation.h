@@ -20,13 +20,16 @@ struct explanation_step {
 };
 struct explanation {
     uint32_t count;
-    struct explanation_step step[EXPLANATION_STEPS]; /* in the order of the recording */
+    bool has_summary; /* the first step sums up the others, and shows the moment of the cause */
+    struct explanation_step step[EXPLANATION_STEPS]; /* otherwise, in recording order */
 };
 
 /* Insert a copy of `step`, and return the buffer for its text. The buffer is valid until the next
  * call. If the step's time is earlier than its event or the previous step, it is raised. */
 struct out explanation_add_step(struct explanation *explanation, const struct recording *recording,
                                 struct explanation_step step);
+/* Put `text` before the text of a step. */
+void explanation_prepend(struct explanation_step *step, const char *text);
 /* Remove the last sentences of each step that would take more than three rows of 80 columns. */
 void explanation_shorten(struct explanation *explanation);
 /* Write a command in quotes, and shorten a long one. */

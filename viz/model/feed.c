@@ -285,6 +285,12 @@ void feed_add(struct feed *feed, const struct trace_event *event)
 
 static void describe(struct out *out, const struct trace_event *event)
 {
+    const struct failure_kind *ignored = trace_ignored_rule(event);
+    if (ignored != NULL) {
+        out_add(out, "%s is broken; the run continues to show the harm",
+                failure_rule_name(ignored));
+        return;
+    }
     switch (event->kind) {
     case TRACE_KILLED:
     case TRACE_PAUSED:

@@ -8,15 +8,13 @@
 #include <string.h>
 
 static const char ONE_VOTE[] =
-    "A peer may vote only once in a term, even if it restarts (section 5.2).";
+    "a peer votes only once in a term, even if it restarts (section 5.2).";
 static const char STORE_FIRST[] =
-    "A peer must store its term, vote and log on disk before it sends or answers an RPC "
-    "(Figure 2).";
-static const char COMPARE_LOGS[] = "RequestVote compares the logs' last terms first. The length "
-                                   "only breaks a tie (section 5.4.1).";
+    "a peer stores its term, vote and log on disk before it sends an RPC or a reply (Figure 2).";
+static const char COMPARE_LOGS[] =
+    "a voter compares last terms first, and lengths only in a tie (section 5.4.1).";
 static const char ACKNOWLEDGE[] =
-    "matchIndex may cover only entries that the follower has stored, and never decreases "
-    "(Figure 2).";
+    "matchIndex covers only entries that the follower has stored, and never decreases (Figure 2).";
 
 /* An event of the proof, and the cluster just after it. Each check_ function writes the mistake to
  * `out` and returns the rule, or returns NULL. */
@@ -79,8 +77,8 @@ static const char *check_candidacy(const struct suspect *now)
         out_add(now->out, "leader %u has sent nothing to peer %u for %llu ms, so peer %u times out",
                 own.other, event->self, U((event->time_ns - other.time_ns) / NS_PER_MS),
                 event->self);
-        return "A leader must send heartbeats to all followers, even if one does not answer "
-               "(section 5.2).";
+        return "a leader sends heartbeats to all followers, even if one does not answer (section "
+               "5.2).";
     }
     if (find_last(now, TRACE_BECAME_CANDIDATE, event->self, 0, &own) == 0) return NULL;
     for (uint32_t id = 1; id <= now->state->peers && own.waited_ns == event->waited_ns; id++) {
@@ -90,8 +88,7 @@ static const char *check_candidacy(const struct suspect *now)
         out_add(now->out,
                 "peers %u and %u both time out after exactly %llu ms, and split term %llu", id,
                 event->self, U(event->waited_ns / NS_PER_MS), U(event->term));
-        return "Each election timeout must be random, so that one candidate starts first (section "
-               "5.2).";
+        return "each election timeout is random, so that one candidate starts first (section 5.2).";
     }
     return NULL;
 }
@@ -151,7 +148,7 @@ static const char *check_rejection(const struct suspect *now)
     out_add(now->out, "peer %u rejects peer %u's %s, but still resets its election timer",
             event->self, event->other,
             event->kind == TRACE_APPEND_REJECTED_TERM ? "stale AppendEntries" : "RequestVote");
-    return "Only a granted vote or the current leader may reset the timer (Figure 2).";
+    return "only a granted vote or the current leader resets the timer (Figure 2).";
 }
 
 static const char *check_count(const struct suspect *now)
@@ -164,7 +161,7 @@ static const char *check_count(const struct suspect *now)
         return NULL;
     out_add(now->out, "peer %u counts peer %u's vote from term %llu in term %llu", count->self,
             count->other, U(vote.term), U(count->term));
-    return "A candidate must ignore a reply to RequestVote from an earlier term (section 5.2).";
+    return "a candidate ignores a reply to RequestVote from an earlier term (section 5.2).";
 }
 
 static const char *check_win(const struct suspect *now)
@@ -173,7 +170,7 @@ static const char *check_win(const struct suspect *now)
     if (win->votes == 0 || 2 * win->votes > now->state->peers) return NULL;
     out_add(now->out, "peer %u becomes leader of term %llu with only %llu of %u votes", win->self,
             U(win->term), U(win->votes), now->state->peers);
-    return "A candidate needs votes from more than half of all peers (section 5.2).";
+    return "a new leader has votes from more than half of all peers (section 5.2).";
 }
 
 /* Return the last index that the peer has acknowledged since it last started or deleted entries, or
@@ -230,7 +227,7 @@ static const char *check_append(const struct suspect *now)
         out_add(now->out,
                 "peer %u is in term %llu, but accepts entries from leader %u of term %llu",
                 event->self, U(own_term), event->other, U(request.term));
-        return "A peer must reject AppendEntries from an earlier term (section 5.1).";
+        return "a peer rejects AppendEntries from an earlier term (section 5.1).";
     }
     if (term == 0) return NULL;
     const char *own = entries_text(texts, event->self, index, term),
@@ -238,7 +235,7 @@ static const char *check_append(const struct suspect *now)
     if (own == NULL || theirs == NULL || strcmp(own, theirs) == 0) return NULL;
     out_add(now->out, "peer %u gets a different command at index %llu than leader %u has there",
             event->self, U(index), event->other);
-    return "AppendEntries must copy the leader's entries in order, without gaps (section 5.3).";
+    return "AppendEntries copies the leader's entries in order, without gaps (section 5.3).";
 }
 
 static const char *check_ack(const struct suspect *now)
@@ -265,13 +262,13 @@ static const char *check_commit(const struct suspect *now)
         out_add(now->out,
                 "leader %u of term %llu commits entry %llu of term %llu by counting copies",
                 commit->self, U(commit->term), U(commit->index), U(commit->index_term));
-        return "A leader may count only entries of its own term. Older ones commit with them "
-               "(section 5.4.2).";
+        return "a leader counts copies only for entries of its own term, which commit the older "
+               "ones (section 5.4.2).";
     }
     if (commit->holders == 0 || 2 * holders > now->state->peers) return NULL;
     out_add(now->out, "leader %u commits entry %llu, although it knows of only %u of %u copies",
             commit->self, U(commit->index), holders, now->state->peers);
-    return "More than half of all peers must store an entry before it is committed (section 5.3).";
+    return "more than half of all peers store an entry before it is committed (section 5.3).";
 }
 
 static const char *check_commit_learned(const struct suspect *now)
@@ -289,7 +286,7 @@ static const char *check_commit_learned(const struct suspect *now)
                 "peer %u accepts AppendEntries, although its entry %llu is of term %llu, and the "
                 "leader's of term %llu",
                 commit->self, U(request.prev_index), U(own), U(request.prev_term));
-        return "A follower must reject the request if prevLogTerm does not match (section 5.3).";
+        return "a follower rejects the request if prevLogTerm does not match (section 5.3).";
     }
     if (commit->index <= message_event_last_index(&request) || now->old_term == 0 ||
         state_term_at(now->state, request.from, now->proof->index) == now->old_term)
@@ -297,7 +294,7 @@ static const char *check_commit_learned(const struct suspect *now)
     out_add(now->out,
             "peer %u commits up to %llu, but AppendEntries verified its log only up to %llu",
             commit->self, U(commit->index), U(message_event_last_index(&request)));
-    return "A follower may commit only entries that are known to match the leader's (Figure 2).";
+    return "a follower commits only entries that are known to match the leader's (Figure 2).";
 }
 
 static const char *check_deletion(const struct suspect *now)
@@ -311,8 +308,8 @@ static const char *check_deletion(const struct suspect *now)
         out_add(now->out, "peer %u deletes entry %llu, although leader %u has the same entry",
                 event->self, U(now->proof->index), event->other);
     else return NULL;
-    return "A peer may delete an entry only if the leader sends one with the same index and "
-           "another term (section 5.3).";
+    return "a peer deletes an entry only if the leader sends one of another term for that index "
+           "(section 5.3).";
 }
 
 static const char *check_disk(const struct suspect *now)
@@ -328,8 +325,8 @@ static const char *check_disk(const struct suspect *now)
             continue;
         out_add(now->out, "leader %u cannot write to its disk, but keeps sending heartbeats",
                 event.self);
-        return "Heartbeats prevent elections (section 5.2), so a leader that cannot work must stop "
-               "them.";
+        return "a leader that cannot work is replaced, but heartbeats prevent elections (section "
+               "5.2).";
     }
     return NULL;
 }
@@ -367,12 +364,13 @@ static const char *check_read(const struct suspect *now)
         out_add(now->out,
                 "new leader %u answers a read before it has committed an entry of term %llu",
                 now->event->self, U(page->term));
-        return "Only such a commit tells a leader which earlier writes are committed (section 8).";
+        return "a leader waits for that commit, which tells it which earlier writes are committed "
+               "(section 8).";
     }
     if (!answers_alone(now)) return NULL;
     out_add(now->out, "%sleader %u answers a read without using the log or contacting a majority",
             page->term < now->state->term ? "stale " : "", now->event->self);
-    return "A leader must first check that no newer leader has replaced it (section 8).";
+    return "a leader first checks that no newer leader has replaced it (section 8).";
 }
 
 /* ---- results ---- */
@@ -422,19 +420,41 @@ const char *proof_violated_rule(const char *violation)
     } rules[] = {
         { "PR", STORE_FIRST },
         { "V1", ONE_VOTE },
-        { "CQ", "A majority must have an entry on disk before it is committed (section 5.3)." },
+        { "CQ", "a majority has an entry on disk before it is committed (section 5.3)." },
         { "MI", ACKNOWLEDGE },
-        { "TM", "A peer's term must never decrease, even if it restarts (section 5.1)." },
-        { "LA", "A leader must never change or delete its own entries (section 5.3)." },
-        { "CM",
-          "A peer must never lower its commit index or delete a committed entry (Figure 2)." },
-        { "X1", "A deposed leader must not report a failure: the next one may commit the entry "
-                "(section 8)." },
+        { "TM", "a peer's term never decreases, even if it restarts (section 5.1)." },
+        { "LA", "a leader never changes or deletes its own entries (section 5.3)." },
+        { "CM", "a peer never lowers its commit index or deletes a committed entry (Figure 2)." },
+        { "X1",
+          "a deposed leader reports no failure, because the entry may still commit (section 8)." },
     };
     const struct failure_kind *kind = failure_find(violation);
     for (size_t i = 0; i < COUNT(rules); i++)
         if (strcmp(kind->name, rules[i].name) == 0) return rules[i].rule;
     if (strcmp(kind->name, "LZ") == 0 && strstr(violation, " contains it twice") != NULL)
-        return "A retried command must be executed only once (section 8).";
+        return "a retried command is executed only once (section 8).";
+    return NULL;
+}
+
+const char *proof_risk(const char *violation)
+{
+    static const char *const risks[][2] = {
+        { "ES", "Another candidate could win the same term." },
+        { "V1", "With two votes from one peer, two leaders could win one term." },
+        { "TM", "The peer could vote twice in a term, and two leaders could win it." },
+        { "PR", "After a restart, the peer could vote twice, and two leaders could win one term." },
+        { "LC", "The leader could overwrite the committed entry on all peers." },
+        { "LM", "The peers could apply different commands." },
+        { "SN", "The peers could end up with different data." },
+        { "LA", "A write that a client saw succeed could be lost." },
+        { "CM", "A write that a client saw succeed could be lost." },
+        { "CQ", "A later leader could lack the entry and overwrite it." },
+        { "MI", "With a wrong matchIndex, a leader could commit too early or stall." },
+    };
+    const char *name = failure_find(violation)->name;
+    if (strcmp(name, "PR") == 0 && strstr(violation, "index ") != NULL)
+        return "After a restart, the entry could be gone, although a leader has counted it.";
+    for (size_t i = 0; i < COUNT(risks); i++)
+        if (strcmp(name, risks[i][0]) == 0) return risks[i][1];
     return NULL;
 }

@@ -10,7 +10,7 @@
 
 struct mistake {
     char action[192]; /* starts in lower case and has no final period */
-    const char *rule; /* whole sentences that cite the paper */
+    const char *rule; /* completes "Raft requires that", and cites the paper */
 };
 
 /* Return true if a row of the proof is a mistake, and describe it. Moves `model` to that row. */
@@ -19,5 +19,7 @@ bool proof_find_mistake(const struct recording *recording, const struct proof *p
 /* Return the rule in plain words if the violation itself describes a mistake. Otherwise, return
  * NULL. */
 const char *proof_violated_rule(const char *violation);
+/* Return a sentence about the harm that a violation could cause later, or NULL. */
+const char *proof_risk(const char *violation);
 
 #endif

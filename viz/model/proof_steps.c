@@ -7,31 +7,15 @@
 #include "viz/model/proof_cause.h"
 #include "viz/model/proof_reasons.h"
 #include "viz/model/proof_search.h"
+#include "viz/model/summary.h"
 
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-const char *proof_rule_name(const struct failure_kind *kind)
-{
-    static const char *const names[][2] = {
-        { "ES", "Election Safety" },      { "LA", "Leader Append-Only" },
-        { "LM", "Log Matching" },         { "LC", "Leader Completeness" },
-        { "SM", "State Machine Safety" }, { "LZ", "linearizability" },
-    };
-    for (size_t i = 0; i < COUNT(names); i++)
-        if (strcmp(kind->name, names[i][0]) == 0) return names[i][1];
-    return kind->title;
-}
-
-/* Write "Log Matching (rule LM)" or "rule PR (sent before stored)". */
-static void add_rule(struct out *out, const struct failure_kind *kind)
-{
-    const char *name = proof_rule_name(kind);
-    if (name != kind->title) out_add(out, "%s (rule %s)", name, kind->name);
-    else out_add(out, "rule %s (%s)", kind->name, name);
-}
+/* The number of steps after the summary, including the failure. */
+enum { STORY_STEPS = 8 };
 
 /* ---- events ---- */
 
@@ -56,16 +40,56 @@ static bool add_unstored(struct out *out, const struct recording *recording, uin
 }
 
 static void explain_ignored_rule(struct out *out, const struct proof_walk *walk,
-                                 const struct failure_kind *kind, bool has_cause)
+                                 const struct failure_kind *kind)
 {
-    out_add(out, "Rule broken: ");
-    bool is_described =
-        strcmp(kind->name, "PR") == 0 &&
-        add_unstored(out, walk->recording, walk->proof->ignored_at, &walk->model->cluster);
-    out_add(out, is_described ? ". This breaks " : "here, the checker finds a violation of ");
-    add_rule(out, kind);
-    if (!is_described && !has_cause) out_add(out, ": %s", kind->text);
-    out_add(out, ". The run goes on to show the harm.");
+    out_add(out, "%s is broken: ", failure_rule_name(kind));
+    if (strcmp(kind->name, "PR") != 0 ||
+        !add_unstored(out, walk->recording, walk->proof->ignored_at, &walk->model->cluster))
+        out_add(out, "it requires that %s", kind->text);
+    out_add(out, ". The run continues to show the harm.");
+}
+
+/* Say if a fault has cut off the previous leader, unless the proof includes that fault. */
+static void explain_vacancy(struct out *out, const struct proof_walk *walk, uint32_t leader,
+                            uint64_t from, uint64_t to)
+{
+    const struct cluster_state *state = &walk->model->cluster;
+    struct trace_event event;
+    peer_set groups[PEER_MAX];
+    for (uint64_t at = from; at < to && recording_event(walk->recording, at, &event); at++) {
+        if (event.kind != TRACE_LINKS_CHANGED) continue;
+        recording_show(walk->recording, at, walk->model);
+        if (!peer_in(summary_leaders(state), leader) || summary_cut_off(state, leader) == NULL)
+            continue;
+        if (!proof_contains(walk->proof, &event, peer_bit(0)))
+            out_add(out, "%s cut leader %u off from the majority. ",
+                    summary_partition(state, groups) > 1 ? "A partition" : "A fault", leader);
+        return;
+    }
+}
+
+/* Describe an election, with the fault that led to it and the terms that it has skipped. */
+static void explain_election(struct out *out, const struct proof_walk *walk, uint32_t row)
+{
+    const struct trace_event *win = &walk->proof->row[row].event;
+    struct trace_event event, previous = { 0 }; /* the last win up to this term */
+    uint64_t position = walk->proof->row[row].position, previous_at = 0;
+    for (uint64_t at = recording_first(walk->recording);
+         recording_event(walk->recording, at, &event); at++) {
+        if (event.kind != TRACE_BECAME_LEADER || at == position) continue;
+        if (event.term > win->term || event.term < previous.term) continue;
+        previous = event;
+        previous_at = at;
+    }
+    bool has_previous = row > 0 && previous.self != 0 && previous_at < position;
+    if (has_previous && previous.self != win->self)
+        explain_vacancy(out, walk, previous.self, previous_at, position);
+    out_add(out, "Peer %u becomes leader of term %llu", win->self, U(win->term));
+    if (has_previous && win->term == previous.term + 2)
+        out_add(out, " (term %llu had no winner)", U(win->term - 1));
+    else if (has_previous && win->term > previous.term + 2)
+        out_add(out, " (terms %llu-%llu had no winner)", U(previous.term + 1), U(win->term - 1));
+    out_add(out, ".");
 }
 
 static void explain_message(struct out *out, const struct message_event *message)
@@ -148,16 +172,50 @@ static void explain_failure(struct out *out, const struct proof *proof, const ch
     const struct failure_kind *kind = failure_find(violation);
     if (strcmp(kind->name, FAILURE_LV) == 0)
         out_add(out, "The plan fails%s ", strncmp(violation, "LV: line ", 9) == 0 ? " at" : ":");
-    else if (kind->is_rule) out_add(out, is_harm(proof, violation) ? "Harm: " : "Rule broken: ");
+    else if (kind->is_rule && is_harm(proof, violation)) out_add(out, "Harm: ");
     add_violation(out, violation, defines_noop);
     out_add(out, ".");
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
-    if (strcmp(kind->name, FAILURE_LV) == 0 || strcmp(kind->name, FAILURE_CHECK) == 0) return;
-    out_add(out, " This breaks ");
-    add_rule(out, kind);
+    if (kind->is_rule) out_add(out, " %s is broken.", failure_rule_name(kind));
+}
+
+/* Return true if the last event of the proof commits an entry that another one has committed. */
+static bool commits_again(const struct proof *proof)
+{
+    if (proof->count == 0 || proof->row[proof->count - 1].event.kind != TRACE_COMMITTED)
+        return false;
+    for (uint32_t i = 0; i + 1 < proof->count; i++)
+        if (proof->row[i].event.kind == TRACE_COMMITTED &&
+            proof->row[i].event.index_term == proof->row[i].event.term &&
+            proof->row[i].event.index >= proof->row[proof->count - 1].event.index)
+            return true;
+    return false;
+}
+
+/* If the run ends at a broken rule, before any harm, say what could go wrong and return true. */
+static bool add_risk(struct out *out, const struct proof *proof, const char *violation)
+{
+    if (is_harm(proof, violation) || proof_risk(violation) == NULL) return false;
+    if (strncmp(violation, "CQ", 2) == 0 && commits_again(proof))
+        out_add(
+            out,
+            " This entry was already committed, but a later leader could overwrite another one.");
+    else out_add(out, " %s", proof_risk(violation));
+    return true;
+}
+
+/* Append the harm in a few words. */
+static void add_harm(struct out *out, const struct proof *proof, const char *violation)
+{
+    const struct failure_kind *kind = failure_find(violation);
+    out_add(out, " Harm: ");
+    if (strstr(violation, " both lead ") != NULL) add_violation(out, violation, false);
+    else if (strcmp(kind->name, "SM") == 0 && proof->index != 0)
+        out_add(out, "the peers disagree about committed entry %llu", U(proof->index));
+    else if (strcmp(kind->name, "LZ") == 0) out_add(out, "a client gets a wrong answer");
+    else if (strcmp(kind->name, FAILURE_LV) == 0) out_add(out, "the plan fails");
+    else out_add(out, "%s", kind->title);
     out_add(out, ".");
-    if (proof_rule_name(kind) != kind->title && strcmp(kind->name, "LZ") != 0)
-        out_add(out, " It requires that %s.", kind->text);
 }
 
 /* Return the peers that a text names, as in "peer 2" or "Leader 3". A violation has no other record
@@ -174,25 +232,81 @@ static peer_set find_named_peers(const char *text)
 
 /* ---- steps ---- */
 
+/* How much a step matters. A long story loses its lightest steps. */
+enum weight { FILLER, DETAIL, CONTEXT, MAIN, KEY, CAUSE };
+
 struct story {
     struct proof_walk walk;
+    const char *violation;
     struct explanation *steps;
-    struct mistake cause; /* the first mistake; its rule is NULL until there is one */
-    uint32_t cause_step;  /* counted from 1 */
+    enum weight weight[EXPLANATION_STEPS];
+    struct mistake cause;           /* the first mistake; its rule is NULL until there is one */
+    const struct trace_event *last; /* the event of the last step */
+    const char *last_rule;          /* the rule that this event ignores, or NULL */
 };
+
+static enum weight weigh(const struct story *story, uint32_t row)
+{
+    const struct proof *proof = story->walk.proof;
+    const struct trace_event *event = &proof->row[row].event;
+    const struct trace_event *next = row + 1 < proof->count ? &proof->row[row + 1].event : NULL;
+    switch (event->kind) {
+    case TRACE_VOTE_COUNTED:
+    case TRACE_CALLED: return FILLER;
+    case TRACE_RECEIVED: return next == NULL ? MAIN : FILLER;
+    case TRACE_APPENDED:
+    case TRACE_BECAME_CANDIDATE: return DETAIL;
+    case TRACE_COMMITTED: /* the failure repeats the last commit */
+        return next == NULL && proof->index != 0 ? FILLER : MAIN;
+    case TRACE_KILLED:
+    case TRACE_DIED:
+        return next != NULL && next->kind == TRACE_STARTED && next->self == event->other ? FILLER
+                                                                                         : MAIN;
+    case TRACE_BECAME_LEADER: return row == 0 ? DETAIL : MAIN;
+    case TRACE_PROPOSED:
+    case TRACE_TRUNCATED:
+    case TRACE_CONFLICTING: return MAIN;
+    default: return event->self == 0 ? MAIN : CONTEXT;
+    }
+}
 
 /* Write a mistake. The first one is the cause. */
 static void explain_mistake(struct story *story, struct out *out, const struct mistake *mistake)
 {
-    if (story->cause.rule != NULL) {
-        out_add(out, "%c%s. %s", toupper((unsigned char)mistake->action[0]), mistake->action + 1,
-                mistake->rule);
-        return;
-    }
-    story->cause = *mistake;
-    story->cause_step = story->steps->count;
-    story->steps->step[story->steps->count - 1].is_cause = true;
-    out_add(out, "Cause: %s. %s", mistake->action, mistake->rule);
+    bool is_cause = story->cause.rule == NULL;
+    out_add(out, "%s%s. Raft requires that %s", is_cause ? "Cause: " : "", mistake->action,
+            mistake->rule);
+    out->text[0] = (char)toupper((unsigned char)out->text[0]);
+    story->weight[story->steps->count - 1] = is_cause ? CAUSE : KEY;
+    story->steps->step[story->steps->count - 1].is_cause = is_cause;
+    if (is_cause) story->cause = *mistake;
+}
+
+/* If an event only repeats or concludes the last step, add it to that step and return true. `rule`
+ * is the rule that the event ignores, or NULL. */
+static bool merge(struct story *story, const struct space_time_row *row, const char *rule)
+{
+    const struct trace_event *last = story->last, *event = &row->event;
+    const struct failure_kind *ignored = trace_ignored_rule(event);
+    if (last == NULL) return false;
+    struct explanation_step *step = &story->steps->step[story->steps->count - 1];
+    enum weight *weight = &story->weight[story->steps->count - 1];
+    struct out out = { step->text, sizeof(step->text), strlen(step->text) };
+    bool is_repeated =
+        (event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_VOTE_REJECTED_LOG) &&
+        event->kind == last->kind && event->term == last->term && event->other == last->other &&
+        rule == story->last_rule && event->self != last->self;
+    if (ignored != NULL && story->cause.rule != NULL &&
+        event->time_ns <= last->time_ns + NS_PER_MS) {
+        out_add(&out, " %s is broken.", failure_rule_name(ignored));
+        *weight = MAX_OF(*weight, KEY);
+    } else if (is_repeated)
+        out_add(&out, " Peer %u %s.", event->self,
+                rule != NULL ? "makes the same mistake" : "does the same");
+    else return false;
+    step->position = row->position;
+    step->time_ns = MAX_OF(step->time_ns, event->time_ns);
+    return true;
 }
 
 static void add_row(struct story *story, uint32_t row)
@@ -203,38 +317,50 @@ static void add_row(struct story *story, uint32_t row)
     const struct failure_kind *ignored = trace_ignored_rule(event);
     struct explanation_step step = { .position = proof->row[row].position, .index = proof->index };
     struct message_event message;
-    struct mistake mistake;
+    struct mistake mistake = { 0 };
     char reason[EXPLANATION_TEXT] = "";
     proof_add_reason(&(struct out){ reason, sizeof(reason), 0 }, &story->walk, row);
     /* a fault that cuts no peer off is only the background of a violation */
     if (event->kind == TRACE_LINKS_CHANGED && reason[0] == '\0' &&
-        failure_find(recording_get_header(recording)->violation) != failure_find(FAILURE_LV))
+        failure_find(story->violation) != failure_find(FAILURE_LV))
         return;
+    bool is_mistake = proof_find_mistake(recording, proof, row, story->walk.model, &mistake);
+    if (merge(story, &proof->row[row], mistake.rule)) return;
+    story->last = event;
+    story->last_rule = mistake.rule;
+    story->weight[story->steps->count] = weigh(story, row);
     /* a restarted peer reports its vote as the other peer */
     if (event->kind != TRACE_STARTED) step.peers = explanation_peer(event->other);
     struct out out = explanation_add_step(story->steps, recording, step);
-    if (proof_find_mistake(recording, proof, row, story->walk.model, &mistake)) {
+    if (is_mistake) {
         explain_mistake(story, &out, &mistake);
         return;
     }
-    if (ignored != NULL)
-        explain_ignored_rule(&out, &story->walk, ignored, story->cause.rule != NULL);
+    if (ignored != NULL) explain_ignored_rule(&out, &story->walk, ignored);
+    else if (event->kind == TRACE_BECAME_LEADER) explain_election(&out, &story->walk, row);
     else if (message_event_decode(event, &message)) explain_message(&out, &message);
     else explain_event(&out, proof, row, recording_texts(recording));
     out_add(&out, "%s", reason);
 }
 
-/* Return true if the last event of the proof commits an entry that another one has committed. */
-static bool commits_again(const struct proof *proof)
+/* Remove the lightest steps, and leave room for the failure. Of equal steps, remove the last. */
+static void remove_details(struct story *story)
 {
-    if (proof->count == 0 || proof->row[proof->count - 1].event.kind != TRACE_COMMITTED)
-        return false;
-    for (uint32_t i = 0; i + 1 < proof->count; i++)
-        if (proof->row[i].event.kind == TRACE_COMMITTED &&
-            proof->row[i].event.index_term == proof->row[i].event.term &&
-            proof->row[i].event.index >= proof->row[proof->count - 1].event.index)
-            return true;
-    return false;
+    struct explanation *steps = story->steps;
+    for (uint32_t i = 1; i < steps->count; i++) /* keep the event that leads to the cause */
+        if (steps->step[i].is_cause &&
+            strstr(steps->step[i - 1].text, " receives AppendEntries") != NULL)
+            story->weight[i - 1] = KEY;
+    while (steps->count >= STORY_STEPS) {
+        uint32_t lightest = 0;
+        for (uint32_t i = 1; i < steps->count; i++)
+            if (story->weight[i] <= story->weight[lightest]) lightest = i;
+        steps->count--;
+        for (uint32_t i = lightest; i < steps->count; i++) {
+            steps->step[i] = steps->step[i + 1];
+            story->weight[i] = story->weight[i + 1];
+        }
+    }
 }
 
 static bool mentions_noop(const struct explanation *steps)
@@ -244,31 +370,38 @@ static bool mentions_noop(const struct explanation *steps)
     return false;
 }
 
-/* Add the failure, and then repeat its cause. The violation itself may be the first mistake. */
+/* Add the failure. The violation itself may be the first mistake. */
 static void add_failure(struct story *story)
 {
-    const struct recording *recording = story->walk.recording;
     const struct proof *proof = story->walk.proof;
-    const char *violation = recording_get_header(recording)->violation;
-    struct mistake own = { .rule = proof_violated_rule(violation) };
-    bool is_cause = story->cause.rule == NULL && own.rule != NULL;
+    struct mistake own = { .rule = proof_violated_rule(story->violation) };
     bool defines_noop = !mentions_noop(story->steps);
     struct explanation_step step = { .position = proof->end, .index = proof->index };
-    struct out out = explanation_add_step(story->steps, recording, step);
-    add_violation(&(struct out){ own.action, sizeof(own.action), 0 }, violation, defines_noop);
-    if (is_cause) explain_mistake(story, &out, &own);
-    else explain_failure(&out, proof, violation, defines_noop);
-    if (story->cause.rule == NULL) return;
-    out = explanation_add_step(story->steps, recording, step);
-    out_add(&out, "In short: %s (step %u). ", story->cause.action, story->cause_step);
-    if (is_cause) {
-        out_add(&out, "This breaks ");
-        add_rule(&out, failure_find(violation));
-        out_add(&out, ".");
-    } else if (strncmp(violation, "CQ", 2) == 0 && commits_again(proof))
-        out_add(&out,
-                "That breaks a rule, but does no harm here: the entry was already committed.");
-    else out_add(&out, "%s", story->cause.rule);
+    struct out out = explanation_add_step(story->steps, story->walk.recording, step);
+    add_violation(&(struct out){ own.action, sizeof(own.action), 0 }, story->violation,
+                  defines_noop);
+    if (story->cause.rule == NULL && own.rule != NULL) explain_mistake(story, &out, &own);
+    else explain_failure(&out, proof, story->violation, defines_noop);
+    const struct failure_kind *kind = failure_find(story->violation);
+    if (!add_risk(&out, proof, story->violation) && story->cause.rule == NULL && kind->is_rule)
+        out_add(&out, " It requires that %s.", kind->text);
+}
+
+/* Put the cause and the harm before all other steps, at the moment of the cause. */
+static void add_summary(struct story *story)
+{
+    struct explanation *steps = story->steps;
+    uint32_t cause = 0;
+    while (!steps->step[cause].is_cause) cause++;
+    struct explanation_step summary = steps->step[cause];
+    struct out out = { summary.text, sizeof(summary.text), 0 };
+    summary.is_cause = false;
+    out_add(&out, "In short: %s.", story->cause.action);
+    if (!add_risk(&out, story->walk.proof, story->violation))
+        add_harm(&out, story->walk.proof, story->violation);
+    out_add(&out, " The next steps start from the beginning.");
+    memmove(steps->step + 1, steps->step, steps->count++ * sizeof(summary));
+    steps->step[0] = summary;
 }
 
 bool proof_explain(const struct recording *recording, struct explanation *steps)
@@ -277,11 +410,15 @@ bool proof_explain(const struct recording *recording, struct explanation *steps)
     proof_of_recording(recording, &proof);
     if (proof.end == 0) return false;
     struct story story = { .walk = { recording, &proof, recording_model(recording), 0 },
+                           .violation = recording_get_header(recording)->violation,
                            .steps = steps };
     steps->count = 0;
     for (uint32_t i = 0; i < proof.count; i++) add_row(&story, i);
     model_free(story.walk.model);
+    remove_details(&story);
     add_failure(&story);
+    steps->has_summary = story.cause.rule != NULL;
+    if (steps->has_summary) add_summary(&story);
     explanation_shorten(steps);
     for (uint32_t i = 0; i < steps->count; i++)
         steps->step[i].peers |= find_named_peers(steps->step[i].text);

@@ -1,5 +1,5 @@
 /* viz/model/proof_steps.h - the proof of a failure, as the steps of an explanation.
- * Owns   the text of each step.
+ * Owns   the text of each step, and which events of a long proof get no step.
  * Leaves the choice of events to viz/model/proof_search.h, their reasons to
  *        viz/model/proof_reasons.h, the mistakes to viz/model/proof_cause.h, and playing the steps
  *        to viz/view/playback.h. */
@@ -8,10 +8,8 @@
 
 #include "viz/model/explanation.h"
 
-/* Fill `steps` with the proof, the broken rule or the unmet expectation, and a summary of the
- * cause. Return false if the recording contains no failure. */
+/* Fill `steps` with a summary, if the cause is known, then the main events of the proof, and the
+ * broken rule or the unmet expectation. Return false if the recording contains no failure. */
 bool proof_explain(const struct recording *recording, struct explanation *steps);
-/* Return the name that the paper gives to a rule [R Fig.3], or else the rule's title. */
-const char *proof_rule_name(const struct failure_kind *kind);
 
 #endif

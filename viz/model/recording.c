@@ -504,6 +504,7 @@ static void apply_next(const struct recording *recording, struct model *model)
     /* give each event its own animation time, so that drawing code can find the message that the
      * current event sends or ends */
     model->view_ns = MAX_OF(model->view_ns + 1, event->time_ns);
+    bool had_leader = model->cluster.leader != 0;
     apply_event(&model->cluster, event, model->view_ns);
     space_time_event(&model->space_time, &model->cluster, event, model->position);
     numbers_event(&model->numbers, event, &model->cluster);
@@ -512,8 +513,26 @@ static void apply_next(const struct recording *recording, struct model *model)
     enum topic topic = trace_topic(event->kind);
     if (topic == TOPIC_LEAD || topic == TOPIC_TERM || topic == TOPIC_FAULT)
         state_derive(&model->cluster);
-    if (model->cluster.leader != 0) model->cluster.last_leader_ns = model->cluster.time_ns;
+    if (had_leader || model->cluster.leader != 0)
+        model->cluster.last_leader_ns = model->cluster.time_ns;
     model->position++;
+}
+
+/* A peer reports its log just after its start. If it starts at `position`, apply those events
+ * early, so that its log is never unknown. Applying them again later changes nothing. */
+static void show_loaded_log(const struct recording *recording, uint64_t position,
+                            struct model *model)
+{
+    enum { START_EVENTS = 128 };
+    struct trace_event start, event;
+    if (!recording_event(recording, position, &start) || start.kind != TRACE_STARTED) return;
+    for (uint64_t at = position + 1;
+         at < position + START_EVENTS && recording_event(recording, at, &event); at++) {
+        if (event.self != start.self) continue;
+        if (event.kind == TRACE_STARTED) break;
+        event.time_ns = start.time_ns;
+        if (event.kind == TRACE_LOADED) apply_event(&model->cluster, &event, model->view_ns);
+    }
 }
 
 void recording_show(const struct recording *recording, uint64_t position, struct model *model)
@@ -529,6 +548,7 @@ void recording_show(const struct recording *recording, uint64_t position, struct
         if (model->position == position) model_set_baseline(model);
         apply_next(recording, model);
     }
+    show_loaded_log(recording, position, model);
     model->position_ns = model->cluster.time_ns;
     model->highlights_changes = true;
     model->play_ppm = 0;

@@ -129,7 +129,8 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
     struct message_event message;
     char description[256];
     if (!message_event_decode(&row->event, &message)) {
-        if (peer_in(row->peers, 0)) out_add(&out, "%s", feed_label(row->event.kind));
+        if (peer_in(row->peers, 0) && trace_ignored_rule(&row->event) == NULL)
+            out_add(&out, "%s", feed_label(row->event.kind));
         feed_list_peers(&out, row->peers);
         if (out.length > 0) out_add(&out, " ");
         feed_describe(&out, &row->event, row->peers);

@@ -87,6 +87,20 @@ peer_set summary_leaders(const struct cluster_state *state)
     return leaders;
 }
 
+peer_set summary_rival_leaders(const struct cluster_state *state)
+{
+    peer_set leaders = summary_leaders(state);
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        peer_set rivals = 0;
+        for (uint32_t other = id; other <= state->peers && peer_in(leaders, id); other++)
+            if (peer_in(leaders, other) &&
+                state->peer[other].page.term == state->peer[id].page.term)
+                rivals |= peer_bit(other);
+        if (peer_count(rivals) > 1) return rivals;
+    }
+    return 0;
+}
+
 uint32_t summary_reachable_leader(const struct cluster_state *state, uint32_t id)
 {
     uint64_t leader = state->peer[id].page.leader;
@@ -178,7 +192,12 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
     struct out out = begin_sentence(summary);
     char cut[32];
     snprintf(cut, sizeof(cut), ", but %s", cut_texts[cut_of(state, state->leader)][0]);
-    if (state->leader != 0)
+    peer_set rivals = summary_rival_leaders(state);
+    if (rivals != 0) {
+        summary_name_peers(&out, rivals);
+        out_add(&out, " %s lead term %" PRIu64 ".", peer_count(rivals) == 2 ? "both" : "all",
+                state->peer[__builtin_ctzll(rivals)].page.term);
+    } else if (state->leader != 0)
         out_add(&out, "Peer %u leads term %" PRIu64 "%s.", state->leader, leader->page.term,
                 leader->process.paused                      ? ", but is paused"
                 : split                                     ? ", but no majority can communicate"
@@ -348,11 +367,10 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     describe_candidates(summary, state);
     describe(summary, dead, "is dead", "are dead");
     if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
+    stale &= ~summary_rival_leaders(state);
     uint32_t first = stale != 0 ? (uint32_t)__builtin_ctzll(stale) : 0;
     uint64_t term = state->peer[first].page.term;
-    if (!summary_is_stale_leader(state, first))
-        snprintf(still_leads, sizeof(still_leads), "also leads term %" PRIu64, term);
-    else if (summary->count > 1) /* after several sentences, only a short one fits in 80 columns */
+    if (summary->count > 1) /* after several sentences, only a short one fits in 80 columns */
         snprintf(still_leads, sizeof(still_leads), "thinks it leads");
     else snprintf(still_leads, sizeof(still_leads), "thinks it leads term %" PRIu64, term);
     describe(summary, stale, still_leads, "think they lead");

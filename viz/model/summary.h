@@ -28,6 +28,9 @@ const char *summary_cut_off(const struct cluster_state *state, uint32_t id);
 bool summary_is_stale_leader(const struct cluster_state *state, uint32_t id);
 /* Return the running peers that think they are the leader. */
 peer_set summary_leaders(const struct cluster_state *state);
+/* Return the running peers that lead the same term as another one, which violates Election Safety.
+ * If there are several such terms, return the leaders of only one. */
+peer_set summary_rival_leaders(const struct cluster_state *state);
 /* If there are several leaders, or the only one is cut off, return the leader that peer `id`
  * follows and can reach. A client can then write to that side of the partition. Otherwise, return
  * 0. */

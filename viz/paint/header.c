@@ -38,12 +38,13 @@ add(struct header *header, int rank, enum ink ink, const char *format, ...)
 static void add_summary(struct header *header, const struct cluster_state *cluster)
 {
     struct summary summary;
+    bool is_led = cluster->leader != 0 && summary_rival_leaders(cluster) == 0;
     summary_write(cluster, &summary);
     for (uint32_t i = 0; i < summary.count; i++)
         add(header, i == 0 ? 1 : 3 + (int)i,
-            i > 0                  ? INK_BAR
-            : cluster->leader != 0 ? INK_BAR_STRONG
-                                   : INK_BAR_WARN,
+            i > 0    ? INK_BAR
+            : is_led ? INK_BAR_STRONG
+                     : INK_BAR_WARN,
             "%s", summary.sentence[i]);
     header->sentences = summary.count;
 }
@@ -52,7 +53,7 @@ static void add_summary(struct header *header, const struct cluster_state *clust
 static void add_speed(struct header *header, const struct model *model, const struct view *view)
 {
     double rate = (double)view->playback.rate_ppm / PPM;
-    if (view->past && view->playback.explanation.count > 0) add(header, 2, INK_BAR_WARN, "EXPLAIN");
+    if (view->past && view->playback.explanation.count > 0) add(header, 0, INK_BAR_WARN, "EXPLAIN");
     else if (view->past && view->playback.on && view->playback.slow_ppm < PPM)
         add(header, 2, INK_BAR_WARN, "playing %gx, messages slower", rate);
     else if (view->past && view->playback.on) add(header, 2, INK_BAR_WARN, "playing %gx", rate);
@@ -94,6 +95,29 @@ static bool has_plan_failed(const struct feed *feed)
     return false;
 }
 
+/* Return the width that the header needs for all fields up to a rank. */
+static int width_up_to(const struct header *header, int rank)
+{
+    int width = 1;
+    for (size_t i = 0; i < header->count; i++)
+        if (header->field[i].rank <= rank)
+            width += (int)strlen(header->field[i].text) + (i < header->sentences ? 1 : FIELD_GAP);
+    return width;
+}
+
+/* Add the time. A live cluster omits the milliseconds if a sentence needs the room. */
+static void add_time(struct header *header, const struct model *model, const struct view *view,
+                     int columns)
+{
+    enum { LAST_SENTENCE_RANK = 9 };
+    char text[32];
+    text_time(model->cluster.time_ns, text);
+    if (!view->past &&
+        width_up_to(header, LAST_SENTENCE_RANK) + (int)strlen(text) + FIELD_GAP > columns)
+        text[strcspn(text, ".")] = '\0';
+    add(header, !view->past ? 3 : view->playback.explanation.count > 0, INK_BAR_QUIET, "%s", text);
+}
+
 /* Keep as many fields as fit, lowest rank first. Return the width of the fields on the right. */
 static int fit(struct header *header, int columns)
 {
@@ -122,7 +146,6 @@ static int fit(struct header *header, int columns)
 void paint_header(const struct area *area, const struct model *model, const struct view *view)
 {
     struct header header = { 0 };
-    char text[32];
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     add_summary(&header, &model->cluster);
     bool in_lesson = view->strip.count > 0;
@@ -131,11 +154,14 @@ void paint_header(const struct area *area, const struct model *model, const stru
     if (model->cluster.bug[0] != '\0') add(&header, 2, INK_BAR_WARN, "bug %s", model->cluster.bug);
     if (!in_lesson) add_load(&header, model);
     add_speed(&header, model, view);
+    size_t safety = header.count;
     add_safety(&header, model);
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
     if (has_plan_failed(&model->feed) && !in_lesson) add(&header, 0, INK_BAR_BAD, " PLAN FAILED ");
-    /* In a recording, the time must stay visible. */
-    add(&header, view->past ? 0 : 10, INK_BAR_QUIET, "%s", text_time(model->cluster.time_ns, text));
+    add_time(&header, model, view, area->columns);
+    /* the first sentence matters more than the title of the violation */
+    if (model_broken_rule(model) != NULL && width_up_to(&header, 1) > area->columns)
+        snprintf(header.field[safety].text, SUMMARY_BYTES, " UNSAFE ");
     int right = area->columns - fit(&header, area->columns), x = 1;
     for (size_t i = 0; i < header.count; i++) {
         if (i == header.sentences) x = right + FIELD_GAP - 1;

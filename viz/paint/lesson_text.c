@@ -23,6 +23,7 @@ static int margin_of(const struct view *view, int columns)
 int strip_rows(const struct view *view, int columns)
 {
     if (view->strip.lesson.state == LESSON_NONE || view->strip.is_hidden) return 0;
+    if (view->playback.explanation.count > 0) return 0; /* its steps replace the lesson's text */
     const char *text = shown_text(view);
     /* if possible, use the same height for all pages, so that the rest of the screen does not
      * move */

@@ -73,6 +73,7 @@ enum ink peer_ink(const struct model *model, uint32_t peer)
     if (p->process.paused) return INK_PAUSED;
     if (p->page.role == CANDIDATE) return INK_CANDIDATE;
     if (p->page.role != LEADER) return INK_PLAIN;
+    if (peer_in(summary_rival_leaders(&model->cluster), peer)) return INK_BAD;
     return summary_is_stale_leader(&model->cluster, peer) ? INK_STALE_LEADER : INK_LEADER;
 }
 
@@ -82,6 +83,7 @@ enum ink badge_ink(const struct model *model, uint32_t peer)
     case INK_DEAD: return INK_BADGE_DEAD;
     case INK_PAUSED: return INK_BADGE_PAUSED;
     case INK_LEADER: return INK_BADGE_LEADER;
+    case INK_BAD: return INK_BAR_BAD;
     case INK_STALE_LEADER: return INK_BADGE_STALE_LEADER;
     case INK_CANDIDATE: return INK_BADGE_CANDIDATE;
     default: return INK_BADGE;

@@ -74,10 +74,12 @@ static void put_failure(struct out *out, const char *name, const char *descripti
     else if (strcmp(kind->name, FAILURE_LV) == 0) {
         text_plan_failure(description, out->text, out->size);
         out->length = strlen(out->text);
-    } else {
-        out_add(out, "UNSAFE: %s. Rule %s%s %s", description, kind->name,
-                kind->is_rule ? " requires that" : ":", kind->text);
-    }
+    } else if (kind->is_rule)
+        out_add(out, "UNSAFE: %s. %s requires that %s", description, failure_rule_name(kind),
+                kind->text);
+    else
+        out_add(out, "UNSAFE: %s. %s is broken: %s", description, failure_rule_name(kind),
+                kind->text);
 }
 
 /* Change "vote request from 4" to "vote requests from 1 3 4". */
@@ -215,6 +217,9 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     sentence->kind = event->kind;
     sentence->peers = line->peers;
     sentence->ink = line->is_fault_step ? INK_FAULT : ink_of_event(line->event.kind);
+    if (trace_ignored_rule(event) == NULL) return;
+    sentence->peers = 0; /* a broken rule is not an action of the user */
+    sentence->ink = INK_BAD;
 }
 
 /* Change "becomes candidate in term 6 after 158 ms without a heartbeat" to "times out, now
@@ -282,7 +287,9 @@ void sentence_split_failure(struct sentence *sentence, const struct model *model
                             enum failure_part part)
 {
     const struct failure_kind *kind = failure_find(model->cluster.page.first_violation);
-    char *text = sentence->text, *rule = strstr(text, ". Rule ");
+    char name[32];
+    snprintf(name, sizeof(name), ". %s ", failure_rule_name(kind));
+    char *text = sentence->text, *rule = strstr(text, name);
     if (part == PART_DETAILS) {
         if (rule != NULL) *rule = '\0';
     } else if (sentence->kind == TRACE_PLAN_FAILED)
@@ -291,6 +298,6 @@ void sentence_split_failure(struct sentence *sentence, const struct model *model
     else if (part == PART_TITLE || strcmp(kind->name, FAILURE_CHECK) == 0)
         snprintf(text, sizeof(sentence->text), "UNSAFE: %s", kind->title);
     else
-        snprintf(text, sizeof(sentence->text), "Rule %s is broken%s %s", kind->name,
+        snprintf(text, sizeof(sentence->text), "%s is broken%s %s", failure_rule_name(kind),
                  kind->is_rule ? ". It requires that" : ":", kind->text);
 }

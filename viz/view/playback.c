@@ -89,10 +89,12 @@ static void show_step(struct view *view, uint32_t number)
 
 bool playback_explain(struct view *view, const struct recording *recording)
 {
-    struct explanation explanation;
+    struct explanation explanation = { 0 };
     if (!proof_explain(recording, &explanation)) {
         bool has_election = election_explain(recording, &explanation);
-        if (!lost_entry_explain(recording, &explanation) && !has_election) return false;
+        bool has_loss = lost_entry_explain(recording, &explanation);
+        if (!has_loss && !has_election) return false;
+        if (!has_loss && !view->replay) election_add_age(recording, &explanation);
     }
     past_show(view, recording, explanation.step[0].position);
     view->playback.explanation = explanation;
@@ -116,7 +118,8 @@ static void advance_explanation(struct view *view, const struct recording *recor
     struct playback *playback = &view->playback;
     const struct explanation_step *from = &playback->explanation.step[playback->step],
                                   *to = from + 1;
-    uint64_t span_ns = to->time_ns - from->time_ns, rest_ns = strlen(from->text) * READ_NS;
+    uint64_t span_ns = to->time_ns - MIN_OF(from->time_ns, to->time_ns); /* 0 after a summary */
+    uint64_t rest_ns = strlen(from->text) * READ_NS;
     bool is_race = span_ns > recording_get_header(recording)->election_min_ns / 10;
     uint64_t move_ns = span_ns == 0 ? 0 : is_race ? RACE_NS : MOVE_NS;
     if (is_race) rest_ns /= 3; /* the user can read on while the timers run down */
