@@ -115,7 +115,7 @@ static void add_time(struct header *header, const struct model *model, const str
     if (!view->past &&
         width_up_to(header, LAST_SENTENCE_RANK) + (int)strlen(text) + FIELD_GAP > columns)
         text[strcspn(text, ".")] = '\0';
-    add(header, !view->past ? 3 : view->playback.explanation.count > 0, INK_BAR_QUIET, "%s", text);
+    add(header, !view->past ? 4 : view->playback.explanation.count > 0, INK_BAR_QUIET, "%s", text);
 }
 
 /* Keep as many fields as fit, lowest rank first. Return the width of the fields on the right. */
