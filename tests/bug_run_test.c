@@ -108,7 +108,7 @@ static void plans_show_the_harm_of_their_bugs(void **state)
         { "vote-not-stored", "PR", "peer 1 and peer 2 both lead term 2" },
         { "term-not-stored", "PR", "peer 1 and peer 2 both lead term 2" },
         { "vote-forgotten", "V1", "peer 1 and peer 2 both lead term 2" },
-        { "commit-by-counting", "CQ", "(\"from peer 1\") is already committed there" },
+        { "commit-by-counting", "CQ", "commits an entry of term 3 at index 1" },
         { "sync-rpc", "ST", "no leader: " },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {

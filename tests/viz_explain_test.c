@@ -143,6 +143,18 @@ static void split_vote_takes_five_steps_in_the_order_of_terms(void **state)
     }
 }
 
+static void candidacy_in_the_old_leaders_term_is_left_out(void **state)
+{
+    UNUSED(state);
+    struct recording *recording =
+        record("at 1s kill 1\nwait 1s\nrestart 1\ntimeout all\nwait 1s\n");
+    struct explanation steps;
+    assert_true(election_explain(recording, &steps));
+    assert_non_null(strstr(steps.step[1].text, "candidate in term 3"));
+    for (uint32_t i = 1; i < steps.count; i++) assert_null(strstr(steps.step[i].text, "term 2"));
+    recording_free(recording);
+}
+
 static void old_election_is_dated_and_starts_at_the_kill(void **state)
 {
     UNUSED(state);
@@ -393,6 +405,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(election_steps_give_reasons),
         cmocka_unit_test(split_vote_takes_five_steps_in_the_order_of_terms),
+        cmocka_unit_test(candidacy_in_the_old_leaders_term_is_left_out),
         cmocka_unit_test(old_election_is_dated_and_starts_at_the_kill),
         cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
         cmocka_unit_test(lost_write_is_explained),

@@ -28,6 +28,7 @@ enum { OUTCOME = TRACE_VOTE_REJECTION_RECEIVED };
 struct extent {
     uint64_t first, last; /* the positions of the first candidacy, and of the win or the end */
     uint32_t old_leader;  /* the leader before the election, or 0 */
+    uint64_t old_term;    /* that leader's term */
     peer_set bystanders;  /* the peers that are cut off from a leader; their candidacies fail */
 };
 
@@ -82,9 +83,17 @@ static bool find_extent(const struct recording *recording, struct model *model,
             }
         } else if (is_win || event.time_ns + longest_ns < last.time_ns) {
             if (is_win) extent->old_leader = event.self;
+            if (is_win) extent->old_term = event.term;
             break;
         }
         extent->first = at;
+    }
+    /* a restarted peer may ask for votes in the old leader's term, which starts no election */
+    for (at = extent->first; at <= extent->last && recording_event(recording, at, &event);
+         at = recording_find(recording, at, false, STOP_ELECTION)) {
+        if (event.term <= extent->old_term || peer_in(extent->bystanders, event.self)) continue;
+        extent->first = at;
+        break;
     }
     return extent->first != end;
 }
@@ -404,7 +413,8 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     recording_event(recording, extent->last, &event);
     if (event.kind == TRACE_BECAME_LEADER) groups.won_term = event.term;
     for (uint64_t at = extent->first; at <= extent->last; at++)
-        if (recording_event(recording, at, &event) && !peer_in(extent->bystanders, event.self))
+        if (recording_event(recording, at, &event) && !peer_in(extent->bystanders, event.self) &&
+            (event.kind != TRACE_VOTE_REJECTED_TERM || event.stale_term > extent->old_term))
             add_event(&groups, &event, at);
     qsort(groups.group, groups.count, sizeof(groups.group[0]), compare_groups);
     uint64_t split_term = condense(&groups, recording, model);
