@@ -1,6 +1,7 @@
 /* viz/paint/log_pane.c - the logs as a grid: one row per peer, one column per index. */
 #include "viz/paint/paint.h"
 
+#include "viz/model/summary.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/log_selection.h"
 
@@ -10,12 +11,12 @@
 enum { LABEL = 4, ENTRIES_AFTER = 4, SLOTS_MAX = 128, DIGITS_MAX = 4 };
 enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
 /* Limits on how many of the newest entries get their own column. NEWEST_WITH_TABLE is the maximum
- * when the grid is next to the peer table. */
+ * when the grid is next to the peer table, unless the logs are short. */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 enum { LOAD_PER_S = 10, LAG_MIN = 3 };
-/* Widths of the newest term's bar, and of the text " 1.2k behind". */
-enum { BAND_MIN = 16, BAND_MAX = 24, LAG_COLUMNS = 12 };
+/* Widths of the newest term's bar, and of the text " lags by 1.2k". */
+enum { BAND_MIN = 16, BAND_MAX = 24, LAG_COLUMNS = 13 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
 struct slot {
@@ -176,7 +177,9 @@ static void choose_columns(struct grid *grid, const struct layout *layout,
     const struct area *area = &layout->log;
     uint64_t last_index = last_visible_index(layout, model, view), focus = focus_index(model, view),
              oldest;
-    uint64_t newest = layout->peers.columns > 0 ? NEWEST_WITH_TABLE : NEWEST_MAX;
+    uint64_t newest = layout->peers.columns > 0 && last_index > 2 * NEWEST_WITH_TABLE
+                          ? NEWEST_WITH_TABLE
+                          : NEWEST_MAX;
     uint64_t divergence = state_divergence(&model->cluster, 0);
     /* 0 means none; subtracting 1 wraps around to UINT64_MAX */
     uint64_t needed = MIN_OF(divergence - 1, focus - 1);
@@ -227,7 +230,7 @@ static const struct {
     const char *meaning;
 } contents[CONTENT_COUNT] = {
     [COMMITTED] = { GLYPH_COUNT, "committed" },
-    [UNCOMMITTED] = { GLYPH_COUNT, "possibly uncommitted" },
+    [UNCOMMITTED] = { GLYPH_COUNT, "maybe uncommitted" },
     [VOLATILE] = { GLYPH_COUNT, "not on disk" },
     [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
     [OLDER] = { GLYPH_OLDER, "older" },
@@ -279,13 +282,11 @@ void paint_log_end(const struct area *area, const struct model *model, const str
         x = 0;
     int room = area->columns + area->is_big; /* the last cell needs no gap after it */
     uint64_t first = 1, term;
-    if (page->last_index > (uint64_t)(room / pitch)) {
-        char end[32];
-        room -= snprintf(end, sizeof(end), "#%" PRIu64, page->last_index) + area->is_big;
+    if (cluster->log_end > (uint64_t)(room / pitch)) {
         x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER) + area->is_big;
-        int cells = MAX_OF(room - x, 0) / pitch;
-        first = page->last_index + 1 - (uint64_t)cells;
-        put_text(area, 0, MIN_OF(x + cells * pitch + 1, room + area->is_big), INK_QUIET, "%s", end);
+        first = cluster->log_end + 1 - (uint64_t)(MAX_OF(room - x, 0) / pitch);
+        if (page->last_index < first)
+            put_if_fits(area, 0, x + 1, INK_QUIET, "to %" PRIu64, page->last_index);
     }
     for (uint64_t index = first; index <= page->last_index && x + width <= area->columns;
          index++, x += pitch) {
@@ -310,6 +311,25 @@ static int legend_width(const char *title, uint32_t seen)
             width += (legend_cells[i] != NULL ? (int)strlen(legend_cells[i]) : 1) + 1 +
                      (int)strlen(contents[i].meaning) + 2;
     return width - 1;
+}
+
+static int put_legend_item(const struct area *area, int y, int x, enum content content)
+{
+    if (legend_cells[content] != NULL)
+        x = put_text(area, y, x, INK_QUIET, "%s", legend_cells[content]);
+    else
+        x = put_glyph(area, y, x, INK_QUIET,
+                      content == COMMITTED ? GLYPH_COMMITTED : contents[content].glyph);
+    return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
+}
+
+/* Draw the legend with one row for each kind of cell. Return its first column. */
+static int paint_legend_rows(const struct area *area, uint32_t seen)
+{
+    for (int i = 0, y = 0; i < CONTENT_COUNT; i++)
+        if ((seen & 1u << i) != 0 || i <= UNCOMMITTED)
+            put_legend_item(area, y++, 0, (enum content)i);
+    return 0;
 }
 
 /* Draw the legend for the cells, and for the change marker in the table of peers. Committed and
@@ -339,11 +359,7 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen)
     x = put_text(area, 0, x, INK_TITLE, "%s", title);
     for (int i = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
-        if (legend_cells[i] != NULL) x = put_text(area, 0, x, INK_QUIET, "%s", legend_cells[i]);
-        else
-            x = put_glyph(area, 0, x, INK_QUIET,
-                          i == COMMITTED ? GLYPH_COMMITTED : contents[i].glyph);
-        x = put_text(area, 0, x + 1, INK_TITLE, "%s", contents[i].meaning) + 2;
+        x = put_legend_item(area, 0, x, (enum content)i) + 2;
     }
     return begin;
 }
@@ -426,7 +442,7 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
     if (lag == 0 || grid->count == 0 || strip_is_active(view)) return;
     /* count from the end of the log, as the grid does, unless only the disk is behind */
     if (last_index < model->cluster.commit_index) lag = model->cluster.commit_index - last_index;
-    int width = snprintf(text, sizeof(text), " %s behind", text_short(lag, count));
+    int width = snprintf(text, sizeof(text), " lags by %s", text_short(lag, count));
     int x = MAX_OF(grid->slot[0].x + grid->slot[0].width - grid->gap - width, 0), free_x = 0;
     for (uint32_t i = grid->count; i > 0; i--)
         if (grid->slot[i - 1].first <= last_index)
@@ -462,7 +478,8 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     int x = has_table ? 1 : LABEL, y = 1;
     /* lessons refer to single entries, and need all the room for them */
     bool is_narrow = has_table && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
-    uint64_t steady = has_table && focus_index(model, view) == 0 ? steady_index(model, view) : 0;
+    bool is_beside = has_table || layout->sidebar.rows > 0;
+    uint64_t steady = is_beside && focus_index(model, view) == 0 ? steady_index(model, view) : 0;
     if (is_narrow && steady == 0) choose_columns(&grid, layout, model, view, (int)strlen("index "));
     /* logs that differ are more important than the label */
     bool is_crowded = grid.is_mixed && state_divergence(&model->cluster, 0) != 0 &&
@@ -478,10 +495,15 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     if (steady != 0) choose_bands(&grid, area, &model->cluster, steady, x);
     else choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);
-    if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
+    if (model->cluster.log_end == 0)
+        put_text(area, 0, x, INK_TITLE,
+                 layout->sidebar.rows > 0 ? "no entries" : "no log entries to show");
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
         if (!has_table) put_peer(area, y, model, view, id);
+        enum ink role = peer_ink(model, id) == INK_PLAIN ? INK_QUIET : peer_ink(model, id);
+        if (layout->sidebar.rows > 0)
+            put_text(area, y++, LABEL, role, "%s", summary_peer(&model->cluster, id));
         if (x > LABEL + 2)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
         if (grid.has_bands) paint_bands(area, y, &grid, model, id);
@@ -495,6 +517,7 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         put_hit(area, 0, grid.slot[i].x, y, grid.slot[i].width,
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
     if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
+    if (layout->sidebar.rows > 0) return paint_legend_rows(&layout->legend, grid.seen);
     return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen);
 }
 

@@ -56,6 +56,7 @@ struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
     struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
+    struct area sidebar;   /* next to a small live diagram, this replaces the table of peers */
     struct area message;   /* the last row of the message */
     struct area peers_box; /* around the peers and their logs; only on tall screens */
     bool has_boxes;        /* the area of each pane includes a box around it */
@@ -199,7 +200,7 @@ int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
 /* Return true if entries are committed so quickly that single cells would flicker. */
 bool log_is_under_load(const struct model *model, const struct view *view);
-/* Draw a peer's log in one row. If it is too long, draw its newest entries and its last index. */
+/* Draw a peer's entries at the cluster's highest indexes, so that the rows of all peers line up. */
 void paint_log_end(const struct area *area, const struct model *model, const struct view *view,
                    uint32_t id);
 
