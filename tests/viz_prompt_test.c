@@ -28,6 +28,12 @@ static const struct prompt_case {
       ":kill 3\001\006\006\006\006", "", ":kill 3\n", CONNECTED },
     { "a syntax error keeps the line", "1oD0.4\r", "expected a percentage", ":drop 0.4 on 1 > 2\n",
       CONNECTED },
+    { "Enter says what is missing", "1oD\r", "type PERCENT first, such as 30%",
+      ":drop PERCENT on 1 > 2\n", CONNECTED },
+    { "links before the amount are moved", ":drop 4 40%\r", "Enter runs the corrected line",
+      ":drop 40% on 4\n", CONNECTED },
+    { "a missing 'on' is added", ":delay 20ms 1 > 2\r", "Enter runs the corrected line",
+      ":delay 20ms on 1 > 2\n", CONNECTED },
     { "the cursor follows the rejected word", ":cut 9 > 2\r\b1", "", ":cut 1 > 2\n", CONNECTED },
     { "Esc after a syntax error keeps the selected link", "1oDx\r\033D", "",
       ":drop PERCENT on 1 > 2\n", CONNECTED },
@@ -123,6 +129,9 @@ static void rejected_line_keeps_its_characters(void **state)
     keys_handle(view, model, false, L'é');
     type_keys(view, model, "\r");
     assert_true(view->prompt.open);
+    keys_handle(view, model, true, KEY_F(8)); /* keeps the line and its error */
+    assert_int_equal(view->pane, PANE_NUMBERS);
+    assert_int_not_equal(view->message[0], L'\0');
     assert_int_equal(wcscmp(view->prompt.text, L"kill é"), 0);
     free(view);
     free(model);

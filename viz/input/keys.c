@@ -181,6 +181,12 @@ void keys_handle(struct view *view, const struct model *model, bool is_function_
     enum view_key found;
     /* resizing needs no action, because each frame uses the current size */
     if (is_function_key && key == KEY_RESIZE) return;
+    if (view->prompt.open && is_function_key && key >= KEY_F(1) && key <= KEY_F(12)) {
+        enum pane shown = pane_of_key(key - KEY_F(0));
+        if (shown != PANE_COUNT) view_show_pane(view, shown);
+        if (key != KEY_F(1)) return; /* the line and its error stay */
+        view->prompt.open = false;
+    }
     bool had_error = view->message[0] != L'\0' && view->message_is_error;
     view->message[0] = L'\0';
     if (view->prompt.open) {

@@ -108,6 +108,35 @@ static void add_percent_signs(char *line, size_t size, uint32_t peers)
     }
 }
 
+/* A link fault names its links last, after "on". If `line` is like "drop 4 40%" or "drop 40% 4",
+ * write the correct line to `fixed` and return true. */
+static bool reorder_link_fault(const char *line, uint32_t peers, char fixed[LINE_MAX_BYTES])
+{
+    const char *first = strchr(line, ' '), *last = strrchr(line, ' ');
+    struct parse_error error;
+    if (first == last) return false;
+    const char *second = strchr(first + 1, ' ');
+    snprintf(fixed, LINE_MAX_BYTES, "%.*s%s on%.*s", (int)(first - line), line, last,
+             (int)(last - first), first);
+    add_percent_signs(fixed, LINE_MAX_BYTES, peers);
+    if (parses(fixed, peers, &error)) return true;
+    snprintf(fixed, LINE_MAX_BYTES, "%.*s on%s", (int)(second - line), line, second);
+    add_percent_signs(fixed, LINE_MAX_BYTES, peers);
+    return parses(fixed, peers, &error);
+}
+
+/* Enter has no effect while arguments are missing before the cursor's " on ...". Say so. */
+static void ask_for_arguments(struct view *view)
+{
+    const struct verb_row *verb = prompt_verb(&view->prompt);
+    const char *amount = verb_line_example((enum verb)(verb - verb_rows));
+    char missing[MISSING_MAX], text[MISSING_MAX + 64];
+    prompt_missing(&view->prompt, missing, sizeof(missing));
+    snprintf(text, sizeof(text), "type %s first%s%s; Esc cancels", missing + (missing[0] == ' '),
+             amount != NULL ? ", such as " : "", amount != NULL ? amount : "");
+    view_show_message(view, false, text);
+}
+
 void prompt_keys_reopen(struct view *view, const char *line, uint32_t column, const char *error)
 {
     char before[LINE_MAX_BYTES];
@@ -125,12 +154,18 @@ void prompt_keys_reopen(struct view *view, const char *line, uint32_t column, co
 void prompt_keys_check(struct view *view, const struct model *model)
 {
     struct parse_error error;
-    char *line = view->outgoing;
+    char *line = view->outgoing, fixed[LINE_MAX_BYTES];
+    const struct verb_row *verb = prompt_verb(&view->prompt);
     if (line[0] == '\0' || view->replay) return;
+    bool is_fixable = verb != NULL && verb_is_link_fault((enum verb)(verb - verb_rows)) &&
+                      reorder_link_fault(line, model->cluster.peers, fixed);
     add_percent_signs(line, sizeof(view->outgoing), model->cluster.peers);
     /* only the supervisor knows all first words, so it reports an unknown one */
     if (parses(line, model->cluster.peers, &error) || error.column <= strspn(line, " ") + 1) return;
-    prompt_keys_reopen(view, line, error.column, error.text);
+    if (is_fixable)
+        prompt_keys_reopen(view, fixed, (uint32_t)strlen(fixed),
+                           "links come last, after 'on'; Enter runs the corrected line");
+    else prompt_keys_reopen(view, line, error.column, error.text);
     line[0] = '\0';
 }
 
@@ -158,5 +193,6 @@ void prompt_keys_handle(struct view *view, const struct model *model, bool is_fu
             past_show_time(view, model->recording, view->outgoing) ||
             explain_shell_command(view, view->outgoing))
             view->outgoing[0] = '\0';
-    } else if (result == PROMPT_EDITING) remove_suggested_peer(prompt, model);
+    } else if (result == PROMPT_EDITING && accepts && key != '\t') ask_for_arguments(view);
+    else if (result == PROMPT_EDITING) remove_suggested_peer(prompt, model);
 }

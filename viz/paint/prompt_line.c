@@ -28,6 +28,8 @@ static void write_example(struct out *out, enum verb verb, const struct cluster_
 {
     if (verb == VERB_PUT) describe_target(out, cluster, selected);
     if (verb == VERB_LOAD) out_add(out, "such as: 50/s, or put+cas 200/s keys 4");
+    if (verb_line_example(verb) != NULL)
+        out_add(out, "such as: %s on %u", verb_line_example(verb), selected);
     if (verb != VERB_PARTITION) return;
     out_add(out, "such as: ");
     partition_example(out, cluster->peers);

@@ -38,6 +38,12 @@ bool verb_line(const struct view *view, const struct model *model, enum verb ver
     return line != NULL && fill_line(view, model, line, text, size);
 }
 
+const char *verb_line_example(enum verb verb)
+{
+    if (verb == VERB_DELAY) return "100ms";
+    return verb == VERB_DROP || verb == VERB_DUP || verb == VERB_CORRUPT ? "30%" : NULL;
+}
+
 bool verb_line_suggest(const struct view *view, const struct model *model, char *text, size_t size)
 {
     uint32_t peers = model->cluster.peers;

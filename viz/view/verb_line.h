@@ -14,5 +14,7 @@ bool verb_line(const struct view *view, const struct model *model, enum verb ver
  * and return true. The load starts or stops. In the partition, the selected peer and the peers
  * after it form the largest possible minority. */
 bool verb_line_suggest(const struct view *view, const struct model *model, char *text, size_t size);
+/* Return a typical amount for a link fault, such as "30%", or NULL if the verb needs none. */
+const char *verb_line_example(enum verb verb);
 
 #endif
