@@ -97,7 +97,7 @@ static const struct fault_row {
     { "graphs show the current value and a scale",
       commit_steadily,
       "\xf8",
-      { "commit latency 21.0 ms  max 21.0 ms", "30ms|" } },
+      { "commit latency 21.0 ms  max 21.0 ms", "100ms|" } },
     { "the lanes count repeated losses",
       lose_replies,
       "\xf7",

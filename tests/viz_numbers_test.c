@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/rng.h"
+#include "base/trace_text.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/run_text.h"
 #include "viz/model/apply_event.h"
@@ -226,8 +227,23 @@ static void loss_is_a_warning(void **state)
     cluster.link[1][2].rule.loss_ppm = PPM / 4;
     send(10, TRACE_RECEIVED, 8);
     assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
-    assert_string_equal(text,
-                        "25% loss on link 1 > 2 can cause elections; otherwise, timing is safe");
+    assert_string_equal(text, "25% loss on link 1 > 2 can slow commits and cause elections");
+}
+
+static void effect_of_a_link_fault_is_measured(void **state)
+{
+    UNUSED(state);
+    char text[160];
+    struct trace_event fault = { .time_ns = 4000 * NS_PER_MS, .kind = TRACE_LINKS_CHANGED };
+    trace_event_set_command(&fault, "drop 40% on all");
+    for (uint64_t ms = 0, index = 1; ms <= 8000; ms += ms < 4000 ? 20 : 250, index++) {
+        if (ms == 4000) numbers_event(&numbers, &fault, &cluster);
+        add_event(ms, 1, TRACE_PROPOSED, 0, 1, index, index);
+        add_event(ms + (ms < 4000 ? 10 : 200), 1, TRACE_COMMITTED, 0, 1, index, 0);
+    }
+    assert_false(numbers_effect(&numbers, text, sizeof(text)));
+    assert_string_equal(text, "since drop 40% on all: commits 50/s -> 4/s, p99 10 ms -> 200 ms");
+    assert_int_equal(latencies_percentile(&numbers.commit, 50), 200000);
 }
 
 static void cells_mark_faults_and_count_the_lag_of_dead_peers(void **state)
@@ -275,7 +291,7 @@ static void numbers_match_the_simulator_counters(void **state)
     for (int i = 0; i < NUMBER_CELLS; i++) commits += numbers.cells[i].commits;
     assert_int_equal(numbers.elections, outcome.counts[COUNT_ELECTIONS]);
     assert_in_range(commits, numbers.committed - 2, numbers.committed);
-    assert_true(numbers.commit.count > 500);
+    assert_in_range(numbers.commit.count, 50, 150); /* only those between heal and load off */
     assert_true(numbers.lost_loss > 0 && numbers.lost_dead > 0);
     assert_int_equal(numbers.lost_loss, outcome.counts[COUNT_LOST]);
     assert_int_equal(numbers.lost_cut, outcome.counts[COUNT_CUT]);
@@ -315,6 +331,7 @@ int main(void)
         cmocka_unit_test_setup(advice_is_stable_while_a_link_is_faulty, begin),
         cmocka_unit_test_setup(cells_keep_the_worst_latency_and_lag, begin),
         cmocka_unit_test_setup(loss_is_a_warning, begin),
+        cmocka_unit_test_setup(effect_of_a_link_fault_is_measured, begin),
         cmocka_unit_test_setup(cells_mark_faults_and_count_the_lag_of_dead_peers, begin),
         cmocka_unit_test_setup(numbers_match_the_simulator_counters, begin),
         cmocka_unit_test_setup(random_events_cause_no_crash, begin),

@@ -2,6 +2,7 @@
 #include "viz/model/numbers.h"
 
 #include "base/text.h"
+#include "base/trace_text.h"
 #include "fault/plan/expect.h"
 #include "viz/model/state.h"
 
@@ -192,6 +193,38 @@ static void commit(struct numbers *numbers, const struct trace_event *event)
     numbers->committed = event->index;
 }
 
+/* Return the commits per second in the last `cells` complete cells. */
+static uint64_t commit_rate(const struct numbers *numbers, uint64_t cells)
+{
+    uint64_t commits = 0;
+    for (uint64_t i = 1; i <= cells; i++)
+        commits += numbers->cells[(numbers->cell - i) % NUMBER_CELLS].commits;
+    return (commits * NUMBER_CELLS_PER_S + cells / 2) / MAX_OF(cells, 1);
+}
+
+/* Return the number of complete cells since the links changed, but at most those of 5 s. */
+static uint64_t cells_since_change(const struct numbers *numbers)
+{
+    uint64_t cells = numbers->cell - MIN_OF(numbers->change.cell + 1, numbers->cell);
+    return MIN_OF(cells, 5 * NUMBER_CELLS_PER_S);
+}
+
+/* Restart the samples, because old ones would hide the effect of the command. */
+static void change_links(struct numbers *numbers, const struct trace_event *event)
+{
+    struct link_change *change = &numbers->change;
+    /* commands in quick succession share the numbers from before the first one */
+    if (change->event.kind != TRACE_LINKS_CHANGED || cells_since_change(numbers) > 0) {
+        change->commits_per_s =
+            commit_rate(numbers, MIN_OF(cells_since_change(numbers), RECENT_CELLS));
+        change->p99_us = latencies_percentile(&numbers->commit, 99);
+        change->elections = numbers->elections;
+    }
+    change->event = *event;
+    change->cell = numbers->cell;
+    numbers->commit.count = 0;
+}
+
 /* ---- messages ---- */
 
 static uint32_t bucket_of(uint64_t ns)
@@ -270,6 +303,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
             memset(numbers->delivery_buckets[event->other][event->to], 0,
                    sizeof(numbers->delivery_buckets[0][0]));
         break;
+    case TRACE_LINKS_CHANGED: change_links(numbers, event); break;
     case TRACE_PROPOSED: add_proposal(numbers, event); break;
     case TRACE_COMMITTED:
         commit(numbers, event);
@@ -307,6 +341,39 @@ struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32
     return sum;
 }
 
+static void out_us(struct out *out, uint32_t us)
+{
+    if (us < 1000000) out_add(out, us < 10000 ? "%.1f ms" : "%.0f ms", (double)us / 1e3);
+    else out_add(out, "%.1f s", (double)us / 1e6);
+}
+
+bool numbers_effect(const struct numbers *numbers, char *text, size_t size)
+{
+    const struct link_change *before = &numbers->change;
+    struct out out = { .text = text, .size = size };
+    uint64_t cells = cells_since_change(numbers), rate = commit_rate(numbers, cells);
+    uint64_t elections = numbers->elections - before->elections;
+    uint32_t p99_us = latencies_percentile(&numbers->commit, 99);
+    bool is_idle = numbers->leader_gaps.has_leader && numbers->proposals == 0 &&
+                   commit_rate(numbers, RECENT_CELLS) == 0;
+    char command[TRACE_COMMAND_MAX + 1];
+    text[0] = '\0';
+    if (before->event.kind != TRACE_LINKS_CHANGED || cells < NUMBER_CELLS_PER_S || is_idle ||
+        MAX_OF(rate, before->commits_per_s) < 2)
+        return true;
+    trace_event_text(&before->event, command, sizeof(command));
+    out_add(&out, "since %s: commits %llu/s -> %llu/s", command, U(before->commits_per_s), U(rate));
+    if (p99_us > 0) out_add(&out, ", p99 ");
+    if (p99_us > 0 && before->p99_us > 0) {
+        out_us(&out, before->p99_us);
+        out_add(&out, " -> ");
+    }
+    if (p99_us > 0) out_us(&out, p99_us);
+    if (elections > 0) out_add(&out, ", %llu new leader%s", U(elections), elections > 1 ? "s" : "");
+    return rate * 4 >= before->commits_per_s * 3 &&
+           (before->p99_us == 0 || p99_us / 2 <= before->p99_us);
+}
+
 /* The largest value of a fault, and the links that have it. */
 struct worst_link {
     uint64_t value;
@@ -340,6 +407,8 @@ static bool describe_timing(struct out *out, const struct numbers *numbers,
     double one_way_ms = (double)latencies_percentile(&numbers->delivery, 99) / 1e3;
     double disk_ms = (double)latencies_percentile(&numbers->disk, 99) / 1e3;
     double delay_ms = (double)slowest->value / 1e6, round_trip_ms = 2 * one_way_ms;
+    size_t loss_length = out->length;
+    if (loss_length > 0) out_add(out, "; ");
     if (timeout_ms == 0 || (numbers->delivery.count == 0 && slowest->value == 0)) {
         out_add(out, "no message has arrived yet, so the timing is unknown");
         return true;
@@ -353,8 +422,8 @@ static bool describe_timing(struct out *out, const struct numbers *numbers,
     }
     double both_delays_ms = delay_ms + (double)delay_of(cluster, slowest->to, slowest->from) / 1e6;
     bool is_safe = MAX_OF(round_trip_ms, both_delays_ms) * SAFE_FACTOR <= timeout_ms;
-    if (is_safe && out->length > 0) { /* keep the warning about loss short */
-        out_add(out, "otherwise, timing is safe");
+    if (is_safe && loss_length > 0) { /* "safe" would contradict the warning about loss */
+        out->text[out->length = loss_length] = '\0';
         return true;
     }
     out_add(out, "%s", is_safe ? "timing is safe: " : "");
@@ -385,7 +454,7 @@ bool numbers_advice(const struct numbers *numbers, const struct cluster_state *c
     if (lossiest.value > 0) {
         out_add(&out, "%g%% loss", (double)lossiest.value * 100 / PPM);
         out_links(&out, &lossiest);
-        out_add(&out, " can cause elections; ");
+        out_add(&out, " can slow commits and cause elections");
     }
     return describe_timing(&out, numbers, cluster, &slowest) && lossiest.value == 0;
 }

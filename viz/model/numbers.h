@@ -54,6 +54,12 @@ struct numbers {
         uint64_t last, time_ns, term;
         uint32_t self;
     } proposal[NUMBER_PROPOSALS];
+    /* The newest command that changed links, and the numbers just before it. */
+    struct link_change {
+        struct trace_event event; /* its kind is TRACE_LINKS_CHANGED if there was one */
+        uint64_t cell, commits_per_s, elections;
+        uint32_t p99_us;
+    } change;
     uint64_t committed; /* the highest committed index */
     /* Histogram of message latencies for each link, since its faults last changed. The upper bound
      * is 64 us for the first bucket and doubles with each bucket after that. */
@@ -81,6 +87,9 @@ struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32
                                            uint32_t to, uint64_t now_ns);
 /* Return a percentile of the samples, or 0 if there are none. */
 uint32_t latencies_percentile(const struct latencies *times, uint32_t percent);
+/* Compare the commits before and after the newest command that changed links. Write "" if there is
+ * no such command or no load. Return false if the commits have become much rarer or slower. */
+bool numbers_effect(const struct numbers *numbers, char *text, size_t size);
 /* Compare latencies and the delays of links with election timeouts, and write the result to `text`.
  * It names the slowest link and the link that drops the most messages. Return false if the text is
  * a warning, because the timing is not safe or links drop messages. */

@@ -2,6 +2,7 @@
  * timeline's marks for faults and elections. */
 #include "viz/paint/paint.h"
 
+#include <math.h>
 #include <string.h>
 
 enum { DOTS = 4 };  /* rows of dots in a braille character, which has two columns */
@@ -60,6 +61,30 @@ static uint64_t round_up(uint64_t value)
             if (steps[i] * power >= value) return steps[i] * power;
 }
 
+/* Return the top of the y axis. Latencies have a logarithmic scale, because one spike would flatten
+ * a linear one. */
+static uint64_t top_of(enum series series, uint64_t max)
+{
+    uint64_t power = 10000;
+    if (series != LATENCY)
+        return series == LEADERLESS ? 100 : round_up(MIN_OF(max, UINT64_C(1) << 40));
+    while (power < max) power *= 10;
+    return power;
+}
+
+static uint64_t bottom_of(enum series series, uint64_t top)
+{
+    return series == LATENCY ? MAX_OF(top / 10000, 100) : 0;
+}
+
+/* Return the height of a value, from 0 to 1. */
+static double height_of(enum series series, uint64_t value, uint64_t top)
+{
+    double bottom = (double)bottom_of(series, top);
+    if (series != LATENCY) return (double)value / (double)top;
+    return log(fmax((double)value / bottom, 1)) / log((double)top / bottom);
+}
+
 static const char *text_scale(enum series series, uint64_t value, char text[32])
 {
     if (series != LATENCY) return text_short(value, text);
@@ -70,7 +95,7 @@ static const char *text_scale(enum series series, uint64_t value, char text[32])
 
 static const char *text_value(enum series series, uint64_t value, char text[32])
 {
-    if (series == LATENCY) return value > 0 ? text_us((uint32_t)value, text) : "-";
+    if (series == LATENCY) return value > 0 ? text_us((uint32_t)value, text) : "no sample";
     return series == LAG ? text_short(value, text) : text_count(value, text);
 }
 
@@ -84,6 +109,8 @@ static uint64_t paint_title(const struct area *area, const struct graph *graph,
     const char *unit = series_rows[series].unit;
     char text[32];
     uint64_t now = value_of(numbers_last_cell(graph->numbers), series);
+    for (uint64_t i = 2; series == LATENCY && now == 0 && i <= RECENT_CELLS; i++)
+        now = graph->numbers->cells[(graph->numbers->cell - i) % NUMBER_CELLS].commit_us;
     /* these two numbers must equal those in the header and next to the logs */
     if (series == COMMITS) now = (uint64_t)(model->commits_per_s + 0.5);
     if (series == LAG) now = numbers_lag(&model->cluster, model->cluster.commit_index);
@@ -96,8 +123,10 @@ static uint64_t paint_title(const struct area *area, const struct graph *graph,
         put_if_fits(area, 0, x, INK_QUIET,
                     model->cluster.page.load_on ? ":load off stops the load"
                                                 : ":load 50/s starts a load");
-    else if (max > 0)
+    else if (max > 0) {
         put_if_fits(area, 0, x, INK_QUIET, "max %s%s", text_value(series, max, text), unit);
+        if (series == LATENCY) put_if_fits(area, 0, x, INK_QUIET, "max %s, log scale", text);
+    }
     return max;
 }
 
@@ -111,8 +140,9 @@ static void paint_values(const struct graph *graph, uint64_t top)
         int height[2];
         for (int half = 0; half < 2; half++) {
             uint64_t value = largest(graph, 2 * x + half, 2 * plot->columns);
-            height[half] =
-                MAX_OF((int)((value * DOTS * (uint64_t)plot->rows + top / 2) / top), value > 0);
+            height[half] = MAX_OF(
+                (int)(fmin(height_of(graph->series, value, top), 1) * DOTS * plot->rows + 0.5),
+                value > 0);
         }
         for (int below = 0; below < MAX_OF(height[0], height[1]); below += DOTS) {
             int left = MIN_OF(MAX_OF(height[0] - below, 0), DOTS);
@@ -169,7 +199,8 @@ static void paint_y_axis(const struct area *area, const struct graph *graph, uin
         put_char(area, y, SCALE - 1, INK_FAINT, ascii ? L'|' : y == 1 ? L'┤' : L'│');
     put_char(area, rows + 1, SCALE - 1, INK_FAINT, ascii ? L'+' : L'└');
     put_text(area, 1, 0, INK_QUIET, "%*s", SCALE - 1, text_scale(graph->series, top, text));
-    put_text(area, rows + 1, SCALE - 2, INK_QUIET, "0");
+    put_text(area, rows + 1, 0, INK_QUIET, "%*s", SCALE - 1,
+             text_scale(graph->series, bottom_of(graph->series, top), text));
 }
 
 /* ---- all graphs ---- */
@@ -185,12 +216,22 @@ static void choose_time(struct graph *graph)
     graph->first = numbers->cell - MIN_OF(age, graph->span);
 }
 
+/* Return true if the graph "no leader" would show more than the first election. */
+static bool was_leaderless(const struct numbers *numbers)
+{
+    struct graph graph = { .numbers = numbers, .series = LEADERLESS };
+    choose_time(&graph);
+    return numbers->leader_gaps.longest_ns > 0 && largest(&graph, 0, 1) > 0;
+}
+
 int paint_graphs(const struct area *area, const struct model *model, const struct view *view)
 {
     if (area->rows < GRAPH_MIN_ROWS || area->columns < MIN_COLUMNS) return 0;
     int across = MIN_OF((area->columns + GAP) / (MIN_COLUMNS + GAP), 2);
     int down = MIN_OF(MAX_OF(area->rows / ROOMY_ROWS, 1), 3);
-    int rows = MIN_OF(area->rows / down, MAX_ROWS), columns = (area->columns + GAP) / across;
+    int height = MIN_OF(area->rows, down * MAX_ROWS);
+    if (across * down > LEADERLESS && !was_leaderless(&model->numbers)) down--;
+    int rows = height / down, columns = (area->columns + GAP) / across;
     for (int i = 0; i < across * down; i++) {
         struct area part =
             area_part(area, i / across * rows, i % across * columns, rows, columns - GAP);
@@ -198,9 +239,7 @@ int paint_graphs(const struct area *area, const struct model *model, const struc
         graph.plot = area_part(&part, 1, SCALE, rows - 3, part.columns - SCALE);
         struct area axis = area_part(&part, rows - 2, SCALE, 2, graph.plot.columns);
         choose_time(&graph);
-        uint64_t max = paint_title(&part, &graph, model, view);
-        uint64_t least = i == LATENCY ? 1000 : i == LEADERLESS ? 100 : 0;
-        uint64_t top = round_up(MAX_OF(MIN_OF(max, UINT64_C(1) << 40), least));
+        uint64_t top = top_of(graph.series, paint_title(&part, &graph, model, view));
         paint_y_axis(&part, &graph, top);
         paint_time_axis(&axis, &graph, i / across == down - 1);
         paint_values(&graph, top);

@@ -1,5 +1,5 @@
 /* viz/paint/links_pane.c - the matrix of directed links with their faults, and a table of their
- * traffic. A link without faults is shown as one dot, so that faults stand out. */
+ * traffic. A link without faults shows only a dim message rate, so that faults stand out. */
 #include "viz/paint/paint.h"
 
 #include "base/text.h"
@@ -43,15 +43,27 @@ static void rule_summary(struct out *out, const struct link_rule *rule, int widt
                                          : "unreliable");
 }
 
-/* Draw a link's faults in words, or compactly if the words don't fit. */
+/* Return the recent messages per second. The newest of the recent cells is incomplete. */
+static uint64_t recent_rate(const struct model *model, uint32_t from, uint32_t to)
+{
+    uint64_t now_ns = model->cluster.time_ns;
+    uint64_t span_ns = (RECENT_CELLS - 1) * NUMBER_CELL_NS + now_ns % NUMBER_CELL_NS;
+    uint64_t sent = numbers_recent_traffic(&model->numbers, from, to, now_ns).sent;
+    return (sent * NS_PER_S + span_ns / 2) / span_ns;
+}
+
+/* Draw a link's faults in words, or compactly if the words don't fit. Without faults, draw the
+ * message rate. */
 static void paint_cell(const struct area *area, int y, int x, int width,
-                       const struct link_rule *rule)
+                       const struct link_rule *rule, uint64_t rate)
 {
     char text[128];
     text_rule(rule, text, sizeof(text));
     if ((int)strlen(text) >= width)
         rule_summary(&(struct out){ .text = text, .size = sizeof(text) }, rule, width - 1);
-    if (text[0] == '\0') put_glyph(area, y, x, INK_QUIET, GLYPH_LINK_FINE);
+    if (text[0] == '\0' && rate > 0)
+        put_text(area, y, x, INK_QUIET, "%s/s", text_short(rate, text));
+    else if (text[0] == '\0') put_glyph(area, y, x, INK_QUIET, GLYPH_LINK_FINE);
     else put_text(area, y, x, rule->cut ? INK_DEAD : INK_FAULT, "%.*s", width - 1, text);
 }
 
@@ -286,7 +298,9 @@ void paint_links(const struct area *area, const struct model *model, const struc
                 put_glyph(area, row + 1, x - 1, INK_SELECTED, GLYPH_SELECTED);
             if (width < CELL_DETAILED)
                 paint_link_glyph(area, row + 1, x, &model->cluster.link[from][to]);
-            else paint_cell(area, row + 1, x, width, &model->cluster.link[from][to].rule);
+            else
+                paint_cell(area, row + 1, x, width, &model->cluster.link[from][to].rule,
+                           recent_rate(model, from, to));
         }
     }
     if (chosen) {
@@ -295,6 +309,8 @@ void paint_links(const struct area *area, const struct model *model, const struc
     }
     if (room <= peers + 1) return;
     int y = paint_warning(area, peers + 1, model);
-    if (area->rows - y > 6) put_symbol(area, y++, LABEL, INK_QUIET, GLYPH_LINK_FINE, "no faults");
+    if (area->rows - y > 6)
+        put_symbol(area, y++, LABEL, INK_QUIET, GLYPH_LINK_FINE,
+                   width < CELL_DETAILED ? "no faults" : "idle   9/s messages per second");
     paint_table(area, y, model);
 }

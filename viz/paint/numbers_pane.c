@@ -124,15 +124,18 @@ static void paint_table(const struct area *area, int scroll, const struct number
 
 void paint_numbers(const struct area *area, const struct model *model, const struct view *view)
 {
-    char advice[320];
+    char advice[320], effect[160];
+    bool is_unharmed = numbers_effect(&model->numbers, effect, sizeof(effect));
     bool is_safe = numbers_advice(&model->numbers, &model->cluster, advice, sizeof(advice));
     struct area hidden = area_part(area, 0, 0, 0, area->columns);
     int text_rows = put_wrapped(&hidden, 0, INK_PLAIN, advice) + TABLE_ROWS;
+    if (effect[0] != '\0') text_rows += put_wrapped(&hidden, 0, INK_PLAIN, effect);
     /* a small pane keeps its graphs, and the table scrolls */
     struct area graphs = area_part(
         area, 0, 1, MAX_OF(area->rows - text_rows - view->zoom, GRAPH_MIN_ROWS), area->columns - 2);
     int y = paint_graphs(&graphs, model, view);
     y += area->rows - y > text_rows + view->zoom;
+    if (effect[0] != '\0') y = put_wrapped(area, y, is_unharmed ? INK_STRONG : INK_WARN, effect);
     y = put_wrapped(area, y, is_safe ? INK_GOOD : INK_WARN, advice);
     struct area table = area_part(area, y, 0, area->rows - y, area->columns);
     paint_table(&table, (int)MIN_OF(view->scroll_offset, (uint32_t)TABLE_ROWS), &model->numbers);
