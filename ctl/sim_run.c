@@ -118,6 +118,15 @@ static void save_harm(const struct recording *recording, const char *record_path
     artifact_close(file, path);
 }
 
+/* Shrinking can change a plan's seed, so record the seed that found the failure. */
+static void add_origin(struct recording *recording, const struct plan *original)
+{
+    char line[64];
+    int length = snprintf(line, sizeof(line), "# " SHRUNK_FROM_SEED "%llu\n", U(original->seed));
+    if (recording_reproducer(recording)[0] != '\0')
+        recording_add_reproducer(recording, line, (size_t)length);
+}
+
 /* Replay a failed run in fresh processes to produce its trace and recording. `path` is the
  * plan's file, or NULL. If `ignored` is not NULL, continue past that violation to the harm. With
  * --seeds, also write the files that the user has asked for; a single plan writes them itself. */
@@ -138,6 +147,7 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
     err_t err = recorder_open(&output.recorder, &head, &files->exports);
     if (err != ERR_OK) return err;
     recorder_add_plan(&output.recorder, plan, path, options->shared.node);
+    if (options->shrunk_from != NULL) add_origin(output.recorder.recording, options->shrunk_from);
     if (ignored == NULL)
         output.trace = artifact_open_beside(record_path, "trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
@@ -225,6 +235,28 @@ static bool find_harm(const struct bug *bug, const struct plan *plan,
            strcmp(harm->invariant, FAILURE_CHECK) != 0;
 }
 
+/* Parse and run the plan of a bug that has one. Return true if it causes harm. */
+static bool run_bug_plan(const struct bug *bug, struct plan *plan, struct sim_outcome *failed,
+                         struct sim_outcome *harm)
+{
+    struct parse_error error;
+    struct span text = bug_plan(bug);
+    CHECK(plan_parse(text.text, text.bytes, plan, &error) == ERR_OK);
+    runner_run(&(struct runner_config){ .bug = bug }, plan, NULL, failed);
+    return failed->end == PLAN_UNSAFE && find_harm(bug, plan, failed, harm);
+}
+
+static void print_no_harm(const struct bug *bug, struct tap *tap)
+{
+    struct sim_outcome failed, harm;
+    struct plan plan;
+    tap_comment(tap, "harm, if the run continues: none before this plan ends");
+    if (bug->plan == NULL) return;
+    if (run_bug_plan(bug, &plan, &failed, &harm))
+        tap_comment(tap, "a run in which this bug causes harm: ringside bugs %s --play", bug->name);
+    plan_free(&plan);
+}
+
 /* Print and record the harm. This never changes the verdict. */
 static void print_harm(const struct sim_options *options, const struct plan *plan, const char *path,
                        const struct sim_outcome *failed, struct tap *tap)
@@ -238,8 +270,7 @@ static void print_harm(const struct sim_options *options, const struct plan *pla
         tap_comment(tap, "harm, if the run continues: %s",
                     failure_print(harm.invariant, harm.failure, text, sizeof(text)));
         tap_comment(tap, "recording of the harm: ringside play %s", artifacts.recording);
-    } else if (harm.end == PLAN_DONE)
-        tap_comment(tap, "harm, if the run continues: none before this plan ends");
+    } else if (harm.end == PLAN_DONE) print_no_harm(options->range.bug, tap);
 }
 
 err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX])
@@ -247,12 +278,8 @@ err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX])
     const struct sim_options options = { .range.bug = bug };
     struct artifacts artifacts = { 0 };
     struct sim_outcome failed, harm;
-    struct parse_error error;
     struct plan plan;
-    struct span text = bug_plan(bug);
-    CHECK(plan_parse(text.text, text.bytes, &plan, &error) == ERR_OK);
-    runner_run(&(struct runner_config){ .bug = bug }, &plan, NULL, &failed);
-    bool has_harm = failed.end == PLAN_UNSAFE && find_harm(bug, &plan, &failed, &harm);
+    bool has_harm = run_bug_plan(bug, &plan, &failed, &harm);
     err_t err =
         save_artifacts(&options, &plan, bug->plan, has_harm ? &failed : NULL, &artifacts, &harm);
     plan_free(&plan);
@@ -289,17 +316,27 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
     struct artifacts artifacts = { 0 };
     struct sim_outcome outcome;
     struct parse_error error;
-    struct plan plan;
+    struct plan plan, original;
+    struct sim_options shrunk = *options;
+    shrunk.shrunk_from = &original;
     char *smallest = sim_shrink(&config, text, failed, until_ns, options->shared.record_path, tap);
     CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
-    err_t err = save_artifacts(options, &plan, "smallest.plan", NULL, &artifacts, &outcome);
+    CHECK(plan_parse(text, strlen(text), &original, &error) == ERR_OK);
+    if (plan.seed != original.seed)
+        tap_comment(
+            tap,
+            SHRUNK_FROM_SEED
+            "%llu; the plan has its own seed, %llu, which repeats the failure only with this plan",
+            U(original.seed), U(plan.seed));
+    err_t err = save_artifacts(&shrunk, &plan, "smallest.plan", NULL, &artifacts, &outcome);
     if (err == ERR_OK) {
         if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
         else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
         if (!sim_shrink_was_interrupted())
-            print_harm(options, &plan, "smallest.plan", &outcome, tap);
+            print_harm(&shrunk, &plan, "smallest.plan", &outcome, tap);
         print_files(options, &artifacts, tap);
     }
+    plan_free(&original);
     plan_free(&plan);
     free(smallest);
     return err;

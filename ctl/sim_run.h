@@ -13,8 +13,9 @@ struct sim_options {
     bool has_seeds;
     const char *json_path; /* file for the results as JSON, or NULL */
     struct shared_options shared;
-    bool shrink;    /* shrink a plan that fails */
-    bool no_shrink; /* print the plan of a failing seed without shrinking it */
+    bool shrink;                    /* shrink a plan that fails */
+    bool no_shrink;                 /* print the plan of a failing seed without shrinking it */
+    const struct plan *shrunk_from; /* the original plan, while its smallest plan runs; or NULL */
 };
 
 /* The functions below print the next test point of `tap` and set *code to an exit code. They return

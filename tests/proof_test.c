@@ -345,7 +345,7 @@ static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
     recording_free(recording);
     assert_null(strstr(steps.step[0].text, "drop"));
     const char *page = RUN("play", path, "--html", "-").out;
-    assert_contains(page, "<title>Bug read-without-quorum, seed 1");
+    assert_contains(page, "<title>smallest.plan");
     assert_contains(page, "<h2>not linearizable</h2><p>key k");
 }
 
@@ -432,6 +432,24 @@ static void failed_seed_reports_its_harm(void **state)
     assert_contains(output.out, "\n# harm, if the run continues: ");
 }
 
+static void harmless_run_names_one_with_harm(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting").out,
+                    "causes harm: ringside bugs commit-by-counting --play\n");
+}
+
+static void shrunk_plan_names_the_seed_that_found_it(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    struct output output =
+        RUN("sim", "--seeds", "8..8", "--bug", "read-without-quorum", "--record", path);
+    assert_contains(output.out, "\n# shrunk from seed 8; the plan has its own seed, ");
+    assert_contains(RUN("play", path, "--html", "-").out,
+                    "<title>Bug read-without-quorum, shrunk from seed 8 ");
+}
+
 static void range_of_seeds_records_its_smallest_plan(void **state)
 {
     UNUSED(state);
@@ -472,6 +490,8 @@ int main(void)
         IN_SANDBOX_FAILED(failed_plan_shows_why_the_leader_stepped_down),
         IN_SANDBOX_FAILED(steps_of_a_stale_read_name_the_fault_and_the_stale_leader),
         IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
+        IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
+        IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),
         IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),
         IN_SANDBOX_FAILED(header_is_unsafe_from_the_ignored_rule_on),
         IN_SANDBOX_FAILED(exports_mark_the_proof),

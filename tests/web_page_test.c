@@ -335,7 +335,9 @@ static void violation_is_explained_once_and_has_a_proof(void **state)
         "isolate leader\nwait 1s\nheal\nend\nload off\nexpect linearizable\n",
         "--bug=read-without-quorum", 3);
     assert_value("chosenView + ' ' + document.querySelector('.cause').getAttribute('aria-current')",
-                 "picture true");
+                 "clients true");
+    assert_value("operations.filter(row => row.matches('.conflict')).length >= 2", "true");
+    browser_click(browser, "[data-do=picture]");
     browser_click(browser, "#explanation li:nth-child(2) button");
     assert_value("current === explainedFrames()[1] && current > explainedFrames()[0]", "true");
     browser_press(browser, "v");

@@ -39,7 +39,8 @@ struct chart {
     char title[256]; /* only for `svg`: the heading, or "" if a web page has its own */
     /* only for `chrome`: `written` is the number of events written so far */
     uint64_t events, sends, written;
-    bool failed; /* a write to a temporary file has failed */
+    bool failed;      /* a write to a temporary file has failed */
+    bool has_clients; /* the diagram has client operations, whose lane needs a label */
     struct sent *sent;
     /* The members below are used only by some formats. */
     /* Only for `svg`: temporary files for the lanes, which are drawn behind everything else, and

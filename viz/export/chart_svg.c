@@ -127,6 +127,7 @@ static void event(struct chart *chart, const struct trace_event *event, bool new
     }
     uint32_t peer = event->self != 0 ? event->self : event->other;
     unsigned long long y = row_y(chart->space_time.rows);
+    chart->has_clients |= trace_is_operation(event->kind);
     if (event->kind == TRACE_CALLED) /* the clients are at the left edge */
         fprintf(chart->body, "<circle cx=\"%d\" cy=\"%llu\" r=\"3\"/>\n", LEFT, y);
     else if (trace_is_operation(event->kind) && peer != 0)
@@ -228,6 +229,10 @@ static void end(struct chart *chart)
     for (uint32_t id = 1; id <= chart->state.peers; id++)
         fprintf(chart->file, "<text class=\"h\" x=\"%d\" y=\"24\">%u</text>\n", lane_x(chart, id),
                 id);
+    if (chart->has_clients)
+        fprintf(chart->file,
+                "<text class=\"h\" x=\"%d\" y=\"24\" style=\"text-anchor:end\">clients</text>\n",
+                LEFT + 8);
     bool ok = append_file(chart->lines, chart->file);
     ok = append_file(chart->body, chart->file) && ok;
     fputs(top > 0 ? "</g></svg>\n" : "</svg>\n", chart->file);

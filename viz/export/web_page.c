@@ -16,6 +16,7 @@
 #include "viz/export/chart.h"
 #include "viz/export/export_file.h"
 #include "viz/export/film.h"
+#include "viz/export/web_operations.h"
 #include "viz/export/web_state.h"
 #include "viz/model/proof_steps.h"
 
@@ -172,8 +173,15 @@ static void put_colors(FILE *file, const struct page *page)
     fputs("}\n", file);
 }
 
+/* Return the line "shrunk from seed N" of the reproducer, or NULL if the plan was not shrunk. */
+static const char *origin_of(const struct recording *recording)
+{
+    const char *comment = strstr(recording_reproducer(recording), "\n# " SHRUNK_FROM_SEED);
+    return comment != NULL ? comment + strlen("\n# ") : NULL;
+}
+
 /* The title is the name of the plan's file, or else the name of the cluster. A plan that was
- * shrunk has no name of its own, so its bug and seed name it. */
+ * shrunk has no name of its own, so its bug and the seed that found it name it. */
 static void put_title(FILE *file, const struct recording *recording)
 {
     const char *reproducer = recording_reproducer(recording),
@@ -182,10 +190,10 @@ static void put_title(FILE *file, const struct recording *recording)
                *space = memrchr(reproducer, ' ', (size_t)(end - reproducer));
     char title[128];
     const struct recording_header *header = recording_get_header(recording);
-    bool is_shrunk = space != NULL && strncmp(space, " smallest.plan\n", 15) == 0;
-    if (is_shrunk && header->bug[0] != '\0')
-        snprintf(title, sizeof(title), "Bug %s, seed %llu", header->bug, U(header->seed));
-    else if (is_shrunk) snprintf(title, sizeof(title), "Failure of seed %llu", U(header->seed));
+    const char *origin = origin_of(recording);
+    if (origin != NULL)
+        snprintf(title, sizeof(title), "%s%s, %.*s", header->bug[0] != '\0' ? "Bug " : "Failure",
+                 header->bug, (int)strcspn(origin, "\n"), origin);
     else if (space != NULL)
         snprintf(title, sizeof(title), "%.*s", (int)(end - space - 1), space + 1);
     else if (strcmp(name, SIMULATED_NAME) == 0) snprintf(title, sizeof(title), "Simulated run");
@@ -193,11 +201,14 @@ static void put_title(FILE *file, const struct recording *recording)
     put_escaped(file, title);
 }
 
-static void put_summary(FILE *file, const struct recording_header *header)
+static void put_summary(FILE *file, const struct recording *recording)
 {
-    fprintf(file, "%s · %u peer%s · seed %llu",
+    const struct recording_header *header = recording_get_header(recording);
+    fprintf(file, "%s · %u peer%s",
             strcmp(header->name, SIMULATED_NAME) == 0 ? "simulated" : "real processes",
-            header->peers, header->peers == 1 ? "" : "s", U(header->seed));
+            header->peers, header->peers == 1 ? "" : "s");
+    if (origin_of(recording) != NULL) return; /* the title has the bug and the seed */
+    fprintf(file, " · seed %llu", U(header->seed));
     if (header->bug[0] != '\0') fputs(" · bug ", file);
     put_escaped(file, header->bug);
 }
@@ -289,10 +300,11 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
         fprintf(file, "%s%s", embedded_picture_js, embedded_page_js);
     else if (strncmp(name, "frames", 6) == 0) put_compressed(file, frames, size);
     else if (strncmp(name, "name", 4) == 0) put_title(file, page->first);
-    else if (strncmp(name, "about", 5) == 0) put_summary(file, header);
+    else if (strncmp(name, "about", 5) == 0) put_summary(file, page->first);
     else if (strncmp(name, "verdict", 7) == 0) put_verdict(file, page->first);
     else if (strncmp(name, "failure", 7) == 0) put_failure(file, header->violation);
     else if (strncmp(name, "explanation", 11) == 0) put_explanation(file, page->first);
+    else if (strncmp(name, "operations", 10) == 0) web_operations_write(file, page->first);
     else if (strncmp(name, "ignored", 7) == 0) put_ignored_rule(file, page->first);
     else if (strncmp(name, "reproducer", 6) == 0)
         put_lines(file, recording_reproducer(page->first));

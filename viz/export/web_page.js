@@ -5,7 +5,7 @@ const COLUMNS = 120, ROWS = 35 /* visible rows */, FIRST_STYLE = 0xe000;
 const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
-let chosenView = "terminal"; /* or "picture" or "messages" */
+let chosenView = "terminal"; /* or "clients", "picture" or "messages" */
 const logColumns = new Map(); /* by lesson title */
 let ownLink; /* the newest address that go() has set */
 let zoom = 1; /* of the diagram */
@@ -105,6 +105,7 @@ function show(number) {
   showLesson(frame.lesson);
   followChapters();
   followExplanation();
+  followOperations();
   followPlan();
 }
 
@@ -207,19 +208,41 @@ function followExplanation() {
   const list = byId("explanation").lastElementChild;
   for (const step of explanationSteps()) {
     const isCurrent = +step.value === current;
-    if (isCurrent) list.scrollTop = Math.min(step.offsetTop, Math.max(list.scrollTop, step.offsetTop + 2 * step.offsetHeight - list.clientHeight));
+    if (isCurrent) { /* scroll by whole steps, so that the first visible one is complete */
+      const top = Math.min(step.offsetTop, Math.max(list.scrollTop, step.offsetTop + step.offsetHeight - list.clientHeight));
+      list.scrollTop = [...list.querySelectorAll("button")].find(other => other.offsetTop >= top - 1).offsetTop;
+    }
     step.setAttribute("aria-current", isCurrent);
   }
 }
+
+/* ---- client operations ---- */
+
+const operations = [...byId("operations").querySelectorAll("button")];
+/* The time axis has equal steps between calls and answers, because only their order matters. */
+const moments = [...new Set(operations.flatMap(({ dataset }) => [+dataset.call, +dataset.answer]))].sort((a, b) => a - b);
+const placeOnAxis = event => moments.filter(moment => moment <= event).length / (moments.length + 1);
+
+function addOperations() {
+  button("clients").hidden = operations.length === 0 || marks("p").length > 0;
+  for (const row of operations) {
+    const { call, answer } = row.dataset, isOpen = row.matches(".open");
+    row.style.cssText = `--call:${placeOnAxis(call)};--answer:${isOpen ? 1 : placeOnAxis(answer)}`;
+    row.querySelector("b").textContent = row.querySelector("b").textContent.replace(/ with (?=("[^"]*"|\S+|no value|an error)$)/, " → ");
+    row.value = frames.findIndex(frame => frame.event >= (isOpen ? call : answer));
+  }
+}
+
+const followOperations = () => byId("operations").style.setProperty("--now", placeOnAxis(frames[current].event));
 
 /* ---- plan ---- */
 
 const failedLine = +byId("failure").textContent.match(/^line (\d+)/)?.[1];
 
-/* The template holds the recording's reproducer (recording.h). Leave the command there, and list the plan above it. */
+/* The template holds the recording's reproducer (recording.h). Leave the command there, and move the plan to its list. */
 function addPlan() {
   const [command, ...lines] = byId("command").textContent.split("\n");
-  byId("plan").hidden = !command;
+  byId("plan").hidden = byId("repeat").hidden = !command;
   byId("command").replaceChildren(...command.split(/ (?=--|\S+$)/).flatMap((words, i) => [i ? " " : "", make("span", {}, words)]));
   byId("download").download = command.split(" ").at(-1);
   byId("download").href = "data:application/octet-stream," + encodeURIComponent(lines.join("\n"));
@@ -238,9 +261,9 @@ function followPlan() {
 
 /* ---- diagram ---- */
 
-/* Fit the diagram to a phone: omit the times, move the lanes together, and wrap the text of each row. */
+/* Fit the diagram to a phone: omit the times and the label of the clients, move the lanes together, and wrap the text of each row. */
 function narrowDiagram(drawing) {
-  const lanes = drawing.querySelectorAll(".h"), width = byId("stage").clientWidth - 16;
+  const lanes = drawing.querySelectorAll(".h:not([style])"), width = byId("stage").clientWidth - 16;
   const lanesWidth = Math.min(26 * lanes.length, width / 2), end = +lanes[lanes.length - 1].getAttribute("x");
   const newX = x => 4 + (x - LEFT) * (lanesWidth - 14) / (end - LEFT), newY = y => TOP + (y - TOP) * rowHeight() / ROW_HEIGHT;
   const move = (node, name, to) => node.setAttribute(name, to(+node.getAttribute(name)));
@@ -257,7 +280,7 @@ function narrowDiagram(drawing) {
     move(node, "y", y => newY(y + ROW_HEIGHT / 2) - rowHeight() / 2);
     node.setAttribute("height", rowHeight());
   }
-  for (const node of drawing.querySelectorAll(".t")) node.remove();
+  for (const node of drawing.querySelectorAll(".t, .h[style]")) node.remove();
   for (const node of drawing.querySelectorAll("text:not(.h)")) {
     const room = Math.floor((width - lanesWidth) / 6.7), y = newY(node.getAttribute("y") - 4) + 4;
     const lines = node.textContent.trim().match(new RegExp(`\\S.{0,${room - 1}}(?= |$)|\\S+`, "g")) ?? [];
@@ -357,17 +380,18 @@ function linkTo(frame) {
   return `#${pages.length < marks("p").length ? `lesson=${number}&` : ""}page=${pages.indexOf(frame) + 1}`;
 }
 
-/* Show the picture, the terminal or the space-time diagram. A phone is too small for the terminal. */
+/* Show the operations, the picture, the terminal or the space-time diagram. A phone is too small for the terminal. */
 function showView(view) {
   chosenView = view;
   if (view === "terminal" && isPhone()) view = "picture";
-  for (const [name, box] of Object.entries({ picture: byId("picture"), terminal: screenBox, messages: byId("lanes") })) {
+  for (const [name, box] of Object.entries({ clients: byId("clients"), picture: byId("picture"), terminal: screenBox, messages: byId("lanes") })) {
     box.hidden = name !== view;
     button(name).setAttribute("aria-pressed", name === view);
   }
   document.body.classList.toggle("slide", view === "picture" && marks("p").length > 0);
   fit();
   drawScreen();
+  byId("operations").scrollTop = byId("operations").scrollHeight; /* the wrong answer is near the end */
   followDiagram(frames[current]);
   followChapters();
   followExplanation();
@@ -375,6 +399,7 @@ function showView(view) {
 }
 
 const actions = {
+  clients: () => showView("clients"),
   picture: () => showView("picture"),
   terminal: () => showView("terminal"),
   messages: () => showView("messages"),
@@ -535,7 +560,8 @@ unpack(byId("frames").textContent).then(text => {
   addChapters();
   addPlan();
   addExplanation();
+  addOperations();
   listen();
   show(firstFrame(location.hash));
-  showView(marks("p").length > 0 || !byId("explanation").hidden ? "picture" : "terminal");
+  showView(!button("clients").hidden ? "clients" : marks("p").length > 0 || !byId("explanation").hidden ? "picture" : "terminal");
 }).finally(() => { loading.contentDocument.close(); loading.remove(); });

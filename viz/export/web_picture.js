@@ -2,7 +2,9 @@
 /* Draws a frame's state (web_state.c) as a picture: a headline, the peers in a ring, and their logs.
  * The ring and the logs are SVG drawings with the same unit, so they grow with the window. */
 const RING = { width: 480, height: 380, x: 180, y: 156, peers: 9 }, CARD = { width: 116, height: 62 }, TIMER_STEPS = 20;
+const FLAT_RING = { width: 560, height: 236, x: 230, y: 80 }; /* for a few peers above their logs */
 const COLUMNS_MAX = 12;
+let ring = RING; /* of the current picture */
 
 function make(tag, attributes, ...children) {
   const isShape = /^(svg|g|rect|circle|path|text|tspan)$/.test(tag);
@@ -17,7 +19,7 @@ const box = (width, height, rx) => make("rect", { x: -width / 2, y: -height / 2,
 const label = (x, y, style, ...text) => make("text", { x, y, class: style }, ...text);
 const pill = (x, y, style, text) => at(x, y, `pill ${style}`, box(14 + 8 * text.length, 22, 11), label(0, 0, "", text));
 const drawing = (style, title, width, height, ...children) => make("svg",
-  { class: style, role: "img", "aria-label": title, viewBox: `0 0 ${width} ${height}`, style: `--width:${width}` }, ...children);
+  { class: style, role: "img", "aria-label": title, viewBox: `0 0 ${width} ${height}`, style: `--width:${width};--height:${height}` }, ...children);
 const roleClass = role => "role " + (role.match(/dead|disk|paused|stale|leader|candidate/)?.[0] ?? "follower");
 
 /* ---- ring ---- */
@@ -25,7 +27,7 @@ const roleClass = role => "role " + (role.match(/dead|disk|paused|stale|leader|c
 function placeOf(id, count) {
   const angle = 2 * Math.PI * (id - 1) / count, lowest = -Math.cos(2 * Math.PI * Math.floor(count / 2) / count);
   const down = count > 1 ? (1 - Math.cos(angle)) / (1 + lowest) : 0.5;
-  return [RING.width / 2 + RING.x * Math.sin(angle), RING.height / 2 + RING.y * (2 * down ** 0.8 - 1)];
+  return [ring.width / 2 + ring.x * Math.sin(angle), ring.height / 2 + ring.y * (2 * down ** 0.8 - 1)];
 }
 
 const cardScale = count => count > 6 ? 0.75 : 1;
@@ -79,7 +81,7 @@ function drawRing({ peers, messages, named }) {
   }
   const outlines = peers.flatMap((_, i) => named?.peers.includes(i + 1) ?
     at(...placeOf(i + 1, count), "named", box(cardScale(count) * CARD.width + 9, cardScale(count) * CARD.height + 9, 16)) : []);
-  return drawing("ring", "Peers and messages", RING.width, RING.height,
+  return drawing("ring", "Peers and messages", ring.width, ring.height,
     ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count), count)), ...outlines, ...marks);
 }
 
@@ -179,20 +181,23 @@ function drawLogs(state, columnCount, isNarrow) {
 const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, to, text, isRejection]) =>
   make("span", { class: isRejection ? "message rejection" : "message" }, make("b", {}, `${from} → ${to}`), ` ${text}`)));
 
-const drawLegend = ({ commands }, isRepair) => make("p", { class: "legend" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `,
+const drawLegend = ({ commands }, isRepair, hasFaultyLink) => make("p", { class: "legend" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `,
   make("span", {}, make("i", { class: "t1 committed" }, "1"), " committed"), " ",
-  make("span", {}, make("i", { class: isRepair ? "t1 solid" : "t1" }, "[1]"), " not known to be committed"));
+  make("span", {}, make("i", { class: isRepair ? "t1 solid" : "t1" }, "[1]"), " not known to be committed"),
+  ...hasFaultyLink ? [" ", make("span", {}, make("b", { class: "dashes" }, "– – –"), " link with faults")] : []);
 
 /* `state.named` has the peers and the index that a step of an explanation names.
  * In a lesson, `columns` is the same on all pages, so that the cells stay in place, and empty logs are left out. */
 function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
+  const isStacked = hasRing && columns === undefined && !isNarrow && state.peers.length <= 3;
+  ring = isStacked ? FLAT_RING : RING;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),
     state.isFailure && !state.violation ? make("b", { class: "failed" }, "PLAN FAILED") : "");
   const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
   return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
-    make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
-    state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend(state.peers[0], state.repair) : make("p", { class: "legend" }, "All logs are empty.")];
+    make("div", { class: state.peers.length > RING.peers ? "figure tall" : isStacked ? "figure stacked" : "figure" }, hasRing ? drawRing(state) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
+    state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend(state.peers[0], state.repair, hasRing && state.peers.some(peer => peer.faulty)) : make("p", { class: "legend" }, "All logs are empty.")];
 }

@@ -50,6 +50,8 @@ void recording_set_violation(struct recording *recording, const char *sentence);
 /* Append `length` bytes to the reproducer, which tells how to repeat the run. Its first line is a
  * shell command whose last word is the name of a plan file. The other lines are that file. */
 void recording_add_reproducer(struct recording *recording, const char *text, size_t length);
+/* The reproducer of a shrunk plan ends with a comment: this text and the original plan's seed. */
+#define SHRUNK_FROM_SEED "shrunk from seed "
 /* Return the reproducer, or "" if the recording has none. */
 const char *recording_reproducer(const struct recording *recording);
 /* Append an event. `real_ns` must not decrease. */
