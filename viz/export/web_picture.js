@@ -4,6 +4,7 @@
 const RING = { width: 480, height: 380, x: 180, y: 156, power: 1, peers: 9 }, CARD = { width: 116, height: 62 }, TIMER_STEPS = 20;
 /* Next to the logs on a slide, the ring is taller and has wider corners, so that both drawings can grow. */
 const TALL_RING = { width: 410, height: 480, x: 148, y: 204, power: 0.5 };
+const FLAT_RING = { width: 560, height: 236, x: 230, y: 80, power: 1 }; /* for a few peers above their logs */
 const COLUMNS_MAX = 12;
 
 function make(tag, attributes, ...children) {
@@ -19,7 +20,7 @@ const box = (width, height, rx) => make("rect", { x: -width / 2, y: -height / 2,
 const label = (x, y, style, ...text) => make("text", { x, y, class: style }, ...text);
 const pill = (x, y, style, text) => at(x, y, `pill ${style}`, box(14 + 8 * text.length, 22, 11), label(0, 0, "", text));
 const drawing = (style, title, width, height, ...children) => make("svg",
-  { class: style, role: "img", "aria-label": title, viewBox: `0 0 ${width} ${height}`, style: `--width:${width}` }, ...children);
+  { class: style, role: "img", "aria-label": title, viewBox: `0 0 ${width} ${height}`, style: `--width:${width};--height:${height}` }, ...children);
 const roleClass = role => "role " + (role.match(/dead|disk|paused|stale|leader|candidate/)?.[0] ?? "follower");
 
 /* ---- ring ---- */
@@ -183,21 +184,25 @@ const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, 
   make("span", { class: isRejection ? "message rejection" : "message" }, make("b", {}, `${from} → ${to}`), ` ${text}`)));
 
 /* As in Figure 7, a log repair does not show which entries are committed. */
-const drawLegend = ({ commands }, isRepair) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") : make("p", { class: "legend" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `,
+const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") :
+  make("p", { class: "legend" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `,
   make("span", {}, make("i", { class: "t1 committed" }, "1"), " committed"), " ",
-  make("span", {}, make("i", { class: "t1" }, "[1]"), " not known to be committed"));
+  make("span", {}, make("i", { class: "t1" }, "[1]"), " not known to be committed"),
+  ...hasFaultyLink ? [" ", make("span", {}, make("b", { class: "dashes" }, "– – –"), " link with faults")] : []);
 
 /* `state.named` has the peers and the index that a step of an explanation names.
  * In a lesson, `columns` is the same on all pages, so that the cells stay in place, and empty logs are left out. */
 function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
+  const isStacked = hasRing && columns === undefined && !isNarrow && state.peers.length <= 3;
+  const ring = isStacked ? FLAT_RING : state.isTall && hasLogs && state.peers.length <= 5 ? TALL_RING : RING;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     state.label ? make("b", { class: "safe" }, state.label) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),
     state.isFailure && !state.violation ? make("b", { class: "failed" }, "PLAN FAILED") : "");
   const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
   return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
-    make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, state.isTall && hasLogs && state.peers.length <= 5 ? TALL_RING : RING) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
-    state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend(state.peers[0], state.repair) : make("p", { class: "legend" }, "All logs are empty.")];
+    make("div", { class: state.peers.length > RING.peers ? "figure tall" : isStacked ? "figure stacked" : "figure" }, hasRing ? drawRing(state, ring) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
+    state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend(state.peers[0], state.repair, hasRing && state.peers.some(peer => peer.faulty)) : make("p", { class: "legend" }, "All logs are empty.")];
 }
