@@ -392,9 +392,26 @@ static void broken_rule_without_harm_says_so(void **state)
         sandbox_file("a.plan", "cluster 3 seed 1 preset lab\nload put 20/s keys 1 clients 8\n"
                                "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
                                "at 1.16s heal\nwait 2s\n"));
-    assert_steps(path, (const char *[]){
-                           "In short: ", ": \"put k1 ", "A partition cut leader 3 off",
-                           "Cause: ", "was already committed, but a later leader could", NULL });
+    assert_steps(path,
+                 (const char *[]){ "In short: ", ": \"put k1 ", "A partition cut leader 3 off",
+                                   "Cause: ", "No harm follows here", NULL });
+}
+
+/* Peer 2 votes for peer 1 in several terms. Only its oldest votes have arrived. */
+static void cause_names_the_vote_that_has_arrived(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "stale-vote-reply", "--record", path,
+        sandbox_file("a.plan", "cluster 3 seed 4 preset fast\n"
+                               "at 4.1s delay 899ms..1.627s on all > 1\nat 5.879s\n"));
+    assert_steps(
+        path, (const char *[]){
+                  "counts peer 2's vote from term 2 in term 9, after a delay of 1553 ms", NULL });
+    const char *text = RUN("play", path, "--lanes", "-").out;
+    assert_contains(text, "▌2 votes for 1 in term 2");
+    assert_contains(text, "▌2 > 1 vote, term 2, 1553");
+    assert_null(strstr(text, "▌2 votes for 1 in term 8"));
 }
 
 static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
@@ -418,31 +435,43 @@ static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
 }
 
 /* Treat every event of a run with many faults as a proof (PF2). */
-static void correct_peers_are_never_blamed(void **state)
+static void assert_no_peer_is_blamed(const char *plan)
 {
-    UNUSED(state);
     const char *path = sandbox_path("a.rec");
     struct recording *recording;
     struct mistake mistake;
     struct proof proof = { .count = 1 };
     struct space_time_row *row = proof.row;
     bool is_truncated;
-    RUN("sim", "--record", path,
-        sandbox_file("a.plan", "cluster 5 seed 1\ndrop 10% delay 0s..30ms dup 10% on all\n"
-                               "load put 10/s\nrepeat 6\nwait leader\nisolate leader\nwait 600ms\n"
-                               "kill random\nheal\ndrop 10% delay 0s..30ms dup 10% on all\n"
-                               "wait 300ms\nrestart all\ntimeout all\nend\n"));
+    RUN("sim", "--record", path, sandbox_file("a.plan", plan));
     assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
     struct model *model = recording_model(recording);
     for (; recording_event(recording, row->position, &row->event); row->position++) {
         if (!recording_stop_matches(STOP_EVENT, &row->event)) continue;
         proof.index = row->event.first_index;
         if (proof_find_mistake(recording, &proof, 0, model, &mistake))
-            fail_msg("event %llu: %s", U(row->position), mistake.action);
+            fail_msg("event %llu: %s, in:\n%s", U(row->position), mistake.action, plan);
     }
     assert_true(row->position > 1000);
     model_free(model);
     recording_free(recording);
+}
+
+/* With slow links and pauses, old and new messages arrive in the same turn. */
+static void correct_peers_are_never_blamed(void **state)
+{
+    UNUSED(state);
+    char plan[512];
+    for (int seed = 1; seed <= 12; seed++) {
+        const char *delay = seed % 2 == 1 ? "0s..30ms" : "0s..400ms";
+        snprintf(plan, sizeof(plan),
+                 "cluster %d seed %d\nload put 10/s\nrepeat 6\n"
+                 "drop 10%% delay %s dup 10%% on all\nwait 1s\nisolate random\nwait 600ms\n"
+                 "kill random\nheal\ndrop 10%% delay %s dup 10%% on all\nwait 300ms\nrestart all\n"
+                 "timeout all\npause random\nwait 900ms\nresume all\nend\n",
+                 seed % 4 < 2 ? 5 : 3, seed, delay, delay);
+        assert_no_peer_is_blamed(plan);
+    }
 }
 
 static void steps_explain_a_failed_plan_or_check(void **state)
@@ -555,6 +584,7 @@ int main(void)
         IN_SANDBOX_FAILED(restarted_peer_shows_its_log_at_once),
         IN_SANDBOX_FAILED(reply_to_a_stale_term_does_not_blame_the_log),
         IN_SANDBOX_FAILED(broken_rule_without_harm_says_so),
+        IN_SANDBOX_FAILED(cause_names_the_vote_that_has_arrived),
         IN_SANDBOX_FAILED(shrunk_run_starts_with_its_story_and_names_its_page),
         IN_SANDBOX_FAILED(correct_peers_are_never_blamed),
         IN_SANDBOX_FAILED(steps_say_why_each_event_matters),

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "viz/model/counted_vote.h"
 #include "viz/model/entries.h"
 
 #include <string.h>
@@ -54,6 +55,12 @@ static bool resets_timer(const struct suspect *now)
     uint32_t self = now->event->self;
     uint64_t at = find_last(now, TRACE_RECEIVED, self, 0, &event);
     if (at == 0 || now->state->peer[self].page.role != FOLLOWER) return false;
+    /* another message of the same turn may have a right to reset the timer */
+    struct suspect earlier = *now;
+    earlier.position = at;
+    struct trace_event other;
+    if (find_last(&earlier, TRACE_RECEIVED, self, 0, &other) != 0 && other.time_ns == event.time_ns)
+        return false;
     while (recording_event(now->recording, ++at, &event) && event.time_ns <= now->event->time_ns) {
         if (event.self != self) continue;
         if (event.kind == TRACE_RECEIVED || event.kind == TRACE_BECAME_FOLLOWER) break;
@@ -154,13 +161,13 @@ static const char *check_rejection(const struct suspect *now)
 static const char *check_count(const struct suspect *now)
 {
     const struct trace_event *count = now->event;
-    struct trace_event vote;
-    if (count->other == count->self) return NULL;
-    if (find_last(now, TRACE_VOTE_GRANTED, count->other, count->self, &vote) == 0 ||
-        vote.term >= count->term)
+    struct message_event reply;
+    if (counted_vote_find(now->recording, now->position, &reply) == 0 || reply.term >= count->term)
         return NULL;
-    out_add(now->out, "peer %u counts peer %u's vote from term %llu in term %llu", count->self,
-            count->other, U(vote.term), U(count->term));
+    out_add(now->out,
+            "peer %u counts peer %u's vote from term %llu in term %llu, after a delay of %llu ms",
+            count->self, count->other, U(reply.term), U(count->term),
+            U((reply.time_ns - MIN_OF(reply.detail, reply.time_ns)) / NS_PER_MS));
     return "a candidate ignores a reply to RequestVote from an earlier term (section 5.2).";
 }
 

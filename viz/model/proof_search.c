@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "viz/model/counted_vote.h"
 #include "viz/model/recording.h"
 #include "viz/model/summary.h"
 
@@ -217,7 +218,15 @@ static void add_restart(struct search *search, uint64_t from, uint64_t to, uint6
 static void add_vote(struct search *search, uint64_t at, const struct trace_event *count)
 {
     struct trace_event event;
-    add_last(search, 0, at, TRACE_VOTE_GRANTED, count->other, count->self);
+    struct message_event reply;
+    uint64_t arrival = counted_vote_find(search->recording, at, &reply), sent = at;
+    if (arrival != 0 && reply.term != count->term) add(search, arrival);
+    /* skip the votes that the voter has granted while the reply was in flight */
+    while (
+        arrival != 0 && recording_event(search->recording, sent - 1, &event) && sent > 1 &&
+        (event.kind != TRACE_VOTE_GRANTED || event.self != count->other || event.term > reply.term))
+        sent--;
+    add_last(search, 0, sent, TRACE_VOTE_GRANTED, count->other, count->self);
     for (uint32_t i = 0; i < search->count; i++) {
         if (!recording_event(search->recording, search->found[i], &event) ||
             event.kind != TRACE_VOTE_GRANTED || event.self != count->other)

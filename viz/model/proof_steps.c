@@ -197,9 +197,9 @@ static bool add_risk(struct out *out, const struct proof *proof, const char *vio
 {
     if (is_harm(proof, violation) || proof_risk(violation) == NULL) return false;
     if (strncmp(violation, "CQ", 2) == 0 && commits_again(proof))
-        out_add(
-            out,
-            " This entry was already committed, but a later leader could overwrite another one.");
+        out_add(out, " No harm follows here, because the entry was already committed. In another "
+                     "run, a later "
+                     "leader could overwrite it.");
     else out_add(out, " %s", proof_risk(violation));
     return true;
 }

@@ -82,6 +82,8 @@ static void add_safety(struct header *header, const struct model *model)
     const struct cluster_page *cluster_page = &model->cluster.page;
     const struct failure_kind *broken = model_broken_rule(model);
     char count[32];
+    /* the checker reports two leaders a moment after they appear */
+    if (broken == NULL && summary_rival_leaders(&model->cluster) != 0) broken = failure_find("ES");
     if (broken != NULL) add(header, 0, INK_BAR_BAD, " UNSAFE: %s ", broken->title);
     else if (cluster_page->missed > 0)
         add(header, 0, INK_BAR_WARN, "unverified: %s missed",
