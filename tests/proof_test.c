@@ -310,15 +310,17 @@ static void harm_shows_the_restart_that_loses_a_vote(void **state)
     UNUSED(state);
     struct output output =
         RUN("sim", "--bug", "vote-not-stored", "plans/bugs/vote-not-stored.plan");
-    assert_steps(value_after(output.out, " of the harm: ringside play "),
-                 (const char *[]){
-                     "In short: peer 3 starts in term 2", "both lead term 2",
-                     "peer 3 votes in term 1, but the vote is not on its disk",
-                     "Peer 3 votes for 1 in term 2", "Cause: peer 3 starts in term 2, with no vote",
-                     "has already voted for peer 1", "Election Safety is broken", NULL });
+    assert_steps(
+        value_after(output.out, " of the harm: ringside play "),
+        (const char *[]){ "In short: peer 3 crashes and restarts in term 2", "both lead term 2",
+                          "peer 3 votes in term 1, but the vote is not on its disk",
+                          "Peer 3 votes for 1 in term 2",
+                          "Cause: peer 3 crashes and restarts in term 2, with no vote",
+                          "has already voted for peer 1", "Election Safety is broken", NULL });
     output = RUN("sim", "--bug", "failed-write-unsaid", "plans/bugs/failed-write-unsaid.plan");
-    assert_steps(value_after(output.out, " of the harm: ringside play "),
-                 (const char *[]){ "Cause: peer 2 starts in term 2 without entry 4", NULL });
+    assert_steps(
+        value_after(output.out, " of the harm: ringside play "),
+        (const char *[]){ "Cause: peer 2 crashes and restarts in term 2 without entry 4", NULL });
 }
 
 /* Return the recording of the harm that a bug's plan causes. */
@@ -521,54 +523,6 @@ static void steps_of_a_stale_read_name_the_fault_and_the_stale_leader(void **sta
                                          "Linearizability is broken", NULL });
 }
 
-static void failed_seed_reports_its_harm(void **state)
-{
-    UNUSED(state);
-    struct output output = RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting",
-                               "plans/bugs/commit-by-counting.plan");
-    assert_contains(output.out, "\n# harm, if the run continues: ");
-}
-
-static void harmless_run_names_one_with_harm(void **state)
-{
-    UNUSED(state);
-    assert_contains(RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting").out,
-                    "causes harm: ringside bugs commit-by-counting --play\n");
-}
-
-static void shrunk_plan_names_the_seed_that_found_it(void **state)
-{
-    UNUSED(state);
-    const char *path = sandbox_path("a.rec");
-    struct output output =
-        RUN("sim", "--seeds", "8..8", "--bug", "read-without-quorum", "--record", path);
-    assert_contains(output.out, "\n# shrunk from seed 8; the plan has its own seed, ");
-    assert_contains(RUN("play", path, "--html", "-").out,
-                    "<title>Bug read-without-quorum, shrunk from seed 8 ");
-}
-
-static void range_of_seeds_records_its_smallest_plan(void **state)
-{
-    UNUSED(state);
-    const char *path = sandbox_path("a.rec"), *page = sandbox_path("a.html");
-    const char *plan = sandbox_file("a.plan", "cluster 3\nat 0s skew +1% on 3\nput a b\n");
-    char last_line[512];
-    struct output output = RUN("sim", "--seeds", "1..1", "--record", path);
-    assert_contains(output.out, "\n# --record: nothing was recorded, because no seed failed\n");
-    assert_null(strstr(output.out, "dropped_full: 0"));
-    assert_int_not_equal(access(path, F_OK), 0);
-    snprintf(last_line, sizeof(last_line), "# recording: ringside play %s\n", path);
-    output =
-        RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--record", path, "--html", page, plan);
-    assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
-    assert_int_equal(access(page, F_OK), 0);
-    assert_null(strstr(RUN("play", path, "--lanes", "-").out, "skew"));
-    output =
-        RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--no-shrink", "--record", path, plan);
-    assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
-    assert_contains(RUN("play", path, "--lanes", "-").out, "skew");
-}
-
 int main(void)
 {
     const struct CMUnitTest fixed[] = {
@@ -591,10 +545,6 @@ int main(void)
         IN_SANDBOX_FAILED(steps_explain_a_failed_plan_or_check),
         IN_SANDBOX_FAILED(failed_plan_shows_why_the_leader_stepped_down),
         IN_SANDBOX_FAILED(steps_of_a_stale_read_name_the_fault_and_the_stale_leader),
-        IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
-        IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
-        IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),
-        IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),
         IN_SANDBOX_FAILED(header_is_unsafe_from_the_ignored_rule_on),
         IN_SANDBOX_FAILED(exports_mark_the_proof),
     };

@@ -204,7 +204,7 @@ static const char *check_restart(const struct suspect *now)
     struct trace_event promise;
     uint64_t at = find_last(now, TRACE_PROMISED, start->self, 0, &promise);
     if (at == 0 || start->log_hash == UNREPORTED) return NULL;
-    out_add(now->out, "peer %u starts in term %llu", start->self, U(start->term));
+    out_add(now->out, "peer %u crashes and restarts in term %llu", start->self, U(start->term));
     if (promise.other != PEER_NONE && promise.term >= start->term &&
         (promise.term > start->term || start->other != promise.other))
         out_add(now->out, "%s: it has lost its vote for peer %u in term %llu",

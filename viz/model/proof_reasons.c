@@ -89,6 +89,11 @@ static void explain_win(const struct moment *now)
     bool is_missing = ends_before(now->state, win->self, now->index + (win->extra != 0));
     if (rival != NULL && rival->term == win->term && rival->self != win->self)
         out_add(now->out, " But peer %u has already won this term.", rival->self);
+    else if (committed != 0 && term > committed && term < win->term)
+        out_add(now->out,
+                " It lacks the committed entry %llu of term %llu, but its own of term %llu makes "
+                "its log look newer.",
+                U(now->index), U(committed), U(term));
     else if (committed != 0 && (is_missing || (term != 0 && term != committed)))
         out_add(now->out, " But its log lacks the committed entry %llu of term %llu.",
                 U(now->index), U(committed));

@@ -352,9 +352,8 @@ static void paint_peers_box(const struct layout *layout)
 static void paint_sidebar(const struct layout *layout, const struct model *model,
                           const struct view *view)
 {
-    struct area inside = put_box(&layout->sidebar, INK_FAINT);
+    put_box(&layout->sidebar, INK_FAINT);
     put_title(&layout->sidebar, 1, "peers and logs", NULL);
-    if (model->cluster.log_end > 0) put_text(&inside, 0, 1, INK_TITLE, "term at each index");
     paint_log_grid(layout, model, view);
     paint_latest(&layout->latest, model, view);
 }

@@ -472,10 +472,10 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     char label[4];
     /* the table of peers is next to the grid, so the grid needs no peer numbers */
     bool has_table = layout->peers.columns > 0;
+    bool is_sidebar = layout->sidebar.rows > 0, is_beside = has_table || is_sidebar;
     int x = has_table ? 1 : LABEL, y = 1;
     /* lessons refer to single entries, and need all the room for them */
-    bool is_narrow = has_table && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
-    bool is_beside = has_table || layout->sidebar.rows > 0;
+    bool is_narrow = is_beside && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
     uint64_t steady = is_beside && focus_index(model, view) == 0 ? steady_index(model, view) : 0;
     if (is_narrow && steady == 0) choose_columns(&grid, layout, model, view, (int)strlen("index "));
     /* logs that differ are more important than the label */
@@ -483,7 +483,7 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
                       state_divergence(&model->cluster, 0) <= grid.slot[grid.count - 1].last;
     if (is_narrow && !is_crowded && model->cluster.log_end > 0) {
         x = put_text(area, 0, 0, INK_TITLE, "index ");
-        put_text(area, 1, 1, INK_TITLE, "term");
+        put_text(area, is_sidebar ? 2 : 1, 1, INK_TITLE, "term");
     } else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0) {
         bool has_letters = view->strip.lesson.peer_letters[0] != '\0';
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1 + has_letters;
@@ -493,14 +493,12 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     else choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);
     if (model->cluster.log_end == 0)
-        put_text(area, 0, x, INK_TITLE,
-                 layout->sidebar.rows > 0 ? "no entries" : "no log entries to show");
+        put_text(area, 0, x, INK_TITLE, is_sidebar ? "no entries" : "no log entries to show");
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
         if (!has_table) put_peer(area, y, model, view, id);
         enum ink role = peer_ink(model, id) == INK_PLAIN ? INK_QUIET : peer_ink(model, id);
-        if (layout->sidebar.rows > 0)
-            put_text(area, y++, LABEL, role, "%s", summary_peer(&model->cluster, id));
+        if (is_sidebar) put_text(area, y++, LABEL, role, "%s", summary_peer(&model->cluster, id));
         if (x > LABEL + 2)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
         if (grid.has_bands) paint_bands(area, y, &grid, model, id);
@@ -514,7 +512,7 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         put_hit(area, 0, grid.slot[i].x, y, grid.slot[i].width,
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
     if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
-    if (layout->sidebar.rows > 0) return paint_legend_rows(&layout->legend, grid.seen);
+    if (is_sidebar) return paint_legend_rows(&layout->legend, grid.seen);
     return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen);
 }
 

@@ -1,0 +1,67 @@
+/* tests/failed_seed_test.c - what `ringside sim` reports and records after a seed has failed. */
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+static void failed_seed_reports_its_harm(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting",
+                               "plans/bugs/commit-by-counting.plan");
+    assert_contains(output.out, "\n# harm, if the run continues: ");
+}
+
+static void harmless_run_names_one_with_harm(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting").out,
+                    "causes harm: ringside bugs commit-by-counting --play\n");
+}
+
+static void shrunk_plan_names_the_seed_that_found_it(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    struct output output =
+        RUN("sim", "--seeds", "8..8", "--bug", "read-without-quorum", "--record", path);
+    assert_contains(output.out, "\n# shrunk from seed 8; the plan has its own seed, ");
+    assert_contains(RUN("play", path, "--html", "-").out,
+                    "<title>Bug read-without-quorum, shrunk from seed 8 ");
+}
+
+static void range_of_seeds_records_its_smallest_plan(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec"), *page = sandbox_path("a.html");
+    const char *plan = sandbox_file("a.plan", "cluster 3\nat 0s skew +1% on 3\nput a b\n");
+    char last_line[512];
+    struct output output = RUN("sim", "--seeds", "1..1", "--record", path);
+    assert_contains(output.out, "\n# --record: nothing was recorded, because no seed failed\n");
+    assert_null(strstr(output.out, "dropped_full: 0"));
+    assert_int_not_equal(access(path, F_OK), 0);
+    snprintf(last_line, sizeof(last_line), "# recording: ringside play %s\n", path);
+    output =
+        RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--record", path, "--html", page, plan);
+    assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
+    assert_int_equal(access(page, F_OK), 0);
+    assert_null(strstr(RUN("play", path, "--lanes", "-").out, "skew"));
+    output =
+        RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--no-shrink", "--record", path, plan);
+    assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
+    assert_contains(RUN("play", path, "--lanes", "-").out, "skew");
+}
+
+int main(void)
+{
+    const struct CMUnitTest fixed[] = {
+        IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
+        IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
+        IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),
+        IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),
+    };
+    GROUP_TESTS(fixed);
+    return group_run("failed_seed");
+}
