@@ -366,6 +366,64 @@ static void live_logs_show_commands_and_a_stale_leader(void **state)
     free(model);
 }
 
+static void narrow_uncommitted_cell_shows_its_command(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    for (uint32_t id = 1; id <= 5; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        *page = (struct status_page){ .term = 5, .first_index = 1, .last_index = 6 };
+        page->term_runs[page->term_run_count++] = (struct term_run){ 1, 5 };
+    }
+    state_derive(&model->cluster);
+    model->texts = calloc(1, sizeof(*model->texts));
+    entries_add(model->texts, 1,
+                &(struct preview_entry){ .index = 5, .term = 5, .text = "put x old" });
+    view->big_type = true;
+    view->pane = PANE_LOG;
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, "─[5]─"));
+    assert_non_null(strstr(frame, "│ x old │"));
+    free(frame);
+    free(model->texts);
+    free(view);
+    free(model);
+}
+
+/* Return the number of cells with a horizontal wall in big type at 80x24. */
+static int count_wall_cells(struct model *model)
+{
+    struct view *view = new_view(model, false);
+    int count = 0;
+    state_derive(&model->cluster);
+    type_keys(view, model, "b");
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, "═ partition"));
+    assert_null(strstr(frame, "minority"));
+    for (const char *c = frame; (c = strstr(c, "═")) != NULL; c++) count++;
+    free(frame);
+    free(view);
+    return count;
+}
+
+static void labels_do_not_cover_walls(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    for (uint32_t from = 1; from <= 5; from++)
+        for (uint32_t to = 1; to <= 5; to++)
+            model->cluster.link[from][to].rule.cut = (from > 3) != (to > 3);
+    int without_labels = count_wall_cells(model);
+    for (uint32_t id = 1; id <= 5; id++) { /* the followers get the label "voted for 1" */
+        struct status_page *page = &model->cluster.peer[id].page;
+        page->role = id == 1 ? CANDIDATE : FOLLOWER;
+        page->voted_for = 1;
+    }
+    assert_int_equal(count_wall_cells(model), without_labels);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -385,6 +443,8 @@ int main(void)
         cmocka_unit_test(step_about_an_index_shows_that_index_of_all_logs),
         cmocka_unit_test(lesson_hides_its_setup_and_shows_its_label),
         cmocka_unit_test(live_logs_show_commands_and_a_stale_leader),
+        cmocka_unit_test(narrow_uncommitted_cell_shows_its_command),
+        cmocka_unit_test(labels_do_not_cover_walls),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

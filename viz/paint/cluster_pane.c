@@ -15,18 +15,24 @@ int cluster_columns(uint32_t peers)
     return 3 * BADGE_COLUMNS + spare;
 }
 
+static bool label_covers_wall(const struct diagram *diagram, uint32_t id, struct point p)
+{
+    for (size_t i = 0; i < strlen(diagram->label[id].text); i++, p.x++)
+        if (placement_is_wall(&diagram->placement, p)) return true;
+    return false;
+}
+
 /* Return the place of a peer's label: on the lower edge of its box, or next to a badge without a
- * border. */
+ * border. If a wall is there, use the lower edge or the row below. */
 static struct point place_label(const struct diagram *diagram, uint32_t id)
 {
     struct rectangle badge = diagram->placement.badge[id];
     bool has_border = badge.rows > 1 && !diagram->area->is_big;
     int width = (int)strlen(diagram->label[id].text);
     int x = MIN_OF(badge.x + (badge.columns - width) / 2, diagram->area->columns - width);
-    return (struct point){ has_border    ? badge.y + badge.rows - 1
-                           : badge.y > 0 ? badge.y - 1
-                                         : badge.rows,
-                           MAX_OF(x, 0) };
+    struct point lower = { badge.y + MAX_OF(badge.rows - 1, 1), MAX_OF(x, 0) };
+    struct point outside = { badge.y > 0 ? badge.y - 1 : badge.rows, lower.x };
+    return has_border || label_covers_wall(diagram, id, outside) ? lower : outside;
 }
 
 /* Keep wires and labels away from the badges. */
@@ -53,7 +59,8 @@ static void paint_badges(const struct diagram *diagram)
         const struct peer_label *label = &diagram->label[id];
         struct point p = place_label(diagram, id);
         enum ink ink = diagram_label_ink(diagram, label->ink);
-        put_text(diagram->area, p.y, p.x, ink, "%s", label->text);
+        if (!label_covers_wall(diagram, id, p))
+            put_text(diagram->area, p.y, p.x, ink, "%s", label->text);
     }
     for (uint32_t a = 1; a <= peers; a++)
         for (uint32_t b = a + 1; b <= peers; b++)

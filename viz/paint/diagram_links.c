@@ -322,7 +322,7 @@ static void label_state(struct diagram *diagram, uint32_t id)
     if (shown_vote(diagram, id) != 0) {
         snprintf(label->text, sizeof(label->text), " voted for %u ", shown_vote(diagram, id));
         label->ink = INK_GOOD;
-    } else if (placement->has_fence && peer_in(placement->side[1], id) &&
+    } else if (placement->has_fence && !diagram->area->is_big && peer_in(placement->side[1], id) &&
                peer_count(placement->side[1]) < peer_count(placement->side[0]))
         *label = (struct peer_label){ .text = " minority ", .ink = INK_QUIET };
 }

@@ -122,14 +122,20 @@ static const char *unquote(const char *command, char *text, size_t size)
     return text;
 }
 
+static bool is_filled_at(const struct cells *cells, const struct model *model, uint32_t id,
+                         uint64_t index)
+{
+    return cells->hides_commits || index <= model->cluster.peer[id].page.commit_index;
+}
+
 /* Draw an entry in the color of its term. As in all other views, a committed entry is filled, and
- * an uncommitted entry is in brackets. */
+ * an uncommitted entry is in brackets. In a narrow outline, the term is on the upper edge. */
 static void paint_entry(const struct area *cell, const struct cells *cells,
                         const struct model *model, uint32_t id, uint64_t index, uint64_t term)
 {
     char text[128], unquoted[128];
     struct out out = { .text = text, .size = sizeof(text) };
-    bool is_filled = cells->hides_commits || index <= model->cluster.peer[id].page.commit_index;
+    bool is_filled = is_filled_at(cells, model, id, index);
     bool is_wordy = cells->has_commands && cells->width >= WORDY_WIDTH;
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
     command = unquote(command, unquoted, sizeof(unquoted));
@@ -137,10 +143,17 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     out_add(&out, is_filled ? "%s%" PRIu64 : "[%s%" PRIu64 "]", is_wordy ? "term " : "", term);
     int gap = is_wordy && cells->width < WORDY_WIDTH + 8 ? 1 : 2;
     int outline = !is_filled && cell->rows > 1 ? 2 : 0;
-    command = fit_command(command, cell->columns - (int)strlen(text) - gap - outline);
-    if (command != NULL) out_add(&out, "%*s%s", gap, "", command);
+    int room = cell->columns - (int)strlen(text) - outline;
+    if (outline == 0 && fit_command(command, room - gap) == NULL) gap = 1;
+    const char *beside = fit_command(command, room - gap);
+    const char *alone = fit_command(command, cell->columns - outline);
+    if (beside != NULL) out_add(&out, "%*s%s", gap, "", beside);
     if (is_filled) put_filled(cell, ink_of_committed(term), text);
-    else put_hollow(cell, ink_of_term(term), text);
+    else if (outline > 0 && beside == NULL && alone != NULL) {
+        struct area edge = area_part(cell, 0, 0, 1, cell->columns);
+        put_hollow(cell, ink_of_term(term), alone);
+        put_centered(&edge, ink_of_term(term), text);
+    } else put_hollow(cell, ink_of_term(term), text);
 }
 
 static void paint_cells(const struct area *row, const struct cells *cells,
@@ -157,9 +170,10 @@ static void paint_cells(const struct area *row, const struct cells *cells,
         if (found == ENTRY_MISSING)
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
         if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
+        int outline = cell.rows > 1 && !is_filled_at(cells, model, id, index);
         if (highlight_has_peer(view, id) && index == highlight_index(view) &&
             cell.rows != BLOCK_CELL_ROWS)
-            highlight_cell(&cell, cell.rows / 2, 0, cell.columns);
+            highlight_cell(&cell, cell.rows / 2, outline, cell.columns - 2 * outline);
     }
 }
 
