@@ -495,6 +495,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
         browser, url,
         "document.title.startsWith('Raft lesson 8') && typeof current == 'number' && current >= 0");
     assert_value("byId('number').textContent", "page 1 of 15");
+    assert_value("getComputedStyle(document.querySelector('main')).opacity", "1");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
     assert_value("document.querySelector('.logs .log').textContent.slice(-13)", "1apple[2]pear");

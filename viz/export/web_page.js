@@ -565,4 +565,8 @@ unpack(byId("frames").textContent).then(text => {
   listen();
   show(firstFrame(location.hash));
   showView(!button("clients").hidden ? "clients" : marks("p").length > 0 || !byId("explanation").hidden ? "picture" : "terminal");
-}).finally(() => { loading.contentDocument.close(); loading.remove(); });
+}).finally(() => {
+  document.body.classList.remove("loading");
+  loading.contentDocument.close();
+  loading.remove();
+});
