@@ -226,7 +226,7 @@ static void print_outcome(const struct sim_options *options, const struct plan *
 }
 
 /* A museum bug has violated a safety rule. To show why the rule matters, run the plan again and
- * continue past the violation. Return true if that causes other, visible damage. */
+ * continue past the violation. Return true if that causes visible harm. */
 static bool find_harm(const struct bug *bug, const struct plan *plan,
                       const struct sim_outcome *failed, struct sim_outcome *harm)
 {

@@ -93,8 +93,9 @@
     X(CAS, "cas", operation, 0, "KEY EXPECTED VALUE [on PEER]", 0, NULL,                           \
       "replace a value if it equals EXPECTED")                                                     \
     X(LOAD, "load", load, 0, "[OPS] [RATE/s] [keys N] [clients N] [bytes N] | off", 0, NULL,       \
-      "start clients: load 50/s; stop them: load off. They record a history of random OPS, one "   \
-      "or more of put+get+del+append+cas (default: put+get, 16 clients, 16 keys, 16-byte values)")
+      "start or stop clients, as in load 50/s or load off. The clients send random operations "    \
+      "and record a history. OPS is one or more of put+get+del+append+cas (default: put+get, "     \
+      "16 clients, 16 keys, 16-byte values)")
 #define VERB_ENUM(name, word, syntax, flags, arguments, key, line, help) VERB_##name,
 enum verb { VERB_LIST(VERB_ENUM) VERB_COUNT };
 #undef VERB_ENUM

@@ -14,7 +14,7 @@ struct drawn_message {
     /* draw the message as lost; false on a cut link, where the cut mark already shows the loss */
     bool is_lost;
 };
-/* The words on the lower edge of a badge, such as " isolated " or " out: drop 30% ". */
+/* A label next to a badge or on its edge, such as " isolated " or " out: drop 30% ". */
 struct peer_label {
     char text[LABEL_MAX]; /* "" if the peer has no label */
     enum ink ink;

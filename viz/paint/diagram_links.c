@@ -155,7 +155,7 @@ static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
            !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
 }
 
-/* Give peer `a` a wire to each of `count` other peers. */
+/* Add wires from peer `a` to the `count` peers in `others`. */
 static void add_fan(struct diagram *diagram, uint32_t a, const uint32_t *others, uint32_t count)
 {
     struct fan fan = { .from = diagram->placement.badge[a], .count = count };

@@ -186,7 +186,7 @@ static bool needs_sidebar(const struct area *above, const struct model *model,
            above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
 }
 
-/* Take the latest event and a list of the peers' roles and logs from the pane. */
+/* Shrink the pane to make room for the sidebar and the latest event. */
 static void place_sidebar(struct layout *layout, const struct model *model)
 {
     struct area *pane = &layout->pane;

@@ -194,7 +194,7 @@ static void add_short_list(struct key_bar *bar)
                                                                                   : "vqPZTSf/zDL");
 }
 
-/* Add the keys that don't act on the selected peer. */
+/* Add the keys for a screen that shows the selected peer's keys elsewhere. */
 static void add_long_list(struct key_bar *bar)
 {
     bool is_wide = bar->area->columns >= WIDE_COLUMNS;
