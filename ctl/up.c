@@ -155,6 +155,7 @@ static int run(struct up *up)
     config->cluster.bug = up->shared.bug;
     config->cluster.node_command = up->shared.node;
     config->cluster.defers_stderr = !up->is_headless;
+    up->dashboard.ends_cluster = true;
     up->dashboard.name = config->cluster.name;
     err_t err = export_options_check(&up->shared.exports);
     if (err == ERR_OK && !up->is_headless) err = terminal_check();

@@ -237,7 +237,7 @@ static void assert_steps(const char *path, const char *const *phrases)
             assert_int_equal(steps.step[0].position, steps.step[i].position);
         const char *step = steps.step[i].text;
         assert_int_equal(steps.step[i].is_cause, text_begins_with_word(step, "Cause:"));
-        assert_in_range(strlen(step), 1, 3 * 78 - strlen("Step 10/12: ") + 2);
+        assert_in_range(strlen(step), 1, 3 * 78 + 2);
         out_add(&out, "%s\n", step);
     }
     for (const char *at = text; *phrases != NULL; phrases++)

@@ -287,7 +287,7 @@ static void small_screen_shows_the_cause(void **state)
     assert_contains(small_screen("stale-vote-reply", "plans/bugs/stale-vote-reply.plan"),
                     " 1 receives vote from 2 ");
     assert_contains(small_screen("read-without-quorum", "plans/bugs/read-without-quorum.plan"),
-                    "F7 shows the calls and answers");
+                    "the lanes (F7) show the calls and answers");
     const char *plan = "cluster 3 seed 1\nwait leader\nload put 100/s\ndrop 30% on all\nwait 5s\n"
                        "expect no leader\n";
     assert_contains(small_screen(NULL, sandbox_file("a.plan", plan)), "line 4: drop 30% on all");

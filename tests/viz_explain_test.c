@@ -249,8 +249,8 @@ static void long_step_loses_its_last_sentences(void **state)
     out = (struct out){ steps.step[1].text, EXPLANATION_TEXT, 0 };
     for (int i = 0; i < 70; i++) out_add(&out, "word ");
     explanation_shorten(&steps);
-    assert_string_equal(steps.step[0].text + 17 * strlen("It is long. "), "It is long.");
-    assert_string_equal(steps.step[1].text + 41 * strlen("word "), "word...");
+    assert_string_equal(steps.step[0].text + 18 * strlen("It is long. "), "It is long.");
+    assert_string_equal(steps.step[1].text + 43 * strlen("word "), "word...");
 }
 
 static void step_highlights_its_peers_and_its_index(void **state)

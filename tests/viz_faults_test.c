@@ -15,15 +15,25 @@ static void lag_behind(struct model *model)
     }
 }
 
-static void delay_one_link(struct model *model)
-{
-    model->cluster.link[4][1].rule.delay_max_ns = 600 * NS_PER_MS;
-}
-
 static void lag_at_full_speed(struct model *model)
 {
     lag_behind(model);
     model->cluster.clock.rate_ppm = PPM;
+}
+
+/* The last 44 entries of peer 4 are from a term that the others do not have. */
+static void diverge(struct model *model)
+{
+    struct status_page *page = &model->cluster.peer[4].page;
+    lag_at_full_speed(model);
+    page->commit_index = 900;
+    page->term_runs[page->term_run_count].first_index = 901;
+    page->term_runs[page->term_run_count++].term = 5;
+}
+
+static void delay_one_link(struct model *model)
+{
+    model->cluster.link[4][1].rule.delay_max_ns = 600 * NS_PER_MS;
 }
 
 static void delay_by_a_range(struct model *model)
@@ -78,7 +88,8 @@ static const struct fault_row {
     void (*change)(struct model *model);
     const char *keys, *shown[2];
 } fault_rows[] = {
-    { "a follower that lags under load says how far", lag_behind, "", { " lags by 56", "1000" } },
+    { "a follower that lags under load says how far", lag_behind, "", { " 56 missing", "1000" } },
+    { "conflicting entries count as missing", diverge, "", { " 100 missing", "" } },
     { "the slowest bucket begins where the one before ends",
       deliver_slowly,
       "\xf4"
@@ -88,7 +99,7 @@ static const struct fault_row {
     { "under load, the log is one band per term",
       lag_at_full_speed,
       "",
-      { " lags by 56", "          1000" } },
+      { " 56 missing", "          1000" } },
     { "the sliders say which links the keys change",
       delay_one_link,
       "\xfa",

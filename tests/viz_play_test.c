@@ -216,6 +216,17 @@ static void playback_does_not_affect_the_cluster(void **state)
     close_viewer(&viewer);
 }
 
+/* Return true if the screen contains `text` at the smallest size and at one with boxes. */
+static bool shows(const struct viewer *viewer, const char *text)
+{
+    char *small = frame_text(viewer->past, viewer->view, 80, 24);
+    char *large = frame_text(viewer->past, viewer->view, 160, 50);
+    bool is_shown = strstr(small, text) != NULL && strstr(large, text) != NULL;
+    free(small);
+    free(large);
+    return is_shown;
+}
+
 /* v explains the last election step by step, from the race of the timers to the win (PY4). */
 static void last_election_can_be_watched(void **state)
 {
@@ -227,23 +238,23 @@ static void last_election_can_be_watched(void **state)
     past_show(view, viewer.recording, UINT64_MAX);
     type_keys(view, viewer.past, "v");
     assert_true(view->past && !view->playback.on);
-    assert_non_null(wcsstr(view->message, L"will run out first"));
+    assert_true(shows(&viewer, " Step 1 of ") && shows(&viewer, "out first"));
     keys_handle(view, viewer.past, true, KEY_RIGHT);
     assert_false(view->playback.on);
-    assert_non_null(wcsstr(view->message, L"becomes a candidate"));
+    assert_true(shows(&viewer, " Step 2 of ") && shows(&viewer, "becomes a candidate"));
     keys_handle(view, viewer.past, true, KEY_LEFT);
     press_space(&viewer);
     while (view->playback.on) {
         frame_after(&viewer, 50 * NS_PER_MS);
         assert_true(viewer.past->cluster.time_ns >= time_ns);
         time_ns = viewer.past->cluster.time_ns;
-        assert_non_null(wcschr(view->message, L'/'));
+        assert_true(shows(&viewer, " Step "));
     }
     assert_int_equal(view->at, recording_find(viewer.recording, end, true, STOP_ELECTION));
-    assert_non_null(wcsstr(view->message, L"3 of 5 votes are a majority"));
+    assert_true(shows(&viewer, "3 of 5 votes"));
     past_show(view, viewer.recording, UINT64_MAX);
     assert_false(view->past);
-    assert_int_equal(view->message[0], 0);
+    assert_false(shows(&viewer, " Step "));
     close_viewer(&viewer);
 }
 

@@ -177,10 +177,10 @@ static const char *failure_hint(const struct trace_event *event, const struct vi
         event->answer_ns != event->time_ns)
         return "the history check failed here; to see an operation, type its time, e.g. :1.5s";
     if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("LZ"))
-        return "this is the failure; v explains it, F7 shows the calls and answers";
+        return "this is the failure; v explains it, the lanes (F7) show the calls and answers";
     if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("PR") && view->entry == 0)
         return "this is the failure; v explains it, F6 shows the term and vote on disk";
-    return "this is the failure; v explains it step by step, F7 shows the proof";
+    return "this is the failure; v explains it step by step";
 }
 
 /* Open a recording. If the first event shown is a failure, switch to the events pane and tell the
@@ -202,7 +202,7 @@ static void open_replay(struct view *view, const struct scene *scene,
     /* Hide routine events. A plan often polls with many reads before it fails, and replication
      * would push the operations of a non-linearizable history off the screen. */
     view->hide_routine = event.kind == TRACE_PLAN_FAILED || event.a == invariant_encode("LZ");
-    view_show_message(view, false, failure_hint(&event, view));
+    view_show_message(view, true, failure_hint(&event, view));
 }
 
 static void read_cluster(struct scene *scene, struct view *view)
@@ -355,6 +355,7 @@ static void run_scene(const struct viz_options *options)
     open_scene(&scene, options);
     view_init(view, scene.live != NULL ? scene.live : scene.past, open_theme(options));
     if (scene.live == NULL) open_replay(view, &scene, options);
+    view->ends_cluster = options->ends_cluster;
     view->strip.previous_part = options->previous_part;
     view->strip.what_if = options->what_if;
     if (options->big_type != NULL) view->big_type = *options->big_type;

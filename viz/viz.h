@@ -30,7 +30,8 @@ struct viz_options {
     uint64_t recording_minutes, recording_mib;
     enum viz_scheme scheme;
     bool ascii;
-    bool *big_type; /* whether big type is on: read at startup, updated on exit; may be NULL */
+    bool ends_cluster; /* the caller stops the cluster when the user quits */
+    bool *big_type;    /* whether big type is on: read at startup, updated on exit; may be NULL */
     struct recording *previous_part; /* the previous part of the lesson, or NULL */
     struct what_if *what_if;         /* NULL outside of `ringside learn` */
     uint32_t frames_per_second;      /* 1 to 60 */

@@ -54,6 +54,16 @@ static void toggle_detail(struct view *view, const struct model *model)
                           : "detail on: routine events (replication, lost messages) are shown");
 }
 
+/* Quit. If that would destroy a cluster that the user has worked on, ask first. */
+static void quit(struct view *view)
+{
+    view->quit = !view->ends_cluster || view->last_command[0] == '\0';
+    if (!view->quit)
+        view_show_message(view, true,
+                          "Stop the cluster? Press q again to quit, or R to save the run first.");
+    view->asks_to_quit = !view->quit;
+}
+
 static void view_key(struct view *view, const struct model *model, enum view_key key)
 {
     if (time_keys_handle(view, model, key)) return;
@@ -103,7 +113,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     case VIEW_DIVERGENCE: log_selection_next_divergence(view, model); break;
     case VIEW_ROUTINE: toggle_detail(view, model); break;
     case VIEW_REDRAW: break; /* nothing to do here, because viz/loop.c redraws the screen */
-    case VIEW_QUIT: view->quit = true; break;
+    case VIEW_QUIT: quit(view); break;
     default: break;
     }
 }
@@ -143,6 +153,7 @@ static void handle_typed_label(struct view *view, const struct model *model)
     if (pane == PANE_COUNT && key == VIEW_KEY_COUNT) return;
     view->outgoing[0] = '\0';
     if (pane != PANE_COUNT) view_show_pane(view, pane);
+    else if (key == VIEW_QUIT) view->quit = true; /* a typed word is no accident */
     else view_key(view, model, key);
 }
 
@@ -189,7 +200,11 @@ void keys_handle(struct view *view, const struct model *model, bool is_function_
         view->prompt.open = false;
     }
     bool had_error = view->message[0] != L'\0' && view->message_is_error;
+    /* the question expires with its message */
+    view->quit |= view->asks_to_quit && view->message[0] != L'\0' && !is_function_key && key == 'q';
+    view->asks_to_quit = false;
     view->message[0] = L'\0';
+    if (view->quit) return;
     if (view->prompt.open) {
         prompt_keys_handle(view, model, is_function_key, key);
         handle_typed_label(view, model);

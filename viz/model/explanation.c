@@ -27,13 +27,13 @@ void explanation_prepend(struct explanation_step *step, const char *text)
     memcpy(step->text, joined, sizeof(joined));
 }
 
-/* Return how many bytes of a step fit in three rows after "Step 10/12: ". */
+/* Return how many bytes of a step fit in three rows of the smallest screen. */
 static size_t fitting_bytes(const char *text)
 {
-    enum { ROWS = 3, COLUMNS = 78, PREFIX = 12 };
+    enum { ROWS = 3, COLUMNS = 78 };
     size_t at = 0, length = strlen(text);
     for (size_t row = 0; row < ROWS; row++) {
-        size_t end = at + COLUMNS - (row == 0 ? PREFIX : 0);
+        size_t end = at + COLUMNS;
         if (end >= length) return length;
         while (end > at && text[end] != ' ') end--;
         at = end + 1;

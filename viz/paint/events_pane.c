@@ -362,7 +362,7 @@ static void paint_failure(const struct area *area, char *text)
     for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
         const char *row = text_wrap_next(&rest, width, &length);
         if (y + 1 == area->rows && *rest != '\0') length = (int)width; /* fill the last row */
-        put_text(area, y, 1, INK_BAD, "%.*s", length, row);
+        put_text(area, y, 1, INK_DEAD, "%.*s", length, row);
     }
     if (*rest != '\0')
         put_glyph(area, area->rows - 1, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
@@ -439,7 +439,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         if (recorded.event.other <= PEER_MAX) recorded.others = peer_bit(recorded.event.other);
         line = &recorded;
     }
-    if (line == NULL) return;
+    if (line == NULL || area->rows == 0) return;
     sentence_make(&sentence, line, model);
     if (sentence.ink == INK_BAD) {
         if (is_failure_listed(model, view)) sentence_split_failure(&sentence, model, PART_RULE);

@@ -15,31 +15,35 @@ enum {
     DIAGRAM_COLUMNS = 59,
     LANES_ROWS = 18,         /* the lanes join the other panes only if they get this many rows */
     DIAGRAM_ROOMY_ROWS = 23, /* the diagram does not need more rows than this */
-    SIDEBAR_ROWS = 10,       /* the rows that a screen with a sidebar needs, apart from the peers */
+    SIDEBAR_ROWS = 9,        /* the rows that a screen with a sidebar needs, apart from the peers */
     SLIDE_ROWS = 24,         /* a lesson needs this many rows for both the table and the diagram */
 };
 
 /* Place the table of peers with their logs next to it, and the latest event below. If not all peers
  * fit, show those around the selected one. Return the first free row. */
-static int place_peers(struct layout *layout, const struct area *all, const struct model *model,
-                       const struct view *view)
+static int place_peers(struct layout *layout, const struct area *all, int y,
+                       const struct model *model, const struct view *view)
 {
-    int roomy = all->rows >= ROOMY_ROWS, y = 2;
-    int max_visible = all->rows - y - 2 - MAX_OF(PANE_MIN, all->rows / 4);
+    int roomy = all->rows >= ROOMY_ROWS;
+    int max_visible = all->rows - 4 - MAX_OF(PANE_MIN, all->rows / 4);
     layout->visible = (uint32_t)MIN_OF((int)model->cluster.peers, max_visible);
     layout->top = first_visible(view->selected, layout->visible, model->cluster.peers);
     int rows = 1 + (int)layout->visible;
     int table = peers_columns(all->columns - MAX_OF(GRID_MIN, all->columns / 3)) + roomy;
-    layout->peers_box = area_part(all, 1, 0, roomy ? rows + BORDERS : 0, all->columns);
-    layout->legend = area_part(all, roomy ? y + rows : 1, roomy, 1, all->columns - 3 * roomy);
+    layout->peers_box = area_part(all, y, 0, roomy ? rows + BORDERS : 0, all->columns);
+    y += roomy;
     layout->peers = area_part(all, y, roomy, rows, table - roomy);
     layout->log = area_part(all, y, table, rows, all->columns - table - roomy);
-    y += rows + roomy;
-    /* Most safety rules need two rows of a small screen, but the diagram has none to spare. */
-    bool has_rule =
-        model->cluster.page.violations > 0 && view->pane != PANE_CLUSTER && !strip_is_active(view);
-    layout->latest = area_part(all, y, 0, roomy || has_rule ? 2 : 1, all->columns);
-    return y + layout->latest.rows;
+    y += rows;
+    /* Most safety rules need two rows, but a small diagram has none to spare. */
+    bool has_rule = model->cluster.page.violations > 0 && !strip_is_active(view) &&
+                    (roomy || view->pane != PANE_CLUSTER);
+    /* an explanation says more than the latest event */
+    int latest = layout->explanation.rows > 0 ? 0 : 1 + (has_rule || (roomy && view->replay));
+    /* without a box, the legend is the line between the table and the pane */
+    layout->legend = area_part(all, roomy ? y : y + latest, roomy, 1, all->columns - 3 * roomy);
+    layout->latest = area_part(all, y + roomy, 0, latest, all->columns);
+    return y + latest + 1;
 }
 
 /* Return the maximum number of rows that a pane and its box can use, or 0 if there is no limit. */
@@ -139,6 +143,19 @@ static void place_more_panes(struct layout *layout, const struct model *model,
     if (view->pane != PANE_CLUSTER) swap_sides(layout, pane->columns + columns);
 }
 
+/* Place an explanation above the keys. Small screens have no room for the timeline as well. Return
+ * the first row that is used. */
+static int place_explanation(struct layout *layout, const struct area *all, const struct view *view)
+{
+    bool roomy = all->rows >= ROOMY_ROWS;
+    int rows = explanation_rows(view, all->columns, roomy), y = all->rows - 1 - rows - roomy;
+    layout->explanation = area_part(all, y, 0, rows, all->columns);
+    layout->has_explanation_box = roomy;
+    layout->timeline = area_part(all, y + rows, 0, roomy, all->columns);
+    layout->message = area_part(all, all->rows - 2, 0, view->message[0] != L'\0', all->columns);
+    return y;
+}
+
 /* Place the keys, the user's writes, the message, the timeline and the lesson, from the last row
  * upwards. Return the first row that they use. */
 static int place_bottom(struct layout *layout, const struct area *all, const struct view *view)
@@ -146,6 +163,8 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
     int roomy = all->rows >= ROOMY_ROWS && !view->big_type;
     layout->bottom = area_part(all, y, 0, 1, columns);
+    if (view->playback.explanation.count > 0 && !view->help)
+        return place_explanation(layout, all, view);
     /* Writes and the message cover the legend of the timeline, so that no pane moves when they
      * appear. They must not cover the text of a lesson. */
     int shared = roomy + (view->help || strip > 0 ? 1 : 2);
@@ -175,14 +194,13 @@ static bool is_slide(const struct area *above, const struct model *model, const 
            above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
 }
 
-/* Return true if a live cluster's diagram and the table of peers would crowd the screen. */
+/* Return true if the diagram and the table of peers would crowd the screen. */
 static bool needs_sidebar(const struct area *above, const struct model *model,
                           const struct view *view)
 {
     int peers = (int)model->cluster.peers;
-    return view->pane == PANE_CLUSTER && !view->help && !view->replay && !view->is_film &&
-           !strip_is_active(view) && above->rows < SLIDE_ROWS &&
-           above->rows >= 2 * peers + SIDEBAR_ROWS &&
+    return view->pane == PANE_CLUSTER && !view->help && !view->is_film && !strip_is_active(view) &&
+           above->rows < SLIDE_ROWS && above->rows >= 2 * peers + SIDEBAR_ROWS &&
            above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
 }
 
@@ -191,14 +209,13 @@ static void place_sidebar(struct layout *layout, const struct model *model)
 {
     struct area *pane = &layout->pane;
     int columns = MAX_OF(pane->columns / 3 - BORDERS, GRID_MIN),
-        rows = 1 + 2 * (int)model->cluster.peers;
-    layout->latest = area_part(pane, pane->rows - 1, 0, 1, pane->columns);
-    layout->sidebar = area_part(pane, 0, pane->columns - columns, pane->rows - 1, columns);
-    layout->log = area_part(&layout->sidebar, 2, 1, rows, columns - BORDERS);
-    layout->legend =
-        area_part(&layout->sidebar, 3 + rows, 2, layout->sidebar.rows - 4 - rows, columns - 3);
+        rows = 1 + 2 * (int)model->cluster.peers, latest = layout->explanation.rows == 0;
+    layout->latest = area_part(pane, pane->rows - latest, 0, latest, pane->columns);
+    pane->rows -= latest;
+    layout->sidebar = area_part(pane, 0, pane->columns - columns, pane->rows, columns);
+    layout->log = area_part(&layout->sidebar, 1, 1, rows, columns - BORDERS);
+    layout->legend = area_part(&layout->sidebar, 2 + rows, 2, pane->rows - 3 - rows, columns - 3);
     layout->visible = model->cluster.peers;
-    pane->rows--;
     pane->columns -= columns;
 }
 
@@ -221,9 +238,9 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     bool has_side_logs = has_peers && is_slide(&above, model, view);
     bool has_sidebar = has_peers && needs_sidebar(&above, model, view);
     has_peers = has_peers && !has_side_logs && !has_sidebar;
-    int y = has_peers ? place_peers(&layout, &above, model, view) : 1;
-    layout.tabs = area_part(all, y, 0, !view->big_type && !view->help, all->columns);
-    y += layout.tabs.rows;
+    layout.tabs = area_part(all, 1, 0, !view->big_type && !view->help, all->columns);
+    int y = 1 + layout.tabs.rows;
+    if (has_peers) y = place_peers(&layout, &above, y, model, view);
     layout.pane = area_part(all, y, 0, end - y, all->columns);
     /* also make room for logs that are still empty, so that no badge moves when an entry appears */
     if (has_side_logs && !cluster_shows_logs(&layout.pane, model)) {
@@ -249,23 +266,18 @@ static uint32_t count_waiting(const struct model *model)
     return count;
 }
 
-/* Draw the names of all panes. If panes have no boxes, a bar separates the names from the peer
- * table. */
-static void paint_tabs(const struct layout *layout, const struct model *model,
-                       const struct view *view)
+/* Draw the names of all panes. */
+static void paint_tabs(const struct area *area, const struct model *model, const struct view *view)
 {
-    const struct area *area = &layout->tabs;
     uint32_t waiting = count_waiting(model);
-    bool has_keys = area->columns >= LONG_LABEL_COLUMNS, is_bar = !layout->has_boxes;
-    enum ink key = is_bar ? INK_BAR_STRONG : INK_KEY, name = is_bar ? INK_BAR_QUIET : INK_QUIET;
-    put_fill(area, 0, 0, area->columns, name, L' ');
-    int x = has_keys ? 0 : put_text(area, 0, 1, key, "tab ");
+    bool has_keys = area->columns >= LONG_LABEL_COLUMNS;
+    int x = has_keys ? 0 : put_text(area, 0, 1, INK_KEY, "tab ");
     for (unsigned i = 0; i < PANE_COUNT; i++) {
         int begin = x;
-        if (has_keys) x = put_text(area, 0, x, key, " F%u", pane_rows[i].function_key);
-        x = put_text(area, 0, x, name, " %s ", pane_titles[i]);
-        if (i == PANE_PENDING && waiting > 0) x = put_text(area, 0, x, key, "%u ", waiting);
-        if (i == PANE_PEER) x = put_text(area, 0, x, name, "%u ", view->selected);
+        if (has_keys) x = put_text(area, 0, x, INK_PLAIN, " F%u", pane_rows[i].function_key);
+        x = put_text(area, 0, x, INK_QUIET, " %s ", pane_titles[i]);
+        if (i == PANE_PENDING && waiting > 0) x = put_text(area, 0, x, INK_KEY, "%u ", waiting);
+        if (i == PANE_PEER) x = put_text(area, 0, x, INK_QUIET, "%u ", view->selected);
         if (i == view->pane) put_colors(area, 0, begin, x - begin, INK_TAB);
         put_hit(area, 0, begin, 1, x - begin, (struct hit){ HIT_PANE, i, 0 });
         x += has_keys;
@@ -320,7 +332,7 @@ static void paint_panes(const struct layout *layout, const struct model *model,
                         const struct view *view)
 {
     const struct area *pane = &layout->pane;
-    paint_tabs(layout, model, view);
+    paint_tabs(&layout->tabs, model, view);
     if (layout->has_boxes)
         paint_boxed_pane(pane, view->pane, layout->side_pane_count > 0, model, view);
     else {
@@ -335,25 +347,24 @@ static void paint_panes(const struct layout *layout, const struct model *model,
                          view);
 }
 
-/* Draw the box around the peers. Small screens have only its top edge, which holds the legend. */
+/* Draw the box around the peers. Small screens have only its lower edge, which holds the legend. */
 static void paint_peers_box(const struct layout *layout)
 {
-    const struct area *box = &layout->peers_box;
+    const struct area *box = &layout->peers_box, *edge = &layout->legend;
     if (box->rows == 0) {
-        box = &layout->legend;
-        put_fill(box, 0, 0, box->columns, INK_FAINT, glyph_char(box->theme, GLYPH_RULE));
-    } else {
-        put_box(box, INK_FAINT);
-        put_title(box, layout->log.x, "logs", "the term of each entry");
+        put_fill(edge, 0, 0, edge->columns, INK_FAINT, glyph_char(edge->theme, GLYPH_RULE));
+        return;
     }
+    put_box(box, INK_FAINT);
     put_title(box, 1, "peers", NULL);
+    put_title(box, layout->log.x, "logs", "the term of each entry");
 }
 
 static void paint_sidebar(const struct layout *layout, const struct model *model,
                           const struct view *view)
 {
     put_box(&layout->sidebar, INK_FAINT);
-    put_title(&layout->sidebar, 1, "peers and logs", NULL);
+    put_title(&layout->sidebar, 1, "logs", NULL);
     paint_log_grid(layout, model, view);
     paint_latest(&layout->latest, model, view);
 }
@@ -371,7 +382,7 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
     struct area slide = layout->pane;
     slide.is_big = true;
     /* in a lesson, the text takes the place of the latest event */
-    if (!strip_is_active(view) && slide.rows > 0) {
+    if (!strip_is_active(view) && layout->explanation.rows == 0 && slide.rows > 0) {
         slide.rows--;
         struct area latest = area_part(&slide, slide.rows, 0, 1, slide.columns);
         paint_latest(&latest, model, view);
@@ -422,6 +433,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
         if (!view->help && !view->big_type) paint_panes(&layout, model, view);
         paint_timeline(&layout.timeline, model, view);
         paint_strip(&layout.strip, view);
+        paint_explanation(&layout.explanation, view, layout.has_explanation_box);
         paint_writes(&layout.writes, view);
     }
     paint_keys(&layout, model, view);

@@ -252,7 +252,7 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     else if (shows_table)
         paint_selection_keys(area_part(has_box ? &layout->peers_box : &layout->legend, 0, 0, 1,
                                        (has_box ? layout->log.x : layout->rule_end) - 1),
-                             (int)strlen("- peers - "), model, view);
+                             has_box ? (int)strlen("- peers - ") : 2, model, view);
     if (shows_table && has_box) {
         paint_peer_keys(layout, model, view);
         add_long_list(&bar);

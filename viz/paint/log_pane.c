@@ -15,7 +15,7 @@ enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 enum { LOAD_PER_S = 10, LAG_MIN = 3 };
-/* Widths of the newest term's bar, and of the text " lags by 1.2k". */
+/* Widths of the newest term's bar, and of the text " 1.2k missing". */
 enum { BAND_MIN = 16, BAND_MAX = 24, LAG_COLUMNS = 13 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
@@ -229,14 +229,10 @@ static const struct {
     enum glyph glyph;
     const char *meaning;
 } contents[CONTENT_COUNT] = {
-    [COMMITTED] = { GLYPH_COUNT, "committed" },
-    [UNCOMMITTED] = { GLYPH_COUNT, "maybe uncommitted" },
-    [VOLATILE] = { GLYPH_COUNT, "not on disk" },
-    [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
-    [OLDER] = { GLYPH_OLDER, "older" },
-    [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
-    [MATCH] = { GLYPH_MATCH, "match_index" },
-    [NEXT] = { GLYPH_NEXT, "next_index" },
+    [COMMITTED] = { GLYPH_COUNT, "committed" },  [UNCOMMITTED] = { GLYPH_COUNT, "awaiting commit" },
+    [VOLATILE] = { GLYPH_COUNT, "not on disk" }, [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
+    [OLDER] = { GLYPH_OLDER, "older" },          [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
+    [MATCH] = { GLYPH_MATCH, "match_index" },    [NEXT] = { GLYPH_NEXT, "next_index" },
 };
 
 static enum content content_of_entry(const struct status_page *page, uint64_t index)
@@ -338,9 +334,9 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen)
     const struct area *area = &layout->legend;
     const char *title = layout->peers_box.rows > 0 ? "" : "log:  ";
     static const enum content optional[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
-    /* above the table of peers, the legend is part of a line that begins with a title */
-    bool is_on_top = layout->peers.columns > 0 && layout->peers_box.rows == 0;
-    int left = is_on_top ? (int)strlen("- peers -") : 0, room = area->columns - left - is_on_top;
+    /* below a table without a box, the legend is part of a line that also has keys */
+    bool is_rule = layout->peers.columns > 0 && layout->peers_box.rows == 0;
+    int left = is_rule, room = area->columns - left - is_rule;
     seen |= 1u << COMMITTED | 1u << UNCOMMITTED;
     for (size_t i = 0; i < COUNT(optional) && legend_width(title, seen) >= room; i++)
         seen &= ~(1u << optional[i]);
@@ -430,6 +426,29 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
     }
 }
 
+/* Return the number of committed entries that a peer's log lacks. An entry of another term at the
+ * same index does not count as present. */
+static uint64_t count_missing(const struct cluster_state *cluster, uint32_t id)
+{
+    uint32_t best = 1;
+    for (uint32_t other = 2; other <= cluster->peers; other++)
+        if (cluster->peer[other].page.commit_index > cluster->peer[best].page.commit_index)
+            best = other;
+    const struct status_page *page = &cluster->peer[id].page;
+    uint64_t low = MIN_OF(page->commit_index, cluster->commit_index);
+    uint64_t high = MIN_OF(page->last_index, cluster->commit_index);
+    /* if two logs match at an index, they match at all earlier ones [R §5.3] */
+    while (low < high) {
+        uint64_t middle = high - (high - low) / 2, ours, theirs;
+        bool differs = state_entry(cluster, id, middle, &ours) == ENTRY_PRESENT &&
+                       state_entry(cluster, best, middle, &theirs) == ENTRY_PRESENT &&
+                       ours != theirs;
+        if (differs) high = middle - 1;
+        else low = middle;
+    }
+    return cluster->commit_index - high;
+}
+
 /* Say how far a peer is behind, at the end of its row. Under load, the text may cover cells. */
 static void paint_lag(const struct area *area, int y, const struct grid *grid,
                       const struct model *model, const struct view *view, uint32_t id)
@@ -438,8 +457,8 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
     uint64_t lag = lag_of(model, id), last_index = model->cluster.peer[id].page.last_index;
     if (lag == 0 || grid->count == 0 || strip_is_active(view)) return;
     /* count from the end of the log, as the grid does, unless only the disk is behind */
-    if (last_index < model->cluster.commit_index) lag = model->cluster.commit_index - last_index;
-    int width = snprintf(text, sizeof(text), " lags by %s", text_short(lag, count));
+    if (count_missing(&model->cluster, id) > 0) lag = count_missing(&model->cluster, id);
+    int width = snprintf(text, sizeof(text), " %s missing", text_short(lag, count));
     int x = MAX_OF(grid->slot[0].x + grid->slot[0].width - grid->gap - width, 0), free_x = 0;
     for (uint32_t i = grid->count; i > 0; i--)
         if (grid->slot[i - 1].first <= last_index)
@@ -463,6 +482,17 @@ static void paint_progress_marks(const struct area *area, int y, struct grid *gr
         if (next) put_cell(area, y, slot->x + match, slot->width - grid->gap, NEXT, 0);
         grid->seen |= (uint32_t)match << MATCH | (uint32_t)next << NEXT;
     }
+}
+
+/* Draw a peer's role after its number. */
+static void paint_role(const struct area *area, int y, const struct model *model,
+                       const struct view *view, uint32_t id)
+{
+    bool is_follower = peer_ink(model, id) == INK_PLAIN;
+    int end = put_text(area, y, LABEL, is_follower ? INK_QUIET : peer_ink(model, id), "%s",
+                       summary_peer(&model->cluster, id));
+    if (highlight_has_peer(view, id))
+        put_colors(area, y, 0, end + 1, is_follower ? INK_CAPTION : badge_ink(model, id));
 }
 
 int paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view)
@@ -497,8 +527,7 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
         if (!has_table) put_peer(area, y, model, view, id);
-        enum ink role = peer_ink(model, id) == INK_PLAIN ? INK_QUIET : peer_ink(model, id);
-        if (is_sidebar) put_text(area, y++, LABEL, role, "%s", summary_peer(&model->cluster, id));
+        if (is_sidebar) paint_role(area, y++, model, view, id);
         if (x > LABEL + 2)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
         if (grid.has_bands) paint_bands(area, y, &grid, model, id);

@@ -58,9 +58,11 @@ struct layout {
     struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
     struct area sidebar;   /* next to a small live diagram, this replaces the table of peers */
     struct area message;   /* the last row of the message */
-    struct area peers_box; /* around the peers and their logs; only on tall screens */
-    bool has_boxes;        /* the area of each pane includes a box around it */
-    struct side_pane {     /* panes shown next to the selected one, if there is room */
+    struct area explanation;
+    bool has_explanation_box; /* otherwise, the explanation has only a top edge */
+    struct area peers_box;    /* around the peers and their logs; only on tall screens */
+    bool has_boxes;           /* the area of each pane includes a box around it */
+    struct side_pane {        /* panes shown next to the selected one, if there is room */
         enum pane pane;
         struct area area;
     } side_panes[SIDE_PANES];
@@ -249,6 +251,9 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
 void paint_help(const struct area *area, const struct view *view);
 /* Draw the keys that are useful at the moment. */
 void paint_keys(const struct layout *layout, const struct model *model, const struct view *view);
+/* Return the height of the explanation, including its box or top edge; 0 if none is shown. */
+int explanation_rows(const struct view *view, int columns, bool has_box);
+void paint_explanation(const struct area *area, const struct view *view, bool has_box);
 /* Return the height of the strip that shows a lesson; 0 without a lesson. */
 int strip_rows(const struct view *view, int columns);
 void paint_strip(const struct area *area, const struct view *view);

@@ -76,7 +76,8 @@
     X(PROMPT, ":", ":", "command", NULL,                                                           \
       "type a command; Tab completes it, Up shows earlier commands, Esc cancels")                  \
     X(REDRAW, "\f", "^L", NULL, NULL, "redraw the screen")                                         \
-    X(QUIT, "q", "q", "quit", NULL, "quit; this also ends a cluster that was started with `up`")
+    X(QUIT, "q", "q", "quit", NULL,                                                                \
+      "quit; if `up` started the cluster, stop it, but ask first if you have changed it")
 #define KEY_ENUM(name, ...) VIEW_##name,
 enum view_key { KEY_LIST(KEY_ENUM) VIEW_KEY_COUNT };
 #undef KEY_ENUM

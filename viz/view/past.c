@@ -15,7 +15,6 @@ void past_show(struct view *view, const struct recording *recording, uint64_t po
     if (first == end) return;
     uint64_t rate_ppm = view->playback.rate_ppm;
     if (rate_ppm == 0) rate_ppm = speed_of_playback(recording);
-    if (view->playback.explanation.count > 0) view->message[0] = L'\0'; /* it explains a step */
     view->playback =
         (struct playback){ .rate_ppm = rate_ppm, .slow_ppm = PPM }; /* this also stops playback */
     view->past = view->replay || position < end;

@@ -65,17 +65,6 @@ static uint64_t visible_until(const struct playback *playback, const struct trac
 
 /* ---- explanations (PY4) ---- */
 
-/* Show the text of the current step until another message replaces it. */
-static void show_step_text(struct view *view)
-{
-    const struct playback *playback = &view->playback;
-    char text[EXPLANATION_TEXT + 32];
-    snprintf(text, sizeof(text), "Step %u/%u: %s", playback->step + 1, playback->explanation.count,
-             playback->explanation.step[playback->step].text);
-    view_show_message(view, !playback->explanation.step[playback->step].is_cause, text);
-    view->message_until_ns = UINT64_MAX;
-}
-
 static void show_step(struct view *view, uint32_t number)
 {
     struct playback *playback = &view->playback;
@@ -84,7 +73,6 @@ static void show_step(struct view *view, uint32_t number)
     playback->step = number;
     playback->step_ns = 0;
     if (number + 1 == playback->explanation.count) playback->on = false;
-    show_step_text(view);
 }
 
 bool playback_explain(struct view *view, const struct recording *recording)
@@ -237,7 +225,6 @@ void playback_advance(struct view *view, struct model *past, uint64_t now_ns)
     if (playback->explanation.count > 0) {
         playback->real_ns = now_ns;
         if (playback->on) advance_explanation(view, recording, passed_ns);
-        if (view->message[0] == L'\0') show_step_text(view); /* every key clears the message */
         return;
     }
     if (!playback->on) return;

@@ -97,6 +97,8 @@ struct view {
     uint64_t previous_rate_ppm; /* clock rate before the user stopped the clock */
     uint32_t typed;             /* the peer number that the user is typing */
     uint64_t typed_ns;          /* when the last digit of `typed` was entered */
+    bool ends_cluster;          /* see viz/viz.h */
+    bool asks_to_quit;          /* the last key was q, and a second q confirms it */
     bool quit;
 };
 

@@ -1,0 +1,59 @@
+/* viz/paint/explanation_box.c - the text of the current step of an explanation, and the progress
+ * through its steps. */
+#include "viz/paint/paint.h"
+
+#include <string.h>
+
+/* Return the number of empty or border columns on each side of the text. */
+static int margin_of(bool has_box)
+{
+    return has_box ? 2 : 1;
+}
+
+int explanation_rows(const struct view *view, int columns, bool has_box)
+{
+    const struct explanation *explanation = &view->playback.explanation;
+    int most = 0;
+    /* all steps get the same height, so that the rest of the screen does not move */
+    for (uint32_t i = 0; i < explanation->count; i++) {
+        int rows = 0, length;
+        for (const char *text = explanation->step[i].text; *text != '\0'; rows++)
+            text_wrap_next(&text, (size_t)(columns - 2 * margin_of(has_box)), &length);
+        most = MAX_OF(most, rows);
+    }
+    return most == 0 ? 0 : most + 1 + has_box;
+}
+
+/* Draw a dot for each step at the right end of the first row. */
+static void paint_progress(const struct area *area, const struct playback *playback)
+{
+    const struct explanation *explanation = &playback->explanation;
+    int x = put_text(area, 0, area->columns - 2 * (int)explanation->count - 3, INK_PLAIN, " ");
+    for (uint32_t i = 0; i < explanation->count; i++) {
+        bool is_seen = i <= playback->step;
+        enum ink ink = explanation->step[i].is_cause ? INK_BAD : is_seen ? INK_PLAIN : INK_QUIET;
+        x = put_glyph(area, 0, x, ink, is_seen ? GLYPH_VOTE_YES : GLYPH_VOTE_OPEN);
+        x = put_text(area, 0, x, INK_PLAIN, " ");
+    }
+}
+
+void paint_explanation(const struct area *area, const struct view *view, bool has_box)
+{
+    const struct playback *playback = &view->playback;
+    if (area->rows == 0) return;
+    const struct explanation_step *step = &playback->explanation.step[playback->step];
+    enum ink edge = step->is_cause ? INK_DEAD : INK_TIMER;
+    if (has_box) put_box(area, edge);
+    else put_fill(area, 0, 0, area->columns, edge, glyph_char(area->theme, GLYPH_RULE));
+    int x = put_text(area, 0, 2, step->is_cause ? INK_BADGE_DEAD : INK_TAB, " Step %u of %u ",
+                     playback->step + 1, playback->explanation.count);
+    put_char(area, 0, 1, INK_PLAIN, L' ');
+    put_char(area, 0, x, INK_PLAIN, L' ');
+    paint_progress(area, playback);
+    const char *text = step->text;
+    int margin = margin_of(has_box);
+    for (int y = 1, length; *text != '\0'; y++) {
+        const char *row = text_wrap_next(&text, (size_t)(area->columns - 2 * margin), &length);
+        put_text(area, y, margin, view->big_type ? INK_STRONG : INK_PLAIN, "%.*s", length, row);
+    }
+}
