@@ -83,6 +83,24 @@ static void deliver_slowly(struct model *model)
     model->numbers.delivery_buckets[1][2][NUMBER_BUCKETS - 1] = 1;
 }
 
+static void kill_leader(struct model *model)
+{
+    model->cluster.peer[2].process.alive = 0;
+}
+
+static void send_to_dead_peer(struct model *model)
+{
+    struct trace_event event = { 0 };
+    struct message_event message = {
+        .event = TRACE_SENT, .kind = MESSAGE_APPEND_REQUEST, .from = 2, .to = 4, .term = 4
+    };
+    model->cluster.peer[4].process.alive = 0;
+    message_event_encode(&message, &event);
+    event.time_ns = model->cluster.time_ns;
+    model->cluster.link[2][4].dropped = 0;
+    model_event(model, &event, &model->cluster, 0);
+}
+
 static const struct fault_row {
     const char *name;
     void (*change)(struct model *model);
@@ -90,6 +108,15 @@ static const struct fault_row {
 } fault_rows[] = {
     { "a follower that lags under load says how far", lag_behind, "", { " 56 missing", "1000" } },
     { "conflicting entries count as missing", diverge, "", { " 100 missing", "" } },
+    { "a dead leader has lost its volatile state",
+      kill_leader,
+      "2\xf6",
+      { "dead, was leader", "lost; was commitIndex" } },
+    { "messages to a dead peer are unread",
+      send_to_dead_peer,
+      "\xf4"
+      "2ooo",
+      { "last 2 s: unread", "" } },
     { "the slowest bucket begins where the one before ends",
       deliver_slowly,
       "\xf4"

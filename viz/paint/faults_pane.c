@@ -3,25 +3,28 @@
 
 #include "viz/paint/paint.h"
 
-enum { TITLE = 3, VALUE = 14, BAR = 21, STEP = 2, STEPS = 11, TARGET = BAR + STEP * STEPS + 2 };
+enum { TITLE = 3, VALUE = 14, BAR = 21, BAR_WIDTH = 21, TARGET = BAR + BAR_WIDTH + 3 };
+
+/* Return the column of a step. All sliders have the same length. */
+static int column_of(enum slider slider, uint32_t step)
+{
+    return BAR + (int)(step * (BAR_WIDTH - 1) / (slider_steps(slider) - 1));
+}
 
 /* Draw a slider's scale. A click on a step selects that value. */
 static void paint_bar(const struct area *area, int y, enum slider slider, uint32_t at)
 {
-    uint32_t zero = slider_zero(slider);
-    for (uint32_t i = 0; i < slider_steps(slider); i++) {
-        /* mark the steps between no fault and the current value */
-        bool on = i >= MIN_OF(zero, at) && i < MAX_OF(zero, at);
-        enum ink ink = on ? INK_FAULT : INK_QUIET;
-        int x = BAR + STEP * (int)i;
-        put_glyph(area, y, x, i == at ? INK_STRONG : ink,
-                  i == at ? GLYPH_SLIDER
-                  : on    ? GLYPH_TIMER
-                          : GLYPH_TIMER_GONE);
-        if (i + 1 < slider_steps(slider))
-            put_glyph(area, y, x + 1, ink, on ? GLYPH_TIMER : GLYPH_TIMER_GONE);
-        put_hit(area, y, x, 1, STEP, (struct hit){ HIT_SLIDER, slider, i });
+    int zero = column_of(slider, slider_zero(slider)), knob = column_of(slider, at);
+    for (int x = BAR; x < BAR + BAR_WIDTH; x++) {
+        /* mark the part between no fault and the current value */
+        bool on = x >= MIN_OF(zero, knob) && x <= MAX_OF(zero, knob);
+        put_glyph(area, y, x, on ? INK_FAULT : INK_FAINT, on ? GLYPH_TIMER : GLYPH_TIMER_GONE);
     }
+    put_glyph(area, y, knob, INK_STRONG, GLYPH_SLIDER);
+    /* the target of each step covers the rest of the bar, until the next step covers it */
+    for (uint32_t i = 0; i < slider_steps(slider); i++)
+        put_hit(area, y, column_of(slider, i), 1, BAR + BAR_WIDTH + 1 - column_of(slider, i),
+                (struct hit){ HIT_SLIDER, slider, i });
 }
 
 static void paint_slider(const struct area *area, int y, enum slider slider,

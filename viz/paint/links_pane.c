@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 5 };
+enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 4 };
 enum { DETAILS_ROWS = 8 }; /* the selected link needs these rows for its counters and a few bars */
 
 /* Add a delay in at most `width` columns: "+20ms", "10-20ms", "<20ms" or else "slow". */
@@ -75,8 +75,9 @@ static int link_rank(const struct model *model, uint32_t from, uint32_t to)
     if (from == to) return RANKS;
     if (!link_rule_is_faultless(&link->rule)) return link->dropped > 0 ? 0 : 1;
     if (link->sent == 0) return RANKS;
-    if (receiver->paused || !receiver->alive) return 2;
-    return from == model->cluster.leader || to == model->cluster.leader ? 3 : 4;
+    bool is_idle = recent_rate(model, from, to) == 0 && link->held == 0;
+    if (receiver->paused || !receiver->alive) return is_idle && link->queued_bytes == 0 ? RANKS : 2;
+    return is_idle && link->dropped == 0 ? RANKS : 3;
 }
 
 /* Write the share of the recent messages that were lost, or "-" if there were none. Return the ink
@@ -86,7 +87,11 @@ static enum ink recent_loss(const struct model *model, uint32_t from, uint32_t t
     struct link_traffic recent =
         numbers_recent_traffic(&model->numbers, from, to, model->cluster.time_ns);
     uint64_t total = MAX_OF(recent.sent, recent.lost);
+    /* messages to a dead process stay in their ring, so the counters do not call them lost */
+    bool is_unread =
+        !model->cluster.peer[to].process.alive && model->cluster.link[from][to].dropped == 0;
     if (total == 0) snprintf(text, 32, "-");
+    else if (is_unread) snprintf(text, 32, "unread");
     else snprintf(text, 32, "%llu%% lost", U((100ull * recent.lost + total - 1) / total));
     return recent.lost > 0 ? INK_FAULT : INK_QUIET;
 }
@@ -100,8 +105,8 @@ static void paint_table_row(const struct area *area, int y, const struct model *
     int x = put_text(area, y, 1, INK_PLAIN, "%2u > %-2u %5s %5s ", from, to,
                      text_short(link->sent, sent), text_short(link->dropped, lost));
     enum ink ink = recent_loss(model, from, to, text);
-    x = put_text(area, y, x, ink, "%9s", text);
-    x = put_text(area, y, x, INK_PLAIN, " %9s  ", text_short(link->held, held));
+    x = put_text(area, y, x, ink, "%10s", text);
+    x = put_text(area, y, x, INK_PLAIN, " %10s  ", text_short(link->held, held));
     struct rows row = { area, 0, y, x };
     if (text_rule(&link->rule, text, sizeof(text))[0] != '\0')
         row_add(&row, link->rule.cut ? INK_DEAD : INK_FAULT, "%s  ", text);
@@ -112,7 +117,7 @@ static void paint_table_row(const struct area *area, int y, const struct model *
     put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_LINK, from, to });
 }
 
-/* List the links from row `y` on, the faulty ones first. */
+/* List the links from row `y` on, the faulty ones first. Omit idle links without faults. */
 static void paint_table(const struct area *area, int y, const struct model *model)
 {
     uint32_t peers = model->cluster.peers, omitted = 0;
@@ -125,7 +130,7 @@ static void paint_table(const struct area *area, int y, const struct model *mode
                 else omitted++;
             }
     int x = put_text(area, title_y, 1, INK_TITLE,
-                     " link    sent  lost  last %d s in flight  faults", RECENT_S);
+                     " link    sent  lost   last %d s  in flight  faults", RECENT_S);
     if (omitted > 0) put_if_fits(area, title_y, x + 2, INK_QUIET, "(%u more links)", omitted);
 }
 
@@ -309,8 +314,9 @@ void paint_links(const struct area *area, const struct model *model, const struc
     }
     if (room <= peers + 1) return;
     int y = paint_warning(area, peers + 1, model);
-    if (area->rows - y > 6)
+    bool has_legend = area->rows - y > 6, has_gap = area->rows - y > 12;
+    if (has_legend)
         put_symbol(area, y++, LABEL, INK_QUIET, GLYPH_LINK_FINE,
                    width < CELL_DETAILED ? "no faults" : "idle   9/s messages per second");
-    paint_table(area, y, model);
+    paint_table(area, y + has_gap, model);
 }

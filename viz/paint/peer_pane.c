@@ -21,9 +21,9 @@ static void paint_state(struct rows *rows, const struct model *model, uint32_t i
             !peer->process.alive   ? "dead"
             : peer->process.paused ? "paused"
                                    : "alive");
-    row_add(rows, INK_PLAIN, ", %s, incarnation %" PRIu64,
+    row_add(rows, INK_PLAIN, ", %s%s, incarnation %" PRIu64, peer->process.alive ? "" : "was ",
             role_name((uint32_t)MIN_OF(page->role, ROLE_COUNT)), page->incarnation);
-    if (page->leader != 0 && page->leader != id)
+    if (peer->process.alive && page->leader != 0 && page->leader != id)
         row_add(rows, INK_PLAIN, ", follows %" PRIu64, page->leader);
     if (!peer->process.alive || model->past) return;
     row_begin(rows, "debug with");
@@ -55,8 +55,9 @@ static void paint_term_and_vote(struct rows *rows, enum ink ink, uint64_t term, 
 }
 
 /* Draw the state that Figure 2 from the paper defines for all servers, with the paper's names. */
-static void paint_figure_2(struct rows *rows, const struct status_page *page)
+static void paint_figure_2(struct rows *rows, const struct model_peer *peer)
 {
+    const struct status_page *page = &peer->page;
     row_begin(rows, "persistent");
     paint_term_and_vote(rows, INK_PLAIN, page->term, page->voted_for);
     if (page->last_index < page->first_index) row_add(rows, INK_PLAIN, "  log[] empty");
@@ -69,7 +70,8 @@ static void paint_figure_2(struct rows *rows, const struct status_page *page)
         row_add(rows, INK_WARN, "  on disk (differs from memory)");
     }
     row_begin(rows, "volatile");
-    row_add(rows, INK_PLAIN,
+    if (!peer->process.alive) row_add(rows, INK_QUIET, "lost; was ");
+    row_add(rows, peer->process.alive ? INK_PLAIN : INK_QUIET,
             "commitIndex %" PRIu64 "  lastApplied %" PRIu64 "  (state %08" PRIx64 ")",
             page->commit_index, page->last_applied, page->state_hash & 0xffffffff);
 }
@@ -115,7 +117,8 @@ static void paint_disk(struct rows *rows, const struct status_page *page)
     row_begin(rows, "disk");
     if (page->disk_errno != 0)
         row_add(rows, INK_BAD, "fails: errno %" PRIu64 ", ", page->disk_errno);
-    row_add(rows, INK_PLAIN, "%s writes", text_count(page->disk_writes, writes));
+    row_add(rows, INK_PLAIN, "%s write%s", text_count(page->disk_writes, writes),
+            page->disk_writes == 1 ? "" : "s");
     if (page->disk_ns > 0) /* simulated disks take no time */
         row_add(rows, INK_PLAIN, " of %.2f ms",
                 (double)page->disk_ns / (double)page->disk_writes / (double)NS_PER_MS);
@@ -126,7 +129,8 @@ static void paint_clients(struct rows *rows, const struct model *model,
 {
     char a[32], b[32];
     row_begin(rows, "clients");
-    row_add(rows, INK_PLAIN, "%s commands received", text_count(page->proposals, a));
+    row_add(rows, INK_PLAIN, "%s command%s received", text_count(page->proposals, a),
+            page->proposals == 1 ? "" : "s");
     if (!model->past) /* recordings do not contain the number of answers */
         row_add(rows, INK_PLAIN, ", %s answered", text_count(page->answers, b));
 }
@@ -152,7 +156,7 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
 {
     const struct status_page *page = &model->cluster.peer[id].page;
     uint32_t shown = 0;
-    if (page->role != LEADER) return;
+    if (page->role != LEADER || !model->cluster.peer[id].process.alive) return;
     for (uint32_t i = 1; i <= model->cluster.peers; i++) {
         const struct follower_progress *follower = &page->followers[i];
         /* users' nodes do not report next_index */
@@ -209,7 +213,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     paint_state(&rows, model, id);
     paint_output(&rows, model, id);
     rows.y += gap;
-    paint_figure_2(&rows, &model->cluster.peer[id].page);
+    paint_figure_2(&rows, &model->cluster.peer[id]);
     paint_followers(&rows, model, id, gap);
     rows.y += gap;
     paint_runs(&rows, &model->cluster.peer[id].page);

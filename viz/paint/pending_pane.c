@@ -68,8 +68,8 @@ static void paint_due_time(const struct area *area, int y, const struct model *m
     if (message != NULL) paint_progress(area, y, WHEN, remaining_ppm(begin, pending->when_ns, now));
     else if (!pending->is_heartbeat)
         put_timer(area, y, WHEN, BAR, remaining_ppm(begin, pending->when_ns, now));
-    bool is_far = left >= 10 * NS_PER_S;
-    put_text(area, y, WHEN + BAR + 1, INK_QUIET, "%9.1f %s",
+    bool is_far = left >= NS_PER_S;
+    put_text(area, y, WHEN + BAR + 1, INK_QUIET, "%9.*f %s", is_far ? 3 : 1,
              (double)left / (double)(is_far ? NS_PER_S : NS_PER_MS), is_far ? "s" : "ms");
 }
 
@@ -110,14 +110,21 @@ static void paint_empty(const struct area *area, const struct model *model, cons
     else put_text(area, 0, 1, INK_QUIET, "no message is held, and no peer reports a running timer");
 }
 
-void paint_pending(const struct area *area, const struct model *model, const struct view *view)
+void paint_pending(const struct area *pane, const struct model *model, const struct view *view)
 {
+    enum { TITLE_MIN_ROWS = 14 };
     struct pending list[PENDING_MAX];
     uint32_t count = pending_list(model, list);
     if (count == 0) {
-        paint_empty(area, model, view);
+        paint_empty(pane, model, view);
         return;
     }
+    int title = pane->rows >= TITLE_MIN_ROWS;
+    if (title)
+        put_text(pane, 0, PEERS, INK_TITLE, "%-*s%s", TEXT - PEERS, "peer                 due in",
+                 "what happens");
+    const struct area body = area_part(pane, title, 0, pane->rows - title, pane->columns),
+                      *area = &body;
     int rows = MAX_OF(area->rows - (area->rows > 6 ? 3 : 0), 1);
     uint32_t chosen = MIN_OF(view->pending_row, count - 1);
     uint32_t first = chosen >= (uint32_t)rows ? chosen - (uint32_t)rows + 1 : 0;
