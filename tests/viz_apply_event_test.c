@@ -235,8 +235,9 @@ static bool same_page(const struct model_peer *real, const struct model_peer *de
 static bool same_link(const struct model_link *real, const struct model_link *derived)
 {
     return real->sent == derived->sent && real->delivered == derived->delivered &&
-           real->dropped == derived->dropped && real->lost == derived->lost &&
-           real->cut == derived->cut && real->duplicated == derived->duplicated &&
+           real->dropped == derived->dropped && real->lost[LOSS_DROP] == derived->lost[LOSS_DROP] &&
+           real->lost[LOSS_CUT] == derived->lost[LOSS_CUT] &&
+           real->duplicated == derived->duplicated &&
            memcmp(&real->rule, &derived->rule, sizeof(real->rule)) == 0;
 }
 

@@ -118,7 +118,7 @@ static void messages_and_their_latency_are_counted(void **state)
         send(i, i % 4 == 0 ? TRACE_LOST_LOSS : TRACE_RECEIVED, i - i % 3);
     }
     assert_int_equal(numbers.sent[MESSAGE_APPEND_REQUEST], 100);
-    assert_int_equal(numbers.lost_loss, 25);
+    assert_int_equal(numbers.lost[LOSS_DROP], 25);
     assert_int_equal(numbers.delivery.count, 75);
     assert_int_equal(latencies_percentile(&numbers.delivery, 99), 2000);
     uint64_t all = 0;
@@ -155,12 +155,12 @@ static void messages_to_a_dead_peer_are_counted_as_lost(void **state)
     send(2, TRACE_SENT, 0);
     add_event(3, 0, TRACE_DIED, 2, 0, 9, 1);
     send(4, TRACE_SENT, 0);
-    assert_int_equal(numbers.lost_dead, 1);
+    assert_int_equal(numbers.lost[LOSS_DOWN], 1);
     /* the simulator reports the loss itself */
     strcpy(cluster.name, SIMULATED_NAME);
     send(5, TRACE_SENT, 0);
     send(6, TRACE_LOST_DEAD, 5);
-    assert_int_equal(numbers.lost_dead, 2);
+    assert_int_equal(numbers.lost[LOSS_DOWN], 2);
 }
 
 static void recommended_timeouts_are_shown(void **state)
@@ -292,9 +292,9 @@ static void numbers_match_the_simulator_counters(void **state)
     assert_int_equal(numbers.elections, outcome.counts[COUNT_ELECTIONS]);
     assert_in_range(commits, numbers.committed - 2, numbers.committed);
     assert_in_range(numbers.commit.count, 50, 150); /* only those between heal and load off */
-    assert_true(numbers.lost_loss > 0 && numbers.lost_dead > 0);
-    assert_int_equal(numbers.lost_loss, outcome.counts[COUNT_LOST]);
-    assert_int_equal(numbers.lost_cut, outcome.counts[COUNT_CUT]);
+    assert_true(numbers.lost[LOSS_DROP] > 0 && numbers.lost[LOSS_DOWN] > 0);
+    assert_int_equal(numbers.lost[LOSS_DROP], outcome.counts[COUNT_LOST]);
+    assert_int_equal(numbers.lost[LOSS_CUT], outcome.counts[COUNT_CUT]);
     /* the results may differ, because the run summary is only sampled every 10 ms */
     assert_in_range(numbers.leader_gaps.longest_ns + 20 * NS_PER_MS, outcome.summary.leaderless_ns,
                     outcome.summary.leaderless_ns + 40 * NS_PER_MS);

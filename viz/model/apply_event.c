@@ -164,24 +164,13 @@ static void send_entries(struct cluster_state *state, const struct message_event
 
 /* ---- messages ---- */
 
-static void count_drop(struct model_link *link, uint64_t *cause_count)
-{
-    link->dropped++;
-    ++*cause_count;
-}
-
 static void count(struct model_link *link, const struct message_event *message)
 {
     switch (message->event) {
     case TRACE_SENT: link->sent++; break;
     case TRACE_HELD: link->duplicated += message->is_copy; break;
     case TRACE_RECEIVED: link->delivered++; break;
-    case TRACE_LOST_LOSS: count_drop(link, &link->lost); break;
-    case TRACE_LOST_CUT: count_drop(link, &link->cut); break;
-    case TRACE_LOST_CORRUPT: count_drop(link, &link->corrupted); break;
-    case TRACE_LOST_FULL: count_drop(link, &link->refused); break;
-    case TRACE_LOST_DEAD: count_drop(link, &link->down); break;
-    default: break;
+    default: link->dropped++; link->lost[message->event - TRACE_LOST_LOSS]++;
     }
 }
 

@@ -260,12 +260,8 @@ static void count_message(struct numbers *numbers, const struct message_event *m
                    latency_ns);
         numbers->delivery_buckets[message->from][message->to][bucket_of(latency_ns)]++;
         return;
-    case TRACE_LOST_LOSS: numbers->lost_loss++; break;
-    case TRACE_LOST_CUT: numbers->lost_cut++; break;
-    case TRACE_LOST_CORRUPT: numbers->lost_corrupt++; break;
-    case TRACE_LOST_FULL: numbers->lost_full++; break;
-    case TRACE_LOST_DEAD: numbers->lost_dead++; break;
-    default: return;
+    case TRACE_HELD: return;
+    default: numbers->lost[message->event - TRACE_LOST_LOSS]++;
     }
     cell->lost++;
     traffic_now(numbers, message)->lost++;

@@ -9,6 +9,7 @@
 
 #include "base/message_event.h"
 #include "fault/plan/leader_gaps.h"
+#include "viz/model/state.h"
 #include "viz/model/timeline.h"
 
 enum { NUMBER_SAMPLES = 512, NUMBER_CELLS = 128, NUMBER_PROPOSALS = 256, NUMBER_BUCKETS = 16 };
@@ -40,7 +41,7 @@ struct numbers {
     /* Number of elections won, total terms they took, and the most terms any one election took. */
     uint64_t elections, rounds, max_rounds;
     uint64_t sent[MESSAGE_NODE + 1]; /* number of messages of each kind */
-    uint64_t lost_loss, lost_cut, lost_corrupt, lost_full, lost_dead;
+    uint64_t lost[LOSS_CAUSES];
     uint64_t skipped; /* number of skipped messages, which are not counted above */
     uint64_t cell;    /* number of the newest cell, which is cells[cell % NUMBER_CELLS] */
     struct number_cell cells[NUMBER_CELLS];
@@ -71,7 +72,6 @@ struct numbers {
     } recent[RECENT_CELLS];
 };
 
-struct cluster_state;
 /* Add an event. `after` is the state of the cluster after the event. */
 void numbers_event(struct numbers *numbers, const struct trace_event *event,
                    const struct cluster_state *after);

@@ -77,11 +77,12 @@ static void read_link(struct reader *reader, uint32_t from, uint32_t to)
     link->queued_bytes = ring_depth(&ring);
     link->sent = counter_read(&ring.producer->sent);
     link->delivered = counter_read(&counts->delivered);
-    link->lost = counter_read(&counts->lost);
-    link->cut = counter_read(&counts->cut);
-    link->corrupted = counter_read(&counts->corrupted);
-    link->refused = counter_read(&ring.producer->refused);
-    link->dropped = link->lost + link->cut + link->corrupted + link->refused;
+    link->lost[LOSS_DROP] = counter_read(&counts->lost);
+    link->lost[LOSS_CUT] = counter_read(&counts->cut);
+    link->lost[LOSS_CORRUPT] = counter_read(&counts->corrupted);
+    link->lost[LOSS_FULL] = counter_read(&ring.producer->refused);
+    link->dropped = 0;
+    for (enum loss_cause cause = 0; cause < LOSS_DOWN; cause++) link->dropped += link->lost[cause];
     link->duplicated = counter_read(&counts->duplicated);
     link->held = counter_read(&counts->held);
 }

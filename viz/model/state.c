@@ -167,3 +167,10 @@ bool state_timer_left_ppm(const struct cluster_state *state, uint32_t peer, uint
     *left_ppm = (uint32_t)((double)state_timer_left_ns(state, peer) / (double)longest * PPM);
     return true;
 }
+
+const char *loss_cause_name(enum loss_cause cause)
+{
+    static const char *const names[LOSS_CAUSES] = { "drop", "cut", "corrupt", "ring full",
+                                                    "peer down" };
+    return names[cause];
+}

@@ -26,12 +26,15 @@ struct model_peer {
     peer_set probing;
     uint64_t inbox_bytes; /* number of bytes queued in this peer's incoming rings */
 };
+/* The causes of a lost message, in the order of TRACE_LOST_LOSS .. TRACE_LOST_DEAD. */
+enum loss_cause { LOSS_DROP, LOSS_CUT, LOSS_CORRUPT, LOSS_FULL, LOSS_DOWN, LOSS_CAUSES };
+_Static_assert(TRACE_LOST_LOSS + LOSS_DOWN == TRACE_LOST_DEAD, "each kind of loss has a cause");
 struct model_link {
     struct link_rule rule;
     uint64_t queued_bytes; /* number of bytes queued in the link's ring */
     uint64_t held;         /* number of messages that the link currently holds back */
     uint64_t sent, delivered, dropped, duplicated; /* message counts since the start */
-    uint64_t lost, cut, corrupted, refused, down;  /* dropped messages, by cause */
+    uint64_t lost[LOSS_CAUSES];                    /* dropped messages, by cause */
 };
 struct cluster_state {
     char name[64], bug[32];
@@ -56,6 +59,8 @@ void state_derive(struct cluster_state *state);
 /* Return true if a majority of the peers, dead or alive, is in a newer term than `id`. If this peer
  * leads, it can no longer commit entries [R §5.1]. */
 bool state_is_outdated(const struct cluster_state *state, uint32_t id);
+/* Return the label of a cause, such as "ring full". */
+const char *loss_cause_name(enum loss_cause cause);
 /* Return true if no link has a fault. */
 bool state_is_faultless(const struct cluster_state *state);
 /* Return true if a real peer sends this message to a dead one. No event reports its loss, because

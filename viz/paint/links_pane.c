@@ -210,21 +210,13 @@ static void paint_losses(const struct area *area, int y, const struct model *mod
                          uint32_t to)
 {
     const struct model_link *link = &model->cluster.link[from][to];
-    const struct {
-        const char *label;
-        uint64_t count;
-    } causes[] = { { "drop", link->lost },
-                   { "cut", link->cut },
-                   { "corrupt", link->corrupted },
-                   { "ring full", link->refused },
-                   { "peer down", link->down } };
     char text[160] = "", count[32];
     struct out out = { text, sizeof(text), 0 };
-    for (size_t i = 0; i < COUNT(causes); i++) {
-        if (causes[i].count == 0) continue;
-        out_add(&out, "%s%s", out.length == 0 ? " (" : ", ", causes[i].label);
-        if (causes[i].count != link->dropped)
-            out_add(&out, " %s", text_short(causes[i].count, count));
+    for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++) {
+        uint64_t lost = link->lost[cause];
+        if (lost == 0) continue;
+        out_add(&out, "%s%s", out.length == 0 ? " (" : ", ", loss_cause_name(cause));
+        if (lost != link->dropped) out_add(&out, " %s", text_short(lost, count));
     }
     if (out.length > 0) out_add(&out, ")");
     int x = put_text(area, y, 1, INK_QUIET, "lost ");

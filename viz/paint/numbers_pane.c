@@ -82,19 +82,12 @@ static void paint_messages(struct rows *rows, const struct numbers *numbers)
 
 static void paint_lost(struct rows *rows, const struct numbers *numbers)
 {
-    const struct {
-        const char *word;
-        uint64_t count;
-    } causes[] = { { "drop", numbers->lost_loss },
-                   { "cut", numbers->lost_cut },
-                   { "corrupt", numbers->lost_corrupt },
-                   { "ring full", numbers->lost_full },
-                   { "peer down", numbers->lost_dead } };
     char text[32];
     row_begin(rows, "lost");
-    for (size_t i = 0; i < COUNT(causes); i++)
-        if (causes[i].count > 0)
-            row_add(rows, INK_PLAIN, "%s %s  ", causes[i].word, text_short(causes[i].count, text));
+    for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++)
+        if (numbers->lost[cause] > 0)
+            row_add(rows, INK_PLAIN, "%s %s  ", loss_cause_name(cause),
+                    text_short(numbers->lost[cause], text));
     if (rows->x == LABEL) row_add(rows, INK_QUIET, "none  ");
     if (numbers->skipped > 0)
         row_add(rows, INK_WARN, "not counted: %s", text_short(numbers->skipped, text));
