@@ -57,6 +57,16 @@ static void lose_replies(struct model *model)
     }
 }
 
+static void repair_often(struct model *model)
+{
+    for (uint64_t i = 0; i < 12; i++) {
+        struct trace_event event = {
+            3 * NS_PER_S + i, TRACE_APPEND_REJECTED_SHORT, 5, 2, 0, 4, i + 1, i, 0, 0
+        };
+        model_event(model, &event, &model->cluster, i);
+    }
+}
+
 static void slow_down_disk(struct model *model)
 {
     model->cluster.peer[4].control_page.slow_disk_ns = NS_PER_S;
@@ -97,12 +107,16 @@ static const struct fault_row {
     { "graphs show the current value and a scale",
       commit_steadily,
       "\xf8",
-      { "commit latency 21.0 ms  max 21.0 ms", "100ms|" } },
+      { "slowest commit 21.0 ms  peak 21.0 ms", "100ms|" } },
     { "the lanes count repeated losses",
       lose_replies,
       "\xf7",
       { "4 > 3 ack up to 2, term 2: the link is cut x14",
         "5 > 3 ack up to 2, term 2: the link is cut x14" } },
+    { "the events count recurring repairs",
+      repair_often,
+      "\xf2",
+      { " 5 misses entries 12 times", "" } },
     { "the first line names a slow disk", slow_down_disk, "", { "Peer 4 has a slow disk.", "" } },
     { "link details keep all counters and the slowest messages",
       spread_latencies,

@@ -49,6 +49,24 @@ static const struct line_row {
       { EVENT(1, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 9, .b = 4), EVENT(2, VOTE_GRANTED, 4, 2, 3),
         EVENT(3, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 8, .b = 4) },
       "4 VOTE_GRANTED x1\n5 APPEND_REJECTED_SHORT x2\n" },
+    { "a single repair keeps its lines",
+      { EVENT(1, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 9, .b = 4),
+        EVENT(2, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 10, .b = 4), EVENT(3, BACKED_OFF, 2, 5, 3) },
+      "5 APPEND_REJECTED_SHORT x2\n2 BACKED_OFF x1\n" },
+    { "recurring repairs share a line",
+      { EVENT(1, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 5, .b = 4), EVENT(2, BACKED_OFF, 2, 5, 3),
+        EVENT(3, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 9, .b = 8),
+        EVENT(4, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 12, .b = 11), EVENT(5, BACKED_OFF, 2, 5, 3) },
+      "5 APPEND_REJECTED_SHORT x1, 3 repairs\n" },
+    { "recurring repairs leave the repair of another peer",
+      { EVENT(1, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 5, .b = 4),
+        EVENT(2, APPEND_REJECTED_SHORT, 4, 2, 3, .a = 5, .b = 4), EVENT(3, BACKED_OFF, 2, 4, 3),
+        EVENT(4, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 9, .b = 8) },
+      "4 APPEND_REJECTED_SHORT x1\n2 BACKED_OFF x1\n5 APPEND_REJECTED_SHORT x1, 2 repairs\n" },
+    { "the first repair after a fault keeps its line",
+      { EVENT(1, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 5, .b = 4), EVENT(2, KILLED, 0, 5, 0),
+        EVENT(3, APPEND_REJECTED_SHORT, 5, 2, 3, .a = 9, .b = 8) },
+      "5 APPEND_REJECTED_SHORT x1\n0 KILLED x1\n5 APPEND_REJECTED_SHORT x1\n" },
     { "each term of a candidate has its own line",
       { EVENT(1, BECAME_CANDIDATE, 5, 0, 2, .c = 9), EVENT(2, BECAME_CANDIDATE, 5, 0, 3, .c = 8) },
       "5 BECAME_CANDIDATE x1\n5 BECAME_CANDIDATE x1\n" },
@@ -131,6 +149,7 @@ static void events_are_combined(void **state)
         fprintf(file, " %s x%u", trace_kind_name(line->event.kind), (unsigned)line->count);
         if (feed_is_routine(line->event.kind))
             fprintf(file, " %u..%u", (unsigned)line->event.a, (unsigned)line->event.b);
+        if (line->repairs > 0) fprintf(file, ", %u repairs", line->repairs);
         fputc('\n', file);
     }
     fclose(file);

@@ -307,29 +307,6 @@ static void two_writes_do_not_cover_the_timeline(void **state)
     free(model);
 }
 
-/* The label avoids the marks, and an isolated peer's elections have only one mark. */
-static void timeline_explains_its_marks(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_steady();
-    struct view *view = new_view(model, true);
-    model->timeline.count = 66; /* one cell per column */
-    for (size_t i = 0; i < model->timeline.count; i++)
-        model->timeline.cells[i] = (struct timeline_cell){
-            .term = 4, .has_leader = true, .mark = i >= 20 ? TIMELINE_ELECTION : TIMELINE_NO_MARK
-        };
-    model->timeline.cells[2].mark = TIMELINE_LINKS;
-    model->timeline.cells[3].mark = TIMELINE_KILL;
-    model->timeline.cells[4].mark = TIMELINE_RESTART;
-    char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(
-        text, " 00:00 --/x+- term 4 ------e--------------------------------------------- 00:12\n"
-              "       x death  + restart  / link change  e election\n"));
-    free(text);
-    free(view);
-    free(model);
-}
-
 static void long_texts_lose_details_at_the_end(void **state)
 {
     UNUSED(state);
@@ -575,7 +552,6 @@ int main(void)
                                              steady_writes_leave_room_for_the_election),
                                          cmocka_unit_test(writes_and_faults_move_no_pane),
                                          cmocka_unit_test(two_writes_do_not_cover_the_timeline),
-                                         cmocka_unit_test(timeline_explains_its_marks),
                                          cmocka_unit_test(long_texts_lose_details_at_the_end),
                                          cmocka_unit_test(long_timers_are_in_minutes),
                                          cmocka_unit_test(frame_shows_the_content_of_a_region),

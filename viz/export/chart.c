@@ -29,7 +29,7 @@ static void text_row(struct chart *chart, const struct space_time_row *row)
     int width = text_width(chart);
     bool is_proof = proof_contains(&chart->proof, &row->event, row->peers);
     fprintf(chart->file, "%12.6f ", (double)row->first_ns / 1e9);
-    space_time_cells(row, chart->state.peers, width, cells);
+    space_time_cells(row, chart->state.peers, width, space_time_ink(row), cells);
     for (int x = 0; x < (int)chart->state.peers * width; x++)
         put_utf8(chart->file,
                  cells[x].glyph == GLYPH_COUNT ? L' ' : glyph_char(&theme, cells[x].glyph));

@@ -48,7 +48,7 @@ static bool is_repetition(const struct feed_line *line, const struct trace_event
     uint64_t low = MIN_OF(line->event.time_ns, event->time_ns);
     if (line->event.kind != event->kind || line->event.other != event->other) return false;
     if (!has_equal_values(&line->event, event) || event->kind == TRACE_CONFLICTING) return false;
-    if (peer_count(line->others) > 1) return false;
+    if (peer_count(line->others) > 1 || line->repairs > 0) return false;
     /* a report that comes much later gets a new line (FD1) */
     if (MAX_OF(line->event.time_ns, event->time_ns) - low > MERGE_WINDOW_NS) return false;
     return !feed_is_milestone(event->kind) || !peer_in(line->peers, event->self);
@@ -230,6 +230,55 @@ static void insert_line(struct feed *feed, const struct feed_line *line)
     feed->count++;
 }
 
+/* Return the follower that lacks entries according to an event, or PEER_NONE. */
+static uint32_t repaired_peer(const struct trace_event *event)
+{
+    if (event->kind == TRACE_APPEND_REJECTED_SHORT) return event->self;
+    return event->kind == TRACE_BACKED_OFF ? event->other : PEER_NONE;
+}
+
+/* Return true if a line is about the same follower's repairs in the same term as `event`. */
+static bool is_repair_line(const struct feed_line *line, const struct trace_event *event)
+{
+    uint32_t follower = repaired_peer(event);
+    if (line->event.term != event->term) return false;
+    if (line->event.kind == TRACE_APPEND_REJECTED_SHORT) return peer_in(line->peers, follower);
+    return repaired_peer(&line->event) == follower;
+}
+
+/* Under message loss, a follower falls behind again and again. If its log has grown since it last
+ * rejected a request, replace the lines about its repairs with one line (FD4). A fault or a leader
+ * change starts over. Return true if such a line stands for the event. */
+static bool fold_repair(struct feed *feed, const struct trace_event *event)
+{
+    struct feed_line last = { 0 }; /* the follower's newest rejection */
+    uint32_t first = feed->count, follower = repaired_peer(event);
+    if (follower == PEER_NONE) return false;
+    for (; first > 0 && !feed_is_milestone(feed->lines[first - 1].event.kind); first--) {
+        const struct feed_line *line = &feed->lines[first - 1];
+        if (last.count == 0 && line->event.kind != TRACE_BACKED_OFF && is_repair_line(line, event))
+            last = *line;
+    }
+    if (last.count == 0 || event->kind == TRACE_BACKED_OFF || event->b <= last.event.b)
+        return last.repairs > 0;
+    uint32_t kept = first;
+    for (struct feed_line *line = feed->lines + first; line < feed->lines + feed->count; line++) {
+        if (is_repair_line(line, event)) {
+            if (peer_count(line->peers) == 1) continue;
+            line->count -= line->count / peer_count(line->peers);
+            line->peers &= ~peer_bit(follower);
+        }
+        feed->lines[kept++] = *line;
+    }
+    feed->count = kept;
+    insert_line(feed, &(struct feed_line){ .event = *event,
+                                           .peers = peer_bit(follower),
+                                           .others = peer_bit(event->other),
+                                           .count = 1,
+                                           .repairs = MAX_OF(last.repairs, 1) + 1 });
+    return true;
+}
+
 void feed_add_split_vote(struct feed *feed, const struct trace_event *rejection,
                          peer_set candidates)
 {
@@ -260,7 +309,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
     /* ignore invalid events, because shared memory is untrusted */
     if (event->self > PEER_MAX || event->other > PEER_MAX) return;
     if (trace_is_hidden(event->kind) || trace_confirms_kill(event) || is_redundant(event)) return;
-    if (is_pause_for_violation(feed, event)) return;
+    if (is_pause_for_violation(feed, event) || fold_repair(feed, event)) return;
     struct feed_line *step = find_step(feed, event), *line = find_line(feed, event);
     if (step != NULL) {
         char text[128];

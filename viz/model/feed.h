@@ -8,7 +8,8 @@
  *        (FD2) each leader change and each fault gets its own line, which is combined only with the
  *              same event on other peers. Except for lost messages, events of different terms are
  *              never combined
- *        (FD3) entries, commits, lost messages and candidates never push out rarer events. */
+ *        (FD3) entries, commits, lost messages and candidates never push out rarer events
+ *        (FD4) a single repair of a log keeps all its lines. Recurring repairs share one line. */
 #ifndef VIZ_MODEL_FEED_H
 #define VIZ_MODEL_FEED_H
 
@@ -26,6 +27,7 @@ struct feed_line {
     /* a plan step that injected or cleared a fault; `others` are the affected peers */
     bool is_fault_step;
     bool is_split_vote; /* no candidate can win; `peers` are the candidates */
+    uint32_t repairs;   /* if not 0, the line stands for this many repairs of a follower's log */
 };
 struct feed {
     uint32_t count;

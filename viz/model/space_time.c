@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "viz/model/feed.h"
+#include "viz/model/summary.h"
 
 #include <string.h>
 
@@ -89,8 +90,11 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     row->is_copy = event->kind == TRACE_RECEIVED && received_before(diagram, &message);
     row->position = position;
     row->peers |= peer_bit(self);
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->peers; id++) {
         row->lanes[id] = (uint8_t)lane_of(&state->peer[id]);
+        if (row->lanes[id] == LANE_LEADER && summary_is_stale_leader(state, id))
+            row->stale |= peer_bit(id);
+    }
     return new;
 }
 
@@ -101,6 +105,34 @@ const struct space_time_row *space_time_row_at(const struct space_time *diagram,
     age -= SPACE_TIME_ROWS;
     if (age >= MIN_OF(diagram->kept_rows, (uint64_t)SPACE_TIME_KEPT)) return NULL;
     return &diagram->kept[(diagram->kept_rows - 1 - age) % SPACE_TIME_KEPT];
+}
+
+uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age)
+{
+    enum { PROMPT_MS = 25 }; /* more than the default delay of a link */
+    const struct space_time_row *end = space_time_row_at(diagram, age), *row;
+    struct message_event message, other;
+    if (!message_event_decode(&end->event, &message) || message.event == TRACE_SENT) return 0;
+    if (message.time_ns > message.detail + PROMPT_MS * NS_PER_MS) return 0;
+    while ((row = space_time_row_at(diagram, ++age)) != NULL) {
+        if (!message_event_decode(&row->event, &other) || other.from != message.from ||
+            !peer_in(space_time_receivers(row), message.to))
+            continue;
+        if (other.event == TRACE_RECEIVED && other.sequence > message.sequence) return 0;
+        if (other.event != TRACE_SENT || other.time_ns != message.detail ||
+            other.kind != message.kind || other.prev_index != message.prev_index)
+            continue;
+        /* Most elections have votes that arrive just after the win. */
+        bool has_same_receiver = row->lanes[message.to] == end->lanes[message.to] ||
+                                 end->lanes[message.to] == LANE_LEADER;
+        return has_same_receiver && row->lanes[message.from] == end->lanes[message.from] ? age : 0;
+    }
+    return 0;
+}
+
+peer_set space_time_receivers(const struct space_time_row *row)
+{
+    return row->event.kind == TRACE_LOST_FULL ? peer_bit(row->event.other) : row->peers;
 }
 
 bool space_time_is_routine(const struct space_time_row *row)
@@ -140,7 +172,8 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
     }
     message_event_text(&message, description, sizeof(description));
     out_add(&out, "%u > ", message.from);
-    if (message.event == TRACE_SENT) feed_list_peers(&out, row->peers);
+    if (message.event == TRACE_SENT || peer_count(row->peers) > 1)
+        feed_list_peers(&out, row->peers);
     else out_add(&out, "%u", message.to);
     out_add(&out, " %s", description);
     if (message.event == TRACE_SENT) return;

@@ -18,6 +18,7 @@ struct space_time_row {
     uint64_t first_ns;        /* time of the first event in the row */
     uint64_t position;        /* number of the newest event in the recording */
     peer_set peers; /* the peers that report the event, or the receivers of a sent message */
+    peer_set stale; /* the stale leaders after the event */
     bool is_copy;   /* the second copy of a duplicated message has arrived */
     uint8_t lanes[PEER_MAX + 1]; /* the state of each peer's lane after the event (enum lane) */
 };
@@ -46,11 +47,17 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
 /* Return the row that is `age` rows older than the newest one, or NULL if there is none. From the
  * age SPACE_TIME_ROWS on, rows that only show replication are missing. */
 const struct space_time_row *space_time_row_at(const struct space_time *diagram, uint64_t age);
+/* If the row at `age` shows a message that arrived or was lost promptly, return the age of the row
+ * that sent it. Return 0 if the moment of sending matters: the message was delayed or overtaken, or
+ * one of its peers changed its role in the meantime. */
+uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age);
 /* Return true if the row shows a normal heartbeat, append, commit or client operation. */
 bool space_time_is_routine(const struct space_time_row *row);
 /* Return true if the row shows a heartbeat or an append request, even a lost one, or the routine
  * work that follows. Client operations and the entries that leaders append for them don't count. */
 bool space_time_is_replication(const struct space_time_row *row);
+/* Return the receivers of the row's message. */
+peer_set space_time_receivers(const struct space_time_row *row);
 /* Describe the row's event, for example "3 becomes leader of term 4 ...". */
 void space_time_text(const struct space_time_row *row, char *text, size_t size);
 /* If the event is an append request, add the fields that its receiver checks [R §5.3]. */

@@ -11,12 +11,13 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
         /* count only time in which the clock runs (TL1) */
         timeline->ran_ns += now_ns - timeline->seen_ns;
     timeline->seen_ns = now_ns;
+    timeline->end_ns = now->begin_ns;
     uint64_t wanted = timeline->ran_ns / TIMELINE_CELL_NS + 1;
     struct timeline_cell *cell =
         &timeline->cells[(timeline->count + TIMELINE_CELLS - 1) % TIMELINE_CELLS];
     if (timeline->count == wanted) {
         cell->term = now->term;
-        cell->has_leader = cell->has_leader && now->has_leader;
+        cell->has_leader = now->has_leader;
     }
     if (wanted > timeline->count + TIMELINE_CELLS) timeline->count = wanted - TIMELINE_CELLS;
     while (timeline->count < wanted) timeline->cells[timeline->count++ % TIMELINE_CELLS] = *now;

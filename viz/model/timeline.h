@@ -29,12 +29,13 @@ struct timeline_cell {
     /* `term` is the leader's term, or the newest term if there is no leader. `position` is the
      * number of the cell's first event in the recording */
     uint64_t term, position;
-    bool has_leader; /* there was a leader for the cell's whole duration */
+    bool has_leader; /* there was a leader at the end of the cell */
     enum timeline_mark mark;
 };
 struct timeline {
     uint64_t ran_ns;  /* real time during which the clock was running */
     uint64_t seen_ns; /* real time of the last call to timeline_step */
+    uint64_t end_ns;  /* cluster time at which the newest cell ends */
     /* number of cells so far; the newest one is cells[(count - 1) % TIMELINE_CELLS] */
     uint64_t count;
     struct timeline_cell cells[TIMELINE_CELLS];

@@ -78,14 +78,15 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     return combined;
 }
 
-/* Draw an event. Omit its time if the event above it has the same time. */
+/* Draw an event. Omit its time if the event above it has the same time. The peers have
+ * the color of the time, so that the descriptions form a straight edge. */
 static void paint_sentence(const struct area *area, int y, const struct sentence *sentence,
                            bool same_time, const struct model *model, size_t width)
 {
     char text[32];
     int x = TIME_WIDTH + 1;
     if (!same_time) put_text(area, y, 1, INK_QUIET, "%s", text_time(sentence->time_ns, text));
-    put_text(area, y, x, sentence->ink, "%*s", ACTORS_WIDTH,
+    put_text(area, y, x, INK_QUIET, "%*s", ACTORS_WIDTH,
              text_actors(sentence->kind, sentence->peers, model->cluster.peers, text));
     x += ACTORS_WIDTH + 1;
     int length;
@@ -238,6 +239,7 @@ static void collect_events(struct event_list *list, const struct area *area,
         combined = 1;
         bool minor = !explains_failure(line, model);
         if ((frequent && frequent_rows <= 0) || (minor && list->hides_minor)) continue;
+        if (line->repairs > 0 && view->hide_routine) continue;
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
         uint32_t routine =

@@ -15,7 +15,7 @@ static const struct {
     const char *title, *unit;
     enum ink ink;
 } series_rows[SERIES_COUNT] = {
-    [COMMITS] = { "commits", "/s", INK_GOOD }, [LATENCY] = { "commit latency", "", INK_TERM_1 },
+    [COMMITS] = { "commits", "/s", INK_GOOD }, [LATENCY] = { "slowest commit", "", INK_TERM_1 },
     [LAG] = { "follower lag", "", INK_WARN },  [LOST] = { "lost messages", "/s", INK_DEAD },
     [SENT] = { "messages", "/s", INK_TERM_3 }, [LEADERLESS] = { "no leader", "%", INK_WARN },
 };
@@ -124,8 +124,8 @@ static uint64_t paint_title(const struct area *area, const struct graph *graph,
                     model->cluster.page.load_on ? ":load off stops the load"
                                                 : ":load 50/s starts a load");
     else if (max > 0) {
-        put_if_fits(area, 0, x, INK_QUIET, "max %s%s", text_value(series, max, text), unit);
-        if (series == LATENCY) put_if_fits(area, 0, x, INK_QUIET, "max %s, log scale", text);
+        put_if_fits(area, 0, x, INK_QUIET, "peak %s%s", text_value(series, max, text), unit);
+        if (series == LATENCY) put_if_fits(area, 0, x, INK_QUIET, "peak %s, log scale", text);
     }
     return max;
 }

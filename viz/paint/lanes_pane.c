@@ -1,5 +1,5 @@
-/* viz/paint/lanes_pane.c - the space-time diagram, newest row last. A click on a row shows that
- * moment of the recording. */
+/* viz/paint/lanes_pane.c - the space-time diagram, newest row last. A message that arrives promptly
+ * has only one row. A click on a row shows that moment of the recording. */
 #include "viz/model/entries.h"
 #include "viz/paint/sentence.h"
 #include "viz/paint/space_time_cells.h"
@@ -9,6 +9,13 @@
 
 enum { TIME_WIDTH = 11, SENTENCE = 34, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_MAX_WIDTH = 10 };
 enum { LOAD_PER_S = 10, WRAP_INDENT = 2 };
+
+/* A row of the diagram as the pane shows it. */
+struct shown_row {
+    struct space_time_row row;      /* `peers` are the receivers that this row stands for */
+    const struct trace_event *sent; /* the sending of the message, if it has no row; or NULL */
+    int times;                      /* how often the row occurred */
+};
 
 /* The range of visible lanes, and their width. If not all lanes fit, the lanes around the selected
  * peer are shown. */
@@ -53,9 +60,11 @@ static void paint_lane_titles(const struct area *area, const struct model *model
     if (model->proof.count > 0) x = put_symbol(area, 0, x, INK_BAD, GLYPH_PROOF, "proof");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_FROM, "sent");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_RIGHT, "arrived");
-    x = put_symbol(area, 0, x, INK_DEAD, GLYPH_LINK_CUT, "lost");
-    if (!view->zoom) x = put_if_fits(area, 0, x, INK_QUIET, "z: full text ");
-    put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_MARK, "event");
+    x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LINK_CUT, "lost");
+    x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_MARK, "event");
+    int hint = area->columns - (int)strlen("z full text ");
+    if (!view->zoom && hint >= x)
+        put_text(area, 0, put_text(area, 0, hint, INK_KEY, "z"), INK_QUIET, " full text");
     if (lanes->count < model->cluster.peers)
         put_text(area, 0, 1, INK_QUIET, "%u..%u", lanes->first, lanes->first + lanes->count - 1);
 }
@@ -109,25 +118,26 @@ static void abbreviate(char *text, size_t width)
     }
 }
 
-/* Remove the latency from "heartbeat, term 7, 7.83 ms (prev 39 term 1)", because the fields after
- * it matter more. */
+/* Remove the latency from "heartbeat, term 7, 7.83 ms (prev 39 term 1)". */
 static void remove_latency(char *text)
 {
-    char *unit = strstr(text, " ms (prev ");
+    char *unit = strstr(text, " ms");
     char *comma = unit != NULL ? memrchr(text, ',', (size_t)(unit - text)) : NULL;
     if (comma != NULL) memmove(comma, unit + strlen(" ms"), strlen(unit + strlen(" ms")) + 1);
 }
 
 /* Describe a row, in `width` columns if possible. If a leader appends several entries, and a
  * violation names one of them, show only that entry's command. */
-static void describe_row(const struct space_time_row *row, const struct model *model, char *text,
+static void describe_row(const struct shown_row *shown, const struct model *model, char *text,
                          size_t size, size_t width)
 {
-    const struct trace_event *event = &row->event;
+    const struct trace_event *event = &shown->row.event;
     uint64_t index = model->proof.index;
-    space_time_text(row, text, size);
+    bool is_full = width >= size, is_prompt = shown->sent != NULL && event->kind == TRACE_RECEIVED;
+    space_time_text(&shown->row, text, size);
+    if (is_prompt && !is_full) remove_latency(text);
     struct out out = { text, size, strlen(text) };
-    space_time_add_fields(&out, event);
+    space_time_add_fields(&out, is_prompt && is_full ? shown->sent : event);
     bool has_named_entry = event->kind == TRACE_PROPOSED &&
                            event->first_index < event->last_index && event->first_index <= index &&
                            index <= event->last_index;
@@ -137,7 +147,7 @@ static void describe_row(const struct space_time_row *row, const struct model *m
     else sentence_add_commands(&out, event, model);
     if (event->kind == TRACE_UNSAFE)
         text[strcspn(text, "(")] = '\0'; /* paint_latest has the rule */
-    if (strlen(text) > width) remove_latency(text);
+    if (event->kind == TRACE_RECEIVED && strlen(text) > width) remove_latency(text);
     abbreviate(text, width);
     if (event->kind == TRACE_BECAME_CANDIDATE) text_shorten(text, width);
     else sentence_shorten_text(text, event->kind, width);
@@ -154,16 +164,17 @@ static bool is_shown_in_full(const struct space_time_row *row, const struct view
                           ink_of_event(row->event.kind) != INK_BAD);
 }
 
-/* Write the text of a row that occurred `times` times. Return the number of screen rows that it
- * needs. */
-static int row_text(const struct space_time_row *row, int times, const struct model *model,
+/* Write the text of a row. Return the number of screen rows that it needs. */
+static int row_text(const struct shown_row *shown, const struct model *model,
                     const struct view *view, int room, char text[SENTENCE_MAX])
 {
+    const struct space_time_row *row = &shown->row;
     bool is_full = is_shown_in_full(row, view) && room > WRAP_INDENT;
-    int rows = 0, length;
+    int rows = 0, times = shown->times, length;
     char count[16] = "";
     int width = room - (times > 1 ? snprintf(count, sizeof(count), " x%d", times) : 0);
-    describe_row(row, model, text, SENTENCE_MAX, is_full ? SENTENCE_MAX : (size_t)MAX_OF(width, 0));
+    describe_row(shown, model, text, SENTENCE_MAX,
+                 is_full ? SENTENCE_MAX : (size_t)MAX_OF(width, 0));
     size_t end = times > 1 && !is_full ? strnlen(text, (size_t)MAX_OF(width, 0)) : strlen(text);
     snprintf(text + end, SENTENCE_MAX - end, "%s", count);
     if (is_full && ink_of_event(row->event.kind) == INK_BAD) {
@@ -177,57 +188,15 @@ static int row_text(const struct space_time_row *row, int times, const struct mo
 }
 
 static void paint_lanes(const struct area *area, int y, const struct model *model,
-                        const struct space_time_row *row, const struct visible_lanes *lanes)
+                        const struct space_time_row *row, enum ink ink,
+                        const struct visible_lanes *lanes)
 {
     struct lane_cell cells[LANE_CELLS_MAX];
-    space_time_cells(row, model->cluster.peers, lanes->width, cells);
+    space_time_cells(row, model->cluster.peers, lanes->width, ink, cells);
     int columns = (int)lanes->count * lanes->width, skip = (int)(lanes->first - 1) * lanes->width;
     for (int x = 0; x < columns; x++)
         if (cells[skip + x].glyph != GLYPH_COUNT)
             put_glyph(area, y, TIME_WIDTH + x, cells[skip + x].ink, cells[skip + x].glyph);
-}
-
-/* Draw a row, apart from its time. Return the number of screen rows that it takes. */
-static int paint_row(const struct area *area, int y, const struct model *model,
-                     const struct view *view, const struct space_time_row *row, int times,
-                     const struct visible_lanes *lanes)
-{
-    char text[SENTENCE_MAX];
-    int x = text_column(lanes), room = area->columns - x;
-    int rows = row_text(row, times, model, view, room, text);
-    bool is_proof = proof_contains(&model->proof, &row->event, row->peers);
-    enum ink ink = space_time_is_replication(row) ? INK_QUIET : space_time_ink(row);
-    struct space_time_row idle = { 0 }; /* the same lanes without an event */
-    const char *rest = text;
-    memcpy(idle.lanes, row->lanes, sizeof(idle.lanes));
-    if (is_proof && ink == INK_QUIET) ink = INK_PLAIN;
-    for (int i = 0; i < rows; i++) {
-        int indent = (i > 0) * WRAP_INDENT, length = (int)strlen(text);
-        const char *part =
-            rows > 1 ? text_wrap_next(&rest, (size_t)(room - indent), &length) : text;
-        paint_lanes(area, y + i, model, i == 0 ? row : &idle, lanes);
-        if (is_proof) put_glyph(area, y + i, 0, INK_BAD, GLYPH_PROOF);
-        if (put_text(area, y + i, x + indent, ink, "%.*s", length, part) > area->columns)
-            put_glyph(area, y + i, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
-    }
-    put_hit(area, y, 0, rows, area->columns, (struct hit){ HIT_MOMENT, row->position, 0 });
-    return rows;
-}
-
-enum { SHOWN_MAX = SPACE_TIME_ROWS + SPACE_TIME_KEPT + PROOF_MAX };
-/* The rows to draw, newest first. */
-struct shown_rows {
-    const struct space_time_row *row[SHOWN_MAX];
-    int times[SHOWN_MAX]; /* how often each row occurred */
-    int count;
-    int fresh;  /* if older rows omit routine events, the number of newest rows that don't; or 0 */
-    int recent; /* number of consecutive rows; the others are older proof */
-};
-
-static void show_row(struct shown_rows *shown, const struct space_time_row *row)
-{
-    shown->times[shown->count] = 1;
-    shown->row[shown->count++] = row;
 }
 
 static bool decode_loss(const struct space_time_row *row, struct message_event *message)
@@ -236,21 +205,95 @@ static bool decode_loss(const struct space_time_row *row, struct message_event *
            message->event != TRACE_RECEIVED;
 }
 
-/* A peer keeps sending the same message over a cut link. If `row` equals a newer loss, and only
- * losses are shown between them, count it in the newer row and return true. */
-static bool fold_loss(struct shown_rows *shown, const struct space_time_row *row)
+/* Return true for a lost append request or reply. The leader's next request makes up for it. */
+static bool is_routine_loss(const struct space_time_row *row)
+{
+    struct message_event message;
+    return decode_loss(row, &message) &&
+           (message.kind == MESSAGE_APPEND_REQUEST || message.kind == MESSAGE_APPEND_REPLY);
+}
+
+/* Draw a row, apart from its time. Return the number of screen rows that it takes. */
+static int paint_row(const struct area *area, int y, const struct model *model,
+                     const struct view *view, const struct shown_row *shown,
+                     const struct visible_lanes *lanes)
+{
+    const struct space_time_row *row = &shown->row;
+    char text[SENTENCE_MAX];
+    int x = text_column(lanes), room = area->columns - x;
+    int rows = row_text(shown, model, view, room, text);
+    bool is_proof = proof_contains(&model->proof, &row->event, row->peers);
+    bool is_quiet = space_time_is_replication(row) || is_routine_loss(row);
+    enum ink ink = is_quiet ? INK_QUIET : space_time_ink(row);
+    struct space_time_row idle = { .stale = row->stale }; /* the same lanes without an event */
+    const char *rest = text;
+    memcpy(idle.lanes, row->lanes, sizeof(idle.lanes));
+    if (is_proof && ink == INK_QUIET) ink = INK_PLAIN;
+    for (int i = 0; i < rows; i++) {
+        int indent = (i > 0) * WRAP_INDENT, length = (int)strlen(text);
+        const char *part =
+            rows > 1 ? text_wrap_next(&rest, (size_t)(room - indent), &length) : text;
+        paint_lanes(area, y + i, model, i == 0 ? row : &idle, ink, lanes);
+        if (is_proof) put_glyph(area, y + i, 0, INK_BAD, GLYPH_PROOF);
+        if (put_text(area, y + i, x + indent, ink, "%.*s", length, part) > area->columns)
+            put_glyph(area, y + i, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+    }
+    put_hit(area, y, 0, rows, area->columns, (struct hit){ HIT_MOMENT, row->position, 0 });
+    return rows;
+}
+
+enum { AGES = SPACE_TIME_ROWS + SPACE_TIME_KEPT, SHOWN_MAX = AGES + PROOF_MAX };
+/* The rows to draw, newest first. */
+struct shown_rows {
+    struct shown_row at[SHOWN_MAX];
+    int count;
+    int fresh;  /* if older rows omit routine events, the number of newest rows that don't; or 0 */
+    int recent; /* number of consecutive rows; the others are older proof */
+};
+
+/* Return true if the losses can share a row. Append requests and replies may differ in their
+ * indexes, because each write changes them. */
+static bool is_similar_loss(const struct space_time_row *older, const struct space_time_row *newer)
 {
     struct message_event a, b;
-    if (!decode_loss(row, &a)) return false;
-    for (int i = shown->count - 1; i >= 0 && decode_loss(shown->row[i], &b); i--) {
-        if (a.event != b.event || a.from != b.from || a.to != b.to || a.kind != b.kind ||
-            a.term != b.term || a.granted != b.granted || a.count != b.count ||
-            a.prev_index != b.prev_index)
-            continue;
-        shown->times[i]++;
+    if (!decode_loss(older, &a) || !decode_loss(newer, &b)) return false;
+    if (a.event != b.event || a.from != b.from || a.kind != b.kind || a.term != b.term ||
+        a.granted != b.granted)
+        return false;
+    if (a.to != b.to && a.event != TRACE_LOST_CUT) return false;
+    return is_routine_loss(older) ? (a.count > 0) == (b.count > 0) || a.kind == MESSAGE_APPEND_REPLY
+                                  : a.count == b.count && a.prev_index == b.prev_index;
+}
+
+/* A peer keeps sending messages over cut links. If `row` is like a newer loss, and only messages
+ * and routine events are shown between them, add it to the newer row and return true. */
+static bool fold_loss(struct shown_rows *shown, const struct space_time_row *row)
+{
+    for (int i = shown->count - 1; i >= 0; i--) {
+        struct space_time_row *newer = &shown->at[i].row;
+        if (!trace_is_message(newer->event.kind) && !space_time_is_routine(newer)) break;
+        if (!is_similar_loss(row, newer)) continue;
+        newer->peers |= row->peers;
+        shown->at[i].times += newer->event.self == row->event.self;
         return true;
     }
     return false;
+}
+
+/* Get the row at `age`. An arrow also stands for the sending of a prompt message, so add its
+ * receiver to `drawn`, which is indexed by age. Return false if arrows stand for the whole row. */
+static bool take_row(struct shown_row *next, const struct model *model, uint64_t age,
+                     peer_set drawn[AGES])
+{
+    const struct space_time_row *row = space_time_row_at(&model->space_time, age);
+    uint64_t sent_age = space_time_prompt_send(&model->space_time, age);
+    *next = (struct shown_row){ .row = *row, .times = 1 };
+    if (sent_age > 0) {
+        next->sent = &space_time_row_at(&model->space_time, sent_age)->event;
+        drawn[sent_age] |= space_time_receivers(row);
+    }
+    if (!proof_contains(&model->proof, &row->event, row->peers)) next->row.peers &= ~drawn[age];
+    return next->row.peers != 0;
 }
 
 /* Return the number of rows of proof that precede a row. */
@@ -287,7 +330,8 @@ static void add_proof(struct shown_rows *shown, const struct proof *proof, int c
             excess--;
         }
     while (count-- > 0 && shown->count < rows)
-        if (!is_omitted[count]) show_row(shown, &proof->row[count]);
+        if (!is_omitted[count])
+            shown->at[shown->count++] = (struct shown_row){ .row = proof->row[count], .times = 1 };
 }
 
 /* Choose the newest rows, but leave room for older proof and a line below it. */
@@ -295,29 +339,32 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
                         const struct view *view, int rows)
 {
     const struct space_time *diagram = &model->space_time;
-    const struct space_time_row *row;
+    struct shown_row next;
+    const struct space_time_row *row = &next.row;
+    peer_set drawn[AGES] = { 0 };
     bool is_limited = limits_routine(model, view) && diagram->rows > (uint64_t)rows;
     bool is_filtered = is_limited || hides_routine(view) || view->filter[0] != L'\0';
-    uint64_t ages = SPACE_TIME_ROWS + (is_filtered ? SPACE_TIME_KEPT : 0);
+    uint64_t ages = is_filtered ? AGES : SPACE_TIME_ROWS;
     uint32_t skip = view->pane == PANE_LANES ? view->scroll_offset : 0;
     int older = 0;
     shown->count = 0;
     shown->fresh = is_limited && skip == 0 ? rows / 4 : 0;
     rows -= shown->fresh > 0; /* for the line between the two parts */
-    for (uint64_t age = 0; age < ages; age++) {
-        if ((row = space_time_row_at(diagram, age)) == NULL) break;
-        if (is_hidden(row, model, view, is_limited && shown->count >= shown->fresh) ||
-            (skip > 0 && skip-- > 0))
-            continue;
+    for (uint64_t age = 0; age < ages && space_time_row_at(diagram, age) != NULL; age++) {
+        if (!take_row(&next, model, age, drawn) || is_hidden(row, model, view, false)) continue;
         if (!proof_contains(&model->proof, &row->event, row->peers) && fold_loss(shown, row))
             continue;
+        if (is_limited && shown->count >= shown->fresh && is_hidden(row, model, view, true))
+            continue;
+        if (skip > 0 && skip-- > 0) continue;
         if (shown->count >= rows) break;
         int before = view->filter[0] == L'\0' ? proof_before(&model->proof, row) : 0;
         /* away from the failure, the user also needs to see what has just happened */
-        bool is_needed = shown->count == 0 || (ink_of_event(shown->row[0]->event.kind) != INK_BAD &&
-                                               shown->count < rows / 3);
+        bool is_needed =
+            shown->count == 0 ||
+            (ink_of_event(shown->at[0].row.event.kind) != INK_BAD && shown->count < rows / 3);
         if (!is_needed && before > 0 && shown->count + before + 2 > rows) break;
-        show_row(shown, row);
+        shown->at[shown->count++] = next;
         older = before;
     }
     shown->recent = shown->count;
@@ -333,8 +380,8 @@ static void fit_rows(struct shown_rows *shown, const struct area *area, const st
         choose_rows(shown, model, view, rows);
         excess = (shown->count > shown->recent || shown->fresh > 0) - (area->rows - 1);
         for (int i = 0; i < shown->count; i++)
-            excess += is_shown_in_full(shown->row[i], view)
-                          ? row_text(shown->row[i], shown->times[i], model, view, text_room, text)
+            excess += is_shown_in_full(&shown->at[i].row, view)
+                          ? row_text(&shown->at[i], model, view, text_room, text)
                           : 1;
         if (excess <= 0 || shown->count <= 1) return;
     }
@@ -349,14 +396,14 @@ void paint_space_time(const struct area *area, const struct model *model, const 
     paint_lane_titles(area, model, view, &lanes);
     fit_rows(&shown, area, model, view, area->columns - text_column(&lanes));
     for (int i = shown.count - 1; i >= 0; i--) {
-        const struct space_time_row *row = shown.row[i];
+        const struct space_time_row *row = &shown.at[i].row;
         bool is_first = i + 1 == shown.count || i + 1 == shown.recent;
         if (trace_is_operation(row->event.kind) && lanes.count == model->cluster.peers)
             put_text(area, 0, TIME_WIDTH + (lanes.width >= 4) - (int)strlen("clients"), INK_QUIET,
                      "clients");
-        if (is_first || row->first_ns / NS_PER_MS != shown.row[i + 1]->first_ns / NS_PER_MS)
+        if (is_first || row->first_ns / NS_PER_MS != shown.at[i + 1].row.first_ns / NS_PER_MS)
             put_text(area, y, 1, INK_QUIET, "%s", text_time(row->first_ns, time));
-        y += paint_row(area, y, model, view, row, shown.times[i], &lanes);
+        y += paint_row(area, y, model, view, &shown.at[i], &lanes);
         if (i != shown.recent && (i != shown.fresh || i == 0)) continue;
         put_fill(area, y, 1, area->columns - 2, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
         put_text(area, y++, TIME_WIDTH, INK_QUIET,

@@ -178,6 +178,13 @@ static void put_split_vote(struct out *out, uint64_t term, uint32_t peers)
             peers / 2 + 1, peers);
 }
 
+static void put_repairs(struct out *out, const struct feed_line *line)
+{
+    out->length = 0;
+    out_add(out, "misses entries %u times; rejects appends until leader %u resends them",
+            line->repairs, line->event.other);
+}
+
 bool sentence_is_proof(const struct feed_line *line, const struct model *model)
 {
     const struct trace_event *event = &line->event;
@@ -200,6 +207,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     if (line->is_fault_step || event->kind == TRACE_LINKS_CHANGED)
         add_affected(&out, line->others & ~peer_bit(0));
     if (line->is_split_vote) put_split_vote(&out, event->term, model->cluster.peers);
+    if (line->repairs > 0) put_repairs(&out, line);
     uint32_t reports = peer_count(line->peers) * peer_count(line->others);
     name_others(&out, line->others);
     explain_election(&out, &model->feed, event);
@@ -217,6 +225,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     sentence->kind = event->kind;
     sentence->peers = line->peers;
     sentence->ink = line->is_fault_step ? INK_FAULT : ink_of_event(line->event.kind);
+    if (line->repairs > 0) sentence->ink = INK_QUIET;
     if (trace_ignored_rule(event) == NULL) return;
     sentence->peers = 0; /* a broken rule is not an action of the user */
     sentence->ink = INK_BAD;

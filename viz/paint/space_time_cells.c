@@ -35,12 +35,21 @@ static void draw_arrow(int from, int to, bool received, int width, enum ink ink,
     int step = from < to ? 1 : -1;
     int end = received || width < 2 ? to : to - step;
     for (int x = from + step; x != end; x += step)
-        cells[x] =
-            (struct lane_cell){ cells[x].glyph == GLYPH_COUNT ? GLYPH_LANE_ARROW : GLYPH_LANE_CROSS,
-                                ink };
+        if (cells[x].glyph == GLYPH_COUNT) cells[x] = (struct lane_cell){ GLYPH_LANE_ARROW, ink };
+        else if (cells[x].glyph != GLYPH_LANE_ARROW && cells[x].glyph != GLYPH_LINK_CUT)
+            cells[x] = (struct lane_cell){ GLYPH_LANE_CROSS, ink };
     cells[from] = (struct lane_cell){ GLYPH_LANE_FROM, ink };
     enum glyph head = step > 0 ? GLYPH_LANE_RIGHT : GLYPH_LANE_LEFT;
     cells[end] = (struct lane_cell){ received ? head : GLYPH_LINK_CUT, ink };
+}
+
+static void draw_arrows(const struct message_event *message, peer_set receivers, int width,
+                        enum ink ink, struct lane_cell *cells)
+{
+    for (uint32_t to = 1; to <= PEER_MAX; to++)
+        if (peer_in(receivers, to) && to != message->from)
+            draw_arrow(lane_column(message->from, width), lane_column(to, width),
+                       message->event == TRACE_RECEIVED, width, ink, cells);
 }
 
 static enum glyph mark_of(uint32_t kind)
@@ -59,23 +68,23 @@ static enum glyph mark_of(uint32_t kind)
     }
 }
 
-void space_time_cells(const struct space_time_row *row, uint32_t peers, int width,
+void space_time_cells(const struct space_time_row *row, uint32_t peers, int width, enum ink ink,
                       struct lane_cell *cells)
 {
     struct message_event message;
-    enum ink ink = space_time_ink(row);
     CHECK(width >= 1 && (int)peers * width <= LANE_CELLS_MAX);
     for (int x = 0; x < (int)peers * width; x++)
         cells[x] = (struct lane_cell){ GLYPH_COUNT, INK_PLAIN };
-    for (uint32_t id = 1; id <= peers; id++)
+    for (uint32_t id = 1; id <= peers; id++) {
         cells[lane_column(id, width)] = lane_cell((enum lane)row->lanes[id]);
+        if (peer_in(row->stale, id)) cells[lane_column(id, width)].ink = INK_STALE_LEADER;
+    }
     if (message_event_decode(&row->event, &message)) {
-        bool inside = message.from <= peers && message.to <= peers && message.from != message.to;
-        if (message.event == TRACE_SENT && message.from <= peers)
+        peer_set receivers = space_time_receivers(row) & peers_up_to(peers);
+        if (message.from > peers) return;
+        if (message.event == TRACE_SENT)
             cells[lane_column(message.from, width)] = (struct lane_cell){ GLYPH_LANE_FROM, ink };
-        else if (inside)
-            draw_arrow(lane_column(message.from, width), lane_column(message.to, width),
-                       message.event == TRACE_RECEIVED, width, ink, cells);
+        else draw_arrows(&message, receivers, width, ink, cells);
         return;
     }
     if (trace_is_operation(row->event.kind) && width >= 2) { /* the clients are in column 0 */

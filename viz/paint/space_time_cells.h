@@ -15,8 +15,9 @@ struct lane_cell {
     enum ink ink;
 };
 
-/* Fill the cells of a row, `width` for each peer (1 .. LANE_CELLS_MAX / peers). */
-void space_time_cells(const struct space_time_row *row, uint32_t peers, int width,
+/* Fill the cells of a row, `width` for each peer (1 .. LANE_CELLS_MAX / peers). Draw the
+ * event in `ink`. */
+void space_time_cells(const struct space_time_row *row, uint32_t peers, int width, enum ink ink,
                       struct lane_cell *cells);
 /* Return the column of a peer's lane. */
 int lane_column(uint32_t peer, int width);

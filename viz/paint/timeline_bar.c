@@ -1,5 +1,5 @@
-/* viz/paint/timeline_bar.c - draws the timeline: a line in the colors of the terms, with marks for
- * elections, faults and writes. A second row explains the marks. */
+/* viz/paint/timeline_bar.c - draws the timeline: a labeled segment for each leader's term, with
+ * marks for faults and writes. A second row explains the marks. */
 #include "viz/paint/paint.h"
 
 #include <inttypes.h>
@@ -44,7 +44,7 @@ static struct timeline_cell combine(const struct timeline *timeline, uint64_t fi
     for (uint64_t i = first + 1; i < end; i++) {
         const struct timeline_cell *cell = &timeline->cells[i % TIMELINE_CELLS];
         combined.term = cell->term;
-        combined.has_leader = combined.has_leader && cell->has_leader;
+        combined.has_leader = cell->has_leader;
         combined.mark = MAX_OF(combined.mark, cell->mark);
     }
     return combined;
@@ -78,31 +78,40 @@ static void omit_steady_writes(struct columns *columns, const struct timeline *t
         if (columns->cell[x].mark == TIMELINE_WRITE) columns->cell[x].mark = TIMELINE_NO_MARK;
 }
 
-/* An isolated peer starts many elections. While a peer leads, mark only the first. */
-static void omit_repeated_elections(struct columns *columns)
+/* Separate consecutive terms, even if the election took less than a column. */
+static void separate_terms(struct columns *columns)
 {
-    const struct timeline_cell *last = NULL; /* the previous cell with a mark */
+    for (struct timeline_cell *cell = columns->cell; cell + 1 < columns->cell + columns->count;
+         cell++)
+        if (cell[1].has_leader && cell[1].term != cell->term) cell->has_leader = false;
+}
+
+/* The gap before a term already shows its election. Mark only the first election that starts while
+ * a peer leads, because an isolated peer starts many. */
+static void omit_elections(struct columns *columns)
+{
+    bool is_marked = false; /* in this term */
     for (int x = 0; x < columns->count; x++) {
         struct timeline_cell *cell = &columns->cell[x];
-        if (cell->mark == TIMELINE_ELECTION && last != NULL && last->mark == TIMELINE_ELECTION &&
-            last->term == cell->term && last->has_leader && cell->has_leader)
-            cell->mark = TIMELINE_NO_MARK;
-        if (cell->mark > TIMELINE_WRITE) last = cell;
+        bool is_in_term = x > 0 && cell[-1].has_leader && cell->has_leader;
+        is_marked = is_marked && is_in_term;
+        if (cell->mark != TIMELINE_ELECTION) continue;
+        if (!is_in_term || is_marked) cell->mark = TIMELINE_NO_MARK;
+        is_marked = is_in_term;
     }
 }
 
-/* If the marks would break the line into bits, omit the least important kinds: first writes, then
- * elections, which the colors of the terms also show. */
+/* Of marks that are close together, keep only the most important one. */
 static void thin_out(struct columns *columns)
 {
-    enum { COLUMNS_PER_MARK = 6 };
-    for (unsigned kind = TIMELINE_WRITE; kind <= TIMELINE_ELECTION; kind++) {
-        int count = 0;
-        for (int x = 0; x < columns->count; x++) count += columns->cell[x].mark != TIMELINE_NO_MARK;
-        if (count * COLUMNS_PER_MARK <= columns->area.columns) return;
-        for (int x = 0; x < columns->count; x++)
-            if (columns->cell[x].mark == kind) columns->cell[x].mark = TIMELINE_NO_MARK;
-    }
+    enum { DISTANCE_MIN = 4 };
+    for (unsigned kind = TIMELINE_UNSAFE; kind > TIMELINE_NO_MARK; kind--)
+        for (int x = 0; x < columns->count; x++) {
+            if (columns->cell[x].mark != kind) continue;
+            for (int near = MAX_OF(x + 1 - DISTANCE_MIN, 0);
+                 near < MIN_OF(x + DISTANCE_MIN, columns->count); near++)
+                if (near != x) columns->cell[near].mark = TIMELINE_NO_MARK;
+        }
 }
 
 /* ---- rows ---- */
@@ -122,43 +131,53 @@ static int period_end(const struct columns *columns, int x)
     return x;
 }
 
-/* Write a label at the first place between `begin` and `end` that has no mark. Keep a piece of the
- * line before it. Return false if there is no such place. */
-static bool put_label(const struct columns *columns, int begin, int end, const char *label)
+/* Write a label at the first place between `begin` and `end` that has no mark above `covered`, and
+ * remove the marks under it. Return false if there is no such place. */
+static bool put_label(struct columns *columns, int begin, int end, const char *label,
+                      enum timeline_mark covered)
 {
     int length = (int)strlen(label), free_columns = 0;
     for (int x = begin; x < end; x++) {
-        bool is_free = columns->cell[x].mark == TIMELINE_NO_MARK && x != columns->current;
+        bool is_free = columns->cell[x].mark <= covered && x != columns->current;
         free_columns = is_free ? free_columns + 1 : 0;
-        if (free_columns <= length) continue;
+        if (free_columns < length) continue;
         put_text(&columns->area, 0, x + 1 - length, ink_of_cell(&columns->cell[x]), "%s", label);
+        for (int i = 0; i < length; i++) columns->cell[x - i].mark = TIMELINE_NO_MARK;
         return true;
     }
     return false;
 }
 
-static void label_period(const struct columns *columns, int begin, int end)
+/* Label a period with the longest text that fits. If there is no room between the marks, the
+ * label of a term replaces minor ones. */
+static void label_period(struct columns *columns, int begin, int end)
 {
-    char text[32];
-    snprintf(text, sizeof(text), " term %" PRIu64 " ", columns->cell[begin].term);
-    if (!columns->cell[begin].has_leader) put_label(columns, begin, end, " no leader ");
-    else if (!put_label(columns, begin, end, text))
-        put_label(columns, begin, end, text + strlen(" term"));
+    char full[32], brief[32], bare[32];
+    uint64_t term = columns->cell[begin].term;
+    if (!columns->cell[begin].has_leader) {
+        put_label(columns, begin + 1, end - 1, " no leader ", TIMELINE_NO_MARK);
+        return;
+    }
+    snprintf(full, sizeof(full), " term %" PRIu64 " ", term);
+    snprintf(brief, sizeof(brief), " t%" PRIu64 " ", term);
+    snprintf(bare, sizeof(bare), "t%" PRIu64, term);
+    if (!put_label(columns, begin + 1, end - 1, full, TIMELINE_NO_MARK) &&
+        !put_label(columns, begin + 1, end, brief, TIMELINE_NO_MARK) &&
+        !put_label(columns, begin, end, brief, TIMELINE_RESTART))
+        put_label(columns, begin, end, bare, TIMELINE_RESTART);
 }
 
-static void paint_line(const struct columns *columns)
+static void paint_line(struct columns *columns)
 {
     const struct area *area = &columns->area;
-    for (int x = 0; x < columns->count; x++) {
-        const struct timeline_cell *cell = &columns->cell[x];
-        if (cell->mark != TIMELINE_NO_MARK)
-            put_glyph(area, 0, x, marks[cell->mark].ink, marks[cell->mark].glyph);
-        else
-            put_glyph(area, 0, x, ink_of_cell(cell),
-                      cell->has_leader ? GLYPH_TIMELINE_LED : GLYPH_TIMELINE_LEADERLESS);
-    }
+    for (int x = 0; x < columns->count; x++)
+        put_glyph(area, 0, x, ink_of_cell(&columns->cell[x]),
+                  columns->cell[x].has_leader ? GLYPH_TIMELINE_LED : GLYPH_TIMELINE_LEADERLESS);
     for (int x = 0; x < columns->count; x = period_end(columns, x))
         label_period(columns, x, period_end(columns, x));
+    for (int x = 0; x < columns->count; x++)
+        if (columns->cell[x].mark != TIMELINE_NO_MARK)
+            put_timeline_mark(area, 0, x, columns->cell[x].mark);
     if (columns->current >= 0)
         put_glyph(area, 0, columns->current, INK_CURSOR, GLYPH_TIMELINE_HERE);
 }
@@ -204,11 +223,12 @@ void paint_timeline(const struct area *area, const struct model *model, const st
         bool is_new = x == 0 || cell->begin_ns != cell[-1].begin_ns;
         if (view->past && is_new && cell->begin_ns <= model->cluster.time_ns) columns.current = x;
     }
-    omit_repeated_elections(&columns);
+    separate_terms(&columns);
+    omit_elections(&columns);
     thin_out(&columns);
     paint_line(&columns);
     paint_legend(area, &columns);
-    uint64_t end_ns = MAX_OF(columns.cell[columns.count - 1].begin_ns, model->cluster.time_ns);
+    uint64_t end_ns = MAX_OF(model->timeline.end_ns, model->cluster.time_ns);
     put_time(area, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
     put_time(area, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);
 }

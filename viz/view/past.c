@@ -100,6 +100,7 @@ void past_timeline(const struct recording *recording, uint64_t shortest_ns,
     if (first == end) return;
     recording_event(recording, first, &oldest);
     recording_event(recording, end - 1, &newest);
+    timeline->end_ns = newest.time_ns;
     uint64_t total_ns = newest.time_ns - MIN_OF(oldest.time_ns, newest.time_ns);
     uint64_t cell_ns = MAX_OF(total_ns / CELLS, shortest_ns);
     for (uint64_t position = first; position < end && recording_event(recording, position, &event);
@@ -117,7 +118,7 @@ void past_timeline(const struct recording *recording, uint64_t shortest_ns,
         track_leader(&leadership, &event);
         struct timeline_cell *cell = &timeline->cells[timeline->count - 1];
         cell->term = leadership.term;
-        cell->has_leader = cell->has_leader && leadership.leader != 0;
+        cell->has_leader = leadership.leader != 0;
         timeline_event(timeline, event.kind);
     }
 }

@@ -1,0 +1,156 @@
+/* tests/viz_lanes_test.c - which rows the lanes pane shows for messages, and their colors. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/scenes.h"
+#include "viz/paint/space_time_cells.h"
+
+/* An event of an append request from leader 2. The request that is sent after n ms has entry n. */
+struct step {
+    uint32_t event, to, sent_ms, ms;
+};
+#define SENT(to, ms)                                                                               \
+    {                                                                                              \
+        TRACE_SENT, to, ms, ms                                                                     \
+    }
+#define CUT(to, ms)                                                                                \
+    {                                                                                              \
+        TRACE_LOST_CUT, to, ms, ms                                                                 \
+    }
+#define ARRIVED(to, sent_ms, ms)                                                                   \
+    {                                                                                              \
+        TRACE_RECEIVED, to, sent_ms, ms                                                            \
+    }
+
+static const struct message_row {
+    const char *name;
+    struct step steps[10];
+    const char *lines[4]; /* the beginning of each row, after the time */
+} message_rows[] = {
+    { "a prompt message has one row",
+      { SENT(1, 1), ARRIVED(1, 1, 11) },
+      { "<---o   |   |   |  2 > 1 append 1, term 4 (prev" } },
+    { "the sending of a broadcast lists the messages in flight",
+      { SENT(1, 1), SENT(3, 1), ARRIVED(1, 1, 11) },
+      { "|   o   |   |   |  2 > 3 append 1", "<---o   |   |   |  2 > 1 append 1" } },
+    { "a delayed message has two rows",
+      { SENT(1, 1), ARRIVED(1, 1, 51) },
+      { "|   o   |", "<---o   |   |   |  2 > 1 append 1, term 4, 50.00 ms" } },
+    { "an overtaken message has two rows",
+      { SENT(1, 1), SENT(1, 2), ARRIVED(1, 2, 3), ARRIVED(1, 1, 4) },
+      { "|   o   |   |   |  2 > 1 append 1", "<---o   |   |   |  2 > 1 append 2",
+        "<---o   |   |   |  2 > 1 append 1" } },
+    { "broadcasts on cut links share a row",
+      { SENT(1, 1), SENT(3, 1), SENT(5, 1), CUT(1, 1), CUT(3, 1), CUT(5, 1), SENT(1, 2),
+        CUT(1, 2) },
+      { "|X--o--X+---+--X|  2 > 1,3,5 append 2, term 4: the link is cut x2" } },
+};
+
+static struct model *empty_lanes(void)
+{
+    struct model *model = scene_steady();
+    state_derive(&model->cluster);
+    model->space_time.rows = 0;
+    return model;
+}
+
+static void add_step(struct model *model, struct step step)
+{
+    struct trace_event event;
+    struct message_event message = { .time_ns = step.ms * NS_PER_MS,
+                                     .event = step.event,
+                                     .from = 2,
+                                     .to = (uint8_t)step.to,
+                                     .kind = MESSAGE_APPEND_REQUEST,
+                                     .count = 1,
+                                     .sequence = step.sent_ms,
+                                     .term = 4,
+                                     .prev_index = step.sent_ms - 1,
+                                     .detail =
+                                         step.event == TRACE_SENT ? 0 : step.sent_ms * NS_PER_MS };
+    message_event_encode(&message, &event);
+    model_event(model, &event, &model->cluster, 0);
+}
+
+static void assert_rows(const struct model *model, const char *const *lines)
+{
+    enum { FIRST_LANE = 13 };
+    struct view *view = new_view(model, true);
+    type_keys(view, model, "\xf7");
+    char *frame = frame_text(model, view, 80, 24);
+    const char *line = strchr(strstr(frame, " arrived "), '\n') + 1;
+    for (; *lines != NULL; lines++, line = strchr(line, '\n') + 1)
+        if (strncmp(line + FIRST_LANE, *lines, strlen(*lines)) != 0)
+            fail_msg("no '%s' in\n%s", *lines, frame);
+    if (*line != '\n') fail_msg("too many rows in\n%s", frame);
+    free(frame);
+    free(view);
+}
+
+static void messages_have_their_rows(void **state)
+{
+    const struct message_row *row = *state;
+    struct model *model = empty_lanes();
+    for (const struct step *step = row->steps; step->to != 0; step++) add_step(model, *step);
+    assert_rows(model, row->lines);
+    free(model);
+}
+
+static void message_that_outlives_its_sender_has_two_rows(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    add_step(model, (struct step)SENT(1, 1));
+    model->cluster.peer[2].process.alive = false;
+    add_step(model, (struct step)ARRIVED(1, 1, 2));
+    assert_rows(model, (const char *[]){ "|   o   |", "<---o   |", NULL });
+    free(model);
+}
+
+static void routine_loss_has_the_colors_of_an_arrival(void **state)
+{
+    UNUSED(state);
+    static const struct step steps[] = { CUT(5, 1), ARRIVED(5, 1, 1) };
+    char *colors[COUNT(steps)];
+    for (size_t i = 0; i < COUNT(steps); i++) {
+        struct model *model = empty_lanes();
+        struct view *view = new_view(model, true);
+        view->theme = theme_choose(VIZ_256, true);
+        add_step(model, steps[i]);
+        type_keys(view, model, "\xf7");
+        colors[i] = frame_colors(model, view, 80, 24);
+        free(view);
+        free(model);
+    }
+    assert_memory_equal(colors[0] + 11 * 81, colors[1] + 11 * 81, 40); /* the first row */
+    free(colors[0]);
+    free(colors[1]);
+}
+
+static void stale_leader_has_its_own_color(void **state)
+{
+    UNUSED(state);
+    struct lane_cell cells[5];
+    struct model *model = empty_lanes();
+    add_step(model, (struct step)ARRIVED(1, 1, 1));
+    model->cluster.peer[5].page.role = LEADER;
+    model->cluster.peer[5].page.term = 3;
+    add_step(model, (struct step)ARRIVED(1, 2, 2));
+    space_time_cells(space_time_row_at(&model->space_time, 0), 5, 1, INK_PLAIN, cells);
+    assert_int_equal(cells[4].ink, INK_STALE_LEADER);
+    free(model);
+}
+
+int main(void)
+{
+    GROUP_ROWS(message_rows, name, messages_have_their_rows);
+    GROUP_TEST(message_that_outlives_its_sender_has_two_rows);
+    GROUP_TEST(routine_loss_has_the_colors_of_an_arrival);
+    GROUP_TEST(stale_leader_has_its_own_color);
+    frames_open();
+    int failed = group_run("lanes");
+    frames_close();
+    return failed;
+}
