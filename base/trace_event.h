@@ -237,6 +237,7 @@ struct trace_event {
         uint64_t entry_term;        /* for LOADED, APPENDED and TRUNCATED events */
         uint64_t index_term;        /* for COMMITTED events */
         uint64_t leader_last_index; /* for BECAME_LEADER events */
+        uint64_t vote_term;         /* for VOTE_COUNTED events; 0 if unknown */
         uint64_t waited_ns;         /* for BECAME_CANDIDATE events */
         uint64_t voter_last_term;   /* for VOTE_REJECTED_LOG events */
         uint64_t own_term;          /* for APPEND_REJECTED_PREV events */

@@ -63,6 +63,8 @@ static bool out_text_placeholder(struct out *out, const struct trace_event *even
     } else if (strcmp(name, "vote") == 0) {
         if (event->other == event->self) out_add(out, "its own vote");
         else out_add(out, "vote from %u", event->other);
+        if (event->vote_term != 0 && event->vote_term != event->term)
+            out_add(out, " for term %llu in term %llu", U(event->vote_term), U(event->term));
         /* users' nodes do not report how many votes they have */
     } else if (strcmp(name, "votes") == 0) {
         if (event->a > 0) out_add(out, ": %llu of %llu votes suffice", U(event->a), U(event->b));

@@ -4,6 +4,7 @@
 #include "ctl/sim_run.h"
 #include "ctl/subcommands.h"
 
+#include <ctype.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,16 +15,16 @@
 
 /* ---- the table ---- */
 
-/* Explain the abbreviations, such as ES, of the safety rules that these bugs violate. */
-static void print_legend(const struct bug *first, size_t count)
+/* Explain the abbreviations, such as ES, of the safety rules that the bugs violate. */
+static void print_legend(void)
 {
 #define LEGEND_ROW(name, title, text) { #name, text },
     static const char *const rows[][2] = { SAFETY_RULE_LIST(LEGEND_ROW) FAILURE_LIST(LEGEND_ROW) };
 #undef LEGEND_ROW
     for (size_t row = 0; row < COUNT(rows); row++) {
         size_t i = 0;
-        while (i < count && strstr(first[i].breaks, rows[row][0]) == NULL) i++;
-        if (i < count) printf("  %-5s %s\n", rows[row][0], rows[row][1]);
+        while (i < bug_count && strstr(bugs[i].breaks, rows[row][0]) == NULL) i++;
+        if (i < bug_count) printf("  %-5s %s\n", rows[row][0], rows[row][1]);
     }
 }
 
@@ -38,13 +39,13 @@ static void print_table(void)
         for (size_t i = 0; i < bug_count; i++) {
             const struct bug *bug = &bugs[i];
             if (bug->group != (enum bug_group)group) continue;
-            printf("  %4s  %-24s %-60s  %s\n", bug_number(bug, number), bug->name, bug->title,
+            printf("  %4s  %-26s %-58s  %s\n", bug_number(bug, number), bug->name, bug->title,
                    bug->breaks);
         }
     }
     printf("\nThe last column names the safety rules that a bug breaks, or the failures that it "
            "causes:\n");
-    print_legend(bugs, bug_count);
+    print_legend();
     printf("\nTo see a bug fail: ringside bugs NAME --play\n");
 }
 
@@ -73,30 +74,50 @@ static void print_code(const char *title, const char *code)
     free(text);
 }
 
+/* Print each rule or failure in a list such as "ES V1", with its name and its meaning. */
+static void print_broken_rules(const char *codes)
+{
+    char code[16];
+    for (int length; sscanf(codes, "%15s%n", code, &length) == 1; codes += length) {
+        const struct failure_kind *kind = failure_find(code);
+        const char *name = failure_rule_name(kind);
+        /* some rules have no name of their own */
+        if (!kind->is_rule || strcmp(name, failure_rule_name(failure_find(FAILURE_LV))) == 0)
+            printf("  %c%s", toupper((unsigned char)kind->title[0]), kind->title + 1);
+        else printf("  %s", name);
+        printf(" (%s)\n    %s\n", kind->name, kind->text);
+    }
+}
+
 static void print_bug(const struct bug *bug)
 {
-    char number[16];
     struct span story, source;
     bool is_found = bug_story(bug, &story, &source);
     CHECK(is_found);
-    printf("%s: %s\n", bug->name, bug->title);
-    if (bug->number != 0)
-        printf("number %s in the catalog of published bugs, ", bug_number(bug, number));
-    printf("%s; breaks %s\n", bug_group_name(bug->group), bug->breaks);
-    print_legend(bug, 1);
-    if (bug->plan != NULL) printf("\nTo see the bug: ringside bugs %s --play\n", bug->name);
-    else printf("\nTo see the bug: " SEARCH_COMMAND "\n", bug->name);
-    printf("To watch a cluster with the bug: ringside up --bug %s\n", bug->name);
+    printf("%s: %s\n\nWhat breaks:\n", bug->name, bug->title);
+    print_broken_rules(bug->breaks);
+    if (bug->plan != NULL) printf("\nSee it fail:    ringside bugs %s --play\n", bug->name);
+    else printf("\nSee it fail:    " SEARCH_COMMAND "\n", bug->name);
+    printf("                (in the recording, v explains the failure step by step)\n"
+           "Run it live:    ringside up --bug %s\n"
+           "Read the code:  ringside bugs %s --code\n",
+           bug->name, bug->name);
     printf("\n%.*s\n\n%.*s\n", (int)story.bytes, story.text, (int)source.bytes, source.text);
-    print_code("right", bug->right);
-    print_code("wrong", bug->wrong);
 }
 
-static err_t check_plan(const struct bug *bug, const char *option, bool is_json)
+static int print_both_versions(const struct bug *bug)
+{
+    printf("%s: %s\n", bug->name, bug->title);
+    print_code("right", bug->right);
+    print_code("wrong", bug->wrong);
+    return EXIT_OK;
+}
+
+static err_t check_option(const struct bug *bug, const char *option, bool is_json)
 {
     if (bug == NULL || is_json)
         return err_set(ERR_INPUT, "%s requires a bug name and cannot be used with --json", option);
-    if (bug->plan == NULL)
+    if (bug->plan == NULL && strcmp(option, "--code") != 0)
         return err_set(ERR_INPUT, "this bug has no plan; try: " SEARCH_COMMAND, bug->name);
     return ERR_OK;
 }
@@ -162,27 +183,29 @@ int bugs_main(int argc, char **argv)
 {
     static const struct syntax syntax = {
         "[NAME]",
-        "List published bugs in Raft implementations, or explain one and show the correct and the "
-        "wrong code. NAME can also be a number from the list. To run all peers with a bug, use the "
+        "List published bugs in Raft implementations, or explain one. "
+        "NAME can also be a number from the list. To run all peers with a bug, use the "
         "--bug option of up, run, sim or explore.",
         0, 1
     };
-    bool is_json = false, prints_plan = false, plays = false;
+    bool is_json = false, prints_plan = false, plays = false, prints_code = false;
     const struct option_row rows[] = {
         { "json", 0, NULL, "print one JSON object per line", .flag = &is_json },
         { "play", 0, NULL, "simulate the bug's plan, and open the failure in the dashboard",
           .flag = &plays },
         { "plan", 0, NULL, "print the plan that reproduces the bug", .flag = &prints_plan },
+        { "code", 0, NULL, "print the correct and the wrong code", .flag = &prints_code },
         { 0 },
     };
     int first = options_parse(&syntax, rows, argc, argv);
     if (first < 0) return EXIT_INPUT;
     const struct bug *bug = first < argc ? bug_find(argv[first]) : NULL;
     if (first < argc && bug == NULL) return subcommand_fail("bugs");
-    if (plays || prints_plan) {
-        if (check_plan(bug, plays ? "--play" : "--plan", is_json) != ERR_OK)
-            return subcommand_fail("bugs");
-        return plays ? play_plan(bug) : print_plan(bug);
+    if (plays || prints_plan || prints_code) {
+        const char *option = plays ? "--play" : prints_plan ? "--plan" : "--code";
+        if (check_option(bug, option, is_json) != ERR_OK) return subcommand_fail("bugs");
+        CHECK(bug != NULL);
+        return plays ? play_plan(bug) : prints_plan ? print_plan(bug) : print_both_versions(bug);
     }
     for (size_t i = 0; is_json && i < bug_count; i++)
         if (bug == NULL || bug == &bugs[i]) print_json(&bugs[i]);

@@ -64,10 +64,10 @@ void help_commands(FILE *file)
 
 int help_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "[verbs|plans|COMMAND]",
-        "List the commands, the verbs, or the statements and expectations of plans.", 0, 1
-    };
+    static const struct syntax syntax = { "[verbs|plans|COMMAND|VERB]",
+                                          "List the commands, the verbs, or the statements and "
+                                          "expectations of plans, or describe a command or a verb.",
+                                          0, 1 };
     static char option[] = "--help";
     int first = options_parse(&syntax, NULL, argc, argv);
     if (first < 0) return EXIT_INPUT;
@@ -79,7 +79,13 @@ int help_main(int argc, char **argv)
         char *command[] = { topic, option, NULL };
         for (size_t i = 0; i < subcommand_count; i++)
             if (strcmp(topic, subcommands[i].name) == 0) return subcommands[i].run(2, command);
-        err_set(ERR_INPUT, "unknown topic '%.64s' (expected verbs, plans or a command)", topic);
+        for (size_t i = 0; i < VERB_COUNT; i++) {
+            if (strcmp(topic, verb_rows[i].word) != 0) continue;
+            printf("%s %s\n%s\n", topic, verb_rows[i].arguments, verb_rows[i].help);
+            return EXIT_OK;
+        }
+        err_set(ERR_INPUT, "unknown topic '%.64s' (expected verbs, plans, a command or a verb)",
+                topic);
         return subcommand_fail("help");
     }
     return EXIT_OK;

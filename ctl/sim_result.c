@@ -47,7 +47,7 @@ int sim_result_exit_code(const struct sim_result *result)
 
 /* ---- printing ---- */
 
-void sim_result_print(const struct sim_result *result, bool is_brief, struct tap *tap)
+static void print_totals(const struct sim_result *result, bool is_brief, struct tap *tap)
 {
     char text[1200];
     is_brief = is_brief && tap_is_terminal(tap); /* programs rely on the complete output */
@@ -197,4 +197,60 @@ err_t sim_result_add_shard(struct sim_result *sum, const struct sim_result *shar
     for (size_t i = 0; i < shard->failure_count; i++)
         sim_result_add_failure(sum, &shard->failures[i]);
     return ERR_OK;
+}
+
+void sim_result_print(const struct sim_result *result, const char *title, bool is_brief,
+                      struct tap *tap)
+{
+    bool passed = result->failure_count == 0;
+    char count[40] = "";
+    if (passed && result->seeds < sim_result_total(result))
+        snprintf(count, sizeof(count), "%llu of the ", U(result->seeds));
+    tap_point(tap, passed, "%s, %sseeds %llu..%llu", title, count, U(result->from), U(result->to));
+    print_totals(result, is_brief, tap);
+}
+
+/* ---- merging ---- */
+
+static err_t add_file(struct sim_result *sum, bool **seen, const char *path)
+{
+    struct sim_result shard;
+    err_t err = sim_result_read(&shard, path);
+    if (err != ERR_OK) return err;
+    if (*seen == NULL) {
+        *sum = (struct sim_result){ .from = shard.from, .to = shard.to, .shards = shard.shards };
+        sum->shard = 1;
+        memcpy(sum->bug, shard.bug, sizeof(sum->bug));
+        memcpy(sum->plan, shard.plan, sizeof(sum->plan));
+        *seen = calloc(shard.shards + 1u, sizeof(**seen));
+        CHECK(*seen != NULL);
+    }
+    err = sim_result_add_shard(sum, &shard, *seen);
+    if (err != ERR_OK) err_prefix(err, "%s", path);
+    sim_result_free(&shard);
+    return err;
+}
+
+bool sim_merge_results(char **paths, size_t count, const char *json_path, struct tap *tap,
+                       int *code)
+{
+    struct sim_result sum = { 0 };
+    bool *seen = NULL;
+    err_t err = ERR_OK;
+    for (size_t i = 0; err == ERR_OK && i < count; i++) err = add_file(&sum, &seen, paths[i]);
+    for (uint32_t shard = 1; err == ERR_OK && shard <= sum.shards; shard++)
+        if (!seen[shard]) err = err_set(ERR_INPUT, "shard %u of %u is missing", shard, sum.shards);
+    if (err == ERR_OK && sum.seeds == 0) err = err_set(ERR_INPUT, "no seed was run");
+    *code = err == ERR_OK ? sim_result_exit_code(&sum) : EXIT_INPUT;
+    if (err == ERR_OK) {
+        char title[32];
+        snprintf(title, sizeof(title), "%u shards", sum.shards);
+        sum.shards = 1;
+        sim_result_print(&sum, title, false, tap);
+        if (json_path != NULL) err = sim_result_write(&sum, json_path);
+        if (err != ERR_OK) *code = MAX_OF(*code, EXIT_INPUT);
+    }
+    free(seen);
+    sim_result_free(&sum);
+    return err == ERR_OK;
 }

@@ -30,9 +30,6 @@ void sim_result_add_failure(struct sim_result *result, const struct sim_failure 
 uint64_t sim_result_total(const struct sim_result *result);
 /* Return the exit code of the worst failure. */
 int sim_result_exit_code(const struct sim_result *result);
-/* Print the counts and the failures as YAML after a test point. If `is_brief`, a terminal gets
- * only the first failure, without the details that the caller prints afterwards. */
-void sim_result_print(const struct sim_result *result, bool is_brief, struct tap *tap);
 
 /* Write the result as a JSON object. Return ERR_SYSTEM if the file cannot be written. */
 err_t sim_result_write(const struct sim_result *result, const char *path);
@@ -42,5 +39,14 @@ err_t sim_result_read(struct sim_result *result, const char *path);
 /* Add another shard of the same range. Return ERR_INPUT if the shard belongs to a different range,
  * or was already added. */
 err_t sim_result_add_shard(struct sim_result *sum, const struct sim_result *shard, bool *seen);
+/* Print the test point for a range. If --for stopped the range early, say how many seeds ran, so as
+ * not to claim that all of them passed. */
+void sim_result_print(const struct sim_result *result, const char *title, bool is_brief,
+                      struct tap *tap);
+/* Combine the results of all shards in a range, print the test point, and set *code to an exit
+ * code. Return false if an input is invalid, if the shards do not belong together, or if one is
+ * missing. */
+bool sim_merge_results(char **paths, size_t count, const char *json_path, struct tap *tap,
+                       int *code);
 
 #endif

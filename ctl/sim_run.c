@@ -127,6 +127,15 @@ static void add_origin(struct recording *recording, const struct plan *original)
         recording_add_reproducer(recording, line, (size_t)length);
 }
 
+/* Let a recording that ends at a broken rule name the one that continues to the harm. */
+static void add_harm_file(struct recording *recording, const char *path)
+{
+    char line[ARTIFACT_PATH_MAX + 32];
+    if (path == NULL || path[0] == '\0' || recording_reproducer(recording)[0] == '\0') return;
+    int length = snprintf(line, sizeof(line), "# " HARM_RECORDED_IN "%s\n", basename(path));
+    recording_add_reproducer(recording, line, (size_t)length);
+}
+
 /* Replay a failed run in fresh processes to produce its trace and recording. `path` is the
  * plan's file, or NULL. If `ignored` is not NULL, continue past that violation to the harm. With
  * --seeds, also write the files that the user has asked for; a single plan writes them itself. */
@@ -148,6 +157,7 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
     if (err != ERR_OK) return err;
     recorder_add_plan(&output.recorder, plan, path, options->shared.node);
     if (options->shrunk_from != NULL) add_origin(output.recorder.recording, options->shrunk_from);
+    add_harm_file(output.recorder.recording, options->harm_path);
     if (ignored == NULL)
         output.trace = artifact_open_beside(record_path, "trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
@@ -257,20 +267,64 @@ static void print_no_harm(const struct bug *bug, struct tap *tap)
     plan_free(&plan);
 }
 
-/* Print and record the harm. This never changes the verdict. */
-static void print_harm(const struct sim_options *options, const struct plan *plan, const char *path,
-                       const struct sim_outcome *failed, struct tap *tap)
+/* What happens if a run continues past its violation. This never changes the verdict. */
+struct harm {
+    bool is_searched;
+    struct sim_outcome outcome;
+    struct artifacts files;       /* `recording` is "" if there is no harm */
+    char plan[ARTIFACT_PATH_MAX]; /* the file of another plan that shows the harm, or "" */
+};
+
+static void record_harm(const struct sim_options *options, const struct plan *plan,
+                        const char *path, const struct sim_outcome *failed, struct harm *harm)
 {
-    if (failed->end != PLAN_UNSAFE || options->range.bug == NULL) return;
-    struct artifacts artifacts = { 0 };
-    struct sim_outcome harm;
+    harm->is_searched = failed->end == PLAN_UNSAFE && options->range.bug != NULL;
+    if (harm->is_searched && find_harm(options->range.bug, plan, failed, &harm->outcome))
+        save_artifacts(options, plan, path, failed, &harm->files, &harm->outcome);
+}
+
+static void print_harm(const struct bug *bug, const struct harm *harm, struct tap *tap)
+{
     char text[1100];
-    if (find_harm(options->range.bug, plan, failed, &harm)) {
-        save_artifacts(options, plan, path, failed, &artifacts, &harm);
-        tap_comment(tap, "harm, if the run continues: %s",
-                    failure_print(harm.invariant, harm.failure, text, sizeof(text)));
-        tap_comment(tap, "recording of the harm: ringside play %s", artifacts.recording);
-    } else if (harm.end == PLAN_DONE) print_no_harm(options->range.bug, tap);
+    if (bug == NULL || !harm->is_searched) return;
+    if (harm->files.recording[0] == '\0') {
+        if (harm->outcome.end == PLAN_DONE) print_no_harm(bug, tap);
+        return;
+    }
+    failure_print(harm->outcome.invariant, harm->outcome.failure, text, sizeof(text));
+    tap_comment(tap, "harm, %s: %s",
+                harm->plan[0] != '\0' ? "with another plan" : "if the run continues", text);
+    if (harm->plan[0] != '\0')
+        tap_comment(tap, "smallest plan with harm: ringside sim --bug %s %s", bug->name,
+                    harm->plan);
+    tap_comment(tap, "recording of the harm: ringside play %s", harm->files.recording);
+}
+
+/* The smallest plan breaks a rule, but does no harm. Find a run that does, among the `original`
+ * plan's seed and the next ones of the range, then shrink and record it. */
+static void shrink_to_harm(const struct sim_options *options, const struct plan *original,
+                           uint64_t until_ns, struct harm *harm, struct tap *tap)
+{
+    struct parse_error error;
+    struct sim_outcome failed;
+    struct plan plan;
+    struct sim_options shrunk = *options;
+    struct plan origin = { .seed = original->seed };
+    tap_comment(tap, "this plan does no harm; searching for a small plan that does");
+    fflush(tap->file);
+    char *text = sim_shrink_to_harm(&options->range, until_ns, &origin.seed);
+    if (text == NULL) return;
+    FILE *file = artifact_open_beside(options->shared.record_path, "harm", ".plan", harm->plan);
+    if (file != NULL) {
+        fputs(text, file);
+        artifact_close(file, harm->plan);
+    }
+    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+    runner_run(&(struct runner_config){ .bug = options->range.bug }, &plan, NULL, &failed);
+    shrunk.shrunk_from = &origin;
+    save_artifacts(&shrunk, &plan, "harm.plan", &failed, &harm->files, &harm->outcome);
+    plan_free(&plan);
+    free(text);
 }
 
 err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX])
@@ -317,6 +371,7 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
     struct sim_outcome outcome;
     struct parse_error error;
     struct plan plan, original;
+    struct harm harm = { 0 };
     struct sim_options shrunk = *options;
     shrunk.shrunk_from = &original;
     char *smallest = sim_shrink(&config, text, failed, until_ns, options->shared.record_path, tap);
@@ -328,12 +383,19 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
             SHRUNK_FROM_SEED
             "%llu; the plan has its own seed, %llu, which repeats the failure only with this plan",
             U(original.seed), U(plan.seed));
+    if (config.bug != NULL && !sim_shrink_was_interrupted()) {
+        runner_run(&config, &plan, NULL, &outcome);
+        record_harm(&shrunk, &plan, "smallest.plan", &outcome, &harm);
+        if (harm.is_searched && harm.outcome.end == PLAN_DONE &&
+            options->shared.record_path != NULL)
+            shrink_to_harm(options, &original, until_ns, &harm, tap);
+    }
+    shrunk.harm_path = harm.files.recording;
     err_t err = save_artifacts(&shrunk, &plan, "smallest.plan", NULL, &artifacts, &outcome);
     if (err == ERR_OK) {
         if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
         else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
-        if (!sim_shrink_was_interrupted())
-            print_harm(&shrunk, &plan, "smallest.plan", &outcome, tap);
+        print_harm(config.bug, &harm, tap);
         print_files(options, &artifacts, tap);
     }
     plan_free(&original);
@@ -348,6 +410,7 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
 static void finish_recorder(struct output *output, const struct sim_options *options,
                             const struct sim_outcome *outcome)
 {
+    add_harm_file(output->recorder.recording, options->harm_path);
     recorder_end(&output->recorder, violated_invariant(outcome), outcome->failure);
     err_t err = recorder_close(&output->recorder, options->shared.record_path);
     if (output->err == ERR_OK) output->err = err;
@@ -386,14 +449,19 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     if (output.is_recording) recorder_add_plan(&output.recorder, plan, title, options->shared.node);
     tap_comment(tap, "Subtest: %s", title);
     runner_run(&config, plan, &subtest, &outcome);
-    if (output.is_recording) finish_recorder(&output, options, &outcome);
+    struct harm harm = { 0 };
+    struct sim_options with_harm = *options;
+    with_harm.harm_path = harm.files.recording;
+    if (!options->shrink && output.err == ERR_OK)
+        record_harm(options, plan, title, &outcome, &harm);
+    if (output.is_recording) finish_recorder(&output, &with_harm, &outcome);
     snprintf(error, sizeof(error), "%s", err_context());
     tap_plan(&subtest);
     struct sim_outcome rerun;
-    if (outcome.end != PLAN_DONE) save_artifacts(options, plan, title, NULL, &artifacts, &rerun);
+    if (outcome.end != PLAN_DONE) save_artifacts(&with_harm, plan, title, NULL, &artifacts, &rerun);
     tap_point(tap, outcome.end == PLAN_DONE, "%s", title);
     print_outcome(options, plan, &outcome, &artifacts, tap);
-    if (!options->shrink) print_harm(options, plan, title, &outcome, tap);
+    print_harm(options->range.bug, &harm, tap);
     if (outcome.end != PLAN_DONE && options->shrink && !failed_at_start(&outcome)) {
         char *text = plan_print(plan);
         CHECK(text != NULL);
@@ -489,19 +557,6 @@ static err_t print_first_failure(const struct sim_options *options, const struct
     return err;
 }
 
-/* Print the test point for a range. If --for stopped the range early, say how many seeds ran, so as
- * not to claim that all of them passed. */
-static void print_range(const struct sim_result *result, const char *title, bool is_brief,
-                        struct tap *tap)
-{
-    bool passed = result->failure_count == 0;
-    char count[40] = "";
-    if (passed && result->seeds < sim_result_total(result))
-        snprintf(count, sizeof(count), "%llu of the ", U(result->seeds));
-    tap_point(tap, passed, "%s, %sseeds %llu..%llu", title, count, U(result->from), U(result->to));
-    sim_result_print(result, is_brief, tap);
-}
-
 bool sim_run_seeds(const struct sim_options *options, const char *title, const struct plan *plan,
                    struct tap *tap, int *code)
 {
@@ -519,58 +574,15 @@ bool sim_run_seeds(const struct sim_options *options, const char *title, const s
     /* write the JSON file first, because the search for a smaller plan may take a long time or be
      * interrupted */
     err_t err = options->json_path != NULL ? sim_result_write(&result, options->json_path) : ERR_OK;
-    print_range(&result, title, !range.continues_after_failure, tap);
+    sim_result_print(&result, title, !range.continues_after_failure, tap);
     if (result.failure_count > 0) {
-        err_t file_err = print_first_failure(options, plan, plan != NULL ? title : NULL,
+        struct sim_options ranged = *options;
+        ranged.range = range;
+        err_t file_err = print_first_failure(&ranged, plan, plan != NULL ? title : NULL,
                                              &result.failures[0], until_ns, tap);
         if (err == ERR_OK) err = file_err;
     } else print_nothing_saved(options, "no seed failed", tap);
     if (err != ERR_OK) *code = MAX_OF(*code, EXIT_INPUT);
     sim_result_free(&result);
-    return err == ERR_OK;
-}
-
-/* ---- merging ---- */
-
-static err_t add_file(struct sim_result *sum, bool **seen, const char *path)
-{
-    struct sim_result shard;
-    err_t err = sim_result_read(&shard, path);
-    if (err != ERR_OK) return err;
-    if (*seen == NULL) {
-        *sum = (struct sim_result){ .from = shard.from, .to = shard.to, .shards = shard.shards };
-        sum->shard = 1;
-        memcpy(sum->bug, shard.bug, sizeof(sum->bug));
-        memcpy(sum->plan, shard.plan, sizeof(sum->plan));
-        *seen = calloc(shard.shards + 1u, sizeof(**seen));
-        CHECK(*seen != NULL);
-    }
-    err = sim_result_add_shard(sum, &shard, *seen);
-    if (err != ERR_OK) err_prefix(err, "%s", path);
-    sim_result_free(&shard);
-    return err;
-}
-
-bool sim_merge_results(char **paths, size_t count, const char *json_path, struct tap *tap,
-                       int *code)
-{
-    struct sim_result sum = { 0 };
-    bool *seen = NULL;
-    err_t err = ERR_OK;
-    for (size_t i = 0; err == ERR_OK && i < count; i++) err = add_file(&sum, &seen, paths[i]);
-    for (uint32_t shard = 1; err == ERR_OK && shard <= sum.shards; shard++)
-        if (!seen[shard]) err = err_set(ERR_INPUT, "shard %u of %u is missing", shard, sum.shards);
-    if (err == ERR_OK && sum.seeds == 0) err = err_set(ERR_INPUT, "no seed was run");
-    *code = err == ERR_OK ? sim_result_exit_code(&sum) : EXIT_INPUT;
-    if (err == ERR_OK) {
-        char title[32];
-        snprintf(title, sizeof(title), "%u shards", sum.shards);
-        sum.shards = 1;
-        print_range(&sum, title, false, tap);
-        if (json_path != NULL) err = sim_result_write(&sum, json_path);
-        if (err != ERR_OK) *code = MAX_OF(*code, EXIT_INPUT);
-    }
-    free(seen);
-    sim_result_free(&sum);
     return err == ERR_OK;
 }

@@ -16,6 +16,7 @@ struct sim_options {
     bool shrink;                    /* shrink a plan that fails */
     bool no_shrink;                 /* print the plan of a failing seed without shrinking it */
     const struct plan *shrunk_from; /* the original plan, while its smallest plan runs; or NULL */
+    const char *harm_path; /* the recording of the harm, which other recordings name; or NULL */
 };
 
 /* The functions below print the next test point of `tap` and set *code to an exit code. They return
@@ -27,10 +28,6 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
 /* Run `plan` with each seed of the range. If `plan` is NULL, run a random plan for each seed. */
 bool sim_run_seeds(const struct sim_options *options, const char *title, const struct plan *plan,
                    struct tap *tap, int *code);
-/* Combine the results of all shards in a range. Return false if an input is invalid, if the shards
- * do not belong together, or if one is missing. */
-bool sim_merge_results(char **paths, size_t count, const char *json_path, struct tap *tap,
-                       int *code);
 
 /* Run the plan of a bug that has one, up to the harm if there is any. Save the recording in a
  * temporary file, and write its name to `path`. */

@@ -7,8 +7,9 @@
 
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 
-enum { RUNS_MAX = 10000, PRINTED_LINES_MAX = 40 };
+enum { RUNS_MAX = 10000, PRINTED_LINES_MAX = 40, HARM_SEEDS_MAX = 200 };
 
 static volatile sig_atomic_t interrupted;
 static uint64_t limit_ns; /* real time at which the search stops */
@@ -89,5 +90,47 @@ char *sim_shrink(const struct runner_config *config, const char *text,
         bug != NULL ? " --bug " : "", bug != NULL ? bug->name : "", node != NULL ? " --node '" : "",
         node != NULL ? node : "", node != NULL ? "'" : "", path);
     print_plan(smallest, tap);
+    return smallest;
+}
+
+/* Return the text of the plan for a seed of the range. The caller frees it. */
+static char *plan_of_seed(const struct sim_range *range, uint64_t seed)
+{
+    if (range->plan == NULL) return sim_range_plan(range, seed);
+    struct plan seeded = *range->plan;
+    seeded.seed = seed;
+    return plan_print(&seeded);
+}
+
+char *sim_shrink_to_harm(const struct sim_range *range, uint64_t until_ns, uint64_t *seed)
+{
+    const struct runner_config config = { .bug = range->bug,
+                                          .reports_only_harm = true,
+                                          .stopped = should_stop };
+    const struct runner_config correct = { .stopped = should_stop };
+    struct sigaction old_sigint, old_sigterm;
+    struct parse_error error;
+    char *smallest = NULL;
+    limit_ns = until_ns;
+    catch_signal(SIGINT, &old_sigint);
+    catch_signal(SIGTERM, &old_sigterm);
+    uint64_t first = *seed, last = MIN_OF(range->to - first, HARM_SEEDS_MAX - 1);
+    for (uint64_t i = 0; smallest == NULL && i <= last && !should_stop(); i++) {
+        struct sim_outcome harm;
+        struct plan plan;
+        *seed = first + i;
+        char *text = plan_of_seed(range, *seed);
+        CHECK(text != NULL);
+        CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+        runner_run(&config, &plan, NULL, &harm);
+        /* a run also stops at a broken rule or check if it cannot continue */
+        if (harm.end == PLAN_UNSAFE && strcmp(harm.invariant, FAILURE_CHECK) != 0 &&
+            strcmp(harm.invariant, "CQ") != 0)
+            smallest = shrink_plan(&config, &correct, text, &harm, RUNS_MAX);
+        plan_free(&plan);
+        free(text);
+    }
+    sigaction(SIGINT, &old_sigint, NULL);
+    sigaction(SIGTERM, &old_sigterm, NULL);
     return smallest;
 }

@@ -5,7 +5,7 @@
 #ifndef CTL_SIM_SHRINK_H
 #define CTL_SIM_SHRINK_H
 
-#include "sim/runner.h"
+#include "ctl/sim_range.h"
 
 /* Shrink the plan `text`, which ended with the outcome `failed` under `config`. `until_ns` is the
  * real time at which the search stops, or TIME_NEVER. Return the smallest plan, which the caller
@@ -13,6 +13,10 @@
 char *sim_shrink(const struct runner_config *config, const char *text,
                  const struct sim_outcome *failed, uint64_t until_ns, const char *record_path,
                  struct tap *tap);
+/* Search the seeds of `range` from *seed on for a run that does harm if it continues past broken
+ * rules. Set *seed to the first one, and return its smallest plan that still does this harm, which
+ * the caller frees. Return NULL if there is none. */
+char *sim_shrink_to_harm(const struct sim_range *range, uint64_t until_ns, uint64_t *seed);
 /* Return true if a signal has stopped a search. The program should then exit soon. */
 bool sim_shrink_was_interrupted(void);
 

@@ -37,7 +37,7 @@ const struct subcommand subcommands[] = {
     { "bench", "[NAME...] [--json]", "measure performance and compare it with the machine's limits",
       bench_main },
     { "completion", "bash|zsh|fish", "print a completion script for a shell", completion_main },
-    { "help", "[verbs|plans|COMMAND]", "describe the commands, the verbs or the plan language",
+    { "help", "[verbs|plans|COMMAND|VERB]", "describe the commands, the verbs or the plan language",
       help_main },
 };
 const size_t subcommand_count = COUNT(subcommands);

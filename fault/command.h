@@ -54,7 +54,7 @@
     X(ISOLATE, "isolate", peers, FAULT, "PEERS", 'I', "isolate %p",                                \
       "cut all links from and to peers")                                                           \
     X(PARTITION, "partition", partition, FAULT, "PEERS | PEERS [| PEERS...]", 'P',                 \
-      "partition %m | rest", "cut all links between groups of peers")                              \
+      "partition %m | rest", "cut links between groups; cuts add up until heal")                   \
     X(HEAL, "heal", heal, 0, "[cuts] [PEERS [> PEERS]]", 'H', "heal",                              \
       "remove cuts and link faults, or only cuts: everywhere, at some peers or on some links")     \
     X(DROP, "drop", fault_or_message, FAULT, "PERCENT [on LINKS] | PEER > PEER message N", 'D',    \
@@ -95,7 +95,8 @@
     X(LOAD, "load", load, 0, "[OPS] [RATE/s] [keys N] [clients N] [bytes N] | off", 0, NULL,       \
       "start or stop clients, as in load 50/s or load off. The clients send random operations "    \
       "and record a history. OPS is one or more of put+get+del+append+cas (default: put+get, "     \
-      "16 clients, 16 keys, 16-byte values)")
+      "16 clients, 16 keys, 16-byte values). A value such as c3-4; comes from operation 4 of "     \
+      "client 3")
 #define VERB_ENUM(name, word, syntax, flags, arguments, key, line, help) VERB_##name,
 enum verb { VERB_LIST(VERB_ENUM) VERB_COUNT };
 #undef VERB_ENUM

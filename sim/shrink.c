@@ -459,6 +459,7 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
 {
     struct shrink shrink = { .config = { .bug = config->bug,
                                          .user_nodes = config->user_nodes,
+                                         .reports_only_harm = config->reports_only_harm,
                                          .stopped = config->stopped },
                              .correct = correct,
                              .failed = failed,

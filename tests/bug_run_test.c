@@ -38,11 +38,18 @@ static void each_bug_is_described(void **state)
         struct output output = RUN("bugs", bugs[i].name);
         assert_int_equal(output.code, 0);
         assert_contains(output.out, bugs[i].title);
-        assert_contains(output.out, bugs[i].breaks);
+        char code[16], name[20];
+        const char *codes = bugs[i].breaks;
+        for (int length; sscanf(codes, "%15s%n", code, &length) == 1; codes += length) {
+            snprintf(name, sizeof(name), " (%s)\n", code);
+            assert_contains(output.out, name);
+        }
         assert_contains(output.out, "Source: ");
+        assert_contains(output.out, bugs[i].plan != NULL ? " --play\n" : " --seeds ");
+        assert_null(strstr(output.out, "right ("));
+        output = RUN("bugs", bugs[i].name, "--code");
         assert_contains(output.out, "right (");
         assert_contains(output.out, "wrong (bugs/wrong_");
-        assert_contains(output.out, bugs[i].plan != NULL ? " --play\n" : " --seeds ");
     }
 }
 
@@ -50,8 +57,10 @@ static void rules_are_explained(void **state)
 {
     UNUSED(state);
     assert_contains(RUN("bugs").out, "\n  V1    a peer votes at most once");
-    assert_contains(RUN("bugs", "28").out, "\n  CQ    a leader directly commits only");
-    assert_null(strstr(RUN("bugs", "28").out, "\n  V1 "));
+    assert_contains(RUN("bugs", "28").out,
+                    "\n  The commit rule (CQ)\n    a leader directly commits only");
+    assert_null(strstr(RUN("bugs", "28").out, "(V1)"));
+    assert_contains(RUN("bugs", "27").out, "\n  Commit undone (CM)\n");
 }
 
 static void printed_plans_reproduce_their_bugs(void **state)

@@ -21,6 +21,22 @@ static void harmless_run_names_one_with_harm(void **state)
                     "causes harm: ringside bugs commit-by-counting --play\n");
 }
 
+static void harm_gets_a_small_plan_of_its_own(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_path("f-harm.plan"), *harm = sandbox_path("f-harm.rec");
+    const char *out = RUN("sim", "--seeds", "1..1", "--bug", "vote-not-stored", "--record",
+                          sandbox_path("f.rec"), "plans/bugs/vote-not-stored.plan")
+                          .out;
+    assert_contains(out, "\n# harm, with another plan: ES: ");
+    assert_string_equal(value_after(out, " with harm: ringside sim --bug vote-not-stored "), plan);
+    assert_string_equal(value_after(out, " of the harm: ringside play "), harm);
+    assert_contains(RUN("play", harm, "--dump").out, " both lead term ");
+    assert_contains(RUN("play", sandbox_path("f.rec"), "--html", "-").out, "f-harm.rec");
+    assert_contains(RUN("sim", "--bug", "vote-not-stored", plan).out, " both lead term ");
+    assert_int_equal(RUN("sim", plan).code, 0);
+}
+
 static void shrunk_plan_names_the_seed_that_found_it(void **state)
 {
     UNUSED(state);
@@ -59,6 +75,7 @@ int main(void)
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
         IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
+        IN_SANDBOX_FAILED(harm_gets_a_small_plan_of_its_own),
         IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),
         IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),
     };

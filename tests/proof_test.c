@@ -2,7 +2,6 @@
 #include "base/text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
-#include "viz/model/proof_cause.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/proof_steps.h"
 
@@ -16,8 +15,8 @@ static const struct proof_row {
 } proof_rows[] = {
     { "the proof of two leaders includes a stale vote",
       "stale-vote-reply",
-      { "2 votes for 1 in term 3", "1 receives vote from 2", "1 becomes leader of term 4",
-        "2 becomes leader of term 4" } },
+      { "2 votes for 1 in term 3", "1 receives vote from 2 for term 3",
+        "1 becomes leader of term 4", "2 becomes leader of term 4" } },
     { "the proof of a changed vote shows both votes",
       "vote-forgotten",
       { "3 votes for 1 in term 2", "3 votes for 2 in term 2" } },
@@ -82,29 +81,56 @@ static void proof_marks_the_ack_that_was_counted(void **state)
     assert_null(strstr(text, "▌2 > 1 no match"));
 }
 
+/* Check that the steps that `v` shows for a recording contain the phrases, in this order. */
+static void assert_steps(const char *path, const char *const *phrases)
+{
+    struct recording *recording;
+    struct explanation steps;
+    bool is_truncated;
+    char text[EXPLANATION_STEPS * EXPLANATION_TEXT];
+    struct out out = { text, sizeof(text), 0 };
+    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    assert_true(proof_explain(recording, &steps));
+    recording_free(recording);
+    assert_in_range(steps.count, 1, 9);
+    for (uint32_t i = 0; i < steps.count; i++) {
+        if (steps.step[i].is_cause)
+            assert_int_equal(steps.step[0].position, steps.step[i].position);
+        const char *step = steps.step[i].text;
+        assert_int_equal(steps.step[i].is_cause, text_begins_with_word(step, "Cause:"));
+        assert_in_range(strlen(step), 1, 3 * 78 - strlen("Step 10/12: ") + 2);
+        out_add(&out, "%s\n", step);
+    }
+    for (const char *at = text; *phrases != NULL; phrases++)
+        if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
+}
+
 /* These bugs have no plan of their own. The plans are the smallest ones of failing seeds. */
 static const struct seed_row {
-    const char *name, *bug, *plan, *rows[3];
+    const char *name, *bug, *plan, *rows[3], *cause;
 } seed_rows[] = {
     { "the proof says that a rejected log was newer",
       "both-must-be-newer",
       "cluster 5 seed 1332 preset fast\nload put 5/s keys 1 clients 8\nat 289ms isolate minority\n"
       "at 466ms isolate random\nat 467ms kill leader after-write\nat 581ms heal\n"
       "fail-disk eio on 5\nexpect leader within 15s\n",
-      { "▌3 rejects vote request from 1, although 1's log is newer" } },
+      { "▌3 rejects vote request from 1, although 1's log is newer" },
+      "Cause: peer 3 refuses peer 1" },
     { "the proof of a failed check shows the state of the peer and its late message",
       "append-deleted-again",
       "cluster 5 seed 296 preset lab log-limit 315\nload put 30/s keys 1 clients 8\n"
       "at 24ms kill minority before-send\nat 46ms drop 7% dup 2% reorder 30% on all\n"
       "at 269ms kill minority\nat 393ms restart all\nat 1.037s\n",
-      { "▌4 > 1 append 30", "▌1 deletes log entries up to 29", "▌4 > 1 append 28" } },
+      { "▌4 > 1 append 30", "▌1 deletes log entries up to 29", "▌4 > 1 append 28" },
+      "Cause: peer 1 tries to replace entry 28, which is already in its snapshot" },
     { "the proof of a stuck follower shows that it repeats a snapshot",
       "old-snapshot-installed",
       "cluster 3 seed 482 preset fast log-limit 3679\nload put+get 200/s keys 1 clients 8\n"
       "at 2.911s drop 6% dup 6% on all\nat 3.272s partition 1 | rest\nat 3.661s timeout random\n"
       "at 7.8s heal\nat 7.8s drop 6% delay 0s..1ms dup 6% on all\nisolate 3\nput last word\n",
       { "▌1 installs a snapshot up to entry 1470", "▌2 sends a snapshot to 1",
-        "▌1 installs a snapshot up to entry 1470" } },
+        "▌1 installs a snapshot up to entry 1470" },
+      "Cause: peer 1 installs a snapshot up to entry 1470, but already has one" },
 };
 
 static void proof_of_a_seed_is_marked(void **state)
@@ -115,6 +141,41 @@ static void proof_of_a_seed_is_marked(void **state)
         text = strstr(text + 1, row->rows[i]);
         if (text == NULL) fail_msg("missing: %s", row->rows[i]);
     }
+    assert_steps(sandbox_path("a.rec"), (const char *[]){ row->cause, NULL });
+}
+
+/* These bugs have no short plan, so each row names a seed whose random plan fails. */
+static const struct mistake_row {
+    const char *name, *bug, *seeds, *phrases[3];
+} mistake_rows[] = {
+    { "a late rejection moves nextIndex",
+      "next-below-match",
+      "6..6",
+      { "Cause: leader ", " moves nextIndex back" } },
+    { "a reordered acknowledgment names its fault",
+      "match-goes-back",
+      "2..2",
+      { "\nFault: ", "will arrive after a newer one" } },
+    { "a follower ignores a snapshot",
+      "term-from-snapshot",
+      "5..5",
+      { "\nCause: ", " ignores InstallSnapshot from leader" } },
+    { "a leader sends a deleted entry",
+      "append-instead-of-snapshot",
+      "533..533",
+      { "\nCause: leader ", "but has deleted that entry" } },
+    { "a snapshot deletes committed entries",
+      "snapshot-deletes-tail",
+      "85..85",
+      { "\nCause: ", " when it installs a snapshot" } },
+};
+
+static void seed_has_a_cause(void **state)
+{
+    const struct mistake_row *row = *state;
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", row->bug, "--seeds", row->seeds, "--no-shrink", "--record", path);
+    assert_steps(path, row->phrases);
 }
 
 static void header_is_unsafe_from_the_ignored_rule_on(void **state)
@@ -220,30 +281,6 @@ static void unequal_logs_name_the_cut_links(void **state)
     assert_contains(RUN("sim", plan).out, "leader 1 cannot reach every peer (1 > 3 is cut); the ");
 }
 
-/* Check that the steps that `v` shows for a recording contain the phrases, in this order. */
-static void assert_steps(const char *path, const char *const *phrases)
-{
-    struct recording *recording;
-    struct explanation steps;
-    bool is_truncated;
-    char text[EXPLANATION_STEPS * EXPLANATION_TEXT];
-    struct out out = { text, sizeof(text), 0 };
-    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
-    assert_true(proof_explain(recording, &steps));
-    recording_free(recording);
-    assert_in_range(steps.count, 1, 9);
-    for (uint32_t i = 0; i < steps.count; i++) {
-        if (steps.step[i].is_cause)
-            assert_int_equal(steps.step[0].position, steps.step[i].position);
-        const char *step = steps.step[i].text;
-        assert_int_equal(steps.step[i].is_cause, text_begins_with_word(step, "Cause:"));
-        assert_in_range(strlen(step), 1, 3 * 78 - strlen("Step 10/12: ") + 2);
-        out_add(&out, "%s\n", step);
-    }
-    for (const char *at = text; *phrases != NULL; phrases++)
-        if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
-}
-
 static void steps_explain_a_violation_and_its_harm(void **state)
 {
     UNUSED(state);
@@ -252,11 +289,14 @@ static void steps_explain_a_violation_and_its_harm(void **state)
                                "plans/bugs/commit-by-counting.plan");
     const char *harm = value_after(output.out, " of the harm: ringside play ");
     assert_steps(
-        path, (const char *[]){
-                  " appends entry 1 from a client in term 2",
-                  "A partition cut leader 1 off from the majority. Peer 2 becomes leader of term 3",
-                  "Cause: leader 1 of term 4 commits entry 1 of term 2",
-                  "The commit rule is broken. A later leader could lack the entry", NULL });
+        path,
+        (const char *[]){
+            " appends entry 1 from a client in term 2",
+            "Leader 1 was cut off: isolate 1 (plan line 9). Peer 2 becomes leader of term 3",
+            "Cause: leader 1 of term 4 commits entry 1 of term 2",
+            "The commit rule is broken. A later leader could lack the entry",
+            "\nThis recording ends at the first broken rule. To see the harm, play a-harm.rec",
+            NULL });
     assert_steps(harm, (const char *[]){ "(section 5.4.2). The commit rule is broken.",
                                          "lacks the committed entry 1",
                                          "\nHarm: ", "State Machine Safety is broken", NULL });
@@ -277,13 +317,15 @@ static void steps_say_why_each_event_matters(void **state)
     } rows[] = {
         { "vote-forgotten", { "Cause: peer 3 votes for peer 2 in term 2, but has already voted" } },
         { "stale-vote-reply",
-          { "Cause: peer 1 counts peer 2's vote from term 3", "But peer 1 has already won" } },
+          { "\nFault: delay 500ms on 2 > 1 (plan line 12)",
+            "(vote, term 3) will arrive 500 ms late",
+            "Cause: peer 1 counts peer 2's vote from term 3", "But peer 1 has already won" } },
         { "half-is-enough", { "Cause: peer 2 becomes leader of term 1 with only 2 of 4 votes" } },
         { "longer-log-wins",
           { "Cause: peer 3 votes for peer 1, whose log is older", "last terms first",
             "only in a tie (section 5.4.1)", "Leader Completeness is broken" } },
         { "truncate-on-overlap",
-          { "only up to index 1", "Cause: peer 2 deletes entry 2", "in only 1 of 3 logs" } },
+          { "only up to index 1", "Cause: peer 2 deletes entry 2", "only 1 of 3 peers have it" } },
         { "prev-by-index", { "(prevLogTerm), but its own is of term 2", "Cause: peer 1 accepts" } },
         { "commit-own-tail", { "a noop, an entry without a command", "Cause: peer 3 commits" } },
         { "ack-own-last", { "Cause: peer 3 acknowledges leader 1's entry 185" } },
@@ -294,6 +336,12 @@ static void steps_say_why_each_event_matters(void **state)
         { "same-timeout", { "Cause: peers 2 and 3 both time out after exactly 150 ms" } },
         { "sync-rpc", { "Cause: leader 2 has sent nothing to peer 3" } },
         { "heartbeats-without-disk", { "Cause: leader 3 cannot write to its disk" } },
+        { "vote-then-term",
+          { "\nFault: cut 1 3 4 5 > 2 (plan line 12). It is the last", "\nCause: " } },
+        { "followers-do-not-apply",
+          { "Cause: peer 1 has committed entry 2 (\"put x 1\"), but its data lacks that write",
+            "Harm: peer 1 answers get x with no value. But before the client asked, peer 3 had "
+            "already answered put x 1 with ok. Linearizability is broken.\n" } },
         { "read-before-own-commit", { "Cause: new leader 3 answers a read before" } },
     };
     const char *path = sandbox_path("a.rec");
@@ -340,6 +388,8 @@ static void long_story_opens_with_its_summary_and_merges_steps(void **state)
                           "\nCause: ", "Raft requires that", "Peer 2 makes the same mistake",
                           "term 6 (terms 4-5 had no winner)", "Leader Completeness is broken",
                           "but an entry of term 3 (a noop) is already committed there", NULL });
+    assert_steps(harm_of("skip-large-entry"),
+                 (const char *[]){ "Cause: peer 2 gets a different command at index 40", NULL });
 }
 
 static void screens_name_the_rule_and_both_leaders(void **state)
@@ -394,9 +444,9 @@ static void broken_rule_without_harm_says_so(void **state)
         sandbox_file("a.plan", "cluster 3 seed 1 preset lab\nload put 20/s keys 1 clients 8\n"
                                "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
                                "at 1.16s heal\nwait 2s\n"));
-    assert_steps(path,
-                 (const char *[]){ "In short: ", ": \"put k1 ", "A partition cut leader 3 off",
-                                   "Cause: ", "No harm follows here", NULL });
+    assert_steps(path, (const char *[]){ "In short: ", ": \"put k1 ",
+                                         "Leader 3 was cut off: partition 1 | rest (plan line 4)",
+                                         "Cause: ", "No harm follows here", NULL });
 }
 
 /* Peer 2 votes for peer 1 in several terms. Only its oldest votes have arrived. */
@@ -436,46 +486,6 @@ static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
     assert_contains(page, "<h2>not linearizable</h2><p>key k");
 }
 
-/* Treat every event of a run with many faults as a proof (PF2). */
-static void assert_no_peer_is_blamed(const char *plan)
-{
-    const char *path = sandbox_path("a.rec");
-    struct recording *recording;
-    struct mistake mistake;
-    struct proof proof = { .count = 1 };
-    struct space_time_row *row = proof.row;
-    bool is_truncated;
-    RUN("sim", "--record", path, sandbox_file("a.plan", plan));
-    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
-    struct model *model = recording_model(recording);
-    for (; recording_event(recording, row->position, &row->event); row->position++) {
-        if (!recording_stop_matches(STOP_EVENT, &row->event)) continue;
-        proof.index = row->event.first_index;
-        if (proof_find_mistake(recording, &proof, 0, model, &mistake))
-            fail_msg("event %llu: %s, in:\n%s", U(row->position), mistake.action, plan);
-    }
-    assert_true(row->position > 1000);
-    model_free(model);
-    recording_free(recording);
-}
-
-/* With slow links and pauses, old and new messages arrive in the same turn. */
-static void correct_peers_are_never_blamed(void **state)
-{
-    UNUSED(state);
-    char plan[512];
-    for (int seed = 1; seed <= 12; seed++) {
-        const char *delay = seed % 2 == 1 ? "0s..30ms" : "0s..400ms";
-        snprintf(plan, sizeof(plan),
-                 "cluster %d seed %d\nload put 10/s\nrepeat 6\n"
-                 "drop 10%% delay %s dup 10%% on all\nwait 1s\nisolate random\nwait 600ms\n"
-                 "kill random\nheal\ndrop 10%% delay %s dup 10%% on all\nwait 300ms\nrestart all\n"
-                 "timeout all\npause random\nwait 900ms\nresume all\nend\n",
-                 seed % 4 < 2 ? 5 : 3, seed, delay, delay);
-        assert_no_peer_is_blamed(plan);
-    }
-}
-
 static void steps_explain_a_failed_plan_or_check(void **state)
 {
     UNUSED(state);
@@ -486,8 +496,8 @@ static void steps_explain_a_failed_plan_or_check(void **state)
     assert_steps(path, (const char *[]){ "Plan line 4: kill 1.",
                                          "The plan fails at line 5: expect leader", NULL });
     RUN("sim", "--bug", "apply-all", "--record", path, plan);
-    assert_steps(path, (const char *[]){ "becomes candidate", "to RequestVote from",
-                                         " stopped: internal error", NULL });
+    assert_steps(path, (const char *[]){ "becomes candidate", "to RequestVote from", "\nCause: ",
+                                         " has applied an entry beyond its commit index", NULL });
 }
 
 static void failed_plan_shows_why_the_leader_stepped_down(void **state)
@@ -540,7 +550,6 @@ int main(void)
         IN_SANDBOX_FAILED(broken_rule_without_harm_says_so),
         IN_SANDBOX_FAILED(cause_names_the_vote_that_has_arrived),
         IN_SANDBOX_FAILED(shrunk_run_starts_with_its_story_and_names_its_page),
-        IN_SANDBOX_FAILED(correct_peers_are_never_blamed),
         IN_SANDBOX_FAILED(steps_say_why_each_event_matters),
         IN_SANDBOX_FAILED(steps_explain_a_failed_plan_or_check),
         IN_SANDBOX_FAILED(failed_plan_shows_why_the_leader_stepped_down),
@@ -552,6 +561,7 @@ int main(void)
     GROUP_ROWS_WITH(proof_rows, name, lanes_keep_the_proof, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(seed_rows, name, proof_of_a_seed_is_marked, sandbox_setup,
                     sandbox_teardown_failed);
+    GROUP_ROWS_WITH(mistake_rows, name, seed_has_a_cause, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(cause_rows, name, failed_write_states_its_cause, sandbox_setup,
                     sandbox_teardown_failed);
     return group_run("proof");

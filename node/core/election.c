@@ -55,11 +55,12 @@ void on_vote_request(struct raft *raft, const struct message *request, struct up
 
 /* Count one vote, which may be the candidate's own. The candidate becomes leader as soon as it has
  * a majority, without waiting for more replies. */
-void count_vote(struct raft *raft, uint32_t from, struct update *update)
+void count_vote(struct raft *raft, uint32_t from, uint64_t term, struct update *update)
 {
     if (peer_in(raft->votes, from)) return; /* ignore a duplicate vote */
     raft->votes |= peer_bit(from);
     struct trace_event *event = raft_trace(raft, update, TRACE_VOTE_COUNTED, from);
+    event->vote_term = term;
     event->votes = peer_count(raft->votes);
     event->votes_needed = raft->config.peers / 2 + 1;
     if (raft->config.rules->is_quorum(raft->votes, raft->config.peers)) become_leader(raft, update);
@@ -75,6 +76,6 @@ void on_vote_reply(struct raft *raft, const struct message *reply, struct update
             raft_trace(raft, update, TRACE_VOTE_STALE, reply->from)->stale_term = reply->term;
         return;
     }
-    if (reply->granted) count_vote(raft, reply->from, update);
+    if (reply->granted) count_vote(raft, reply->from, reply->term, update);
     else raft_trace(raft, update, TRACE_VOTE_REJECTION_RECEIVED, reply->from);
 }

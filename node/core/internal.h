@@ -24,7 +24,7 @@ void truncate_log(struct raft *raft, struct update *update, uint64_t from, uint3
 /* ---- defined in election.c ---- */
 void on_vote_request(struct raft *raft, const struct message *request, struct update *update);
 void on_vote_reply(struct raft *raft, const struct message *reply, struct update *update);
-void count_vote(struct raft *raft, uint32_t from, struct update *update);
+void count_vote(struct raft *raft, uint32_t from, uint64_t term, struct update *update);
 
 /* ---- defined in commit.c ---- */
 /* Set the commit index, and add a trace event of the given kind. */

@@ -227,7 +227,7 @@ static void on_stored(struct raft *raft, uint64_t index, struct update *update)
 {
     CHECK(index <= raft->log.last_index);
     raft->durable_index = index;
-    if (raft->role == CANDIDATE) count_vote(raft, raft->config.self, update);
+    if (raft->role == CANDIDATE) count_vote(raft, raft->config.self, raft->current_term, update);
     if (raft->role == LEADER) advance_leader_commit(raft, update);
 }
 

@@ -5,7 +5,10 @@
 #include "base/trace_text.h"
 #include "viz/model/counted_vote.h"
 #include "viz/model/entries.h"
+#include "viz/model/explanation.h"
+#include "viz/model/proof_cause_internal.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static const char ONE_VOTE[] =
@@ -17,24 +20,10 @@ static const char COMPARE_LOGS[] =
 static const char ACKNOWLEDGE[] =
     "matchIndex covers only entries that the follower has stored, and never decreases (Figure 2).";
 
-/* An event of the proof, and the cluster just after it. Each check_ function writes the mistake to
- * `out` and returns the rule, or returns NULL. */
-struct suspect {
-    const struct recording *recording;
-    const struct proof *proof;
-    const struct trace_event *event;
-    const struct cluster_state *state;
-    uint64_t position;
-    uint64_t old_term; /* the term of the peer's entry at proof->index before the event, or 0 */
-    struct out *out;
-};
-
 /* ---- facts ---- */
 
-/* Get the last earlier event of a kind that `self` has reported. If `other` is not 0, the event
- * must mention that peer. Return its position, or 0. */
-static uint64_t find_last(const struct suspect *now, uint32_t kind, uint32_t self, uint32_t other,
-                          struct trace_event *event)
+uint64_t suspect_find_last(const struct suspect *now, uint32_t kind, uint32_t self, uint32_t other,
+                           struct trace_event *event)
 {
     for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, event);)
         if (event->kind == kind && event->self == self && (other == 0 || event->other == other))
@@ -53,13 +42,14 @@ static bool resets_timer(const struct suspect *now)
 {
     struct trace_event event;
     uint32_t self = now->event->self;
-    uint64_t at = find_last(now, TRACE_RECEIVED, self, 0, &event);
+    uint64_t at = suspect_find_last(now, TRACE_RECEIVED, self, 0, &event);
     if (at == 0 || now->state->peer[self].page.role != FOLLOWER) return false;
     /* another message of the same turn may have a right to reset the timer */
     struct suspect earlier = *now;
     earlier.position = at;
     struct trace_event other;
-    if (find_last(&earlier, TRACE_RECEIVED, self, 0, &other) != 0 && other.time_ns == event.time_ns)
+    if (suspect_find_last(&earlier, TRACE_RECEIVED, self, 0, &other) != 0 &&
+        other.time_ns == event.time_ns)
         return false;
     while (recording_event(now->recording, ++at, &event) && event.time_ns <= now->event->time_ns) {
         if (event.self != self) continue;
@@ -76,10 +66,11 @@ static const char *check_candidacy(const struct suspect *now)
     const struct trace_event *event = now->event;
     struct trace_event own, other;
     if (event->waited_ns == 0) return NULL;
-    if (has_failed(now, "ST") && find_last(now, TRACE_LEADER_KNOWN, event->self, 0, &own) != 0 &&
+    if (has_failed(now, "ST") &&
+        suspect_find_last(now, TRACE_LEADER_KNOWN, event->self, 0, &own) != 0 &&
         own.other <= now->state->peers && now->state->peer[own.other].page.role == LEADER &&
         now->state->peer[own.other].process.alive && !now->state->peer[own.other].process.paused &&
-        find_last(now, TRACE_SENT, own.other, event->self, &other) != 0 &&
+        suspect_find_last(now, TRACE_SENT, own.other, event->self, &other) != 0 &&
         other.time_ns + now->state->election_min_ns <= event->time_ns) {
         out_add(now->out, "leader %u has sent nothing to peer %u for %llu ms, so peer %u times out",
                 own.other, event->self, U((event->time_ns - other.time_ns) / NS_PER_MS),
@@ -87,9 +78,10 @@ static const char *check_candidacy(const struct suspect *now)
         return "a leader sends heartbeats to all followers, even if one does not answer (section "
                "5.2).";
     }
-    if (find_last(now, TRACE_BECAME_CANDIDATE, event->self, 0, &own) == 0) return NULL;
+    if (suspect_find_last(now, TRACE_BECAME_CANDIDATE, event->self, 0, &own) == 0) return NULL;
     for (uint32_t id = 1; id <= now->state->peers && own.waited_ns == event->waited_ns; id++) {
-        if (id == event->self || find_last(now, TRACE_BECAME_CANDIDATE, id, 0, &other) == 0 ||
+        if (id == event->self ||
+            suspect_find_last(now, TRACE_BECAME_CANDIDATE, id, 0, &other) == 0 ||
             other.term != event->term || other.waited_ns != event->waited_ns)
             continue;
         out_add(now->out,
@@ -104,7 +96,8 @@ static const char *check_candidacy(const struct suspect *now)
 static bool find_request(const struct suspect *now, struct message_event *request)
 {
     struct trace_event event;
-    return find_last(now, TRACE_RECEIVED, now->event->self, now->event->other, &event) != 0 &&
+    return suspect_find_last(now, TRACE_RECEIVED, now->event->self, now->event->other, &event) !=
+               0 &&
            message_event_decode(&event, request) && request->kind == MESSAGE_VOTE_REQUEST &&
            request->term == now->event->term;
 }
@@ -116,10 +109,10 @@ static const char *check_vote(const struct suspect *now)
     struct trace_event earlier;
     struct message_event request;
     uint32_t first = 0;
-    if (find_last(now, TRACE_BECAME_CANDIDATE, vote->self, 0, &earlier) != 0 &&
+    if (suspect_find_last(now, TRACE_BECAME_CANDIDATE, vote->self, 0, &earlier) != 0 &&
         earlier.term == vote->term)
         first = vote->self;
-    if (find_last(now, TRACE_VOTE_GRANTED, vote->self, 0, &earlier) != 0 &&
+    if (suspect_find_last(now, TRACE_VOTE_GRANTED, vote->self, 0, &earlier) != 0 &&
         earlier.term == vote->term)
         first = earlier.other;
     if (first != 0 && first != vote->other && (has_failed(now, "V1") || has_failed(now, "ES"))) {
@@ -202,7 +195,7 @@ static const char *check_restart(const struct suspect *now)
 {
     const struct trace_event *start = now->event;
     struct trace_event promise;
-    uint64_t at = find_last(now, TRACE_PROMISED, start->self, 0, &promise);
+    uint64_t at = suspect_find_last(now, TRACE_PROMISED, start->self, 0, &promise);
     if (at == 0 || start->log_hash == UNREPORTED) return NULL;
     out_add(now->out, "peer %u crashes and restarts in term %llu", start->self, U(start->term));
     if (promise.other != PEER_NONE && promise.term >= start->term &&
@@ -218,32 +211,7 @@ static const char *check_restart(const struct suspect *now)
     return STORE_FIRST;
 }
 
-/* ---- entries ---- */
-
-static const char *check_append(const struct suspect *now)
-{
-    const struct trace_event *event = now->event;
-    const struct entry_texts *texts = recording_texts(now->recording);
-    uint64_t index = now->proof->index, term = state_term_at(now->state, event->self, index);
-    uint64_t own_term = now->state->peer[event->self].page.term;
-    struct trace_event received;
-    struct message_event request;
-    if (find_last(now, TRACE_RECEIVED, event->self, event->other, &received) != 0 &&
-        message_event_decode(&received, &request) && request.kind == MESSAGE_APPEND_REQUEST &&
-        request.term < own_term) {
-        out_add(now->out,
-                "peer %u is in term %llu, but accepts entries from leader %u of term %llu",
-                event->self, U(own_term), event->other, U(request.term));
-        return "a peer rejects AppendEntries from an earlier term (section 5.1).";
-    }
-    if (term == 0) return NULL;
-    const char *own = entries_text(texts, event->self, index, term),
-               *theirs = entries_text(texts, event->other, index, term);
-    if (own == NULL || theirs == NULL || strcmp(own, theirs) == 0) return NULL;
-    out_add(now->out, "peer %u gets a different command at index %llu than leader %u has there",
-            event->self, U(index), event->other);
-    return "AppendEntries copies the leader's entries in order, without gaps (section 5.3).";
-}
+/* ---- acknowledgments ---- */
 
 static const char *check_ack(const struct suspect *now)
 {
@@ -261,83 +229,6 @@ static const char *check_ack(const struct suspect *now)
     return ACKNOWLEDGE;
 }
 
-static const char *check_commit(const struct suspect *now)
-{
-    const struct trace_event *commit = now->event;
-    uint32_t holders = peer_count(commit->holders | peer_bit(commit->self));
-    if (commit->index_term != 0 && commit->index_term < commit->term) {
-        out_add(now->out,
-                "leader %u of term %llu commits entry %llu of term %llu by counting copies",
-                commit->self, U(commit->term), U(commit->index), U(commit->index_term));
-        return "a leader counts copies only for entries of its own term, which commit the older "
-               "ones (section 5.4.2).";
-    }
-    if (commit->holders == 0 || 2 * holders > now->state->peers) return NULL;
-    out_add(now->out, "leader %u commits entry %llu, although it knows of only %u of %u copies",
-            commit->self, U(commit->index), holders, now->state->peers);
-    return "more than half of all peers store an entry before it is committed (section 5.3).";
-}
-
-static const char *check_commit_learned(const struct suspect *now)
-{
-    const struct trace_event *commit = now->event;
-    struct trace_event received;
-    struct message_event request;
-    if (find_last(now, TRACE_RECEIVED, commit->self, 0, &received) == 0 ||
-        !message_event_decode(&received, &request) || request.kind != MESSAGE_APPEND_REQUEST ||
-        received.time_ns != commit->time_ns)
-        return NULL;
-    uint64_t own = state_term_at(now->state, commit->self, request.prev_index);
-    if (own != 0 && own != request.prev_term) {
-        out_add(now->out,
-                "peer %u accepts AppendEntries, although its entry %llu is of term %llu, and the "
-                "leader's of term %llu",
-                commit->self, U(request.prev_index), U(own), U(request.prev_term));
-        return "a follower rejects the request if prevLogTerm does not match (section 5.3).";
-    }
-    if (commit->index <= message_event_last_index(&request) || now->old_term == 0 ||
-        state_term_at(now->state, request.from, now->proof->index) == now->old_term)
-        return NULL;
-    out_add(now->out,
-            "peer %u commits up to %llu, but AppendEntries verified its log only up to %llu",
-            commit->self, U(commit->index), U(message_event_last_index(&request)));
-    return "a follower commits only entries that are known to match the leader's (Figure 2).";
-}
-
-static const char *check_deletion(const struct suspect *now)
-{
-    const struct trace_event *event = now->event;
-    uint64_t term = state_term_at(now->state, event->other, now->proof->index);
-    if (event->other == event->self)
-        out_add(now->out, "peer %u deletes entry %llu, although no leader has asked for that",
-                event->self, U(event->first_index));
-    else if (term != 0 && term == now->old_term)
-        out_add(now->out, "peer %u deletes entry %llu, although leader %u has the same entry",
-                event->self, U(now->proof->index), event->other);
-    else return NULL;
-    return "a peer deletes an entry only if the leader sends one of another term for that index "
-           "(section 5.3).";
-}
-
-static const char *check_disk(const struct suspect *now)
-{
-    struct trace_event event;
-    struct message_event message;
-    uint64_t deadline_ns = now->event->time_ns + now->state->election_max_ns;
-    for (uint64_t at = now->position; recording_event(now->recording, ++at, &event);) {
-        if (event.self != now->event->self) continue;
-        if (event.kind == TRACE_DISK_RESUMED || event.kind == TRACE_STARTED) break;
-        if (event.kind != TRACE_SENT || event.time_ns < deadline_ns ||
-            !message_event_decode(&event, &message) || message.kind != MESSAGE_APPEND_REQUEST)
-            continue;
-        out_add(now->out, "leader %u cannot write to its disk, but keeps sending heartbeats",
-                event.self);
-        return "a leader that cannot work is replaced, but heartbeats prevent elections (section "
-               "5.2).";
-    }
-    return NULL;
-}
-
 /* ---- clients ---- */
 
 /* Return true if the peer has neither committed an entry nor heard from a majority since the call
@@ -346,7 +237,7 @@ static bool answers_alone(const struct suspect *now)
 {
     struct trace_event event;
     peer_set heard = peer_bit(now->event->self);
-    if (find_last(now, TRACE_RECEIVED, now->event->self, 0, &event) == 0) return false;
+    if (suspect_find_last(now, TRACE_RECEIVED, now->event->self, 0, &event) == 0) return false;
     for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
         if (event.kind == TRACE_CALLED && event.extra == now->event->extra)
             return 2 * peer_count(heard) <= now->state->peers;
@@ -357,6 +248,44 @@ static bool answers_alone(const struct suspect *now)
     return false;
 }
 
+/* Return true if `entry` is the command in `answer`, such as `answers put x "a;" with ok`. */
+static bool is_answered_command(const char *entry, const char *answer)
+{
+    const char *end = strstr(answer, " with ");
+    if (entry == NULL || end == NULL) return false;
+    for (const char *at = answer + strlen("answers "); at < end; at++)
+        if (*at != '"' && *at != *entry++) return false;
+    return *entry == '\0' || *entry == '~'; /* generated values are padded */
+}
+
+/* Check a wrong answer of the newest leader: it may have applied the write that it misses. */
+static const char *check_data(const struct suspect *now)
+{
+    const struct trace_event *read = now->event;
+    const struct trace_event *write =
+        proof_missed_operation(now->proof, recording_get_header(now->recording)->violation);
+    struct trace_event event = { 0 };
+    struct suspect call = *now;
+    char text[128];
+    if (write == NULL || now->proof->ignored != NULL) return NULL;
+    while (event.kind != TRACE_CALLED || event.extra != read->extra)
+        if (call.position == 0 || !recording_event(now->recording, --call.position, &event))
+            return NULL;
+    /* the read has gone through the log, so the peer has applied all earlier entries */
+    if (suspect_find_last(now, TRACE_PROPOSED, read->self, 0, &event) <= call.position) return NULL;
+    uint64_t index = now->state->peer[read->self].page.commit_index;
+    trace_event_text(write, text, sizeof(text));
+    for (uint64_t term; (term = state_term_at(now->state, read->self, index)) != 0; index--) {
+        const char *entry = entries_text(recording_texts(now->recording), read->self, index, term);
+        if (!is_answered_command(entry, text) || text_begins_with_word(entry, "get")) continue;
+        out_add(now->out, "peer %u has committed entry %llu (", read->self, U(index));
+        explanation_quote(now->out, entry);
+        out_add(now->out, "), but its data lacks that write");
+        return "every peer applies each committed entry, in order (Figure 2).";
+    }
+    return NULL;
+}
+
 static const char *check_read(const struct suspect *now)
 {
     const struct status_page *page = &now->state->peer[now->event->self].page;
@@ -365,7 +294,7 @@ static const char *check_read(const struct suspect *now)
     trace_event_text(now->event, text, sizeof(text));
     if (!text_begins_with_word(text, "answers get") || page->role != LEADER) return NULL;
     if (page->term >= now->state->term &&
-        (find_last(now, TRACE_COMMITTED, now->event->self, 0, &commit) == 0 ||
+        (suspect_find_last(now, TRACE_COMMITTED, now->event->self, 0, &commit) == 0 ||
          commit.term != page->term)) {
         if (!page->knows_disk) return NULL; /* a user's node may report its commits late */
         out_add(now->out,
@@ -374,7 +303,7 @@ static const char *check_read(const struct suspect *now)
         return "a leader waits for that commit, which tells it which earlier writes are committed "
                "(section 8).";
     }
-    if (!answers_alone(now)) return NULL;
+    if (!answers_alone(now)) return page->term < now->state->term ? NULL : check_data(now);
     out_add(now->out, "%sleader %u answers a read without using the log or contacting a majority",
             page->term < now->state->term ? "stale " : "", now->event->self);
     return "a leader first checks that no newer leader has replaced it (section 8).";
@@ -384,6 +313,8 @@ static const char *check_read(const struct suspect *now)
 
 static const char *check(const struct suspect *now, bool is_last)
 {
+    const char *rule = suspect_check_log(now);
+    if (rule != NULL) return rule;
     switch (now->event->kind) {
     case TRACE_BECAME_CANDIDATE: return check_candidacy(now);
     case TRACE_VOTE_GRANTED: return check_vote(now);
@@ -393,12 +324,7 @@ static const char *check(const struct suspect *now, bool is_last)
     case TRACE_VOTE_COUNTED: return check_count(now);
     case TRACE_BECAME_LEADER: return check_win(now);
     case TRACE_STARTED: return check_restart(now);
-    case TRACE_APPENDED: return check_append(now);
     case TRACE_RECEIVED: return check_ack(now);
-    case TRACE_COMMITTED: return check_commit(now);
-    case TRACE_COMMIT_LEARNED: return check_commit_learned(now);
-    case TRACE_TRUNCATED: return check_deletion(now);
-    case TRACE_DISK_FAILED: return check_disk(now);
     case TRACE_CONFLICTING: return is_last ? check_read(now) : NULL; /* the wrong answer */
     default: return NULL;
     }
@@ -418,6 +344,29 @@ bool proof_find_mistake(const struct recording *recording, const struct proof *p
     struct suspect now = { recording, proof, event, state, position, old_term, &out };
     mistake->rule = check(&now, row + 1 == proof->count);
     return mistake->rule != NULL;
+}
+
+const struct trace_event *proof_missed_operation(const struct proof *proof, const char *violation)
+{
+    static const char words[] = ", but operation ";
+    const char *at = strstr(violation, words);
+    if (at == NULL || strstr(at, " had already ") == NULL) return NULL;
+    unsigned long number = strtoul(at + strlen(words), NULL, 10);
+    for (uint32_t i = 0; i < proof->count; i++)
+        if (proof->row[i].event.kind == TRACE_CONFLICTING && proof->row[i].event.extra == number)
+            return &proof->row[i].event;
+    return NULL;
+}
+
+const char *proof_check_stop(const struct recording *recording, const struct proof *proof,
+                             struct out *out)
+{
+    struct trace_event event;
+    if (!recording_event(recording, proof->end, &event) || event.kind != TRACE_UNSAFE ||
+        event.a != invariant_encode(FAILURE_CHECK) || event.other == 0)
+        return NULL;
+    return suspect_check_stop(
+        &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out });
 }
 
 const char *proof_violated_rule(const char *violation)

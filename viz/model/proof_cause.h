@@ -6,6 +6,7 @@
 #ifndef VIZ_MODEL_PROOF_CAUSE_H
 #define VIZ_MODEL_PROOF_CAUSE_H
 
+#include "base/text.h"
 #include "viz/model/recording.h"
 
 struct mistake {
@@ -16,6 +17,13 @@ struct mistake {
 /* Return true if a row of the proof is a mistake, and describe it. Moves `model` to that row. */
 bool proof_find_mistake(const struct recording *recording, const struct proof *proof, uint32_t row,
                         struct model *model, struct mistake *mistake);
+/* If a peer has stopped at a CHECK that reveals its mistake, write the mistake to `out` and return
+ * the rule. Otherwise, return NULL. */
+const char *proof_check_stop(const struct recording *recording, const struct proof *proof,
+                             struct out *out);
+/* If the violation is a stale answer, return the earlier answer that it contradicts. Otherwise,
+ * return NULL. */
+const struct trace_event *proof_missed_operation(const struct proof *proof, const char *violation);
 /* Return the rule in plain words if the violation itself describes a mistake. Otherwise, return
  * NULL. */
 const char *proof_violated_rule(const char *violation);

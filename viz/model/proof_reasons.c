@@ -79,7 +79,7 @@ static void explain_count(const struct moment *now)
     if (now->state->peer[count->self].page.role == FOLLOWER)
         out_add(now->out, " It is no longer a candidate, so it must not count votes.");
     else if (vote != NULL && vote->term == count->term)
-        out_add(now->out, " The vote is from this term, so it counts.");
+        out_add(now->out, " The vote is from term %llu, so it counts.", U(vote->term));
 }
 
 static void explain_win(const struct moment *now)

@@ -4,25 +4,13 @@
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "viz/model/counted_vote.h"
-#include "viz/model/recording.h"
+#include "viz/model/proof_fault.h"
+#include "viz/model/proof_search_internal.h"
 #include "viz/model/summary.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
-
-enum { NAMED_MAX = 4 };
-
-struct search {
-    const struct recording *recording;
-    struct trace_event unsafe;
-    uint64_t end; /* position of `unsafe` */
-    /* the numbers in the violation's text, in order of appearance; unused elements are 0 */
-    uint64_t peer[NAMED_MAX], term[NAMED_MAX], index[NAMED_MAX];
-    peer_set committed; /* peers whose commit of the entry has been found */
-    uint32_t count;
-    uint64_t found[PROOF_MAX]; /* positions, oldest first */
-};
 
 /* Append the numbers that follow `word` in `text` to `numbers`. */
 static void read_numbers(const char *text, const char *word, uint64_t numbers[NAMED_MAX])
@@ -47,78 +35,19 @@ static bool is_rule(const struct search *search, const char *name)
     return search->unsafe.a == invariant_encode(name);
 }
 
-/* Add an event. If there are too many, forget the oldest one. */
-static void add(struct search *search, uint64_t position)
-{
-    uint64_t *found = search->found;
-    uint32_t at = 0;
-    if (search->count == PROOF_MAX) memmove(found, found + 1, --search->count * sizeof(*found));
-    while (at < search->count && found[at] < position) at++;
-    if (at < search->count && found[at] == position) return;
-    memmove(found + at + 1, found + at, (search->count++ - at) * sizeof(*found));
-    found[at] = position;
-}
-
-/* Add the last event of a kind that peer `self` reports in positions from .. to - 1. If `other` is
- * not 0, the event must also mention that peer; `self` may then be 0 for any peer. */
-static void add_last(struct search *search, uint64_t from, uint64_t to, uint32_t kind,
-                     uint64_t self, uint32_t other)
-{
-    struct trace_event event;
-    while (to > from && recording_event(search->recording, --to, &event)) {
-        if (event.kind != kind || (other != 0 && event.other != other)) continue;
-        if (event.self != self && (self != 0 || other == 0)) continue;
-        add(search, to);
-        return;
-    }
-}
-
-/* Move `*at` back to the previous message that peer `self` has received. Return false if there is
- * none. */
-static bool previous_message(const struct search *search, uint64_t *at, uint64_t self,
-                             struct message_event *message)
-{
-    struct trace_event event;
-    while (*at > 0 && recording_event(search->recording, --*at, &event))
-        if (event.kind == TRACE_RECEIVED && event.self == self &&
-            message_event_decode(&event, message))
-            return true;
-    return false;
-}
-
-/* Add the last append request that peer `self` has received before position `at`, and whose
- * prevLogIndex is at most `prev_max`. If `term` is not 0, the request must be from that term.
- * Return false if there is no such request since the peer last became leader. */
-static bool add_last_request(struct search *search, uint64_t at, uint64_t self, uint64_t term,
-                             uint64_t prev_max)
-{
-    struct message_event message;
-    struct trace_event event;
-    while (at > 0 && recording_event(search->recording, --at, &event)) {
-        if (event.self != self) continue;
-        if (event.kind == TRACE_BECAME_LEADER) break;
-        if (event.kind != TRACE_RECEIVED || !message_event_decode(&event, &message)) continue;
-        if (message.kind != MESSAGE_APPEND_REQUEST || message.prev_index > prev_max) continue;
-        if (term != 0 && message.term != term) continue;
-        add(search, at);
-        return true;
-    }
-    return false;
-}
-
 /* For each of the `followers`, add the last reply before position `at` that tells `leader` that
  * the follower has entry `index`. A rejection never counts. Return the position of the oldest. */
 static uint64_t add_acks(struct search *search, uint64_t at, uint64_t leader, peer_set followers,
                          uint64_t index)
 {
     struct message_event reply;
-    while (followers != 0 && previous_message(search, &at, leader, &reply)) {
+    while (followers != 0 && search_previous_message(search, &at, leader, &reply)) {
         bool is_snapshot = reply.kind == MESSAGE_SNAPSHOT_REPLY;
         if (reply.kind != MESSAGE_APPEND_REPLY && !is_snapshot) continue;
         uint64_t last = is_snapshot ? reply.prev_index : message_event_last_index(&reply);
         if (!reply.granted || last < index || !peer_in(followers, reply.from)) continue;
         followers &= ~peer_bit(reply.from);
-        add(search, at);
+        search_add(search, at);
     }
     return at;
 }
@@ -135,7 +64,7 @@ static void add_answered_request(struct search *search, uint64_t at)
         if (event.kind != TRACE_SENT || !message_event_decode(&event, &sent)) continue;
         if (sent.from != reply.from || sent.to != reply.to || sent.sequence != reply.sequence)
             continue;
-        add_last_request(search, at, reply.from, reply.term, reply.prev_index);
+        search_add_last_request(search, at, reply.from, reply.term, reply.prev_index);
         return;
     }
 }
@@ -207,7 +136,7 @@ static void add_restart(struct search *search, uint64_t from, uint64_t to, uint6
         bool is_death = (event.kind == TRACE_KILLED || event.kind == TRACE_DIED) &&
                         event.other == self && !trace_confirms_kill(&event);
         if (has_started ? !is_death : event.kind != TRACE_STARTED || event.self != self) continue;
-        add(search, to);
+        search_add(search, to);
         if (has_started) return;
         has_started = true;
     }
@@ -220,13 +149,13 @@ static void add_vote(struct search *search, uint64_t at, const struct trace_even
     struct trace_event event;
     struct message_event reply;
     uint64_t arrival = counted_vote_find(search->recording, at, &reply), sent = at;
-    if (arrival != 0 && reply.term != count->term) add(search, arrival);
+    if (arrival != 0 && reply.term != count->term) search_add(search, arrival);
     /* skip the votes that the voter has granted while the reply was in flight */
     while (
         arrival != 0 && recording_event(search->recording, sent - 1, &event) && sent > 1 &&
         (event.kind != TRACE_VOTE_GRANTED || event.self != count->other || event.term > reply.term))
         sent--;
-    add_last(search, 0, sent, TRACE_VOTE_GRANTED, count->other, count->self);
+    search_add_last(search, 0, sent, TRACE_VOTE_GRANTED, count->other, count->self);
     for (uint32_t i = 0; i < search->count; i++) {
         if (!recording_event(search->recording, search->found[i], &event) ||
             event.kind != TRACE_VOTE_GRANTED || event.self != count->other)
@@ -246,7 +175,19 @@ static void add_election(struct search *search, uint64_t at)
         if (event.kind == TRACE_BECAME_CANDIDATE && event.self == win.self) return;
         if (event.kind == TRACE_BECAME_LEADER ||
             (event.kind == TRACE_VOTE_GRANTED && event.other == win.self))
-            add(search, at);
+            search_add(search, at);
+    }
+}
+
+/* Add the appends of the last turn before position `at` that appended entries. */
+static void add_last_appends(struct search *search, uint64_t at)
+{
+    struct trace_event event;
+    uint64_t turn_ns = 0;
+    while (at > 0 && recording_event(search->recording, --at, &event) && event.time_ns >= turn_ns) {
+        if (event.kind != TRACE_APPENDED) continue;
+        search_add(search, at);
+        turn_ns = event.time_ns;
     }
 }
 
@@ -255,239 +196,40 @@ static void search_recording(struct search *search)
     struct trace_event event;
     for (uint64_t at = recording_first(search->recording); at < search->end; at++) {
         if (!recording_event(search->recording, at, &event) || !is_proof(search, &event)) continue;
-        add(search, at);
+        search_add(search, at);
         if (event.kind == TRACE_VOTE_COUNTED) add_vote(search, at, &event);
         if (trace_ignored_rule(&event) == failure_find("LC")) add_election(search, at);
+        if (trace_ignored_rule(&event) == failure_find("LM")) add_last_appends(search, at);
         /* if no leader asked for the deletion, the peer's own change of role caused it */
         if (event.kind == TRACE_TRUNCATED &&
-            !add_last_request(search, at, event.self, event.term, event.first_index))
-            add_last(search, 0, at, TRACE_STEPPED_DOWN, event.self, 0);
+            !search_add_last_request(search, at, event.self, event.term, event.first_index))
+            search_add_last(search, 0, at, TRACE_STEPPED_DOWN, event.self, 0);
         /* one of the acknowledgments that the leader counted may be wrong */
         if (event.kind == TRACE_COMMITTED)
             add_acks(search, at, event.self, event.holders & ~peer_bit(event.self), event.index);
         if (event.kind == TRACE_CONFLICTING || event.kind == TRACE_COMMITTED ||
             event.kind == TRACE_PROPOSED)
-            add_last(search, 0, at, TRACE_BECAME_LEADER, event.self, 0);
+            search_add_last(search, 0, at, TRACE_BECAME_LEADER, event.self, 0);
     }
     /* a peer may have forgotten something when it restarted */
     for (size_t i = 0; i < NAMED_MAX && search->peer[i] != 0 && search->count > 0; i++)
         add_restart(search, search->found[0], search->end, search->peer[i]);
     /* for these rules, the follower's last append request is usually the cause */
     if (is_rule(search, "ST") || is_rule(search, "CM") || is_rule(search, "SM"))
-        add_last_request(search, search->end, search->peer[0], 0, UINT64_MAX);
+        search_add_last_request(search, search->end, search->peer[0], 0, UINT64_MAX);
     if ((is_rule(search, "LM") || is_rule(search, "PR")) && search->index[0] != 0)
-        add_last_request(search, search->end, search->peer[0], 0,
-                         search->index[0] - is_rule(search, "LM"));
+        search_add_last_request(search, search->end, search->peer[0], 0,
+                                search->index[0] - is_rule(search, "LM"));
     /* the second vote may belong to a term that has not been stored yet */
     if (is_rule(search, "V1") && search->count > 0) {
-        add_last(search, search->found[0], search->end, TRACE_BECAME_CANDIDATE, search->peer[0], 0);
-        add_last(search, search->found[0], search->end, TRACE_VOTE_GRANTED, search->peer[0], 0);
+        search_add_last(search, search->found[0], search->end, TRACE_BECAME_CANDIDATE,
+                        search->peer[0], 0);
+        search_add_last(search, search->found[0], search->end, TRACE_VOTE_GRANTED, search->peer[0],
+                        0);
     }
-}
-
-/* ---- failed plans ---- */
-
-static bool heals_all_links(const struct trace_event *event)
-{
-    char text[128];
-    trace_event_text(event, text, sizeof(text));
-    return strcmp(text, "heal") == 0 || strcmp(text, "heal all") == 0;
-}
-
-/* What the search for the proof of a failed plan has seen, going back in time. */
-struct later_events {
-    peer_set processes;              /* peers that were stopped or started */
-    peer_set kind[TRACE_KIND_COUNT]; /* for each kind of event, the peers that it was about */
-    uint32_t link_commands, elections;
-    uint64_t write_term; /* the newest term in which a write was appended */
-};
-
-/* Return true if `peer` has not stored anything from a leader, or left its term, since then. */
-static bool is_stuck(const struct later_events *later, peer_set peer)
-{
-    peer_set moved = later->kind[TRACE_APPENDED] | later->kind[TRACE_TERM_SEEN] |
-                     later->kind[TRACE_BECAME_CANDIDATE];
-    return later->elections == 0 && (moved & peer) == 0;
-}
-
-/* Return true if the event is a fault that may still be in effect, the last election or commit, or
- * a peer's last candidacy, rejection or snapshot since that election. A step-down also counts if it
- * led to that election. */
-static bool explains_plan(struct later_events *later, const struct trace_event *event)
-{
-    enum { LINK_COMMANDS = 4 };
-    if (event->kind >= TRACE_KIND_COUNT || event->self > PEER_MAX || event->other > PEER_MAX)
-        return false;
-    if (trace_ignored_rule(event) != NULL) return true;
-    peer_set peer = peer_bit(event->self != 0 ? event->self : event->other);
-    bool is_first = later->kind[event->kind] == 0;
-    bool is_first_of_peer = (later->kind[event->kind] & peer) == 0;
-    later->kind[event->kind] |= peer;
-    switch (event->kind) {
-    case TRACE_KILLED:
-    case TRACE_DIED:
-    case TRACE_PAUSED:
-    case TRACE_RESTARTED:
-    case TRACE_RESUMED:
-        if (trace_confirms_kill(event) || (later->processes & peer) != 0) return false;
-        later->processes |= peer;
-        return event->kind != TRACE_RESTARTED && event->kind != TRACE_RESUMED;
-    case TRACE_LINKS_CHANGED:
-        if (heals_all_links(event)) later->link_commands = LINK_COMMANDS;
-        return later->link_commands++ < LINK_COMMANDS;
-    case TRACE_SKEWED: return is_first_of_peer && event->a != PPM;
-    case TRACE_SLOW_DISK: return is_first_of_peer && event->a != 0;
-    case TRACE_DISK_FAILED:
-        return is_first_of_peer && (later->kind[TRACE_DISK_RESUMED] & peer) == 0;
-    case TRACE_TRUNCATED: return is_first_of_peer;
-    case TRACE_BECAME_LEADER: return later->elections++ == 0;
-    case TRACE_STEPPED_DOWN: return is_first_of_peer && later->elections <= 1;
-    case TRACE_PROPOSED: /* the last write may have gone to a stale leader */
-        if (event->term <= later->write_term) return false;
-        later->write_term = event->term;
-        return true;
-    case TRACE_INJECTED:
-    case TRACE_COMMITTED: return is_first;
-    case TRACE_BECAME_CANDIDATE:
-    case TRACE_VOTE_REJECTED_VOTED:
-    case TRACE_VOTE_REJECTED_LOG: return is_first_of_peer && later->elections == 0;
-    case TRACE_APPEND_REJECTED_SHORT:
-        return is_first_of_peer && is_stuck(later, peer) &&
-               ((later->kind[TRACE_APPEND_REJECTED_PREV] | later->kind[TRACE_SNAPSHOT_INSTALLED]) &
-                peer) == 0;
-    case TRACE_APPEND_REJECTED_TERM:
-    case TRACE_APPEND_REJECTED_PREV:
-    case TRACE_SNAPSHOT_INSTALLED: return is_first_of_peer && is_stuck(later, peer);
-    default: return false;
-    }
-}
-
-/* Add the candidacy that started `term`, if it precedes position `at`. */
-static void add_first_candidacy(struct search *search, uint64_t at, uint64_t term)
-{
-    struct trace_event event;
-    for (uint64_t i = recording_first(search->recording); i < at; i++) {
-        if (!recording_event(search->recording, i, &event)) continue;
-        if (event.kind != TRACE_BECAME_CANDIDATE || event.term != term) continue;
-        if (search->count < PROOF_MAX) add(search, i);
-        return;
-    }
-}
-
-/* Add the last event before position `at` in which `self` has replaced entry `index` with a
- * snapshot: `kind` is TRACE_COMPACTED or TRACE_SNAPSHOT_INSTALLED. */
-static void add_snapshot_of(struct search *search, uint64_t at, uint32_t kind, uint32_t self,
-                            uint64_t index)
-{
-    struct trace_event event;
-    while (at > 0 && recording_event(search->recording, --at, &event)) {
-        if (event.kind != kind || event.self != self) continue;
-        if (event.index >= index) add(search, at);
-        return;
-    }
-}
-
-/* Add what led to an event in the proof of a failed plan. */
-static void add_cause(struct search *search, uint64_t at, const struct trace_event *event)
-{
-    if (event->kind == TRACE_STEPPED_DOWN && event->term > event->old_term)
-        add_first_candidacy(search, at, event->term);
-    /* the leader may ask about an entry that it no longer has */
-    if (event->kind == TRACE_APPEND_REJECTED_PREV) {
-        add_last_request(search, at, event->self, event->term, event->prev_index);
-        add_snapshot_of(search, at, TRACE_COMPACTED, event->other, event->prev_index);
-    }
-    /* the peer may have had this snapshot already */
-    if (event->kind == TRACE_SNAPSHOT_INSTALLED) {
-        add_snapshot_of(search, at, event->kind, event->self, event->snapshot_index);
-        add_last(search, 0, at, TRACE_SNAPSHOT_SENDING, 0, event->self);
-    }
-}
-
-/* A failed plan names no entry or vote, so find the events that led to the cluster's last state. */
-static void search_failed_plan(struct search *search)
-{
-    struct later_events later = { 0 };
-    struct trace_event event;
-    for (uint64_t at = search->end;
-         at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);) {
-        if (!explains_plan(&later, &event)) continue;
-        add(search, at);
-        if (search->count + 2 <= PROOF_MAX) add_cause(search, at, &event);
-    }
-}
-
-/* Add the faults that may still be in effect at the failure. */
-static void search_open_faults(struct search *search)
-{
-    struct later_events later = { 0 };
-    struct trace_event event;
-    for (uint64_t at = search->end;
-         at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);)
-        if (explains_plan(&later, &event) && trace_topic(event.kind) == TOPIC_FAULT)
-            add(search, at);
-}
-
-/* Add the message that peer `self` was handling at the failure. If the message is late, also add
- * the last one that has overtaken it. Return false if the peer was not handling a message. */
-static bool add_handled_message(struct search *search, uint32_t self)
-{
-    struct message_event last, earlier;
-    uint64_t at = search->end;
-    if (!previous_message(search, &at, self, &last) || last.time_ns != search->unsafe.time_ns)
-        return false;
-    add(search, at);
-    while (previous_message(search, &at, self, &earlier) && earlier.time_ns >= last.detail) {
-        if (earlier.from != last.from || earlier.sequence <= last.sequence) continue;
-        add(search, at);
-        break;
-    }
-    return true;
-}
-
-static bool begins_role(uint32_t kind)
-{
-    return kind == TRACE_STARTED || kind == TRACE_LEADER_KNOWN || kind == TRACE_BECAME_CANDIDATE ||
-           kind == TRACE_BECAME_LEADER;
-}
-
-/* A failed CHECK is about the state of one peer. Find the last change to each part of that state
- * since the peer's role began. If the peer is unknown, treat the failure like a failed plan. */
-static void search_failed_check(struct search *search)
-{
-    static const enum trace_kind changes[] = {
-        TRACE_PROPOSED,       TRACE_APPENDED,  TRACE_TRUNCATED,         TRACE_COMMITTED,
-        TRACE_COMMIT_LEARNED, TRACE_COMPACTED, TRACE_SNAPSHOT_RECEIVED, TRACE_SNAPSHOT_INSTALLED,
-    };
-    struct trace_event event;
-    uint32_t self = search->unsafe.other;
-    uint64_t since = search->end;
-    if (self == 0) {
-        search_failed_plan(search);
-        return;
-    }
-    while (since > 0 && recording_event(search->recording, --since, &event))
-        if (event.self == self && begins_role(event.kind)) break;
-    add(search, since);
-    for (size_t i = 0; i < COUNT(changes); i++)
-        add_last(search, since, search->end, changes[i], self, 0);
-    add_last(search, since, search->end, TRACE_SNAPSHOT_SENDING, 0, self);
-    if (!add_handled_message(search, self))
-        add_last(search, since, search->end, TRACE_SENT, self, 0);
-    search_open_faults(search);
 }
 
 /* ---- results ---- */
-
-/* Return the line of the plan step that injected the fault at `position`, or 0. */
-static uint32_t find_plan_line(const struct recording *recording, uint64_t position,
-                               const struct trace_event *fault)
-{
-    struct trace_event event;
-    while (fault->self == 0 && position > 0 && recording_event(recording, --position, &event))
-        if (event.kind == TRACE_PLAN_STEP) return event.extra;
-    return 0;
-}
 
 /* Make a row for each event that was found, with the lanes as they were at that moment. */
 static void make_rows(struct proof *proof, const struct search *search)
@@ -500,8 +242,7 @@ static void make_rows(struct proof *proof, const struct search *search)
         if (diagram->rows == 0 || row.position != search->found[i]) continue; /* invalid event */
         row.peers = peer_bit(row.event.self);
         row.first_ns = row.event.time_ns;
-        proof->plan_line[proof->count] =
-            find_plan_line(search->recording, row.position, &row.event);
+        proof->plan_line[proof->count] = proof_plan_line(search->recording, row.position);
         proof->by_stale_leader[proof->count] =
             row.event.self != 0 && row.event.self <= model->cluster.peers &&
             row.event.kind != TRACE_BECAME_LEADER && row.event.kind != TRACE_STEPPED_DOWN &&
@@ -520,7 +261,7 @@ static void search_disk_fault(struct search *search)
         if (event.kind != TRACE_INJECTED) continue;
         trace_event_text(&event, text, sizeof(text));
         if (!text_begins_with_word(text, "fail-disk")) continue;
-        if (strstr(text, " off") == NULL) add(search, at);
+        if (strstr(text, " off") == NULL) search_add(search, at);
         return;
     }
 }

@@ -3,8 +3,10 @@
 
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "viz/model/counted_vote.h"
 #include "viz/model/entries.h"
 #include "viz/model/proof_cause.h"
+#include "viz/model/proof_fault.h"
 #include "viz/model/proof_reasons.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/summary.h"
@@ -49,21 +51,27 @@ static void explain_ignored_rule(struct out *out, const struct proof_walk *walk,
     out_add(out, ". The run continues to show the harm.");
 }
 
-/* Say if a fault has cut off the previous leader, unless the proof includes that fault. */
+/* Name the fault that has stopped the previous leader or cut it off, unless the proof includes that
+ * fault. */
 static void explain_vacancy(struct out *out, const struct proof_walk *walk, uint32_t leader,
                             uint64_t from, uint64_t to)
 {
     const struct cluster_state *state = &walk->model->cluster;
     struct trace_event event;
-    peer_set groups[PEER_MAX];
     for (uint64_t at = from; at < to && recording_event(walk->recording, at, &event); at++) {
-        if (event.kind != TRACE_LINKS_CHANGED) continue;
-        recording_show(walk->recording, at, walk->model);
-        if (!peer_in(summary_leaders(state), leader) || summary_cut_off(state, leader) == NULL)
-            continue;
-        if (!proof_contains(walk->proof, &event, peer_bit(0)))
-            out_add(out, "%s cut leader %u off from the majority. ",
-                    summary_partition(state, groups) > 1 ? "A partition" : "A fault", leader);
+        bool is_stop =
+            event.other == leader &&
+            (event.kind == TRACE_KILLED || event.kind == TRACE_PAUSED || event.kind == TRACE_DIED);
+        if (!is_stop) {
+            if (event.kind != TRACE_LINKS_CHANGED) continue;
+            recording_show(walk->recording, at, walk->model);
+            if (!peer_in(summary_leaders(state), leader) || summary_cut_off(state, leader) == NULL)
+                continue;
+        }
+        if (proof_contains(walk->proof, &event, peer_bit(0))) return;
+        out_add(out, "Leader %u was %s: ", leader, is_stop ? "stopped" : "cut off");
+        proof_name_fault(out, walk->recording, at);
+        out_add(out, ". ");
         return;
     }
 }
@@ -166,6 +174,30 @@ static bool is_harm(const struct proof *proof, const char *violation)
            strstr(violation, " both lead ") != NULL;
 }
 
+static void add_answer(struct out *out, const struct trace_event *answer)
+{
+    char text[128];
+    trace_event_text(answer, text, sizeof(text));
+    const char *command = text + strlen("answers "), *end = strstr(command, " (operation ");
+    out_add(out, "%.*s", end != NULL ? (int)(end - command) : 0, command);
+}
+
+/* Write a stale answer and the answer that it contradicts. Return false if the proof lacks them. */
+static bool add_stale_answer(struct out *out, const struct proof *proof, const char *violation)
+{
+    const struct trace_event *missed = proof_missed_operation(proof, violation);
+    if (missed == NULL) return false;
+    const struct trace_event *stale = &proof->row[proof->count - 1].event;
+    if (stale->kind != TRACE_CONFLICTING || stale == missed || stale->self == 0 ||
+        missed->self == 0)
+        return false;
+    out_add(out, "peer %u answers ", stale->self);
+    add_answer(out, stale);
+    out_add(out, ". But before the client asked, peer %u had already answered ", missed->self);
+    add_answer(out, missed);
+    return true;
+}
+
 static void explain_failure(struct out *out, const struct proof *proof, const char *violation,
                             bool defines_noop)
 {
@@ -173,7 +205,7 @@ static void explain_failure(struct out *out, const struct proof *proof, const ch
     if (strcmp(kind->name, FAILURE_LV) == 0)
         out_add(out, "The plan fails%s ", strncmp(violation, "LV: line ", 9) == 0 ? " at" : ":");
     else if (kind->is_rule && is_harm(proof, violation)) out_add(out, "Harm: ");
-    add_violation(out, violation, defines_noop);
+    if (!add_stale_answer(out, proof, violation)) add_violation(out, violation, defines_noop);
     out_add(out, ".");
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
     if (kind->is_rule) out_add(out, " %s is broken.", failure_rule_name(kind));
@@ -214,6 +246,8 @@ static void add_harm(struct out *out, const struct proof *proof, const char *vio
         out_add(out, "the peers disagree about committed entry %llu", U(proof->index));
     else if (strcmp(kind->name, "LZ") == 0) out_add(out, "a client gets a wrong answer");
     else if (strcmp(kind->name, FAILURE_LV) == 0) out_add(out, "the plan fails");
+    else if (strcmp(kind->name, FAILURE_CHECK) == 0)
+        out_add(out, "the peer stops at an internal check");
     else out_add(out, "%s", kind->title);
     out_add(out, ".");
 }
@@ -239,7 +273,9 @@ struct story {
     struct proof_walk walk;
     const char *violation;
     struct explanation *steps;
+    uint32_t count_max; /* the most steps, without the summary and the pointer to the harm */
     enum weight weight[EXPLANATION_STEPS];
+    uint64_t cause_at;              /* the position of the first mistake */
     struct mistake cause;           /* the first mistake; its rule is NULL until there is one */
     const struct trace_event *last; /* the event of the last step */
     const char *last_rule;          /* the rule that this event ignores, or NULL */
@@ -279,7 +315,9 @@ static void explain_mistake(struct story *story, struct out *out, const struct m
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
     story->weight[story->steps->count - 1] = is_cause ? CAUSE : KEY;
     story->steps->step[story->steps->count - 1].is_cause = is_cause;
-    if (is_cause) story->cause = *mistake;
+    if (!is_cause) return;
+    story->cause = *mistake;
+    story->cause_at = story->steps->step[story->steps->count - 1].position;
 }
 
 /* If an event only repeats or concludes the last step, add it to that step and return true. `rule`
@@ -343,15 +381,15 @@ static void add_row(struct story *story, uint32_t row)
     out_add(&out, "%s", reason);
 }
 
-/* Remove the lightest steps, and leave room for the failure. Of equal steps, remove the last. */
-static void remove_details(struct story *story)
+/* Remove the lightest steps until at most `count` remain. Of equal steps, remove the last. */
+static void remove_details(struct story *story, uint32_t count)
 {
     struct explanation *steps = story->steps;
     for (uint32_t i = 1; i < steps->count; i++) /* keep the event that leads to the cause */
         if (steps->step[i].is_cause &&
             strstr(steps->step[i - 1].text, " receives AppendEntries") != NULL)
             story->weight[i - 1] = KEY;
-    while (steps->count >= STORY_STEPS) {
+    while (steps->count > count) {
         uint32_t lightest = 0;
         for (uint32_t i = 1; i < steps->count; i++)
             if (story->weight[i] <= story->weight[lightest]) lightest = i;
@@ -373,18 +411,89 @@ static bool mentions_noop(const struct explanation *steps)
 /* Add the failure. The violation itself may be the first mistake. */
 static void add_failure(struct story *story)
 {
+    const struct recording *recording = story->walk.recording;
     const struct proof *proof = story->walk.proof;
+    const struct failure_kind *kind = failure_find(story->violation);
     struct mistake own = { .rule = proof_violated_rule(story->violation) };
+    struct out action = { own.action, sizeof(own.action), 0 };
     bool defines_noop = !mentions_noop(story->steps);
     struct explanation_step step = { .position = proof->end, .index = proof->index };
-    struct out out = explanation_add_step(story->steps, story->walk.recording, step);
-    add_violation(&(struct out){ own.action, sizeof(own.action), 0 }, story->violation,
-                  defines_noop);
+    struct out out = explanation_add_step(story->steps, recording, step);
+    if (own.rule != NULL) add_violation(&action, story->violation, defines_noop);
+    else own.rule = proof_check_stop(recording, proof, &action);
     if (story->cause.rule == NULL && own.rule != NULL) explain_mistake(story, &out, &own);
     else explain_failure(&out, proof, story->violation, defines_noop);
-    const struct failure_kind *kind = failure_find(story->violation);
-    if (!add_risk(&out, proof, story->violation) && story->cause.rule == NULL && kind->is_rule)
-        out_add(&out, " It requires that %s.", kind->text);
+    add_risk(&out, proof, story->violation);
+    if (story->cause.rule == NULL && kind != failure_find(FAILURE_LV))
+        out_add(&out, " The recording does not show which peer made a mistake.");
+}
+
+/* Return the position at which the message arrived that led to the cause, or 0. */
+static uint64_t find_trigger(const struct story *story)
+{
+    const struct recording *recording = story->walk.recording;
+    struct trace_event cause, event;
+    struct message_event reply;
+    uint64_t at = story->cause_at;
+    if (!recording_event(recording, at, &cause) || cause.kind == TRACE_RECEIVED) return at;
+    if (cause.kind == TRACE_VOTE_COUNTED) return counted_vote_find(recording, at, &reply);
+    while (at > 0 && recording_event(recording, --at, &event) && event.time_ns >= cause.time_ns)
+        if (event.kind == TRACE_RECEIVED && event.self == cause.self && event.other == cause.other)
+            return at;
+    return 0;
+}
+
+static bool names_fault(const struct story *story)
+{
+    const struct explanation *steps = story->steps;
+    for (uint32_t i = 0; i < steps->count; i++)
+        if (strcasestr(steps->step[i].text, "plan line ") != NULL ||
+            strstr(steps->step[i].text, "Fault: ") != NULL ||
+            strstr(steps->step[i].text, " was cut off: ") != NULL ||
+            strstr(steps->step[i].text, " was stopped: ") != NULL)
+            return true;
+    return false;
+}
+
+/* Add the fault that made the cause possible: the one that disturbed its message, or else the last
+ * one, unless a step already names a fault. */
+static void add_fault(struct story *story)
+{
+    const struct recording *recording = story->walk.recording;
+    const struct proof *proof = story->walk.proof;
+    struct explanation_step step = { .index = proof->index };
+    char text[EXPLANATION_TEXT] = "";
+    struct out out = { text, sizeof(text), 0 };
+    if (story->cause_at != proof->end)
+        step.position = proof_explain_late(&out, recording, find_trigger(story));
+    else /* the violation names the mistake, and the proof has the messages that led to it */
+        for (uint32_t i = proof->count; i > 0 && step.position == 0; i--)
+            step.position = proof_explain_late(&out, recording, proof->row[i - 1].position);
+    if (step.position == 0 && !names_fault(story))
+        step.position = proof_explain_last_fault(&out, recording, story->cause_at);
+    if (step.position == 0) return;
+    for (uint32_t i = 0; i < story->steps->count; i++) {
+        if (story->steps->step[i].position != step.position) continue;
+        memcpy(story->steps->step[i].text, text, sizeof(text));
+        return;
+    }
+    story->weight[story->steps->count - 1] = CAUSE; /* keep the failure */
+    remove_details(story, story->count_max - 1);
+    out = explanation_add_step(story->steps, recording, step);
+    out_add(&out, "%s", text);
+}
+
+/* Point to the recording that continues to the harm. Its `name` ends at a newline. */
+static void add_harm_file(struct story *story, const char *name)
+{
+    struct explanation_step step = { .position = story->walk.proof->end,
+                                     .index = story->walk.proof->index };
+    struct out out = explanation_add_step(story->steps, story->walk.recording, step);
+    out_add(&out,
+            "This recording ends at the first broken rule. To see the harm, play %.*s, which "
+            "was saved next to it.",
+            (int)strcspn(name, "\n"), name);
+    text_make_printable(out.text);
 }
 
 /* Put the cause and the harm before all other steps, at the moment of the cause. */
@@ -412,12 +521,16 @@ bool proof_explain(const struct recording *recording, struct explanation *steps)
     struct story story = { .walk = { recording, &proof, recording_model(recording), 0 },
                            .violation = recording_get_header(recording)->violation,
                            .steps = steps };
+    const char *harm = strstr(recording_reproducer(recording), "\n# " HARM_RECORDED_IN);
+    story.count_max = STORY_STEPS - (harm != NULL);
     steps->count = 0;
     for (uint32_t i = 0; i < proof.count; i++) add_row(&story, i);
     model_free(story.walk.model);
-    remove_details(&story);
+    remove_details(&story, story.count_max - 1);
     add_failure(&story);
     steps->has_summary = story.cause.rule != NULL;
+    if (steps->has_summary) add_fault(&story);
+    if (harm != NULL) add_harm_file(&story, harm + strlen("\n# " HARM_RECORDED_IN));
     if (steps->has_summary) add_summary(&story);
     explanation_shorten(steps);
     for (uint32_t i = 0; i < steps->count; i++)

@@ -52,6 +52,9 @@ void recording_set_violation(struct recording *recording, const char *sentence);
 void recording_add_reproducer(struct recording *recording, const char *text, size_t length);
 /* The reproducer of a shrunk plan ends with a comment: this text and the original plan's seed. */
 #define SHRUNK_FROM_SEED "shrunk from seed "
+/* If another recording continues to the harm, a comment in the reproducer has this text and the
+ * name of that file. */
+#define HARM_RECORDED_IN "the harm is recorded in "
 /* Return the reproducer, or "" if the recording has none. */
 const char *recording_reproducer(const struct recording *recording);
 /* Append an event. `real_ns` must not decrease. */

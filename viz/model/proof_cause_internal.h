@@ -1,0 +1,29 @@
+/* viz/model/proof_cause_internal.h - what proof_cause.c and proof_cause_log.c share. */
+#ifndef VIZ_MODEL_PROOF_CAUSE_INTERNAL_H
+#define VIZ_MODEL_PROOF_CAUSE_INTERNAL_H
+
+#include "base/text.h"
+#include "viz/model/recording.h"
+
+/* An event of the proof, and the cluster just after it. Each check_ function writes the mistake to
+ * `out` and returns the rule, or returns NULL. */
+struct suspect {
+    const struct recording *recording;
+    const struct proof *proof;
+    const struct trace_event *event;
+    const struct cluster_state *state;
+    uint64_t position;
+    uint64_t old_term; /* the term of the peer's entry at proof->index before the event, or 0 */
+    struct out *out;
+};
+
+/* Get the last earlier event of a kind that `self` has reported. If `other` is not 0, the event
+ * must mention that peer. Return its position, or 0. */
+uint64_t suspect_find_last(const struct suspect *now, uint32_t kind, uint32_t self, uint32_t other,
+                           struct trace_event *event);
+/* Check an event that changes a peer's log, commit index or snapshot. */
+const char *suspect_check_log(const struct suspect *now);
+/* Check the peer that stopped at a failed CHECK. The event is the failure. */
+const char *suspect_check_stop(const struct suspect *now);
+
+#endif

@@ -1,0 +1,280 @@
+/* viz/model/proof_cause_log.c - finds mistakes with entries, commits and snapshots. */
+#include "viz/model/proof_cause_internal.h"
+
+#include "viz/model/entries.h"
+
+#include <string.h>
+
+enum { REQUESTS_MAX = 64 };
+
+/* Get the append requests of the turn in which the peer reported the event, newest first. A turn
+ * receives all its messages before it reports any event, so each of them may be the event's cause.
+ * Return their number, or 0 if there are too many. */
+static uint32_t find_requests(const struct suspect *now, struct message_event found[REQUESTS_MAX])
+{
+    struct trace_event event;
+    struct message_event message;
+    uint32_t count = 0;
+    uint64_t at = now->position, end_ns = now->event->time_ns + now->state->election_min_ns / 2;
+    while (recording_event(now->recording, at, &event) && event.time_ns <= end_ns) at++;
+    while (at > 0 && recording_event(now->recording, --at, &event)) {
+        if (event.kind != TRACE_RECEIVED || event.self != now->event->self) continue;
+        if (event.time_ns < now->event->time_ns) break;
+        if (!message_event_decode(&event, &message) || message.kind != MESSAGE_APPEND_REQUEST)
+            continue;
+        /* a real peer reports a message that was sent during its turn at the time of sending */
+        if (at > now->position && message.time_ns != message.detail) continue;
+        if (count == REQUESTS_MAX) return 0;
+        found[count++] = message;
+    }
+    return count;
+}
+
+/* Get the last InstallSnapshot that the peer has received. If `index` is not 0, the snapshot must
+ * end there. Return its position, or 0. */
+static uint64_t find_snapshot(const struct suspect *now, uint32_t self, uint64_t index,
+                              struct message_event *request)
+{
+    struct trace_event event;
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);)
+        if (event.kind == TRACE_RECEIVED && event.self == self &&
+            message_event_decode(&event, request) && request->kind == MESSAGE_SNAPSHOT_REQUEST &&
+            (index == 0 || request->prev_index == index))
+            return at;
+    return 0;
+}
+
+/* ---- entries ---- */
+
+/* Return the newest term of the requests that may have delivered the appended entries, or 0. */
+static uint64_t delivering_term(const struct suspect *now)
+{
+    const struct trace_event *append = now->event;
+    struct message_event requests[REQUESTS_MAX];
+    uint64_t term = 0;
+    for (uint32_t i = find_requests(now, requests); i-- > 0;)
+        if (requests[i].from == append->other && requests[i].prev_index < append->first_index &&
+            message_event_last_index(&requests[i]) >= append->last_index)
+            term = MAX_OF(term, requests[i].term);
+    return term;
+}
+
+static const char *check_append(const struct suspect *now)
+{
+    const struct trace_event *event = now->event;
+    const struct entry_texts *texts = recording_texts(now->recording);
+    uint64_t term = delivering_term(now);
+    if (term != 0 && term < event->term) {
+        out_add(now->out,
+                "peer %u is in term %llu, but accepts entries from leader %u of term %llu",
+                event->self, U(event->term), event->other, U(term));
+        return "a peer rejects AppendEntries from an earlier term (section 5.1).";
+    }
+    for (uint64_t index = event->first_index;
+         index <= event->last_index && index - event->first_index <= UINT16_MAX; index++) {
+        const char *own = entries_text(texts, event->self, index, event->entry_term),
+                   *theirs = entries_text(texts, event->other, index, event->entry_term);
+        if (own == NULL || theirs == NULL || strcmp(own, theirs) == 0) continue;
+        out_add(now->out, "peer %u gets a different command at index %llu than leader %u has there",
+                event->self, U(index), event->other);
+        return "AppendEntries copies the leader's entries in order, without gaps (section 5.3).";
+    }
+    return NULL;
+}
+
+static const char *check_commit(const struct suspect *now)
+{
+    const struct trace_event *commit = now->event;
+    uint32_t holders = peer_count(commit->holders | peer_bit(commit->self));
+    if (commit->index_term != 0 && commit->index_term < commit->term) {
+        out_add(now->out,
+                "leader %u of term %llu commits entry %llu of term %llu by counting copies",
+                commit->self, U(commit->term), U(commit->index), U(commit->index_term));
+        return "a leader counts copies only for entries of its own term, which commit the older "
+               "ones (section 5.4.2).";
+    }
+    if (commit->holders == 0 || 2 * holders > now->state->peers) return NULL;
+    out_add(now->out, "leader %u commits entry %llu, although it knows of only %u of %u copies",
+            commit->self, U(commit->index), holders, now->state->peers);
+    return "more than half of all peers store an entry before it is committed (section 5.3).";
+}
+
+/* Get a request that may have moved the commit index. Return false if there is none, or if one of
+ * them, or a snapshot, justifies the new index. */
+static bool find_unjustified(const struct suspect *now, struct message_event *request)
+{
+    const struct trace_event *commit = now->event;
+    struct message_event requests[REQUESTS_MAX];
+    bool is_found = false, is_matching = false;
+    if (find_snapshot(now, commit->self, commit->index, request) != 0) return false;
+    for (uint32_t i = find_requests(now, requests); i-- > 0;) {
+        uint64_t own = state_term_at(now->state, commit->self, requests[i].prev_index);
+        bool matches = own == 0 || own == requests[i].prev_term;
+        if (requests[i].term != commit->term) continue;
+        if (matches && message_event_last_index(&requests[i]) >= commit->index) return false;
+        /* the peer may have rejected a request that does not match, so prefer one that does */
+        if (matches || !is_matching) *request = requests[i];
+        is_matching |= matches;
+        is_found = true;
+    }
+    return is_found;
+}
+
+static const char *check_commit_learned(const struct suspect *now)
+{
+    const struct trace_event *commit = now->event;
+    struct message_event request;
+    if (!find_unjustified(now, &request)) return NULL;
+    uint64_t own = state_term_at(now->state, commit->self, request.prev_index);
+    if (own != 0 && own != request.prev_term) {
+        out_add(now->out,
+                "peer %u accepts AppendEntries, although its entry %llu is of term %llu, and the "
+                "leader's of term %llu",
+                commit->self, U(request.prev_index), U(own), U(request.prev_term));
+        return "a follower rejects the request if prevLogTerm does not match (section 5.3).";
+    }
+    if (now->old_term == 0 ||
+        state_term_at(now->state, request.from, now->proof->index) == now->old_term)
+        return NULL;
+    out_add(now->out,
+            "peer %u commits up to %llu, but AppendEntries verified its log only up to %llu",
+            commit->self, U(commit->index), U(message_event_last_index(&request)));
+    return "a follower commits only entries that are known to match the leader's (Figure 2).";
+}
+
+static const char *check_deletion(const struct suspect *now)
+{
+    const struct trace_event *event = now->event;
+    uint64_t term = state_term_at(now->state, event->other, now->proof->index);
+    if (event->other == event->self)
+        out_add(now->out, "peer %u deletes entry %llu, although no leader has asked for that",
+                event->self, U(event->first_index));
+    else if (term != 0 && term == now->old_term)
+        out_add(now->out, "peer %u deletes entry %llu, although leader %u has the same entry",
+                event->self, U(now->proof->index), event->other);
+    else return NULL;
+    return "a peer deletes an entry only if the leader sends one of another term for that index "
+           "(section 5.3).";
+}
+
+static const char *check_disk(const struct suspect *now)
+{
+    struct trace_event event;
+    struct message_event message;
+    uint64_t deadline_ns = now->event->time_ns + now->state->election_max_ns;
+    for (uint64_t at = now->position; recording_event(now->recording, ++at, &event);) {
+        if (event.self != now->event->self) continue;
+        if (event.kind == TRACE_DISK_RESUMED || event.kind == TRACE_STARTED) break;
+        if (event.kind != TRACE_SENT || event.time_ns < deadline_ns ||
+            !message_event_decode(&event, &message) || message.kind != MESSAGE_APPEND_REQUEST)
+            continue;
+        out_add(now->out, "leader %u cannot write to its disk, but keeps sending heartbeats",
+                event.self);
+        return "a leader that cannot work is replaced, but heartbeats prevent elections (section "
+               "5.2).";
+    }
+    return NULL;
+}
+
+/* ---- snapshots ---- */
+
+static const char *check_request(const struct suspect *now)
+{
+    struct message_event request;
+    if (!message_event_decode(now->event, &request) || request.kind != MESSAGE_APPEND_REQUEST ||
+        request.prev_index == 0 || request.prev_term != 0)
+        return NULL;
+    out_add(
+        now->out,
+        "leader %u sends peer %u AppendEntries that follows entry %llu, but has deleted that entry",
+        request.from, request.to, U(request.prev_index));
+    return "a leader sends its snapshot if a follower needs deleted entries (section 7).";
+}
+
+static const char *check_installation(const struct suspect *now)
+{
+    const struct trace_event *event = now->event;
+    struct trace_event earlier, start;
+    uint64_t at = suspect_find_last(now, event->kind, event->self, 0, &earlier);
+    if (at <= suspect_find_last(now, TRACE_STARTED, event->self, 0, &start) ||
+        earlier.snapshot_index < event->snapshot_index)
+        return NULL;
+    out_add(now->out,
+            "peer %u installs a snapshot up to entry %llu, but already has one up to %llu",
+            event->self, U(event->snapshot_index), U(earlier.snapshot_index));
+    return "a follower only acknowledges a snapshot that contains nothing new (section 7).";
+}
+
+/* Check that a peer whose timer has run out did not ignore the leader's snapshot. */
+static const char *check_timeout(const struct suspect *now)
+{
+    const struct trace_event *event = now->event;
+    struct message_event request;
+    struct trace_event reset;
+    struct suspect earlier = *now;
+    uint64_t at;
+    /* a request that arrives in the turn of the timeout may come too late */
+    while ((at = find_snapshot(&earlier, event->self, 0, &request)) != 0 &&
+           request.time_ns >= event->time_ns)
+        earlier.position = at;
+    if (at == 0 || event->waited_ns == 0 || request.term + 1 < event->term ||
+        suspect_find_last(now, TRACE_TIMER_RESET, event->self, 0, &reset) == 0 ||
+        reset.time_ns + now->state->election_min_ns / 2 >= request.time_ns)
+        return NULL;
+    out_add(now->out, "peer %u ignores InstallSnapshot from leader %u of term %llu, and times out",
+            event->self, request.from, U(request.term));
+    return "InstallSnapshot from the current leader resets the election timer (section 7).";
+}
+
+const char *suspect_check_log(const struct suspect *now)
+{
+    switch (now->event->kind) {
+    case TRACE_APPENDED: return check_append(now);
+    case TRACE_COMMITTED: return check_commit(now);
+    case TRACE_COMMIT_LEARNED: return check_commit_learned(now);
+    case TRACE_TRUNCATED: return check_deletion(now);
+    case TRACE_DISK_FAILED: return check_disk(now);
+    case TRACE_RECEIVED: return check_request(now);
+    case TRACE_SNAPSHOT_INSTALLED: return check_installation(now);
+    case TRACE_BECAME_CANDIDATE: return check_timeout(now);
+    default: return NULL;
+    }
+}
+
+/* ---- failed checks ---- */
+
+/* A peer that stops reports no events for its last turn. What remains is the condition that has
+ * failed (node/core/raft.c and log.c), and the last message. */
+const char *suspect_check_stop(const struct suspect *now)
+{
+    const char *text = recording_get_header(now->recording)->violation;
+    uint32_t self = now->event->other;
+    struct trace_event event;
+    struct message_event last = { 0 };
+    bool has_message = suspect_find_last(now, TRACE_RECEIVED, self, 0, &event) != 0 &&
+                       event.time_ns >= now->event->time_ns && message_event_decode(&event, &last);
+    if (strstr(text, "last_applied <= raft->commit_index") != NULL) {
+        out_add(now->out, "peer %u has applied an entry beyond its commit index", self);
+        return "a peer applies only entries that it knows to be committed (Figure 2).";
+    }
+    if (strstr(text, "match_index < follower->next_index") != NULL && has_message &&
+        last.kind == MESSAGE_APPEND_REPLY && !last.granted) {
+        out_add(now->out,
+                "leader %u moves nextIndex back to an entry that peer %u has acknowledged", self,
+                last.from);
+        return "nextIndex stays above matchIndex, even if a rejection arrives late (section 5.3).";
+    }
+    if (strstr(text, "from >= log->first_index") != NULL && has_message &&
+        last.kind == MESSAGE_APPEND_REQUEST) {
+        out_add(now->out, "peer %u tries to replace entry %llu, which is already in its snapshot",
+                self, U(last.prev_index + 1));
+        return "a follower skips entries that its snapshot covers (section 7).";
+    }
+    /* without a message, only the installation of a snapshot can shorten the log */
+    if (strstr(text, "commit_index <= log->last_index") != NULL && !has_message &&
+        find_snapshot(now, self, 0, &last) != 0) {
+        out_add(now->out, "peer %u deletes committed entries when it installs a snapshot", self);
+        return "a follower keeps the entries that follow a matching snapshot (Figure 13).";
+    }
+    return NULL;
+}
