@@ -176,36 +176,85 @@ static void faults_on_all_links_of_a_peer_become_one_label(void **state)
     free(model);
 }
 
-/* The sizes of the diagram on screens of 80x24, 120x40 and 160x50, and next to the sidebar. */
-static const struct area usual_areas[] = { { .rows = 9, .columns = 80 },
-                                           { .rows = 21, .columns = 58 },
-                                           { .rows = 21, .columns = 76 },
-                                           { .rows = 14, .columns = 54 } };
+/* The sizes of the diagram on screens of 80x24 (with and without the sidebar), 120x40, 160x50 and
+ * 200x60. */
+static const struct area usual_areas[] = {
+    { .rows = 14, .columns = 54 }, { .rows = 9, .columns = 80 },   { .rows = 21, .columns = 58 },
+    { .rows = 21, .columns = 59 }, { .rows = 21, .columns = 76 },  { .rows = 20, .columns = 76 },
+    { .rows = 26, .columns = 96 }, { .rows = 10, .columns = 118 },
+};
 
-static void wires_of_five_peers_never_cross_or_touch(void **state)
+/* Route the wires of a leader, and assert that they neither cross nor touch. */
+static struct fan separate_fan(const struct placement *placement, uint32_t leader, uint32_t peers,
+                               const struct area *area)
+{
+    struct wires *wires = wires_new(area);
+    struct fan fan = fan_of(placement, leader, peers);
+    for (uint32_t id = 1; id <= peers; id++) wires_avoid(wires, placement->badge[id]);
+    wires_add(wires, &fan);
+    for (const struct wire_target *to = fan.target; to < fan.target + fan.count; to++)
+        for (int step = 1; step <= wire_length(&to->wire); step++) {
+            struct point p = wire_cell(&to->wire, step), right = { p.y, p.x + 1 };
+            bool is_vertical = wire_cell(&to->wire, step - 1).x == wire_cell(&to->wire, step + 1).x;
+            if (wires_count(wires, p) != 1 || (is_vertical && wires_count(wires, right) != 0))
+                fail_msg("%dx%d, %u peers: the wires of %u meet", area->columns, area->rows, peers,
+                         leader);
+        }
+    wires_free(wires);
+    return fan;
+}
+
+/* Assert that the wires of `leader` are the mirror image of those of the opposite peer. */
+static void assert_mirrored(const struct placement *placement, uint32_t leader, uint32_t peers,
+                            const struct area *area)
+{
+    struct fan right = separate_fan(placement, leader, peers, area);
+    struct fan left = separate_fan(placement, peers + 2 - leader, peers, area);
+    int axis = 2 * placement->badge[1].x + placement->badge[1].columns - 1;
+    for (uint32_t i = 0; i < right.count; i++) {
+        const struct wire *wire = &right.target[i].wire;
+        const struct wire *image = &left.target[i == 0 ? 0 : right.count - i].wire;
+        for (size_t j = 0; j < COUNT(wire->point); j++)
+            if (wire->point[j].y != image->point[j].y ||
+                wire->point[j].x != axis - image->point[j].x)
+                fail_msg("%dx%d, %u peers: the wires of %u have no mirror image", area->columns,
+                         area->rows, peers, leader);
+    }
+}
+
+static void wires_of_a_leader_are_separate_and_mirrored(void **state)
 {
     UNUSED(state);
-    struct model *model = scene_led_by(1, 5);
-    /* next to the sidebar, two wires of a lower peer have to cross */
-    for (size_t i = 0; i < 5 * (COUNT(usual_areas) - 1); i++) {
-        const struct area *area = &usual_areas[i / 5];
+    static const uint32_t sizes[] = { 3, 4, 5, 7 };
+    for (size_t i = 0; i < COUNT(sizes) * COUNT(usual_areas); i++) {
+        const struct area *area = &usual_areas[i / COUNT(sizes)];
+        uint32_t peers = sizes[i % COUNT(sizes)];
+        if (area->columns < cluster_columns(peers) && peers > 5) continue;
+        struct model *model = scene_led_by(1, peers);
         struct placement placement;
         assert_true(
             placement_choose(&model->cluster, area->rows, area->columns, false, &placement));
-        struct wires *wires = wires_new(area);
-        struct fan fan = fan_of(&placement, 1 + (uint32_t)i % 5, 5);
-        for (uint32_t id = 1; id <= 5; id++) wires_avoid(wires, placement.badge[id]);
-        wires_add(wires, &fan);
-        for (const struct wire_target *to = fan.target; to < fan.target + fan.count; to++)
-            for (int step = 1; step <= wire_length(&to->wire); step++) {
-                struct point p = wire_cell(&to->wire, step);
-                bool is_vertical =
-                    wire_cell(&to->wire, step - 1).x == wire_cell(&to->wire, step + 1).x;
-                assert_int_equal(wires_count(wires, p), 1);
-                if (is_vertical)
-                    assert_int_equal(wires_count(wires, (struct point){ p.y, p.x + 1 }), 0);
-            }
-        wires_free(wires);
+        for (uint32_t leader = 1; leader <= peers; leader++)
+            if (leader > 1 && 2 * leader < peers + 2)
+                assert_mirrored(&placement, leader, peers, area);
+            else separate_fan(&placement, leader, peers, area);
+        free(model);
+    }
+}
+
+static void five_peers_stand_in_columns_above_an_empty_row(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(1, 5);
+    for (const struct area *area = usual_areas; area < usual_areas + COUNT(usual_areas); area++) {
+        struct placement placement;
+        const struct rectangle *badge = placement.badge;
+        if (area->rows < 14) continue;
+        assert_true(
+            placement_choose(&model->cluster, area->rows, area->columns, false, &placement));
+        assert_int_equal(badge[2].x, badge[3].x);
+        assert_int_equal(badge[4].x, badge[5].x);
+        assert_true(badge[3].y + badge[3].rows < area->rows);
     }
     free(model);
 }
@@ -369,6 +418,103 @@ static void replay_shows_the_candidate_that_it_explains(void **state)
     free(model);
 }
 
+/* Report a message between leader 2 and peer 5 that ended `age_ms` ago. */
+static void end_message(struct model *model, uint32_t end, bool is_reply, uint64_t age_ms)
+{
+    struct in_flight *in_flight = &model->cluster.in_flight;
+    uint64_t seen_ns = model->view_ns - age_ms * NS_PER_MS;
+    in_flight->ended[in_flight->ended_count++] = (struct transit){
+        .sent = { .from = is_reply ? 5 : 2,
+                  .to = is_reply ? 2 : 5,
+                  .kind = is_reply ? MESSAGE_APPEND_REPLY : MESSAGE_APPEND_REQUEST,
+                  .count = !is_reply },
+        .end = end,
+        .begun_ns = seen_ns,
+        .ended_ns = seen_ns,
+    };
+}
+
+/* Return how often a frame of 80x24 contains `text`. */
+static int count_shown(struct model *model, const char *text)
+{
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    char *frame = frame_text(model, view, 80, 24);
+    int count = 0;
+    for (const char *at = frame; (at = strstr(at, text)) != NULL; at++) count++;
+    free(frame);
+    free(view);
+    return count;
+}
+
+static void drop_on_all_links(struct model *model)
+{
+    for (uint32_t a = 1; a <= 5; a++)
+        for (uint32_t b = 1; b <= 5; b++) model->cluster.link[a][b].rule.loss_ppm = PPM / 5;
+}
+
+static void busy_link_has_one_arrowhead_and_one_loss_mark(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    model->view_ns = 8200 * NS_PER_MS;
+    drop_on_all_links(model);
+    end_message(model, TRACE_RECEIVED, false, 10);
+    end_message(model, TRACE_RECEIVED, false, 390);
+    assert_int_equal(count_shown(model, "◀"), 2); /* a few messages stay separate */
+    for (uint64_t age_ms = 50; age_ms < 400; age_ms += 70) {
+        end_message(model, TRACE_RECEIVED, false, age_ms);
+        end_message(model, TRACE_LOST_LOSS, false, age_ms);
+        end_message(model, TRACE_RECEIVED, true, 400 + age_ms);
+    }
+    assert_int_equal(count_shown(model, "◀"), 1);
+    assert_int_equal(count_shown(model, "▶"), 1); /* in the legend */
+    assert_int_equal(count_shown(model, "✕"), 2); /* on the wire and in the legend */
+    assert_int_equal(count_shown(model, "refused"), 0);
+    model->cluster.clock.rate_ppm = 0;
+    assert_true(count_shown(model, "◀") > 1);
+    free(model);
+}
+
+static void legend_names_lost_messages_and_cut_links(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    model->view_ns = NS_PER_S;
+    end_message(model, TRACE_LOST_LOSS, false, 300);
+    assert_shows(model, "✕ lost", true);
+    model->cluster.link[2][1].rule.cut = true;
+    assert_shows(model, "✕ cut or lost", true);
+    model->cluster.in_flight.ended_count = 0;
+    assert_shows(model, "✕ cut link", true);
+    free(model);
+}
+
+static void leader_shows_its_votes_and_later_its_followers(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 3);
+    model->cluster.peer[2].page.votes = peer_bit(1) | peer_bit(2);
+    assert_shows(model, "votes ●●○", true);
+    assert_shows(model, "● vote  ○ no vote", true);
+    model->cluster.time_ns += 5 * NS_PER_S;
+    assert_shows(model, "●", false);
+    assert_shows(model, "2 of 2 follow", true);
+    model->cluster.link[3][2].rule.cut = true;
+    assert_shows(model, "1 of 2 follow", true);
+    model->cluster.peer[1].process.alive = 0;
+    assert_shows(model, "0 of 2 follow", true);
+    free(model);
+}
+
+static void symbols_of_a_title_do_not_touch_the_border(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    assert_shows(model, "─ ▸1 follower ─", true);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -376,7 +522,12 @@ int main(void)
         cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
         cmocka_unit_test(faults_on_all_links_of_a_peer_become_one_label),
-        cmocka_unit_test(wires_of_five_peers_never_cross_or_touch),
+        cmocka_unit_test(wires_of_a_leader_are_separate_and_mirrored),
+        cmocka_unit_test(five_peers_stand_in_columns_above_an_empty_row),
+        cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),
+        cmocka_unit_test(legend_names_lost_messages_and_cut_links),
+        cmocka_unit_test(leader_shows_its_votes_and_later_its_followers),
+        cmocka_unit_test(symbols_of_a_title_do_not_touch_the_border),
         cmocka_unit_test(partition_of_neighbors_moves_no_peer),
         cmocka_unit_test(box_names_the_end_of_a_log_that_is_behind),
         cmocka_unit_test(small_screen_lists_roles_and_logs_next_to_the_diagram),

@@ -6,7 +6,42 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* Draw the votes of a candidate or leader, or the remaining time of a follower's timer. */
+#define VOTES_VISIBLE_NS (4 * NS_PER_S) /* measured from the start of the election */
+
+bool badge_shows_votes(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct model_peer *peer = &cluster->peer[id];
+    /* users' nodes do not report their votes */
+    if (!peer->process.alive || peer->process.paused || peer->page.votes == 0) return false;
+    if (peer->page.role != LEADER) return peer->page.role == CANDIDATE;
+    /* a leader last started its timer when it became a candidate */
+    uint64_t age_ns = cluster->time_ns - MIN_OF(peer->page.timer_started_ns, cluster->time_ns);
+    return age_ns < VOTES_VISIBLE_NS && !summary_is_stale_leader(cluster, id);
+}
+
+static bool delivers(const struct link_rule *rule)
+{
+    return !rule->cut && rule->loss_ppm < PPM;
+}
+
+/* Draw how many other peers are running, follow a leader and can exchange messages with it. */
+static void paint_followers(const struct area *area, int y, const struct cluster_state *cluster,
+                            uint32_t leader)
+{
+    uint32_t count = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        const struct model_peer *peer = &cluster->peer[id];
+        count += id != leader && peer->process.alive && !peer->process.paused &&
+                 peer->page.term == cluster->peer[leader].page.term &&
+                 delivers(&cluster->link[leader][id].rule) &&
+                 delivers(&cluster->link[id][leader].rule);
+    }
+    if (cluster->peers > 1)
+        put_text(area, y, 0, 2 * (count + 1) > cluster->peers ? INK_QUIET : INK_WARN,
+                 "%u of %u follow", count, cluster->peers - 1);
+}
+
+/* Draw the votes of a candidate or a new leader, or the remaining time of a follower's timer. */
 static void paint_votes_or_timer(const struct area *area, int y, int x, int width,
                                  const struct model *model, uint32_t id)
 {
@@ -17,9 +52,7 @@ static void paint_votes_or_timer(const struct area *area, int y, int x, int widt
         put_timer(area, y, x, width, left);
     /* If the vote symbols don't fit, draw a count for a candidate, and nothing for a leader. */
     bool fits = (int)model->cluster.peers <= width;
-    bool is_known = peer->page.votes != 0; /* users' nodes do not report their votes */
-    if (summary_is_stale_leader(&model->cluster, id)) return; /* its votes no longer count */
-    if (is_known && (fits || peer->page.role == CANDIDATE))
+    if (badge_shows_votes(&model->cluster, id) && (fits || peer->page.role == CANDIDATE))
         put_votes(area, y, x, width, model, id, 1);
 }
 
@@ -34,7 +67,12 @@ static void paint_title(const struct area *badge, const struct model *model,
     /* don't color the title of a follower's box, so that the other roles stand out */
     enum ink ink = has_box && peer_ink(model, id) == INK_PLAIN ? INK_PLAIN : badge_ink(model, id);
     if (highlight_has_peer(view, id) && peer_ink(model, id) == INK_PLAIN) ink = INK_CAPTION;
-    if (has_box) put_fill(badge, 0, x - 1, length + 2, ink, L' ');
+    /* the symbols around the title also need a space before the border */
+    int before = 1 + (id == view->selected || id == view->link_to);
+    int after = 1 + peer_in(view->marked, id);
+    if (has_box)
+        put_fill(badge, 0, MAX_OF(x - before, 1),
+                 MIN_OF(x + length + after, badge->columns - 1) - MAX_OF(x - before, 1), ink, L' ');
     else put_fill(badge, 0, 0, badge->columns, ink, L' ');
     put_text(badge, 0, x, ink, "%s", text);
     if (id == view->selected) put_glyph(badge, 0, x - 1, ink, GLYPH_SELECTED);
@@ -49,7 +87,7 @@ static struct area put_row(const struct area *inside, int y, const char *label)
     return area_part(inside, y, x, 1, inside->columns - x);
 }
 
-/* Draw the rows below the term in a large box: the timer or votes, and the log. */
+/* Draw the rows below the term in a large box: the timer, votes or followers, and the log. */
 static void paint_details(const struct area *inside, int term_end, const struct model *model,
                           const struct view *view, uint32_t id)
 {
@@ -64,10 +102,11 @@ static void paint_details(const struct area *inside, int term_end, const struct 
             paint_votes_or_timer(inside, 0, term_end, inside->columns - term_end, model, id);
     } else if (is_running && summary_is_stale_leader(&model->cluster, id))
         put_text(inside, 1, 0, INK_QUIET, "outdated term");
-    else if (is_running && peer->page.role != FOLLOWER && peer->page.votes != 0) {
+    else if (badge_shows_votes(&model->cluster, id)) {
         struct area row = put_row(inside, 1, "votes");
         put_votes(&row, 0, 0, row.columns, model, id, 1);
-    }
+    } else if (is_running && peer->page.role == LEADER)
+        paint_followers(inside, 1, &model->cluster, id);
     struct area log = put_row(inside, 2, "log");
     if (peer->page.last_index == 0) put_text(&log, 0, 0, INK_QUIET, "empty");
     paint_log_end(&log, model, view, id);

@@ -74,32 +74,32 @@ static void paint_vote_legend(const struct area *area, int x, const struct clust
     int y = area->rows - 1;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct model_peer *peer = &cluster->peer[id];
-        if (!peer->process.alive || peer->page.role == FOLLOWER || state_votes(peer) == 0) continue;
+        if (!badge_shows_votes(cluster, id)) continue;
         bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->peers;
         yes = true;
         is_running = is_running || peer->page.role == CANDIDATE;
         no = no || state_rejections(peer) != 0;
         open = open || is_missing;
     }
-    if (yes)
-        x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, is_running ? "vote" : "vote received");
+    if (yes) x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote");
     if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "refused");
     /* after an election, "no reply" would seem to describe the present */
     if (open)
-        put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN,
-                   is_running ? "no reply" : "not received");
+        put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, is_running ? "no reply" : "no vote");
 }
 
 /* Explain the visible marks in the last row of `area`, and name the faults that most links have. */
 static void paint_legend(const struct diagram *diagram, const struct area *area)
 {
-    bool cut = false, faulty = false, held = false, copy = false;
+    bool cut = false, lost = false, faulty = false, held = false, copy = false;
     bool has_leader = diagram->model->cluster.leader != 0;
-    char text[128] = "";
+    char faults[128] = "", text[sizeof(faults) + LABEL_MAX] = "";
     int x = 1, y = area->rows - 1;
     for (uint32_t i = 0; i < diagram->messages; i++) {
-        held = held || diagram->message[i].transit->deliver_at_ns == TIME_NEVER;
-        copy = copy || diagram->message[i].transit->is_copy;
+        const struct drawn_message *message = &diagram->message[i];
+        lost = lost || message->is_lost;
+        held = held || message->transit->deliver_at_ns == TIME_NEVER;
+        copy = copy || (message->transit->is_copy && !message->is_stream);
     }
     for (uint32_t from = 1; from <= PLACED_MAX; from++)
         for (uint32_t to = 1; to <= PLACED_MAX; to++) {
@@ -108,6 +108,8 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
             cut = cut || diagram_rule(diagram, from, to)->cut;
             faulty = faulty || !diagram_rule(diagram, from, to)->cut;
         }
+    /* keep the legend steady between random losses */
+    lost = lost || (diagram->common_rule != NULL && diagram->common_rule->loss_ppm > 0);
     const struct {
         bool is_drawn;
         enum ink ink;
@@ -116,19 +118,26 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     } marks[] = {
         { !diagram->is_still && has_leader, INK_LEADER, GLYPH_MESSAGE,
           diagram->is_busy ? "entries" : "heartbeat" },
-        { cut, INK_BAD, GLYPH_LINK_CUT, "cut link" },
+        { cut || lost, INK_BAD, GLYPH_LINK_CUT,
+          !lost ? "cut link"
+          : cut ? "cut or lost"
+                : "lost" },
         { faulty, INK_FAULT, GLYPH_LINK_FAULTY, "faulty link" },
         { held, INK_PLAIN, GLYPH_HELD, "held message" },
         { copy, INK_PLAIN, GLYPH_COPY, "duplicate" },
     };
+    /* the common faults appear nowhere else, so the symbols leave room for them */
+    if (diagram->common_rule != NULL)
+        snprintf(text, sizeof(text), "%s links: %s", faulty ? "other" : "all",
+                 text_rule(diagram->common_rule, faults, sizeof(faults)));
+    int room = MAX_OF(area->columns - (text[0] == '\0' ? 0 : (int)strlen(text) + 2), 0);
+    struct area symbols = area_part(area, 0, 0, area->rows, room);
     for (size_t i = 0; i < COUNT(marks); i++)
         if (marks[i].is_drawn)
-            x = put_symbol(area, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
+            x = put_symbol(&symbols, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
     if (diagram->focus != 0 && diagram->model->cluster.in_flight.count > 0 && !held)
         x = put_if_fits(area, y, x, INK_TITLE, "only peer %u's requests  ", diagram->focus);
-    if (diagram->common_rule != NULL)
-        x = put_text(area, y, x, INK_FAULT, "%s links: %s  ", faulty ? "other" : "all",
-                     text_rule(diagram->common_rule, text, sizeof(text)));
+    if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
     paint_vote_legend(area, x, &diagram->model->cluster);
 }
 

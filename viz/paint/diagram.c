@@ -51,9 +51,14 @@ static bool find_place(const struct diagram *diagram, struct point at, int width
 static bool place_label(const struct diagram *diagram, struct point at, int width,
                         struct point *place)
 {
-    return (find_place(diagram, at, width, false, place) ||
-            find_place(diagram, at, width, true, place)) &&
-           diagram_reserve(diagram, *place, width);
+    if (find_place(diagram, at, width, false, place) || find_place(diagram, at, width, true, place))
+        return diagram_reserve(diagram, *place, width);
+    /* a label may be wider than the gap between two boxes, so try above and below them */
+    for (int y = at.y - 2; y <= at.y + 2; y += 4) {
+        *place = (struct point){ y, at.x - width / 2 };
+        if (diagram_reserve(diagram, *place, width)) return true;
+    }
+    return false;
 }
 
 /* Return element `i` of the sequence step, step - 1, step + 1, step - 2, ... */

@@ -13,6 +13,7 @@ struct drawn_message {
     int step; /* position of the message on its wire */
     /* draw the message as lost; false on a cut link, where the cut mark already shows the loss */
     bool is_lost;
+    bool is_stream; /* the mark stands for all entries, heartbeats and replies on a busy link */
 };
 /* A label next to a badge or on its edge, such as " isolated " or " out: drop 30% ". */
 struct peer_label {
@@ -82,7 +83,8 @@ void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels);
 
 /* ---- messages: diagram_messages.c ---- */
 
-/* Find the visible messages: those in flight, and those that ended a moment ago. */
+/* Find the visible messages: those in flight, and those that ended a moment ago. A busy link gets
+ * one arrowhead and at most one loss mark instead. */
 void diagram_add_messages(struct diagram *diagram);
 void diagram_paint_tails(const struct diagram *diagram);
 /* Draw the arrowheads of either the stationary messages or the moving ones. Moving arrowheads pass

@@ -1,7 +1,6 @@
 /* viz/paint/diagram_links.c - the links of the cluster diagram: wires and their faults. */
 #include "viz/paint/diagram.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* maximum number of active peers whose wires are all drawn */
@@ -200,27 +199,14 @@ static uint32_t find_focus(const struct diagram *diagram)
     return model->past && model->play_ppm == 0 && focus != candidate ? 0 : focus;
 }
 
-static double slope_between(struct rectangle a, struct rectangle b)
-{
-    return abs(a.y - b.y) / (abs(a.x - b.x) + 1.0);
-}
-
-/* Add the wires of an active peer. Sort them from the flattest to the steepest, because this order
- * is usually close to the best one. */
+/* Add the wires of an active peer. */
 static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
-    const struct rectangle *badge = diagram->placement.badge;
     uint32_t others[FAN_MAX], count = 0;
     if (is_isolated(diagram, id)) return;
-    for (uint32_t other = 1; other <= diagram->model->cluster.peers; other++) {
-        if (other == id || peer_in(diagram->wired[id], other) || crosses_wall(diagram, id, other))
-            continue;
-        double slope = slope_between(badge[id], badge[other]);
-        uint32_t i = count++;
-        for (; i > 0 && slope < slope_between(badge[id], badge[others[i - 1]]); i--)
-            others[i] = others[i - 1];
-        others[i] = other;
-    }
+    for (uint32_t other = 1; other <= diagram->model->cluster.peers; other++)
+        if (other != id && !peer_in(diagram->wired[id], other) && !crosses_wall(diagram, id, other))
+            others[count++] = other;
     add_fan(diagram, id, others, count);
 }
 

@@ -11,6 +11,8 @@ static const double LABEL_PROGRESS = 0.6;
 enum { QUEUE_MAX = 3 }; /* how many cells a message may move back if its cell is taken */
 /* On a cut link, messages stop short of the mark in the middle, so that it does not hide them. */
 static const double CUT_PROGRESS = 0.4;
+enum { FEW_MESSAGES = 4 };        /* a link that shows more messages than this is busy */
+#define STREAM_NS (4 * FLIGHT_NS) /* the arrowhead of a busy link crosses it in this time */
 
 void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX])
 {
@@ -105,6 +107,51 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     };
 }
 
+/* Return true if a message is part of the replication between two peers, and is not held. */
+static bool is_traffic(const struct drawn_message *message, uint32_t a, uint32_t b)
+{
+    const struct message_event *sent = &message->transit->sent;
+    return (sent->kind == MESSAGE_APPEND_REQUEST || sent->kind == MESSAGE_APPEND_REPLY) &&
+           message->transit->deliver_at_ns != TIME_NEVER &&
+           (peer_bit(sent->from) | peer_bit(sent->to)) == (peer_bit(a) | peer_bit(b));
+}
+
+/* Add the arrowhead of a busy link. Also add a loss mark, unless the link has a fault mark. The
+ * loss mark depends on the link's faults, because a mark for each loss would flicker. */
+static void add_stream(struct diagram *diagram, struct drawn_message request, uint32_t room)
+{
+    uint32_t from = request.transit->sent.from, to = request.transit->sent.to;
+    const struct link_rule *rule = diagram_rule(diagram, from, to);
+    if (rule->cut || !diagram->model->cluster.peer[to].process.alive) return;
+    request.is_stream = true;
+    request.is_lost = false;
+    request.step = wire_step_at(&request.wire,
+                                (double)(diagram->model->view_ns % STREAM_NS) / (double)STREAM_NS);
+    diagram->message[diagram->messages++] = request;
+    if (rule->loss_ppm == 0 || room < 2) return;
+    if (diagram_is_faulty(diagram, from, to) || diagram_is_faulty(diagram, to, from)) return;
+    request.is_lost = true;
+    request.step = diagram_own_step_at(diagram, &request.wire, 0.5);
+    diagram->message[diagram->messages++] = request;
+}
+
+/* If the link between two peers is busy, replace its traffic with a stream. */
+static void merge_traffic(struct diagram *diagram, uint32_t a, uint32_t b)
+{
+    struct drawn_message request = { 0 };
+    uint32_t count = 0, kept = 0;
+    for (uint32_t i = 0; i < diagram->messages; i++)
+        count += is_traffic(&diagram->message[i], a, b);
+    if (count <= FEW_MESSAGES && (!diagram->is_busy || diagram->model->past)) return;
+    for (uint32_t i = 0; i < diagram->messages; i++) {
+        const struct drawn_message *message = &diagram->message[i];
+        if (!is_traffic(message, a, b)) diagram->message[kept++] = *message;
+        else if (!transit_is_reply(message->transit)) request = *message;
+    }
+    diagram->messages = kept;
+    if (request.transit != NULL) add_stream(diagram, request, COUNT(diagram->message) - kept);
+}
+
 void diagram_add_messages(struct diagram *diagram)
 {
     const struct in_flight *in_flight = &diagram->model->cluster.in_flight;
@@ -112,6 +159,9 @@ void diagram_add_messages(struct diagram *diagram)
         add_message(diagram, &in_flight->transit[i]);
     for (uint64_t i = MIN_OF(in_flight->ended_count, IN_FLIGHT_ENDED); i > 0; i--)
         add_message(diagram, &in_flight->ended[(in_flight->ended_count - i) % IN_FLIGHT_ENDED]);
+    for (uint32_t a = 1; a <= PLACED_MAX && !diagram->is_still; a++)
+        for (uint32_t b = a + 1; b <= PLACED_MAX; b++)
+            if (peer_in(diagram->wired[a], b)) merge_traffic(diagram, a, b);
 }
 
 void diagram_paint_arrowheads(struct diagram *diagram, bool still)
@@ -128,10 +178,11 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
             step--;
         if (step < last) continue;
         struct point p = wire_cell(&message->wire, message->step = step);
+        bool is_copy = transit->is_copy && !is_held && !message->is_stream;
         put_glyph(diagram->area, p.y, p.x, message_ink(diagram, message),
-                  message->is_lost               ? GLYPH_LINK_CUT
-                  : transit->is_copy && !is_held ? GLYPH_COPY
-                                                 : wire_arrow(&message->wire, step, is_held));
+                  message->is_lost ? GLYPH_LINK_CUT
+                  : is_copy        ? GLYPH_COPY
+                                   : wire_arrow(&message->wire, step, is_held));
     }
 }
 
@@ -166,7 +217,8 @@ static bool needs_label(const struct diagram *diagram, const struct drawn_messag
     /* messages to dead peers get no label */
     if (!diagram->model->cluster.peer[sent->to].process.alive) return false;
     if (diagram->is_still) return true;
-    if (diagram->is_busy && sent->kind == MESSAGE_APPEND_REQUEST) return false;
+    if (message->is_stream || (diagram->is_busy && sent->kind == MESSAGE_APPEND_REQUEST))
+        return false;
     return !message->is_lost && !is_heartbeat(sent) && !is_acknowledgment(sent);
 }
 
@@ -198,12 +250,14 @@ void diagram_paint_message_labels(const struct diagram *diagram)
 }
 
 /* Draw a tail behind a message. The tails of votes and entries are heavy, so that they stand out.
- * Moving acknowledgments have no tail. */
+ * Moving acknowledgments and the loss mark of a stream have no tail. */
 static void paint_tail(const struct diagram *diagram, const struct drawn_message *message)
 {
     const struct message_event *sent = &message->transit->sent;
     if (is_acknowledgment(sent) && !diagram->is_still) return;
-    bool is_thin = is_heartbeat(sent) || is_acknowledgment(sent) || diagram->is_busy;
+    if (message->is_stream && message->is_lost) return;
+    bool is_thin =
+        is_heartbeat(sent) || is_acknowledgment(sent) || diagram->is_busy || message->is_stream;
     /* a cell is twice as high as it is wide */
     struct point head = wire_cell(&message->wire, message->step);
     int length = wire_cell(&message->wire, message->step - 1).x == head.x ? 2 : 4;

@@ -212,6 +212,8 @@ enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3, BADGE_LARGE_COLUMNS = 24, BADGE_L
  * the peer's term and its timer or votes. A large box also describes the peer's log. */
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id);
+/* Return true if a peer is a candidate, or a leader that was elected a few seconds ago. */
+bool badge_shows_votes(const struct cluster_state *cluster, uint32_t id);
 /* Draw a badge of at least BADGE_BOX_ROWS rows in big type. */
 void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
                      uint32_t id);

@@ -67,10 +67,13 @@ static bool place_circle(struct placement *placement, uint32_t peers, struct rec
         uint32_t level = MIN_OF(i, peers - i), last_level = peers / 2;
         if (is_even && peers > 1) down = (double)level / last_level;
         double across = sin(angle) / widest;
+        /* with seven peers, the wires of the second level need room to pass the third */
+        if (peers == 7 && level == 1 && is_even) across *= 0.8;
         /* very wide badges need the corners of the area */
         if (size->columns > 2 * BADGE_COLUMNS) across = copysign(sqrt(fabs(across)), across);
-        /* in a narrow area, make room for a wire between the two lowest peers */
-        double least = MIN_OF((size->columns + size->gap_columns + 3) / (width + 0.001), 1);
+        /* in a narrow area, make room for wires between the two lowest peers */
+        int gap = peers == 7 && is_even ? 11 : size->gap_columns + 3;
+        double least = MIN_OF((size->columns + gap) / (width + 0.001), 1);
         if (peers % 2 == 1 && level == last_level && level > 0 && size->columns == BADGE_COLUMNS)
             across = copysign(MAX_OF(fabs(across), least), across);
         /* subtract an epsilon, so that both sides of the circle round the same way */
@@ -80,6 +83,42 @@ static bool place_circle(struct placement *placement, uint32_t peers, struct rec
                                 size->columns };
     }
     return has_gaps(placement, peers_up_to(peers), size);
+}
+
+/* Place five peers on a grid: the first at the top, and the others in two columns. The wires are
+ * straighter than in a circle, and they share the free middle. */
+static bool place_grid(struct placement *placement, uint32_t peers, struct rectangle room,
+                       const struct badge_size *size)
+{
+    enum { MIDDLE_MIN = 12, GAPS_MIN = 3 };
+    int spare = room.rows - 3 * size->rows, gaps = MIN_OF(spare, 2 * (size->rows + 1));
+    /* two more columns keep the junctions on the upper edge clear of the title */
+    int columns = size->columns == BADGE_COLUMNS ? BADGE_COLUMNS + 2 : size->columns;
+    int x = (room.columns - columns) / 2, margin = MAX_OF(x - columns - 2, 4) / 4;
+    int reach = MIN_OF(x - margin, columns + 2 * gaps);
+    if (peers != 5 || size->rows == 1 || gaps < GAPS_MIN || 2 * reach - columns < MIDDLE_MIN)
+        return false;
+    int top = (spare - gaps) / 2, upper_gap = gaps > 4 ? gaps / 2 : 1;
+    const struct point middle = { top + size->rows + upper_gap, reach },
+                       lower = { top + 2 * size->rows + gaps, reach };
+    const struct point at[] = {
+        { top, 0 }, middle, lower, { lower.y, -reach }, { middle.y, -reach }
+    };
+    for (uint32_t i = 0; i < peers; i++)
+        placement->badge[i + 1] = (struct rectangle){ at[i].y, x + at[i].x, size->rows, columns };
+    return true;
+}
+
+/* Place all peers around the middle. If possible, leave the last row empty, as a gap above the
+ * legend. */
+static bool place_around(struct placement *placement, uint32_t peers, struct rectangle room,
+                         const struct badge_size *size)
+{
+    struct rectangle less = { 0, 0, room.rows - (room.rows > 12), room.columns };
+    return place_grid(placement, peers, less, size) || place_grid(placement, peers, room, size) ||
+           place_circle(placement, peers, less, size, true) ||
+           place_circle(placement, peers, room, size, true) ||
+           place_circle(placement, peers, room, size, false);
 }
 
 /* ---- fences ---- */
@@ -225,9 +264,7 @@ bool placement_choose(const struct cluster_state *cluster, int rows, int columns
     if (cluster->peers > PLACED_MAX) return false;
     *placement = (struct placement){ 0 };
     find_sides(cluster, placement);
-    while (size < end && !place_circle(placement, cluster->peers, room, size, true) &&
-           !place_circle(placement, cluster->peers, room, size, false))
-        size++;
+    while (size < end && !place_around(placement, cluster->peers, room, size)) size++;
     if (placement->sides == 1) return size < end;
     if (size < end && place_fence(placement)) return true;
     for (size = first; size < end; size++)

@@ -1,6 +1,6 @@
 /* viz/paint/placement.h - chooses the size and position of the peers' badges in the cluster pane.
- * Owns   two arrangements: a circle, in which a wall can fence off neighbors, and one band for each
- *        side of any other partition.
+ * Owns   two arrangements: a circle (for five peers, on a grid), in which a wall can fence off
+ *        neighbors, and one band for each side of any other partition.
  * Leaves the lines between the badges to viz/paint/wires.h.
  * Always (PM1) badges are inside the area, don't touch each other, and don't overlap a wall. */
 #ifndef VIZ_PAINT_PLACEMENT_H

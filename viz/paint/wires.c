@@ -1,4 +1,4 @@
-/* viz/paint/wires.c - tries the routes with at most two bends, and takes the cheapest one. */
+/* viz/paint/wires.c - lists the tidy routes of each wire, and takes the cheapest combination. */
 #include "viz/paint/wires.h"
 
 #include <limits.h>
@@ -14,20 +14,24 @@ enum arm { UP = 1, DOWN = 2, LEFT = 4, RIGHT = 8, VERTICAL = UP | DOWN, HORIZONT
 enum {
     COST_COLUMN = 2,
     COST_ROW = 4,
-    COST_BEND = 30,
-    COST_OFF_CENTER = 3, /* for each cell between a wire's end and the middle of the box's edge */
+    COST_BEND = 50,
+    COST_OFF_CENTER = 1, /* for each column between a wire's end and the middle of a box's edge */
+    COST_UNEVEN = 5,     /* the same for the center of all ends on the edge */
+    COST_ODD_PORT = 12,  /* for an end that is not at one of the usual places */
     COST_BESIDE = 14,    /* for each cell that runs right next to a box or another wire */
-    COST_ABOVE = 3,      /* the same for cells above or below a box; rows are farther apart */
-    COST_CROSSING = 70,
+    COST_ABOVE = 2,      /* the same for cells above or below a box; rows are farther apart */
+    COST_CROSSING = 70,  /* for crossing a wire of an earlier fan, which cannot make way */
+    COST_MEETING = 200,  /* for two wires of the same fan that meet */
     COST_SHARED = 40,    /* for each cell that is shared with a wire of the same peer */
     COST_OVERLAP = 100,  /* for each cell that is shared with an unrelated wire */
-    COST_TOO_SHORT = 20, /* for each cell by which a wire is shorter than LENGTH_MIN */
-    COST_BLOCKED = 1000,
+    COST_TOO_SHORT = 12, /* for each cell by which a wire is shorter than LENGTH_MIN */
+    COST_TITLE = 60,     /* for an end on a title, where it has no junction */
+    COST_BLOCKED = 2000,
 };
-enum { LENGTH_MIN = 6 }; /* a message needs some room to move, in columns */
-enum { DETOUR_MAX = 4 }; /* how far a wire may go beyond its ends, in cells */
-enum { PORTS_PER_HALF = 3, PORT_GAP = 3, PORTS_MAX = 36 };
-enum { SWAPS_MAX = 6 }; /* how many changes to the order of a fan are tried */
+enum { LENGTH_MIN = 6 };     /* a message needs some room to move, in columns */
+enum { TITLE_COLUMNS = 14 }; /* the usual width of a title on the upper edge of a box */
+enum { PORTS_MAX = 24, ROUTES_MAX = 96 };
+enum { STEPS_MAX = 500 }; /* a search settles for its best result after this many steps */
 enum { KNOWN_FANS = 16 };
 
 struct wire_cell {
@@ -44,14 +48,32 @@ struct wires {
 /* A cell on the edge of a box at which a wire can end. */
 struct port {
     struct point at;
-    bool is_vertical;
+    enum arm arm; /* the direction in which the wire leaves the box */
     int cost;
+};
+/* The cheapest routes to one target, cheapest first. */
+struct routes {
+    struct wire_target *target;
+    int count;
+    struct route {
+        struct wire wire;
+        int cost;
+    } route[ROUTES_MAX];
 };
 struct search {
     const struct wires *wires;
-    peer_set ends;
-    struct wire best;
-    int best_cost;
+    struct fan *fan;
+    /* 1 or -1. Routes are listed in this direction, so that mirrored fans break ties alike. */
+    int outward;
+    bool is_middle; /* the fan's own box is in the middle of the area */
+    struct routes routes[FAN_MAX];
+    const struct wire *chosen[FAN_MAX];
+    int best_cost, steps;
+};
+/* The cost of each route, including its conflicts with the wires that are already chosen. */
+struct costs {
+    int of[FAN_MAX][ROUTES_MAX];
+    int least[FAN_MAX]; /* a lower bound for each target */
 };
 
 /* ---- geometry ---- */
@@ -138,6 +160,10 @@ struct wires *wires_new(const struct area *area)
     struct wires *wires = calloc(1, sizeof(*wires) + cells_size(area));
     CHECK(wires != NULL);
     wires->area = area;
+    /* the border of the pane is next to the first and the last column */
+    for (int y = 0; y < area->rows && area->columns > 0; y++)
+        wires->cell[y * area->columns].crowded = wires->cell[(y + 1) * area->columns - 1].crowded =
+            VERTICAL;
     return wires;
 }
 
@@ -175,109 +201,274 @@ void wires_avoid(struct wires *wires, struct rectangle rectangle)
         }
 }
 
-/* ---- routing ---- */
+/* ---- the routes of one wire ---- */
 
-static int length_cost(struct point a, struct point b)
+/* Return twice the offset of a cell from the middle of a box. */
+static struct point off_center(struct rectangle box, struct point p)
 {
-    return abs(a.y - b.y) * COST_ROW + abs(a.x - b.x) * COST_COLUMN;
+    return (struct point){ 2 * (p.y - box.y) + 1 - box.rows, 2 * (p.x - box.x) + 1 - box.columns };
 }
 
-/* Return the cost of everything that a straight line meets, including its ends. */
-static int obstacle_cost(const struct search *search, struct point from, struct point to)
+/* Return the cost of everything that a wire meets. */
+static int obstacle_cost(const struct wires *wires, const struct wire *wire, peer_set ends)
 {
-    unsigned axis = from.x == to.x ? VERTICAL : HORIZONTAL;
-    int cost = 0, steps = distance(from, to);
-    for (int i = 0; steps > 0 && i <= steps; i++) {
-        const struct wires *wires = search->wires;
-        const struct wire_cell *cell = &wires->cell[index_of(wires, towards(from, to, i))];
-        if (cell->is_blocked) cost += COST_BLOCKED;
-        if ((cell->crowded & axis) != 0) cost += axis == VERTICAL ? COST_BESIDE : COST_ABOVE;
-        if ((cell->arms & axis) != 0)
-            cost += (cell->common_ends & search->ends) != 0 ? COST_SHARED : COST_OVERLAP;
-        else if (cell->count > 0) cost += COST_CROSSING;
+    int cost = -2 * COST_BLOCKED; /* each end is on a box */
+    for (const struct point *p = wire->point; p < wire->point + 3; p++) {
+        unsigned axis = p[0].x == p[1].x ? VERTICAL : HORIZONTAL;
+        for (int i = 0, steps = distance(p[0], p[1]); steps > 0 && i <= steps; i++) {
+            const struct wire_cell *cell = &wires->cell[index_of(wires, towards(p[0], p[1], i))];
+            if (cell->is_blocked) cost += COST_BLOCKED;
+            if ((cell->crowded & axis) != 0) cost += axis == VERTICAL ? COST_BESIDE : COST_ABOVE;
+            if ((cell->arms & axis) != 0)
+                cost += (cell->common_ends & ends) != 0 ? COST_SHARED : COST_OVERLAP;
+            else if (cell->count > 0) cost += COST_CROSSING;
+        }
     }
     return cost;
 }
 
-static void try_route(struct search *search, const struct wire *wire, int cost)
+/* Insert a route into the list, unless the list is full of cheaper ones. */
+static void add_route(const struct wires *wires, struct routes *routes, struct wire wire, int cost)
 {
-    const struct point *p = wire->point;
-    int length = 0;
+    const struct point *p = wire.point;
+    int length = 0, limit = INT_MAX;
+    if (!is_inside(wires, p[1])) return;
     for (int i = 0; i < 3; i++) {
-        length += length_cost(p[i], p[i + 1]);
+        length += abs(p[i].y - p[i + 1].y) * COST_ROW + abs(p[i].x - p[i + 1].x) * COST_COLUMN;
         if (distance(p[i], p[i + 1]) > 0) cost += COST_BEND;
     }
     cost += length + MAX_OF(LENGTH_MIN + 1 - length / COST_COLUMN, 0) * COST_TOO_SHORT;
-    /* Skip routes that cannot beat the best one. Each end is on a box, so it adds COST_BLOCKED. */
-    if (cost + 2 * COST_BLOCKED >= search->best_cost) return;
-    for (int i = 0; i < 3; i++) cost += obstacle_cost(search, p[i], p[i + 1]);
-    if (cost >= search->best_cost) return;
-    search->best = *wire;
-    search->best_cost = cost;
+    if (routes->count == ROUTES_MAX) limit = routes->route[ROUTES_MAX - 1].cost;
+    if (cost < limit) cost += obstacle_cost(wires, &wire, routes->target->ends);
+    if (cost >= limit) return;
+    int i = routes->count < ROUTES_MAX ? routes->count++ : ROUTES_MAX - 1;
+    for (; i > 0 && routes->route[i - 1].cost > cost; i--) routes->route[i] = routes->route[i - 1];
+    routes->route[i] = (struct route){ wire, cost };
 }
 
-/* Try the routes between two ports: a straight line, an L, or every Z and U. */
-static void try_ports(struct search *search, const struct port *from, const struct port *to)
+/* List the routes between two ports: a straight line, an L, or a few Zs or Us. */
+static void connect_ports(const struct search *search, struct routes *routes, struct port from,
+                          struct port to)
 {
-    struct point a = from->at, b = to->at;
-    int cost = from->cost + to->cost;
-    bool is_vertical = from->is_vertical;
-    if (is_vertical != to->is_vertical || (is_vertical ? a.x == b.x : a.y == b.y)) {
+    struct point a = from.at, b = to.at;
+    bool is_vertical = (from.arm & VERTICAL) != 0;
+    int cost = from.cost + to.cost;
+    if (is_vertical != ((to.arm & VERTICAL) != 0) || (is_vertical ? a.x == b.x : a.y == b.y)) {
         struct point bend = { is_vertical ? b.y : a.y, is_vertical ? a.x : b.x };
-        /* prefer the outer of two equal routes, which leaves the middle free for other wires */
-        int columns = search->wires->area->columns;
-        cost += (columns - abs(2 * bend.x - columns)) * COST_COLUMN * 2 / columns;
-        try_route(search, &(struct wire){ { a, bend, bend, b } }, cost);
+        if (distance(a, bend) > 0 && arm_towards(a, bend) == from.arm)
+            add_route(search->wires, routes, (struct wire){ { a, bend, bend, b } }, cost);
         return;
     }
-    int least = cost + length_cost(a, b) + 3 * COST_BEND + 2 * COST_BLOCKED;
-    if (least >= search->best_cost) return;
     int first = is_vertical ? a.y : a.x, last = is_vertical ? b.y : b.x;
-    for (int i = MIN_OF(first, last) - DETOUR_MAX; i <= MAX_OF(first, last) + DETOUR_MAX; i++) {
+    int forward = from.arm == UP || from.arm == LEFT ? -1 : 1, gap = is_vertical ? 1 : 3;
+    int span = (last - first) * forward;
+    /* a Z prefers to bend halfway, and a U a little beyond its ends */
+    int best = from.arm == to.arm ? MAX_OF(span, 0) + gap + 1 : span / 2;
+    for (int i = -3; i <= 3; i++) {
         struct wire wire = { { a, a, b, b } };
-        if (is_vertical) wire.point[1].y = wire.point[2].y = i;
-        else wire.point[1].x = wire.point[2].x = i;
-        /* prefer to bend halfway */
-        if (is_inside(search->wires, wire.point[1]))
-            try_route(search, &wire, cost + abs(2 * i - first - last) / 4);
+        int steps = best + i * gap;
+        if (steps <= 0 || (from.arm == to.arm ? steps <= span : steps >= span)) continue;
+        if (is_vertical) wire.point[1].y = wire.point[2].y = first + forward * steps;
+        else wire.point[1].x = wire.point[2].x = first + forward * steps;
+        add_route(search->wires, routes, wire, cost + 2 * abs(i));
     }
 }
 
-/* Return the port in column `x` of a box's upper or lower edge. */
-static struct port vertical_port(struct rectangle box, bool is_lower, int x)
+/* Return the port at a cell on the edge of a box. The title of the fan's own box has a colored
+ * background, so a wire visibly touches it. */
+static struct port port_at(const struct search *search, struct rectangle box, struct point at,
+                           enum arm arm)
 {
-    int off_center = abs(2 * (x - box.x) + 1 - box.columns) / 2;
-    return (struct port){ { box.y + is_lower * (box.rows - 1), x },
-                          true,
-                          off_center * COST_OFF_CENTER };
+    struct point off = off_center(box, at);
+    bool is_own = box.y == search->fan->from.y && box.x == search->fan->from.x;
+    int cost =
+        abs(off.x) / 2 * COST_OFF_CENTER * (!is_own && (arm == DOWN || box.rows == 1) ? 6 : 1);
+    if ((arm & HORIZONTAL) != 0) cost = abs(off.y) > 1 ? 2 * COST_ODD_PORT : 0;
+    if (arm == UP && box.rows > 1 && abs(off.x) < TITLE_COLUMNS - 2)
+        cost += is_own ? COST_TITLE / 4 : COST_TITLE;
+    return (struct port){ at, arm, cost };
 }
 
-static int list_ports(struct rectangle box, struct port ports[PORTS_MAX])
+/* List the ports of a box: the middle of each edge, and pairs around it. */
+static int list_ports(const struct search *search, struct rectangle box,
+                      struct port ports[PORTS_MAX])
 {
-    int count = 0, border = box.rows > 1;
-    CHECK(2 * (box.rows + 2 * PORTS_PER_HALF) <= PORTS_MAX);
+    int count = 0, half = box.columns / 2, corner = MAX_OF(box.columns - TITLE_COLUMNS, 0) / 4 + 1;
+    const int insets[] = { half - 1, half - 1 - (half - corner) / 3, corner };
     for (int side = 0; side < 2; side++) {
-        for (int y = border; y < box.rows - border; y++)
-            ports[count++] = (struct port){ { box.y + y, box.x + side * (box.columns - 1) },
-                                            false,
-                                            abs(y - box.rows / 2) * COST_OFF_CENTER * 2 };
-        for (int i = 0; i < PORTS_PER_HALF; i++) {
-            int right = box.columns / 2 + i * PORT_GAP;
-            ports[count++] = vertical_port(box, side, box.x + right);
-            ports[count++] = vertical_port(box, side, box.x + box.columns - 1 - right);
+        bool is_right = (side == 0) == (search->outward > 0);
+        for (int i = 0; i < (box.rows > BADGE_BOX_ROWS + 1 ? 3 : 1); i++) {
+            int y = box.y + box.rows / 2 + (i == 2 ? -1 : i) * MAX_OF(box.rows / 4, 1);
+            struct point at = { y, box.x + is_right * (box.columns - 1) };
+            ports[count++] = port_at(search, box, at, is_right ? RIGHT : LEFT);
+        }
+        for (size_t i = 0; i < COUNT(insets); i++) {
+            int x = box.x + (is_right ? box.columns - 1 - insets[i] : insets[i]);
+            ports[count++] = port_at(search, box, (struct point){ box.y, x }, UP);
+            ports[count++] = port_at(search, box, (struct point){ box.y + box.rows - 1, x }, DOWN);
         }
     }
     return count;
 }
 
-/* If one box is above the other, try a straight line in each column that they share. */
-static void try_columns(struct search *search, struct rectangle from, struct rectangle to)
+/* Find the place at which a straight wire from a port meets a box. Return false if it misses. */
+static bool find_opposite(const struct search *search, struct port port, struct rectangle box,
+                          struct port *opposite)
 {
-    int end = MIN_OF(from.x + from.columns, to.x + to.columns) - 2;
-    for (int x = MAX_OF(from.x, to.x) + 2; x < end; x++) {
-        struct port a = vertical_port(from, from.y < to.y, x);
-        struct port b = vertical_port(to, to.y < from.y, x);
-        try_ports(search, &a, &b);
+    bool is_below = box.y > port.at.y;
+    struct point at = { is_below ? box.y : box.y + box.rows - 1, port.at.x };
+    *opposite = port_at(search, box, at, is_below ? UP : DOWN);
+    opposite->cost += COST_ODD_PORT;
+    return port.arm == (is_below ? DOWN : UP) && abs(off_center(box, at).x) < box.columns - 3;
+}
+
+static void list_routes(const struct search *search, struct routes *routes)
+{
+    struct port starts[PORTS_MAX], ends[PORTS_MAX], port;
+    struct rectangle from = search->fan->from, to = routes->target->box;
+    int start_count = list_ports(search, from, starts), end_count = list_ports(search, to, ends);
+    for (int i = 0; i < start_count; i++)
+        if (find_opposite(search, starts[i], to, &port))
+            connect_ports(search, routes, starts[i], port);
+    for (int j = 0; j < end_count; j++) {
+        if (find_opposite(search, ends[j], from, &port))
+            connect_ports(search, routes, port, ends[j]);
+        for (int i = 0; i < start_count; i++) connect_ports(search, routes, starts[i], ends[j]);
+    }
+    CHECK(routes->count > 0);
+}
+
+/* ---- fans ---- */
+
+/* Return the distance between two ranges. If they share n cells, return 1 - n. */
+static int gap_between(int a0, int a1, int b0, int b1)
+{
+    return MAX_OF(MIN_OF(a0, a1), MIN_OF(b0, b1)) - MIN_OF(MAX_OF(a0, a1), MAX_OF(b0, b1));
+}
+
+/* Return the cost of the places at which two wires cross, share cells or run side by side. */
+static int conflict_cost(const struct wire *one, const struct wire *other, bool may_share)
+{
+    int cost = 0;
+    for (const struct point *a = one->point; a < one->point + 3; a++)
+        for (const struct point *b = other->point; b < other->point + 3; b++) {
+            int rows = gap_between(a[0].y, a[1].y, b[0].y, b[1].y);
+            if (rows > 1) continue;
+            int columns = gap_between(a[0].x, a[1].x, b[0].x, b[1].x);
+            if (columns > 2 || distance(a[0], a[1]) == 0 || distance(b[0], b[1]) == 0) continue;
+            if (rows <= 0 && columns <= 0)
+                cost += COST_MEETING - (rows + columns) * (may_share ? COST_SHARED : COST_OVERLAP);
+            else if (rows <= 0) cost += (1 - rows) * COST_BESIDE * (columns == 1 ? 4 : 1);
+            else if (columns < 0) cost -= columns;
+        }
+    return cost;
+}
+
+/* Return the cost of the edges of the fan's own box whose wires are not centered as a group. A
+ * box in the middle also needs equally many wires on its left and right. */
+static int uneven_cost(const struct search *search)
+{
+    int sum[RIGHT + 1] = { 0 }, lean = 0;
+    for (uint32_t i = 0; i < search->fan->count; i++) {
+        const struct point *p = search->chosen[i]->point;
+        struct point off = off_center(search->fan->from, p[0]);
+        enum arm arm = arm_towards(p[0], p[1]);
+        sum[arm] += (arm & VERTICAL) != 0 ? off.x / 2 : 2 * off.y;
+        lean += (arm == RIGHT) - (arm == LEFT);
+    }
+    return (search->is_middle && lean != 0 ? COST_BEND : 0) +
+           (abs(sum[UP]) + abs(sum[DOWN]) + abs(sum[LEFT]) + abs(sum[RIGHT])) * COST_UNEVEN;
+}
+
+/* Return the least that the targets after `depth` can cost together. */
+static int least_after(const struct search *search, uint32_t depth, const struct costs *costs)
+{
+    int total = 0;
+    for (uint32_t i = depth + 1; i < search->fan->count; i++) total += costs->least[i];
+    return total;
+}
+
+/* Add the conflicts with the wire chosen at `depth` to the costs of the later targets. Return false
+ * if their least total cost rises by `slack` or more. */
+static bool add_conflicts(const struct search *search, uint32_t depth, struct costs *costs,
+                          int slack)
+{
+    for (uint32_t i = depth + 1; i < search->fan->count && slack > 0; i++) {
+        const struct routes *routes = &search->routes[i];
+        bool may_share = (routes->target->ends & search->routes[depth].target->ends) != 0;
+        int least = INT_MAX, *cost = costs->of[i];
+        for (int j = 0; j < routes->count; j++) {
+            if (cost[j] - costs->least[i] < slack)
+                cost[j] += conflict_cost(search->chosen[depth], &routes->route[j].wire, may_share);
+            least = MIN_OF(least, cost[j]);
+        }
+        slack -= least - costs->least[i];
+        costs->least[i] = least;
+    }
+    return slack > 0;
+}
+
+/* Choose routes for the targets from `depth` on, by branch and bound. The earlier routes cost
+ * `spent`. Recurses at most FAN_MAX times. */
+// NOLINTNEXTLINE(misc-no-recursion)
+static void choose_routes(struct search *search, uint32_t depth, struct costs *costs, int spent)
+{
+    if (depth == search->fan->count) {
+        spent += uneven_cost(search);
+        if (spent >= search->best_cost) return;
+        search->best_cost = spent;
+        for (uint32_t i = 0; i < depth; i++) search->routes[i].target->wire = *search->chosen[i];
+        return;
+    }
+    const struct routes *routes = &search->routes[depth];
+    for (int *cost = costs->of[depth]; search->steps < STEPS_MAX;) {
+        int next = 0;
+        for (int i = 1; i < routes->count; i++)
+            if (cost[i] < cost[next]) next = i;
+        if (cost[next] == INT_MAX) return;
+        int total = spent + cost[next];
+        int slack = search->best_cost - total - least_after(search, depth, costs);
+        if (slack <= 0) return;
+        struct costs later = *costs;
+        cost[next] = INT_MAX; /* tried */
+        search->chosen[depth] = &routes->route[next].wire;
+        search->steps += depth + 1 < search->fan->count;
+        if (add_conflicts(search, depth, &later, slack))
+            choose_routes(search, depth + 1, &later, total);
+    }
+}
+
+/* Return a number that orders the targets of a fan, the farthest first. */
+static int rank_of(const struct search *search, struct rectangle box)
+{
+    int down = box.y - search->fan->from.y, out = (box.x - search->fan->from.x) * search->outward;
+    return -4 * (2 * abs(down) + abs(out)) + 2 * (down > 0) + (out > 0);
+}
+
+static void route_fan(const struct wires *wires, struct fan *fan)
+{
+    int off = 2 * fan->from.x + fan->from.columns - wires->area->columns;
+    struct search search = { wires, fan, off < -1 ? -1 : 1, abs(off) <= 1, .best_cost = INT_MAX };
+    for (uint32_t i = 0, j; i < fan->count; i++) {
+        int rank = rank_of(&search, fan->target[i].box);
+        for (j = i; j > 0 && rank < rank_of(&search, search.routes[j - 1].target->box); j--)
+            search.routes[j].target = search.routes[j - 1].target;
+        search.routes[j].target = &fan->target[i];
+    }
+    for (uint32_t i = 0; i < fan->count; i++) list_routes(&search, &search.routes[i]);
+    /* A search that runs out of steps has hardly varied its first wires, so rotate the order. */
+    for (uint32_t turn = 0; turn < fan->count && (turn == 0 || search.steps >= STEPS_MAX); turn++) {
+        struct costs costs = { 0 };
+        struct routes first = search.routes[0];
+        for (uint32_t i = 0; i < fan->count; i++) {
+            costs.least[i] = search.routes[i].route[0].cost;
+            for (int j = 0; j < search.routes[i].count; j++)
+                costs.of[i][j] = search.routes[i].route[j].cost;
+        }
+        search.steps = 0;
+        choose_routes(&search, 0, &costs, 0);
+        memmove(search.routes, search.routes + 1, (fan->count - 1) * sizeof(first));
+        search.routes[fan->count - 1] = first;
     }
 }
 
@@ -292,55 +483,6 @@ static void occupy(struct wires *wires, const struct wire *wire, peer_set ends)
             if (x != p.x && is_inside(wires, (struct point){ p.y, x }))
                 cell[x - p.x].crowded |= VERTICAL;
     }
-}
-
-/* Add the cheapest wire to a target, and return its cost. */
-static int add_wire(struct wires *wires, struct rectangle from, struct wire_target *target)
-{
-    struct search search = { .wires = wires, .ends = target->ends, .best_cost = INT_MAX };
-    struct port starts[PORTS_MAX], ends[PORTS_MAX];
-    int start_count = list_ports(from, starts), end_count = list_ports(target->box, ends);
-    try_columns(&search, from, target->box);
-    for (int i = 0; i < start_count; i++)
-        for (int j = 0; j < end_count; j++) try_ports(&search, &starts[i], &ends[j]);
-    occupy(wires, &search.best, target->ends);
-    target->wire = search.best;
-    return search.best_cost;
-}
-
-/* ---- fans ---- */
-
-/* Route the wires of a fan in the given order, without adding them. Return their total cost. */
-static int try_order(const struct wires *wires, struct fan *fan, const uint32_t order[FAN_MAX])
-{
-    struct wires *copy = wires_new(wires->area);
-    int cost = 0;
-    memcpy(copy->cell, wires->cell, cells_size(wires->area));
-    for (uint32_t i = 0; i < fan->count; i++)
-        cost += add_wire(copy, fan->from, &fan->target[order[i]]);
-    wires_free(copy);
-    return cost;
-}
-
-/* A wire can block the best route of a later one. Swap wires in the order, neighbors first, and
- * keep each swap that makes the fan cheaper. */
-static void route_fan(const struct wires *wires, struct fan *fan)
-{
-    uint32_t order[FAN_MAX], other[FAN_MAX], tries = 0;
-    for (uint32_t i = 0; i < FAN_MAX; i++) order[i] = i;
-    int best_cost = try_order(wires, fan, order);
-    for (uint32_t gap = 1; gap < fan->count; gap++)
-        for (uint32_t i = 0; i + gap < fan->count && tries++ < SWAPS_MAX; i++) {
-            struct fan routed = *fan;
-            memcpy(other, order, sizeof(order));
-            other[i] = order[i + gap];
-            other[i + gap] = order[i];
-            int cost = try_order(wires, &routed, other);
-            if (cost >= best_cost) continue;
-            best_cost = cost;
-            *fan = routed;
-            memcpy(order, other, sizeof(order));
-        }
 }
 
 void wires_add(struct wires *wires, struct fan *fan)

@@ -39,8 +39,9 @@ struct wires *wires_new(const struct area *area);
 void wires_free(struct wires *wires);
 /* Make later wires avoid a rectangle, unless there is no other way. */
 void wires_avoid(struct wires *wires, struct rectangle rectangle);
-/* Route and add the wires of a fan, whose boxes are inside the area. Wires prefer to be short,
- * straight and separate from each other. Not thread-safe, because it caches routes. */
+/* Route and add the wires of a fan, whose boxes are inside the area. Wires prefer to be separate,
+ * straight and centered on their boxes. Mirrored fans get mirrored wires. Not thread-safe, because
+ * it caches routes. */
 void wires_add(struct wires *wires, struct fan *fan);
 /* Return the number of wires that pass through a cell. */
 int wires_count(const struct wires *wires, struct point cell);
