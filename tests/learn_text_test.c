@@ -39,6 +39,9 @@ static bool check_page(const struct model *model, struct view *view)
     const char *for_web = page->web_text[0] != '\0' ? page->web_text : page->text;
     if (strcasestr(for_web, "press ") != NULL || strstr(for_web, "ringside ") != NULL)
         fail_msg("a web page has no terminal: %s", for_web);
+    if (page->web_text[0] != '\0' && strstr(page->text, "? ") == NULL &&
+        page->text[strlen(page->text) - 1] != '?')
+        fail_msg("an exercise must ask for its result, not tell it: %s", page->text);
     assert_true(strlen(page->web_text) + 1 < sizeof(page->web_text));
     if (choices == 0) return false;
     assert_true(choices >= 2 && page->right_choice != 0);
