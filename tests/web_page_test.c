@@ -406,6 +406,7 @@ static void assert_nothing_is_clipped(void)
                  "[...document.querySelectorAll('.log .role')].some(name => name.getBBox().width > "
                  "name.firstChild.getBBox().width + 1))).join()",
                  "");
+    assert_value("parseFloat(getComputedStyle(diagram.querySelector('tspan')).fontSize)", "14");
     assert_value("markUp('two `leader`s')[1].textContent", "leaders");
     free(browser_evaluate(browser, "showView('picture'), show(window.start)"));
 }

@@ -251,7 +251,7 @@ static void put_failure(FILE *file, const char *violation)
     fputs("</p>", file);
 }
 
-/* Write the steps that explain a failure, with the event, the peers and the index of each. */
+/* Write the steps that explain a failure, with the event, peers, index and message of each. */
 static void put_explanation(FILE *file, const struct recording *recording)
 {
     struct explanation steps;
@@ -263,7 +263,9 @@ static void put_explanation(FILE *file, const struct recording *recording)
                 step->is_cause ? " class=cause" : "", U(step->position), U(step->index));
         for (uint32_t id = 1; id <= PEER_MAX; id++)
             if (peer_in(step->peers, id)) fprintf(file, "%u ", id);
-        fputs("'>", file);
+        fputc('\'', file);
+        web_state_write_message(file, recording, step);
+        fputc('>', file);
         put_escaped(file, step->text);
         fputs("</button></li>", file);
     }

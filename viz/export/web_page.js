@@ -12,7 +12,7 @@ let zoom = 1; /* of the diagram */
 let stops = []; /* the frames at the slider's whole numbers */
 const button = action => document.querySelector(`[data-do=${action}]`);
 const isPhone = () => innerWidth < 600;
-const rowHeight = () => isPhone() ? 2 * ROW_HEIGHT : ROW_HEIGHT;
+const rowHeight = () => isPhone() ? 3 * ROW_HEIGHT : ROW_HEIGHT;
 
 /* ---- frames ---- */
 
@@ -194,10 +194,10 @@ const causeFrame = () => explainedFrames()[explanationSteps().findIndex(step => 
 function addExplanation() {
   if (marks("p").length > 0) return;
   for (const step of explanationSteps()) {
-    const { event, peers, index } = step.dataset;
+    const { event, peers, index, message } = step.dataset;
     step.value = +event < frames[0].event ? -1 : frames.findIndex(frame => frame.event >= +event);
     step.disabled = step.value < 0;
-    if (!step.disabled) frames[step.value].named = { peers: peers.split(" ").map(Number), index: +index };
+    if (!step.disabled) frames[step.value].named = { peers: peers.split(" ").map(Number), index: +index, message: message?.split(",") };
   }
   if (explanationSteps().length === 0) return;
   document.body.classList.add("explained");
@@ -265,7 +265,7 @@ function followPlan() {
 /* Fit the diagram to a phone: omit the times and the label of the clients, move the lanes together, and wrap the text of each row. */
 function narrowDiagram(drawing) {
   const lanes = drawing.querySelectorAll(".h:not([style])"), width = byId("stage").clientWidth - 16;
-  const lanesWidth = Math.min(26 * lanes.length, width / 2), end = +lanes[lanes.length - 1].getAttribute("x");
+  const lanesWidth = Math.min(22 * lanes.length, width / 2), end = +lanes[lanes.length - 1].getAttribute("x");
   const newX = x => 4 + (x - LEFT) * (lanesWidth - 14) / (end - LEFT), newY = y => TOP + (y - TOP) * rowHeight() / ROW_HEIGHT;
   const move = (node, name, to) => node.setAttribute(name, to(+node.getAttribute(name)));
   drawing.setAttribute("width", width);
@@ -283,13 +283,12 @@ function narrowDiagram(drawing) {
   }
   for (const node of drawing.querySelectorAll(".t, .h[style]")) node.remove();
   for (const node of drawing.querySelectorAll("text:not(.h)")) {
-    const room = Math.floor((width - lanesWidth) / 6.7), y = newY(node.getAttribute("y") - 4) + 4;
+    const room = Math.floor((width - lanesWidth) / 7.8), y = newY(node.getAttribute("y") - 4) + 4;
     const lines = node.textContent.trim().match(new RegExp(`\\S.{0,${room - 1}}(?= |$)|\\S+`, "g")) ?? [];
-    node.style.fontSize = "11px";
     node.replaceChildren(...lines.map((line, i) => {
       const span = document.createElementNS(drawing.namespaceURI, "tspan");
       span.setAttribute("x", lanesWidth);
-      span.setAttribute("y", y + 12 * i - 6 * (lines.length - 1));
+      span.setAttribute("y", y + 16 * i - 8 * (lines.length - 1));
       span.textContent = line;
       return span;
     }));
@@ -297,8 +296,9 @@ function narrowDiagram(drawing) {
 }
 
 function drawDiagram(part) {
-  diagram.innerHTML = `${diagrams[part]}<style>svg{background:none;display:block}#now{fill:#58a6ff;opacity:.22}` +
-    "#peers{position:sticky;top:0;height:32px;margin-bottom:-32px;background:var(--screen)}</style>";
+  diagram.innerHTML = `${diagrams[part]}<style>svg{background:none;display:block;overflow:visible}#now{fill:#58a6ff;opacity:.22}` +
+    "text:not(.t){font-size:14px;font-family:system-ui,sans-serif}" +
+    "#peers{overflow:hidden;position:sticky;top:0;height:32px;margin-bottom:-32px;background:var(--screen)}</style>";
   if (isPhone()) narrowDiagram(diagram.firstElementChild);
   /* keeps the peer numbers fixed while the diagram scrolls */
   const drawing = diagram.firstElementChild, peers = drawing.cloneNode();

@@ -5,6 +5,7 @@ const RING = { width: 480, height: 380, x: 180, y: 156, power: 1, peers: 9 }, CA
 /* Next to the logs on a slide, the ring is taller and has wider corners, so that both drawings can grow. */
 const TALL_RING = { width: 410, height: 480, x: 148, y: 204, power: 0.5 };
 const FLAT_RING = { width: 560, height: 236, x: 230, y: 80, power: 1 }; /* for a few peers above their logs */
+const PHONE_RING = { width: 480, height: 286, x: 180, y: 111, power: 0.7 }; /* leaves room for the text below it */
 const COLUMNS_MAX = 12;
 
 function make(tag, attributes, ...children) {
@@ -61,19 +62,20 @@ function linkOf(from, to, count, ring, shift) {
   return { point, shape, line: style => make("path", { class: style, d: `M${point(0)}L${point(1)}` }) };
 }
 
-/* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its newest message. */
+/* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its newest message.
+ * If a step of an explanation is about a message, only that message is shown. */
 function drawRing({ peers, messages, named }, ring) {
   const count = peers.length, lines = [], marks = [];
-  const newest = new Map(messages.map(([from, to, text]) => [`${from} ${to}`, text]));
+  const newest = new Map((named?.message ? [named.message] : messages).map(([from, to, text]) => [`${from} ${to}`, text]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
   const isFaulty = (from, to) => peers[from - 1].faulty?.includes(to);
   for (let from = 1; from <= count; from++) for (let to = 1; to <= count; to++) {
     if (from === to) continue;
     const isMutual = isCut(from, to) && isCut(to, from), isShared = isUsed(to, from) && !isMutual;
     const link = linkOf(from, to, count, ring, isShared && isUsed(from, to) ? 12 : 0), text = newest.get(`${from} ${to}`);
-    if (isCut(from, to) && !(isMutual && to < from)) {
+    if (!text && isCut(from, to) && !(isMutual && to < from)) {
       lines.push(link.line("cut"), isMutual ? "" : link.shape(1, "cross", "M-8-5l8 5-8 5"));
-      marks.push(link.shape(0.5, "cross", "M-5-5l10 10m0-10l-10 10"));
+      marks.unshift(link.shape(0.5, "cross", "M-5-5l10 10m0-10l-10 10"));
     } else if (text) {
       const style = /^(no|refused)$/.test(text) ? "message rejection" : /^(vote\?|yes)$/.test(text) ? "message vote" : "message";
       lines.push(make("g", { class: style }, link.line("link"), link.shape(1, "", "M3 0l-13 6.5v-13z")));
@@ -185,18 +187,18 @@ const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, 
 
 /* As in Figure 7, a log repair does not show which entries are committed. */
 const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") :
-  make("p", { class: "legend" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `,
+  make("p", { class: "legend" }, make("span", { class: "intro" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `),
   make("span", {}, make("i", { class: "t1 committed" }, "1"), " committed"), " ",
   make("span", {}, make("i", { class: "t1" }, "[1]"), " not known to be committed"),
   ...hasFaultyLink ? [" ", make("span", {}, make("b", { class: "dashes" }, "– – –"), " link with faults")] : []);
 
-/* `state.named` has the peers and the index that a step of an explanation names.
+/* `state.named` has the peers, the index and the message that a step of an explanation names.
  * In a lesson, `columns` is the same on all pages, so that the cells stay in place, and empty logs are left out. */
 function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
   const isStacked = hasRing && columns === undefined && !isNarrow && state.peers.length <= 3;
-  const ring = isStacked ? FLAT_RING : state.isTall && hasLogs && state.peers.length <= 5 ? TALL_RING : RING;
+  const ring = isStacked ? FLAT_RING : state.peers.length > 5 || !hasLogs ? RING : isNarrow ? PHONE_RING : state.isTall ? TALL_RING : RING;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     state.label ? make("b", { class: "safe" }, state.label) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),

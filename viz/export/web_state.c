@@ -1,6 +1,7 @@
 /* viz/export/web_state.c - writes the peers, their logs and their messages as JSON. */
 #include "viz/export/web_state.h"
 
+#include "viz/export/cells.h"
 #include "viz/model/entries.h"
 #include "viz/model/repair.h"
 #include "viz/model/summary.h"
@@ -173,4 +174,31 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     if (broken != NULL) json_object_set_new(state, "violation", json_string(broken->title));
     json_dumpf(state, file, JSON_COMPACT | JSON_ENSURE_ASCII);
     json_decref(state);
+}
+
+/* Find the message that a step is about: its own event, or the message from another peer of the
+ * step that led to this event. */
+static bool find_message(const struct recording *recording, const struct explanation_step *step,
+                         struct message_event *message)
+{
+    struct trace_event own, event;
+    if (!recording_event(recording, step->position, &own)) return false;
+    if (message_event_decode(&own, message)) return true;
+    for (uint64_t at = step->position; at > 0 && recording_event(recording, --at, &event);)
+        if (event.kind == TRACE_RECEIVED && message_event_decode(&event, message) &&
+            message->to == own.self)
+            return peer_in(step->peers, message->from) && own.time_ns <= event.time_ns + NS_PER_MS;
+    return false;
+}
+
+void web_state_write_message(FILE *file, const struct recording *recording,
+                             const struct explanation_step *step)
+{
+    struct transit transit = { 0 };
+    char label[LABEL_MAX];
+    if (!find_message(recording, step, &transit.sent)) return;
+    transit_text(&transit, false, label);
+    fprintf(file, " data-message=\"%u,%u,", transit.sent.from, transit.sent.to);
+    put_escaped(file, label);
+    fputc('"', file);
 }

@@ -9,5 +9,9 @@
 
 /* Write the state in one line, without tabs or other control characters. */
 void web_state_write(FILE *file, const struct model *model, const struct view *view);
+/* If a step of an explanation is about a message, write the HTML attribute data-message: the
+ * sender, the receiver and a label, separated by commas. */
+void web_state_write_message(FILE *file, const struct recording *recording,
+                             const struct explanation_step *step);
 
 #endif
