@@ -1,11 +1,13 @@
 /* tests/viz_big_type_test.c - the layout of big type. tests/viz_test.c compares whole screens. */
 #include <stdlib.h>
 #include <string.h>
+#include <wchar.h>
 
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
 #include "viz/model/entries.h"
+#include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
 
 /* Return true if a lesson page about `pane` shows `text` in big type at 80x24. */
@@ -212,29 +214,70 @@ static void big_type_has_wires_and_uses_block_letters_only_if_they_fit(void **st
 {
     UNUSED(state);
     struct model *model = scene_steady();
-    char *small = cluster_page(model, "b", 80, 24), *large = cluster_page(model, "b", 120, 40);
-    assert_non_null(strstr(small, "2 LEADER"));
+    char *small = cluster_page(model, "b", 80, 24), *medium = cluster_page(model, "b", 120, 40);
+    char *large = cluster_page(model, "b", 160, 50);
+    assert_non_null(strstr(small, " LEADER "));
     assert_non_null(strstr(small, "━━━"));
-    assert_null(strstr(small, "█"));
-    assert_non_null(strstr(large, "█"));
-    assert_non_null(strstr(small, "┃ timer ■"));
-    assert_non_null(strstr(large, "█   █▄  █▄█ █ █ █▄  █▄▀")); /* the middle of LEADER */
-    assert_non_null(strstr(large, " votes  1"));
+    assert_non_null(strstr(small, "timer ▆"));
+    assert_non_null(strstr(small, "votes ▆▆ ▆▆ "));
+    assert_non_null(strstr(medium, "L E A D E R"));
+    assert_non_null(strstr(large, "█    █▀▀  █▄▄█ █  █ █▀▀  █▄▄▀")); /* the middle of LEADER */
+    assert_non_null(strstr(large, "█▀▀  █  █ █    █    █  █ "));     /* and of FOLLOWER */
     free(small);
+    free(medium);
     free(large);
     free(model);
 }
 
-static void big_badge_shows_the_indexes_of_a_short_log(void **state)
+/* Return the position of `text` in a card, which is drawn in the corner of an empty frame. */
+static size_t place_in_card(const struct model *model, uint32_t id, const wchar_t *text)
+{
+    enum { ROWS = 6, COLUMNS = 38 };
+    wchar_t cells[ROWS * COLUMNS + 1];
+    struct view *view = new_view(model, false);
+    struct area card = { newpad(ROWS, COLUMNS), &view->theme, .rows = ROWS, .columns = COLUMNS };
+    paint_big_badge(&card, model, view, id);
+    for (int y = 0; y < ROWS; y++) mvwinnwstr(card.window, y, 0, cells + y * COLUMNS, COLUMNS);
+    delwin(card.window);
+    free(view);
+    assert_non_null(wcsstr(cells, text));
+    return (size_t)(wcsstr(cells, text) - cells);
+}
+
+static void all_roles_have_the_same_layout(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
-    for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.last_index = 3;
+    model->cluster.peer[1].page.role = CANDIDATE;
+    model->cluster.peer[1].page.votes = peer_bit(1);
+    model->cluster.peer[4].process.alive = false;
+    state_derive(&model->cluster);
+    static const wchar_t *const roles[] = { L"CANDIDATE", L"LEADER", L"FOLLOWER", L"DEAD" };
+    for (uint32_t id = 2; id <= COUNT(roles); id++) {
+        assert_int_equal(place_in_card(model, id, roles[id - 1]),
+                         place_in_card(model, 1, roles[0]));
+        assert_int_equal(place_in_card(model, id, L"term"), place_in_card(model, 1, L"term"));
+        assert_int_equal(place_in_card(model, id, L"log"), place_in_card(model, 1, L"log"));
+    }
+    assert_int_equal(place_in_card(model, 2, L"votes"), place_in_card(model, 1, L"votes"));
+    assert_int_equal(place_in_card(model, 3, L"timer"), place_in_card(model, 1, L"timer"));
+    free(model);
+}
+
+static void big_badge_shows_a_short_log(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    for (uint32_t id = 1; id <= 5; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        *page = (struct status_page){ .term = 5, .first_index = 1, .last_index = 3 };
+        page->commit_index = 2;
+        page->term_runs[page->term_run_count++] = (struct term_run){ 1, 5 };
+    }
     model->commits_per_s = 0;
     char *frame = cluster_page(model, "b", 160, 50), *small = cluster_page(model, "b", 80, 24);
-    assert_non_null(strstr(frame, "index    1       2       3"));
-    assert_non_null(strstr(frame, " follower ")); /* not in block letters */
-    assert_non_null(strstr(small, "┃ log "));     /* not on the lower edge */
+    assert_non_null(strstr(frame, "log    5   5  [5]"));
+    assert_non_null(strstr(small, "log    5   5  [5]"));
     free(frame);
     free(small);
     free(model);
@@ -281,8 +324,11 @@ static void small_candidate_has_votes_and_a_timer(void **state)
     struct model *model = scene_steady();
     model->cluster.peer[1].page.role = CANDIDATE;
     model->cluster.peer[1].page.votes = peer_bit(1);
+    model->cluster.peer[1].rejections = peer_bit(3);
+    model->cluster.peer[1].vote_term = model->cluster.peer[1].page.term;
     char *frame = cluster_page(model, "b", 80, 24);
-    assert_non_null(strstr(frame, "●○○○○ timer ■"));
+    assert_non_null(strstr(frame, "votes ▆▆ ▁▁ no ▁▁ ▁▁"));
+    assert_true(place_in_card(model, 1, L"timer ▆") > 0);
     free(frame);
     free(model);
 }
@@ -436,7 +482,8 @@ int main(void)
         cmocka_unit_test(replay_hides_earlier_pages_and_ignores_enter),
         cmocka_unit_test(big_type_has_wires_and_uses_block_letters_only_if_they_fit),
         cmocka_unit_test(lesson_shows_each_log_once_even_if_it_is_empty),
-        cmocka_unit_test(big_badge_shows_the_indexes_of_a_short_log),
+        cmocka_unit_test(all_roles_have_the_same_layout),
+        cmocka_unit_test(big_badge_shows_a_short_log),
         cmocka_unit_test(small_candidate_has_votes_and_a_timer),
         cmocka_unit_test(explanation_marks_its_peers_in_big_type),
         cmocka_unit_test(big_type_shows_two_writes),

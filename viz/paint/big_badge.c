@@ -1,5 +1,6 @@
-/* viz/paint/big_badge.c - draws a peer in big type: a heavy box below a band in its role's color.
- * If the box is tall, the peer's number, role and term use block letters. */
+/* viz/paint/big_badge.c - draws a peer in big type: a solid card in its role's color. The peer's
+ * number is on the left, and its term is on the right. Between them are its role, votes, timer and
+ * log. Each part has the same place for all roles. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
 
@@ -8,158 +9,193 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { TALL_ROWS = 2 * BLOCK_ROWS + 2 };
+enum { LABEL_COLUMNS = 6 /* "votes " and "timer " */, TERM_COLUMNS = 5, BAR_MIN = 6 };
+enum {
+    SPACED_MIN = 28 /* columns for a role */,
+    MIDDLE_MIN = 20 /* columns next to a large term */
+};
 
-/* Draw a peer's number in block digits. The first word of its role is also in block letters, unless
- * the peer is a follower. Return the next free column. */
-static int paint_block_title(const struct area *area, const struct model *model, uint32_t id)
+/* The parts of a card, largest card first. A top is in half rows, and a y is in rows. */
+static const struct design {
+    int rows, columns, margin, number_columns;
+    struct {
+        enum font font;
+        int top;
+    } number, role, term;
+    struct {
+        int y, rows;
+    } votes, timer;
+    int log_y;
+} designs[] = {
+    { 14,
+      66,
+      3,
+      19,
+      { FONT_HUGE, 6 },
+      { FONT_LETTERS, 2 },
+      { FONT_LARGE, 16 },
+      { 5, 2 },
+      { 8, 2 },
+      11 },
+    { 12,
+      60,
+      2,
+      17,
+      { FONT_HUGE, 4 },
+      { FONT_LETTERS, 2 },
+      { FONT_LARGE, 14 },
+      { 5, 2 },
+      { 8, 1 },
+      10 },
+    { 9, 46, 2, 16, { FONT_HUGE, 1 }, { FONT_TEXT, 2 }, { FONT_LARGE, 8 }, { 3, 1 }, { 5, 1 }, 7 },
+    { 6, 38, 1, 10, { FONT_LARGE, 2 }, { FONT_TEXT, 2 }, { FONT_SMALL, 5 }, { 2, 1 }, { 3, 1 }, 4 },
+    { 4, 31, 0, 5, { FONT_SMALL, 1 }, { FONT_TEXT, 0 }, { FONT_SMALL, 2 }, { 1, 1 }, { 2, 1 }, 3 },
+    { 0, 0, 0, 3, { FONT_TEXT, 0 }, { FONT_TEXT, 0 }, { FONT_TEXT, 4 }, { 1, 1 }, { 2, 1 }, 3 },
+};
+
+static const struct design *design_of(int rows, int columns)
 {
-    char number[16];
-    const char *role = summary_peer(&model->cluster, id);
-    enum ink ink = peer_ink(model, id);
-    snprintf(number, sizeof(number), "%u", id);
-    int x = put_blocks(area, 1, 0, INK_STRONG, number) + 2;
-    if (ink == INK_PLAIN) return put_text(area, BLOCK_ROWS - 1, x, INK_QUIET, "%s", role);
-    x = put_blocks(area, 1, x, ink, role);
-    const char *space = strchr(role, ' ');
-    return space == NULL ? x : put_text(area, BLOCK_ROWS - 1, x, ink, "%s ", space + 1);
+    const struct design *design = designs;
+    while (design->rows > rows || design->columns > columns) design++;
+    return design;
 }
 
-/* Draw a term in block digits at the right end. Return false if it does not fit after column x. */
-static bool paint_block_term(const struct area *area, int x, uint64_t term)
+void big_badge_move_to_votes(int rows, int columns, int *y, int *x)
+{
+    const struct design *design = design_of(rows, columns);
+    *y += design->votes.y + design->votes.rows - 1;
+    *x += design->number_columns;
+}
+
+static void fill(const struct area *area, enum ink ink)
+{
+    for (int y = 0; y < area->rows; y++) put_fill(area, y, 0, area->columns, ink, L' ');
+}
+
+static int measure(const struct area *area, enum font font, const char *word)
+{
+    struct area nowhere = area_part(area, 0, 0, 0, 0);
+    return put_blocks(&nowhere, 0, 0, INK_PLAIN, font, word) - 1;
+}
+
+/* Center a number in an area. Use the largest font up to `font` in which the number fits. */
+static void paint_number(const struct area *area, int top, enum ink ink, enum font font,
+                         uint64_t number)
 {
     char digits[24];
-    int length = snprintf(digits, sizeof(digits), "%" PRIu64, term);
-    int start = area->columns + 1 - length * BLOCK_DIGIT_COLUMNS - (int)strlen("term ");
-    if (start < x) return false;
-    x = put_text(area, BLOCK_ROWS - 1, start, ink_of_term(term), "term ");
-    put_blocks(area, 1, x, ink_of_term(term), digits);
-    return true;
+    snprintf(digits, sizeof(digits), "%" PRIu64, number);
+    if (area->theme->ascii) font = FONT_TEXT;
+    while (font > FONT_TEXT && measure(area, font, digits) > area->columns) font--;
+    int width = measure(area, font, digits);
+    if (width > area->columns) put_number(area, top / 2, 0, ink, area->columns, number);
+    else put_blocks(area, top, (area->columns + 1 - width) / 2, ink, font, digits);
 }
 
-static bool has_timer(const struct model *model, uint32_t id, uint32_t *left_ppm)
+/* Draw a role in capitals. Block letters have room only for its first word. On a wide card,
+ * ordinary letters are spaced out. */
+static void paint_role(const struct area *area, int top, enum ink ink, enum font font,
+                       const char *role)
 {
-    const struct model_peer *peer = &model->cluster.peer[id];
-    return peer->process.alive && !peer->process.paused &&
-           state_timer_left_ppm(&model->cluster, id, left_ppm);
+    int x = 0, y = top / 2, gap = font == FONT_TEXT && area->columns >= SPACED_MIN;
+    if (font != FONT_TEXT && !area->theme->ascii) {
+        x = put_blocks(area, top, 0, ink, font, role);
+        y += BLOCK_ROWS - 1;
+        role += strcspn(role, " ");
+    }
+    for (; *role != '\0'; role++) x = put_text(area, y, x, ink, "%-*c", 1 + gap, toupper(*role));
 }
 
-/* Draw the election timer from column x of row y. */
-static void paint_timer(const struct area *area, int y, int x, enum ink ink,
-                        const struct model *model, uint32_t id)
+/* Draw a label if at least `needed` columns remain. Return the rest of the area. */
+static struct area put_label(const struct area *area, enum ink ink, const char *label, int needed)
 {
-    enum { LABELED_MIN = 12 };
-    uint32_t left_ppm;
-    if (!has_timer(model, id, &left_ppm) || x >= area->columns) return;
-    if (area->columns - x >= LABELED_MIN)
-        x = put_text(area, y, x, ink == INK_TIMER ? INK_QUIET : ink, "timer ");
-    int end = x + (int)(((uint64_t)(area->columns - x) * left_ppm + PPM - 1) / PPM);
-    for (; x < area->columns; x++)
-        put_glyph(area, y, x, ink, x < end ? GLYPH_HEAVY_TIMER : GLYPH_DOT);
+    if (area->columns < LABEL_COLUMNS + needed) return *area;
+    put_text(area, area->rows - 1, 0, ink, "%s", label);
+    return area_part(area, 0, LABEL_COLUMNS, area->rows, area->columns - LABEL_COLUMNS);
 }
 
-static bool has_votes(const struct model *model, uint32_t id)
+/* Draw a solid block, or only its base line. A block leaves a gap to the row above it. */
+static void put_bar(const struct area *area, int x, int columns, enum ink ink, bool is_solid)
 {
-    const struct model_peer *peer = &model->cluster.peer[id];
-    /* users' nodes do not report their votes, and the votes of a stale leader no longer count */
-    return peer->process.alive && !peer->process.paused && peer->page.role != FOLLOWER &&
-           peer->page.votes != 0 && !summary_is_stale_leader(&model->cluster, id);
+    for (int y = is_solid ? 0 : area->rows - 1; y < area->rows; y++) {
+        enum glyph glyph = !is_solid ? GLYPH_THIN_BAR : y == 0 ? GLYPH_THICK_BAR : GLYPH_FULL;
+        put_fill(area, y, x, columns, ink, glyph_char(area->theme, glyph));
+    }
 }
 
-/* Draw the replies to a peer's vote requests from column x of row y. If there is room, each reply
- * has the voter's number. Return the next free column. */
-static int paint_votes(const struct area *area, int y, int x, const struct model *model,
-                       uint32_t id)
+/* Draw a block for each vote, a cross for each rejection and a line for each missing reply. */
+static void paint_votes(const struct area *area, enum ink ink, const struct model *model,
+                        uint32_t id)
 {
-    enum { TILE = 5 };
     const struct model_peer *peer = &model->cluster.peer[id];
     int peers = (int)model->cluster.peers;
-    if (x + peers * TILE > area->columns) {
-        put_votes(area, y, x, area->columns - x, model, id, 1);
-        return x + peers + 1;
+    /* users' nodes do not report their votes, and the votes of a stale leader no longer count */
+    if (peer->page.role == FOLLOWER || peer->page.votes == 0 ||
+        summary_is_stale_leader(&model->cluster, id))
+        return;
+    struct area row = put_label(area, ink, "votes", 2 * peers - 1);
+    int pitch = MIN_OF((row.columns + 1) / peers, 2 * row.rows + 2), width = MAX_OF(pitch - 1, 1);
+    if (pitch == 0) put_text(&row, 0, 0, ink, "%u/%d", peer_count(state_votes(peer)), peers);
+    for (int i = 0; pitch > 0 && i < peers; i++) {
+        struct area tile = area_part(&row, 0, i * pitch, row.rows, width);
+        bool is_yes = peer_in(state_votes(peer), (uint32_t)i + 1);
+        if (!is_yes && peer_in(state_rejections(peer), (uint32_t)i + 1)) {
+            fill(&tile, INK_BADGE_DEAD);
+            if (width > 1) put_text(&tile, row.rows - 1, (width - 2) / 2, INK_BADGE_DEAD, "no");
+            else put_glyph(&tile, 0, 0, INK_BADGE_DEAD, GLYPH_VOTE_NO);
+        } else put_bar(&tile, 0, width, ink, is_yes);
     }
-    for (uint32_t voter = 1; (int)voter <= peers; voter++) {
-        bool is_yes = peer_in(state_votes(peer), voter);
-        bool is_no = !is_yes && peer_in(state_rejections(peer), voter);
-        enum ink ink = is_yes ? INK_LEADER : is_no ? INK_BAD : INK_QUIET;
-        x = put_text(area, y, x, ink, " %u", voter);
-        x = put_glyph(area, y, x, ink,
-                      is_yes  ? GLYPH_VOTE_YES
-                      : is_no ? GLYPH_VOTE_NO
-                              : GLYPH_VOTE_OPEN);
-        x = put_text(area, y, put_text(area, y, x, ink, " "), INK_PLAIN, " ");
-    }
-    return x;
 }
 
-/* The band has the timer, and the lower edge has the votes. */
-static void paint_tall(const struct area *text, enum ink band, const struct model *model,
-                       const struct view *view, uint32_t id)
+static void paint_timer(const struct area *area, enum ink ink, const struct model *model,
+                        uint32_t id)
 {
-    const struct model_peer *peer = &model->cluster.peer[id];
-    int bottom = text->rows - 1, x = put_text(text, 0, 0, band, "peer %u   ", id);
-    struct area title = area_part(text, 1, 0, BLOCK_ROWS, text->columns);
-    struct area log = area_part(text, 1 + BLOCK_ROWS, 0, bottom - 1 - BLOCK_ROWS, text->columns);
-    int end = paint_block_title(&title, model, id);
-    if (!peer->published) return;
-    if (!paint_block_term(&title, end, peer->page.term))
-        x = put_text(text, 0, x, band, "TERM %" PRIu64 "   ", peer->page.term);
-    paint_timer(text, 0, x, band, model, id);
-    paint_box_log(&log, model, view, id);
-    if (has_votes(model, id))
-        paint_votes(text, bottom, put_text(text, bottom, 0, INK_QUIET, " votes "), model, id);
-}
-
-/* The band has the role and, if it fits, the term. In a box of less than five rows, the votes and
- * the timer share a row. A box of three rows has no room for the log. */
-static void paint_low(const struct area *text, enum ink band, const struct model *model,
-                      const struct view *view, uint32_t id)
-{
-    const struct model_peer *peer = &model->cluster.peer[id];
-    bool is_roomy = text->rows >= BADGE_LARGE_ROWS;
-    char term[32];
     uint32_t left_ppm;
-    int x = 0, end = put_text(text, 0, 0, band, "%u ", id);
-    for (const char *c = summary_peer(&model->cluster, id); *c != '\0'; c++)
-        end = put_char(text, 0, end, band, (wchar_t)toupper(*c));
-    if (!peer->published) return;
-    int start = text->columns - snprintf(term, sizeof(term), "term %" PRIu64, peer->page.term);
-    if (start > end) put_text(text, 0, start, band, "%s", term);
-    else x = put_text(text, 1, 0, INK_STRONG, "%s ", term);
-    if (has_votes(model, id)) {
-        bool has_label = is_roomy || (x == 0 && !has_timer(model, id, &left_ppm));
-        int left = has_label ? put_text(text, 1 + is_roomy, 0, INK_QUIET, "votes ") : x;
-        end = paint_votes(text, 1 + is_roomy, left, model, id);
-        if (!is_roomy) x = end;
-    }
-    paint_timer(text, 1, x, INK_TIMER, model, id);
-    struct area log = area_part(text, text->rows - 2, 0, 1, text->columns);
-    if (text->rows > BADGE_BOX_ROWS) paint_box_log(&log, model, view, id);
+    if (!state_timer_left_ppm(&model->cluster, id, &left_ppm)) return;
+    struct area bar = put_label(area, ink, "timer", BAR_MIN);
+    put_bar(&bar, 0, bar.columns, ink, false);
+    put_bar(&bar, 0, (int)(((uint64_t)bar.columns * left_ppm + PPM - 1) / PPM), ink, true);
 }
 
 void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
                      uint32_t id)
 {
-    bool is_plain = peer_ink(model, id) == INK_PLAIN, is_named = highlight_has_peer(view, id);
-    enum ink band = is_plain && is_named ? INK_CAPTION : badge_ink(model, id);
-    bool has_edge = badge->theme->scheme == VIZ_256;
-    for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
-    highlight_box(badge, has_edge ? ink_of_edge(badge_ink(model, id)) : peer_ink(model, id));
-    put_fill(badge, 0, 0, badge->columns, band, L' ');
-    if (has_edge && !is_named && !badge->theme->ascii) { /* align the band with the lines */
-        put_char(badge, 0, 0, ink_of_edge(band), L'▐');
-        put_char(badge, 0, badge->columns - 1, ink_of_edge(band), L'▌');
-    }
-    for (int y = 1; is_named && y < badge->rows; y++) { /* make the frame solid */
-        bool is_edge = y + 1 == badge->rows;
-        put_fill(badge, y, 0, badge->columns, is_edge ? band : INK_PLAIN, L' ');
-        put_char(badge, y, 0, band, L' ');
-        put_char(badge, y, badge->columns - 1, band, L' ');
-    }
+    const struct model_peer *peer = &model->cluster.peer[id];
+    const struct design *design = design_of(badge->rows, badge->columns);
+    /* without colors, all cards look alike, so a small role is inverted unless it is follower */
+    bool is_mono = badge->theme->scheme == VIZ_MONO;
+    bool is_inverted =
+        is_mono && design->role.font == FONT_TEXT && peer_ink(model, id) != INK_PLAIN;
+    enum ink ink = is_mono ? INK_BADGE : badge_ink(model, id);
+    enum ink mark = !highlight_has_peer(view, id) ? ink : is_mono ? INK_STRONG : INK_CAPTION;
+    int left = design->number_columns, right = badge->columns - design->margin;
+    int digits = measure(badge, design->term.font, model->cluster.term > 9 ? "00" : "0");
+    if (right - left - digits < MIDDLE_MIN)
+        digits = MIN_OF(digits, measure(badge, FONT_SMALL, "00"));
+    int term_x = right - MAX_OF(digits, TERM_COLUMNS),
+        width = term_x - left - MAX_OF(design->margin, 1);
+    struct area number = area_part(badge, 0, 0, badge->rows, left - 1);
+    struct area role = area_part(badge, 0, left, badge->rows, right - left);
+    struct area term = area_part(badge, 0, term_x, badge->rows, right - term_x);
+    struct area votes = area_part(badge, design->votes.y, left, design->votes.rows, width);
+    struct area timer = area_part(badge, design->timer.y, left, design->timer.rows, width);
+    struct area log = area_part(badge, design->log_y, left, 1, width);
+    fill(badge, ink);
+    fill(&number, mark);
+    paint_number(&number, badge->theme->ascii ? design->role.top : design->number.top, mark,
+                 design->number.font, id);
     put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
-    if (id == view->selected) put_glyph(badge, 0, 1, band, GLYPH_SELECTED);
-    if (peer_in(view->marked, id)) put_glyph(badge, 0, badge->columns - 2, band, GLYPH_MARKED);
-    struct area text = area_part(badge, 0, 2, badge->rows, badge->columns - 4);
-    if (badge->rows >= TALL_ROWS) paint_tall(&text, band, model, view, id);
-    else paint_low(&text, band, model, view, id);
+    if (id == view->selected) put_glyph(badge, badge->rows - 1, 0, mark, GLYPH_SELECTED);
+    if (peer_in(view->marked, id)) put_glyph(badge, 0, badge->columns - 1, ink, GLYPH_MARKED);
+    paint_role(&role, design->role.top, is_inverted ? INK_STRONG : ink, design->role.font,
+               summary_peer(&model->cluster, id));
+    if (!peer->published) return;
+    put_text(&term, design->term.top / 2 - 1, (term.columns - 4) / 2, ink, "term");
+    paint_number(&term, design->term.top, ink, design->term.font, peer->page.term);
+    if (design->log_y < badge->rows) {
+        log = put_label(&log, ink, "log", BAR_MIN);
+        paint_box_log(&log, ink, model, view, id);
+    }
+    if (!peer->process.alive || peer->process.paused) return;
+    paint_votes(&votes, ink, model, id);
+    paint_timer(&timer, ink, model, id);
 }

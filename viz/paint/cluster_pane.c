@@ -23,10 +23,16 @@ static bool label_covers_wall(const struct diagram *diagram, uint32_t id, struct
 }
 
 /* Return the place of a peer's label: on the lower edge of its box, or next to a badge without a
- * border. If a wall is there, use the lower edge or the row below. */
+ * border. If a wall is there, use the lower edge or the row below. A big badge has its own row
+ * for a vote. */
 static struct point place_label(const struct diagram *diagram, uint32_t id)
 {
     struct rectangle badge = diagram->placement.badge[id];
+    if (diagram->area->is_big && badge.rows > BADGE_BOX_ROWS &&
+        diagram->label[id].ink == INK_GOOD) {
+        big_badge_move_to_votes(badge.rows, badge.columns, &badge.y, &badge.x);
+        return (struct point){ badge.y, badge.x };
+    }
     bool has_border = badge.rows > 1 && !diagram->area->is_big;
     int width = (int)strlen(diagram->label[id].text);
     int x = MIN_OF(badge.x + (badge.columns - width) / 2, diagram->area->columns - width);
@@ -129,7 +135,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     if (diagram->common_rule != NULL)
         x = put_text(area, y, x, INK_FAULT, "%s links: %s  ", faulty ? "other" : "all",
                      text_rule(diagram->common_rule, text, sizeof(text)));
-    paint_vote_legend(area, x, &diagram->model->cluster);
+    if (!area->is_big) paint_vote_legend(area, x, &diagram->model->cluster);
 }
 
 /* Return the part of the pane that is left for the diagram, without the margin and the legend. */

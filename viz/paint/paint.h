@@ -82,8 +82,11 @@ int put_wide(const struct area *area, int y, int x, enum ink ink, const wchar_t 
 int put_text(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 enum { BLOCK_ROWS = 3, BLOCK_DIGIT_COLUMNS = 4 /* including the gap after the digit */ };
-/* Draw the first word of a string in block letters, below `top` empty half rows. */
-int put_blocks(const struct area *area, int top, int x, enum ink ink, const char *word);
+/* Ordinary text; digits that are 5, 8 and 16 half rows high; and letters of 6 half rows. */
+enum font { FONT_TEXT, FONT_SMALL, FONT_LARGE, FONT_HUGE, FONT_LETTERS };
+/* Draw a word below `top` empty half rows. Return the column after the word and a gap. */
+int put_blocks(const struct area *area, int top, int x, enum ink ink, enum font font,
+               const char *word);
 /* Draw a number right-aligned in `width` columns. If it is too long, omit its first digits, because
  * the last ones change most often. */
 int put_number(const struct area *area, int y, int x, enum ink ink, int width, uint64_t number);
@@ -215,6 +218,8 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
 /* Draw a badge of at least BADGE_BOX_ROWS rows in big type. */
 void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
                      uint32_t id);
+/* Move a position from the corner of a big badge of this size to its row for votes. */
+void big_badge_move_to_votes(int rows, int columns, int *y, int *x);
 /* Draw badges in rows, for clusters that are too large for a circle. */
 void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return the width that the cluster pane needs to show messages. */
@@ -236,10 +241,9 @@ void paint_faults(const struct area *area, const struct model *model, const stru
 void paint_peer(const struct area *area, const struct model *model, const struct view *view);
 /* Draw each log as a row of wide cells. The area needs two rows per peer, and one more. */
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
-/* Draw a peer's log in a big badge. All badges show the same indexes. The cells grow with the area,
- * and an area of five rows also has the indexes. */
-void paint_box_log(const struct area *area, const struct model *model, const struct view *view,
-                   uint32_t id);
+/* Draw a peer's log in a big badge of color `ink`. All badges show the same indexes. */
+void paint_box_log(const struct area *area, enum ink ink, const struct model *model,
+                   const struct view *view, uint32_t id);
 /* Draw the newest entries of each log in a narrow area, next to a lesson's cluster diagram. */
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */

@@ -165,7 +165,8 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(HEAVY_BRANCH_RIGHT, L'┣', L'+', NULL)                                                        \
     X(HEAVY_BRANCH_LEFT, L'┫', L'+', NULL)                                                         \
     X(HEAVY_CROSS, L'╋', L'+', NULL)                                                               \
-    X(HEAVY_TIMER, L'■', L'#', NULL)                                                               \
+    X(THICK_BAR, L'▆', L'#', NULL)                                                                 \
+    X(THIN_BAR, L'▁', L'_', NULL)                                                                  \
     X(FULL, L'█', L'#', NULL)                                                                      \
     X(UPPER_HALF, L'▀', L'"', NULL)                                                                \
     X(LOWER_HALF, L'▄', L'o', NULL)                                                                \

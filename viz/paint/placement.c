@@ -14,11 +14,11 @@ static const struct badge_size {
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
     { 1, BADGE_COLUMNS, 1, 1 },
 }, big_sizes[] = {
-    { 10, 46, 3, 12 },
-    { 9, 44, 1, 12 },
-    { 8, 44, 2, 12 },
-    { 5, 28, 2, 10 },
-    { 4, 24, 1, 6 },
+    { 14, 66, 2, 16 },
+    { 12, 60, 1, 16 },
+    { 9, 46, 1, 12 },
+    { 6, 38, 1, 10 },
+    { 4, 31, 1, 8 },
     { 4, 22, 1, 6 },
     { BADGE_BOX_ROWS, 22, 1, 6 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
@@ -71,7 +71,8 @@ static bool place_circle(struct placement *placement, uint32_t peers, struct rec
         if (size->columns > 2 * BADGE_COLUMNS) across = copysign(sqrt(fabs(across)), across);
         /* in a narrow area, make room for a wire between the two lowest peers */
         double least = MIN_OF((size->columns + size->gap_columns + 3) / (width + 0.001), 1);
-        if (peers % 2 == 1 && level == last_level && level > 0 && size->columns == BADGE_COLUMNS)
+        if (peers % 2 == 1 && level == last_level && level > 0 &&
+            size->columns != BADGE_LARGE_COLUMNS)
             across = copysign(MAX_OF(fabs(across), least), across);
         /* subtract an epsilon, so that both sides of the circle round the same way */
         placement->badge[i + 1] =

@@ -22,6 +22,7 @@ struct cells {
     int left;             /* the column of the first cell */
     int width;            /* width of a cell, including the gap after it */
     bool has_plain_names; /* the names of the peers have no background */
+    bool is_on_card;      /* the row has the background color of a big badge */
     bool has_commands;
     bool hides_commits; /* as in Figure 7, all entries look alike except for their terms */
     uint64_t named;     /* an index that must be visible, or 0 */
@@ -109,7 +110,7 @@ static bool paint_block_entry(const struct area *cell, uint64_t term, const char
     if (is_filled) put_filled(cell, ink, "");
     else put_tall_brackets(cell, ink);
     int x = put_text(cell, BLOCK_ROWS - 1, (cell->columns - width) / 2, ink, "%s", word);
-    x = put_blocks(cell, 2, x, ink, digits);
+    x = put_blocks(cell, 2, x, ink, FONT_SMALL, digits);
     if (shown != NULL) put_text(cell, BLOCK_ROWS - 1, x + 1, ink, "%s", shown);
     return true;
 }
@@ -167,7 +168,8 @@ static void paint_cells(const struct area *row, const struct cells *cells,
             put_filled(&cell, INK_BADGE, "");
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_BADGE, GLYPH_COMPACTED);
         }
-        if (found == ENTRY_MISSING)
+        if (found == ENTRY_PRESENT && cells->is_on_card) put_filled(&cell, INK_PLAIN, "");
+        if (found == ENTRY_MISSING && !cells->is_on_card)
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
         if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
         int outline = cell.rows > 1 && !is_filled_at(cells, model, id, index);
@@ -177,17 +179,27 @@ static void paint_cells(const struct area *row, const struct cells *cells,
     }
 }
 
+/* Draw a peer's number in block digits. Return false if the cell is too small. */
+static bool paint_block_name(const struct area *cell, enum ink ink, uint32_t id)
+{
+    if (cell->rows != BLOCK_CELL_ROWS || id > 9 || cell->theme->ascii) return false;
+    put_filled(cell, ink, "");
+    put_blocks(cell, 2, cell->columns / 2 - 1, ink, FONT_SMALL, (char[]){ (char)('0' + id), 0 });
+    return true;
+}
+
 static void paint_log(const struct area *row, const struct cells *cells, const struct model *model,
                       const struct view *view, uint32_t id)
 {
-    char text[24], label[4];
+    char text[24], label[4] = "";
     struct area name = area_part(row, 0, 1, row->rows, LEFT - 2);
     bool is_marked = highlight_has_peer(view, id) && peer_ink(model, id) == INK_PLAIN;
+    enum ink ink = is_marked ? INK_TAB : badge_ink(model, id);
     put_peer(row, row->rows / 2, model, view, id);
     snprintf(text, sizeof(text), "%2u %-3s", id, strip_peer_label(view, id, label));
     if (cells->has_plain_names)
         put_text(row, 0, 1, is_marked ? INK_CAPTION : peer_ink(model, id), "peer %u", id);
-    else put_filled(&name, is_marked ? INK_TAB : badge_ink(model, id), text);
+    else if (label[0] != '\0' || !paint_block_name(&name, ink, id)) put_filled(&name, ink, text);
     if (highlight_has_peer(view, id)) put_glyph(row, row->rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
     paint_cells(row, cells, model, view, id);
 }
@@ -494,30 +506,19 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     paint_repair(&last, &marks[watched], &cells, cluster, watched);
 }
 
-void paint_box_log(const struct area *area, const struct model *model, const struct view *view,
-                   uint32_t id)
+void paint_box_log(const struct area *area, enum ink ink, const struct model *model,
+                   const struct view *view, uint32_t id)
 {
     char text[32];
-    int rows = MIN_OF(area->rows, BLOCK_CELL_ROWS), digits = model->cluster.term > 9 ? 2 : 1;
-    struct area all = area_part(area, 0, 0, area->rows, area->columns);
-    all.columns++; /* the gap after the last cell is in the margin of the box */
-    struct area row = area_part(&all, all.rows - rows, 0, rows, all.columns);
-    struct cells cells = { .left = rows > 1 ? LEFT - 2 : 5,
-                           .width = rows == BLOCK_CELL_ROWS ? 4 + digits * BLOCK_DIGIT_COLUMNS
-                                                            : 3 + digits + 2 * (rows > 1) };
+    struct area row = area_part(area, 0, 0, area->rows, area->columns + 1); /* with the last gap */
+    struct cells cells = { .width = model->cluster.term > 9 ? 5 : 4, .is_on_card = true };
     uint64_t last = model->cluster.peer[id].page.last_index;
-    bool is_busy = log_is_under_load(model, view); /* single cells would flicker */
-    int y = rows / 2;
-    paint_indexes(&all, last == 0 || is_busy ? -1 : all.rows - rows - 1, &cells,
-                  model->cluster.log_end);
-    put_text(&row, y, 0, INK_QUIET, "log");
-    if (last == 0) put_text(&row, y, 4, INK_QUIET, "empty");
-    else if (is_busy || last < cells.first)
-        put_text(&row, y, 4, INK_QUIET, "up to %s", text_short(last, text));
-    else {
-        if (cells.first > 1) put_glyph(&row, y, cells.left - 1, INK_QUIET, GLYPH_OLDER);
-        paint_cells(&row, &cells, model, view, id);
-    }
+    paint_indexes(&row, -1, &cells, model->cluster.log_end);
+    if (last == 0) put_text(area, 0, 0, ink, "empty");
+    else if (log_is_under_load(model, view) || last < cells.first) /* single cells would flicker */
+        put_text(area, 0, 0, ink, "%s%s", area->columns > 10 ? "up to " : "",
+                 text_short(last, text));
+    else paint_cells(&row, &cells, model, view, id);
 }
 
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view)

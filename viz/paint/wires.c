@@ -26,7 +26,7 @@ enum {
 };
 enum { LENGTH_MIN = 6 }; /* a message needs some room to move, in columns */
 enum { DETOUR_MAX = 4 }; /* how far a wire may go beyond its ends, in cells */
-enum { PORTS_PER_HALF = 3, PORT_GAP = 3, PORTS_MAX = 36 };
+enum { PORTS_PER_HALF = 3, PORT_GAP = 3, PORTS_MAX = 40 };
 enum { SWAPS_MAX = 6 }; /* how many changes to the order of a fan are tried */
 enum { KNOWN_FANS = 16 };
 
