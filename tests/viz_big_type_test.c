@@ -326,7 +326,10 @@ static void small_candidate_has_votes_and_a_timer(void **state)
     model->cluster.peer[1].page.votes = peer_bit(1);
     model->cluster.peer[1].rejections = peer_bit(3);
     model->cluster.peer[1].vote_term = model->cluster.peer[1].page.term;
+    model->cluster.peer[2].page.role = FOLLOWER;
+    model->cluster.peer[2].page.voted_for = 1;
     char *frame = cluster_page(model, "b", 80, 24);
+    assert_non_null(strstr(frame, "▄▄█  voted for 1")); /* next to the middle of the digit 2 */
     assert_non_null(strstr(frame, "votes ▆▆ ▁▁ no ▁▁ ▁▁"));
     assert_true(place_in_card(model, 1, L"timer ▆") > 0);
     free(frame);

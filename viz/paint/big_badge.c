@@ -10,10 +10,8 @@
 #include <string.h>
 
 enum { LABEL_COLUMNS = 6 /* "votes " and "timer " */, TERM_COLUMNS = 5, BAR_MIN = 6 };
-enum {
-    SPACED_MIN = 28 /* columns for a role */,
-    MIDDLE_MIN = 20 /* columns next to a large term */
-};
+enum { SPACED_MIN = 28 }; /* the columns that a role needs to be spaced out */
+enum { MIDDLE_MIN = 20 }; /* a term gets a smaller font to leave these columns in the middle */
 
 /* The parts of a card, largest card first. A top is in half rows, and a y is in rows. */
 static const struct design {
@@ -27,30 +25,20 @@ static const struct design {
     } votes, timer;
     int log_y;
 } designs[] = {
-    { 14,
-      66,
-      3,
-      19,
-      { FONT_HUGE, 6 },
-      { FONT_LETTERS, 2 },
-      { FONT_LARGE, 16 },
-      { 5, 2 },
-      { 8, 2 },
-      11 },
-    { 12,
-      60,
-      2,
-      17,
-      { FONT_HUGE, 4 },
-      { FONT_LETTERS, 2 },
-      { FONT_LARGE, 14 },
-      { 5, 2 },
-      { 8, 1 },
-      10 },
-    { 9, 46, 2, 16, { FONT_HUGE, 1 }, { FONT_TEXT, 2 }, { FONT_LARGE, 8 }, { 3, 1 }, { 5, 1 }, 7 },
-    { 6, 38, 1, 10, { FONT_LARGE, 2 }, { FONT_TEXT, 2 }, { FONT_SMALL, 5 }, { 2, 1 }, { 3, 1 }, 4 },
-    { 4, 31, 0, 5, { FONT_SMALL, 1 }, { FONT_TEXT, 0 }, { FONT_SMALL, 2 }, { 1, 1 }, { 2, 1 }, 3 },
-    { 0, 0, 0, 3, { FONT_TEXT, 0 }, { FONT_TEXT, 0 }, { FONT_TEXT, 4 }, { 1, 1 }, { 2, 1 }, 3 },
+    /* clang-format off */
+    { 14, 66, 3, 19, { FONT_HUGE, 6 }, { FONT_LETTERS, 2 }, { FONT_LARGE, 16 },
+      { 5, 2 }, { 8, 2 }, 11 },
+    { 12, 60, 2, 17, { FONT_HUGE, 4 }, { FONT_LETTERS, 2 }, { FONT_LARGE, 14 },
+      { 5, 2 }, { 8, 1 }, 10 },
+    { 9, 46, 2, 16, { FONT_HUGE, 1 }, { FONT_TEXT, 2 }, { FONT_LARGE, 8 },
+      { 3, 1 }, { 5, 1 }, 7 },
+    { 6, 38, 1, 10, { FONT_LARGE, 2 }, { FONT_TEXT, 2 }, { FONT_SMALL, 5 },
+      { 2, 1 }, { 3, 1 }, 4 },
+    { 4, 31, 0, 5, { FONT_SMALL, 1 }, { FONT_TEXT, 0 }, { FONT_SMALL, 2 },
+      { 1, 1 }, { 2, 1 }, 3 },
+    { 0, 0, 0, 3, { FONT_TEXT, 0 }, { FONT_TEXT, 0 }, { FONT_TEXT, 4 },
+      { 1, 1 }, { 2, 1 }, 3 },
+    /* clang-format on */
 };
 
 static const struct design *design_of(int rows, int columns)
@@ -171,8 +159,8 @@ void paint_big_badge(const struct area *badge, const struct model *model, const 
     int digits = measure(badge, design->term.font, model->cluster.term > 9 ? "00" : "0");
     if (right - left - digits < MIDDLE_MIN)
         digits = MIN_OF(digits, measure(badge, FONT_SMALL, "00"));
-    int term_x = right - MAX_OF(digits, TERM_COLUMNS),
-        width = term_x - left - MAX_OF(design->margin, 1);
+    int term_x = right - MAX_OF(digits, TERM_COLUMNS);
+    int width = term_x - left - MAX_OF(design->margin, 1);
     struct area number = area_part(badge, 0, 0, badge->rows, left - 1);
     struct area role = area_part(badge, 0, left, badge->rows, right - left);
     struct area term = area_part(badge, 0, term_x, badge->rows, right - term_x);
