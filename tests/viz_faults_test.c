@@ -116,8 +116,8 @@ static const struct fault_row {
     void (*change)(struct model *model);
     const char *keys, *shown[2];
 } fault_rows[] = {
-    { "a follower that lags under load says how far", lag_behind, "", { " 56 missing", "1000" } },
-    { "conflicting entries count as missing", diverge, "", { " 100 missing", "" } },
+    { "a follower that lags under load says how far", lag_behind, "", { " 56 behind", "1000" } },
+    { "conflicting entries count as missing", diverge, "", { " 100 behind", "" } },
     { "a dead leader has lost its volatile state",
       kill_leader,
       "2\xf6",
@@ -136,7 +136,7 @@ static const struct fault_row {
     { "under load, the log is one band per term",
       lag_at_full_speed,
       "",
-      { " 56 missing", "          1000" } },
+      { " 56 behind", "          1000" } },
     { "the sliders say which links the keys change",
       delay_one_link,
       "\xfa",

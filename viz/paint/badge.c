@@ -112,6 +112,19 @@ static void paint_details(const struct area *inside, int term_end, const struct 
     paint_log_end(&log, model, view, id);
 }
 
+/* Draw a candidate's timer on the lower edge of a small box, because its votes fill the inside. The
+ * timers decide who ends a split vote. */
+static void paint_candidate_timer(const struct area *badge, const struct model *model, uint32_t id)
+{
+    struct area edge = area_part(badge, badge->rows - 1, 1, 1, badge->columns - 2);
+    uint32_t left;
+    if (peer_ink(model, id) != INK_CANDIDATE || !state_timer_left_ppm(&model->cluster, id, &left))
+        return;
+    int x = put_text(&edge, 0, 0, INK_QUIET, " timer  ");
+    put_timer(&edge, 0, x, edge.columns - x - 1, left);
+    put_char(&edge, 0, edge.columns - 1, INK_PLAIN, L' ');
+}
+
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id)
 {
@@ -132,6 +145,7 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
         put_text(&inside, 0, 0, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term) + 1;
     if (badge->rows == BADGE_LARGE_ROWS) paint_details(&inside, x, model, view, id);
     else if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
+    if (badge->rows == BADGE_BOX_ROWS) paint_candidate_timer(badge, model, id);
 }
 
 /* Assign a place in a grid to each peer. Each side of a partition begins a new row. Return the

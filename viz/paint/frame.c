@@ -199,7 +199,7 @@ static bool needs_sidebar(const struct area *above, const struct model *model,
                           const struct view *view)
 {
     int peers = (int)model->cluster.peers;
-    return view->pane == PANE_CLUSTER && !view->help && !view->is_film && !strip_is_active(view) &&
+    return view->pane == PANE_CLUSTER && !view->is_film && !strip_is_active(view) &&
            above->rows < SLIDE_ROWS && above->rows >= 2 * peers + SIDEBAR_ROWS &&
            above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
 }
@@ -238,7 +238,8 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     bool has_side_logs = has_peers && is_slide(&above, model, view);
     bool has_sidebar = has_peers && needs_sidebar(&above, model, view);
     has_peers = has_peers && !has_side_logs && !has_sidebar;
-    layout.tabs = area_part(all, 1, 0, !view->big_type && !view->help, all->columns);
+    layout.tabs =
+        area_part(all, 1, 0, has_sidebar || (!view->big_type && !view->help), all->columns);
     int y = 1 + layout.tabs.rows;
     if (has_peers) y = place_peers(&layout, &above, y, model, view);
     layout.pane = area_part(all, y, 0, end - y, all->columns);
@@ -364,7 +365,7 @@ static void paint_sidebar(const struct layout *layout, const struct model *model
                           const struct view *view)
 {
     put_box(&layout->sidebar, INK_FAINT);
-    put_title(&layout->sidebar, 1, "logs", NULL);
+    put_title(&layout->sidebar, 1, "logs", "entry terms");
     paint_log_grid(layout, model, view);
     paint_latest(&layout->latest, model, view);
 }
@@ -430,7 +431,7 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
             layout.rule_end = legend;
             paint_latest(&layout.latest, model, view);
         }
-        if (!view->help && !view->big_type) paint_panes(&layout, model, view);
+        if (layout.tabs.rows > 0) paint_panes(&layout, model, view);
         paint_timeline(&layout.timeline, model, view);
         paint_strip(&layout.strip, view);
         paint_explanation(&layout.explanation, view, layout.has_explanation_box);

@@ -30,36 +30,53 @@ static void explain(const struct area *area, int y, int x, const char *text)
 /* Number the parts of the screen, and explain them from row y on. Return the next free row. */
 static int explain_screen(const struct layout *layout, const struct area *area, int y, bool replay)
 {
+    bool has_table = layout->peers.rows > 0;
     const struct {
         const struct area *area;
-        int x;
+        int y, x;
         const char *text;
     } parts[] = {
-        { &layout->header, -CALLOUT_COLUMNS,
+        { &layout->header, 0, -CALLOUT_COLUMNS,
           "The cluster's state. It is safe as long as no Raft rule is broken." },
-        { &layout->peers, 0,
-          "One row per peer. If a follower's timer runs out, it asks for votes." },
-        { &layout->log, layout->log.columns - CALLOUT_COLUMNS,
+        { has_table ? &layout->peers : &layout->pane, has_table ? 0 : 3,
+          has_table ? 0 : (layout->pane.columns - BADGE_COLUMNS) / 2 - CALLOUT_COLUMNS - 1,
+          has_table ? "One row per peer. If a follower's timer runs out, it asks for votes."
+                    : "One box per peer. If a follower's timer bar runs out, it asks for votes." },
+        { &layout->log, has_table ? 0 : 1, layout->log.columns - CALLOUT_COLUMNS,
           "Each peer's log. Each cell is an entry, and shows the entry's term." },
-        { &layout->latest, -CALLOUT_COLUMNS,
-          replay ? "The current event. F2 lists earlier ones."
-                 : "The last important event. F2 lists all events." },
-        { &layout->timeline, -CALLOUT_COLUMNS,
+        { &layout->latest, 0, -CALLOUT_COLUMNS,
+          replay ? "The current event. The events tab lists earlier ones."
+                 : "The last important event. The events tab lists all of them." },
+        { &layout->timeline, 0, -CALLOUT_COLUMNS,
           replay ? "The whole recording. Click anywhere to jump to that moment."
                  : "The last few minutes. Click anywhere to return to that moment." },
-        { &layout->bottom, -CALLOUT_COLUMNS,
+        { &layout->bottom, 0, -CALLOUT_COLUMNS,
           replay ? "Keys. They control playback and move through the recording."
                  : "Keys. They act on the selected peer. Capital letters cause faults." },
     };
     for (int i = 0; i < (int)COUNT(parts); i++, y++) {
-        put_callout(parts[i].area, 0, parts[i].x, i + 1);
+        put_callout(parts[i].area, parts[i].y, parts[i].x, i + 1);
         put_text(area, y, KEY, INK_KEY, "%d", i + 1);
         explain(area, y, KEY + 3, parts[i].text);
     }
     return y;
 }
 
-enum { TIPS = 5, ROOMY_ROWS = 18 };
+enum { TIPS = 5, ROOMY_ROWS = 18, OVERVIEW_ROWS = 13 };
+
+/* Return the area for the text. If the screen has no table of peers, clear the lower part of the
+ * diagram and the logs, so that their first rows remain as examples. */
+static struct area make_room(const struct layout *layout)
+{
+    struct area room = layout->pane;
+    if (layout->sidebar.rows == 0) return room;
+    room.columns += layout->sidebar.columns;
+    room = area_part(&room, room.rows - OVERVIEW_ROWS - 1, 0, OVERVIEW_ROWS + 1, room.columns);
+    put_fill(&room, 0, 0, room.columns, INK_FAINT, glyph_char(room.theme, GLYPH_RULE));
+    for (int y = 1; y < room.rows; y++) put_fill(&room, y, 0, room.columns, INK_PLAIN, L' ');
+    put_title(&room, 1, "The screen", NULL);
+    return area_part(&room, 1, 0, OVERVIEW_ROWS, room.columns);
+}
 
 void paint_help_overview(const struct layout *layout, const struct model *model,
                          const struct view *view)
@@ -88,7 +105,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "v", "Explain the failure in steps. If there is none, explain an election." },
         },
     };
-    struct area area = layout->pane;
+    struct area area = make_room(layout);
     int roomy = area.rows >= ROOMY_ROWS, y = 0;
     if (roomy) {
         area = put_box(&layout->pane, INK_FAINT);

@@ -149,7 +149,7 @@ static void add_pane_keys(struct key_bar *bar)
 
 static void add_clock_key(struct key_bar *bar)
 {
-    add_view_key(bar, VIEW_CLOCK, bar->model->cluster.clock.rate_ppm == 0 ? "run" : "stop");
+    add_view_key(bar, VIEW_CLOCK, bar->model->cluster.clock.rate_ppm == 0 ? "run" : "freeze");
 }
 
 /* ---- rows ---- */
@@ -246,7 +246,7 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     bool shows_table = layout->peers.rows > 0 && !(view->help && view->help_top > 0);
     bool has_box = layout->peers_box.rows > 0;
     const struct area *sidebar = &layout->sidebar;
-    if (sidebar->rows > 0)
+    if (sidebar->rows > 0 && !view->help)
         paint_selection_keys(area_part(sidebar, sidebar->rows - 1, 0, 1, sidebar->columns - 1), 2,
                              model, view);
     else if (shows_table)

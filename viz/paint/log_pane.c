@@ -8,15 +8,15 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LABEL = 4, ENTRIES_AFTER = 4, SLOTS_MAX = 128, DIGITS_MAX = 4 };
+enum { LABEL = 4, NAME = 8 /* " peer 1 " */, ENTRIES_AFTER = 4, SLOTS_MAX = 128, DIGITS_MAX = 4 };
 enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
 /* Limits on how many of the newest entries get their own column. NEWEST_WITH_TABLE is the maximum
  * when the grid is next to the peer table, unless the logs are short. */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 enum { LOAD_PER_S = 10, LAG_MIN = 3 };
-/* Widths of the newest term's bar, and of the text " 1.2k missing". */
-enum { BAND_MIN = 16, BAND_MAX = 24, LAG_COLUMNS = 13 };
+/* Widths of the newest term's bar, and of the text " 1.2k behind". */
+enum { BAND_MIN = 14, BAND_MAX = 24, LAG_COLUMNS = 11 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
 struct slot {
@@ -188,7 +188,7 @@ static void choose_columns(struct grid *grid, const struct layout *layout,
     grid->gap = area->columns >= ROOMY_COLUMNS;
     grid->entry_width = MAX_OF(term, index) + grid->gap;
     do oldest = make_columns(grid, model, view, last_index, area->columns - x, newest);
-    while (oldest > needed && newest-- > NEWEST_MIN);
+    while (oldest > needed && newest-- > (layout->sidebar.rows > 0 ? 0 : NEWEST_MIN));
     while (focus != 0 && oldest >= focus && last_index > focus) /* give up the entries after it */
         oldest = make_columns(grid, model, view, --last_index, area->columns - x, 1);
     grid->is_mixed = oldest > 0 && run_begin(model, view, oldest) > 1;
@@ -458,7 +458,7 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
     if (lag == 0 || grid->count == 0 || strip_is_active(view)) return;
     /* count from the end of the log, as the grid does, unless only the disk is behind */
     if (count_missing(&model->cluster, id) > 0) lag = count_missing(&model->cluster, id);
-    int width = snprintf(text, sizeof(text), " %s missing", text_short(lag, count));
+    int width = snprintf(text, sizeof(text), " %s behind", text_short(lag, count));
     int x = MAX_OF(grid->slot[0].x + grid->slot[0].width - grid->gap - width, 0), free_x = 0;
     for (uint32_t i = grid->count; i > 0; i--)
         if (grid->slot[i - 1].first <= last_index)
@@ -484,15 +484,16 @@ static void paint_progress_marks(const struct area *area, int y, struct grid *gr
     }
 }
 
-/* Draw a peer's role after its number. */
-static void paint_role(const struct area *area, int y, const struct model *model,
+/* Draw "peer 2" in the color of its role. */
+static void paint_name(const struct area *area, int y, const struct model *model,
                        const struct view *view, uint32_t id)
 {
-    bool is_follower = peer_ink(model, id) == INK_PLAIN;
-    int end = put_text(area, y, LABEL, is_follower ? INK_QUIET : peer_ink(model, id), "%s",
-                       summary_peer(&model->cluster, id));
-    if (highlight_has_peer(view, id))
-        put_colors(area, y, 0, end + 1, is_follower ? INK_CAPTION : badge_ink(model, id));
+    enum ink ink = peer_ink(model, id);
+    if (highlight_has_peer(view, id)) ink = ink == INK_PLAIN ? INK_CAPTION : badge_ink(model, id);
+    put_text(area, y, 1, ink, "peer %u", id);
+    if (id == view->selected) put_glyph(area, y, 0, INK_SELECTED, GLYPH_SELECTED);
+    if (peer_in(view->marked, id)) put_glyph(area, y, NAME - 1, INK_FAULT, GLYPH_MARKED);
+    put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_PEER, id, 0 });
 }
 
 int paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view)
@@ -507,18 +508,21 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     /* lessons refer to single entries, and need all the room for them */
     bool is_narrow = is_beside && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
     uint64_t steady = is_beside && focus_index(model, view) == 0 ? steady_index(model, view) : 0;
-    if (is_narrow && steady == 0) choose_columns(&grid, layout, model, view, (int)strlen("index "));
+    int label_width = is_sidebar ? NAME : (int)strlen("index ");
+    if (is_narrow && steady == 0) choose_columns(&grid, layout, model, view, label_width);
     /* logs that differ are more important than the label */
     bool is_crowded = grid.is_mixed && state_divergence(&model->cluster, 0) != 0 &&
                       state_divergence(&model->cluster, 0) <= grid.slot[grid.count - 1].last;
     if (is_narrow && !is_crowded && model->cluster.log_end > 0) {
-        x = put_text(area, 0, 0, INK_TITLE, "index ");
-        put_text(area, is_sidebar ? 2 : 1, 1, INK_TITLE, "term");
+        x = label_width;
+        put_text(area, 0, is_sidebar, INK_TITLE, "index");
+        if (has_table) put_text(area, 1, 1, INK_TITLE, "term");
     } else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0) {
         bool has_letters = view->strip.lesson.peer_letters[0] != '\0';
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1 + has_letters;
         if (has_table && !has_letters) put_text(area, 1, 2, INK_TITLE, "term");
     } else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
+    else if (is_sidebar) x = NAME;
     if (steady != 0) choose_bands(&grid, area, &model->cluster, steady, x);
     else choose_columns(&grid, layout, model, view, x);
     paint_indexes(area, &grid, model, view);
@@ -526,9 +530,10 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         put_text(area, 0, x, INK_TITLE, is_sidebar ? "no entries" : "no log entries to show");
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
-        if (!has_table) put_peer(area, y, model, view, id);
-        if (is_sidebar) paint_role(area, y++, model, view, id);
-        if (x > LABEL + 2)
+        y += is_sidebar; /* leave an empty row above each log */
+        if (is_sidebar && x == NAME) paint_name(area, y, model, view, id);
+        else if (!has_table) put_peer(area, y, model, view, id);
+        if (x > LABEL + 2 && !is_sidebar)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
         if (grid.has_bands) paint_bands(area, y, &grid, model, id);
         else paint_cells(area, y, &grid, model, view, id);
