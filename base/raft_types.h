@@ -89,7 +89,8 @@ struct term_run { /* consecutive log entries with the same term */
       "a leader's match index for a follower is correct and never decreases")                      \
     X(PR, "sent before stored",                                                                    \
       "a peer stores its term, vote and entries before it sends messages that rely on them")       \
-    X(LZ, "not linearizable", "the history of client operations is linearizable")                  \
+    X(LZ, "not linearizable",                                                                      \
+      "each write takes effect once, and a read sees every write completed before it")             \
     X(X1, "failed command ran", "a command that failed never takes effect")                        \
     X(ST, "needless election",                                                                     \
       "no peer starts an election while the leader works and can be reached")                      \
