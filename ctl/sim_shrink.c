@@ -2,6 +2,7 @@
  * signal. */
 #include "ctl/sim_shrink.h"
 
+#include "base/text.h"
 #include "cluster/temporary_files.h"
 #include "sim/shrink.h"
 
@@ -58,6 +59,20 @@ static char *search(const struct runner_config *original, const char *text,
     return smallest;
 }
 
+/* A last line such as "at 3s" looks cut off, so add a comment to it. Takes ownership of `plan`. */
+static char *explain_last_line(char *plan)
+{
+    int length = (int)strlen(plan) - 1; /* without the last newline */
+    const char *last = length > 0 ? memrchr(plan, '\n', (size_t)length) : NULL;
+    if (last == NULL || !text_begins_with_word(last + 1, "at") ||
+        strchr(last + strlen("\nat "), ' ') != NULL)
+        return plan;
+    char *explained;
+    CHECK(asprintf(&explained, "%.*s  # run until this time\n", length, plan) >= 0);
+    free(plan);
+    return explained;
+}
+
 static void print_plan(const char *text, struct tap *tap)
 {
     size_t lines = 0;
@@ -73,7 +88,7 @@ char *sim_shrink(const struct runner_config *config, const char *text,
     char path[ARTIFACT_PATH_MAX];
     const struct bug *bug = config->bug;
     limit_ns = until_ns;
-    char *smallest = search(config, text, failed, tap);
+    char *smallest = explain_last_line(search(config, text, failed, tap));
     FILE *file = artifact_open_beside(record_path, "smallest", ".plan", path);
     if (file != NULL) {
         /* put the comment last, so that line numbers in the file match those in the recording */

@@ -43,6 +43,9 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
     const char *path = sandbox_path("a.rec");
     struct output output =
         RUN("sim", "--seeds", "8..8", "--bug", "read-without-quorum", "--record", path);
+    assert_contains(output.out, "\n# at 3.03s  # run until this time\n");
+    assert_contains(RUN("sim", "--bug", "read-without-quorum", sandbox_path("a-smallest.plan")).out,
+                    "a read sees every write completed before it");
     assert_contains(output.out, "\n# shrunk from seed 8; the plan has its own seed, ");
     assert_contains(RUN("play", path, "--html", "-").out,
                     "<title>Bug read-without-quorum, shrunk from seed 8 ");
