@@ -291,6 +291,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_steps(
         path,
         (const char *[]){
+            "\nPeers 2 and 3 are already in term 3. Peer 1, a stale leader,",
             " appends entry 1 from a client in term 2",
             "Leader 1 was cut off: isolate 1 (plan line 9). Peer 2 becomes leader of term 3",
             "Cause: leader 1 of term 4 commits entry 1 of term 2",
@@ -337,7 +338,7 @@ static void steps_say_why_each_event_matters(void **state)
         { "sync-rpc", { "Cause: leader 2 has sent nothing to peer 3" } },
         { "heartbeats-without-disk", { "Cause: leader 3 cannot write to its disk" } },
         { "vote-then-term",
-          { "\nFault: cut 1 3 4 5 > 2 (plan line 12). It is the last", "\nCause: " } },
+          { "\nFault: cut 1 3 4 5 > 2 (plan line 12). It is still in effect", "\nCause: " } },
         { "followers-do-not-apply",
           { "Cause: peer 1 has committed entry 2 (\"put x 1\"), but its data lacks that write",
             "Harm: peer 1 answers get x with no value. But before the client asked, peer 3 had "
@@ -445,7 +446,7 @@ static void broken_rule_without_harm_says_so(void **state)
                                "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
                                "at 1.16s heal\nwait 2s\n"));
     assert_steps(path, (const char *[]){ "In short: ", ": \"put k1 ",
-                                         "Leader 3 was cut off: partition 1 | rest (plan line 4)",
+                                         "Leader 3 stepped down: peer 2 had term 2. Peer 1 becomes",
                                          "Cause: ", "No harm follows here", NULL });
 }
 

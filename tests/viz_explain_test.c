@@ -103,6 +103,12 @@ static void election_steps_give_reasons(void **state)
         (const char *[]){ "The vote in term 2 will split. Peer 1 leads term 1. Now a command",
                           "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
                           "The vote is split: a peer has one vote per term", "wins term 3", NULL });
+    assert_explanation("at 1s kill 1\nrestart 1\nskew -50% on 1\nwait 1s\n",
+                       (const char *[]){ "Peer 1 no longer leads", NULL });
+    /* the new leader cannot send, so the step must not promise a commit */
+    assert_explanation("at 1s isolate 1\npropose old on 1\ntimeout 2\nwait 100ms\ncut 2 > rest\n"
+                       "propose new on 2\nwait 10ms\nheal\nwait 1s\n",
+                       (const char *[]){ "peer 2, appends entry 3 in term 2. <", NULL });
     assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
                        (const char *[]){ "cut links block the votes", NULL });
     assert_explanation("at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",

@@ -29,6 +29,7 @@ struct extent {
     uint64_t first, last; /* the positions of the first candidacy, and of the win or the end */
     uint32_t old_leader;  /* the leader before the election, or 0 */
     uint64_t old_term;    /* that leader's term */
+    uint64_t old_win;     /* the position at which that leader won */
     peer_set bystanders;  /* the peers that are cut off from a leader; their candidacies fail */
 };
 
@@ -84,6 +85,7 @@ static bool find_extent(const struct recording *recording, struct model *model,
         } else if (is_win || event.time_ns + longest_ns < last.time_ns) {
             if (is_win) extent->old_leader = event.self;
             if (is_win) extent->old_term = event.term;
+            if (is_win) extent->old_win = at;
             break;
         }
         extent->first = at;
@@ -205,7 +207,7 @@ static void explain_race(struct out *out, const struct cluster_state *state, uin
         out_add(out, "Leader %u is %s, so its heartbeats have stopped.", leader,
                 old->process.alive ? "paused" : "dead");
     else if (old->page.role != LEADER)
-        out_add(out, "Leader %u has stepped down, so its heartbeats have stopped.", leader);
+        out_add(out, "Peer %u no longer leads, so its heartbeats have stopped.", leader);
     else out_add(out, "The heartbeats of leader %u do not reach peer %u.", leader, first);
     out_add(out, " Each timer has a random length, and peer %u's will run out first.", first);
 }
@@ -370,8 +372,8 @@ static void add_command(struct explanation *steps, const struct recording *recor
     out_add(&out, "Now a command makes election timers run out early.");
 }
 
-/* Add the moment when the first candidate's timer was last reset, or the last fault if that is
- * later. */
+/* Add the moment when the first candidate's timer was last reset, or the last fault or the old
+ * leader's win if that is later. */
 static void add_race(struct explanation *steps, const struct recording *recording,
                      const struct extent *extent, struct model *model)
 {
@@ -383,7 +385,7 @@ static void add_race(struct explanation *steps, const struct recording *recordin
         return;
     }
     uint64_t time_ns = first.time_ns - MIN_OF(first.waited_ns, first.time_ns);
-    uint64_t at = recording_find_time(recording, time_ns);
+    uint64_t at = MAX_OF(recording_find_time(recording, time_ns), extent->old_win);
     uint64_t fault = recording_find(recording, extent->first, true, STOP_FAULT);
     if (fault < extent->first) at = MAX_OF(at, fault);
     if (at >= extent->first) return;

@@ -107,6 +107,7 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
                    event->kind != TRACE_APPLIED;
     uint64_t time_ns = repeats ? line->event.time_ns : event->time_ns;
     line->count++;
+    line->has_variations |= !has_equal_values(&line->event, event);
     /* A line for a routine event lists only the peers that have reached its last entry. */
     if (feed_is_routine(event->kind) && last_index_of(event) < last_index_of(&line->event))
         return false;

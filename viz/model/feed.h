@@ -23,7 +23,8 @@ struct feed_line {
     peer_set peers;           /* the peers that reported the event; bit 0 is the supervisor */
     /* the other peers that these events mention, such as the senders of vote requests */
     peer_set others;
-    uint64_t count; /* number of events in this line */
+    uint64_t count;      /* number of events in this line */
+    bool has_variations; /* the events differ in their numbers, which only `event` has kept */
     /* a plan step that injected or cleared a fault; `others` are the affected peers */
     bool is_fault_step;
     bool is_split_vote; /* no candidate can win; `peers` are the candidates */

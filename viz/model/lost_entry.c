@@ -91,13 +91,23 @@ static void explain_step_down(struct loss *loss, const struct trace_event *event
             U(event->term), event->self, U(event->old_term));
 }
 
+/* Return true if a majority is running and can exchange messages with `leader`. */
+static bool reaches_majority(const struct cluster_state *state, uint32_t leader)
+{
+    uint32_t count = 0;
+    for (uint32_t id = 1; id <= state->peers && leader <= state->peers; id++)
+        count += state->peer[id].process.alive && !state->peer[id].process.paused &&
+                 !state->link[leader][id].rule.cut && !state->link[id][leader].rule.cut;
+    return 2 * count > state->peers;
+}
+
 static void explain_rival(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
     struct out out = begin_step(loss, position, explanation_peer(event->self), event->last_index);
     out_add(&out, "The new leader, peer %u, appends ", event->self);
     put_entry(&out, loss, event->self, event->last_index, event->term);
     out_add(&out, " in term %llu.", U(event->term));
-    if (summary_cut_off(&loss->model->cluster, event->self) == NULL)
+    if (reaches_majority(&loss->model->cluster, event->self))
         out_add(&out, " It can reach a majority, so it can commit this entry.");
     loss->rival = *event;
 }
@@ -229,7 +239,8 @@ static void explain_safety(struct loss *loss, uint64_t position, uint32_t copies
         return;
     }
     out_add(&out, "This is safe: the deleted entry ");
-    if (2 * copies <= peers) out_add(&out, "was on only %u of %u peers and ", copies, peers);
+    if (copies > 0 && 2 * copies <= peers)
+        out_add(&out, "was on only %u of %u peers and ", copies, peers);
     out_add(&out, "was never committed, so no client was told that it had succeeded.");
 }
 

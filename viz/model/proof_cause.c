@@ -7,6 +7,7 @@
 #include "viz/model/entries.h"
 #include "viz/model/explanation.h"
 #include "viz/model/proof_cause_internal.h"
+#include "viz/model/summary.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -305,7 +306,8 @@ static const char *check_read(const struct suspect *now)
     }
     if (!answers_alone(now)) return page->term < now->state->term ? NULL : check_data(now);
     out_add(now->out, "%sleader %u answers a read without using the log or contacting a majority",
-            page->term < now->state->term ? "stale " : "", now->event->self);
+            summary_is_stale_leader(now->state, now->event->self) ? "stale " : "",
+            now->event->self);
     return "a leader first checks that no newer leader has replaced it (section 8).";
 }
 
@@ -409,7 +411,7 @@ const char *proof_risk(const char *violation)
     };
     const char *name = failure_find(violation)->name;
     if (strcmp(name, "PR") == 0 && strstr(violation, "index ") != NULL)
-        return "After a restart, the entry could be gone, although a leader has counted it.";
+        return "A leader could commit an entry that is not on this peer's disk.";
     for (size_t i = 0; i < COUNT(risks); i++)
         if (strcmp(name, risks[i][0]) == 0) return risks[i][1];
     return NULL;

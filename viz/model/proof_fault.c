@@ -3,26 +3,39 @@
 
 #include "base/trace_text.h"
 #include "viz/model/feed.h"
+#include "viz/model/summary.h"
+
+#include <string.h>
 
 enum effect { DUPLICATED, OVERTAKEN, DELAYED, ON_TIME };
 
+/* The last step of the plan may be unrelated: `every` and the user also inject faults, and a peer
+ * dies some time after the command that arranges its death. */
 uint32_t proof_plan_line(const struct recording *recording, uint64_t position)
 {
-    struct trace_event event;
-    if (!recording_event(recording, position, &event) || event.self != 0) return 0;
-    while (position > 0 && recording_event(recording, --position, &event))
-        if (event.kind == TRACE_PLAN_STEP) return event.extra;
-    return 0;
+    enum { STEP_MS = 200 };
+    struct trace_event fault, step = { 0 };
+    char verb[128] = "", command[128];
+    if (!recording_event(recording, position, &fault) || fault.self != 0) return 0;
+    while (step.kind != TRACE_PLAN_STEP)
+        if (position == 0 || !recording_event(recording, --position, &step)) return 0;
+    if (step.time_ns + STEP_MS * NS_PER_MS < fault.time_ns) return 0;
+    feed_describe(&(struct out){ verb, sizeof(verb), 0 }, &fault, peer_bit(0));
+    verb[strcspn(verb, " ")] = '\0';
+    trace_event_text(&step, command, sizeof(command));
+    const char *colon = strstr(command, ": ");
+    if (colon == NULL) return 0;
+    bool cuts_power = fault.kind == TRACE_KILLED && text_begins_with_word(colon + 2, "power-cut");
+    return cuts_power || text_begins_with_word(colon + 2, verb) ? step.extra : 0;
 }
 
-void proof_name_fault(struct out *out, const struct recording *recording, uint64_t position)
+static void name_fault(struct out *out, const struct recording *recording, uint64_t position)
 {
     struct trace_event event = { 0 };
     uint32_t line = proof_plan_line(recording, position);
     recording_event(recording, position, &event);
     feed_describe(out, &event, peer_bit(0));
-    /* a peer dies some time after the command that arranges its death */
-    if (line != 0 && event.kind != TRACE_DIED) out_add(out, " (plan line %u)", line);
+    if (line != 0) out_add(out, " (plan line %u)", line);
 }
 
 /* Compare a message with the ones that arrived while it was in flight. */
@@ -45,8 +58,12 @@ static enum effect find_effect(const struct recording *recording, uint64_t at,
 
 /* Return a number that changes with the parts of a rule that can have the effect. It is 0 if the
  * rule cannot have the effect. */
-static uint64_t strength(const struct link_rule *rule, enum effect effect)
+static uint64_t strength(const struct link_rule *rule, enum effect effect,
+                         const struct message_event *message)
 {
+    /* a short delay does not explain a message that has waited for a paused peer */
+    if (effect == DELAYED && message->detail + 2 * rule->delay_max_ns < message->time_ns)
+        return rule->unreliable;
     if (effect == DUPLICATED) return rule->dup_ppm;
     if (effect == OVERTAKEN && rule->reorder_ppm != 0) return rule->reorder_ppm;
     return rule->delay_max_ns + rule->unreliable;
@@ -71,8 +88,8 @@ static uint64_t find_command(const struct recording *recording, uint64_t arrival
             break;
         if (link_rule_decode(&event, &from, &to, &rule) && from == message->from &&
             to == message->to) {
-            has_changed |= strength(&rule, effect) != current;
-            current = strength(&rule, effect);
+            has_changed |= strength(&rule, effect, message) != current;
+            current = strength(&rule, effect, message);
         } else if (event.kind == TRACE_LINKS_CHANGED && has_changed) {
             command = current != 0 ? at : 0;
             has_changed = false;
@@ -94,7 +111,7 @@ uint64_t proof_explain_late(struct out *out, const struct recording *recording, 
     if (command == 0) return 0;
     message_event_text(&message, text, sizeof(text));
     out_add(out, "Fault: ");
-    proof_name_fault(out, recording, command);
+    name_fault(out, recording, command);
     out_add(out, ". A message from peer %u to peer %u (%s) will arrive ", message.from, message.to,
             text);
     if (effect == DUPLICATED) out_add(out, "twice.");
@@ -103,29 +120,93 @@ uint64_t proof_explain_late(struct out *out, const struct recording *recording, 
     return command;
 }
 
-uint64_t proof_explain_last_fault(struct out *out, const struct recording *recording,
-                                  uint64_t position)
+static bool stops_peer(const struct trace_event *event)
+{
+    return event->kind == TRACE_KILLED || event->kind == TRACE_PAUSED ||
+           (event->kind == TRACE_DIED && !trace_confirms_kill(event));
+}
+
+/* Return the position of the last crash, pause or cut that is in effect at `position`, or 0. */
+static uint64_t find_open_fault(const struct recording *recording, uint64_t position)
 {
     struct trace_event event;
     struct link_rule rule;
     uint32_t from, to;
-    uint64_t found = 0;
-    bool was_cut[PEER_MAX + 1][PEER_MAX + 1] = { 0 }, cuts = false;
+    /* when each link was cut, and in row 0, when each peer was stopped; 0 if it works */
+    uint64_t since[PEER_MAX + 1][PEER_MAX + 1] = { 0 }, found = 0;
     for (uint64_t at = recording_first(recording);
          at < position && recording_event(recording, at, &event); at++) {
         if (link_rule_decode(&event, &from, &to, &rule)) {
-            cuts |= rule.cut != 0 && !was_cut[from][to];
-            was_cut[from][to] = rule.cut != 0;
-        } else if (event.kind == TRACE_LINKS_CHANGED) {
-            if (cuts) found = at;
-            cuts = false;
-        } else if (event.kind == TRACE_KILLED || event.kind == TRACE_PAUSED ||
-                   (event.kind == TRACE_DIED && !trace_confirms_kill(&event)))
-            found = at;
+            if (rule.cut == 0) since[from][to] = 0;
+            else if (since[from][to] == 0) since[from][to] = at;
+        } else if (event.self > PEER_MAX || event.other > PEER_MAX) continue;
+        else if (stops_peer(&event)) since[0][event.other] = at;
+        else if (event.kind == TRACE_RESUMED) since[0][event.other] = 0;
+        else if (event.kind == TRACE_STARTED) since[0][event.self] = 0;
     }
+    for (from = 0; from <= PEER_MAX; from++)
+        for (to = 1; to <= PEER_MAX; to++) found = MAX_OF(found, since[from][to]);
+    /* the changed rules precede their command */
+    for (; found != 0 && found < position && recording_event(recording, found, &event); found++)
+        if (stops_peer(&event) || event.kind == TRACE_LINKS_CHANGED) return found;
+    return 0;
+}
+
+uint64_t proof_explain_open_fault(struct out *out, const struct recording *recording,
+                                  uint64_t position)
+{
+    uint64_t found = find_open_fault(recording, position);
     if (found == 0) return 0;
     out_add(out, "Fault: ");
-    proof_name_fault(out, recording, found);
-    out_add(out, ". It is the last crash, pause or cut before the mistake.");
+    name_fault(out, recording, found);
+    out_add(out, ". It is still in effect when the mistake happens.");
     return found;
+}
+
+/* Return the position of the event that ended the leadership won at `from`, or else of the pause or
+ * cut that hides that leader from the winner at `to`. Return 0 if there is none. */
+static uint64_t find_vacancy(const struct recording *recording, struct model *model, uint64_t from,
+                             uint64_t to)
+{
+    const struct cluster_state *state = &model->cluster;
+    struct trace_event old, win, event;
+    uint64_t paused = 0, cut = 0;
+    if (!recording_event(recording, from, &old) || !recording_event(recording, to, &win) ||
+        old.self > state->peers || win.self > state->peers)
+        return 0;
+    for (uint64_t at = from; at < to && recording_event(recording, at, &event); at++) {
+        /* a step-down in the winner's term is an effect of the election, not its cause */
+        if (event.kind == TRACE_STEPPED_DOWN && event.self == old.self)
+            return event.term < win.term ? at : 0;
+        if (event.kind == TRACE_LINKS_CHANGED) {
+            recording_show(recording, at, model);
+            if (!state->link[old.self][win.self].rule.cut ||
+                summary_cut_off(state, old.self) == NULL)
+                cut = 0;
+            else if (cut == 0) cut = at;
+        } else if (event.other != old.self) continue;
+        else if (event.kind == TRACE_PAUSED) paused = at;
+        else if (event.kind == TRACE_RESUMED) paused = 0;
+        else if (stops_peer(&event)) return at;
+    }
+    return paused != 0 ? paused : cut;
+}
+
+void proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint64_t from,
+                           uint64_t to)
+{
+    struct trace_event old, event;
+    uint64_t at = find_vacancy(walk->recording, walk->model, from, to);
+    if (at == 0 || !recording_event(walk->recording, from, &old) ||
+        !recording_event(walk->recording, at, &event) ||
+        proof_contains(walk->proof, &event, peer_bit(event.self)))
+        return;
+    out_add(out, "Leader %u ", old.self);
+    if (event.kind != TRACE_STEPPED_DOWN) {
+        out_add(out, "was %s: ", stops_peer(&event) ? "stopped" : "cut off");
+        name_fault(out, walk->recording, at);
+    } else if (event.term > event.old_term && event.other != 0)
+        out_add(out, "stepped down: peer %u had term %llu", event.other, U(event.term));
+    else out_add(out, "stepped down");
+    out_add(out, ". ");
 }

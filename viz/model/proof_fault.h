@@ -5,18 +5,20 @@
 #define VIZ_MODEL_PROOF_FAULT_H
 
 #include "base/text.h"
-#include "viz/model/recording.h"
+#include "viz/model/proof_reasons.h"
 
 /* Return the line of the plan that injected the fault at `position`, or 0. */
 uint32_t proof_plan_line(const struct recording *recording, uint64_t position);
-/* Write the command of the fault at `position`, as in "cut 1 > 2 (plan line 4)". */
-void proof_name_fault(struct out *out, const struct recording *recording, uint64_t position);
 /* If a fault has delayed, reordered or duplicated the message that arrives at `arrival`, write a
  * step about it and return the fault's position. Otherwise, return 0. */
 uint64_t proof_explain_late(struct out *out, const struct recording *recording, uint64_t arrival);
-/* Write a step about the last crash, pause or cut before `position`, and return the fault's
- * position. Return 0 if there is none. */
-uint64_t proof_explain_last_fault(struct out *out, const struct recording *recording,
+/* Write a step about the last crash, pause or cut that is still in effect at `position`, and return
+ * the fault's position. Return 0 if there is none. */
+uint64_t proof_explain_open_fault(struct out *out, const struct recording *recording,
                                   uint64_t position);
+/* Write why the leader that won at position `from` did not prevent the win at `to`. Write nothing
+ * if the reason is unknown or part of the proof. */
+void proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint64_t from,
+                           uint64_t to);
 
 #endif

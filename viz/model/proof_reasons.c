@@ -98,7 +98,8 @@ static void explain_win(const struct moment *now)
         out_add(now->out, " But its log lacks the committed entry %llu of term %llu.",
                 U(now->index), U(committed));
     else if (term != 0)
-        out_add(now->out, " It has entry %llu of term %llu, and will copy it to its followers.",
+        out_add(now->out,
+                " It has entry %llu of term %llu, and sends it to followers that lack it.",
                 U(now->index), U(term));
     else if (win->extra == 1 && state_term_at(now->state, win->self, now->index) == win->term)
         out_add(now->out, " It appends a noop, an entry without a command, as entry %llu.",
@@ -107,7 +108,7 @@ static void explain_win(const struct moment *now)
         out_add(now->out, " Watch index %llu of the logs: the failure will happen there.",
                 U(now->index));
     else if (now->index != 0 && is_missing && find_earlier(now, TRACE_PROPOSED, 0) != NULL &&
-             find_earlier(now, TRACE_COMMITTED, 0) == NULL)
+             find_earlier(now, TRACE_COMMITTED, 0) == NULL && now->state->commit_index < now->index)
         out_add(now->out, " It lacks entry %llu. That is allowed, because it is not committed.",
                 U(now->index));
     else if (now->index != 0) return;

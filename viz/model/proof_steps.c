@@ -51,31 +51,6 @@ static void explain_ignored_rule(struct out *out, const struct proof_walk *walk,
     out_add(out, ". The run continues to show the harm.");
 }
 
-/* Name the fault that has stopped the previous leader or cut it off, unless the proof includes that
- * fault. */
-static void explain_vacancy(struct out *out, const struct proof_walk *walk, uint32_t leader,
-                            uint64_t from, uint64_t to)
-{
-    const struct cluster_state *state = &walk->model->cluster;
-    struct trace_event event;
-    for (uint64_t at = from; at < to && recording_event(walk->recording, at, &event); at++) {
-        bool is_stop =
-            event.other == leader &&
-            (event.kind == TRACE_KILLED || event.kind == TRACE_PAUSED || event.kind == TRACE_DIED);
-        if (!is_stop) {
-            if (event.kind != TRACE_LINKS_CHANGED) continue;
-            recording_show(walk->recording, at, walk->model);
-            if (!peer_in(summary_leaders(state), leader) || summary_cut_off(state, leader) == NULL)
-                continue;
-        }
-        if (proof_contains(walk->proof, &event, peer_bit(0))) return;
-        out_add(out, "Leader %u was %s: ", leader, is_stop ? "stopped" : "cut off");
-        proof_name_fault(out, walk->recording, at);
-        out_add(out, ". ");
-        return;
-    }
-}
-
 /* Describe an election, with the fault that led to it and the terms that it has skipped. */
 static void explain_election(struct out *out, const struct proof_walk *walk, uint32_t row)
 {
@@ -91,7 +66,7 @@ static void explain_election(struct out *out, const struct proof_walk *walk, uin
     }
     bool has_previous = row > 0 && previous.self != 0 && previous_at < position;
     if (has_previous && previous.self != win->self)
-        explain_vacancy(out, walk, previous.self, previous_at, position);
+        proof_explain_vacancy(out, walk, previous_at, position);
     out_add(out, "Peer %u becomes leader of term %llu", win->self, U(win->term));
     if (has_previous && win->term == previous.term + 2)
         out_add(out, " (term %llu had no winner)", U(win->term - 1));
@@ -114,12 +89,28 @@ static void explain_message(struct out *out, const struct message_event *message
     out_add(out, " from peer %u: %s.", message->from, text);
 }
 
-static void explain_event(struct out *out, const struct proof *proof, uint32_t row,
-                          const struct entry_texts *texts)
+/* Introduce a stale leader with the peers that make it stale. */
+static void put_stale_leader(struct out *out, const struct cluster_state *state, uint32_t leader)
 {
+    peer_set newest = 0;
+    uint64_t term = 0;
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        if (state->peer[id].page.term > term) newest = 0;
+        term = MAX_OF(term, state->peer[id].page.term);
+        if (state->peer[id].page.term == term) newest |= peer_bit(id);
+    }
+    summary_name_peers(out, newest);
+    out_add(out, " %s already in term %llu. Peer %u, a stale leader, ",
+            peer_count(newest) == 1 ? "is" : "are", U(term), leader);
+}
+
+static void explain_event(struct out *out, const struct proof_walk *walk, uint32_t row)
+{
+    const struct proof *proof = walk->proof;
+    const struct entry_texts *texts = recording_texts(walk->recording);
     const struct trace_event *event = &proof->row[row].event;
     uint32_t plan_line = proof->plan_line[row];
-    if (proof->by_stale_leader[row]) out_add(out, "Peer %u, a stale leader, ", event->self);
+    if (proof->by_stale_leader[row]) put_stale_leader(out, &walk->model->cluster, event->self);
     else if (event->self != 0) out_add(out, "Peer %u ", event->self);
     else if (trace_is_operation(event->kind))
         out_add(out, event->kind == TRACE_CALLED ? "A " : "The cluster ");
@@ -377,7 +368,7 @@ static void add_row(struct story *story, uint32_t row)
     if (ignored != NULL) explain_ignored_rule(&out, &story->walk, ignored);
     else if (event->kind == TRACE_BECAME_LEADER) explain_election(&out, &story->walk, row);
     else if (message_event_decode(event, &message)) explain_message(&out, &message);
-    else explain_event(&out, proof, row, recording_texts(recording));
+    else explain_event(&out, &story->walk, row);
     out_add(&out, "%s", reason);
 }
 
@@ -456,7 +447,7 @@ static bool names_fault(const struct story *story)
 }
 
 /* Add the fault that made the cause possible: the one that disturbed its message, or else the last
- * one, unless a step already names a fault. */
+ * one in effect, unless a step already names a fault. */
 static void add_fault(struct story *story)
 {
     const struct recording *recording = story->walk.recording;
@@ -470,7 +461,7 @@ static void add_fault(struct story *story)
         for (uint32_t i = proof->count; i > 0 && step.position == 0; i--)
             step.position = proof_explain_late(&out, recording, proof->row[i - 1].position);
     if (step.position == 0 && !names_fault(story))
-        step.position = proof_explain_last_fault(&out, recording, story->cause_at);
+        step.position = proof_explain_open_fault(&out, recording, story->cause_at);
     if (step.position == 0) return;
     for (uint32_t i = 0; i < story->steps->count; i++) {
         if (story->steps->step[i].position != step.position) continue;

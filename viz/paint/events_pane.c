@@ -42,37 +42,59 @@ static int rows_of(const char *text, size_t width)
     return rows;
 }
 
+/* Write how far the peers have got: "up to 23", or "up to 21-23" if they differ. `reached` has an
+ * index for each peer, or 0. Return the peers that have one, and set *highest. */
+static peer_set put_progress(struct out *out, const uint64_t *reached, uint64_t *highest)
+{
+    peer_set peers = 0;
+    uint64_t lowest = UINT64_MAX;
+    *highest = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        if (reached[id] == 0) continue;
+        peers |= peer_bit(id);
+        lowest = MIN_OF(lowest, reached[id]);
+        *highest = MAX_OF(*highest, reached[id]);
+    }
+    out_add(out, " entries up to ");
+    if (lowest < *highest) out_add(out, "%" PRIu64 "-", lowest);
+    out_add(out, "%" PRIu64, *highest);
+    return peers;
+}
+
 /* Combine the routine events of a busy cluster into one sentence. They are at the end of `lines`.
  * Return the number of combined lines, or 0 if there are so few events that each can be shown. */
 static uint32_t combine_routine(struct sentence *sentence, const struct feed_line *lines,
                                 uint32_t count, const struct entry_texts *texts)
 {
-    const struct trace_event *proposed = NULL;
+    struct out out = { sentence->text, sizeof(sentence->text), 0 };
+    struct trace_event proposed = { 0 };
     char commands[SENTENCE_MAX / 2];
-    uint64_t events = 0, appended = 0, committed = 0;
+    uint64_t events = 0, highest, appended[PEER_MAX + 1] = { 0 }, committed[PEER_MAX + 1] = { 0 };
     uint32_t combined = 0;
-    sentence->peers = 0;
+    bool has_commit = false;
     for (; combined < count && feed_is_routine(lines[count - 1 - combined].event.kind);
          combined++) {
         const struct feed_line *line = &lines[count - 1 - combined];
-        if (trace_topic(line->event.kind) == TOPIC_COMMIT)
-            committed = MAX_OF(committed, line->event.index);
-        else appended = MAX_OF(appended, line->event.last_index);
-        if (line->event.kind == TRACE_PROPOSED) proposed = &line->event;
+        bool is_commit = trace_topic(line->event.kind) == TOPIC_COMMIT;
+        uint64_t *reached = is_commit ? committed : appended;
+        uint64_t index = is_commit ? line->event.index : line->event.last_index;
+        for (uint32_t id = 1; id <= PEER_MAX; id++)
+            if (peer_in(line->peers, id)) reached[id] = MAX_OF(reached[id], index);
+        if (line->event.kind == TRACE_PROPOSED) proposed = line->event;
+        has_commit |= is_commit;
         events += line->count;
-        sentence->peers |= line->peers;
-        if (combined == 0) sentence->time_ns = line->event.time_ns;
-        if (combined == 0) sentence->kind = line->event.kind;
     }
     if (events < BUSY_EVENTS) return 0;
-    bool is_listed =
-        proposed != NULL && entries_list_proposed(texts, proposed, commands, sizeof(commands));
-    snprintf(sentence->text, sizeof(sentence->text), "%s up to %" PRIu64 "%s%s",
-             committed > 0 ? "commits entries" : "appends entries",
-             committed > 0 ? committed : appended, is_listed ? ": " : "",
-             is_listed ? commands : "");
+    out_add(&out, has_commit ? "commits" : "appends");
+    sentence->peers = put_progress(&out, has_commit ? committed : appended, &highest);
+    proposed.last_index = MIN_OF(proposed.last_index, highest); /* omit uncommitted commands */
+    if (proposed.self != 0 && proposed.first_index <= highest &&
+        entries_list_proposed(texts, &proposed, commands, sizeof(commands)))
+        out_add(&out, ": %s", commands);
     if (peer_count(sentence->peers) > 1)
         trace_text_make_plural(sentence->text, sizeof(sentence->text));
+    sentence->time_ns = lines[count - 1].event.time_ns;
+    sentence->kind = lines[count - 1].event.kind;
     sentence->ink = INK_QUIET;
     sentence->is_proof = false;
     return combined;

@@ -4,7 +4,6 @@
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
 
-#include <inttypes.h>
 #include <signal.h>
 #include <string.h>
 
@@ -218,7 +217,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     if (death != NULL) out_add(&out, "; %s", death);
     /* routine events need no repeat count, because they show a range of indexes */
     if (!count_messages(&out, line) && line->count > reports && !feed_is_routine(event->kind))
-        out_add(&out, ", %" PRIu64 " times", line->count);
+        out_add(&out, line->has_variations ? " (last of %llu)" : ", %llu times", U(line->count));
     sentence_add_commands(&out, event, model);
     sentence->is_proof = sentence_is_proof(line, model);
     sentence->time_ns = event->time_ns;

@@ -1,0 +1,244 @@
+/* tests/proof_truth_test.c - explanations and merged events claim only what the recording shows. */
+#include "base/text.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+#include "viz/model/election.h"
+#include "viz/model/proof_steps.h"
+#include "viz/model/summary.h"
+#include "viz/paint/sentence.h"
+
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* A step of an explanation, with the cluster at that step and at the cause. */
+struct claims {
+    const char *text, *plan;
+    const struct cluster_state *now, *at_cause;
+};
+
+#define EXPECT(claims, condition)                                                                  \
+    do {                                                                                           \
+        if (!(condition)) fail_msg("%s\nviolates: %s", (claims)->text, #condition);                \
+    } while (0)
+
+/* Return true if the text contains `pattern`, and store the numbers that each '#' stands for. */
+static bool says(const struct claims *claims, const char *pattern, uint32_t *numbers)
+{
+    for (const char *start = claims->text; *start != '\0'; start++) {
+        const char *at = start, *want = pattern;
+        for (uint32_t *number = numbers; *want != '\0'; want++) {
+            char *end;
+            if (*want == '#' && *at >= '0' && *at <= '9') {
+                *number++ = (uint32_t)strtoul(at, &end, 10);
+                at = end;
+            } else if (*want != *at++) break;
+        }
+        if (*want == '\0') return true;
+    }
+    return false;
+}
+
+static bool is_running(const struct cluster_state *state, uint32_t id)
+{
+    return state->peer[id].process.alive && !state->peer[id].process.paused;
+}
+
+static bool leads(const struct cluster_state *state, uint32_t id)
+{
+    return is_running(state, id) && state->peer[id].page.role == LEADER;
+}
+
+static void check_peers(const struct claims *claims)
+{
+    const struct cluster_state *now = claims->now;
+    uint32_t n[4], count = 0;
+    if (says(claims, "Peer #, a stale leader", n)) {
+        EXPECT(claims, summary_is_stale_leader(now, n[0]));
+        EXPECT(claims, says(claims, " already in term #.", n + 1));
+        EXPECT(claims, n[1] > now->peer[n[0]].page.term);
+    }
+    if (says(claims, "stale leader # ", n)) EXPECT(claims, summary_is_stale_leader(now, n[0]));
+    if (says(claims, "Leader # was cut off: ", n)) {
+        EXPECT(claims, summary_cut_off(now, n[0]) != NULL);
+        EXPECT(claims, says(claims, "off: cut ", n) || says(claims, "off: isolate ", n) ||
+                           says(claims, "off: partition ", n));
+    }
+    if (says(claims, "Leader # was stopped: pause", n)) EXPECT(claims, !is_running(now, n[0]));
+    if (says(claims, "Leader # was stopped", n) || says(claims, "Leader # stepped down", n))
+        EXPECT(claims, !leads(now, n[0]));
+    if (says(claims, "The heartbeats of leader # do not", n)) EXPECT(claims, leads(now, n[0]));
+    if (says(claims, "Leader # is dead", n)) EXPECT(claims, !now->peer[n[0]].process.alive);
+    if (says(claims, "eer # becomes leader of term #", n))
+        EXPECT(claims, leads(now, n[0]) && now->peer[n[0]].page.term == n[1]);
+    for (uint32_t id = 1; id <= now->peers; id++) count += is_running(now, id);
+    if (says(claims, "That leaves # of # peers", n)) {
+        EXPECT(claims, n[0] == count && n[1] == now->peers);
+        EXPECT(claims, says(claims, "still a majority", n) == (2 * count > now->peers));
+    }
+}
+
+static void check_logs(const struct claims *claims)
+{
+    const struct cluster_state *now = claims->now;
+    uint32_t n[4], copies = 0;
+    if (says(claims, "Entry # of term # is now in # of", n)) {
+        for (uint32_t id = 1; id <= now->peers; id++)
+            copies += state_term_at(now, id, n[0]) == n[1];
+        EXPECT(claims, copies == n[2]);
+    }
+    if (says(claims, "Peer # has a different entry #, of term #", n))
+        EXPECT(claims, state_term_at(now, n[0], n[1]) == n[2]);
+    if (says(claims, "lacks entry #. That is allowed", n)) EXPECT(claims, now->commit_index < n[0]);
+    if (says(claims, "Entry # is now committed", n)) EXPECT(claims, now->commit_index >= n[0]);
+}
+
+static void check_faults(const struct claims *claims)
+{
+    uint32_t n[4], lasting_cuts = 0;
+    char verb[32];
+    if (says(claims, "Plan line #: ", n) || says(claims, " (plan line #)", n)) {
+        const char *line = claims->plan; /* its first line is a shell command */
+        for (uint32_t i = 0; i < n[0]; i++) line = strchr(line, '\n') + 1;
+        assert_int_equal(sscanf(strstr(claims->text, ": "), ": %31s", verb), 1);
+        if (strcmp(verb, "kill") == 0 && memmem(line, strcspn(line, "\n"), "power-", 6) != NULL)
+            snprintf(verb, sizeof(verb), "power-cut");
+        EXPECT(claims, memmem(line, strcspn(line, "\n"), verb, strlen(verb)) != NULL);
+    }
+    if (!says(claims, "Fault: ", n) || !says(claims, "It is still in effect", n)) return;
+    for (uint32_t from = 1; from <= claims->now->peers; from++)
+        for (uint32_t to = 1; to <= claims->now->peers; to++)
+            lasting_cuts +=
+                claims->now->link[from][to].rule.cut && claims->at_cause->link[from][to].rule.cut;
+    if (says(claims, "Fault: kill #", n) || says(claims, "Fault: pause #", n) ||
+        says(claims, "Fault: peer # has died", n))
+        EXPECT(claims, !is_running(claims->at_cause, n[0]));
+    else EXPECT(claims, lasting_cuts > 0);
+}
+
+/* Check the steps of a recording's failure and of its last election, and delete the recording.
+ * Return the steps of the failure. */
+static const char *check_steps(const char *path)
+{
+    static char all[EXPLANATION_STEPS * EXPLANATION_TEXT];
+    struct out out = { all, sizeof(all), 0 };
+    struct recording *recording;
+    struct explanation steps;
+    bool is_truncated;
+    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    assert_true(proof_explain(recording, &steps));
+    struct model *now = recording_model(recording), *at_cause = recording_model(recording);
+    recording_show(recording, steps.step[0].position, at_cause);
+    for (uint32_t i = 0; i < steps.count; i++) {
+        struct claims claims = { steps.step[i].text, recording_reproducer(recording), &now->cluster,
+                                 &at_cause->cluster };
+        recording_show(recording, steps.step[i].position, now);
+        check_peers(&claims);
+        check_logs(&claims);
+        check_faults(&claims);
+        out_add(&out, "%s\n", claims.text);
+    }
+    election_explain(recording, &steps);
+    for (uint32_t i = 0; i < steps.count; i++) {
+        recording_show(recording, steps.step[i].position, now);
+        check_peers(&(struct claims){ .text = steps.step[i].text, .now = &now->cluster });
+    }
+    model_free(now);
+    model_free(at_cause);
+    recording_free(recording);
+    unlink(path);
+    return all;
+}
+
+static void steps_of_every_bug_plan_are_true(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec"), *harm = sandbox_path("a-harm.rec");
+    char bug[64];
+    glob_t plans;
+    assert_int_equal(glob("plans/bugs/*.plan", 0, NULL, &plans), 0);
+    for (size_t i = 0; i < plans.gl_pathc; i++) {
+        assert_int_equal(sscanf(plans.gl_pathv[i], "plans/bugs/%63[^.]", bug), 1);
+        RUN("sim", "--bug", bug, "--record", path, plans.gl_pathv[i]);
+        check_steps(path);
+        if (access(harm, F_OK) == 0) check_steps(harm);
+    }
+    globfree(&plans);
+}
+
+/* Random plans have many faults that end before the failure. */
+static void steps_of_failing_seeds_are_true(void **state)
+{
+    UNUSED(state);
+    static const char *const bugs[] = { "ack-own-last", "commit-by-counting", "commit-goes-back",
+                                        "commit-own-tail", "conflict-by-leader-term" };
+    static const char *const ranges[] = { "1..99", "101..199" };
+    const char *path = sandbox_path("a.rec");
+    for (size_t i = 0; i < COUNT(bugs); i++)
+        for (size_t j = 0; j < COUNT(ranges); j++) {
+            RUN("sim", "--bug", bugs[i], "--seeds", ranges[j], "--jobs", "1", "--no-shrink",
+                "--record", path);
+            check_steps(path);
+        }
+}
+
+static const char *record(const char *bug, const char *plan)
+{
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", bug, "--record", path, sandbox_file("a.plan", plan));
+    return path;
+}
+
+static void fault_of_every_gets_no_other_plan_line(void **state)
+{
+    UNUSED(state);
+    const char *steps = check_steps(
+        record("same-timeout", "cluster 3 seed 1\nwait leader\nevery 1s until 1500ms kill leader\n"
+                               "wait 2s\nkill 2\nkill 3\nevery 1s kill 1\n"
+                               "expect leader within 2s\n"));
+    assert_contains(steps, "Fault: kill 1.");
+}
+
+/* The follower learns of a commit with the next request, which the partition prevents. */
+static void merged_commits_keep_their_range(void **state)
+{
+    UNUSED(state);
+    const char *path =
+        record("commit-by-counting", "cluster 3 seed 1 preset lab\nload put 20/s keys 1 clients 8\n"
+                                     "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
+                                     "at 1.16s heal\nwait 2s\n");
+    assert_contains(RUN("play", path, "--dump", "events", "--size", "200x100").out,
+                    " 1,3 commit entries up to 22-23");
+}
+
+static void events_with_different_numbers_are_no_repetitions(void **state)
+{
+    UNUSED(state);
+    struct model *model = model_new(&(struct recording_header){ .peers = 3 });
+    struct trace_event event = { .kind = TRACE_BACKED_OFF, .self = 1, .other = 2, .a = 9, .b = 8 };
+    struct sentence sentence;
+    feed_add(&model->feed, &event);
+    feed_add(&model->feed, &event);
+    sentence_make(&sentence, model->feed.lines, model);
+    assert_contains(sentence.text, "from 9 to 8, 2 times");
+    event.b = 5;
+    feed_add(&model->feed, &event);
+    sentence_make(&sentence, model->feed.lines, model);
+    assert_contains(sentence.text, "from 9 to 5 (last of 3)");
+    model_free(model);
+}
+
+int main(void)
+{
+    const struct CMUnitTest fixed[] = {
+        IN_SANDBOX_FAILED(steps_of_every_bug_plan_are_true),
+        IN_SANDBOX_FAILED(steps_of_failing_seeds_are_true),
+        IN_SANDBOX_FAILED(fault_of_every_gets_no_other_plan_line),
+        IN_SANDBOX_FAILED(merged_commits_keep_their_range),
+        cmocka_unit_test(events_with_different_numbers_are_no_repetitions),
+    };
+    GROUP_TESTS(fixed);
+    return group_run("proof_truth");
+}
