@@ -100,7 +100,7 @@ static void election_steps_give_reasons(void **state)
                                          "wins term 2", NULL });
     assert_explanation(
         "at 1s timeout all\nwait 1s\n",
-        (const char *[]){ "The vote in term 2 will split. Peer 1 leads term 1. Now a command",
+        (const char *[]){ "The vote in term 2 will split. Peer 1 leads term 1. The command",
                           "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
                           "The vote is split: a peer has one vote per term", "wins term 3", NULL });
     assert_explanation("at 1s kill 1\nrestart 1\nskew -50% on 1\nwait 1s\n",
@@ -112,7 +112,8 @@ static void election_steps_give_reasons(void **state)
     assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
                        (const char *[]){ "cut links block the votes", NULL });
     assert_explanation("at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
-                       (const char *[]){ "Peer 1 steps down", "Peer 5's term is so high", NULL });
+                       (const char *[]){ "Peer 5 was cut off when it asked", "Peer 1 steps down",
+                                         "Peer 5's term is so high", NULL });
     assert_explanation("at 1s isolate 5\nkill 1\nwait 2s\n",
                        (const char *[]){ "Leader 1 is dead", "wins term 2", NULL });
     assert_explanation(
@@ -212,11 +213,11 @@ static void lost_write_is_explained(void **state)
         (const char *[]){ "Peer 1 deletes entry 2", "Peer 2 also deletes it", NULL });
     assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
-        (const char *[]){ "wins term 2. It appends a noop", "Peer 1 has not heard",
-                          "Leader 1 appends entry 2", "cut off from the majority",
-                          "All links work now", "steps down", "conflict at index 2",
-                          "Peer 1 deletes entry 2", "Peer 2 also deletes it", "takes its place",
-                          "only 2 of 5 peers and was never committed", NULL });
+        (const char *[]){ "Leader 1 is cut off", "wins term 2. It appends a noop",
+                          "Peer 1 has not heard", "Leader 1 appends entry 2",
+                          "cut off from the majority", "All links work now", "steps down",
+                          "conflict at index 2", "Peer 1 deletes entry 2", "Peer 2 also deletes it",
+                          "takes its place", "only 2 of 5 peers and was never committed", NULL });
     assert_explanation(
         "at 1s isolate 1\npropose 1\nwait 1s\nput a b\nkill 2 3 4 5\nrestart 2 3 4 5\nwait 1s\nput "
         "c d\nheal\nwait 1s\n",

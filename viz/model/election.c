@@ -324,8 +324,10 @@ static void explain_group(struct out *out, const struct group *group,
     case TRACE_BECAME_LEADER:
         out_add(out, "Peer %u wins term %llu", event->self, U(event->term));
         if (2 * event->votes > state->peers)
-            out_add(out, ": %llu of %u votes are a majority, so no other peer can", U(event->votes),
-                    state->peers);
+            out_add(
+                out,
+                ": %llu of %u votes are a majority, so it needs no more, and no other peer can win",
+                U(event->votes), state->peers);
         out_add(out, ". It %ssends heartbeats (AppendEntries), which reset the timers.",
                 event->extra == 1 ? "appends a noop, an entry without a command, and " : "");
         break;
@@ -369,7 +371,7 @@ static void add_command(struct explanation *steps, const struct recording *recor
     if (leader != 0)
         out_add(&out, "Peer %u leads term %llu. ", leader,
                 U(model->cluster.peer[leader].page.term));
-    out_add(&out, "Now a command makes election timers run out early.");
+    out_add(&out, "The command \"timeout\" now makes election timers run out early.");
 }
 
 /* Add the moment when the first candidate's timer was last reset, or the last fault or the old
@@ -397,10 +399,13 @@ static void add_race(struct explanation *steps, const struct recording *recordin
     recording_show(recording, extent->first - 1, model);
     if (first.self <= model->cluster.peers &&
         model->cluster.peer[first.self].page.role == CANDIDATE) {
-        out_add(&out,
-                "Peer %u has not won term %llu. Its timer will run out first, so it will try "
-                "again.",
-                first.self, U(model->cluster.peer[first.self].page.term));
+        uint64_t term = model->cluster.peer[first.self].page.term;
+        recording_show(recording, recording_find_time(recording, time_ns), model);
+        if (summary_cut_off(&model->cluster, first.self) != NULL)
+            out_add(&out, "Peer %u was cut off when it asked for votes in term %llu.", first.self,
+                    U(term));
+        else out_add(&out, "Peer %u has not won term %llu.", first.self, U(term));
+        out_add(&out, " Its timer will run out first, so it will try again.");
         return;
     }
     explain_race(&out, &model->cluster, extent->old_leader, first.self);

@@ -74,11 +74,13 @@ static void explain_win(struct loss *loss, const struct trace_event *event, uint
     peer_set leaders = summary_leaders(&loss->model->cluster);
     peer_set stale = leaders & ~explanation_peer(event->self);
     struct out out = begin_step(loss, position, leaders, 0);
+    uint32_t old = peer_count(stale) == 1 ? (uint32_t)__builtin_ctzll(stale) : 0;
+    if (old != 0 && summary_cut_off(&loss->model->cluster, old) != NULL)
+        out_add(&out, "Leader %u is cut off from the majority. ", old);
     out_add(&out, "Peer %u wins term %llu.", event->self, U(event->term));
     if (event->extra == 1) out_add(&out, " It appends a noop, an entry without a command.");
-    if (peer_count(stale) == 1)
-        out_add(&out, " Peer %d has not heard of the new term, so it still acts as a leader.",
-                __builtin_ctzll(stale));
+    if (old != 0)
+        out_add(&out, " Peer %u has not heard of the new term, so it still acts as a leader.", old);
 }
 
 static void explain_step_down(struct loss *loss, const struct trace_event *event, uint64_t position)
@@ -195,8 +197,8 @@ static void explain_deletion(struct loss *loss)
                                 loss->peers | explanation_peer(loss->deletion.other), loss->index);
     peer_set others = loss->peers & ~peer_bit(loss->deletion.self);
     if (loss->new_term != 0 && loss->new_term != loss->term)
-        out_add(&out, "Leader %u sends its entry %llu, which is from term %llu, not %llu. ",
-                loss->deletion.other, U(loss->index), U(loss->new_term), U(loss->term));
+        out_add(&out, "Leader %u sends a different entry for index %llu, from term %llu. ",
+                loss->deletion.other, U(loss->index), U(loss->new_term));
     out_add(&out, "Peer %u deletes ", loss->deletion.self);
     put_entry(&out, loss, loss->deletion.self, loss->index, loss->term);
     out_add(&out, "%s. In a conflict, the leader's log always wins.",
