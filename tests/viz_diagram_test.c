@@ -176,6 +176,45 @@ static void faults_on_all_links_of_a_peer_become_one_label(void **state)
     free(model);
 }
 
+static void long_faults_of_a_peer_are_named_once(void **state)
+{
+    UNUSED(state);
+    static const struct link_rule rule = { .loss_ppm = PPM / 4,
+                                           .delay_min_ns = 100 * NS_PER_MS,
+                                           .delay_max_ns = 300 * NS_PER_MS };
+    for (uint32_t peers = 3; peers <= 7; peers++)
+        for (int i = 0; i < 3; i++) {
+            struct model *model = scene_led_by(2, peers);
+            for (uint32_t id = 1; id <= peers; id++)
+                if (id != 2)
+                    model->cluster.link[2][id].rule = model->cluster.link[id][2].rule = rule;
+            struct view *view = new_view(model, false);
+            view_show_pane(view, PANE_CLUSTER);
+            char *frame = frame_text(model, view, 80 + 40 * i, 24 + 14 * i);
+            const char *label = strstr(frame, "delay 100ms..300ms");
+            if (label == NULL || strstr(label + 1, "delay 1") != NULL ||
+                strstr(frame, "peer 2: drop 25%") == NULL || strstr(frame, "other links") != NULL)
+                fail_msg("expected one label in:\n%s", frame);
+            free(frame);
+            free(view);
+            free(model);
+        }
+}
+
+static void three_peers_stay_together_in_a_large_pane(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(1, 3);
+    struct placement placement;
+    assert_true(placement_choose(&model->cluster, 40, 158, false, &placement));
+    struct rectangle top = placement.badge[1], right = placement.badge[2];
+    struct rectangle left = placement.badge[3];
+    assert_in_range(right.x - left.x - left.columns, 14, 24);
+    assert_in_range(left.y - top.y - top.rows, 3, 5);
+    assert_int_equal(left.x, 158 - right.x - right.columns);
+    free(model);
+}
+
 /* The sizes of the diagram on screens of 80x24 (with and without the sidebar), 120x40, 160x50 and
  * 200x60. */
 static const struct area usual_areas[] = {
@@ -522,6 +561,8 @@ int main(void)
         cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
         cmocka_unit_test(faults_on_all_links_of_a_peer_become_one_label),
+        cmocka_unit_test(long_faults_of_a_peer_are_named_once),
+        cmocka_unit_test(three_peers_stay_together_in_a_large_pane),
         cmocka_unit_test(wires_of_a_leader_are_separate_and_mirrored),
         cmocka_unit_test(five_peers_stand_in_columns_above_an_empty_row),
         cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),

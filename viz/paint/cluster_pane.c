@@ -2,6 +2,7 @@
  * and messages as arrows that move along them. Important messages have a label. */
 #include "viz/paint/diagram.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -55,6 +56,37 @@ static void reserve_badges(const struct diagram *diagram)
     }
 }
 
+/* Return the position of the space before a word that is closest to the middle of `text`. */
+static int find_break(const char *text)
+{
+    int length = (int)strlen(text), best = length;
+    for (int i = 0; i < length; i++)
+        if (text[i] == ' ' && islower((unsigned char)text[i + 1]) &&
+            abs(2 * i - length) < abs(2 * best - length))
+            best = i;
+    return best;
+}
+
+/* Draw each long label next to its badge. If there is no room, the short label stays on the badge,
+ * and the legend names the faults. */
+static void paint_long_labels(struct diagram *diagram)
+{
+    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
+        struct peer_label *label = &diagram->label[id];
+        int first = find_break(label->long_text);
+        const char *second = label->long_text + first + (label->long_text[first] == ' ');
+        int width = MAX_OF(first, (int)strlen(second));
+        struct rectangle badge = diagram->placement.badge[id];
+        struct point p;
+        if (width == 0 || !diagram_reserve_at_box(diagram, badge, width + 2, &p)) continue;
+        enum ink ink = diagram_label_ink(diagram, label->ink);
+        int aligned = p.x + width < badge.x ? width : -width; /* toward the badge */
+        put_text(diagram->area, p.y, p.x, ink, " %*.*s ", aligned, first, label->long_text);
+        put_text(diagram->area, p.y + 1, p.x, ink, " %*s ", aligned, second);
+        label->text[0] = label->long_text[0] = '\0';
+    }
+}
+
 static void paint_badges(const struct diagram *diagram)
 {
     uint32_t peers = diagram->model->cluster.peers;
@@ -99,7 +131,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
 {
     bool cut = false, lost = false, faulty = false, held = false, copy = false;
     bool has_leader = diagram->model->cluster.leader != 0;
-    char faults[128] = "", text[sizeof(faults) + LABEL_MAX] = "";
+    char faults[128] = "", text[sizeof(diagram->label[0].long_text)] = "";
     int x = 1, y = area->rows - 1;
     for (uint32_t i = 0; i < diagram->messages; i++) {
         const struct drawn_message *message = &diagram->message[i];
@@ -136,6 +168,9 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     if (diagram->common_rule != NULL)
         snprintf(text, sizeof(text), "%s links: %s", faulty ? "other" : "all",
                  text_rule(diagram->common_rule, faults, sizeof(faults)));
+    for (uint32_t id = 1; id <= PLACED_MAX && text[0] == '\0'; id++)
+        if (diagram->label[id].long_text[0] != '\0')
+            snprintf(text, sizeof(text), "%s", diagram->label[id].long_text);
     int room = MAX_OF(area->columns - (text[0] == '\0' ? 0 : (int)strlen(text) + 2), 0);
     struct area symbols = area_part(area, 0, 0, area->rows, room);
     for (size_t i = 0; i < COUNT(marks); i++)
@@ -181,6 +216,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     reserve_badges(&diagram);
     diagram_paint_walls(&diagram);
     diagram_add_links(&diagram);
+    paint_long_labels(&diagram);
     diagram_add_messages(&diagram);
     diagram_paint_wires(&diagram);
     diagram_paint_tails(&diagram);

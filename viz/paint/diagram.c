@@ -31,6 +31,11 @@ static bool covers_wire(const struct diagram *diagram, struct point p, int width
     return false;
 }
 
+static bool is_clear(const struct diagram *diagram, struct point p, int width)
+{
+    return is_free(diagram, p, width) && !covers_wire(diagram, p, width);
+}
+
 /* Find a free place for a label right next to `at`. Unless `may_cover` is set, no wire crosses
  * it. */
 static bool find_place(const struct diagram *diagram, struct point at, int width, bool may_cover,
@@ -126,12 +131,28 @@ void diagram_find_room(const struct diagram *diagram, const char *text, struct p
         for (int x = -1; x + width < diagram->area->columns; x++) {
             int distance = 2 * abs(y - wanted.y) + abs(x + width / 2 - wanted.x);
             place = (struct point){ y, x + 1 };
-            if (distance >= best || !is_free(diagram, place, width) ||
-                covers_wire(diagram, place, width))
-                continue;
+            if (distance >= best || !is_clear(diagram, place, width)) continue;
             best = distance;
             *at = (struct point){ y, x };
         }
+}
+
+bool diagram_reserve_at_box(const struct diagram *diagram, struct rectangle box, int width,
+                            struct point *place)
+{
+    int best = INT_MAX;
+    for (int y = box.y - 2; y <= box.y + box.rows; y++)
+        for (int x = box.x - width; x <= box.x + box.columns; x++) {
+            int distance = abs(2 * y + 2 - 2 * box.y - box.rows) +
+                           abs(2 * x + width - 2 * box.x - box.columns);
+            if (distance >= best || !is_clear(diagram, (struct point){ y, x }, width) ||
+                !is_clear(diagram, (struct point){ y + 1, x }, width))
+                continue;
+            best = distance;
+            *place = (struct point){ y, x };
+        }
+    return best < INT_MAX && diagram_reserve(diagram, *place, width) &&
+           diagram_reserve(diagram, (struct point){ place->y + 1, place->x }, width);
 }
 
 int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, double progress)

@@ -18,6 +18,8 @@ struct drawn_message {
 /* A label next to a badge or on its edge, such as " isolated " or " out: drop 30% ". */
 struct peer_label {
     char text[LABEL_MAX]; /* "" if the peer has no label */
+    /* Faults that are too long for `text`, or "". They stand next to the badge, in two rows. */
+    char long_text[160];
     enum ink ink;
     bool is_cut, covers_outgoing, covers_incoming; /* the links that need no label of their own */
 };
@@ -57,6 +59,10 @@ struct point diagram_clear_cell(const struct diagram *diagram, const struct wire
                                 const char *text);
 /* Move `at` to the closest cell that has room for the label `text` next to it. */
 void diagram_find_room(const struct diagram *diagram, const char *text, struct point *at);
+/* Reserve two rows of `width` cells that touch a box and are clear of all wires. Return false if
+ * there is no room. */
+bool diagram_reserve_at_box(const struct diagram *diagram, struct rectangle box, int width,
+                            struct point *place);
 /* Return the step closest to `progress` whose cell belongs to no other wire. */
 int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, double progress);
 

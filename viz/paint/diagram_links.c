@@ -32,8 +32,21 @@ static uint32_t count_links(const struct diagram *diagram, const struct link_rul
     return count;
 }
 
+/* Return true if all links that have the faults of `rule` begin or end at the same peer. */
+static bool belongs_to_one_peer(const struct diagram *diagram, const struct link_rule *rule)
+{
+    uint32_t peers = diagram->model->cluster.peers;
+    peer_set shared = peers_up_to(peers);
+    for (uint32_t from = 1; from <= peers; from++)
+        for (uint32_t to = 1; to <= peers; to++)
+            if (from != to && have_same_faults(rule, diagram_rule(diagram, from, to)))
+                shared &= peer_bit(from) | peer_bit(to);
+    return peer_count(shared) == 1;
+}
+
 /* Return the faults that most links have, apart from those that are cut, or NULL. The candidate is
- * found with the Boyer-Moore majority vote. */
+ * found with the Boyer-Moore majority vote. Among three peers, the links of one are a majority, but
+ * that peer's label describes them better. */
 static const struct link_rule *find_common_rule(const struct diagram *diagram)
 {
     const struct link_rule *common = NULL;
@@ -45,7 +58,8 @@ static const struct link_rule *find_common_rule(const struct diagram *diagram)
             if (lead == 0) common = rule;
             lead += have_same_faults(common, rule) ? 1 : -1;
         }
-    if (common == NULL || link_rule_is_faultless(common)) return NULL;
+    if (common == NULL || link_rule_is_faultless(common) || belongs_to_one_peer(diagram, common))
+        return NULL;
     return 2 * count_links(diagram, common) > count_links(diagram, NULL) ? common : NULL;
 }
 
@@ -125,7 +139,10 @@ static void label_faults(struct diagram *diagram, uint32_t id)
     label->is_cut = rule->cut;
     label->covers_outgoing = out != NULL;
     label->covers_incoming = in != NULL;
-    if (length >= (int)sizeof(label->text)) *label = (struct peer_label){ 0 };
+    if (length < (int)sizeof(label->text)) return;
+    snprintf(label->long_text, sizeof(label->long_text), "peer %u%s%s%s", id,
+             direction[0] == '\0' ? ": " : " ", direction, faults);
+    snprintf(label->text, sizeof(label->text), " faulty links ");
 }
 
 /* Return true if the label of a peer describes the faults of a link. */

@@ -26,6 +26,8 @@ static const struct badge_size {
 };
 /* the greatest distance between neighbors in a band, in columns, unless the badges are very wide */
 enum { SPREAD_MAX = 44 };
+/* the greatest gap between the lower two of three large badges; a message's label fits in it */
+enum { TRIANGLE_GAP = 24 };
 
 /* ---- circles ---- */
 
@@ -53,9 +55,12 @@ static bool place_circle(struct placement *placement, uint32_t peers, struct rec
 {
     double rows = room.rows - size->rows, columns = room.columns - size->columns;
     /* in a tall area, a few peers stay together in the middle */
-    int spare = MAX_OF((int)rows - (int)(peers / 2) * (2 * size->rows + 3), 0) * (peers > 1);
+    bool is_triangle = peers == 3 && size->columns == BADGE_LARGE_COLUMNS;
+    int level_rows = 2 * size->rows + (is_triangle ? 0 : 3);
+    int spare = MAX_OF((int)rows - (int)(peers / 2) * level_rows, 0) * (peers > 1);
     rows -= spare;
     double width = MIN_OF(columns - 2, rows * 5 + 30), lowest = -1, widest = 0.001;
+    if (is_triangle) width = MIN_OF(width, size->columns + TRIANGLE_GAP);
     if (rows < 0 || width < 0) return false;
     for (uint32_t i = 0; i < peers; i++) {
         lowest = MAX_OF(lowest, -cos(2 * M_PI * i / peers));
