@@ -49,6 +49,12 @@ static void commit_steadily(struct model *model)
         model->numbers.cells[i] = (struct number_cell){ .commit_us = 21000, .lag = 30 };
 }
 
+static void mark_pause(struct model *model)
+{
+    commit_steadily(model);
+    model->numbers.cells[NUMBER_CELLS - 3].mark = TIMELINE_PAUSE;
+}
+
 static void lose_replies(struct model *model)
 {
     for (uint64_t i = 0; i < 28; i++) {
@@ -145,7 +151,9 @@ static const struct fault_row {
     { "graphs show the current value and a scale",
       commit_steadily,
       "\xf8",
-      { "slowest commit 21.0 ms  peak 21.0 ms", "100ms|" } },
+      { "slowest commit    21.0 ms  ####", "  peak 21.0 ms" } },
+    { "follower lag has a graph", commit_steadily, "\xf8", { "follower lag  ", "  peak 30" } },
+    { "the graphs explain their marks", mark_pause, "\xf8", { "-p-", "p pause" } },
     { "the lanes count repeated losses",
       lose_replies,
       "\xf7",

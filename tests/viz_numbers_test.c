@@ -195,8 +195,8 @@ static void advice_is_stable_while_a_link_is_faulty(void **state)
                                                   .delay_min_ns = 100 * NS_PER_MS,
                                                   .delay_max_ns = 200 * NS_PER_MS };
     assert_false(numbers_advice(&numbers, &cluster, first, sizeof(first)));
-    assert_non_null(strstr(first, "delays reach 200 ms on link 1 > 2"));
-    assert_non_null(strstr(first, "40% loss on link 1 > 2"));
+    assert_string_equal(
+        first, "delays reach 200 ms on link 1 > 2: use election timeouts of 2000 ms, not 1500");
     for (uint64_t i = 0; i < 100; i++) {
         send(1000 + i, TRACE_RECEIVED, 900);
         assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
@@ -230,20 +230,96 @@ static void loss_is_a_warning(void **state)
     assert_string_equal(text, "25% loss on link 1 > 2 can slow commits and cause elections");
 }
 
+static void change_links(uint64_t ms, const char *command)
+{
+    struct trace_event event = { .time_ns = ms * NS_PER_MS, .kind = TRACE_LINKS_CHANGED };
+    trace_event_set_command(&event, command);
+    numbers_event(&numbers, &event, &cluster);
+}
+
+/* Commit one entry every `every_ms`. Each takes `latency_ms`. */
+static void run_load(uint64_t from_ms, uint64_t to_ms, uint64_t every_ms, uint64_t latency_ms)
+{
+    for (uint64_t ms = from_ms; ms < to_ms; ms += every_ms) {
+        uint64_t index = numbers.committed + 1;
+        add_event(ms, 1, TRACE_PROPOSED, 0, 1, index, index);
+        add_event(ms + latency_ms, 1, TRACE_COMMITTED, 0, 1, index, 0);
+    }
+}
+
+static void assert_effect(const char *cause, const char *changes, bool is_harmful)
+{
+    struct link_effect effect = numbers_effect(&numbers);
+    assert_string_equal(effect.cause, cause);
+    assert_string_equal(effect.changes, changes);
+    assert_int_equal(effect.is_harmful, is_harmful);
+}
+
 static void effect_of_a_link_fault_is_measured(void **state)
 {
     UNUSED(state);
-    char text[160];
-    struct trace_event fault = { .time_ns = 4000 * NS_PER_MS, .kind = TRACE_LINKS_CHANGED };
-    trace_event_set_command(&fault, "drop 40% on all");
-    for (uint64_t ms = 0, index = 1; ms <= 8000; ms += ms < 4000 ? 20 : 250, index++) {
-        if (ms == 4000) numbers_event(&numbers, &fault, &cluster);
-        add_event(ms, 1, TRACE_PROPOSED, 0, 1, index, index);
-        add_event(ms + (ms < 4000 ? 10 : 200), 1, TRACE_COMMITTED, 0, 1, index, 0);
-    }
-    assert_false(numbers_effect(&numbers, text, sizeof(text)));
-    assert_string_equal(text, "since drop 40% on all: commits 50/s -> 4/s, p99 10 ms -> 200 ms");
+    run_load(0, 4000, 20, 10);
+    change_links(4000, "drop 40% on all");
+    run_load(4000, 8001, 250, 200);
+    assert_effect("since drop 40% on all:", "commits 50/s -> 4/s, p99 10 ms -> 200 ms", true);
     assert_int_equal(latencies_percentile(&numbers.commit, 50), 200000);
+}
+
+static void effect_names_only_what_changed(void **state)
+{
+    UNUSED(state);
+    run_load(0, 4000, 20, 10);
+    change_links(4000, "drop 30% on 1 > 2");
+    run_load(4000, 8000, 20, 12);
+    assert_effect("since drop 30% on 1 > 2:", "no clear effect", false);
+    add_event(8000, 2, TRACE_APPEND_REJECTED_SHORT, 1, 1, 9, 8);
+    numbers.cells[numbers.cell - 1].lag = 25;
+    assert_effect("since drop 30% on 1 > 2:", "lag 0 -> 25, 1 rejection", false);
+    add_event(8000, 1, TRACE_PROPOSED, 0, 1, 999, 999); /* this entry is never committed */
+    send(14000, TRACE_SENT, 0);
+    assert_effect("since drop 30% on 1 > 2:",
+                  "commits 50/s -> 0/s, clients wait for answers, 1 rejection", true);
+}
+
+static void faults_in_quick_succession_share_one_comparison(void **state)
+{
+    UNUSED(state);
+    run_load(0, 4000, 10, 5);
+    change_links(4000, "drop 30% on leader");
+    run_load(4000, 7000, 50, 40);
+    change_links(7000, "delay 200ms on leader");
+    run_load(7000, 12000, 500, 400);
+    assert_effect("since drop 30% and delay 200ms on leader:",
+                  "commits 100/s -> 2/s, clients wait for answers, p99 5.0 ms -> 400 ms", true);
+    change_links(12000, "dup 5% on 2");
+    change_links(12000, "dup 9% on 3");
+    run_load(12000, 16000, 500, 400);
+    assert_string_equal(numbers_effect(&numbers).cause,
+                        "since drop 30%, delay 200ms on leader, 1 more and dup 9% on 3:");
+    change_links(16000, "heal");
+    run_load(16000, 20000, 10, 5);
+    assert_effect("since heal:", "commits 2/s -> 100/s, p99 400 ms -> 5.0 ms", false);
+    change_links(20000, "dup 5% on 2");
+    run_load(20000, 32000, 10, 5);
+    assert_string_equal(numbers_effect(&numbers).cause, "since dup 5% on 2:");
+    change_links(32000, "dup 9% on 3");
+    run_load(32000, 34000, 10, 5);
+    assert_string_equal(numbers_effect(&numbers).cause, "since dup 9% on 3:");
+}
+
+static void only_a_timeout_under_a_working_leader_is_early(void **state)
+{
+    UNUSED(state);
+    cluster.peers = 3;
+    for (uint32_t id = 1; id <= 3; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
+    add_event(1200, 1, TRACE_BECAME_CANDIDATE, 0, 1, 0, 0);
+    add_event(1210, 1, TRACE_BECAME_LEADER, 0, 1, 0, 0);
+    follow(1210, 2, 1, 1);
+    assert_false(numbers_show_early_timeouts(&numbers));
+    add_event(3000, 3, TRACE_BECAME_CANDIDATE, 0, 2, 0, 0);
+    assert_true(numbers_show_early_timeouts(&numbers));
+    change_links(4000, "heal");
+    assert_false(numbers_show_early_timeouts(&numbers));
 }
 
 static void cells_mark_faults_and_count_the_lag_of_dead_peers(void **state)
@@ -332,6 +408,9 @@ int main(void)
         cmocka_unit_test_setup(cells_keep_the_worst_latency_and_lag, begin),
         cmocka_unit_test_setup(loss_is_a_warning, begin),
         cmocka_unit_test_setup(effect_of_a_link_fault_is_measured, begin),
+        cmocka_unit_test_setup(effect_names_only_what_changed, begin),
+        cmocka_unit_test_setup(faults_in_quick_succession_share_one_comparison, begin),
+        cmocka_unit_test_setup(only_a_timeout_under_a_working_leader_is_early, begin),
         cmocka_unit_test_setup(cells_mark_faults_and_count_the_lag_of_dead_peers, begin),
         cmocka_unit_test_setup(numbers_match_the_simulator_counters, begin),
         cmocka_unit_test_setup(random_events_cause_no_crash, begin),

@@ -12,6 +12,8 @@
 
 /* The broadcast time should be an order of magnitude below the election timeout [R §5.6]. */
 enum { SAFE_FACTOR = 10 };
+/* Commands that change links form a series if they are at most this far apart. */
+enum { SERIES_CELLS = 10 * NUMBER_CELLS_PER_S };
 
 /* ---- samples ---- */
 
@@ -209,18 +211,39 @@ static uint64_t cells_since_change(const struct numbers *numbers)
     return MIN_OF(cells, 5 * NUMBER_CELLS_PER_S);
 }
 
-/* Restart the samples, because old ones would hide the effect of the command. */
+/* Return the largest lag in the last `cells` complete cells. */
+static uint32_t largest_lag(const struct numbers *numbers, uint64_t cells)
+{
+    uint32_t lag = 0;
+    for (uint64_t i = 1; i <= cells; i++)
+        lag = MAX_OF(lag, numbers->cells[(numbers->cell - i) % NUMBER_CELLS].lag);
+    return lag;
+}
+
+static bool is_heal(const struct trace_event *event)
+{
+    char command[TRACE_COMMAND_MAX + 1];
+    trace_event_text(event, command, sizeof(command));
+    return strncmp(command, "heal", strlen("heal")) == 0;
+}
+
+/* Add a command to the series, or start a new series. `heal` is always a series of its own. Restart
+ * the samples, because old ones would hide the effect of the command. */
 static void change_links(struct numbers *numbers, const struct trace_event *event)
 {
     struct link_change *change = &numbers->change;
-    /* commands in quick succession share the numbers from before the first one */
-    if (change->event.kind != TRACE_LINKS_CHANGED || cells_since_change(numbers) > 0) {
-        change->commits_per_s =
-            commit_rate(numbers, MIN_OF(cells_since_change(numbers), RECENT_CELLS));
-        change->p99_us = latencies_percentile(&numbers->commit, 99);
-        change->elections = numbers->elections;
-    }
-    change->event = *event;
+    uint64_t cells = MIN_OF(cells_since_change(numbers), RECENT_CELLS);
+    bool is_first = change->commands == 0 || numbers->cell > change->cell + SERIES_CELLS ||
+                    is_heal(event) || is_heal(&change->command[0]);
+    /* without a complete cell since the last command, the earlier numbers are the best there are */
+    if (is_first && (cells > 0 || change->commands == 0))
+        *change = (struct link_change){ .commits_per_s = commit_rate(numbers, cells),
+                                        .elections = numbers->elections,
+                                        .p99_us = latencies_percentile(&numbers->commit, 99),
+                                        .lag = largest_lag(numbers, cells) };
+    if (is_first) change->commands = 0;
+    change->command[MIN_OF(change->commands, CHANGE_COMMANDS - 1)] = *event;
+    change->commands++;
     change->cell = numbers->cell;
     numbers->commit.count = 0;
 }
@@ -281,6 +304,8 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     uint64_t cell = numbers->cell;
     advance_time(numbers, event->time_ns);
     if (numbers->cell != cell) measure_lag(numbers, after);
+    if (event->kind == TRACE_BECAME_CANDIDATE && numbers->leader_gaps.has_leader)
+        numbers->change.early_timeouts++;
     if (first || concerns_leader(event)) update_leader(numbers, after);
     if (message_event_decode(event, &message)) {
         count_message(numbers, &message, after);
@@ -300,6 +325,9 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
                    sizeof(numbers->delivery_buckets[0][0]));
         break;
     case TRACE_LINKS_CHANGED: change_links(numbers, event); break;
+    case TRACE_APPEND_REJECTED_TERM:
+    case TRACE_APPEND_REJECTED_SHORT:
+    case TRACE_APPEND_REJECTED_PREV: numbers->change.rejections++; break;
     case TRACE_PROPOSED: add_proposal(numbers, event); break;
     case TRACE_COMMITTED:
         commit(numbers, event);
@@ -343,31 +371,86 @@ static void out_us(struct out *out, uint32_t us)
     else out_add(out, "%.1f s", (double)us / 1e6);
 }
 
-bool numbers_effect(const struct numbers *numbers, char *text, size_t size)
+/* Name the commands of a series. Consecutive commands with the same target name it only once. */
+static void out_commands(struct out *out, const struct link_change *change)
 {
+    uint32_t count = MIN_OF(change->commands, CHANGE_COMMANDS);
+    char text[CHANGE_COMMANDS + 1][TRACE_COMMAND_MAX + 1] = { "" };
+    for (uint32_t i = 0; i < count; i++)
+        trace_event_text(&change->command[i], text[i], sizeof(text[i]));
+    for (uint32_t i = 0; i < count; i++) {
+        char *target = strstr(text[i], " on "), *next = strstr(text[i + 1], " on ");
+        if (target != NULL && next != NULL && strcmp(target, next) == 0 &&
+            change->command[i].other == change->command[i + 1].other)
+            *target = '\0';
+        if (i + 1 == count && change->commands > count)
+            out_add(out, ", %u more", change->commands - count);
+        out_add(out, "%s%s", i == 0 ? "" : i + 1 < count ? ", " : " and ", text[i]);
+    }
+}
+
+/* Return true if `a` is more than twice `b`, and the difference is more than `noise`. */
+static bool far_exceeds(uint64_t a, uint64_t b, uint64_t noise)
+{
+    return a > 2 * b && a > b + noise;
+}
+
+static struct out *next_item(struct out *out)
+{
+    if (out->length > 0) out_add(out, ", ");
+    return out;
+}
+
+static void out_count(struct out *out, uint64_t count, const char *noun)
+{
+    if (count > 0) out_add(next_item(out), "%llu %s%s", U(count), noun, count > 1 ? "s" : "");
+}
+
+struct link_effect numbers_effect(const struct numbers *numbers)
+{
+    enum { NOISE_US = 10000, NOISE_LAG = 3, DEFAULT_CLIENTS = 16 };
     const struct link_change *before = &numbers->change;
-    struct out out = { .text = text, .size = size };
+    struct link_effect effect = { 0 };
+    struct out cause = { .text = effect.cause, .size = sizeof(effect.cause) };
+    struct out out = { .text = effect.changes, .size = sizeof(effect.changes) };
     uint64_t cells = cells_since_change(numbers), rate = commit_rate(numbers, cells);
-    uint64_t elections = numbers->elections - before->elections;
     uint32_t p99_us = latencies_percentile(&numbers->commit, 99);
+    uint32_t lag = largest_lag(numbers, MIN_OF(cells, RECENT_CELLS));
     bool is_idle = numbers->leader_gaps.has_leader && numbers->proposals == 0 &&
                    commit_rate(numbers, RECENT_CELLS) == 0;
-    char command[TRACE_COMMAND_MAX + 1];
-    text[0] = '\0';
-    if (before->event.kind != TRACE_LINKS_CHANGED || cells < NUMBER_CELLS_PER_S || is_idle ||
+    if (before->commands == 0 || cells < NUMBER_CELLS_PER_S || is_idle ||
         MAX_OF(rate, before->commits_per_s) < 2)
-        return true;
-    trace_event_text(&before->event, command, sizeof(command));
-    out_add(&out, "since %s: commits %llu/s -> %llu/s", command, U(before->commits_per_s), U(rate));
-    if (p99_us > 0) out_add(&out, ", p99 ");
-    if (p99_us > 0 && before->p99_us > 0) {
+        return effect;
+    out_add(&cause, "since ");
+    out_commands(&cause, before);
+    out_add(&cause, ":");
+    bool is_rarer = rate * 5 < before->commits_per_s * 4;
+    bool is_slower = before->p99_us > 0 && far_exceeds(p99_us, before->p99_us, NOISE_US);
+    if (is_rarer || rate * 4 > before->commits_per_s * 5)
+        out_add(&out, "commits %llu/s -> %llu/s", U(before->commits_per_s), U(rate));
+    /* A client waits for each answer, so the old rate would now need rate * latency clients
+     * (Little's law). The trace does not say how many there are, so assume the default. */
+    uint64_t clients = before->commits_per_s * latencies_percentile(&numbers->commit, 50) / 1000000;
+    if (is_rarer && (clients >= DEFAULT_CLIENTS || (rate == 0 && numbers->proposals > 0)))
+        out_add(&out, ", clients wait for answers");
+    if (is_slower || (p99_us > 0 && far_exceeds(before->p99_us, p99_us, NOISE_US))) {
+        out_add(next_item(&out), "p99 ");
         out_us(&out, before->p99_us);
         out_add(&out, " -> ");
+        out_us(&out, p99_us);
     }
-    if (p99_us > 0) out_us(&out, p99_us);
-    if (elections > 0) out_add(&out, ", %llu new leader%s", U(elections), elections > 1 ? "s" : "");
-    return rate * 4 >= before->commits_per_s * 3 &&
-           (before->p99_us == 0 || p99_us / 2 <= before->p99_us);
+    if (far_exceeds(lag, before->lag, NOISE_LAG) || far_exceeds(before->lag, lag, NOISE_LAG))
+        out_add(next_item(&out), "lag %u -> %u", before->lag, lag);
+    out_count(&out, before->rejections, "rejection");
+    out_count(&out, numbers->elections - before->elections, "new leader");
+    if (out.length == 0) out_add(&out, "no clear effect");
+    effect.is_harmful = is_rarer || is_slower;
+    return effect;
+}
+
+bool numbers_show_early_timeouts(const struct numbers *numbers)
+{
+    return numbers->change.early_timeouts > 0 || numbers->election_rounds > 1;
 }
 
 /* The largest value of a fault, and the links that have it. */
@@ -403,35 +486,22 @@ static bool describe_timing(struct out *out, const struct numbers *numbers,
     double one_way_ms = (double)latencies_percentile(&numbers->delivery, 99) / 1e3;
     double disk_ms = (double)latencies_percentile(&numbers->disk, 99) / 1e3;
     double delay_ms = (double)slowest->value / 1e6, round_trip_ms = 2 * one_way_ms;
-    size_t loss_length = out->length;
-    if (loss_length > 0) out_add(out, "; ");
     if (timeout_ms == 0 || (numbers->delivery.count == 0 && slowest->value == 0)) {
         out_add(out, "no message has arrived yet, so the timing is unknown");
         return true;
     }
-    if (disk_ms * SAFE_FACTOR > timeout_ms) {
-        out_add(out,
-                "disk writes take %.1f ms (p99), which is too long for election timeouts of %.0f "
-                "ms because votes wait for the disk: use timeouts of at least %.0f ms",
-                disk_ms, timeout_ms, disk_ms * SAFE_FACTOR);
-        return false;
-    }
     double both_delays_ms = delay_ms + (double)delay_of(cluster, slowest->to, slowest->from) / 1e6;
-    bool is_safe = MAX_OF(round_trip_ms, both_delays_ms) * SAFE_FACTOR <= timeout_ms;
-    if (is_safe && loss_length > 0) { /* "safe" would contradict the warning about loss */
-        out->text[out->length = loss_length] = '\0';
-        return true;
-    }
+    double needed_ms = MAX_OF(MAX_OF(round_trip_ms, both_delays_ms), disk_ms) * SAFE_FACTOR;
+    bool is_safe = needed_ms <= timeout_ms;
     out_add(out, "%s", is_safe ? "timing is safe: " : "");
-    if (both_delays_ms > (is_safe ? 0 : round_trip_ms)) {
+    if (!is_safe && disk_ms > MAX_OF(round_trip_ms, both_delays_ms)) /* votes wait for the disk */
+        out_add(out, "disk writes take %.1f ms (p99)", disk_ms);
+    else if (both_delays_ms > (is_safe ? 0 : round_trip_ms)) {
         out_add(out, "delays reach %g ms", delay_ms);
         out_links(out, slowest);
-    } else out_add(out, "messages take %.1f ms (p99)%s", one_way_ms, is_safe ? "" : " one way");
-    if (is_safe) out_add(out, ", timeouts are at least %.0f ms", timeout_ms);
-    else
-        out_add(out,
-                ": raise election timeouts from %.0f to %.0f ms, or healthy leaders may be deposed",
-                timeout_ms, MAX_OF(round_trip_ms, both_delays_ms) * SAFE_FACTOR);
+    } else out_add(out, "messages take %.1f ms (p99)", one_way_ms);
+    if (is_safe) out_add(out, ", timeouts start at %.0f ms", timeout_ms);
+    else out_add(out, ": use election timeouts of %.0f ms, not %.0f", needed_ms, timeout_ms);
     return is_safe;
 }
 
@@ -447,10 +517,11 @@ bool numbers_advice(const struct numbers *numbers, const struct cluster_state *c
             add_link(&slowest, delay_of(cluster, from, to), from, to);
             add_link(&lossiest, rule->loss_ppm, from, to);
         }
-    if (lossiest.value > 0) {
-        out_add(&out, "%g%% loss", (double)lossiest.value * 100 / PPM);
-        out_links(&out, &lossiest);
-        out_add(&out, " can slow commits and cause elections");
-    }
-    return describe_timing(&out, numbers, cluster, &slowest) && lossiest.value == 0;
+    if (!describe_timing(&out, numbers, cluster, &slowest)) return false;
+    if (lossiest.value == 0) return true;
+    out.length = 0; /* "safe" would contradict the warning about loss */
+    out_add(&out, "%g%% loss", (double)lossiest.value * 100 / PPM);
+    out_links(&out, &lossiest);
+    out_add(&out, " can slow commits and cause elections");
+    return false;
 }

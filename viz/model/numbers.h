@@ -28,6 +28,7 @@ struct number_cell {
     enum timeline_mark mark; /* the most important fault or election */
 };
 enum { RECENT_S = 2, RECENT_CELLS = RECENT_S * NUMBER_CELLS_PER_S };
+enum { CHANGE_COMMANDS = 3 };
 struct link_traffic {
     uint32_t sent, lost;
 };
@@ -55,11 +56,16 @@ struct numbers {
         uint64_t last, time_ns, term;
         uint32_t self;
     } proposal[NUMBER_PROPOSALS];
-    /* The newest command that changed links, and the numbers just before it. */
+    /* The newest series of commands that changed links, and the numbers just before it. */
     struct link_change {
-        struct trace_event event; /* its kind is TRACE_LINKS_CHANGED if there was one */
-        uint64_t cell, commits_per_s, elections;
-        uint32_t p99_us;
+        uint32_t commands;
+        struct trace_event command[CHANGE_COMMANDS]; /* the first commands, and the newest one */
+        uint64_t cell;                               /* the cell of the newest command */
+        uint64_t commits_per_s, elections;
+        uint32_t p99_us, lag;
+        /* Counted since the first command: rejected append requests, and elections that started
+         * although there was a leader. */
+        uint64_t rejections, early_timeouts;
     } change;
     uint64_t committed; /* the highest committed index */
     /* Histogram of message latencies for each link, since its faults last changed. The upper bound
@@ -87,13 +93,20 @@ struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32
                                            uint32_t to, uint64_t now_ns);
 /* Return a percentile of the samples, or 0 if there are none. */
 uint32_t latencies_percentile(const struct latencies *times, uint32_t percent);
-/* Compare the commits before and after the newest command that changed links. Write "" if there is
- * no such command or no load. Return false if the commits have become much rarer or slower. */
-bool numbers_effect(const struct numbers *numbers, char *text, size_t size);
-/* Compare latencies and the delays of links with election timeouts, and write the result to `text`.
- * It names the slowest link and the link that drops the most messages. Return false if the text is
- * a warning, because the timing is not safe or links drop messages. */
+
+struct link_effect {
+    char cause[160];   /* "since drop 30% on 2:", or "" if there is no such command or no load */
+    char changes[160]; /* "commits 100/s -> 12/s, 1 new leader" */
+    bool is_harmful;   /* commits have become much rarer or slower */
+};
+/* Describe what has changed since the newest series of commands that changed links. */
+struct link_effect numbers_effect(const struct numbers *numbers);
+/* Compare latencies and the delays of links with election timeouts, and write the result to `text`
+ * as one short line. Return false if the timing is not safe or links drop messages. */
 bool numbers_advice(const struct numbers *numbers, const struct cluster_state *cluster, char *text,
                     size_t size);
+/* Return true if a peer has timed out under a working leader since the links changed, or if the
+ * current election has taken several terms. */
+bool numbers_show_early_timeouts(const struct numbers *numbers);
 
 #endif

@@ -7,129 +7,138 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LABEL = 12, TABLE_ROWS = 4 };
-/* The width of the table's left half, without and with the numbers of samples. */
-enum { NARROW_HALF = 38, WIDE_HALF = 52 };
+enum { TABLE_ROWS = 6 };
+/* The widths of the labels in the two tables, of a value, and of each table. */
+enum { TIME_LABEL = 20, TOTAL_LABEL = 19, VALUE = 9 };
+enum { TIMES_COLUMNS = TIME_LABEL + 3 * VALUE + 3, TOTALS_COLUMNS = TOTAL_LABEL + VALUE };
 
 const char *text_us(uint32_t us, char text[32])
 {
     if (us < 1000) snprintf(text, 32, "%u us", us);
-    else if (us < 1000000) snprintf(text, 32, "%.1f ms", (double)us / 1e3);
+    else if (us < 1000000) snprintf(text, 32, "%.*f ms", us < 100000, (double)us / 1e3);
     else snprintf(text, 32, "%.1f s", (double)us / 1e6);
     return text;
 }
 
-static void paint_samples(struct rows *rows, const char *name, const struct latencies *times)
+static void paint_time(struct rows *rows, const char *name, const struct latencies *times)
 {
-    static const uint32_t percentiles[] = { 50, 99 };
+    static const uint32_t percentiles[] = { 50, 99, 100 };
     char text[32];
     row_begin(rows, name);
-    if (times->count == 0) {
-        row_add(rows, INK_QUIET, "not measured yet");
-        return;
-    }
-    for (size_t i = 0; i < COUNT(percentiles); i++) {
-        row_add(rows, INK_QUIET, "p%u ", percentiles[i]);
-        row_add(rows, INK_PLAIN, "%-9s",
-                text_us(latencies_percentile(times, percentiles[i]), text));
-    }
-    if (rows->area->columns >= WIDE_HALF)
-        row_add(rows, INK_QUIET, " last %s",
-                text_short(MIN_OF(times->count, NUMBER_SAMPLES), text));
+    for (size_t i = 0; i < COUNT(percentiles); i++)
+        if (times->count == 0) row_add(rows, INK_QUIET, "%*s", VALUE, "-");
+        else
+            row_add(rows, INK_PLAIN, "%*s", VALUE,
+                    text_us(latencies_percentile(times, percentiles[i]), text));
 }
 
-static void paint_elections(struct rows *rows, const struct numbers *numbers)
+static void paint_times(struct rows *rows, const struct numbers *numbers)
 {
-    char a[32], b[32], count[32];
-    row_begin(rows, "elections");
-    row_add(rows, INK_PLAIN, "%s won", text_count(numbers->elections, count));
-    if (numbers->elections == 0) return;
-    bool is_wide = rows->area->columns >= WIDE_HALF;
-    if (is_wide)
-        row_add(rows, INK_PLAIN, ", p50 %s",
-                text_us(latencies_percentile(&numbers->election, 50), a));
-    row_add(rows, INK_PLAIN, ", longest %s",
-            text_us(latencies_percentile(&numbers->election, 100), b));
-    if (is_wide && numbers->max_rounds > 1)
-        row_add(rows, INK_PLAIN, ", up to %" PRIu64 " terms", numbers->max_rounds);
+    put_text(rows->area, ++rows->y, 1, INK_STRONG, "%-*s%*s%*s%*s", TIME_LABEL - 1,
+             "recent time from", VALUE, "median", VALUE, "p99", VALUE, "longest");
+    paint_time(rows, "append to commit", &numbers->commit);
+    paint_time(rows, "candidate to leader", &numbers->election);
+    paint_time(rows, "write to disk sync", &numbers->disk);
+    paint_time(rows, "send to receive", &numbers->delivery);
+    if (numbers->delayed.count > 0) paint_time(rows, "  on delayed links", &numbers->delayed);
 }
 
-static void paint_leaderless(struct rows *rows, const struct numbers *numbers)
+static void paint_total(struct rows *rows, const char *name, const char *value)
 {
-    uint64_t total_ns = numbers->last_ns - numbers->first_ns;
-    double percent = 100.0 * (double)numbers->leader_gaps.total_ns / (double)MAX_OF(total_ns, 1);
-    uint64_t longest_us = numbers->leader_gaps.longest_ns / NS_PER_US;
-    char longest[32];
-    row_begin(rows, "no leader");
-    if (numbers->leader_gaps.term != 0 && longest_us == 0) {
-        row_add(rows, INK_PLAIN, "0 s since the first leader");
-        return;
-    }
-    row_add(rows, INK_PLAIN, "longest %s, %.1f%% of %.0f s",
-            text_us((uint32_t)MIN_OF(longest_us, UINT32_MAX), longest), percent,
-            (double)total_ns / 1e9);
+    row_begin(rows, name);
+    row_add(rows, INK_PLAIN, "%*s", VALUE - 1, value);
+    rows->x += 2;
 }
 
-static void paint_messages(struct rows *rows, const struct numbers *numbers)
+/* Add a part of a total to its row, if there is room. */
+static void paint_part(struct rows *rows, const char *name, uint64_t count)
 {
     char text[32];
-    row_begin(rows, "messages");
+    if (count == 0) return;
+    rows->x = 1 + put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%s %s", name,
+                              text_short(count, text));
+}
+
+static void paint_totals(struct rows *rows, const struct numbers *numbers)
+{
+    const struct leader_gaps *gaps = &numbers->leader_gaps;
+    double total_ns = (double)MAX_OF(numbers->last_ns - numbers->first_ns, 1);
+    uint32_t gap_us = (uint32_t)MIN_OF(gaps->longest_ns / NS_PER_US, UINT32_MAX);
+    uint64_t sent = 0, lost = 0;
+    char text[32];
+    for (uint32_t kind = 0; kind <= MESSAGE_NODE; kind++) sent += numbers->sent[kind];
+    for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++) lost += numbers->lost[cause];
+    put_text(rows->area, ++rows->y, 1, INK_STRONG, "whole run");
+    paint_total(rows, "elections won", text_short(numbers->elections, text));
+    if (numbers->max_rounds > 1)
+        put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "one took %" PRIu64 " terms",
+                    numbers->max_rounds);
+    paint_total(rows, "longest leaderless", gap_us > 0 ? text_us(gap_us, text) : "-");
+    if (gap_us > 0)
+        put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%.1f%% of the run had no leader",
+                    100 * (double)gaps->total_ns / total_ns);
+    paint_total(rows, "messages sent", text_short(sent, text));
     for (uint32_t kind = 0; kind <= MESSAGE_NODE; kind++)
-        if (kind <= MESSAGE_APPEND_REPLY || numbers->sent[kind] > 0)
-            row_add(rows, INK_PLAIN, "%s %s  ", message_kind_name(kind),
-                    text_short(numbers->sent[kind], text));
-}
-
-static void paint_lost(struct rows *rows, const struct numbers *numbers)
-{
-    char text[32];
-    row_begin(rows, "lost");
+        paint_part(rows, message_kind_name(kind), numbers->sent[kind]);
+    paint_total(rows, "messages lost", text_short(lost, text));
     for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++)
-        if (numbers->lost[cause] > 0)
-            row_add(rows, INK_PLAIN, "%s %s  ", loss_cause_name(cause),
-                    text_short(numbers->lost[cause], text));
-    if (rows->x == LABEL) row_add(rows, INK_QUIET, "none  ");
-    if (numbers->skipped > 0)
-        row_add(rows, INK_WARN, "not counted: %s", text_short(numbers->skipped, text));
+        paint_part(rows, loss_cause_name(cause), numbers->lost[cause]);
+    if (numbers->skipped > 0) paint_total(rows, "not counted", text_short(numbers->skipped, text));
 }
 
-/* Draw the latencies on the left, and elections and losses on the right. If the area is too narrow
- * for that, draw one below the other. */
-static void paint_table(const struct area *area, int scroll, const struct numbers *numbers)
+/* Draw the tables next to each other. If the area is too narrow, draw one below the other. */
+static void paint_tables(const struct area *area, uint32_t scroll_offset,
+                         const struct numbers *numbers)
 {
-    int half = area->columns >= 2 * WIDE_HALF ? area->columns / 2 : NARROW_HALF;
-    bool is_split = area->columns >= 2 * NARROW_HALF;
-    struct area left = area_part(area, 0, 0, area->rows, is_split ? half : area->columns);
-    struct area right = area_part(area, 0, half, area->rows, area->columns - half);
-    struct rows rows = { &left, LABEL, -1 - scroll, 0 };
-    paint_samples(&rows, "latency", &numbers->commit);
-    paint_samples(&rows, "disk", &numbers->disk);
-    paint_samples(&rows, "one way", &numbers->delivery);
-    if (numbers->delayed.count > 0) paint_samples(&rows, "delayed", &numbers->delayed);
-    int y = rows.y;
-    if (is_split) rows = (struct rows){ &right, LABEL, -1 - scroll, 0 };
-    paint_elections(&rows, numbers);
-    paint_leaderless(&rows, numbers);
-    paint_lost(&rows, numbers);
-    if (is_split && half == NARROW_HALF) rows = (struct rows){ area, LABEL, y, 0 };
-    paint_messages(&rows, numbers);
+    bool is_split = area->columns >= TIMES_COLUMNS + TOTALS_COLUMNS;
+    uint32_t hidden = (uint32_t)MAX_OF(TABLE_ROWS * (is_split ? 1 : 2) - area->rows, 0);
+    int top = -1 - (int)MIN_OF(scroll_offset, hidden);
+    struct area right =
+        area_part(area, 0, TIMES_COLUMNS, area->rows, area->columns - TIMES_COLUMNS);
+    struct rows rows = { area, TIME_LABEL, top, 0 };
+    paint_times(&rows, numbers);
+    if (is_split) rows = (struct rows){ &right, TOTAL_LABEL, top, 0 };
+    paint_totals(&rows, numbers);
+}
+
+/* Draw the commands and their effects. Rows break between effects. Return the next row. */
+static int paint_effect(const struct area *area, int y, const struct link_effect *effect)
+{
+    if (effect->cause[0] == '\0') return y;
+    int top = y, x = 2 + (int)strlen(effect->cause);
+    y = put_wrapped(area, y, INK_STRONG, effect->cause) - 1;
+    if (y > top) x = area->columns;
+    for (const char *item = effect->changes; *item != '\0'; item += strspn(item, " ")) {
+        int length = (int)strcspn(item, ",");
+        length += item[length] == ',';
+        if (x + length > area->columns) {
+            y++;
+            x = 1;
+        }
+        put_text(area, y, x, effect->is_harmful ? INK_WARN : INK_PLAIN, "%.*s", length, item);
+        x += length + 1;
+        item += length;
+    }
+    return y + 1;
 }
 
 void paint_numbers(const struct area *area, const struct model *model, const struct view *view)
 {
-    char advice[320], effect[160];
-    bool is_unharmed = numbers_effect(&model->numbers, effect, sizeof(effect));
-    bool is_safe = numbers_advice(&model->numbers, &model->cluster, advice, sizeof(advice));
+    const struct numbers *numbers = &model->numbers;
+    char advice[160];
+    struct link_effect effect = numbers_effect(numbers);
+    bool is_warning = !numbers_advice(numbers, &model->cluster, advice, sizeof(advice)) &&
+                      numbers_show_early_timeouts(numbers);
+    /* The graphs leave room for the effect and the advice, so they keep their size when a fault
+     * begins. A small pane keeps its graphs, and the tables scroll. */
+    struct area graphs = area_part(area, 0, 1, MAX_OF(area->rows - TABLE_ROWS - 4, GRAPH_MIN_ROWS),
+                                   area->columns - 1);
     struct area hidden = area_part(area, 0, 0, 0, area->columns);
-    int text_rows = put_wrapped(&hidden, 0, INK_PLAIN, advice) + TABLE_ROWS;
-    if (effect[0] != '\0') text_rows += put_wrapped(&hidden, 0, INK_PLAIN, effect);
-    /* a small pane keeps its graphs, and the table scrolls */
-    struct area graphs = area_part(
-        area, 0, 1, MAX_OF(area->rows - text_rows - view->zoom, GRAPH_MIN_ROWS), area->columns - 2);
     int y = paint_graphs(&graphs, model, view);
-    y += area->rows - y > text_rows + view->zoom;
-    if (effect[0] != '\0') y = put_wrapped(area, y, is_unharmed ? INK_STRONG : INK_WARN, effect);
-    y = put_wrapped(area, y, is_safe ? INK_GOOD : INK_WARN, advice);
-    struct area table = area_part(area, y, 0, area->rows - y, area->columns);
-    paint_table(&table, (int)MIN_OF(view->scroll_offset, (uint32_t)TABLE_ROWS), &model->numbers);
+    int spare = area->rows - paint_effect(&hidden, y, &effect) - 1 - (TABLE_ROWS - 1) -
+                (numbers->delayed.count > 0);
+    y = paint_effect(area, y + (spare > 1), &effect);
+    y = put_wrapped(area, y, is_warning ? INK_WARN : INK_QUIET, advice) + (spare > 0);
+    struct area tables = area_part(area, y, 0, area->rows - y, area->columns);
+    if (tables.rows > 1) paint_tables(&tables, view->scroll_offset, numbers);
 }

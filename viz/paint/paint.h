@@ -233,10 +233,12 @@ bool cluster_shows_logs(const struct area *area, const struct model *model);
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);
 void paint_links(const struct area *area, const struct model *model, const struct view *view);
 void paint_space_time(const struct area *area, const struct model *model, const struct view *view);
-enum { GRAPH_MIN_ROWS = 5 };
+enum { GRAPH_MIN_ROWS = 6 };
 /* Draw as many graphs as fit, and return the number of rows that they use. */
 int paint_graphs(const struct area *area, const struct model *model, const struct view *view);
 void put_timeline_mark(const struct area *area, int y, int x, enum timeline_mark mark);
+/* Draw a mark and its meaning, like put_symbol. */
+int put_timeline_symbol(const struct area *area, int y, int x, enum timeline_mark mark);
 /* Format a time as "340 us", "1.2 ms" or "2.1 s". */
 const char *text_us(uint32_t us, char text[32]);
 void paint_numbers(const struct area *area, const struct model *model, const struct view *view);

@@ -28,6 +28,11 @@ void put_timeline_mark(const struct area *area, int y, int x, enum timeline_mark
     put_glyph(area, y, x, marks[mark].ink, marks[mark].glyph);
 }
 
+int put_timeline_symbol(const struct area *area, int y, int x, enum timeline_mark mark)
+{
+    return put_symbol(area, y, x, marks[mark].ink, marks[mark].glyph, marks[mark].meaning);
+}
+
 /* The timeline's cells, merged into one cell per screen column. */
 struct columns {
     struct area area;
