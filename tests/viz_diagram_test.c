@@ -387,13 +387,13 @@ static void box_names_the_end_of_a_log_that_is_behind(void **state)
     free(model);
 }
 
-static void small_screen_lists_roles_and_logs_next_to_the_diagram(void **state)
+static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
     model->cluster.peer[4].process.alive = 0;
-    assert_shows(model, "│  4 dead ", true);
-    assert_shows(model, "│ term  1  1 ", true);
+    assert_shows(model, " 4 dead ", true);
+    assert_shows(model, "│ peer 4  1  1 ", true);
     assert_shows(model, "1-5 select  g leader", true);
     assert_shows(model, "voted for", false);
     free(model);
@@ -571,7 +571,7 @@ int main(void)
         cmocka_unit_test(symbols_of_a_title_do_not_touch_the_border),
         cmocka_unit_test(partition_of_neighbors_moves_no_peer),
         cmocka_unit_test(box_names_the_end_of_a_log_that_is_behind),
-        cmocka_unit_test(small_screen_lists_roles_and_logs_next_to_the_diagram),
+        cmocka_unit_test(small_screen_lists_the_logs_next_to_the_diagram),
         cmocka_unit_test(marks_avoid_the_bends_of_a_wire),
         cmocka_unit_test(wall_says_whether_a_majority_is_running),
         cmocka_unit_test(replay_shows_the_candidate_that_it_explains),

@@ -223,7 +223,7 @@ static void lost_write_is_explained(void **state)
         "c d\nheal\nwait 1s\n",
         (const char *[]){ "The new leader", "from term 1 there, but leader", "requires entry ",
                           "(prevLogIndex) to be from term 2 (prevLogTerm)", "retries",
-                          "from term 2, not 1. Peer 1 deletes entry 2", "never committed", "<1 @2>",
+                          "from term 2. Peer 1 deletes entry 2", "never committed", "<1 @2>",
                           "has survived as entry ", NULL });
     assert_explanation("at 1s isolate 1\npropose 1\nwait 1s\nheal\nwait 1s\ntimeout 1\nwait 1s\n",
                        (const char *[]){ "Peer 1 times out", "Peer 1 wins", NULL });

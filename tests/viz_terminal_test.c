@@ -388,8 +388,8 @@ static void mouse_selects_items(void **state)
     struct terminal *terminal = terminal_open(80, 24);
     terminal_start(terminal, "screen-256color", never);
     size_t at = expect(terminal, 0, "help");
-    /* press and release the mouse button in column 62 of line 7, the row of peer 2 */
-    type(terminal, "\033[M ^'\033[M#^'");
+    /* press and release the mouse button in column 62 of line 8, the row of peer 2 */
+    type(terminal, "\033[M ^(\033[M#^(");
     type(terminal, "K");
     at = expect(terminal, at, "did <kill 2>");
     type(terminal, "q");
