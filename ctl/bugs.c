@@ -1,6 +1,6 @@
 /* ctl/bugs.c - `ringside bugs`: list published bugs, or explain one. */
 #include "bugs/bug_story.h"
-#include "ctl/options.h"
+#include "ctl/dashboard.h"
 #include "ctl/sim_run.h"
 #include "ctl/subcommands.h"
 
@@ -89,6 +89,14 @@ static void print_broken_rules(const char *codes)
     }
 }
 
+/* Return the number of peers in a bug's plan. */
+static unsigned long count_peers(const struct bug *bug)
+{
+    const char *line = strstr(bug_plan(bug).text, "\ncluster ");
+    CHECK(line != NULL);
+    return strtoul(line + strlen("\ncluster "), NULL, 10);
+}
+
 static void print_bug(const struct bug *bug)
 {
     struct span story, source;
@@ -102,7 +110,12 @@ static void print_bug(const struct bug *bug)
            "Run it live:    ringside up --bug %s\n"
            "Read the code:  ringside bugs %s --code\n",
            bug->name, bug->name);
-    printf("\n%.*s\n\n%.*s\n", (int)story.bytes, story.text, (int)source.bytes, source.text);
+    printf("\n%.*s\n", (int)story.bytes, story.text);
+    if (bug->plan != NULL)
+        printf("\n--play shows a run with %lu peers. Its peer numbers, terms and steps can differ\n"
+               "from the schedule above. --plan describes that run.\n",
+               count_peers(bug));
+    printf("\n%.*s\n", (int)source.bytes, source.text);
 }
 
 static int print_both_versions(const struct bug *bug)
@@ -129,11 +142,11 @@ static int print_plan(const struct bug *bug)
     return EXIT_OK;
 }
 
-static int play_plan(const struct bug *bug)
+static int play_plan(const struct bug *bug, const struct dashboard_options *dashboard)
 {
-    char name[] = "play", path[ARTIFACT_PATH_MAX];
+    char path[ARTIFACT_PATH_MAX];
     if (sim_record_bug(bug, path) != ERR_OK) return subcommand_fail("bugs");
-    int code = play_main(2, (char *[]){ name, path, NULL });
+    int code = play_recording(dashboard, path);
     unlink(path);
     return code;
 }
@@ -189,12 +202,15 @@ int bugs_main(int argc, char **argv)
         0, 1
     };
     bool is_json = false, prints_plan = false, plays = false, prints_code = false;
+    struct dashboard_options dashboard = dashboard_defaults("bugs");
+    const struct option_rows display = dashboard_option_rows(&dashboard);
     const struct option_row rows[] = {
         { "json", 0, NULL, "print one JSON object per line", .flag = &is_json },
         { "play", 0, NULL, "simulate the bug's plan, and open the failure in the dashboard",
           .flag = &plays },
         { "plan", 0, NULL, "print the plan that reproduces the bug", .flag = &prints_plan },
         { "code", 0, NULL, "print the correct and the wrong code", .flag = &prints_code },
+        { .table = display.row },
         { 0 },
     };
     int first = options_parse(&syntax, rows, argc, argv);
@@ -205,7 +221,8 @@ int bugs_main(int argc, char **argv)
         const char *option = plays ? "--play" : prints_plan ? "--plan" : "--code";
         if (check_option(bug, option, is_json) != ERR_OK) return subcommand_fail("bugs");
         CHECK(bug != NULL);
-        return plays ? play_plan(bug) : prints_plan ? print_plan(bug) : print_both_versions(bug);
+        if (plays) return play_plan(bug, &dashboard);
+        return prints_plan ? print_plan(bug) : print_both_versions(bug);
     }
     for (size_t i = 0; is_json && i < bug_count; i++)
         if (bug == NULL || bug == &bugs[i]) print_json(&bugs[i]);

@@ -39,6 +39,8 @@ pid_t dashboard_fork(const struct dashboard_options *options);
 /* Print one frame if options->dump is set. Otherwise, fork a dashboard and wait until it exits.
  * Return the exit code. */
 int dashboard_run(const struct dashboard_options *options);
+/* Open the recording at `path` at its failure, as `ringside play` does. Return the exit code. */
+int play_recording(const struct dashboard_options *options, const char *path);
 /* Parse the positional arguments. If --dump or --svg was given and an argument names a view, select
  * that view. Store the other argument in *rest. Return ERR_INPUT if there are too many
  * arguments. */

@@ -47,6 +47,21 @@ static int write_exports(struct play *play)
     return err == ERR_OK ? EXIT_OK : subcommand_fail("play");
 }
 
+static int show(struct play *play)
+{
+    err_t err = load_recording(play);
+    if (err == ERR_OK && export_option_name(&play->exports) != NULL) return write_exports(play);
+    int code =
+        err == ERR_OK ? dashboard_run(&play->dashboard) : subcommand_fail(play->dashboard.command);
+    if (play->dashboard.replay != NULL) recording_free(play->dashboard.replay);
+    return code;
+}
+
+int play_recording(const struct dashboard_options *options, const char *path)
+{
+    return show(&(struct play){ .dashboard = *options, .path = path });
+}
+
 int play_main(int argc, char **argv)
 {
     static const struct syntax syntax = {
@@ -74,9 +89,5 @@ int play_main(int argc, char **argv)
     if (first < 0) return EXIT_INPUT;
     err_t err = dashboard_parse_view(&play.dashboard, argc - first, argv + first, &play.path);
     if (err == ERR_OK) err = export_options_check(&play.exports);
-    if (err == ERR_OK) err = load_recording(&play);
-    if (err == ERR_OK && export_option_name(&play.exports) != NULL) return write_exports(&play);
-    int code = err == ERR_OK ? dashboard_run(&play.dashboard) : subcommand_fail("play");
-    if (play.dashboard.replay != NULL) recording_free(play.dashboard.replay);
-    return code;
+    return err == ERR_OK ? show(&play) : subcommand_fail("play");
 }
