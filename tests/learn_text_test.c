@@ -112,6 +112,40 @@ static void next_page_reveals_the_answer(void **state)
     }
 }
 
+static void first_enter_points_at_the_choices_and_the_second_continues(void **state)
+{
+    UNUSED(state);
+    static const char *const rows[][2] = {
+        { "\r", "" }, { "\r\r", "next" }, { "a\r", "next" }, { "n", "next" }
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct model *model = scene_steady();
+        struct view *view = new_view(model, false);
+        add_page(view, model, "How many? | one | *two");
+        for (const char *key = rows[i][0]; *key != '\0'; key++)
+            keys_handle(view, model, false, (wint_t)*key);
+        assert_string_equal(view->outgoing, rows[i][1]);
+        assert_int_equal(shows(model, view, "Guess first!"), rows[i][0][0] == '\r');
+        free(view);
+        free(model);
+    }
+}
+
+static void key_row_does_not_offer_the_arrows_of_a_prediction(void **state)
+{
+    UNUSED(state);
+    for (int has_choices = 0; has_choices < 2; has_choices++) {
+        struct model *model = scene_steady();
+        struct view *view = new_view(model, false);
+        add_page(view, model, has_choices ? "How many? | one | *two" : "Look.");
+        char *frame = frame_text(model, view, 160, 50);
+        assert_int_equal(strstr(frame, "←→") == NULL, has_choices);
+        free(frame);
+        free(view);
+        free(model);
+    }
+}
+
 static void arrows_choose_and_a_replay_keeps_the_choice(void **state)
 {
     UNUSED(state);
@@ -145,6 +179,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_lesson_fits_a_small_screen_and_has_a_prediction),
         cmocka_unit_test(next_page_reveals_the_answer),
+        cmocka_unit_test(first_enter_points_at_the_choices_and_the_second_continues),
+        cmocka_unit_test(key_row_does_not_offer_the_arrows_of_a_prediction),
         cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),
         cmocka_unit_test(citation_stays_in_one_row),
     };

@@ -61,10 +61,23 @@ static void explanation_draws_the_message_of_its_step(void **state)
                     "2,1,yes yes");
 }
 
+/* Page 4 of lesson 6 answers what happens to the two entries of the old leader. */
+static void answer_has_its_context_and_the_deleted_entries(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "6", "--headless", "--html", sandbox_path("6.html")).code, 0);
+    assert_page_has("6.html#page=4",
+                    "byId('question').innerText + ' ' + "
+                    "document.querySelector('.deleted').textContent",
+                    "When the links heal, what happens to peer 1's two entries? deleted[1][1]");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(prediction_fits_a_phone),
+        cmocka_unit_test(answer_has_its_context_and_the_deleted_entries),
         cmocka_unit_test(explanation_draws_the_message_of_its_step),
     };
     return cmocka_run_group_tests(tests, open_browser, close_browser);

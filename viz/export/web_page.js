@@ -133,8 +133,9 @@ function showPrediction({ choices, choice, asked }) {
   byId("choices").hidden = choices.length === 0;
   byId("choices").replaceChildren(make("b", {}, "Your prediction"), ...choices.map((text, i) =>
     make("button", { "data-do": "choose", value: i, "aria-pressed": i === choice }, text)));
-  byId("answer").hidden = !asked;
+  byId("answer").hidden = byId("question").hidden = !asked;
   if (!asked) return;
+  byId("question").replaceChildren(...markUp(asked.text.split(/(?<=[.!]) (?=[A-Z])/).at(-1)));
   const [style, verdict] = asked.choice === undefined ? ["", ""] : asked.choice === asked.right ? ["right", "Right! "] : ["wrong", "Not quite. "];
   byId("answer").className = style;
   byId("answer").replaceChildren(make("b", {}, verdict), `Answer: ${asked.choices[asked.right]}.`,

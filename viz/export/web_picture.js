@@ -116,6 +116,10 @@ function drawEntry(x, size, term, isCommitted, was, command) {
     was ? drawOverwritten(17, size, was) : "");
 }
 
+/* Draw the entries that a peer has deleted below its log, struck through. */
+const drawDeleted = (deleted, xOf, size) => at(0, size.row - 4, "deleted", label(xOf(deleted[0][0] - 0.5) - 4, 0, "note end", "deleted"),
+  ...deleted.flatMap(([x, term]) => [drawEntry(xOf(x) - 1, size, term), make("path", { d: `M${xOf(x - 0.42)} ${size.row / 4}L${xOf(x + 0.38)} ${-size.row / 4}` })]));
+
 /* Return the peers below whose rows a partition runs: all links across that line are cut. */
 const wallsOf = peers => [...peers.keys()].filter(id => id > 0 &&
   peers.every(({ cut }, from) => peers.every((_, to) => from < id === to < id || cut.includes(to + 1))));
@@ -158,10 +162,12 @@ const drawBallot = (x, { role, term, votedFor }, candidate) => role === "followe
   pill(x, 0, votedFor ? "vote" : "rejection", votedFor ? "yes" : "no") : "";
 
 function drawLogs(state, columnCount, isNarrow) {
-  const { peers, first, repair, named } = state, count = Math.max(peers[0].log.length, columnCount, 3), columns = [...Array(count).keys()];
+  const { peers, first, repair, named } = state, deleted = peers.flatMap(peer => peer.deleted ?? []);
+  const count = Math.max(peers[0].log.length, columnCount, 3, ...deleted.map(([x]) => x + 1)), columns = [...Array(count).keys()];
   const size = logSizes(state, count, isNarrow), xOf = x => size.name + (x + 0.5) * size.column, HEAD = 44, MARKS = 42;
   const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24, isSafe = state.verdict !== "UNSAFE";
-  const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0) + WALL * walls.filter(wall => wall < id).length;
+  const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0) + WALL * walls.filter(wall => wall < id).length +
+    size.row * peers.filter((peer, i) => peer.deleted && i + 1 < id).length;
   const probed = repair?.probed >= 0 ? [repair.peer, repair.lines.at(-1)[0]].map(id =>
     at(xOf(repair.probed), yOf(id), "probed", box(size.column, size.row - 1, 8))) : [];
   const outlines = peers.flatMap((peer, i) => named?.peers.includes(i + 1) && peer.log[named.index - first] ?
@@ -172,7 +178,7 @@ function drawLogs(state, columnCount, isNarrow) {
     label(xOf(-0.5) + 3, 10, "note start", "index"), ...drawIndexes(first, columns, xOf, size),
     ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size, peers),
       ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], repair || x <= peer.commit, !repair && (!isSafe || x === peers[0].log.length - 1) && peer.was?.[x], peer.commands?.[x])),
-      drawBallot(right + 22, peer, candidate),
+      drawBallot(right + 22, peer, candidate), peer.deleted ? drawDeleted(peer.deleted, xOf, size) : "",
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
     ...walls.map(id => at(0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", { d: `M0 0H${right}` }),
       pill(size.name / 2, 0, "rejection", "partition"))),

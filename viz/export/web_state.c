@@ -67,6 +67,21 @@ static void add_details(json_t *json, const struct model *model, uint32_t id, ui
                                            "cutOff", summary_cut_off(&model->cluster, id)));
 }
 
+/* Add the entries that a peer has recently deleted, each as [column, term], if there are any. */
+static void add_deleted(json_t *json, const struct model *model, uint32_t id, uint64_t first)
+{
+    struct entry_copies found[ENTRIES_AT_MAX];
+    json_t *deleted = json_array();
+    for (int column = 0; column < ENTRIES_MAX; column++)
+        for (uint32_t i = entries_at(model, first + (uint64_t)column, found); i-- > 0;) {
+            if (!peer_in(found[i].deleted, id)) continue;
+            json_array_append_new(deleted, json_pack("[i,I]", column, (json_int_t)found[i].term));
+            break;
+        }
+    if (json_array_size(deleted) > 0) json_object_set(json, "deleted", deleted);
+    json_decref(deleted);
+}
+
 /* Return the commands of a peer's entries from index 1. A missing or unknown command is null. */
 static json_t *commands_json(const struct model *model, uint32_t id)
 {
@@ -106,6 +121,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (view->pane == PANE_LOG) add_details(json, model, id, first);
+    else if (strip_answered(view) != NULL) add_deleted(json, model, id, first);
     if (view->pane == PANE_LOG && strip_watched_peer(view) == 0 && cluster->log_end <= COMMANDS_MAX)
         json_object_set_new(json, "commands", commands_json(model, id));
     return json;

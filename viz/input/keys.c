@@ -169,11 +169,9 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
     if (!strip_is_active(view)) return false;
     uint32_t choices = strip_choice_count(view);
     uint32_t choice = strip_shown(&view->strip)->choice;
-    /* in other panes and in an explanation, the arrows keep their meaning */
     bool is_previous = key == KEY_UP || key == KEY_LEFT;
     bool is_arrow = is_function_key && (is_previous || key == KEY_DOWN || key == KEY_RIGHT) &&
-                    view->pane == strip_shown(&view->strip)->page.pane &&
-                    view->playback.explanation.count == 0;
+                    strip_uses_arrows(view);
     if (choices > 0 && (is_arrow || (!is_function_key && key == 'a'))) {
         if (is_previous) strip_choose(view, choice > 1 ? choice - 1 : choices);
         else strip_choose(view, choice % choices + 1);
@@ -184,7 +182,7 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
         return true;
     }
     if (!(is_enter && strip_uses_enter(view)) && !is_next) return false;
-    strip_forward(view, model);
+    if (is_next || !strip_remind(view)) strip_forward(view, model);
     return true;
 }
 

@@ -3,6 +3,7 @@
 #include "viz/model/summary.h"
 #include "viz/paint/panes.h"
 #include "viz/view/key_table.h"
+#include "viz/view/lesson_strip.h"
 #include "viz/view/verb_line.h"
 
 #include "base/text.h"
@@ -203,7 +204,7 @@ static void add_long_list(struct key_bar *bar)
     add_keys(bar, is_wide || state_is_faultless(&bar->model->cluster) ? "wPH:" : "wH:");
     add_clock_key(bar);
     if (is_wide) add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
-    add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
+    if (!strip_uses_arrows(bar->view)) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
     add_keys(bar, "vSf");
     add_view_key(bar, VIEW_BIG_TYPE, is_wide ? "big type" : "big");
     add_keys(bar, "PR");
@@ -223,7 +224,7 @@ static void add_playback_keys(struct key_bar *bar)
         return;
     }
     if (bar->model->proof.end != 0) add_keys(bar, "v");
-    add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
+    if (!strip_uses_arrows(bar->view)) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
     add_pair(bar, VIEW_ELECTION_BACK, VIEW_ELECTION, "election");
     add_pair(bar, VIEW_FAULT_BACK, VIEW_FAULT, "fault");
     add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");

@@ -45,6 +45,13 @@ static int put_key(const struct area *area, int x, const char *name, const char 
     return end + 2;
 }
 
+/* Return true if Enter has pointed at the choices, and the reader has not chosen yet. */
+static bool is_reminding(const struct view *view)
+{
+    return strip_choice_count(view) > 0 && !view->past && strip_shown(&view->strip)->was_reminded &&
+           strip_shown(&view->strip)->choice == 0;
+}
+
 /* Draw the lesson's title on the left, and the keys on the right. */
 static void paint_title(const struct area *area, const struct view *view)
 {
@@ -55,7 +62,7 @@ static void paint_title(const struct area *area, const struct view *view)
     bool forward = strip->back > 0 || view->past,
          has_previous = strip->back + 1 < strip->count || page->page > 1;
     const char *enter = strip_uses_enter(view) ? "Enter" : "n";
-    const char *word = forward ? "forward" : strip->lesson.enter;
+    const char *word = forward ? "forward" : is_reminding(view) ? "skip" : strip->lesson.enter;
     int keys = (int)(strlen(enter) + strlen(word) + sizeof(back_key) + 10);
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
@@ -80,13 +87,16 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 {
     const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
-    int x = put_text(area, y, left, INK_BADGE_CANDIDATE, " Arrows: %s ",
-                     shown->choice == 0 ? "choose" : "change");
+    const char *hint = is_reminding(view)   ? "Guess first! Arrows:"
+                       : shown->choice == 0 ? "Arrows: choose"
+                                            : "Arrows: change";
+    int x = put_text(area, y, left, INK_BADGE_CANDIDATE, " %s ", hint);
     put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
     for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {
         bool is_chosen = choice == shown->choice;
         enum ink ink = is_chosen == view->big_type ? INK_STRONG : INK_CAPTION;
         int begin = x + 1;
+        if (is_reminding(view)) ink = INK_BADGE_CANDIDATE;
         x = put_text(area, y, begin, ink, " ");
         x = put_glyph(area, y, x, ink, is_chosen ? GLYPH_VOTE_YES : GLYPH_VOTE_OPEN);
         x = put_text(area, y, x, ink, " %s ", shown->page.choices[choice - 1]);
