@@ -109,6 +109,24 @@ static void recording_of_a_bug_ends_at_its_harm(void **state)
     assert_contains(RUN("bugs", "--play").err, "--play requires a bug name");
 }
 
+static void play_accepts_display_options_and_its_run_is_described(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("bugs", "28", "--play", "--ascii", "--colors=light").err, "terminal");
+    assert_contains(RUN("bugs", "28").out, "--play shows a run with 3 peers.");
+    assert_null(strstr(RUN("bugs", "28").out, "eer 5"));
+    assert_contains(RUN("bugs", "vote-then-term").out, "--play shows a run with 5 peers.");
+}
+
+static void big_type_shows_the_whole_failure(void **state)
+{
+    UNUSED(state);
+    char path[ARTIFACT_PATH_MAX];
+    assert_int_equal(sim_record_bug(bug_find("commit-by-counting"), path), ERR_OK);
+    assert_contains(RUN("play", path, "--dump", "--keys", "b").out, " once\n");
+    unlink(path);
+}
+
 /* A run stops at the first safety violation. The simulator also shows the resulting harm. */
 static void plans_show_the_harm_of_their_bugs(void **state)
 {
@@ -271,6 +289,8 @@ int main(void)
     GROUP_TEST(files_go_next_to_the_recording);
     GROUP_TEST(failed_seed_keeps_its_counters_and_makes_one_recording);
     GROUP_TEST(recording_of_a_bug_ends_at_its_harm);
+    GROUP_TEST(play_accepts_display_options_and_its_run_is_described);
+    GROUP_TEST(big_type_shows_the_whole_failure);
     GROUP_TEST(json_contains_every_bug);
     GROUP_TEST(bad_input_causes_a_one_line_error);
     GROUP_TEST(status_names_the_bug);

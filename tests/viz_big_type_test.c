@@ -346,9 +346,9 @@ static void explanation_marks_its_peers_in_big_type(void **state)
     for (int is_log = 0; is_log < 2; is_log++) {
         view->pane = is_log ? PANE_LOG : PANE_CLUSTER;
         view->playback.explanation.step[0].peers = peer_bit(3);
-        char *third = frame_colors(model, view, 120, 40);
+        char *third = frame_text(model, view, 120, 40);
         view->playback.explanation.step[0].peers = peer_bit(4);
-        char *fourth = frame_colors(model, view, 120, 40);
+        char *fourth = frame_text(model, view, 120, 40);
         assert_string_not_equal(third, fourth);
         free(third);
         free(fourth);
@@ -405,8 +405,9 @@ static void live_logs_show_commands_and_a_stale_leader(void **state)
     view->big_type = true;
     view->pane = PANE_LOG;
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, "[4]  red"));
-    assert_non_null(strstr(frame, "\n stale leader"));
+    assert_non_null(strstr(frame, "─[4]─"));
+    assert_non_null(strstr(frame, "│  red  │"));
+    assert_non_null(strstr(frame, "1 stale leader   term 4"));
     assert_non_null(strstr(frame, "[ ] maybe uncommitted"));
     assert_null(strstr(frame, "^"));
     free(frame);
@@ -431,7 +432,7 @@ static void narrow_uncommitted_cell_shows_its_command(void **state)
                 &(struct preview_entry){ .index = 5, .term = 5, .text = "put x old" });
     view->big_type = true;
     view->pane = PANE_LOG;
-    char *frame = frame_text(model, view, 80, 24);
+    char *frame = frame_text(model, view, 92, 24);
     assert_non_null(strstr(frame, "─[5]─"));
     assert_non_null(strstr(frame, "│ x old │"));
     free(frame);
@@ -448,8 +449,8 @@ static int count_wall_cells(struct model *model)
     state_derive(&model->cluster);
     type_keys(view, model, "b");
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, "═ partition"));
-    assert_null(strstr(frame, "minority"));
+    assert_non_null(strstr(frame, "═ ↑ majority ═ ↓ minority ═"));
+    assert_null(strstr(frame, "  minority")); /* the cards do not repeat it */
     for (const char *c = frame; (c = strstr(c, "═")) != NULL; c++) count++;
     free(frame);
     free(view);
@@ -470,6 +471,67 @@ static void labels_do_not_cover_walls(void **state)
         page->voted_for = 1;
     }
     assert_int_equal(count_wall_cells(model), without_labels);
+    free(model);
+}
+
+static void logs_have_a_card_for_each_peer_and_a_wall(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_three();
+    struct view *view = new_view(model, false);
+    for (uint32_t id = 2; id <= 3; id++)
+        model->cluster.link[1][id].rule.cut = model->cluster.link[id][1].rule.cut = true;
+    model->cluster.peer[3].page.term = 77;
+    state_derive(&model->cluster);
+    view->big_type = true;
+    view->pane = PANE_LOG;
+    char *frame = frame_text(model, view, 100, 28);
+    const char *wall = strstr(frame, "═ partition ═");
+    assert_non_null(wall);
+    assert_non_null(strstr(wall, "FOLLOWER"));
+    assert_non_null(strstr(wall, "term 77"));
+    assert_non_null(strstr(wall, "▀▀  ██")); /* only large digits have such strokes */
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void card_has_a_small_term_and_marks_older_entries(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    model->commits_per_s = 0;
+    model->cluster.peer[3].page.term = 77;
+    state_derive(&model->cluster);
+    assert_true(place_in_card(model, 3, L"term 77") > place_in_card(model, 3, L"FOLLOWER"));
+    assert_true(place_in_card(model, 3, L"log   …") > 0);
+    assert_int_equal(place_in_card(model, 3, L"╭──"), 0); /* a follower has only an outline */
+    free(model);
+}
+
+/* Return the color of the first cell of the header. */
+static short header_color(const struct model *model, const struct view *view)
+{
+    WINDOW *window = newpad(24, 80);
+    paint_frame(window, model, view, NULL);
+    short pair = (short)PAIR_NUMBER(mvwinch(window, 0, 0));
+    delwin(window);
+    return pair;
+}
+
+static void header_is_red_whenever_it_says_unsafe(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    view->big_type = true;
+    view->theme.scheme = VIZ_256;
+    state_derive(&model->cluster);
+    assert_int_equal(header_color(model, view), ink_pair(&view->theme, INK_BADGE_LEADER));
+    model->cluster.peer[1].page.role = LEADER; /* the checker has not counted this violation yet */
+    state_derive(&model->cluster);
+    assert_int_equal(header_color(model, view), ink_pair(&view->theme, INK_BAR_BAD));
+    free(view);
     free(model);
 }
 
@@ -495,6 +557,9 @@ int main(void)
         cmocka_unit_test(live_logs_show_commands_and_a_stale_leader),
         cmocka_unit_test(narrow_uncommitted_cell_shows_its_command),
         cmocka_unit_test(labels_do_not_cover_walls),
+        cmocka_unit_test(logs_have_a_card_for_each_peer_and_a_wall),
+        cmocka_unit_test(card_has_a_small_term_and_marks_older_entries),
+        cmocka_unit_test(header_is_red_whenever_it_says_unsafe),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

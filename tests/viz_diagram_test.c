@@ -321,7 +321,7 @@ static void wall_says_whether_a_majority_is_running(void **state)
     assert_shows(model, "═ partition ═", true);
     assert_shows(model, " minority ", true);
     separate(model, peer_bit(1) | peer_bit(3));
-    assert_shows(model, "═ partition: 2 4 5 have a majority ═", true);
+    assert_shows(model, "═ ↑ majority ══ partition ══ ↓ minority ═", true);
     model->cluster.peer[5].process.alive = 0;
     assert_shows(model, "═ partition: no side has a majority ═", true);
     free(model);

@@ -1,6 +1,6 @@
-/* viz/paint/big_badge.c - draws a peer in big type: a solid card in its role's color. The peer's
- * number is on the left, and its term is on the right. Between them are its role, votes, timer and
- * log. Each part has the same place for all roles. */
+/* viz/paint/big_badge.c - draws a peer in big type: a card in its role's color. Only the peer's
+ * number is large. Next to it are its role, term, votes, timer and log. Each part has the same
+ * place for all roles. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
 
@@ -10,10 +10,11 @@
 #include <string.h>
 
 enum { LABEL_COLUMNS = 6 /* "votes " and "timer " */, TERM_COLUMNS = 5, BAR_MIN = 6 };
-enum { SPACED_MIN = 28 }; /* the columns that a role needs to be spaced out */
-enum { MIDDLE_MIN = 20 }; /* a term gets a smaller font to leave these columns in the middle */
+enum { SPACED_MIN = 20 };  /* the columns that a role needs to be spaced out */
+enum { OUTLINE_ROWS = 6 }; /* a card with this many rows has room for an outline */
 
-/* The parts of a card, largest card first. A top is in half rows, and a y is in rows. */
+/* The parts of a card, largest card first. A top is in half rows, and a y is in rows. A term
+ * with the same top as the role shares its row. */
 static const struct design {
     int rows, columns, margin, number_columns;
     struct {
@@ -26,17 +27,17 @@ static const struct design {
     int log_y;
 } designs[] = {
     /* clang-format off */
-    { 14, 66, 3, 19, { FONT_HUGE, 6 }, { FONT_LETTERS, 2 }, { FONT_LARGE, 16 },
+    { 14, 66, 3, 19, { FONT_HUGE, 6 }, { FONT_LETTERS, 2 }, { FONT_SMALL, 16 },
       { 5, 2 }, { 8, 2 }, 11 },
-    { 12, 60, 2, 17, { FONT_HUGE, 4 }, { FONT_LETTERS, 2 }, { FONT_LARGE, 14 },
+    { 12, 60, 1, 18, { FONT_HUGE, 4 }, { FONT_LETTERS, 2 }, { FONT_SMALL, 14 },
       { 5, 2 }, { 8, 1 }, 10 },
-    { 9, 46, 2, 16, { FONT_HUGE, 1 }, { FONT_TEXT, 2 }, { FONT_LARGE, 8 },
+    { 9, 46, 2, 14, { FONT_LARGE, 5 }, { FONT_TEXT, 2 }, { FONT_TEXT, 2 },
       { 3, 1 }, { 5, 1 }, 7 },
-    { 6, 38, 1, 10, { FONT_LARGE, 2 }, { FONT_TEXT, 2 }, { FONT_SMALL, 5 },
+    { 6, 38, 2, 13, { FONT_LARGE, 2 }, { FONT_TEXT, 2 }, { FONT_TEXT, 2 },
       { 2, 1 }, { 3, 1 }, 4 },
-    { 4, 31, 0, 5, { FONT_SMALL, 1 }, { FONT_TEXT, 0 }, { FONT_SMALL, 2 },
+    { 4, 31, 1, 8, { FONT_SMALL, 1 }, { FONT_TEXT, 0 }, { FONT_TEXT, 0 },
       { 1, 1 }, { 2, 1 }, 3 },
-    { 0, 0, 0, 3, { FONT_TEXT, 0 }, { FONT_TEXT, 0 }, { FONT_TEXT, 4 },
+    { 0, 0, 0, 4, { FONT_TEXT, 0 }, { FONT_TEXT, 0 }, { FONT_TEXT, 4 },
       { 1, 1 }, { 2, 1 }, 3 },
     /* clang-format on */
 };
@@ -84,7 +85,8 @@ static void paint_number(const struct area *area, int top, enum ink ink, enum fo
 static void paint_role(const struct area *area, int top, enum ink ink, enum font font,
                        const char *role)
 {
-    int x = 0, y = top / 2, gap = font == FONT_TEXT && area->columns >= SPACED_MIN;
+    int x = 0, y = top / 2;
+    int gap = font == FONT_TEXT && area->columns >= MAX_OF(SPACED_MIN, 2 * (int)strlen(role) + 1);
     if (font != FONT_TEXT && !area->theme->ascii) {
         x = put_blocks(area, top, 0, ink, font, role);
         y += BLOCK_ROWS - 1;
@@ -144,41 +146,116 @@ static void paint_timer(const struct area *area, enum ink ink, const struct mode
     put_bar(&bar, 0, (int)(((uint64_t)bar.columns * left_ppm + PPM - 1) / PPM), ink, true);
 }
 
+/* Draw an arrow in front of the number of the selected peer. */
+static void paint_selection(const struct area *card, enum ink ink, bool is_large)
+{
+    int y = card->rows / 2 - 1;
+    if (!is_large || card->theme->ascii) put_glyph(card, 0, 1, ink, GLYPH_SELECTED);
+    else if (card->rows % 2 == 1) {
+        put_glyph(card, y, 1, ink, GLYPH_LOWER_HALF);
+        put_wide(card, y + 1, 1, ink, L"██");
+        put_glyph(card, y + 2, 1, ink, GLYPH_UPPER_HALF);
+    } else {
+        put_wide(card, y, 1, ink, L"█▄");
+        put_wide(card, y + 1, 1, ink, L"█▀");
+    }
+}
+
+/* Mark a peer that an explanation names: with a heavy outline, or only with its sides. */
+static void paint_highlight(const struct area *card, enum ink ink, bool has_outline)
+{
+    if (has_outline) highlight_box(card, ink);
+    for (int y = 0; !has_outline && y < card->rows; y++) {
+        put_glyph(card, y, 0, ink, GLYPH_HEAVY_DIVIDER);
+        put_glyph(card, y, card->columns - 1, ink, GLYPH_HEAVY_DIVIDER);
+    }
+}
+
+/* Draw "term 5" at the right end of row y. Return the column at which it begins. */
+static int put_term(const struct area *area, int y, enum ink ink, const struct model_peer *peer)
+{
+    char text[32];
+    int x = area->columns - snprintf(text, sizeof(text), " term %" PRIu64, peer->page.term);
+    if (peer->published) put_text(area, y, MAX_OF(x, 0), ink, "%s", text);
+    return x;
+}
+
+void paint_log_card(const struct area *card, const struct model *model, const struct view *view,
+                    uint32_t id)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    const char *role = summary_peer(&model->cluster, id);
+    enum ink ink = badge_ink(model, id);
+    int y = card->rows / 2, top = card->rows > 1;
+    struct area inside =
+        area_part(card, top, 0, card->rows - top - top * (card->rows % 2), card->columns);
+    struct area row = area_part(card, y, 1, 1, card->columns - 2);
+    put_hit(card, 0, 0, card->rows, card->columns, (struct hit){ HIT_PEER, id, 0 });
+    if (highlight_has_peer(view, id)) paint_highlight(&inside, ink, false);
+    if (card->rows <= BLOCK_ROWS || card->theme->ascii) {
+        put_text(&row, 0, 0, ink, "%u %s", id, role);
+        put_term(&row, 0, ink, peer);
+        return;
+    }
+    bool is_large = card->rows >= OUTLINE_ROWS && model->cluster.peers < 10;
+    struct area number = area_part(card, 0, 2, card->rows, 8);
+    struct area words = area_part(card, y - 1, 11, 2, card->columns - 12);
+    paint_number(&number, is_large ? 3 : card->rows - 2, ink, is_large ? FONT_LARGE : FONT_SMALL,
+                 id);
+    paint_role(&words, 0, ink, FONT_TEXT, role);
+    if (peer->published) put_text(&words, 1, 0, ink, "term %" PRIu64, peer->page.term);
+}
+
+/* Draw the background of a card, and return the color of its contents. Large cards of followers
+ * and dead peers have only an outline, so that the other roles stand out. */
+static enum ink paint_background(const struct area *card, const struct model *model,
+                                 const struct view *view, uint32_t id)
+{
+    enum ink ink = card->theme->scheme == VIZ_MONO ? INK_BADGE : badge_ink(model, id);
+    bool is_dead = !model->cluster.peer[id].process.alive;
+    bool is_hollow = card->rows >= OUTLINE_ROWS && (is_dead || peer_ink(model, id) == INK_PLAIN);
+    if (is_hollow) ink = is_dead ? INK_DEAD : INK_PLAIN;
+    fill(card, ink);
+    if (is_hollow) put_box(card, is_dead ? INK_DEAD : INK_QUIET);
+    if (highlight_has_peer(view, id)) paint_highlight(card, ink, card->rows >= OUTLINE_ROWS);
+    return ink;
+}
+
 void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
                      uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
     const struct design *design = design_of(badge->rows, badge->columns);
-    /* without colors, all cards look alike, so a small role is inverted unless it is follower */
-    bool is_mono = badge->theme->scheme == VIZ_MONO;
-    bool is_inverted =
-        is_mono && design->role.font == FONT_TEXT && peer_ink(model, id) != INK_PLAIN;
-    enum ink ink = is_mono ? INK_BADGE : badge_ink(model, id);
-    enum ink mark = !highlight_has_peer(view, id) ? ink : is_mono ? INK_STRONG : INK_CAPTION;
+    /* without colors, small cards look alike, so their role is inverted unless it is follower */
+    bool is_inverted = badge->theme->scheme == VIZ_MONO && badge->rows < OUTLINE_ROWS &&
+                       peer_ink(model, id) != INK_PLAIN;
+    bool shares_row = design->term.top == design->role.top;
+    enum ink ink = paint_background(badge, model, view, id);
     int left = design->number_columns, right = badge->columns - design->margin;
-    int digits = measure(badge, design->term.font, model->cluster.term > 9 ? "00" : "0");
-    if (right - left - digits < MIDDLE_MIN)
-        digits = MIN_OF(digits, measure(badge, FONT_SMALL, "00"));
-    int term_x = right - MAX_OF(digits, TERM_COLUMNS);
-    int width = term_x - left - MAX_OF(design->margin, 1);
-    struct area number = area_part(badge, 0, 0, badge->rows, left - 1);
+    int term_x = right - MAX_OF(measure(badge, design->term.font, "00"), TERM_COLUMNS);
+    int width = shares_row ? right - left : term_x - left - 1;
+    int indent = design->number.font == FONT_TEXT ? 2 : 3; /* for the selection */
+    struct area number = area_part(badge, 0, indent, badge->rows, left - indent - 1);
     struct area role = area_part(badge, 0, left, badge->rows, right - left);
     struct area term = area_part(badge, 0, term_x, badge->rows, right - term_x);
     struct area votes = area_part(badge, design->votes.y, left, design->votes.rows, width);
     struct area timer = area_part(badge, design->timer.y, left, design->timer.rows, width);
     struct area log = area_part(badge, design->log_y, left, 1, width);
-    fill(badge, ink);
-    fill(&number, mark);
-    paint_number(&number, badge->theme->ascii ? design->role.top : design->number.top, mark,
+    struct area arrow =
+        area_part(badge, badge->theme->ascii ? design->role.top / 2 : 0, 0, badge->rows, left);
+    paint_number(&number, badge->theme->ascii ? design->role.top : design->number.top, ink,
                  design->number.font, id);
     put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
-    if (id == view->selected) put_glyph(badge, badge->rows - 1, 0, mark, GLYPH_SELECTED);
+    if (id == view->selected) paint_selection(&arrow, ink, design->number.font != FONT_TEXT);
     if (peer_in(view->marked, id)) put_glyph(badge, 0, badge->columns - 1, ink, GLYPH_MARKED);
+    if (shares_row) role.columns = put_term(&role, design->role.top / 2, ink, peer);
     paint_role(&role, design->role.top, is_inverted ? INK_STRONG : ink, design->role.font,
                summary_peer(&model->cluster, id));
     if (!peer->published) return;
-    put_text(&term, design->term.top / 2 - 1, (term.columns - 4) / 2, ink, "term");
-    paint_number(&term, design->term.top, ink, design->term.font, peer->page.term);
+    if (!shares_row) {
+        put_text(&term, design->term.top / 2 - 1, (term.columns - 4) / 2, ink, "term");
+        paint_number(&term, design->term.top, ink, design->term.font, peer->page.term);
+    }
     if (design->log_y < badge->rows) {
         log = put_label(&log, ink, "log", BAR_MIN);
         paint_box_log(&log, ink, model, view, id);

@@ -145,6 +145,10 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         x = put_if_fits(area, y, x, INK_TITLE, "only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
     if (!area->is_big) paint_vote_legend(area, x, &diagram->model->cluster);
+    else if (diagram->placement.badge[1].rows > BADGE_BOX_ROWS &&
+             diagram->model->cluster.log_end > 0 &&
+             !log_is_under_load(diagram->model, diagram->view))
+        put_if_fits(area, y, x, INK_QUIET, "log: the term of each entry");
 }
 
 /* Return the part of the pane that is left for the diagram, without the margin and the legend. */

@@ -1,8 +1,6 @@
 /* viz/paint/diagram_walls.c - the walls between the sides of a partition in the cluster diagram. */
 #include "viz/paint/diagram.h"
 
-#include "base/text.h"
-
 #include <string.h>
 
 static bool is_wall(const struct diagram *diagram, int y, int x)
@@ -20,23 +18,46 @@ static enum glyph glyph_at(const struct diagram *diagram, int y, int x)
     return right ? GLYPH_WALL_BOTTOM_LEFT : GLYPH_WALL_BOTTOM_RIGHT;
 }
 
-/* Say which side can still elect a leader and commit. Shorten the text to fit `width`. */
-static void describe_partition(const struct diagram *diagram, int width, struct out *out)
+/* Return true if the largest side is above this cell of a wall. */
+static bool is_largest_above(const struct placement *placement, int y, int x)
 {
+    for (uint32_t id = 1; placement->has_fence && id <= PLACED_MAX; id++) {
+        struct rectangle fenced = placement->fenced[id];
+        if (fenced.y == y && x >= fenced.x && x < fenced.x + fenced.columns) return true;
+    }
+    return !placement->has_fence;
+}
+
+static void put_side(const struct area *label, int x, bool is_above, const char *name)
+{
+    const wchar_t *arrows = label->theme->ascii ? L"v^" : L"↓↑";
+    put_text(label, 0, x, INK_BAD, "   %s ", name);
+    put_char(label, 0, x + 1, INK_BAD, arrows[is_above]);
+}
+
+/* Label a horizontal piece of a wall. Point at the side that can still elect a leader and commit,
+ * and at the other side. Omit what does not fit. */
+static void paint_label(const struct diagram *diagram, struct rectangle piece)
+{
+    enum { SIDE = 12 /* the width of " ^ majority " */, NAME = 11 /* and of " partition " */ };
     const struct cluster_state *cluster = &diagram->model->cluster;
-    peer_set side = diagram->placement.side[0];
-    char outcome[64] = "no side has a majority";
+    struct area label = area_part(diagram->area, piece.y, piece.x + 2, 1, piece.columns - 4);
+    const char *text = " partition: no side has a majority ";
     uint32_t alive = 0;
     for (uint32_t id = 1; id <= cluster->peers; id++)
-        alive += peer_in(side, id) && cluster->peer[id].process.alive;
-    if (2 * alive > cluster->peers) {
-        struct out words = { outcome, sizeof(outcome), 0 };
-        out_peers(&words, side);
-        out_add(&words, " have a majority");
+        alive += peer_in(diagram->placement.side[0], id) && cluster->peer[id].process.alive;
+    bool has_majority = 2 * alive > cluster->peers;
+    if (has_majority && label.columns > 2 * SIDE) {
+        bool is_above = is_largest_above(&diagram->placement, piece.y, piece.x + piece.columns / 2);
+        int gap = label.columns >= 2 * SIDE + NAME + 4 ? NAME + 4 : 1;
+        int x = (label.columns - gap) / 2;
+        put_side(&label, x - SIDE, is_above, "majority");
+        put_side(&label, x + gap, !is_above, "minority");
+        if (gap == 1) return;
     }
-    if ((int)(strlen(" partition:  ") + strlen(outcome)) <= width)
-        out_add(out, " partition: %s ", outcome);
-    else if ((int)strlen(" partition ") <= width) out_add(out, " partition ");
+    if (has_majority || (int)strlen(text) > label.columns) text = " partition ";
+    if ((int)strlen(text) <= label.columns)
+        put_text(&label, 0, (label.columns - (int)strlen(text)) / 2, INK_BAD, "%s", text);
 }
 
 void diagram_paint_walls(const struct diagram *diagram)
@@ -54,9 +75,5 @@ void diagram_paint_walls(const struct diagram *diagram)
             diagram_reserve(diagram, (struct point){ y, x }, 1);
             put_glyph(area, y, x, INK_DEAD, glyph_at(diagram, y, x));
         }
-    char text[80] = "";
-    struct out out = { text, sizeof(text), 0 };
-    describe_partition(diagram, longest.columns - 4, &out);
-    put_text(area, longest.y, longest.x + (longest.columns - (int)out.length) / 2, INK_BAD, "%s",
-             text);
+    paint_label(diagram, longest);
 }

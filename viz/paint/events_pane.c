@@ -426,21 +426,42 @@ static void shorten_win(char *text)
     snprintf(text, SENTENCE_MAX, "wins%s", rest);
 }
 
-void paint_latest(const struct area *area, const struct model *model, const struct view *view)
+/* Return the line that paint_latest shows, or NULL. A recorded event is copied to `recorded`. */
+static const struct feed_line *shown_line(const struct model *model, const struct view *view,
+                                          struct feed_line *recorded)
 {
-    struct feed_line recorded = { .others = peer_bit(0), .count = 1 };
     const struct feed_line *line = latest_line(&model->feed);
-    struct sentence sentence;
-    char text[32];
+    *recorded = (struct feed_line){ .others = peer_bit(0), .count = 1 };
     if (strip_is_active(view) || (!view->past && model->commits_per_s < 2))
         line = latest_write(&model->feed, line);
     /* During playback and between two events, keep showing the last important event. */
     if (view->past && !view->playback.on && view->playback.time_ns == 0 &&
-        recording_event(model->recording, view->at, &recorded.event)) {
-        if (recorded.event.self <= PEER_MAX) recorded.peers = peer_bit(recorded.event.self);
-        if (recorded.event.other <= PEER_MAX) recorded.others = peer_bit(recorded.event.other);
-        line = &recorded;
+        recording_event(model->recording, view->at, &recorded->event)) {
+        if (recorded->event.self <= PEER_MAX) recorded->peers = peer_bit(recorded->event.self);
+        if (recorded->event.other <= PEER_MAX) recorded->others = peer_bit(recorded->event.other);
+        line = recorded;
     }
+    return line;
+}
+
+int latest_rows(int columns, const struct model *model, const struct view *view)
+{
+    struct feed_line recorded;
+    const struct feed_line *line = shown_line(model, view, &recorded);
+    struct sentence sentence;
+    if (line == NULL) return 1;
+    sentence_make(&sentence, line, model);
+    char *rule = strstr(sentence.text, ". Rule ");
+    if (rule != NULL) *rule = '\0';
+    return sentence.ink == INK_BAD ? rows_of(sentence.text, (size_t)(columns - TIME_WIDTH - 3)) : 1;
+}
+
+void paint_latest(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct feed_line recorded;
+    const struct feed_line *line = shown_line(model, view, &recorded);
+    struct sentence sentence;
+    char text[32];
     if (line == NULL || area->rows == 0) return;
     sentence_make(&sentence, line, model);
     if (sentence.ink == INK_BAD) {

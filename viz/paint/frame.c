@@ -376,20 +376,23 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
 {
     const struct cluster_state *cluster = &model->cluster;
     put_colors(&layout->header, 0, 0, layout->header.columns,
-               cluster->page.violations > 0 ? INK_BAR_BAD
-               : cluster->leader == 0       ? INK_BADGE_CANDIDATE
-                                            : badge_ink(model, cluster->leader));
+               header_violation(model) != NULL ? INK_BAR_BAD
+               : cluster->leader == 0          ? INK_BADGE_CANDIDATE
+                                               : badge_ink(model, cluster->leader));
     struct area slide = layout->pane;
     slide.is_big = true;
     /* in a lesson, the text takes the place of the latest event */
     if (!strip_is_active(view) && layout->explanation.rows == 0 && slide.rows > 0) {
-        slide.rows--;
-        struct area latest = area_part(&slide, slide.rows, 0, 1, slide.columns);
+        int rows = MIN_OF(latest_rows(slide.columns, model, view), slide.rows);
+        slide.rows -= rows;
+        struct area latest = area_part(&slide, slide.rows, 0, rows, slide.columns);
         paint_latest(&latest, model, view);
     }
     bool is_about_logs = view->pane == PANE_LOG || highlight_index(view) != 0;
-    if (is_about_logs && slide.rows > 2 * (int)cluster->peers) paint_wide_logs(&slide, model, view);
-    else paint_cluster(&slide, model, view);
+    if (!is_about_logs || slide.rows <= 2 * (int)cluster->peers) paint_cluster(&slide, model, view);
+    else if (strip_is_active(view) && layout->explanation.rows == 0)
+        paint_wide_logs(&slide, model, view);
+    else paint_big_logs(&slide, model, view);
 }
 
 static void paint_too_small(const struct area *all)

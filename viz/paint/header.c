@@ -77,13 +77,19 @@ static void add_load(struct header *header, const struct model *model)
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
 }
 
+const struct failure_kind *header_violation(const struct model *model)
+{
+    const struct failure_kind *broken = model_broken_rule(model);
+    /* the checker reports two leaders a moment after they appear */
+    if (broken == NULL && summary_rival_leaders(&model->cluster) != 0) return failure_find("ES");
+    return broken;
+}
+
 static void add_safety(struct header *header, const struct model *model)
 {
     const struct cluster_page *cluster_page = &model->cluster.page;
-    const struct failure_kind *broken = model_broken_rule(model);
+    const struct failure_kind *broken = header_violation(model);
     char count[32];
-    /* the checker reports two leaders a moment after they appear */
-    if (broken == NULL && summary_rival_leaders(&model->cluster) != 0) broken = failure_find("ES");
     if (broken != NULL) add(header, 0, INK_BAR_BAD, " UNSAFE: %s ", broken->title);
     else if (cluster_page->missed > 0)
         add(header, 0, INK_BAR_WARN, "unverified: %s missed",

@@ -186,6 +186,8 @@ void put_timer(const struct area *area, int y, int x, int width, uint32_t left_p
 struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view);
 void paint_header(const struct area *area, const struct model *model, const struct view *view);
+/* Return the violation that the header reports, or NULL. */
+const struct failure_kind *header_violation(const struct model *model);
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the table of peers. Return true if the table marks a changed value. */
 bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view);
@@ -202,6 +204,8 @@ bool events_hide_minor(const struct area *area, const struct model *model, const
 void paint_events(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the last important event or, in a recording, the current event. */
 void paint_latest(const struct area *area, const struct model *model, const struct view *view);
+/* Return the number of rows that paint_latest needs. Only a failure needs more than one. */
+int latest_rows(int columns, const struct model *model, const struct view *view);
 /* Return the number of rows needed for the user's writes: one for each write that is outstanding,
  * or has just been committed or lost. */
 int writes_rows(const struct view *view);
@@ -222,6 +226,9 @@ bool badge_shows_votes(const struct cluster_state *cluster, uint32_t id);
 /* Draw a badge of at least BADGE_BOX_ROWS rows in big type. */
 void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
                      uint32_t id);
+/* Draw a peer's number, role and term on a card that is already filled, in front of its log. */
+void paint_log_card(const struct area *card, const struct model *model, const struct view *view,
+                    uint32_t id);
 /* Move a position from the corner of a big badge of this size to its row for votes. */
 void big_badge_move_to_votes(int rows, int columns, int *y, int *x);
 /* Draw badges in rows, for clusters that are too large for a circle. */
@@ -243,8 +250,11 @@ void paint_numbers(const struct area *area, const struct model *model, const str
 void paint_pending(const struct area *area, const struct model *model, const struct view *view);
 void paint_faults(const struct area *area, const struct model *model, const struct view *view);
 void paint_peer(const struct area *area, const struct model *model, const struct view *view);
-/* Draw each log as a row of wide cells. The area needs two rows per peer, and one more. */
+/* Draw each log of a lesson as a row of wide cells. The area needs two rows per peer, and one
+ * more. */
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
+/* Draw a card and large cells for each peer, in big type. The area needs as many rows. */
+void paint_big_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw a peer's log in a big badge of color `ink`. All badges show the same indexes. */
 void paint_box_log(const struct area *area, enum ink ink, const struct model *model,
                    const struct view *view, uint32_t id);

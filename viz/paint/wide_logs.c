@@ -13,7 +13,7 @@
 enum { LEFT = 8 /* width of a peer's name */, CELLS_MIN = 12, WIDTH_MIN = 6 };
 enum { CELLS_SHORT = 5, STATE_COLUMNS = 27 /* width of a peer's role, term and vote */ };
 enum { CELLS_SHORT_MIN = 3, TALL_ROWS = 3, TALLEST_ROWS = 5, BLOCK_CELL_ROWS = BLOCK_ROWS + 1 };
-enum { ROLE_LEFT = 15 /* width of the longest role */, COMMAND_WIDTH_MIN = 9 };
+enum { CARD_COLUMNS = 25, LARGE_CELL_ROWS = 6, PITCH_MAX = 9, COMMAND_WIDTH_MIN = 9 };
 enum { BALLOT_LEFT = LEFT + 12 /* width of a name and "votes for 1" */ };
 enum { WORDY_WIDTH = 15 }; /* a cell of this width has room for the word "term" and a command */
 
@@ -44,11 +44,11 @@ static void put_centered(const struct area *cell, enum ink ink, const char *text
              text);
 }
 
-/* Draw a filled cell. If it has several rows, it fills only half of the first and the last. Block
- * digits need all of the last row. */
+/* Draw a filled cell. If it has several rows, it fills only half of the first and the last. An even
+ * number of rows is for block digits, which need all of the last row. */
 static void put_filled(const struct area *cell, enum ink ink, const char *text)
 {
-    int top = cell->rows > 1, bottom = top && cell->rows != BLOCK_CELL_ROWS;
+    int top = cell->rows > 1, bottom = top && cell->rows % 2 == 1;
     for (int y = top; y < cell->rows - bottom; y++) put_fill(cell, y, 0, cell->columns, ink, L' ');
     put_centered(cell, ink, text);
     if (!top || cell->theme->scheme != VIZ_256 || cell->theme->ascii) return;
@@ -94,24 +94,33 @@ static void put_tall_brackets(const struct area *cell, enum ink ink)
     put_fill(cell, cell->rows - 1, 1, cell->columns - 2, INK_PLAIN, L' ');
 }
 
+static bool has_block_digits(const struct area *cell)
+{
+    return cell->is_big && cell->rows >= BLOCK_CELL_ROWS && !cell->theme->ascii;
+}
+
 /* Draw an entry with its term in block digits. Return false if the cell is too small. */
 static bool paint_block_entry(const struct area *cell, uint64_t term, const char *command,
                               bool is_filled)
 {
     char digits[24];
-    int width = snprintf(digits, sizeof(digits), "%" PRIu64, term) * BLOCK_DIGIT_COLUMNS - 1;
-    if (cell->rows != BLOCK_CELL_ROWS || cell->columns < width + 2 || cell->theme->ascii)
-        return false;
+    int length = snprintf(digits, sizeof(digits), "%" PRIu64, term), y = cell->rows / 2;
+    bool is_large = cell->rows >= LARGE_CELL_ROWS && cell->columns > 7 * length + 2;
+    int width = length * (is_large ? 7 : BLOCK_DIGIT_COLUMNS) - 1;
+    if (!has_block_digits(cell) || cell->columns < width + 2) return false;
     enum ink ink = is_filled ? ink_of_committed(term) : ink_of_term(term);
-    const char *word = cell->columns + 1 >= WORDY_WIDTH ? "term " : "";
-    width += (int)strlen(word);
     const char *shown = fit_command(command, cell->columns - width - 4);
     if (shown != NULL) width += 2 + (int)strlen(shown);
+    /* the command matters more than the word "term" */
+    bool is_wordy = shown == command && cell->columns >= MAX_OF(width + 7, WORDY_WIDTH - 1);
+    const char *word = is_wordy ? "term " : "";
+    width += (int)strlen(word);
     if (is_filled) put_filled(cell, ink, "");
     else put_tall_brackets(cell, ink);
-    int x = put_text(cell, BLOCK_ROWS - 1, (cell->columns - width) / 2, ink, "%s", word);
-    x = put_blocks(cell, 2, x, ink, FONT_SMALL, digits);
-    if (shown != NULL) put_text(cell, BLOCK_ROWS - 1, x + 1, ink, "%s", shown);
+    int x = put_text(cell, y, (cell->columns - width) / 2, ink, "%s", word);
+    x = put_blocks(cell, is_large ? 3 : cell->rows - 2, x, ink, is_large ? FONT_LARGE : FONT_SMALL,
+                   digits);
+    if (shown != NULL) put_text(cell, y, x + 1, ink, "%s", shown);
     return true;
 }
 
@@ -174,7 +183,7 @@ static void paint_cells(const struct area *row, const struct cells *cells,
         if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
         int outline = cell.rows > 1 && !is_filled_at(cells, model, id, index);
         if (highlight_has_peer(view, id) && index == highlight_index(view) &&
-            cell.rows != BLOCK_CELL_ROWS)
+            !has_block_digits(&cell))
             highlight_cell(&cell, cell.rows / 2, outline, cell.columns - 2 * outline);
     }
 }
@@ -412,22 +421,21 @@ static void paint_role(const struct area *row, const struct model *model, uint32
  * peer, and the marks for next_index and match_index would distract. */
 static bool is_short_figure(const struct model *model, const struct view *view)
 {
-    return strip_is_active(view) && strip_watched_peer(view) == 0 &&
-           model->cluster.log_end <= CELLS_SHORT;
+    return strip_watched_peer(view) == 0 && model->cluster.log_end <= CELLS_SHORT;
 }
 
 /* Divide a row into cells. If there are few entries, the cells are wide enough for commands. */
 static struct cells choose_cells(int columns, const struct model *model, const struct view *view,
                                  bool has_ballots)
 {
-    bool is_short = is_short_figure(model, view), is_lesson = strip_is_active(view);
-    struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : is_lesson ? LEFT : ROLE_LEFT };
+    bool is_short = is_short_figure(model, view);
+    struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : LEFT };
     if (has_ballots) cells.left = BALLOT_LEFT;
     cells.hides_commits = strip_watched_peer(view) != 0;
     cells.named = highlight_index(view);
     int room = MAX_OF(columns - cells.left, 0);
     uint64_t log_end = model->cluster.log_end;
-    cells.has_commands = is_lesson ? is_short : log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
+    cells.has_commands = is_short;
     int count = cells.has_commands ? MAX_OF((int)log_end, CELLS_SHORT_MIN) : CELLS_MIN;
     cells.width = MAX_OF(room / count, WIDTH_MIN - has_ballots);
     return cells;
@@ -436,7 +444,7 @@ static struct cells choose_cells(int columns, const struct model *model, const s
 /* Return the height of a cell if the logs are `pitch` rows apart. */
 static int cell_rows(const struct area *area, int peers, int pitch, bool is_short)
 {
-    /* block digits leave three rows for the indexes, the last marks and the legend */
+    /* block digits leave three rows for the indexes and the last marks */
     bool has_room =
         area->rows >= peers * BLOCK_CELL_ROWS + 3 && pitch >= BLOCK_CELL_ROWS + is_short;
     if (area->is_big && has_room) return BLOCK_CELL_ROWS;
@@ -494,16 +502,49 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
         if (!peer_in(shown, id)) continue;
         if (cells.has_commands) paint_overwritten(&marks[id], &cells, model, view, id);
         if (!is_short && !has_watched) paint_role(&marks[id], model, id);
-        if (has_watched ? id == watched : strip_is_active(view) && !is_short)
-            paint_marks(&marks[id], &cells, cluster, id);
+        if (has_watched ? id == watched : !is_short) paint_marks(&marks[id], &cells, cluster, id);
     }
-    if (!strip_is_active(view))
-        put_text(area, y + (pitch == BLOCK_CELL_ROWS && rows == pitch), 1, INK_QUIET,
-                 "cells show the term%s   [ ] maybe uncommitted",
-                 cells.has_commands ? " and the command" : "");
     if (watched == 0 || watched > cluster->peers || y >= area->rows) return;
     struct area last = area_part(area, y + (y + 1 < area->rows), 0, 1, area->columns);
     paint_repair(&last, &marks[watched], &cells, cluster, watched);
+}
+
+void paint_big_logs(const struct area *area, const struct model *model, const struct view *view)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    struct cells cells = { .left = CARD_COLUMNS + 3, .named = highlight_index(view) };
+    int room = area->columns - cells.left, peers = (int)cluster->peers;
+    int count = (int)MIN_OF(MAX_OF(cluster->log_end, 2), CELLS_MIN);
+    cells.has_commands = cluster->log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
+    cells.width = MAX_OF(room / count, WIDTH_MIN);
+    peer_set walls = find_walls(cluster);
+    /* the indexes, the legend and each wall need a row */
+    int spare = area->rows - 2 - (int)peer_count(walls), pitch = MIN_OF(spare / peers, PITCH_MAX);
+    int rows = pitch < TALL_ROWS ? 1 : MIN_OF(pitch, LARGE_CELL_ROWS + 1);
+    int y = (spare - pitch * peers) / 2, below[PEER_MAX + 1] = { 0 };
+    paint_indexes(area, y++, &cells, cluster->log_end);
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        struct area row = area_part(area, y + (pitch - rows) / 2, 0, rows, area->columns);
+        struct area card = area_part(&row, 0, 1, rows, CARD_COLUMNS);
+        const char *cut_off = walls != 0 || rows == 1 ? NULL : summary_cut_off(cluster, id);
+        below[id] = row.y - area->y + rows - (rows > 1 && rows % 2 == 1);
+        put_filled(&card, badge_ink(model, id), "");
+        if (id == view->selected) put_glyph(&row, rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
+        paint_log_card(&card, model, view, id);
+        paint_cells(&row, &cells, model, view, id);
+        if (cut_off != NULL)
+            put_text(&row, rows - 1, CARD_COLUMNS - 1 - (int)strlen(cut_off), INK_BADGE_DEAD,
+                     " %s ", cut_off);
+        y += pitch;
+        if (peer_in(walls, id)) paint_wall(area, y++);
+    }
+    put_text(area, area->rows - 1, 1, INK_QUIET, "cells show the term%s   [ ] maybe uncommitted",
+             cells.has_commands ? " and the command" : "");
+    /* these labels come last, because they may cover the upper edge of the next log */
+    for (uint32_t id = 1; id <= cluster->peers && cells.has_commands && pitch > 1; id++) {
+        struct area marks = area_part(area, below[id], 0, 1, area->columns);
+        paint_overwritten(&marks, &cells, model, view, id);
+    }
 }
 
 void paint_box_log(const struct area *area, enum ink ink, const struct model *model,
@@ -513,12 +554,17 @@ void paint_box_log(const struct area *area, enum ink ink, const struct model *mo
     struct area row = area_part(area, 0, 0, area->rows, area->columns + 1); /* with the last gap */
     struct cells cells = { .width = model->cluster.term > 9 ? 5 : 4, .is_on_card = true };
     uint64_t last = model->cluster.peer[id].page.last_index;
+    if (model->cluster.log_end > (uint64_t)(row.columns / cells.width))
+        cells.left = 2; /* for "…" */
     paint_indexes(&row, -1, &cells, model->cluster.log_end);
     if (last == 0) put_text(area, 0, 0, ink, "empty");
     else if (log_is_under_load(model, view) || last < cells.first) /* single cells would flicker */
         put_text(area, 0, 0, ink, "%s%s", area->columns > 10 ? "up to " : "",
                  text_short(last, text));
-    else paint_cells(&row, &cells, model, view, id);
+    else {
+        if (cells.first > 1) put_glyph(area, 0, 0, ink, GLYPH_OLDER);
+        paint_cells(&row, &cells, model, view, id);
+    }
 }
 
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view)
