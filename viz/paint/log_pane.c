@@ -510,9 +510,11 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     uint64_t steady = is_beside && focus_index(model, view) == 0 ? steady_index(model, view) : 0;
     int label_width = is_sidebar ? NAME : (int)strlen("index ");
     if (is_narrow && steady == 0) choose_columns(&grid, layout, model, view, label_width);
-    /* logs that differ are more important than the label */
-    bool is_crowded = grid.is_mixed && state_divergence(&model->cluster, 0) != 0 &&
-                      state_divergence(&model->cluster, 0) <= grid.slot[grid.count - 1].last;
+    /* the newest entries and logs that differ are more important than the label */
+    uint64_t divergence = state_divergence(&model->cluster, 0);
+    bool is_crowded =
+        grid.is_mixed && ((is_sidebar && grid.count <= NEWEST_MIN) ||
+                          (divergence != 0 && divergence <= grid.slot[grid.count - 1].last));
     if (is_narrow && !is_crowded && model->cluster.log_end > 0) {
         x = label_width;
         put_text(area, 0, is_sidebar, INK_TITLE, "index");
