@@ -408,7 +408,7 @@ static void live_logs_show_commands_and_a_stale_leader(void **state)
     assert_non_null(strstr(frame, "─[4]─"));
     assert_non_null(strstr(frame, "│  red  │"));
     assert_non_null(strstr(frame, "1 stale leader   term 4"));
-    assert_non_null(strstr(frame, "[ ] maybe uncommitted"));
+    assert_non_null(strstr(frame, "[ ] awaiting commit"));
     assert_null(strstr(frame, "^"));
     free(frame);
     free(model->texts);
@@ -449,7 +449,7 @@ static int count_wall_cells(struct model *model)
     state_derive(&model->cluster);
     type_keys(view, model, "b");
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, "═ ↑ majority ═ ↓ minority ═"));
+    assert_non_null(strstr(frame, "═ ↑ majority   ↓ minority ═"));
     assert_null(strstr(frame, "  minority")); /* the cards do not repeat it */
     for (const char *c = frame; (c = strstr(c, "═")) != NULL; c++) count++;
     free(frame);

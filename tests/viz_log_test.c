@@ -278,7 +278,7 @@ static void small_grid_ends_at_the_commit_index_under_load(void **state)
     model->cluster.peer[3].page.commit_index = 100; /* this peer doesn't keep up */
     assert_small_screen_has(model, " 880 |\n");
     model->cluster.clock.rate_ppm = 0;
-    assert_small_screen_has(model, " 899 900  |\n");
+    assert_small_screen_has(model, " 899 900    |\n");
     free(model);
 }
 

@@ -53,6 +53,7 @@ static void paint_label(const struct diagram *diagram, struct rectangle piece)
         int x = (label.columns - gap) / 2;
         put_side(&label, x - SIDE, is_above, "majority");
         put_side(&label, x + gap, !is_above, "minority");
+        if (gap == 1) put_char(&label, 0, x, INK_PLAIN, L' '); /* the wall would look like "=" */
         if (gap == 1) return;
     }
     if (has_majority || (int)strlen(text) > label.columns) text = " partition ";

@@ -18,8 +18,8 @@ static const struct {
     uint64_t least_top; /* smaller peaks don't fill the graph, because they are only noise */
 } series_rows[SERIES_COUNT] = {
     [COMMITS] = { "commits", "/s", INK_GOOD, 4 },
-    [LATENCY] = { "slowest commit", "", INK_TERM_1, 1000 },
-    [LAG] = { "follower lag", "", INK_TERM_3, 10 },
+    [LATENCY] = { "slowest commit", "", INK_TIMER, 1000 },
+    [LAG] = { "follower lag", "", INK_WARN, 10 },
     [LOST] = { "lost messages", "/s", INK_DEAD, 4 },
     [SENT] = { "messages", "/s", INK_QUIET, 4 },
     [LEADERLESS] = { "no leader", "%", INK_WARN, 100 },
@@ -148,7 +148,6 @@ static uint32_t paint_time_axis(const struct area *axis, const struct graph *gra
     for (size_t i = 1; i < COUNT(steps_s) && column_of(graph, graph->first + step) < TICK_COLUMNS;
          i++)
         step = steps_s[i] * NUMBER_CELLS_PER_S;
-    put_fill(axis, 0, 0, axis->columns, INK_FAINT, glyph_char(axis->theme, GLYPH_RULE));
     int next_mark = axis->columns + 1;
     for (uint64_t i = graph->first + graph->span; i-- > graph->first;) {
         int x = column_of(graph, i);

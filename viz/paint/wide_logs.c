@@ -538,7 +538,7 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
         y += pitch;
         if (peer_in(walls, id)) paint_wall(area, y++);
     }
-    put_text(area, area->rows - 1, 1, INK_QUIET, "cells show the term%s   [ ] maybe uncommitted",
+    put_text(area, area->rows - 1, 1, INK_QUIET, "cells show the term%s   [ ] awaiting commit",
              cells.has_commands ? " and the command" : "");
     /* these labels come last, because they may cover the upper edge of the next log */
     for (uint32_t id = 1; id <= cluster->peers && cells.has_commands && pitch > 1; id++) {
