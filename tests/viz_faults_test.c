@@ -153,7 +153,7 @@ static const struct fault_row {
       "\xf8",
       { "slowest commit    21.0 ms  ####", "  peak 21.0 ms" } },
     { "follower lag has a graph", commit_steadily, "\xf8", { "follower lag  ", "  peak 30" } },
-    { "the graphs explain their marks", mark_pause, "\xf8", { "-p-", "p pause" } },
+    { "the graphs explain their marks", mark_pause, "\xf8", { "  p  ", "p pause" } },
     { "the lanes count repeated losses",
       lose_replies,
       "\xf7",
