@@ -203,10 +203,11 @@ int bugs_main(int argc, char **argv)
     };
     bool is_json = false, prints_plan = false, plays = false, prints_code = false;
     struct dashboard_options dashboard = dashboard_defaults("bugs");
+    dashboard.explains = true;
     const struct option_rows display = dashboard_option_rows(&dashboard);
     const struct option_row rows[] = {
         { "json", 0, NULL, "print one JSON object per line", .flag = &is_json },
-        { "play", 0, NULL, "simulate the bug's plan, and open the failure in the dashboard",
+        { "play", 0, NULL, "simulate the bug's plan, and explain the failure in the dashboard",
           .flag = &plays },
         { "plan", 0, NULL, "print the plan that reproduces the bug", .flag = &prints_plan },
         { "code", 0, NULL, "print the correct and the wrong code", .flag = &prints_code },

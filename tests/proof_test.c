@@ -323,7 +323,7 @@ static void steps_say_why_each_event_matters(void **state)
             "Cause: peer 1 counts peer 2's vote from term 3", "But peer 1 has already won" } },
         { "half-is-enough", { "Cause: peer 2 becomes leader of term 1 with only 2 of 4 votes" } },
         { "longer-log-wins",
-          { "Cause: peer 3 votes for peer 1, whose log is older", "last terms first",
+          { "Cause: peer 3 votes for peer 1, whose log is longer but older", "last terms first",
             "only in a tie (section 5.4.1)", "Leader Completeness is broken" } },
         { "truncate-on-overlap",
           { "only up to index 1", "Cause: peer 2 deletes entry 2", "only 1 of 3 peers have it" } },

@@ -126,6 +126,27 @@ static void election_steps_give_reasons(void **state)
                                          NULL });
 }
 
+/* Right after a kill, the last election is not the one that the user asks about. */
+static void v_waits_for_the_next_election(void **state)
+{
+    UNUSED(state);
+    for (int is_over = 0; is_over < 2; is_over++) {
+        struct recording *recording =
+            record(is_over ? "at 1s kill 1\nwait 1s\n" : "at 1s kill 1\nwait 10ms\n");
+        struct model *model = recording_model(recording);
+        struct view *view = new_view(model, true);
+        model->recording = recording;
+        type_keys(view, model, "v");
+        assert_int_equal(view->playback.explanation.count > 0, is_over);
+        assert_int_equal(wcsstr(view->message, L"has not begun") == NULL, is_over);
+        type_keys(view, model, "\033"); /* Esc closes the explanation */
+        assert_false(view->past || view->playback.explanation.count > 0);
+        free(view);
+        model_free(model);
+        recording_free(recording);
+    }
+}
+
 static void split_vote_takes_five_steps_in_the_order_of_terms(void **state)
 {
     UNUSED(state);
@@ -411,6 +432,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(election_steps_give_reasons),
+        cmocka_unit_test(v_waits_for_the_next_election),
         cmocka_unit_test(split_vote_takes_five_steps_in_the_order_of_terms),
         cmocka_unit_test(candidacy_in_the_old_leaders_term_is_left_out),
         cmocka_unit_test(old_election_is_dated_and_starts_at_the_kill),

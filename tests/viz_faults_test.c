@@ -52,7 +52,7 @@ static void commit_steadily(struct model *model)
 static void mark_pause(struct model *model)
 {
     commit_steadily(model);
-    model->numbers.cells[NUMBER_CELLS - 3].mark = TIMELINE_PAUSE;
+    model->numbers.cells[NUMBER_CELLS - 35].mark = TIMELINE_PAUSE;
 }
 
 static void lose_replies(struct model *model)
@@ -122,8 +122,8 @@ static const struct fault_row {
     void (*change)(struct model *model);
     const char *keys, *shown[2];
 } fault_rows[] = {
-    { "a follower that lags under load says how far", lag_behind, "", { " 56 behind", "1000" } },
-    { "conflicting entries count as missing", diverge, "", { " 100 behind", "" } },
+    { "a follower that lags under load says how far", lag_behind, "", { " behind: 56", "1000" } },
+    { "conflicting entries count as missing", diverge, "", { " behind: 100", "" } },
     { "a dead leader has lost its volatile state",
       kill_leader,
       "2\xf6",
@@ -142,7 +142,7 @@ static const struct fault_row {
     { "under load, the log is one band per term",
       lag_at_full_speed,
       "",
-      { " 56 behind", "          1000" } },
+      { " behind: 56", "          1000" } },
     { "the sliders say which links the keys change",
       delay_one_link,
       "\xfa",
@@ -153,7 +153,7 @@ static const struct fault_row {
       "\xf8",
       { "slowest commit    21.0 ms  ####", "  peak 21.0 ms" } },
     { "follower lag has a graph", commit_steadily, "\xf8", { "follower lag  ", "  peak 30" } },
-    { "the graphs explain their marks", mark_pause, "\xf8", { "  p  ", "p pause" } },
+    { "the graphs explain their marks", mark_pause, "\xf8", { " p  ", "p pause" } },
     { "the lanes count repeated losses",
       lose_replies,
       "\xf7",

@@ -355,6 +355,8 @@ static void run_scene(const struct viz_options *options)
     open_scene(&scene, options);
     view_init(view, scene.live != NULL ? scene.live : scene.past, open_theme(options));
     if (scene.live == NULL) open_replay(view, &scene, options);
+    if (scene.live == NULL && options->explains)
+        keys_handle(view, current_model(&scene, view), false, L'v');
     view->ends_cluster = options->ends_cluster;
     view->strip.previous_part = options->previous_part;
     view->strip.what_if = options->what_if;

@@ -7,6 +7,7 @@
 #include "viz/paint/panes.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/log_selection.h"
+#include "viz/view/past.h"
 #include "viz/view/pending_selection.h"
 #include "viz/view/sliders.h"
 
@@ -52,6 +53,19 @@ static void toggle_detail(struct view *view, const struct model *model)
                       view->hide_routine
                           ? "detail off: routine events (replication, lost messages) are hidden"
                           : "detail on: routine events (replication, lost messages) are shown");
+}
+
+/* Close the explanation. If there is none, undo all selections. */
+static void clear_view(struct view *view, const struct model *model)
+{
+    if (view->playback.explanation.count > 0) {
+        past_show(view, model->recording, view->replay ? view->at : UINT64_MAX);
+        return;
+    }
+    view->zoom = view->big_type = false;
+    view->link_to = 0;
+    view->marked = 0;
+    view->filter[0] = L'\0';
 }
 
 /* Quit. If that would destroy a cluster that the user has worked on, ask first. */
@@ -100,12 +114,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
         view->marks_used = false;
         break;
     case VIEW_SAVE: snprintf(view->outgoing, sizeof(view->outgoing), "save"); break;
-    case VIEW_CLEAR:
-        view->zoom = view->big_type = false;
-        view->link_to = 0;
-        view->marked = 0;
-        view->filter[0] = L'\0';
-        break;
+    case VIEW_CLEAR: clear_view(view, model); break;
     case VIEW_PANE: view_show_pane(view, (view->pane + 1) % PANE_COUNT); break;
     case VIEW_PANE_BACK: view_show_pane(view, (view->pane + PANE_COUNT - 1) % PANE_COUNT); break;
     case VIEW_ZOOM: view->zoom = !view->zoom; break;

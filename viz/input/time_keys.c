@@ -1,6 +1,7 @@
 /* viz/input/time_keys.c - changes the cluster clock, or moves through the recording. */
 #include "viz/input/time_keys.h"
 
+#include "viz/model/election.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 #include "viz/view/speed.h"
@@ -73,6 +74,16 @@ static bool handle_playback_key(struct view *view, const struct model *model, en
     }
 }
 
+static void explain(struct view *view, const struct recording *recording)
+{
+    if (recording != NULL && !view->replay && election_is_due(recording))
+        view_show_message(view, true,
+                          "The next election has not begun yet. Press v again when it is over.");
+    else if (recording == NULL || !playback_explain(view, recording))
+        view_show_message(view, false, "there is no election in the recording");
+    else if (view->pane != PANE_LANES && view->pane != PANE_LOG) view_show_pane(view, PANE_CLUSTER);
+}
+
 bool time_keys_handle(struct view *view, const struct model *model, enum view_key key)
 {
     if (handle_playback_key(view, model, key)) return true;
@@ -93,12 +104,7 @@ bool time_keys_handle(struct view *view, const struct model *model, enum view_ke
     case VIEW_MESSAGE: go_to_event(view, model, key == VIEW_MESSAGE_BACK, STOP_ANY); break;
     case VIEW_ELECTION_BACK:
     case VIEW_ELECTION: go_to_event(view, model, key == VIEW_ELECTION_BACK, STOP_ELECTION); break;
-    case VIEW_EXPLAIN:
-        if (model->recording == NULL || !playback_explain(view, model->recording))
-            view_show_message(view, false, "there is no election in the recording");
-        else if (view->pane != PANE_LANES && view->pane != PANE_LOG)
-            view_show_pane(view, PANE_CLUSTER);
-        break;
+    case VIEW_EXPLAIN: explain(view, model->recording); break;
     case VIEW_FAULT_BACK:
     case VIEW_FAULT: go_to_event(view, model, key == VIEW_FAULT_BACK, STOP_FAULT); break;
     case VIEW_FAILURE:

@@ -476,3 +476,19 @@ void election_add_age(const struct recording *recording, struct explanation *ste
     explanation_prepend(&steps->step[0], age);
     explanation_shorten(steps);
 }
+
+bool election_is_due(const struct recording *recording)
+{
+    struct trace_event last;
+    struct model *model = recording_model(recording);
+    uint64_t end = recording_end(recording);
+    recording_show(recording, end - 1, model);
+    const struct cluster_state *state = &model->cluster;
+    bool is_due =
+        recording_event(recording, recording_find(recording, end, true, STOP_ELECTION), &last) &&
+        last.kind == TRACE_BECAME_LEADER && last.self <= state->peers &&
+        state->page.violations == 0 &&
+        (!state->peer[last.self].process.alive || state->peer[last.self].process.paused);
+    model_free(model);
+    return is_due;
+}

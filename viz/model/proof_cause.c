@@ -126,11 +126,12 @@ static const char *check_vote(const struct suspect *now)
         (request.prev_term == own->last_term && request.prev_index >= own->last_index))
         return NULL;
     bool is_tie = request.prev_term == own->last_term;
-    out_add(now->out,
-            "peer %u votes for peer %u, whose log is older: its last %s is %llu, the voter's %llu",
-            vote->self, vote->other, is_tie ? "index" : "term",
-            U(is_tie ? request.prev_index : request.prev_term),
-            U(is_tie ? own->last_index : own->last_term));
+    out_add(
+        now->out,
+        "peer %u votes for peer %u, whose log is %solder: its last %s is %llu, the voter's %llu",
+        vote->self, vote->other, request.prev_index > own->last_index ? "longer but " : "",
+        is_tie ? "index" : "term", U(is_tie ? request.prev_index : request.prev_term),
+        U(is_tie ? own->last_index : own->last_term));
     return COMPARE_LOGS;
 }
 

@@ -269,7 +269,7 @@ static void explain_injection(const struct moment *now)
 
 /* The reasons that do not depend on the state. */
 static const char *const fixed_reasons[TRACE_KIND_COUNT] = {
-    [TRACE_STARTED] = "After a restart, it knows only what it had stored on disk.",
+    [TRACE_STARTED] = "After a crash, a peer knows only what it had stored on disk.",
     [TRACE_TERM_SEEN] = "It has one vote in the new term, and must never return to an older term.",
     [TRACE_STEPPED_DOWN] = "It can no longer commit entries, but must keep its log.",
     [TRACE_VOTE_REJECTED_VOTED] = "If the votes are split, no candidate gets a majority.",

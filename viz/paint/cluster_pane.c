@@ -177,7 +177,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         if (marks[i].is_drawn)
             x = put_symbol(&symbols, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
     if (diagram->focus != 0 && diagram->model->cluster.in_flight.count > 0 && !held)
-        x = put_if_fits(area, y, x, INK_TITLE, "only peer %u's requests  ", diagram->focus);
+        x = put_if_fits(area, y, x, INK_TITLE, "showing only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
     if (!area->is_big) paint_vote_legend(area, x, &diagram->model->cluster);
     else if (diagram->placement.badge[1].rows > BADGE_BOX_ROWS &&

@@ -85,7 +85,17 @@ const struct failure_kind *header_violation(const struct model *model)
     return broken;
 }
 
-static void add_safety(struct header *header, const struct model *model)
+/* Return true if an explanation shows the cause of a failure, or a later moment. */
+static bool is_after_cause(const struct playback *playback)
+{
+    const struct explanation *explanation = &playback->explanation;
+    for (uint32_t i = 0; i < explanation->count; i++)
+        if (explanation->step[i].is_cause)
+            return explanation->step[playback->step].position >= explanation->step[i].position;
+    return false;
+}
+
+static void add_safety(struct header *header, const struct model *model, const struct view *view)
 {
     const struct cluster_page *cluster_page = &model->cluster.page;
     const struct failure_kind *broken = header_violation(model);
@@ -94,6 +104,7 @@ static void add_safety(struct header *header, const struct model *model)
     else if (cluster_page->missed > 0)
         add(header, 0, INK_BAR_WARN, "unverified: %s missed",
             text_count(cluster_page->missed, count));
+    else if (is_after_cause(&view->playback)) add(header, 0, INK_BAR_WARN, "mistake made");
     else add(header, 0, INK_BAR_GOOD, "safe");
 }
 
@@ -166,7 +177,7 @@ void paint_header(const struct area *area, const struct model *model, const stru
     if (!in_lesson) add_load(&header, model);
     add_speed(&header, model, view);
     size_t safety = header.count;
-    add_safety(&header, model);
+    add_safety(&header, model, view);
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
     if (has_plan_failed(&model->feed) && !in_lesson) add(&header, 0, INK_BAR_BAD, " PLAN FAILED ");
     add_time(&header, model, view, area->columns);

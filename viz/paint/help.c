@@ -117,7 +117,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     put_fill(&rule, 0, 0, rule.columns, INK_FAINT, glyph_char(area.theme, GLYPH_RULE));
     put_title(&rule, 1, "Five things to try",
               strip_is_active(view) ? "PgDn and PgUp turn pages; :page N and :lesson N jump"
-                                    : "for lessons, type \"ringside learn\" in a shell");
+                                    : "for more, run \"ringside learn\" or \"ringside bugs\"");
     for (size_t i = 0; i < TIPS; i++, y++) {
         put_text(&area, y, KEY, INK_KEY, "%s", tips[view->replay][i].key);
         explain(&area, y, KEY + 6, tips[view->replay][i].text);

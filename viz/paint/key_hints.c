@@ -217,6 +217,7 @@ static void add_playback_keys(struct key_bar *bar)
     const char *play = explains ? "play all steps" : "play";
     if (explains) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "previous or next step");
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : play);
+    if (explains && bar->view->replay) add_view_key(bar, VIEW_CLEAR, "close");
     if (bar->view->replay) add_keys(bar, "q");
     else add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
     if (explains) {

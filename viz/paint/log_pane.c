@@ -15,8 +15,8 @@ enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
 enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 enum { LOAD_PER_S = 10, LAG_MIN = 3 };
-/* Widths of the newest term's bar, and of the text " 1.2k behind". */
-enum { BAND_MIN = 14, BAND_MAX = 24, LAG_COLUMNS = 11 };
+/* Widths of the newest term's bar, and of the text " behind: 1.2k". */
+enum { BAND_MIN = 14, BAND_MAX = 24, LAG_COLUMNS = 12 };
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
 struct slot {
@@ -306,22 +306,23 @@ static int legend_width(const char *title, uint32_t seen)
     return width - 1;
 }
 
-static int put_legend_item(const struct area *area, int y, int x, enum content content)
+static int put_legend_item(const struct area *area, int y, int x, enum content content,
+                           uint64_t term)
 {
     if (legend_cells[content] != NULL)
         x = put_text(area, y, x, INK_QUIET, "%s", legend_cells[content]);
     else
-        x = put_glyph(area, y, x, INK_QUIET,
+        x = put_glyph(area, y, x, content == COMMITTED ? ink_of_term(term) : INK_QUIET,
                       content == COMMITTED ? GLYPH_COMMITTED : contents[content].glyph);
     return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
 }
 
 /* Draw the legend with one row for each kind of cell. Return its first column. */
-static int paint_legend_rows(const struct area *area, uint32_t seen)
+static int paint_legend_rows(const struct area *area, uint32_t seen, uint64_t term)
 {
     for (int i = 0, y = 0; i < CONTENT_COUNT; i++)
         if ((seen & 1u << i) != 0 || i <= UNCOMMITTED)
-            put_legend_item(area, y++, 0, (enum content)i);
+            put_legend_item(area, y++, 0, (enum content)i, term);
     return 0;
 }
 
@@ -329,7 +330,7 @@ static int paint_legend_rows(const struct area *area, uint32_t seen)
  * uncommitted cells are always listed, because a legend that keeps changing is hard to read. The
  * legend begins at column `x`, or further left if it is too long. If it still does not fit, omit
  * the symbols that are easiest to guess. Return its first column. */
-static int paint_legend(const struct layout *layout, int x, uint32_t seen)
+static int paint_legend(const struct layout *layout, int x, uint32_t seen, uint64_t term)
 {
     const struct area *area = &layout->legend;
     const char *title = layout->peers_box.rows > 0 ? "" : "log:  ";
@@ -352,7 +353,7 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen)
     x = put_text(area, 0, x, INK_TITLE, "%s", title);
     for (int i = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
-        x = put_legend_item(area, 0, x, (enum content)i) + 2;
+        x = put_legend_item(area, 0, x, (enum content)i, term) + 2;
     }
     return begin;
 }
@@ -458,7 +459,7 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
     if (lag == 0 || grid->count == 0 || strip_is_active(view)) return;
     /* count from the end of the log, as the grid does, unless only the disk is behind */
     if (count_missing(&model->cluster, id) > 0) lag = count_missing(&model->cluster, id);
-    int width = snprintf(text, sizeof(text), " %s behind", text_short(lag, count));
+    int width = snprintf(text, sizeof(text), " behind: %s", text_short(lag, count));
     int x = MAX_OF(grid->slot[0].x + grid->slot[0].width - grid->gap - width, 0), free_x = 0;
     for (uint32_t i = grid->count; i > 0; i--)
         if (grid->slot[i - 1].first <= last_index)
@@ -548,8 +549,9 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         put_hit(area, 0, grid.slot[i].x, y, grid.slot[i].width,
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
     if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
-    if (is_sidebar) return paint_legend_rows(&layout->legend, grid.seen);
-    return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen);
+    uint64_t term = model->cluster.peer[layout->top].page.last_term; /* for the sample's color */
+    if (is_sidebar) return paint_legend_rows(&layout->legend, grid.seen, term);
+    return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen, term);
 }
 
 /* Draw the grid at the top of the log pane. If not all peers fit, show those around the selected

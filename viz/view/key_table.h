@@ -24,7 +24,7 @@
     X(MARK, "m", "m", "mark", NULL,                                                                \
       "mark or unmark this peer; K, Z, I, T, r and c act on all marked peers, P separates them")   \
     X(CLEAR, "\033", "esc", NULL, NULL,                                                            \
-      "clear the selected link, the marks and the filter; end zoom and big type")                  \
+      "close an explanation; or else clear the link, marks, filter, zoom and big type")            \
     X(CLOCK, " ", "space", "clock", "Time",                                                        \
       "stop or resume the cluster clock; in a recording: play or pause")                           \
     X(STEP, ".s", ". s", "next", NULL,                                                             \
