@@ -78,6 +78,18 @@ static void split_vote(struct cluster_state *state)
     }
 }
 
+static void split_without_isolated_peer(struct cluster_state *state)
+{
+    split_vote(state);
+    state->peer[2].process.alive = 1;
+    for (uint32_t id = 1; id <= 5; id++)
+        if (id != 2) set_cut(state, 2, id);
+    state->peer[1].page.votes = peer_bit(1) | peer_bit(5);
+    state->peer[3].page.votes = peer_bit(3) | peer_bit(4);
+    state->peer[1].rejections = state->peer[3].page.votes;
+    state->peer[3].rejections = state->peer[1].page.votes;
+}
+
 static void winner_dead(struct cluster_state *state)
 {
     split_vote(state);
@@ -193,6 +205,8 @@ static const struct summary_row {
       "candidate" },
     { "a split vote", split_vote,
       "No leader for 0.3 s. The vote in term 12 is split. Peer 2 is dead.", 3, "candidate" },
+    { "an isolated peer cannot decide a split vote", split_without_isolated_peer,
+      "Peer 2 leads term 4, but is cut off. The vote in term 12 is split.", 3, "candidate" },
     { "the vote is not split if its winner has died", winner_dead,
       "No leader for 0.3 s. Peers 1 and 3 ask for votes in term 12. Peer 2 is dead.", 3,
       "candidate" },

@@ -75,15 +75,25 @@ static bool is_variation(const struct feed_line *line, const struct trace_event 
     return feed_is_frequent(event->kind) || line->peers == peer_bit(event->self);
 }
 
+/* Return true if the event must stay below the line, because the same peer reported both (FD5). */
+static bool must_follow(const struct feed_line *line, const struct trace_event *event)
+{
+    if (!peer_in(line->peers, event->self)) return false;
+    return !feed_is_frequent(line->event.kind) ||
+           (feed_is_routine(line->event.kind) && !feed_is_frequent(event->kind));
+}
+
 /* Return the line into which the event can be merged, or NULL. A line that precedes a fault or a
  * leader change accepts only exact repetitions, and vote rejections from the same election. */
 static struct feed_line *find_line(struct feed *feed, const struct trace_event *event)
 {
     uint32_t stop = feed->count > MERGE_SEARCH_LINES ? feed->count - MERGE_SEARCH_LINES : 0;
-    bool after_milestone = false;
+    bool after_milestone = false, after_own = false;
     for (uint32_t i = feed->count; i > stop; i--) {
         struct feed_line *line = &feed->lines[i - 1];
-        if (is_repetition(line, event)) return line;
+        if (is_repetition(line, event))
+            return after_own && !peer_in(line->peers, event->self) ? NULL : line;
+        after_own = after_own || must_follow(line, event);
         bool may_vary = !after_milestone || is_same_rejection(&line->event, event);
         if (may_vary && is_variation(line, event)) return line;
         after_milestone = after_milestone || feed_is_milestone(line->event.kind);

@@ -9,7 +9,9 @@
  *              same event on other peers. Except for lost messages, events of different terms are
  *              never combined
  *        (FD3) entries, commits, lost messages and candidates never push out rarer events
- *        (FD4) a single repair of a log keeps all its lines. Recurring repairs share one line. */
+ *        (FD4) a single repair of a log keeps all its lines. Recurring repairs share one line
+ *        (FD5) an event does not join another peer's line if that moves it above an earlier event
+ *              of its own peer. Only frequent events may overtake each other. */
 #ifndef VIZ_MODEL_FEED_H
 #define VIZ_MODEL_FEED_H
 

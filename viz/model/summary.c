@@ -290,11 +290,11 @@ static void describe_faulty_links(struct summary *summary, const struct cluster_
 static bool can_win(const struct cluster_state *state, uint32_t id)
 {
     const struct model_peer *peer = &state->peer[id];
-    peer_set rejections = state_rejections(peer);
+    peer_set open = connected_peers(state, id) & ~state_rejections(peer);
     uint32_t votes = 0;
     for (uint32_t other = 1; other <= state->peers; other++)
-        votes += peer_in(peer->page.votes, other) ||
-                 (is_alive(state, other) && !peer_in(rejections, other));
+        votes +=
+            peer_in(peer->page.votes, other) || (is_alive(state, other) && peer_in(open, other));
     return 2 * votes > state->peers;
 }
 
