@@ -196,7 +196,7 @@ static void advice_is_stable_while_a_link_is_faulty(void **state)
                                                   .delay_max_ns = 200 * NS_PER_MS };
     assert_false(numbers_advice(&numbers, &cluster, first, sizeof(first)));
     assert_string_equal(
-        first, "delays reach 200 ms on link 1 > 2: use election timeouts of 2000 ms, not 1500");
+        first, "200 ms delay on link 1 > 2; safe timeouts last 10 round trips: 2000 ms, not 1500");
     for (uint64_t i = 0; i < 100; i++) {
         send(1000 + i, TRACE_RECEIVED, 900);
         assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
@@ -290,7 +290,8 @@ static void faults_in_quick_succession_share_one_comparison(void **state)
     change_links(7000, "delay 200ms on leader");
     run_load(7000, 12000, 500, 400);
     assert_effect("since drop 30% and delay 200ms on leader:",
-                  "commits 100/s -> 2/s, clients wait for answers, p99 5.0 ms -> 400 ms", true);
+                  "commits 100/s -> 2/s, limited by the number of clients, p99 5.0 ms -> 400 ms",
+                  true);
     change_links(12000, "dup 5% on 2");
     change_links(12000, "dup 9% on 3");
     run_load(12000, 16000, 500, 400);

@@ -431,8 +431,10 @@ struct link_effect numbers_effect(const struct numbers *numbers)
     /* A client waits for each answer, so the old rate would now need rate * latency clients
      * (Little's law). The trace does not say how many there are, so assume the default. */
     uint64_t clients = before->commits_per_s * latencies_percentile(&numbers->commit, 50) / 1000000;
-    if (is_rarer && (clients >= DEFAULT_CLIENTS || (rate == 0 && numbers->proposals > 0)))
+    if (is_rarer && rate == 0 && numbers->proposals > 0)
         out_add(&out, ", clients wait for answers");
+    else if (is_rarer && clients >= DEFAULT_CLIENTS)
+        out_add(&out, ", limited by the number of clients");
     if (is_slower || (p99_us > 0 && far_exceeds(before->p99_us, p99_us, NOISE_US))) {
         out_add(next_item(&out), "p99 ");
         out_us(&out, before->p99_us);
@@ -494,14 +496,16 @@ static bool describe_timing(struct out *out, const struct numbers *numbers,
     double needed_ms = MAX_OF(MAX_OF(round_trip_ms, both_delays_ms), disk_ms) * SAFE_FACTOR;
     bool is_safe = needed_ms <= timeout_ms;
     out_add(out, "%s", is_safe ? "timing is safe: " : "");
-    if (!is_safe && disk_ms > MAX_OF(round_trip_ms, both_delays_ms)) /* votes wait for the disk */
-        out_add(out, "disk writes take %.1f ms (p99)", disk_ms);
+    bool is_disk = disk_ms > MAX_OF(round_trip_ms, both_delays_ms); /* votes wait for the disk */
+    if (!is_safe && is_disk) out_add(out, "disk writes take %.1f ms (p99)", disk_ms);
     else if (both_delays_ms > (is_safe ? 0 : round_trip_ms)) {
-        out_add(out, "delays reach %g ms", delay_ms);
+        out_add(out, is_safe ? "delays reach %g ms" : "%g ms delay", delay_ms);
         out_links(out, slowest);
     } else out_add(out, "messages take %.1f ms (p99)", one_way_ms);
     if (is_safe) out_add(out, ", timeouts start at %.0f ms", timeout_ms);
-    else out_add(out, ": use election timeouts of %.0f ms, not %.0f", needed_ms, timeout_ms);
+    else
+        out_add(out, "; safe timeouts last %d %s: %.0f ms, not %.0f", SAFE_FACTOR,
+                is_disk ? "writes" : "round trips", needed_ms, timeout_ms);
     return is_safe;
 }
 
