@@ -129,7 +129,7 @@ static void paint_vote_legend(const struct area *area, int x, const struct clust
 /* Explain the visible marks in the last row of `area`, and name the faults that most links have. */
 static void paint_legend(const struct diagram *diagram, const struct area *area)
 {
-    bool cut = false, lost = false, faulty = false, held = false, copy = false;
+    bool cut = false, lost = false, faulty = false, marked = false, held = false, copy = false;
     bool has_leader = diagram->model->cluster.leader != 0;
     char faults[128] = "", text[sizeof(diagram->label[0].long_text)] = "";
     int x = 1, y = area->rows - 1;
@@ -144,7 +144,9 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
             if (!peer_in(diagram->wired[from], to) || !diagram_is_faulty(diagram, from, to))
                 continue;
             cut = cut || diagram_rule(diagram, from, to)->cut;
-            faulty = faulty || !diagram_rule(diagram, from, to)->cut;
+            if (diagram_rule(diagram, from, to)->cut) continue;
+            faulty = true;
+            marked = marked || diagram_is_marked(diagram, from, to);
         }
     /* keep the legend steady between random losses */
     lost = lost || (diagram->common_rule != NULL && diagram->common_rule->loss_ppm > 0);
@@ -160,7 +162,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
           !lost ? "cut link"
           : cut ? "cut or lost"
                 : "lost" },
-        { faulty, INK_FAULT, GLYPH_LINK_FAULTY, "faulty link" },
+        { marked, INK_FAULT, GLYPH_LINK_FAULTY, "faulty link" },
         { held, INK_PLAIN, GLYPH_HELD, "held message" },
         { copy, INK_PLAIN, GLYPH_COPY, "duplicate" },
     };

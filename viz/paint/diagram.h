@@ -21,7 +21,8 @@ struct peer_label {
     /* Faults that are too long for `text`, or "". They stand next to the badge, in two rows. */
     char long_text[160];
     enum ink ink;
-    bool is_cut, covers_outgoing, covers_incoming; /* the links that need no label of their own */
+    /* links in these directions need no label of their own if they have this rule */
+    const struct link_rule *outgoing, *incoming;
 };
 struct diagram {
     const struct area *area;
@@ -76,6 +77,8 @@ void diagram_paint_walls(const struct diagram *diagram);
 const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t from, uint32_t to);
 /* Return true if a link is cut, or its faults differ from those of most links. */
 bool diagram_is_faulty(const struct diagram *diagram, uint32_t from, uint32_t to);
+/* Return true if a link is cut, or has faults that no peer's label names. */
+bool diagram_is_marked(const struct diagram *diagram, uint32_t from, uint32_t to);
 /* Find the faults that most links have, the focus and the labels of the peers. Call this first. */
 void diagram_summarize(struct diagram *diagram);
 /* Add wires for the links that carry traffic or differ from the others. A wall or the label of a

@@ -117,6 +117,21 @@ static const struct link_rule *find_peer_rule(const struct diagram *diagram, uin
     return count >= 2 && !link_rule_is_faultless(common) ? common : NULL;
 }
 
+/* Return true if all outgoing or all incoming links of a peer have faults, and at least half of
+ * them have those of `rule`. The others get their own labels. */
+static bool mostly_has_rule(const struct diagram *diagram, uint32_t id, bool is_outgoing,
+                            const struct link_rule *rule)
+{
+    uint32_t same = 0, peers = diagram->model->cluster.peers;
+    for (uint32_t other = 1; other <= peers; other++) {
+        uint32_t from = is_outgoing ? id : other, to = is_outgoing ? other : id;
+        if (other == id) continue;
+        if (!diagram_is_faulty(diagram, from, to)) return false;
+        same += have_same_faults(rule, diagram_rule(diagram, from, to));
+    }
+    return !rule->cut && 2 * same >= peers - 1;
+}
+
 /* If all links of a peer have the same faults, label the peer instead of each link. */
 static void label_faults(struct diagram *diagram, uint32_t id)
 {
@@ -124,6 +139,8 @@ static void label_faults(struct diagram *diagram, uint32_t id)
     const struct link_rule *in = find_peer_rule(diagram, id, false);
     struct peer_label *label = &diagram->label[id];
     char faults[128] = "";
+    if (out == NULL && in != NULL && mostly_has_rule(diagram, id, true, in)) out = in;
+    if (in == NULL && out != NULL && mostly_has_rule(diagram, id, false, out)) in = out;
     if (in != NULL && out != NULL && !have_same_faults(in, out)) {
         if (in->cut) out = NULL;
         else in = NULL;
@@ -136,9 +153,8 @@ static void label_faults(struct diagram *diagram, uint32_t id)
     int length = snprintf(label->text, sizeof(label->text), " %s%s ", rule->cut ? cut : direction,
                           rule->cut ? "" : text_rule(rule, faults, sizeof(faults)));
     label->ink = rule->cut ? INK_BAD : INK_FAULT;
-    label->is_cut = rule->cut;
-    label->covers_outgoing = out != NULL;
-    label->covers_incoming = in != NULL;
+    label->outgoing = out;
+    label->incoming = in;
     if (length < (int)sizeof(label->text)) return;
     snprintf(label->long_text, sizeof(label->long_text), "peer %u%s%s%s", id,
              direction[0] == '\0' ? ": " : " ", direction, faults);
@@ -148,10 +164,16 @@ static void label_faults(struct diagram *diagram, uint32_t id)
 /* Return true if the label of a peer describes the faults of a link. */
 static bool is_labeled(const struct diagram *diagram, uint32_t from, uint32_t to)
 {
-    const struct peer_label *sender = &diagram->label[from], *receiver = &diagram->label[to];
-    bool is_cut = diagram_rule(diagram, from, to)->cut;
-    return (sender->covers_outgoing && sender->is_cut == is_cut) ||
-           (receiver->covers_incoming && receiver->is_cut == is_cut);
+    const struct link_rule *out = diagram->label[from].outgoing, *in = diagram->label[to].incoming;
+    const struct link_rule *rule = diagram_rule(diagram, from, to);
+    return (out != NULL && have_same_faults(out, rule)) ||
+           (in != NULL && have_same_faults(in, rule));
+}
+
+bool diagram_is_marked(const struct diagram *diagram, uint32_t from, uint32_t to)
+{
+    return diagram_is_faulty(diagram, from, to) &&
+           (diagram_rule(diagram, from, to)->cut || !is_labeled(diagram, from, to));
 }
 
 /* Return true if a peer regularly sends messages to all others, because it leads or asks for
@@ -294,7 +316,8 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
     enum ink ink = rule->cut ? INK_BAD : INK_FAULT;
     char faults[128] = "", text[sizeof(faults) + LABEL_MAX];
     if (!is_label) put_hit(diagram->area, p.y, p.x - 1, 1, 3, (struct hit){ HIT_LINK, from, to });
-    if (!diagram_is_faulty(diagram, from, to) || (is_both && from > to)) return;
+    if (!diagram_is_marked(diagram, from, to)) return;
+    if (is_both && from > to && diagram_is_marked(diagram, to, from)) return;
     if (!is_label) {
         if (diagram_reserve(diagram, p, 1))
             put_glyph(diagram->area, p.y, p.x, ink, rule->cut ? GLYPH_LINK_CUT : GLYPH_LINK_FAULTY);

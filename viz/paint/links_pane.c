@@ -20,22 +20,27 @@ static void out_delay(struct out *out, const struct link_rule *rule, int width)
     bool is_range = rule->delay_min_ns != rule->delay_max_ns;
     if (rule->delay_min_ns == 0 || strcmp(min + digits, max + strspn(max, "0123456789.")) == 0)
         min_length = digits;
-    const char *sign = is_range ? "<" : out->length == 0 ? "+" : "";
+    const char *sign = is_range ? "<" : "+";
     if (is_range && min_length + 1 + max_length <= width)
         out_add(out, "%.*s-%s", min_length, min, max);
     else if ((int)strlen(sign) + max_length <= width) out_add(out, "%s%s", sign, max);
     else out_add(out, "slow");
 }
 
-/* Format a link's faults compactly: "cut", "5% 20ms", or the name of another fault. */
+/* Format a link's faults compactly: "cut", "drop 5% slow", "10-20ms", or the name of another fault. */
 static void rule_summary(struct out *out, const struct link_rule *rule, int width)
 {
     if (rule->cut) {
         out_add(out, "cut");
         return;
     }
-    if (rule->loss_ppm > 0) out_add(out, "%g%% ", (double)rule->loss_ppm * 100 / PPM);
-    if (rule->delay_max_ns > 0) out_delay(out, rule, width - (int)out->length);
+    if (rule->loss_ppm > 0) {
+        const char *slow = rule->delay_max_ns > 0 ? " slow" : "";
+        out_add(out, "drop %g%%%s", (double)rule->loss_ppm * 100 / PPM, slow);
+        if ((int)out->length <= width) return;
+        out->length = 0;
+        out_add(out, "drop%s", (int)strlen("drop slow") <= width ? slow : "");
+    } else if (rule->delay_max_ns > 0) out_delay(out, rule, width);
     if (out->length > 0) return;
     out_add(out, rule->dup_ppm > 0       ? "dup"
                  : rule->reorder_ppm > 0 ? "reorder"
@@ -122,16 +127,22 @@ static void paint_table(const struct area *area, int y, const struct model *mode
 {
     uint32_t peers = model->cluster.peers, omitted = 0;
     int title_y = y++;
+    bool omits_faults = false;
     for (int rank = 0; rank < RANKS; rank++)
         for (uint32_t from = 1; from <= peers; from++)
             for (uint32_t to = 1; to <= peers; to++) {
                 if (link_rank(model, from, to) != rank) continue;
                 if (y < area->rows) paint_table_row(area, y++, model, from, to);
-                else omitted++;
+                else {
+                    omitted++;
+                    omits_faults |= !link_rule_is_faultless(&model->cluster.link[from][to].rule);
+                }
             }
     int x = put_text(area, title_y, 1, INK_TITLE,
                      " link    sent  lost   last %d s  in flight  faults", RECENT_S);
-    if (omitted > 0) put_if_fits(area, title_y, x + 2, INK_QUIET, "(%u more links)", omitted);
+    if (omitted == 0) return;
+    put_if_fits(area, title_y, x + 2, INK_QUIET, "(%u %slink%s hidden)", omitted,
+                omits_faults ? "" : "healthy ", omitted > 1 ? "s" : "");
 }
 
 /* Draw a link as one glyph, for clusters with many peers. */
