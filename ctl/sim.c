@@ -188,8 +188,8 @@ int sim_main(int argc, char **argv)
     static const struct syntax syntax = {
         "PLAN...\n--seeds A..B [PLAN...]\n--merge FILE...",
         "Run plans in virtual time and print a verdict for each (TAP 14). The peers run the same "
-        "code as on real processes, but the network and the disks are simulated. That is a few "
-        "thousand times faster than real time, and the same seed always gives the same run.\v"
+        "code as on real processes, but the network and the disks are simulated. That is usually "
+        "hundreds of times faster than real time, and the same seed always gives the same run.\v"
         "If PLAN is -, the plan is read from standard input. If a plan fails, a trace and a "
         "recording are kept in "
         "$TMPDIR or /tmp, or next to the file of --record. With --seeds, the smallest plan that "

@@ -55,9 +55,11 @@ static void print_totals(const struct sim_result *result, bool is_brief, struct 
     for (size_t i = 0; i < MIN_OF(result->failure_count, is_brief ? 1u : SHOWN_MAX); i++) {
         const struct sim_failure *failure = &result->failures[i];
         struct out out = { text, sizeof(text), 0 };
-        out_add(&out, "seed %llu: %s: %s", U(failure->seed), failure->invariant,
-                failure_find(failure->invariant)->title);
-        if (!is_brief) out_add(&out, ": %s", failure->failure);
+        const char *title = failure_find(failure->invariant)->title;
+        const char *repeated = strstr(failure->failure, "not linearizable: ");
+        out_add(&out, "seed %llu: %s: %s", U(failure->seed), failure->invariant, title);
+        if (!is_brief)
+            out_add(&out, ": %s", repeated != NULL ? strchr(repeated, ':') + 2 : failure->failure);
         tap_yaml_text(tap, i == 0 ? "failure" : "also", text);
     }
     if (result->bug[0] != '\0') tap_yaml_text(tap, "bug", result->bug);

@@ -43,6 +43,7 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
     const char *path = sandbox_path("a.rec");
     struct output output =
         RUN("sim", "--seeds", "8..8", "--bug", "read-without-quorum", "--record", path);
+    assert_contains(output.out, "seed 8: LZ: not linearizable: key ");
     assert_contains(output.out, "\n# at 3.03s  # run until this time\n");
     assert_contains(RUN("sim", "--bug", "read-without-quorum", sandbox_path("a-smallest.plan")).out,
                     "a read sees every write completed before it");
