@@ -265,6 +265,19 @@ static void writes_that_changed_last_are_shown(void **state)
     free(model);
 }
 
+static void settled_writes_are_dismissed_unless_one_waits(void **state)
+{
+    UNUSED(state);
+    struct writes writes = { .write = { { .line = "put a 1", .visible = true },
+                                        { .line = "put a 2", .visible = true } } };
+    writes.write[1].state = WRITE_DONE;
+    writes_dismiss(&writes);
+    assert_true(writes.write[0].visible && writes.write[1].visible);
+    writes.write[0].state = WRITE_FAILED;
+    writes_dismiss(&writes);
+    assert_false(writes.write[0].visible || writes.write[1].visible);
+}
+
 int main(void)
 {
     const struct CMUnitTest others[] = {
@@ -274,6 +287,7 @@ int main(void)
         cmocka_unit_test(follower_names_its_leader),
         cmocka_unit_test(fast_write_is_shown_next_to_a_waiting_one),
         cmocka_unit_test(paused_leader_is_named),
+        cmocka_unit_test(settled_writes_are_dismissed_unless_one_waits),
         cmocka_unit_test(writes_that_changed_last_are_shown),
         cmocka_unit_test(reply_is_shown_in_the_row_of_its_write),
     };

@@ -41,16 +41,19 @@ static void save(struct view *view, const struct model *model, const char *line)
     }
 }
 
-/* If the command is an operation, track its outcome. */
+/* If the command is an operation, track its outcome. Another command removes the old outcomes,
+ * unless it only controls the clock. */
 static void track_operation(struct view *view, const struct model *model, const char *line)
 {
     struct command command;
     struct parse_error error;
     char copy[LINE_MAX_BYTES];
     snprintf(copy, sizeof(copy), "%s", line);
-    if (command_parse_line(copy, model->cluster.peers, &command, &error) != ERR_OK ||
-        !verb_is_operation(command.verb))
+    if (command_parse_line(copy, model->cluster.peers, &command, &error) != ERR_OK) return;
+    if (!verb_is_operation(command.verb)) {
+        if (command.verb != VERB_RATE && command.verb != VERB_STEP) writes_dismiss(&view->writes);
         return;
+    }
     peer_set named = command.groups > 0 ? command.group[0].peers : 0;
     writes_add(&view->writes, model, line, named != 0 ? (uint32_t)__builtin_ctzll(named) : 0);
 }

@@ -38,6 +38,13 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
         write->after[id] = model->cluster.peer[id].page.last_index;
 }
 
+void writes_dismiss(struct writes *writes)
+{
+    if (has_open_write(writes)) return;
+    for (uint32_t i = 0; i < WRITES; i++)
+        if (writes->write[i].state >= WRITE_DONE) writes->write[i] = (struct write){ 0 };
+}
+
 /* Search one peer's log for the operation, skipping entries that predate it. */
 static bool find_in_log(struct write *write, const struct model *model, uint32_t peer)
 {

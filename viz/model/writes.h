@@ -40,6 +40,8 @@ struct writes {
 
 /* Remember an operation that was sent to `peer`, or to the leader if `peer` is 0. */
 void writes_add(struct writes *writes, const struct model *model, const char *line, uint32_t peer);
+/* Remove the writes that are committed or lost, unless another write is still waiting. */
+void writes_dismiss(struct writes *writes);
 /* Update all writes. Call it once per frame. */
 void writes_update(struct writes *writes, const struct model *model);
 /* Handle a reply in the form "put color red on 1: ok". Return true if the write is visible, so the
