@@ -173,15 +173,10 @@ static void faults_on_all_links_of_a_peer_become_one_label(void **state)
     assert_shows(model, " 2>1 drop 50%", true);
     for (uint32_t id = 2; id <= 5; id++) model->cluster.link[id][1].rule.cut = true;
     assert_shows(model, " cannot receive ", true);
-    free(model);
-}
-
-static void label_of_a_peer_allows_an_exception_and_replaces_marks(void **state)
-{
-    UNUSED(state);
+    /* the label replaces the marks on the wires, and allows for an exception */
+    memset(model->cluster.link, 0, sizeof(model->cluster.link));
     static const struct link_rule rule = { .delay_min_ns = 200 * NS_PER_MS,
                                            .delay_max_ns = 400 * NS_PER_MS };
-    struct model *model = scene_led_by(2, 5);
     for (uint32_t id = 1; id <= 5; id++)
         if (id != 2) model->cluster.link[2][id].rule = model->cluster.link[id][2].rule = rule;
     assert_shows(model, "%", false);
@@ -577,7 +572,6 @@ int main(void)
         cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
         cmocka_unit_test(faults_on_all_links_of_a_peer_become_one_label),
-        cmocka_unit_test(label_of_a_peer_allows_an_exception_and_replaces_marks),
         cmocka_unit_test(long_faults_of_a_peer_are_named_once),
         cmocka_unit_test(three_peers_stay_together_in_a_large_pane),
         cmocka_unit_test(wires_of_a_leader_are_separate_and_mirrored),

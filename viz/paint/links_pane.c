@@ -27,7 +27,7 @@ static void out_delay(struct out *out, const struct link_rule *rule, int width)
     else out_add(out, "slow");
 }
 
-/* Format a link's faults compactly: "cut", "drop 5% slow", "10-20ms", or the name of another fault. */
+/* Format a link's faults compactly: "cut", "drop 5% slow", "10-20ms" or another fault's name. */
 static void rule_summary(struct out *out, const struct link_rule *rule, int width)
 {
     if (rule->cut) {
