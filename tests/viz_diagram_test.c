@@ -173,6 +173,17 @@ static void faults_on_all_links_of_a_peer_become_one_label(void **state)
     assert_shows(model, " 2>1 drop 50%", true);
     for (uint32_t id = 2; id <= 5; id++) model->cluster.link[id][1].rule.cut = true;
     assert_shows(model, " cannot receive ", true);
+    /* the label replaces the marks on the wires, and allows for an exception */
+    memset(model->cluster.link, 0, sizeof(model->cluster.link));
+    static const struct link_rule rule = { .delay_min_ns = 200 * NS_PER_MS,
+                                           .delay_max_ns = 400 * NS_PER_MS };
+    for (uint32_t id = 1; id <= 5; id++)
+        if (id != 2) model->cluster.link[2][id].rule = model->cluster.link[id][2].rule = rule;
+    assert_shows(model, "%", false);
+    model->cluster.link[2][3].rule.loss_ppm = PPM / 4;
+    assert_shows(model, " in: ", false);
+    assert_shows(model, "  delay 200ms..400ms  ", true);
+    assert_shows(model, "2>3 drop 25%", true);
     free(model);
 }
 
