@@ -137,6 +137,8 @@ static int record_lessons(const struct learn *learn, struct shown_parts *shown)
     struct lesson_config config = { .dashboard = learn->dashboard,
                                     .is_headless = true,
                                     .enter_label = "continues" };
+    if (learn->number == 0)
+        fprintf(stderr, "Recording all lessons takes a minute or two. The file is written last.\n");
     for (uint32_t index = 0; index < lesson_count * LESSON_PARTS; index++) {
         struct recording *recording = NULL;
         int code;

@@ -71,6 +71,10 @@ static void answer_has_its_context_and_the_deleted_entries(void **state)
                     "byId('question').innerText + ' ' + "
                     "document.querySelector('.deleted').textContent",
                     "When the links heal, what happens to peer 1's two entries? deleted[1][1]");
+    assert_page_has("6.html#page=4",
+                    "[...document.querySelector('.deleted .entry').children]"
+                    ".map(part => part.getBBox().width).reduce((cell, text) => text < 0.8 * cell)",
+                    "true");
 }
 
 int main(void)

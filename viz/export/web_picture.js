@@ -109,16 +109,16 @@ function drawOverwritten(y, size, was) {
 function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
-  const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.6 * size.column / (String(term).length + 2));
+  const font = Math.min((command ? 0.36 : 0.45) * size.row, (isCommitted ? 1.6 : 1.25) * size.column / (String(term).length + 2));
   const top = (command ? -9 : 0) - (was ? (command ? 7 : 8) : 0), words = command?.replaceAll('"', ""), room = Math.floor(size.column / 9);
   return at(x, 0, `entry t${term % 8} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
     command ? label(0, was ? -1 : 13, "command", words.length > room ? `…${words.slice(1 - room)}` : words) : "",
     was ? drawOverwritten(17, size, was) : "");
 }
 
-/* Draw the entries that a peer has deleted below its log, struck through. */
+/* Draw the entries that a peer has deleted below its log. */
 const drawDeleted = (deleted, xOf, size) => at(0, size.row - 4, "deleted", label(xOf(deleted[0][0] - 0.5) - 4, 0, "note end", "deleted"),
-  ...deleted.flatMap(([x, term]) => [drawEntry(xOf(x) - 1, size, term), make("path", { d: `M${xOf(x - 0.42)} ${size.row / 4}L${xOf(x + 0.38)} ${-size.row / 4}` })]));
+  ...deleted.map(([x, term]) => drawEntry(xOf(x) - 1, size, term)));
 
 /* Return the peers below whose rows a partition runs: all links across that line are cut. */
 const wallsOf = peers => [...peers.keys()].filter(id => id > 0 &&
