@@ -488,7 +488,8 @@ static void logs_have_a_card_for_each_peer_and_a_wall(void **state)
     char *frame = frame_text(model, view, 100, 28);
     const char *wall = strstr(frame, "═ partition ═");
     assert_non_null(wall);
-    assert_non_null(strstr(wall, "FOLLOWER"));
+    assert_non_null(strstr(wall, "PEER 2"));
+    assert_non_null(strstr(wall, "follower"));
     assert_non_null(strstr(wall, "term 77"));
     assert_non_null(strstr(wall, "▀▀  ██")); /* only large digits have such strokes */
     free(frame);
@@ -519,7 +520,7 @@ static short header_color(const struct model *model, const struct view *view)
     return pair;
 }
 
-static void header_is_red_whenever_it_says_unsafe(void **state)
+static void header_color_shows_stale_leaders_and_violations(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -528,6 +529,10 @@ static void header_is_red_whenever_it_says_unsafe(void **state)
     view->theme.scheme = VIZ_256;
     state_derive(&model->cluster);
     assert_int_equal(header_color(model, view), ink_pair(&view->theme, INK_BADGE_LEADER));
+    model->cluster.peer[3].page.role = LEADER;
+    model->cluster.peer[3].page.term--;
+    state_derive(&model->cluster);
+    assert_int_equal(header_color(model, view), ink_pair(&view->theme, INK_BADGE_STALE_LEADER));
     model->cluster.peer[1].page.role = LEADER; /* the checker has not counted this violation yet */
     state_derive(&model->cluster);
     assert_int_equal(header_color(model, view), ink_pair(&view->theme, INK_BAR_BAD));
@@ -559,7 +564,7 @@ int main(void)
         cmocka_unit_test(labels_do_not_cover_walls),
         cmocka_unit_test(logs_have_a_card_for_each_peer_and_a_wall),
         cmocka_unit_test(card_has_a_small_term_and_marks_older_entries),
-        cmocka_unit_test(header_is_red_whenever_it_says_unsafe),
+        cmocka_unit_test(header_color_shows_stale_leaders_and_violations),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -35,7 +35,7 @@ static const struct writes_row {
       1,
       5,
       "waiting: entry 16 is on 1 of 5 peers, but needs 3",
-      "will be lost: a conflicting entry is committed; this one is on only 1 of 5 peers",
+      "will be lost: a conflicting noop is committed; this entry is on only 1 of 5 peers",
       "lost: a new leader replaced its uncommitted entry 16" },
     { "a committed entry is reported",
       "put a b on 1",
@@ -67,7 +67,7 @@ static const struct writes_row {
       1,
       5,
       "waiting: entry 17 is on 1 of 5 peers, but needs 3",
-      "will be lost: a conflicting entry is committed; this one is on only 1 of 5 peers",
+      "will be lost: a conflicting noop is committed; this entry is on only 1 of 5 peers",
       "lost: a new leader replaced its uncommitted entry 17" },
     { "another leader may get the write",
       "put a b",
@@ -101,6 +101,7 @@ static void outcome_of_write_is_shown(void **state)
     }
     writes_update(&writes, model);
     assert_string_equal(write->status, row->parted);
+    if (write->state == WRITE_CONFLICTING) assert_string_equal(write->waiting, row->waits);
     if (row->committed_term != 0) model->cluster.peer[1].page = model->cluster.peer[3].page;
     writes_update(&writes, model);
     assert_string_equal(write->status, row->healed);

@@ -78,17 +78,21 @@ static bool is_committed(const struct cluster_state *cluster, const struct write
     return false;
 }
 
-/* Return true if the entry can no longer be committed: a different entry was committed at its
- * index, or an entry with a later term was committed before it. Terms in a log never decrease. */
-static bool has_conflict(const struct cluster_state *cluster, const struct write *write)
+/* If the entry can no longer be committed, return the kind of the entry that prevents it: "noop" or
+ * "entry". That entry was committed at the same index, or before it with a later term. Terms in a
+ * log never decrease. Return NULL if there is no conflict. */
+static const char *find_conflict(const struct model *model, const struct write *write)
 {
+    const struct cluster_state *cluster = &model->cluster;
     uint64_t term;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         uint64_t index = MIN_OF(cluster->peer[id].page.commit_index, write->index);
         if (state_entry(cluster, id, index, &term) != ENTRY_PRESENT) continue;
-        if (term > write->term || (index == write->index && term != write->term)) return true;
+        if (term == write->term || (term < write->term && index != write->index)) continue;
+        const char *command = entries_text(model->texts, id, index, term);
+        return command != NULL && strcmp(command, "noop") == 0 ? "noop" : "entry";
     }
-    return false;
+    return NULL;
 }
 
 /* Return true if the peer has deleted the entry (WR2). */
@@ -114,23 +118,26 @@ static void describe_unstored(struct out *out, const struct write *write,
 }
 
 /* Say why the operation is not committed yet. */
-static void describe_waiting(struct write *write, const struct cluster_state *cluster)
+static void describe_waiting(struct write *write, const struct model *model)
 {
-    struct out out = { write->status, sizeof(write->status), 0 };
+    const struct cluster_state *cluster = &model->cluster;
+    struct out out = { write->waiting, sizeof(write->waiting), 0 };
     uint32_t copies = count_copies(cluster, write), needed = cluster->peers / 2 + 1;
     const char *reason = "";
     if (copies >= needed) reason = cluster->leader == 0 ? " for a leader" : " for replies";
     if (write->index == 0) describe_unstored(&out, write, cluster);
-    else if (write->state == WRITE_CONFLICTING)
-        out_add(
-            &out,
-            "will be lost: a conflicting entry is committed; this one is on only %u of %u peers",
-            copies, cluster->peers);
     else {
         out_add(&out, "waiting%s: entry %llu is on %u of %u peers", reason, U(write->index), copies,
                 cluster->peers);
         if (copies < needed) out_add(&out, ", but needs %u", needed);
     }
+    const char *conflict = write->state == WRITE_CONFLICTING ? find_conflict(model, write) : NULL;
+    if (conflict == NULL) snprintf(write->status, sizeof(write->status), "%s", write->waiting);
+    else
+        snprintf(
+            write->status, sizeof(write->status),
+            "will be lost: a conflicting %s is committed; this entry is on only %u of %u peers",
+            conflict, copies, cluster->peers);
 }
 
 static void set_outcome(struct write *write, enum write_state state, uint64_t now_ns)
@@ -146,7 +153,7 @@ static void find_entry(struct write *write, const struct model *model)
     write->index = 0;
     for (uint32_t id = 1; id <= model->cluster.peers; id++)
         if (peer_in(write->peers, id) && find_in_log(write, model, id) &&
-            !has_conflict(&model->cluster, write))
+            find_conflict(model, write) == NULL)
             return;
 }
 
@@ -171,10 +178,10 @@ static void update(struct write *write, const struct model *model)
     const struct cluster_state *cluster = &model->cluster;
     bool has_one_peer = peer_count(write->peers) == 1;
     uint64_t index = write->index;
-    bool conflict = index != 0 && has_conflict(cluster, write);
+    bool conflict = index != 0 && find_conflict(model, write) != NULL;
     if (index == 0 || (conflict && (!has_one_peer || is_deleted(cluster, write))))
         find_entry(write, model);
-    if (write->index != 0) conflict = has_conflict(cluster, write);
+    if (write->index != 0) conflict = find_conflict(model, write) != NULL;
     if (write->index != 0 && is_committed(cluster, write)) {
         set_outcome(write, WRITE_DONE, model->now_ns);
         describe_commit(write);
@@ -186,7 +193,7 @@ static void update(struct write *write, const struct model *model)
                  "lost: a new leader replaced its uncommitted entry %llu", U(index));
     } else {
         write->state = conflict && has_one_peer ? WRITE_CONFLICTING : WRITE_WAITING;
-        describe_waiting(write, cluster);
+        describe_waiting(write, model);
     }
 }
 

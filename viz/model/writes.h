@@ -23,6 +23,8 @@ struct write {
     /* what has happened to the write so far, such as "waiting: entry 4 is on 2 of 5 peers, but
      * needs 3". A reply can be long, because it lists the peers that do not answer. */
     char status[512];
+    /* the status of a conflicting write as if it were still open, which gives nothing away */
+    char waiting[96];
     bool visible; /* false: the write was answered so quickly that it is not shown */
     /* real time at which the write was sent, or at which it was committed or lost */
     uint64_t changed_ns;

@@ -1,6 +1,7 @@
 /* viz/paint/big_badge.c - draws a peer in big type: a card in its role's color. Only the peer's
  * number is large. Next to it are its role, term, votes, timer and log. Each part has the same
  * place for all roles. */
+#include "viz/model/entries.h"
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
 
@@ -146,31 +147,6 @@ static void paint_timer(const struct area *area, enum ink ink, const struct mode
     put_bar(&bar, 0, (int)(((uint64_t)bar.columns * left_ppm + PPM - 1) / PPM), ink, true);
 }
 
-/* Draw an arrow in front of the number of the selected peer. */
-static void paint_selection(const struct area *card, enum ink ink, bool is_large)
-{
-    int y = card->rows / 2 - 1;
-    if (!is_large || card->theme->ascii) put_glyph(card, 0, 1, ink, GLYPH_SELECTED);
-    else if (card->rows % 2 == 1) {
-        put_glyph(card, y, 1, ink, GLYPH_LOWER_HALF);
-        put_wide(card, y + 1, 1, ink, L"██");
-        put_glyph(card, y + 2, 1, ink, GLYPH_UPPER_HALF);
-    } else {
-        put_wide(card, y, 1, ink, L"█▄");
-        put_wide(card, y + 1, 1, ink, L"█▀");
-    }
-}
-
-/* Mark a peer that an explanation names: with a heavy outline, or only with its sides. */
-static void paint_highlight(const struct area *card, enum ink ink, bool has_outline)
-{
-    if (has_outline) highlight_box(card, ink);
-    for (int y = 0; !has_outline && y < card->rows; y++) {
-        put_glyph(card, y, 0, ink, GLYPH_HEAVY_DIVIDER);
-        put_glyph(card, y, card->columns - 1, ink, GLYPH_HEAVY_DIVIDER);
-    }
-}
-
 /* Draw "term 5" at the right end of row y. Return the column at which it begins. */
 static int put_term(const struct area *area, int y, enum ink ink, const struct model_peer *peer)
 {
@@ -180,30 +156,37 @@ static int put_term(const struct area *area, int y, enum ink ink, const struct m
     return x;
 }
 
-void paint_log_card(const struct area *card, const struct model *model, const struct view *view,
-                    uint32_t id)
+/* Only the terms of entries have block digits, so that peers are not mistaken for terms. */
+void paint_log_card(const struct area *card, const struct model *model, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
     const char *role = summary_peer(&model->cluster, id);
     enum ink ink = badge_ink(model, id);
-    int y = card->rows / 2, top = card->rows > 1;
-    struct area inside =
-        area_part(card, top, 0, card->rows - top - top * (card->rows % 2), card->columns);
-    struct area row = area_part(card, y, 1, 1, card->columns - 2);
+    int y = card->rows / 2;
     put_hit(card, 0, 0, card->rows, card->columns, (struct hit){ HIT_PEER, id, 0 });
-    if (highlight_has_peer(view, id)) paint_highlight(&inside, ink, false);
-    if (card->rows <= BLOCK_ROWS || card->theme->ascii) {
+    if (card->rows <= BLOCK_ROWS) {
+        struct area row = area_part(card, y, 1, 1, card->columns - 2);
         put_text(&row, 0, 0, ink, "%u %s", id, role);
         put_term(&row, 0, ink, peer);
         return;
     }
-    bool is_large = card->rows >= OUTLINE_ROWS && model->cluster.peers < 10;
-    struct area number = area_part(card, 0, 2, card->rows, 8);
-    struct area words = area_part(card, y - 1, 11, 2, card->columns - 12);
-    paint_number(&number, is_large ? 3 : card->rows - 2, ink, is_large ? FONT_LARGE : FONT_SMALL,
-                 id);
-    paint_role(&words, 0, ink, FONT_TEXT, role);
-    if (peer->published) put_text(&words, 1, 0, ink, "term %" PRIu64, peer->page.term);
+    struct area words = area_part(card, y - 1, 2, 3, card->columns - 4);
+    int role_y = card->rows > BLOCK_ROWS + 1 ? 2 : 1;
+    put_text(&words, 0, 0, ink, "PEER %u", id);
+    put_term(&words, 0, ink, peer);
+    put_text(&words, role_y, 0, ink, "%s", role);
+}
+
+/* Draw the command of the newest write in a peer's log. It may cover the card's outline. */
+static void paint_last_write(const struct area *row, enum ink ink, const struct model *model,
+                             uint32_t id)
+{
+    const char *command = entries_last_write(model, id);
+    int room = row->columns - LABEL_COLUMNS - 2;
+    if (command == NULL || room < BAR_MIN) return;
+    if ((int)strlen(command) > room && strncmp(command, "put ", 4) == 0) command += 4;
+    int x = put_text(row, 0, 0, ink, " %-*s%.*s ", LABEL_COLUMNS, "last", room, command);
+    if ((int)strlen(command) > room) put_glyph(row, 0, x - 2, ink, GLYPH_MORE_RIGHT);
 }
 
 /* Draw the background of a card, and return the color of its contents. Large cards of followers
@@ -217,7 +200,7 @@ static enum ink paint_background(const struct area *card, const struct model *mo
     if (is_hollow) ink = is_dead ? INK_DEAD : INK_PLAIN;
     fill(card, ink);
     if (is_hollow) put_box(card, is_dead ? INK_DEAD : INK_QUIET);
-    if (highlight_has_peer(view, id)) paint_highlight(card, ink, card->rows >= OUTLINE_ROWS);
+    if (highlight_has_peer(view, id) && card->rows >= OUTLINE_ROWS) highlight_box(card, ink);
     return ink;
 }
 
@@ -241,24 +224,35 @@ void paint_big_badge(const struct area *badge, const struct model *model, const 
     struct area votes = area_part(badge, design->votes.y, left, design->votes.rows, width);
     struct area timer = area_part(badge, design->timer.y, left, design->timer.rows, width);
     struct area log = area_part(badge, design->log_y, left, 1, width);
-    struct area arrow =
-        area_part(badge, badge->theme->ascii ? design->role.top / 2 : 0, 0, badge->rows, left);
+    struct area below = area_part(badge, design->log_y + 1, left - 1, 1, width + 2);
+    bool is_text = design->number.font == FONT_TEXT || badge->theme->ascii;
     paint_number(&number, badge->theme->ascii ? design->role.top : design->number.top, ink,
                  design->number.font, id);
     put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
-    if (id == view->selected) paint_selection(&arrow, ink, design->number.font != FONT_TEXT);
+    if (id == view->selected)
+        put_glyph(badge, is_text ? design->role.top / 2 : (badge->rows - 1) / 2,
+                  1 + (badge->rows >= OUTLINE_ROWS), ink, is_text ? GLYPH_SELECTED : GLYPH_MESSAGE);
     if (peer_in(view->marked, id)) put_glyph(badge, 0, badge->columns - 1, ink, GLYPH_MARKED);
     if (shares_row) role.columns = put_term(&role, design->role.top / 2, ink, peer);
-    paint_role(&role, design->role.top, is_inverted ? INK_STRONG : ink, design->role.font,
-               summary_peer(&model->cluster, id));
+    /* a card without room for a heavy outline is highlighted by its role */
+    bool is_named = highlight_has_peer(view, id) && badge->rows < OUTLINE_ROWS;
+    paint_role(&role, design->role.top,
+               is_named      ? INK_TAB
+               : is_inverted ? INK_STRONG
+                             : ink,
+               design->role.font, summary_peer(&model->cluster, id));
     if (!peer->published) return;
     if (!shares_row) {
         put_text(&term, design->term.top / 2 - 1, (term.columns - 4) / 2, ink, "term");
         paint_number(&term, design->term.top, ink, design->term.font, peer->page.term);
     }
     if (design->log_y < badge->rows) {
-        log = put_label(&log, ink, "log", BAR_MIN);
+        /* the label gives way if the whole log fits only without it */
+        int whole = box_log_columns(model);
+        log = put_label(&log, ink, "log", whole <= width ? MAX_OF(whole, BAR_MIN) : BAR_MIN);
         paint_box_log(&log, ink, model, view, id);
+        if (design->log_y + 1 < badge->rows && !log_is_under_load(model, view))
+            paint_last_write(&below, ink, model, id);
     }
     if (!peer->process.alive || peer->process.paused) return;
     paint_votes(&votes, ink, model, id);

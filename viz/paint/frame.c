@@ -376,10 +376,11 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
                            const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
-    put_colors(&layout->header, 0, 0, layout->header.columns,
-               header_violation(model) != NULL ? INK_BAR_BAD
-               : cluster->leader == 0          ? INK_BADGE_CANDIDATE
-                                               : badge_ink(model, cluster->leader));
+    enum ink ink = cluster->leader == 0 ? INK_BADGE_CANDIDATE : badge_ink(model, cluster->leader);
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (peer_ink(model, id) == INK_STALE_LEADER) ink = INK_BADGE_STALE_LEADER;
+    if (header_violation(model) != NULL) ink = INK_BAR_BAD;
+    put_colors(&layout->header, 0, 0, layout->header.columns, ink);
     struct area slide = layout->pane;
     slide.is_big = true;
     /* in a lesson, the text takes the place of the latest event */

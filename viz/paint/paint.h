@@ -227,8 +227,7 @@ bool badge_shows_votes(const struct cluster_state *cluster, uint32_t id);
 void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
                      uint32_t id);
 /* Draw a peer's number, role and term on a card that is already filled, in front of its log. */
-void paint_log_card(const struct area *card, const struct model *model, const struct view *view,
-                    uint32_t id);
+void paint_log_card(const struct area *card, const struct model *model, uint32_t id);
 /* Move a position from the corner of a big badge of this size to its row for votes. */
 void big_badge_move_to_votes(int rows, int columns, int *y, int *x);
 /* Draw badges in rows, for clusters that are too large for a circle. */
@@ -260,6 +259,8 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
 /* Draw a peer's log in a big badge of color `ink`. All badges show the same indexes. */
 void paint_box_log(const struct area *area, enum ink ink, const struct model *model,
                    const struct view *view, uint32_t id);
+/* Return the columns that paint_box_log needs to show all entries. */
+int box_log_columns(const struct model *model);
 /* Draw the newest entries of each log in a narrow area, next to a lesson's cluster diagram. */
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */

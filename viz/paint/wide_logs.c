@@ -26,6 +26,7 @@ struct cells {
     bool has_commands;
     bool hides_commits; /* as in Figure 7, all entries look alike except for their terms */
     uint64_t named;     /* an index that must be visible, or 0 */
+    bool dims_others;   /* only the entries that the step of an explanation names have colors */
 };
 
 /* Return the part of a row that belongs to an index. It is empty if the index is not visible. */
@@ -59,7 +60,8 @@ static void put_filled(const struct area *cell, enum ink ink, const char *text)
              glyph_char(cell->theme, GLYPH_UPPER_HALF));
 }
 
-/* Draw a cell without a background. If it has several rows, it gets an outline. */
+/* Draw a cell without a background. If it has several rows, it gets an outline, which is heavy
+ * for INK_STRONG. */
 static void put_hollow(const struct area *cell, enum ink ink, const char *text)
 {
     int bottom = cell->rows - 1, right = cell->columns - 1;
@@ -75,6 +77,7 @@ static void put_hollow(const struct area *cell, enum ink ink, const char *text)
                   : y == 0 ? GLYPH_TOP_RIGHT
                            : GLYPH_BOTTOM_RIGHT);
     }
+    if (bottom > 0 && ink == INK_STRONG) highlight_box(cell, ink);
     put_centered(cell, ink, text);
 }
 
@@ -101,15 +104,14 @@ static bool has_block_digits(const struct area *cell)
 
 /* Draw an entry with its term in block digits. Return false if the cell is too small. */
 static bool paint_block_entry(const struct area *cell, uint64_t term, const char *command,
-                              bool is_filled)
+                              bool is_filled, enum ink ink)
 {
     char digits[24];
     int length = snprintf(digits, sizeof(digits), "%" PRIu64, term), y = cell->rows / 2;
     bool is_large = cell->rows >= LARGE_CELL_ROWS && cell->columns > 7 * length + 2;
     int width = length * (is_large ? 7 : BLOCK_DIGIT_COLUMNS) - 1;
     if (!has_block_digits(cell) || cell->columns < width + 2) return false;
-    enum ink ink = is_filled ? ink_of_committed(term) : ink_of_term(term);
-    const char *shown = fit_command(command, cell->columns - width - 4);
+    const char *shown = fit_command(command, cell->columns - width - (is_filled ? 4 : 6));
     if (shown != NULL) width += 2 + (int)strlen(shown);
     /* the command matters more than the word "term" */
     bool is_wordy = shown == command && cell->columns >= MAX_OF(width + 7, WORDY_WIDTH - 1);
@@ -141,7 +143,8 @@ static bool is_filled_at(const struct cells *cells, const struct model *model, u
 /* Draw an entry in the color of its term. As in all other views, a committed entry is filled, and
  * an uncommitted entry is in brackets. In a narrow outline, the term is on the upper edge. */
 static void paint_entry(const struct area *cell, const struct cells *cells,
-                        const struct model *model, uint32_t id, uint64_t index, uint64_t term)
+                        const struct model *model, uint32_t id, uint64_t index, uint64_t term,
+                        bool is_named)
 {
     char text[128], unquoted[128];
     struct out out = { .text = text, .size = sizeof(text) };
@@ -149,7 +152,10 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     bool is_wordy = cells->has_commands && cells->width >= WORDY_WIDTH;
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
     command = unquote(command, unquoted, sizeof(unquoted));
-    if (paint_block_entry(cell, term, command, is_filled)) return;
+    enum ink ink = is_filled ? ink_of_committed(term) : ink_of_term(term);
+    if (cells->dims_others && !is_named) ink = is_filled ? INK_BAR_QUIET : INK_QUIET;
+    else if (cells->dims_others && !is_filled) ink = INK_STRONG;
+    if (paint_block_entry(cell, term, command, is_filled, ink)) return;
     out_add(&out, is_filled ? "%s%" PRIu64 : "[%s%" PRIu64 "]", is_wordy ? "term " : "", term);
     int gap = is_wordy && cells->width < WORDY_WIDTH + 8 ? 1 : 2;
     int outline = !is_filled && cell->rows > 1 ? 2 : 0;
@@ -158,12 +164,12 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     const char *beside = fit_command(command, room - gap);
     const char *alone = fit_command(command, cell->columns - outline);
     if (beside != NULL) out_add(&out, "%*s%s", gap, "", beside);
-    if (is_filled) put_filled(cell, ink_of_committed(term), text);
+    if (is_filled) put_filled(cell, ink, text);
     else if (outline > 0 && beside == NULL && alone != NULL) {
         struct area edge = area_part(cell, 0, 0, 1, cell->columns);
-        put_hollow(cell, ink_of_term(term), alone);
-        put_centered(&edge, ink_of_term(term), text);
-    } else put_hollow(cell, ink_of_term(term), text);
+        put_hollow(cell, ink, alone);
+        put_centered(&edge, ink, text);
+    } else put_hollow(cell, ink, text);
 }
 
 static void paint_cells(const struct area *row, const struct cells *cells,
@@ -173,6 +179,7 @@ static void paint_cells(const struct area *row, const struct cells *cells,
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         struct area cell = cell_of(row, cells, index);
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
+        bool is_named = highlight_has_peer(view, id) && index == highlight_index(view);
         if (found == ENTRY_COMPACTED) {
             put_filled(&cell, INK_BADGE, "");
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_BADGE, GLYPH_COMPACTED);
@@ -180,10 +187,9 @@ static void paint_cells(const struct area *row, const struct cells *cells,
         if (found == ENTRY_PRESENT && cells->is_on_card) put_filled(&cell, INK_PLAIN, "");
         if (found == ENTRY_MISSING && !cells->is_on_card)
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
-        if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
+        if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term, is_named);
         int outline = cell.rows > 1 && !is_filled_at(cells, model, id, index);
-        if (highlight_has_peer(view, id) && index == highlight_index(view) &&
-            !has_block_digits(&cell))
+        if (is_named && found != ENTRY_MISSING && !has_block_digits(&cell))
             highlight_cell(&cell, cell.rows / 2, outline, cell.columns - 2 * outline);
     }
 }
@@ -517,6 +523,7 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
     int count = (int)MIN_OF(MAX_OF(cluster->log_end, 2), CELLS_MIN);
     cells.has_commands = cluster->log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
     cells.width = MAX_OF(room / count, WIDTH_MIN);
+    cells.dims_others = cells.named != 0;
     peer_set walls = find_walls(cluster);
     /* the indexes, the legend and each wall need a row */
     int spare = area->rows - 2 - (int)peer_count(walls), pitch = MIN_OF(spare / peers, PITCH_MAX);
@@ -529,8 +536,10 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
         const char *cut_off = walls != 0 || rows == 1 ? NULL : summary_cut_off(cluster, id);
         below[id] = row.y - area->y + rows - (rows > 1 && rows % 2 == 1);
         put_filled(&card, badge_ink(model, id), "");
-        if (id == view->selected) put_glyph(&row, rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
-        paint_log_card(&card, model, view, id);
+        if (view->playback.explanation.count > 0 ? highlight_has_peer(view, id)
+                                                 : id == view->selected)
+            put_glyph(&row, rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
+        paint_log_card(&card, model, id);
         paint_cells(&row, &cells, model, view, id);
         if (cut_off != NULL)
             put_text(&row, rows - 1, CARD_COLUMNS - 1 - (int)strlen(cut_off), INK_BADGE_DEAD,
@@ -547,12 +556,22 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
     }
 }
 
+static int narrow_width(const struct model *model)
+{
+    return model->cluster.term > 9 ? 5 : 4;
+}
+
+int box_log_columns(const struct model *model)
+{
+    return (int)MIN_OF(model->cluster.log_end, CELLS_MIN) * narrow_width(model) - 1;
+}
+
 void paint_box_log(const struct area *area, enum ink ink, const struct model *model,
                    const struct view *view, uint32_t id)
 {
     char text[32];
     struct area row = area_part(area, 0, 0, area->rows, area->columns + 1); /* with the last gap */
-    struct cells cells = { .width = model->cluster.term > 9 ? 5 : 4, .is_on_card = true };
+    struct cells cells = { .width = narrow_width(model), .is_on_card = true };
     uint64_t last = model->cluster.peer[id].page.last_index;
     if (model->cluster.log_end > (uint64_t)(row.columns / cells.width))
         cells.left = 2; /* for "…" */
@@ -572,9 +591,7 @@ void paint_side_logs(const struct area *area, const struct model *model, const s
     int peers = (int)model->cluster.peers, pitch = area->rows > 2 * peers ? 2 : 1;
     int y = MAX_OF(area->rows + 1 - pitch * peers, 0) / 2;
     put_text(area, y - 1, 0, INK_STRONG, "logs");
-    struct cells cells = { .left = LEFT,
-                           .width = model->cluster.term > 9 ? 5 : 4,
-                           .has_plain_names = true };
+    struct cells cells = { .left = LEFT, .width = narrow_width(model), .has_plain_names = true };
     paint_indexes(area, y++, &cells, model->cluster.log_end);
     for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {
         struct area row = area_part(area, y, 0, 1, area->columns);

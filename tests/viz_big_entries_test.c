@@ -1,0 +1,111 @@
+/* tests/viz_big_entries_test.c - log entries and writes in big type. */
+#include <stdlib.h>
+#include <string.h>
+#include <wchar.h>
+
+#include "tests/harness/cmocka.h"
+#include "tests/harness/frames.h"
+#include "tests/harness/scenes.h"
+#include "viz/model/entries.h"
+#include "viz/paint/paint.h"
+
+/* Return a cluster whose logs have five entries of term 5. The first two are committed. */
+static struct model *scene_five_entries(void)
+{
+    static const char *const commands[] = { "noop", "put x 1", "put color red", "noop", "get x" };
+    struct model *model = scene_steady();
+    for (uint32_t id = 1; id <= 5; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        *page = (struct status_page){ .term = 5, .first_index = 1, .last_index = 5 };
+        page->commit_index = 2;
+        page->term_runs[page->term_run_count++] = (struct term_run){ 1, 5 };
+    }
+    model->commits_per_s = 0;
+    model->texts = calloc(1, sizeof(*model->texts));
+    for (size_t i = 0; i < COUNT(commands); i++) {
+        struct preview_entry entry = { .index = i + 1, .term = 5 };
+        snprintf(entry.text, sizeof(entry.text), "%s", commands[i]);
+        entries_add(model->texts, 1, &entry);
+    }
+    state_derive(&model->cluster);
+    return model;
+}
+
+static void card_shows_a_whole_short_log_and_its_last_write(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    struct view *view = new_view(model, false);
+    view->big_type = true;
+    char *frame = frame_text(model, view, 100, 30);
+    assert_non_null(strstr(frame, " 5   5  [5] [5] [5]"));
+    assert_non_null(strstr(frame, "─ last  put color red ─"));
+    free(frame);
+    frame = frame_text(model, view, 80, 24); /* the cards have no row for it */
+    assert_null(strstr(frame, "put color red"));
+    free(frame);
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
+static void step_has_colors_and_heavy_brackets_only_for_its_entries(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    struct view *view = new_view(model, false);
+    view->big_type = true;
+    view->theme.scheme = VIZ_256;
+    view->playback.explanation.count = 1;
+    view->playback.explanation.step[0].index = 3;
+    view->playback.explanation.step[0].peers = peer_bit(1) | peer_bit(4);
+    WINDOW *window = newpad(30, 100);
+    paint_frame(window, model, view, NULL);
+    int corners = 0;
+    for (int y = 1; y < 24; y++)
+        for (int x = 0; x < 100; x++) {
+            wchar_t text[CCHARW_MAX + 1];
+            short pair = (short)PAIR_NUMBER(mvwinch(window, y, x));
+            mvwinnwstr(window, y, x, text, 1);
+            corners += text[0] == L'┏';
+            assert_int_not_equal(pair, ink_pair(&view->theme, ink_of_committed(5)));
+        }
+    assert_int_equal(corners, 2);
+    delwin(window);
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
+static void big_type_does_not_foretell_a_loss(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    view->writes.write[0] = (struct write){ .line = "put a 1",
+                                            .state = WRITE_CONFLICTING,
+                                            .status = "will be lost",
+                                            .waiting = "waiting: entry 2",
+                                            .visible = true };
+    for (int is_big = 0; is_big < 2; is_big++) {
+        view->big_type = is_big;
+        char *frame = frame_text(model, view, 100, 30);
+        assert_non_null(strstr(frame, is_big ? "a 1  waiting: entry 2" : "a 1  will be lost"));
+        free(frame);
+    }
+    free(view);
+    free(model);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(card_shows_a_whole_short_log_and_its_last_write),
+        cmocka_unit_test(step_has_colors_and_heavy_brackets_only_for_its_entries),
+        cmocka_unit_test(big_type_does_not_foretell_a_loss),
+    };
+    frames_open();
+    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    frames_close();
+    return failed;
+}
