@@ -31,9 +31,11 @@ static void print_legend(void)
 static void print_table(void)
 {
     char number[16];
-    printf("To read about a bug:  ringside bugs NAME\n"
-           "To see it fail:       ringside bugs NAME --play\n"
-           "To run peers with it: ringside up --bug NAME\n");
+    printf(
+        "To read about a bug:  ringside bugs NAME\n"
+        "To see it fail:       ringside bugs NAME --play\n"
+        "To run peers with it: ringside up --bug NAME\n"
+        "Start with one of:    vote-forgotten, longer-log-wins, commit-by-counting (Figure 8)\n");
     for (uint32_t group = 0; group < BUG_GROUP_COUNT; group++) {
         printf("\n%s\n", bug_group_name((enum bug_group)group));
         for (size_t i = 0; i < bug_count; i++) {

@@ -291,7 +291,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_steps(
         path,
         (const char *[]){
-            "\nPeers 2 and 3 are already in term 3. Peer 1, a stale leader,",
+            "\nPeer 1 is cut off. Peers 2 and 3 are already in term 3. Peer 1, a stale leader,",
             " appends entry 1 from a client in term 2",
             "Leader 1 was cut off: isolate 1 (plan line 9). Peer 2 becomes leader of term 3",
             "Cause: leader 1 of term 4 commits entry 1 of term 2",
@@ -403,6 +403,9 @@ static void screens_name_the_rule_and_both_leaders(void **state)
     assert_contains(frame, "  Leader Completeness is broken; the run continues");
     assert_null(strstr(frame, "action: Leader"));
     assert_null(strstr(frame, "Rule SM"));
+    /* next to another pane, the ignored rule must not take the title of the later failure */
+    frame = RUN("play", harm_of("longer-log-wins"), "--dump", "cluster", "--size", "160x50").out;
+    assert_contains(frame, "  Leader Completeness is broken");
 }
 
 static void restarted_peer_shows_its_log_at_once(void **state)

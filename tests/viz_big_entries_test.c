@@ -97,11 +97,29 @@ static void big_type_does_not_foretell_a_loss(void **state)
     free(model);
 }
 
+static void big_type_returns_after_the_help(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    struct view *view = new_view(model, false);
+    type_keys(view, model, "b?");
+    char *frame = frame_text(model, view, 100, 30);
+    assert_non_null(strstr(frame, "Five things to try"));
+    assert_null(strstr(frame, "FOLLOWER"));
+    type_keys(view, model, "\033");
+    assert_true(view->big_type && !view->help);
+    free(frame);
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(card_shows_a_whole_short_log_and_its_last_write),
         cmocka_unit_test(step_has_colors_and_heavy_brackets_only_for_its_entries),
+        cmocka_unit_test(big_type_returns_after_the_help),
         cmocka_unit_test(big_type_does_not_foretell_a_loss),
     };
     frames_open();

@@ -549,11 +549,11 @@ static void leader_shows_its_votes_and_later_its_followers(void **state)
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;
     assert_shows(model, "●", false);
-    assert_shows(model, "2 of 2 follow", true);
+    assert_shows(model, "followers: 2", true);
     model->cluster.link[3][2].rule.cut = true;
-    assert_shows(model, "1 of 2 follow", true);
+    assert_shows(model, "followers: 1", true);
     model->cluster.peer[1].process.alive = 0;
-    assert_shows(model, "0 of 2 follow", true);
+    assert_shows(model, "followers: 0", true);
     free(model);
 }
 

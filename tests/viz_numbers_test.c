@@ -196,7 +196,7 @@ static void advice_is_stable_while_a_link_is_faulty(void **state)
                                                   .delay_max_ns = 200 * NS_PER_MS };
     assert_false(numbers_advice(&numbers, &cluster, first, sizeof(first)));
     assert_string_equal(
-        first, "200 ms delay on link 1 > 2; safe timeouts last 10 round trips: 2000 ms, not 1500");
+        first, "200 ms delay on link 1 > 2; timeouts should be 10 round trips: 2000 ms, not 1500");
     for (uint64_t i = 0; i < 100; i++) {
         send(1000 + i, TRACE_RECEIVED, 900);
         assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));

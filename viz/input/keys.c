@@ -86,8 +86,6 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     case VIEW_HELP:
         view->help = true;
         view->help_top = 0;
-        /* restore the normal layout, because the first help page annotates it */
-        view->zoom = view->big_type = false;
         break;
     case VIEW_PROMPT: prompt_open(&view->prompt, L':', ""); break;
     case VIEW_FILTER:

@@ -4,7 +4,6 @@
 #include "base/text.h"
 #include "viz/model/summary.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -461,20 +460,6 @@ bool election_explain(const struct recording *recording, struct explanation *ste
     explanation_shorten(steps);
     model_free(model);
     return steps->count > 0;
-}
-
-void election_add_age(const struct recording *recording, struct explanation *steps)
-{
-    struct trace_event last = { 0 };
-    char age[64];
-    recording_event(recording, recording_end(recording) - 1, &last);
-    uint64_t end_ns = steps->step[steps->count - 1].time_ns;
-    if (last.time_ns < end_ns + NS_PER_S) return;
-    snprintf(age, sizeof(age),
-             "The last election, %llu s ago: ", U((last.time_ns - end_ns) / NS_PER_S));
-    steps->step[0].text[0] = (char)tolower((unsigned char)steps->step[0].text[0]);
-    explanation_prepend(&steps->step[0], age);
-    explanation_shorten(steps);
 }
 
 bool election_is_due(const struct recording *recording)

@@ -10,8 +10,6 @@
  * long time, start at one of the most recent candidacies. Ignore peers that keep timing out while
  * they are cut off from a working leader. Return false if there was no election. */
 bool election_explain(const struct recording *recording, struct explanation *steps);
-/* If the election ended at least a second before the last event, say so in the first step. */
-void election_add_age(const struct recording *recording, struct explanation *steps);
 /* Return true if the last winner is dead or paused, no election has begun since, and there is no
  * failure to explain instead. */
 bool election_is_due(const struct recording *recording);

@@ -1,6 +1,8 @@
 /* viz/model/explanation.c - keeps the steps of an explanation in order. */
 #include "viz/model/explanation.h"
 
+#include <ctype.h>
+#include <stdio.h>
 #include <string.h>
 
 struct out explanation_add_step(struct explanation *explanation, const struct recording *recording,
@@ -69,4 +71,19 @@ void explanation_quote(struct out *out, const char *command)
 peer_set explanation_peer(uint32_t id)
 {
     return id >= 1 && id <= PEER_MAX ? peer_bit(id) : 0;
+}
+
+void explanation_add_age(struct explanation *steps, const struct recording *recording,
+                         const char *subject)
+{
+    struct trace_event last = { 0 };
+    char age[64];
+    recording_event(recording, recording_end(recording) - 1, &last);
+    uint64_t end_ns = steps->step[steps->count - 1].time_ns;
+    if (last.time_ns < end_ns + NS_PER_S) return;
+    snprintf(age, sizeof(age), "The last %s, %llu s ago: ", subject,
+             U((last.time_ns - end_ns) / NS_PER_S));
+    steps->step[0].text[0] = (char)tolower((unsigned char)steps->step[0].text[0]);
+    explanation_prepend(&steps->step[0], age);
+    explanation_shorten(steps);
 }

@@ -30,6 +30,9 @@ struct out explanation_add_step(struct explanation *explanation, const struct re
                                 struct explanation_step step);
 /* Put `text` before the text of a step. */
 void explanation_prepend(struct explanation_step *step, const char *text);
+/* If the steps ended at least a second ago, begin with "The last SUBJECT, 5 s ago". */
+void explanation_add_age(struct explanation *steps, const struct recording *recording,
+                         const char *subject);
 /* Remove the last sentences of each step that would take more than three rows of 80 columns. */
 void explanation_shorten(struct explanation *explanation);
 /* Write a command in quotes, and shorten a long one. */

@@ -504,7 +504,7 @@ static bool describe_timing(struct out *out, const struct numbers *numbers,
     } else out_add(out, "messages take %.1f ms (p99)", one_way_ms);
     if (is_safe) out_add(out, ", timeouts start at %.0f ms", timeout_ms);
     else
-        out_add(out, "; safe timeouts last %d %s: %.0f ms, not %.0f", SAFE_FACTOR,
+        out_add(out, "; timeouts should be %d %s: %.0f ms, not %.0f", SAFE_FACTOR,
                 is_disk ? "writes" : "round trips", needed_ms, timeout_ms);
     return is_safe;
 }

@@ -99,6 +99,7 @@ static void put_stale_leader(struct out *out, const struct cluster_state *state,
         term = MAX_OF(term, state->peer[id].page.term);
         if (state->peer[id].page.term == term) newest |= peer_bit(id);
     }
+    if (summary_cut_off(state, leader) != NULL) out_add(out, "Peer %u is cut off. ", leader);
     summary_name_peers(out, newest);
     out_add(out, " %s already in term %llu. Peer %u, a stale leader, ",
             peer_count(newest) == 1 ? "is" : "are", U(term), leader);

@@ -38,7 +38,7 @@ static void paint_followers(const struct area *area, int y, const struct cluster
     }
     if (cluster->peers > 1)
         put_text(area, y, 0, 2 * (count + 1) > cluster->peers ? INK_QUIET : INK_WARN,
-                 "%u of %u follow", count, cluster->peers - 1);
+                 "followers: %u", count);
 }
 
 /* Draw the votes of a candidate or a new leader, or the remaining time of a follower's timer. */

@@ -229,7 +229,9 @@ static uint32_t find_focus(const struct diagram *diagram)
     const struct playback *playback = &diagram->view->playback;
     bool is_explained = model->past && playback->explanation.count > 0;
     uint32_t candidate = is_explained ? playback->explanation.step[playback->step].candidate : 0;
+    peer_set named = is_explained ? playback->explanation.step[playback->step].peers : 0;
     uint32_t active = 0, focus = 0, wanted = candidate != 0 ? candidate : diagram->view->selected;
+    if (candidate == 0 && peer_count(named) == 1) wanted = (uint32_t)__builtin_ctzll(named);
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {
         if (!is_active(diagram, id) || is_isolated(diagram, id)) continue;
         if (active++ == 0 || id == wanted) focus = id;

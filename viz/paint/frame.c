@@ -402,8 +402,8 @@ static void paint_too_small(const struct area *all)
     put_text(all, all->rows / 2, MAX_OF((all->columns - length) / 2, 0), INK_STRONG, "%s", text);
 }
 
-void paint_frame(WINDOW *window, const struct model *model, const struct view *view,
-                 struct hits *hits)
+static void paint_parts(WINDOW *window, const struct model *model, const struct view *view,
+                        struct hits *hits)
 {
     struct area all = { .window = window, .theme = &view->theme, .hits = hits };
     getmaxyx(window, all.rows, all.columns);
@@ -441,4 +441,17 @@ void paint_frame(WINDOW *window, const struct model *model, const struct view *v
     paint_keys(&layout, model, view);
     paint_prompt(&layout, model, view);
     if (view->help && view->help_top == 0) paint_help_overview(&layout, model, view);
+}
+
+void paint_frame(WINDOW *window, const struct model *model, const struct view *view,
+                 struct hits *hits)
+{
+    if (!view->help) {
+        paint_parts(window, model, view, hits);
+        return;
+    }
+    /* the help annotates the normal layout; zoom and big type return when it closes */
+    struct view normal = *view;
+    normal.zoom = normal.big_type = false;
+    paint_parts(window, model, &normal, hits);
 }

@@ -44,3 +44,11 @@ void highlight_cell(const struct area *area, int y, int x, int columns)
         mvwchgat(area->window, area->y + y, x, 1, attributes | A_BOLD | A_UNDERLINE, pair, NULL);
     }
 }
+
+bool highlight_has_entry(const struct view *view, const struct model *model, uint32_t id,
+                         uint64_t index)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    bool is_rival = cluster->page.violations > 0 && index <= cluster->peer[id].page.commit_index;
+    return index == highlight_index(view) && (highlight_has_peer(view, id) || is_rival);
+}

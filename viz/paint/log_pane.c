@@ -397,7 +397,7 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
             continue;
         }
         put_cell(area, y, slot->x, slot->width - grid->gap, content, term);
-        if (highlight_has_peer(view, id) && slot->last == highlight_index(view))
+        if (highlight_has_entry(view, model, id, slot->last))
             highlight_cell(area, y, slot->x, slot->width - grid->gap);
         grid->seen |= 1u << content;
     }

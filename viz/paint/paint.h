@@ -113,6 +113,10 @@ void put_colors(const struct area *area, int y, int x, int columns, enum ink ink
 bool highlight_has_peer(const struct view *view, uint32_t id);
 /* Return the log index that the current step of an explanation names, or 0. */
 uint64_t highlight_index(const struct view *view);
+/* Return true if the step names a peer's entry. After a violation, that includes all entries that
+ * are committed at the step's index. */
+bool highlight_has_entry(const struct view *view, const struct model *model, uint32_t id,
+                         uint64_t index);
 /* Draw a box with heavy lines. */
 void highlight_box(const struct area *box, enum ink ink);
 /* Underline text that is already drawn. Its colors stay, because they show a term or a commit. */

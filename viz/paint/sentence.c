@@ -296,6 +296,7 @@ void sentence_split_failure(struct sentence *sentence, const struct model *model
 {
     const struct failure_kind *kind = failure_find(model->cluster.page.first_violation);
     char name[32];
+    if (sentence->kind == TRACE_INJECTED) return; /* an ignored rule is not the final failure */
     snprintf(name, sizeof(name), ". %s ", failure_rule_name(kind));
     char *text = sentence->text, *rule = strstr(text, name);
     if (part == PART_DETAILS) {

@@ -179,7 +179,7 @@ static void paint_cells(const struct area *row, const struct cells *cells,
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         struct area cell = cell_of(row, cells, index);
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
-        bool is_named = highlight_has_peer(view, id) && index == highlight_index(view);
+        bool is_named = highlight_has_entry(view, model, id, index);
         if (found == ENTRY_COMPACTED) {
             put_filled(&cell, INK_BADGE, "");
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_BADGE, GLYPH_COMPACTED);

@@ -570,6 +570,9 @@ static void put_junction(const struct area *area, struct point p, unsigned arm)
     cchar_t cell;
     if (mvwin_wch(area->window, area->y + p.y, area->x + p.x, &cell) == ERR) return;
     getcchar(&cell, text, &attributes, &pair, NULL);
+    bool is_timer =
+        pair == ink_pair(area->theme, INK_TIMER) || pair == ink_pair(area->theme, INK_FAINT);
+    if (pair != 0 && is_timer) return; /* a candidate's timer lies on the edge */
     if (text[0] == glyph_char(area->theme, glyph_of(edge, WIRE_SOLID)))
         text[0] = glyph_char(area->theme, glyph_of(edge | arm, WIRE_SOLID));
     else if (!area->theme->ascii && text[0] == (edge == HORIZONTAL ? L'━' : L'┃'))

@@ -82,7 +82,8 @@ bool playback_explain(struct view *view, const struct recording *recording)
         bool has_election = election_explain(recording, &explanation);
         bool has_loss = lost_entry_explain(recording, &explanation);
         if (!has_loss && !has_election) return false;
-        if (!has_loss && !view->replay) election_add_age(recording, &explanation);
+        if (!view->replay)
+            explanation_add_age(&explanation, recording, has_loss ? "lost write" : "election");
     }
     past_show(view, recording, explanation.step[0].position);
     view->playback.explanation = explanation;
