@@ -299,6 +299,7 @@ static void two_writes_do_not_cover_the_timeline(void **state)
         char *after = frame_text(model, view, columns, rows);
         assert_non_null(strstr(after, "sent: put c d"));
         assert_non_null(memmem(after, strlen(after), marks, length));
+        assert_non_null(strstr(after, "v explain"));
         assert_non_null(strstr(after, "sent: put a b"));
         free(after);
         free(before);

@@ -183,12 +183,15 @@ static void paint_peer_keys(const struct layout *layout, const struct model *mod
 }
 
 /* Add the most important keys, including those for the selected peer. */
-static void add_short_list(struct key_bar *bar)
+static void add_short_list(struct key_bar *bar, const struct layout *layout)
 {
+    bool is_latest_covered = layout->timeline.rows > 0 && layout->timeline.y == layout->latest.y;
     add_pane_keys(bar);
     add_peer_keys(bar);
     /* 80 columns have room for only one of H and P. The key v is next to the latest event. */
-    add_keys(bar, state_is_faultless(&bar->model->cluster) ? "Pw" : "Hw");
+    if (!state_is_faultless(&bar->model->cluster)) add_keys(bar, "H");
+    else if (!is_latest_covered) add_keys(bar, "P");
+    add_keys(bar, is_latest_covered ? "vw" : "w");
     add_view_key(bar, VIEW_PROMPT, bar->area->columns < LONG_LABEL_COLUMNS ? "cmd" : "command");
     add_clock_key(bar);
     add_keys(bar, bar->area->columns < LONG_LABEL_COLUMNS && !bar->view->big_type ? "qPZTSf/zDL"
@@ -258,5 +261,5 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     if (shows_table && has_box) {
         paint_peer_keys(layout, model, view);
         add_long_list(&bar);
-    } else add_short_list(&bar);
+    } else add_short_list(&bar, layout);
 }
