@@ -6,8 +6,9 @@
 
 #include <stdlib.h>
 
-static const struct linearizable_limits plenty = { LINEARIZABLE_MEMORY_BYTES,
-                                                   LINEARIZABLE_TIMEOUT_NS };
+/* Only memory limits the search. With the default time limit, the verdict would depend on the speed
+ * of the machine. */
+static const struct linearizable_limits plenty = { LINEARIZABLE_MEMORY_BYTES, 86400 * NS_PER_S };
 
 /* Check that the counterexample is itself non-linearizable (Z3). */
 static void assert_contradiction(const struct history *history,
