@@ -61,8 +61,10 @@ FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c,$(wildcard tests/fuzz/*.c))
 .PHONY: all run test museum campaign kills rewrite pictures benchmarks fuzz fuzz-cc deps tidy lint format install clean
 all: deps $(PROGRAM)
 
+# If Ringside is killed, the shell can take over the terminal before the dashboard has restored it. A shell repairs the
+# terminal only if its own child was killed, and that child is make. So restore the settings here.
 run: all
-	@$(PROGRAM) up
+	@settings=$$(stty -g 2>/dev/null); $(PROGRAM) up; code=$$?; [ -z "$$settings" ] || stty "$$settings"; exit $$code
 
 # Run all tests of VARIANT, JOBS programs at a time. TESTS=kv runs only tests/kv_test.c, and SKIP=kv runs all others.
 # UPTIME=SECONDS runs them as if the machine had booted SECONDS ago. Most test programs sleep most of the time, so two
