@@ -241,7 +241,7 @@ static void insert_line(struct feed *feed, const struct feed_line *line)
     feed->count++;
 }
 
-/* Return the follower that lacks entries according to an event, or PEER_NONE. */
+/* If the event is part of a log repair, return the follower. Otherwise, return PEER_NONE. */
 static uint32_t repaired_peer(const struct trace_event *event)
 {
     if (event->kind == TRACE_APPEND_REJECTED_SHORT) return event->self;

@@ -1,5 +1,5 @@
-/* viz/model/proof_search_state.c - collects the events of a proof. If a failure names no entry or
- * vote, finds the events that led to the cluster's last state. */
+/* viz/model/proof_search_state.c - finds the events that led to the cluster's last state. A proof
+ * uses them if the failure names no entry or vote. */
 #include "viz/model/proof_search_internal.h"
 
 #include "base/trace_text.h"

@@ -85,9 +85,9 @@ static bool is_committed(const struct cluster_state *cluster, const struct write
     return false;
 }
 
-/* If the entry can no longer be committed, return the kind of the entry that prevents it: "noop" or
- * "entry". That entry was committed at the same index, or before it with a later term. Terms in a
- * log never decrease. Return NULL if there is no conflict. */
+/* Look for a committed entry that conflicts with the write. It has the same index, or a lower
+ * index and a later term, because the terms in a log never decrease. Return its kind ("noop" or
+ * "entry"), or NULL if there is no conflict. */
 static const char *find_conflict(const struct model *model, const struct write *write)
 {
     const struct cluster_state *cluster = &model->cluster;

@@ -188,7 +188,8 @@ static void add_short_list(struct key_bar *bar, const struct layout *layout)
     bool is_latest_covered = layout->timeline.rows > 0 && layout->timeline.y == layout->latest.y;
     add_pane_keys(bar);
     add_peer_keys(bar);
-    /* 80 columns have room for only one of H and P. The key v is next to the latest event. */
+    /* 80 columns have room for only one of H and P. The key v is next to the latest event,
+     * unless the timeline covers that row. */
     if (!state_is_faultless(&bar->model->cluster)) add_keys(bar, "H");
     else if (!is_latest_covered) add_keys(bar, "P");
     add_keys(bar, is_latest_covered ? "vw" : "w");

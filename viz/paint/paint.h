@@ -56,7 +56,7 @@ struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
     struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
-    struct area sidebar;   /* next to a small live diagram, this replaces the table of peers */
+    struct area sidebar;   /* next to a small diagram, this replaces the table of peers */
     struct area message;   /* the last row of the message */
     struct area explanation;
     bool has_explanation_box; /* otherwise, the explanation has only a top edge */
