@@ -1,5 +1,5 @@
-/* viz/paint/badge.c - draws a peer in the cluster pane: a label in its role's color, with a box if
- * there is room. */
+/* viz/paint/badge.c - draws a peer in a cluster pane that is too small for discs: a label in its
+ * role's color, with a box if there is room. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
 
@@ -17,28 +17,6 @@ bool badge_shows_votes(const struct cluster_state *cluster, uint32_t id)
     /* a leader last started its timer when it became a candidate */
     uint64_t age_ns = cluster->time_ns - MIN_OF(peer->page.timer_started_ns, cluster->time_ns);
     return age_ns < VOTES_VISIBLE_NS && !summary_is_stale_leader(cluster, id);
-}
-
-static bool delivers(const struct link_rule *rule)
-{
-    return !rule->cut && rule->loss_ppm < PPM;
-}
-
-/* Draw how many other peers are running, follow a leader and can exchange messages with it. */
-static void paint_followers(const struct area *area, int y, const struct cluster_state *cluster,
-                            uint32_t leader)
-{
-    uint32_t count = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
-        const struct model_peer *peer = &cluster->peer[id];
-        count += id != leader && peer->process.alive && !peer->process.paused &&
-                 peer->page.term == cluster->peer[leader].page.term &&
-                 delivers(&cluster->link[leader][id].rule) &&
-                 delivers(&cluster->link[id][leader].rule);
-    }
-    if (cluster->peers > 1)
-        put_text(area, y, 0, 2 * (count + 1) > cluster->peers ? INK_QUIET : INK_WARN,
-                 "followers: %u", count);
 }
 
 /* Draw the votes of a candidate or a new leader, or the remaining time of a follower's timer. */
@@ -80,38 +58,6 @@ static void paint_title(const struct area *badge, const struct model *model,
     if (peer_in(view->marked, id)) put_glyph(badge, 0, x + length, ink, GLYPH_MARKED);
 }
 
-/* Draw a label, and return the rest of its row. */
-static struct area put_row(const struct area *inside, int y, const char *label)
-{
-    int x = put_text(inside, y, 0, INK_QUIET, "%s ", label);
-    return area_part(inside, y, x, 1, inside->columns - x);
-}
-
-/* Draw the rows below the term in a large box: the timer, votes or followers, and the log. */
-static void paint_details(const struct area *inside, int term_end, const struct model *model,
-                          const struct view *view, uint32_t id)
-{
-    const struct model_peer *peer = &model->cluster.peer[id];
-    bool is_running = peer->process.alive && !peer->process.paused;
-    uint32_t left;
-    /* a candidate's timer decides when a split vote ends, so its votes move up */
-    if (is_running && state_timer_left_ppm(&model->cluster, id, &left)) {
-        struct area row = put_row(inside, 1, "timer");
-        put_timer(&row, 0, 0, row.columns, left);
-        if (peer->page.role == CANDIDATE && term_end < inside->columns)
-            paint_votes_or_timer(inside, 0, term_end, inside->columns - term_end, model, id);
-    } else if (is_running && summary_is_stale_leader(&model->cluster, id))
-        put_text(inside, 1, 0, INK_QUIET, "outdated term");
-    else if (badge_shows_votes(&model->cluster, id)) {
-        struct area row = put_row(inside, 1, "votes");
-        put_votes(&row, 0, 0, row.columns, model, id, 1);
-    } else if (is_running && peer->page.role == LEADER)
-        paint_followers(inside, 1, &model->cluster, id);
-    struct area log = put_row(inside, 2, "log");
-    if (peer->page.last_index == 0) put_text(&log, 0, 0, INK_QUIET, "empty");
-    paint_log_end(&log, model, view, id);
-}
-
 /* Draw a candidate's timer on the lower edge of a small box, because its votes fill the inside. The
  * timers decide who ends a split vote. */
 static void paint_candidate_timer(const struct area *badge, const struct model *model, uint32_t id)
@@ -130,10 +76,6 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
 {
     const struct model_peer *peer = &model->cluster.peer[id];
     enum ink ink = peer_ink(model, id);
-    if (badge->is_big && badge->rows > 1) {
-        paint_big_badge(badge, model, view, id);
-        return;
-    }
     for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
     if (badge->rows > 1) put_box(badge, ink == INK_PLAIN ? INK_QUIET : ink);
     if (badge->rows > 1 && highlight_has_peer(view, id)) highlight_box(badge, ink);
@@ -143,9 +85,8 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
     struct area inside = area_part(badge, 1, 2, badge->rows - 2, badge->columns - 4);
     int x =
         put_text(&inside, 0, 0, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term) + 1;
-    if (badge->rows == BADGE_LARGE_ROWS) paint_details(&inside, x, model, view, id);
-    else if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
-    if (badge->rows == BADGE_BOX_ROWS) paint_candidate_timer(badge, model, id);
+    if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
+    paint_candidate_timer(badge, model, id);
 }
 
 /* Assign a place in a grid to each peer. Each side of a partition begins a new row. Return the

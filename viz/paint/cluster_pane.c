@@ -16,41 +16,28 @@ int cluster_columns(uint32_t peers)
     return 3 * BADGE_COLUMNS + spare;
 }
 
-static bool label_covers_wall(const struct diagram *diagram, uint32_t id, struct point p)
-{
-    for (size_t i = 0; i < strlen(diagram->label[id].text); i++, p.x++)
-        if (placement_is_wall(&diagram->placement, p)) return true;
-    return false;
-}
-
-/* Return the place of a peer's label: on the lower edge of its box, or next to a badge without a
- * border. If a wall is there, use the lower edge or the row below. A big badge has its own row
- * for a vote. */
+/* Return the place of a peer's label: below its disc, on the lower edge of its box, or next to a
+ * badge of one row. */
 static struct point place_label(const struct diagram *diagram, uint32_t id)
 {
     struct rectangle badge = diagram->placement.badge[id];
-    if (diagram->area->is_big && badge.rows > BADGE_BOX_ROWS &&
-        diagram->label[id].ink == INK_GOOD) {
-        big_badge_move_to_votes(badge.rows, badge.columns, &badge.y, &badge.x);
-        return (struct point){ badge.y, badge.x };
-    }
-    bool has_border = badge.rows > 1 && !diagram->area->is_big;
     int width = (int)strlen(diagram->label[id].text);
-    int x = MIN_OF(badge.x + (badge.columns - width) / 2, diagram->area->columns - width);
-    struct point lower = { badge.y + MAX_OF(badge.rows - 1, 1), MAX_OF(x, 0) };
-    struct point outside = { badge.y > 0 ? badge.y - 1 : badge.rows, lower.x };
-    return has_border || label_covers_wall(diagram, id, outside) ? lower : outside;
+    int x = MIN_OF(badge.x + (badge.columns - width + 1) / 2, diagram->area->columns - width);
+    int y = badge.y + badge.rows - !diagram->placement.has_discs;
+    if (badge.rows == 1) y = badge.y > 0 ? badge.y - 1 : 1;
+    return (struct point){ y, MAX_OF(x, 0) };
 }
 
-/* Keep wires and labels away from the badges. */
+/* Keep marks and labels away from the badges. */
 static void reserve_badges(const struct diagram *diagram)
 {
     for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
         struct rectangle badge = diagram->placement.badge[id];
-        wires_avoid(diagram->wires, badge);
-        for (int y = 0; y < badge.rows; y++)
-            diagram_reserve(diagram, (struct point){ badge.y + y, badge.x }, badge.columns);
-        struct point p = place_label(diagram, id);
+        struct point p;
+        for (p.y = badge.y; p.y < badge.y + badge.rows; p.y++)
+            for (p.x = badge.x; p.x < badge.x + badge.columns; p.x++)
+                if (placement_covers(&diagram->placement, id, p)) diagram_reserve(diagram, p, 1);
+        p = place_label(diagram, id);
         for (size_t i = 0; i < strlen(diagram->label[id].text); i++, p.x++)
             diagram_reserve(diagram, p, 1);
     }
@@ -89,20 +76,15 @@ static void paint_long_labels(struct diagram *diagram)
 
 static void paint_badges(const struct diagram *diagram)
 {
-    uint32_t peers = diagram->model->cluster.peers;
-    for (uint32_t id = 1; id <= peers; id++) {
+    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
         struct rectangle at = diagram->placement.badge[id];
         struct area badge = area_part(diagram->area, at.y, at.x, at.rows, at.columns);
-        paint_badge(&badge, diagram->model, diagram->view, id);
+        if (diagram->placement.has_discs) diagram_paint_disc(diagram, id);
+        else paint_badge(&badge, diagram->model, diagram->view, id);
         const struct peer_label *label = &diagram->label[id];
         struct point p = place_label(diagram, id);
-        enum ink ink = diagram_label_ink(diagram, label->ink);
-        if (!label_covers_wall(diagram, id, p))
-            put_text(diagram->area, p.y, p.x, ink, "%s", label->text);
+        put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, label->ink), "%s", label->text);
     }
-    for (uint32_t a = 1; a <= peers; a++)
-        for (uint32_t b = a + 1; b <= peers; b++)
-            if (peer_in(diagram->wired[a], b)) wires_put_ends(diagram->wires, &diagram->wire[a][b]);
 }
 
 /* Explain the votes that candidates and leaders show, from column `x` of the last row. */
@@ -156,6 +138,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         enum glyph glyph;
         const char *meaning;
     } marks[] = {
+        { diagram->placement.has_discs, INK_TIMER, GLYPH_RING, "election timer" },
         { !diagram->is_still && has_leader, INK_LEADER, GLYPH_MESSAGE,
           diagram->is_busy ? "entries" : "heartbeat" },
         { cut || lost, INK_BAD, GLYPH_LINK_CUT,
@@ -170,6 +153,8 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     if (diagram->common_rule != NULL)
         snprintf(text, sizeof(text), "%s links: %s", faulty ? "other" : "all",
                  text_rule(diagram->common_rule, faults, sizeof(faults)));
+    if (diagram->placement.sides > 1 && !diagram_has_majority(diagram, diagram->placement.side[0]))
+        x = put_text(area, y, x, INK_BAD, "no side has a majority  ");
     for (uint32_t id = 1; id <= PLACED_MAX && text[0] == '\0'; id++)
         if (diagram->label[id].long_text[0] != '\0')
             snprintf(text, sizeof(text), "%s", diagram->label[id].long_text);
@@ -181,26 +166,14 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     if (diagram->focus != 0 && diagram->model->cluster.in_flight.count > 0 && !held)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
-    if (!area->is_big) paint_vote_legend(area, x, &diagram->model->cluster);
-    else if (diagram->placement.badge[1].rows > BADGE_BOX_ROWS &&
-             diagram->model->cluster.log_end > 0 &&
-             !log_is_under_load(diagram->model, diagram->view))
-        put_if_fits(area, y, x, INK_QUIET, "log: the term of each entry");
+    paint_vote_legend(area, x, &diagram->model->cluster);
 }
 
 /* Return the part of the pane that is left for the diagram, without the margin and the legend. */
 static struct area inside_of(const struct area *area)
 {
-    int margin = area->rows > 12;
+    int margin = area->rows > 24;
     return area_part(area, margin, 0, area->rows - 1 - margin, area->columns);
-}
-
-bool cluster_shows_logs(const struct area *area, const struct model *model)
-{
-    struct placement placement;
-    return placement_choose(&model->cluster, inside_of(area).rows, area->columns, false,
-                            &placement) &&
-           placement.badge[1].rows == BADGE_LARGE_ROWS;
 }
 
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view)
@@ -213,13 +186,15 @@ void paint_cluster(const struct area *area, const struct model *model, const str
         return;
     }
     diagram.occupied = calloc((size_t)inside.rows, (size_t)inside.columns);
-    CHECK(diagram.occupied != NULL);
-    diagram.wires = wires_new(&inside);
+    diagram.wire_count = calloc((size_t)inside.rows, (size_t)inside.columns);
+    CHECK(diagram.occupied != NULL && diagram.wire_count != NULL);
     diagram.is_still =
         model->past ? !view->playback.on : model->cluster.clock.rate_ppm <= PPM / SLOW_CLOCK;
     diagram.is_busy = !diagram.is_still && model->commits_per_s >= 2;
     diagram_summarize(&diagram);
     reserve_badges(&diagram);
+    for (uint32_t id = 1; id <= model->cluster.peers && diagram.placement.has_discs; id++)
+        diagram_paint_ring(&diagram, id);
     diagram_paint_walls(&diagram);
     diagram_add_links(&diagram);
     paint_long_labels(&diagram);
@@ -235,6 +210,6 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram_paint_arrowheads(&diagram, false);
     paint_badges(&diagram);
     paint_legend(&diagram, area);
-    wires_free(diagram.wires);
+    free(diagram.wire_count);
     free(diagram.occupied);
 }

@@ -24,10 +24,22 @@ bool diagram_reserve(const struct diagram *diagram, struct point p, int width)
     return true;
 }
 
+/* Wires run between badges, so their cells are inside the area (PM1). */
+static uint8_t *wires_at(const struct diagram *diagram, struct point p)
+{
+    return diagram->wire_count + p.y * diagram->area->columns + p.x;
+}
+
+void diagram_count_wire(const struct diagram *diagram, const struct wire *wire)
+{
+    for (int step = wire_length(wire); step > 0; step--) ++*wires_at(diagram, wire_cell(wire, step));
+}
+
+/* The cells must be inside the area. */
 static bool covers_wire(const struct diagram *diagram, struct point p, int width)
 {
     for (int x = p.x; x < p.x + width; x++)
-        if (wires_count(diagram->wires, (struct point){ p.y, x }) > 0) return true;
+        if (*wires_at(diagram, (struct point){ p.y, x }) > 0) return true;
     return false;
 }
 
@@ -75,7 +87,7 @@ static int step_near(int step, int i)
 static bool is_own_step(const struct diagram *diagram, const struct wire *wire, int step)
 {
     return step >= 1 && step <= wire_length(wire) &&
-           wires_count(diagram->wires, wire_cell(wire, step)) == 1;
+           *wires_at(diagram, wire_cell(wire, step)) == 1;
 }
 
 struct point diagram_clear_cell(const struct diagram *diagram, const struct wire *wire, int step,

@@ -29,9 +29,9 @@ struct diagram {
     const struct model *model;
     const struct view *view;
     struct placement placement;
-    struct wires *wires;
     peer_set wired[PLACED_MAX + 1];                   /* the peers to which each peer has a wire */
     struct wire wire[PLACED_MAX + 1][PLACED_MAX + 1]; /* indexed by sender and receiver */
+    uint8_t *wire_count; /* for each cell, the number of wires that pass through it */
     bool *occupied; /* for each cell, whether a badge or a label is already drawn there */
     bool is_still;  /* messages are stationary or slow enough for their labels to be read */
     bool is_busy;   /* clients are writing continuously, so entries are not labeled */
@@ -48,6 +48,8 @@ struct diagram {
 
 /* If `width` cells are free, reserve them and return true. */
 bool diagram_reserve(const struct diagram *diagram, struct point p, int width);
+/* Record the cells of a wire, so that labels can avoid them. */
+void diagram_count_wire(const struct diagram *diagram, const struct wire *wire);
 /* Return the colors of a label. In big type, `ink` becomes the background. */
 enum ink diagram_label_ink(const struct diagram *diagram, enum ink ink);
 /* Draw `text` next to a cell of the link `from` > `to`. If there is not enough room, omit the last
@@ -69,8 +71,15 @@ int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, 
 
 /* ---- walls: diagram_walls.c ---- */
 
-/* Draw the walls of a partition, and keep wires and labels away from them. */
 void diagram_paint_walls(const struct diagram *diagram);
+/* Return true if the running peers of a side can elect a leader. */
+bool diagram_has_majority(const struct diagram *diagram, peer_set side);
+
+/* ---- discs: disc.c ---- */
+
+/* Draw what is around a disc: the timer, and the outline if the disc is not filled. */
+void diagram_paint_ring(const struct diagram *diagram, uint32_t id);
+void diagram_paint_disc(const struct diagram *diagram, uint32_t id);
 
 /* ---- links: diagram_links.c ---- */
 

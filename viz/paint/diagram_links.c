@@ -78,10 +78,7 @@ static bool is_selected(const struct diagram *diagram, uint32_t a, uint32_t b)
 
 static bool crosses_wall(const struct diagram *diagram, uint32_t a, uint32_t b)
 {
-    for (uint32_t i = 0; i < diagram->placement.sides; i++)
-        if (peer_in(diagram->placement.side[i], a) != peer_in(diagram->placement.side[i], b))
-            return true;
-    return false;
+    return !peer_in(placement_side_of(&diagram->placement, a), b);
 }
 
 /* Return true if all links of a peer are cut, and the cluster has more than two peers. */
@@ -193,30 +190,14 @@ static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
            !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
 }
 
-/* Add wires from peer `a` to the `count` peers in `others`. */
-static void add_fan(struct diagram *diagram, uint32_t a, const uint32_t *others, uint32_t count)
-{
-    struct fan fan = { .from = diagram->placement.badge[a], .count = count };
-    for (uint32_t i = 0; i < count; i++) {
-        uint32_t b = others[i];
-        /* on a shared trunk, a cut or a dead peer would seem to affect the other wires */
-        bool is_cut = diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut;
-        fan.target[i].box = diagram->placement.badge[b];
-        fan.target[i].ends = is_cut || !is_usable(diagram, a, b) ? 0 : peer_bit(a) | peer_bit(b);
-    }
-    wires_add(diagram->wires, &fan);
-    for (uint32_t i = 0; i < count; i++) {
-        uint32_t b = others[i];
-        diagram->wire[a][b] = fan.target[i].wire;
-        diagram->wire[b][a] = wire_reversed(&fan.target[i].wire);
-        diagram->wired[a] |= peer_bit(b);
-        diagram->wired[b] |= peer_bit(a);
-    }
-}
-
 void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b)
 {
-    if (a != b && !peer_in(diagram->wired[a], b)) add_fan(diagram, a, &b, 1);
+    if (a == b || peer_in(diagram->wired[a], b)) return;
+    diagram->wire[a][b] = placement_wire(&diagram->placement, a, b);
+    diagram->wire[b][a] = placement_wire(&diagram->placement, b, a);
+    diagram->wired[a] |= peer_bit(b);
+    diagram->wired[b] |= peer_bit(a);
+    diagram_count_wire(diagram, &diagram->wire[a][b]);
 }
 
 /* If too many peers are active, return the one whose requests are shown: the candidate that the
@@ -243,12 +224,9 @@ static uint32_t find_focus(const struct diagram *diagram)
 /* Add the wires of an active peer. */
 static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
-    uint32_t others[FAN_MAX], count = 0;
     if (is_isolated(diagram, id)) return;
     for (uint32_t other = 1; other <= diagram->model->cluster.peers; other++)
-        if (other != id && !peer_in(diagram->wired[id], other) && !crosses_wall(diagram, id, other))
-            others[count++] = other;
-    add_fan(diagram, id, others, count);
+        if (!crosses_wall(diagram, id, other)) diagram_add_wire(diagram, id, other);
 }
 
 /* Return the candidate that follower `id` has voted for in the current term, or 0. */
@@ -265,12 +243,10 @@ static uint32_t shown_vote(const struct diagram *diagram, uint32_t id)
 void diagram_add_links(struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
-    /* the leader comes first, so that its wires stay in place (WS2) */
-    for (uint32_t id = 1; id <= cluster->peers; id++)
-        if (id == cluster->leader && is_active(diagram, id)) add_wires_of(diagram, id);
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         bool has_focus = diagram->focus == id && cluster->in_flight.count > 0;
-        if (is_active(diagram, id) && (diagram->focus == 0 || has_focus)) add_wires_of(diagram, id);
+        if (is_active(diagram, id) && (diagram->focus == 0 || has_focus || id == cluster->leader))
+            add_wires_of(diagram, id);
         bool is_settled = diagram->focus != 0 && cluster->in_flight.count == 0;
         if (is_settled && shown_vote(diagram, id) != 0)
             diagram_add_wire(diagram, id, shown_vote(diagram, id));
@@ -292,15 +268,16 @@ static enum ink wire_ink(const struct diagram *diagram, uint32_t a, uint32_t b)
     return is_usable(diagram, a, b) ? INK_QUIET : INK_FAINT;
 }
 
-/* Draw the wires of either the usable links or the others, which are dashed. */
+/* Draw the wires of either the usable links or the others, which are dotted. */
 static void paint_wires(const struct diagram *diagram, bool usable)
 {
     for (uint32_t a = 1; a <= PLACED_MAX; a++)
         for (uint32_t b = a + 1; b <= PLACED_MAX; b++) {
             const struct wire *wire = &diagram->wire[a][b];
             if (!peer_in(diagram->wired[a], b) || is_usable(diagram, a, b) != usable) continue;
-            wires_put(diagram->wires, wire, 1, wire_length(wire), wire_ink(diagram, a, b),
-                      usable ? WIRE_SOLID : WIRE_DASHED);
+            enum stroke stroke = diagram->area->is_big ? STROKE_HEAVY : STROKE_THIN;
+            dots_put_line(diagram->area, wire->from, wire->to, wire_ink(diagram, a, b),
+                          usable ? stroke : STROKE_DOTTED);
         }
 }
 
@@ -342,7 +319,7 @@ void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels)
 }
 
 /* Label a peer whose links need no label: with its vote in an election, or as part of a minority
- * behind a fence. */
+ * behind a wall. */
 static void label_state(struct diagram *diagram, uint32_t id)
 {
     const struct placement *placement = &diagram->placement;
@@ -350,8 +327,7 @@ static void label_state(struct diagram *diagram, uint32_t id)
     if (shown_vote(diagram, id) != 0) {
         snprintf(label->text, sizeof(label->text), " voted for %u ", shown_vote(diagram, id));
         label->ink = INK_GOOD;
-    } else if (placement->has_fence && !diagram->area->is_big && peer_in(placement->side[1], id) &&
-               peer_count(placement->side[1]) < peer_count(placement->side[0]))
+    } else if (diagram_has_majority(diagram, placement->side[0]) && !peer_in(placement->side[0], id))
         *label = (struct peer_label){ .text = " minority ", .ink = INK_QUIET };
 }
 

@@ -8,6 +8,7 @@
 /* While a message moves, its label stays at this fraction of the wire. The label is closer to the
  * receiver, so that the labels of a broadcast don't crowd around the sender. */
 static const double LABEL_PROGRESS = 0.6;
+enum { TAIL_COLUMNS = 5 };
 enum { QUEUE_MAX = 3 }; /* how many cells a message may move back if its cell is taken */
 /* On a cut link, messages stop short of the mark in the middle, so that it does not hide them. */
 static const double CUT_PROGRESS = 0.4;
@@ -182,7 +183,7 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
         put_glyph(diagram->area, p.y, p.x, message_ink(diagram, message),
                   message->is_lost ? GLYPH_LINK_CUT
                   : is_copy        ? GLYPH_COPY
-                                   : wire_arrow(&message->wire, step, is_held));
+                                   : wire_arrow(&message->wire, is_held));
     }
 }
 
@@ -258,12 +259,9 @@ static void paint_tail(const struct diagram *diagram, const struct drawn_message
     if (message->is_stream && message->is_lost) return;
     bool is_thin =
         is_heartbeat(sent) || is_acknowledgment(sent) || diagram->is_busy || message->is_stream;
-    /* a cell is twice as high as it is wide */
-    struct point head = wire_cell(&message->wire, message->step);
-    int length = wire_cell(&message->wire, message->step - 1).x == head.x ? 2 : 4;
-    if (diagram->area->is_big) length *= 2;
-    wires_put(diagram->wires, &message->wire, message->step - length, message->step,
-              message_ink(diagram, message), is_thin ? WIRE_SOLID : WIRE_HEAVY);
+    bool is_big = diagram->area->is_big;
+    wire_put_tail(diagram->area, &message->wire, message->step, TAIL_COLUMNS * (1 + is_big),
+                  message_ink(diagram, message), is_thin && !is_big ? STROKE_THIN : STROKE_HEAVY);
 }
 
 void diagram_paint_tails(const struct diagram *diagram)

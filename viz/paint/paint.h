@@ -184,6 +184,8 @@ void put_peer(const struct area *area, int y, const struct model *model, const s
  * follower. */
 void put_votes(const struct area *area, int y, int x, int width, const struct model *model,
                uint32_t peer, int marks);
+/* Return the color of a timer, which changes shortly before the timeout. */
+enum ink timer_ink(uint32_t left_ppm);
 /* Draw the remaining time of a timer as a bar. */
 void put_timer(const struct area *area, int y, int x, int width, uint32_t left_ppm);
 
@@ -220,26 +222,19 @@ bool log_is_under_load(const struct model *model, const struct view *view);
 void paint_log_end(const struct area *area, const struct model *model, const struct view *view,
                    uint32_t id);
 
-enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3, BADGE_LARGE_COLUMNS = 24, BADGE_LARGE_ROWS = 5 };
+enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3 };
 /* Draw a peer's number and role. If the area is BADGE_BOX_ROWS high, also draw a box that contains
- * the peer's term and its timer or votes. A large box also describes the peer's log. */
+ * the peer's term and its timer or votes. */
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id);
 /* Return true if a peer is a candidate, or a leader that was elected a few seconds ago. */
 bool badge_shows_votes(const struct cluster_state *cluster, uint32_t id);
-/* Draw a badge of at least BADGE_BOX_ROWS rows in big type. */
-void paint_big_badge(const struct area *badge, const struct model *model, const struct view *view,
-                     uint32_t id);
 /* Draw a peer's number, role and term on a card that is already filled, in front of its log. */
 void paint_log_card(const struct area *card, const struct model *model, uint32_t id);
-/* Move a position from the corner of a big badge of this size to its row for votes. */
-void big_badge_move_to_votes(int rows, int columns, int *y, int *x);
 /* Draw badges in rows, for clusters that are too large for a circle. */
 void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return the width that the cluster pane needs to show messages. */
 int cluster_columns(uint32_t peers);
-/* Return true if the badges in a cluster pane of this size are large enough to show the logs. */
-bool cluster_shows_logs(const struct area *area, const struct model *model);
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);
 void paint_links(const struct area *area, const struct model *model, const struct view *view);
 void paint_space_time(const struct area *area, const struct model *model, const struct view *view);

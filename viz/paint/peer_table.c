@@ -113,9 +113,14 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
     }
 }
 
+enum ink timer_ink(uint32_t left_ppm)
+{
+    return left_ppm < PPM / 100 * LOW_PERCENT ? INK_TIMER_LOW : INK_TIMER;
+}
+
 void put_timer(const struct area *area, int y, int x, int width, uint32_t left_ppm)
 {
-    enum ink ink = left_ppm < PPM / 100 * LOW_PERCENT ? INK_TIMER_LOW : INK_TIMER;
+    enum ink ink = timer_ink(left_ppm);
     int halves = (int)((2ull * (unsigned)width * left_ppm + PPM - 1) / PPM);
     for (int i = 0; i < width; i++) {
         if (halves >= 2 * i + 2) put_glyph(area, y, x + i, ink, GLYPH_TIMER);

@@ -5,247 +5,130 @@
 
 #include <math.h>
 
-/* The sizes of a badge, largest first, and the least space that it needs next to it or below it. */
+/* The sizes of a badge, largest first, and the least gap between two badges, in columns. */
 static const struct badge_size {
-    int rows, columns, gap_rows, gap_columns;
+    int rows, columns, gap, big_gap;
+    bool is_only_big;
 } sizes[] = {
-    { BADGE_LARGE_ROWS, BADGE_LARGE_COLUMNS, 2, 6 },
-    { BADGE_LARGE_ROWS, BADGE_COLUMNS, 1, 4 },
-    { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
-    { 1, BADGE_COLUMNS, 1, 1 },
-}, big_sizes[] = {
-    { 14, 66, 2, 16 },
-    { 12, 60, 1, 16 },
-    { 9, 46, 1, 12 },
-    { 6, 38, 1, 10 },
-    { 4, 31, 1, 8 },
-    { 4, 22, 1, 6 },
-    { BADGE_BOX_ROWS, 22, 1, 6 },
-    { BADGE_BOX_ROWS, BADGE_COLUMNS, 1, 4 },
-    { 1, BADGE_COLUMNS, 1, 1 },
+    { 17, 34, 0, 14, true },
+    { 13, 26, 0, 11, true },
+    { 11, 22, 0, 9, true },
+    { 9, 18, 14, 8, false },
+    { 7, 14, 9, 6, false },
+    { DISC_MIN_ROWS, 12, 4, 4, false },
+    { BADGE_BOX_ROWS, BADGE_COLUMNS, 2, 2, false },
+    { 1, BADGE_COLUMNS, 1, 1, false },
 };
-/* the greatest distance between neighbors in a band, in columns, unless the badges are very wide */
-enum { SPREAD_MAX = 44 };
-/* the greatest gap between the lower two of three large badges; a message's label fits in it */
-enum { TRIANGLE_GAP = 24 };
+enum { RING_ROWS = 1, RING_COLUMNS = 3 }; /* the room around a disc for its timer */
+/* In a larger circle, a wire may pass behind a neighbor. Otherwise, the badges would be tiny. */
+enum { CLEAR_WIRES_MAX = 7 };
 
-/* ---- circles ---- */
+/* ---- wires ---- */
 
-static bool are_apart(struct rectangle a, struct rectangle b, const struct badge_size *size)
+bool placement_covers(const struct placement *placement, uint32_t id, struct point cell)
 {
-    return MAX_OF(a.y - b.y, b.y - a.y) >= size->rows + size->gap_rows ||
-           MAX_OF(a.x - b.x, b.x - a.x) >= size->columns + size->gap_columns;
-}
-
-static bool has_gaps(const struct placement *placement, peer_set peers,
-                     const struct badge_size *size)
-{
-    for (uint32_t a = 1; a <= PLACED_MAX; a++)
-        for (uint32_t b = a + 1; b <= PLACED_MAX; b++)
-            if (peer_in(peers, a) && peer_in(peers, b) &&
-                !are_apart(placement->badge[a], placement->badge[b], size))
-                return false;
-    return true;
-}
-
-/* Place the peers clockwise, starting at the top, so that they use the whole area. With `is_even`,
- * the levels are equally far apart, which leaves more room near the top. */
-static bool place_circle(struct placement *placement, uint32_t peers, struct rectangle room,
-                         const struct badge_size *size, bool is_even)
-{
-    double rows = room.rows - size->rows, columns = room.columns - size->columns;
-    /* in a tall area, a few peers stay together in the middle */
-    bool is_triangle = peers == 3 && size->columns == BADGE_LARGE_COLUMNS;
-    int level_rows = 2 * size->rows + (is_triangle ? 0 : 3);
-    int spare = MAX_OF((int)rows - (int)(peers / 2) * level_rows, 0) * (peers > 1);
-    rows -= spare;
-    double width = MIN_OF(columns - 2, rows * 5 + 30), lowest = -1, widest = 0.001;
-    if (is_triangle) width = MIN_OF(width, size->columns + TRIANGLE_GAP);
-    if (rows < 0 || width < 0) return false;
-    for (uint32_t i = 0; i < peers; i++) {
-        lowest = MAX_OF(lowest, -cos(2 * M_PI * i / peers));
-        widest = MAX_OF(widest, sin(2 * M_PI * i / peers));
-    }
-    for (uint32_t i = 0; i < peers; i++) {
-        double angle = 2 * M_PI * i / peers;
-        double down = lowest > -1 ? (1 - cos(angle)) / (1 + lowest) : 0.5;
-        uint32_t level = MIN_OF(i, peers - i), last_level = peers / 2;
-        if (is_even && peers > 1) down = (double)level / last_level;
-        double across = sin(angle) / widest;
-        /* with seven peers, the wires of the second level need room to pass the third */
-        if (peers == 7 && level == 1 && is_even) across *= 0.8;
-        /* very wide badges need the corners of the area */
-        if (size->columns > 2 * BADGE_COLUMNS) across = copysign(sqrt(fabs(across)), across);
-        /* in a narrow area, make room for wires between the two lowest peers */
-        int gap = peers == 7 && is_even ? 11 : size->gap_columns + 3;
-        double least = MIN_OF((size->columns + gap) / (width + 0.001), 1);
-        if (peers % 2 == 1 && level == last_level && level > 0 &&
-            size->columns != BADGE_LARGE_COLUMNS)
-            across = copysign(MAX_OF(fabs(across), least), across);
-        /* subtract an epsilon, so that both sides of the circle round the same way */
-        placement->badge[i + 1] =
-            (struct rectangle){ spare / 2 + (int)lround(rows * down - 1e-6),
-                                (int)columns / 2 + (int)(width / 2 * across * 1.0001), size->rows,
-                                size->columns };
-    }
-    return has_gaps(placement, peers_up_to(peers), size);
-}
-
-/* Place five peers on a grid: the first at the top, and the others in two columns. The wires are
- * straighter than in a circle, and they share the free middle. */
-static bool place_grid(struct placement *placement, uint32_t peers, struct rectangle room,
-                       const struct badge_size *size)
-{
-    enum { MIDDLE_MIN = 12, GAPS_MIN = 3 };
-    int spare = room.rows - 3 * size->rows, gaps = MIN_OF(spare, 2 * (size->rows + 1));
-    /* two more columns keep the junctions on the upper edge clear of the title */
-    int columns = size->columns == BADGE_COLUMNS ? BADGE_COLUMNS + 2 : size->columns;
-    int x = (room.columns - columns) / 2, margin = MAX_OF(x - columns - 2, 4) / 4;
-    int reach = MIN_OF(x - margin, columns + 2 * gaps);
-    if (peers != 5 || size->rows == 1 || gaps < GAPS_MIN || 2 * reach - columns < MIDDLE_MIN)
+    struct rectangle box = placement->badge[id];
+    if (cell.y < box.y || cell.y >= box.y + box.rows || cell.x < box.x ||
+        cell.x >= box.x + box.columns)
         return false;
-    int top = (spare - gaps) / 2, upper_gap = gaps > 4 ? gaps / 2 : 1;
-    const struct point middle = { top + size->rows + upper_gap, reach },
-                       lower = { top + 2 * size->rows + gaps, reach };
-    const struct point at[] = {
-        { top, 0 }, middle, lower, { lower.y, -reach }, { middle.y, -reach }
-    };
-    for (uint32_t i = 0; i < peers; i++)
-        placement->badge[i + 1] = (struct rectangle){ at[i].y, x + at[i].x, size->rows, columns };
-    return true;
+    return !placement->has_discs || dots_coverage(box, cell) > 0;
 }
 
-/* Place all peers around the middle. If possible, leave the last row empty, as a gap above the
- * legend. */
-static bool place_around(struct placement *placement, uint32_t peers, struct rectangle room,
-                         const struct badge_size *size)
+/* Return the fraction of the way from one badge's center to another's that is inside the first. */
+static double inner_fraction(const struct placement *placement, uint32_t from, uint32_t to)
 {
-    struct rectangle less = { 0, 0, room.rows - (room.rows > 12), room.columns };
-    return place_grid(placement, peers, less, size) || place_grid(placement, peers, room, size) ||
-           place_circle(placement, peers, less, size, true) ||
-           place_circle(placement, peers, room, size, true) ||
-           place_circle(placement, peers, room, size, false);
+    struct rectangle a = placement->badge[from], b = placement->badge[to];
+    double down = 2 * fabs((double)b.y - a.y) / a.rows;
+    double across = 2 * fabs((double)b.x - a.x) / a.columns;
+    return 1 / fmax(placement->has_discs ? hypot(down, across) : fmax(down, across), 1);
 }
 
-/* ---- fences ---- */
-
-static bool overlap(struct rectangle a, struct rectangle b)
+static double distance_of(const struct placement *placement, uint32_t a, uint32_t b)
 {
-    return a.y < b.y + b.rows && b.y < a.y + a.rows && a.x < b.x + b.columns &&
-           b.x < a.x + a.columns;
+    return spot_distance(rectangle_center(placement->badge[a]),
+                         rectangle_center(placement->badge[b]));
 }
 
-/* Add a margin to a badge, and extend it far in a direction. If the direction has no vertical or no
- * horizontal part, extend the badge both ways on that axis. */
-static struct rectangle extend(struct rectangle badge, struct point margin, struct point direction)
+static double gap_between(const struct placement *placement, uint32_t a, uint32_t b)
 {
-    enum { FAR = 10000 };
-    int up = direction.y > 0 ? margin.y : FAR, down = direction.y < 0 ? margin.y : FAR;
-    int left = direction.x > 0 ? margin.x : FAR, right = direction.x < 0 ? margin.x : FAR;
-    return (struct rectangle){ badge.y - up, badge.x - left, up + badge.rows + down,
-                               left + badge.columns + right };
+    return distance_of(placement, a, b) * (1 - 2 * inner_fraction(placement, a, b));
 }
 
-/* Fence off the smaller side. Return false if the wall would be too close to another peer. */
-static bool try_fence(struct placement *placement, struct point margin, struct point direction)
+struct wire placement_wire(const struct placement *placement, uint32_t from, uint32_t to)
 {
-    struct point clearance = { 2 * margin.y - 1, margin.x + 2 };
-    for (uint32_t id = 1; id <= PLACED_MAX; id++) {
-        if (!peer_in(placement->side[1], id)) continue;
-        struct rectangle clear = extend(placement->badge[id], clearance, direction);
-        for (uint32_t other = 1; other <= PLACED_MAX; other++)
-            if (peer_in(placement->side[0], other) && overlap(clear, placement->badge[other]))
+    enum { LENGTH_MIN = 5 }; /* a shorter wire runs through the timers */
+    struct spot a = rectangle_center(placement->badge[from]);
+    struct spot b = rectangle_center(placement->badge[to]);
+    double spare = fmax(gap_between(placement, from, to) - LENGTH_MIN, 0) / 2;
+    double margin = placement->has_discs ? fmin(spare, RING_COLUMNS) : 0;
+    double end = inner_fraction(placement, from, to) + margin / distance_of(placement, from, to);
+    return (struct wire){ spot_between(a, b, end), spot_between(b, a, end) };
+}
+
+static bool passes_behind_a_badge(const struct placement *placement, uint32_t peers, uint32_t a,
+                                  uint32_t b)
+{
+    struct wire wire = placement_wire(placement, a, b);
+    for (int step = wire_length(&wire); step > 0; step--) {
+        struct point cell = wire_cell(&wire, step);
+        for (uint32_t id = 1; id <= peers; id++)
+            if (id != a && id != b && placement_covers(placement, id, cell)) return true;
+    }
+    return false;
+}
+
+static bool has_room_for_wires(const struct placement *placement, uint32_t peers, int gap)
+{
+    bool must_be_clear = peers <= CLEAR_WIRES_MAX && placement->badge[1].rows > 1;
+    for (uint32_t a = 1; a <= peers; a++)
+        for (uint32_t b = a + 1; b <= peers; b++)
+            if (gap_between(placement, a, b) < gap ||
+                (must_be_clear && passes_behind_a_badge(placement, peers, a, b)))
                 return false;
-        placement->fenced[id] = extend(placement->badge[id], margin, direction);
+    return true;
+}
+
+/* ---- the circle ---- */
+
+/* Find the angle of each seat, clockwise from the top. If the circle is `stretch` times as wide as
+ * it is high, equal angles would crowd its left and right ends, so the angles are corrected. */
+static double angle_of(uint32_t seat, uint32_t peers, double stretch)
+{
+    /* two peers are side by side, and four form a square */
+    double angle = 2 * M_PI * (seat - (peers == 2 || peers == 4 ? 0.5 : 0)) / peers;
+    return angle - sin(2 * angle) * (stretch - 1) / (stretch + 1) / 2;
+}
+
+/* Place the peers in the given order, so that they use the whole height or width of `room`. */
+static bool place_circle(struct placement *placement, const uint32_t *order, uint32_t peers,
+                         struct rectangle room, const struct badge_size *size)
+{
+    int rows = room.rows - size->rows, columns = room.columns - size->columns;
+    if (rows < 0 || columns < 0) return false;
+    double height = fmin(rows, columns * 0.55), width = fmin(columns, 1.2 * rows + 44);
+    if (!placement->has_discs) width = fmin(columns, 5 * rows + 30);
+    double stretch = peers > 4 ? (width + 1) / (CELL_ASPECT * height + 1) : 1;
+    if (!placement->has_discs) stretch /= 2;
+    double top = 0, bottom = 1e-3, widest = 1e-3;
+    for (uint32_t seat = 0; seat < peers; seat++) {
+        double angle = angle_of(seat, peers, stretch);
+        top = fmin(top, -cos(angle));
+        bottom = fmax(bottom, -cos(angle));
+        widest = fmax(widest, sin(angle));
     }
-    return placement->has_fence = true;
-}
-
-/* Separate two sides without moving a peer. Prefer straight walls, and then wide margins. */
-static bool place_fence(struct placement *placement)
-{
-    static const struct point margins[] = { { 2, 4 }, { 2, 2 }, { 1, 4 }, { 1, 2 } };
-    static const struct point directions[] = { { 1, 0 }, { -1, 0 }, { 0, 1 },  { 0, -1 },
-                                               { 1, 1 }, { 1, -1 }, { -1, 1 }, { -1, -1 } };
-    for (size_t i = 0; placement->sides == 2 && i < COUNT(directions); i++)
-        for (size_t j = 0; j < COUNT(margins); j++)
-            if (try_fence(placement, margins[j], directions[i])) return true;
-    return false;
-}
-
-static bool is_fenced(const struct placement *placement, int y, int x)
-{
-    for (uint32_t id = 1; id <= PLACED_MAX; id++)
-        if (peer_in(placement->side[1], id) &&
-            overlap(placement->fenced[id], (struct rectangle){ y, x, 1, 1 }))
-            return true;
-    return false;
-}
-
-bool placement_is_wall(const struct placement *placement, struct point cell)
-{
-    for (uint32_t i = 0; !placement->has_fence && i + 1 < placement->sides; i++)
-        if (cell.y == placement->wall_y[i]) return true;
-    if (!placement->has_fence || !is_fenced(placement, cell.y, cell.x)) return false;
-    for (int i = 0; i < 4; i++)
-        if (!is_fenced(placement, cell.y + (i / 2 == 0 ? -1 : 1), cell.x + (i % 2 == 0 ? -1 : 1)))
-            return true;
-    return false;
-}
-
-/* ---- bands ---- */
-
-/* Place one side of a partition from left to right. If the band is high enough, alternate between
- * two levels. Otherwise, leave a row below the badges for wires. */
-static bool place_band(struct placement *placement, peer_set side, struct rectangle band,
-                       const struct badge_size *size)
-{
-    int count = (int)peer_count(side), columns = band.columns - size->columns, i = 0;
-    int spread_max = size->columns > BADGE_LARGE_COLUMNS ? 2 * size->columns : SPREAD_MAX;
-    int spread = count > 1 ? MIN_OF((columns - 2) / (count - 1), spread_max) : 0;
-    int spare = band.rows - size->rows;
-    int rise = count > 2 && spare > size->rows ? MIN_OF(spare, size->rows + 3) : 0;
-    /* round away from the wall, unless wires need the row below the badges */
-    int top = band.y + (spare - rise + (band.y > 0 && count <= 2)) / 2;
-    if (spare < (count > 2)) return false;
-    for (uint32_t id = 1; id <= PLACED_MAX; id++) {
-        if (!peer_in(side, id)) continue;
-        placement->badge[id] =
-            (struct rectangle){ top + (i % 2 == 0 ? rise : 0),
-                                (columns - spread * (count - 1)) / 2 + spread * i, size->rows,
-                                size->columns };
-        i++;
-    }
-    return has_gaps(placement, side, size);
-}
-
-/* Sides of more than two peers use two levels, so they need more of the spare rows. */
-static int share_of(peer_set side)
-{
-    return peer_count(side) > 2 ? 3 : 1;
-}
-
-/* Give each side its minimum number of rows, and divide the rest by their shares. */
-static bool place_bands(struct placement *placement, struct rectangle room,
-                        const struct badge_size *size)
-{
-    int spare = room.rows + 1 - (int)placement->sides * (size->rows + 1), shares = 0, y = 0;
-    if (spare < 0 || room.columns < size->columns + 2) return false;
-    for (uint32_t i = 0; i < placement->sides; i++) shares += share_of(placement->side[i]);
-    for (uint32_t i = 0; i < placement->sides; i++) {
-        int share = share_of(placement->side[i]);
-        int extra = (spare * share + shares / 2) / MAX_OF(shares, 1);
-        struct rectangle band = { y, 0, size->rows + extra, room.columns };
-        if (!place_band(placement, placement->side[i], band, size)) return false;
-        placement->wall_y[i] = y + band.rows;
-        y += band.rows + 1;
-        spare -= extra;
-        shares -= share;
+    for (uint32_t seat = 0; seat < peers; seat++) {
+        double angle = angle_of(seat, peers, stretch);
+        double down = peers > 2 ? (-cos(angle) - top) / (bottom - top) - 0.5 : 0;
+        /* the small terms make both halves of the circle round the same way */
+        int y = (int)floor(rows / 2.0 + height * down + 0.501);
+        int x = columns / 2 + (int)(width / 2 * sin(angle) / widest * 1.0001);
+        placement->badge[order[seat]] =
+            (struct rectangle){ room.y + y, room.x + x, size->rows, size->columns };
     }
     return true;
 }
 
-/* ---- choice ---- */
+/* ---- partitions ---- */
 
 /* Find the sides of a partition, largest first. If at most one side has several peers, labels show
  * the partition well enough, so all peers get one side. */
@@ -261,19 +144,59 @@ static void find_sides(const struct cluster_state *cluster, struct placement *pl
     placement->side[0] = peers_up_to(cluster->peers);
 }
 
+peer_set placement_side_of(const struct placement *placement, uint32_t id)
+{
+    uint32_t i = 0;
+    while (i + 1 < placement->sides && !peer_in(placement->side[i], id)) i++;
+    return placement->side[i];
+}
+
+/* Order the peers by number, unless that would split a side (PM2). */
+static void find_order(const struct placement *placement, uint32_t peers, uint32_t *order)
+{
+    uint32_t borders = 0, seat = 0;
+    peer_set seated = 0;
+    for (uint32_t id = 1; id <= peers; id++) {
+        order[id - 1] = id;
+        borders += !peer_in(placement_side_of(placement, id), id % peers + 1);
+    }
+    for (uint32_t first = 1; first <= peers && borders > placement->sides; first++) {
+        peer_set side = placement_side_of(placement, first) & ~seated;
+        for (uint32_t id = first; id <= peers; id++)
+            if (peer_in(side, id)) order[seat++] = id;
+        seated |= side;
+    }
+}
+
+static void place_walls(struct placement *placement, const uint32_t *order, uint32_t peers)
+{
+    for (uint32_t seat = 0, walls = 0; seat < peers; seat++) {
+        uint32_t a = order[seat], b = order[(seat + 1) % peers];
+        if (peer_in(placement_side_of(placement, a), b)) continue;
+        struct spot gap = spot_between(rectangle_center(placement->badge[a]),
+                                       rectangle_center(placement->badge[b]), 0.5);
+        placement->gap[walls++] = gap;
+        placement->junction = spot_between(placement->junction, gap, 1.0 / walls); /* the mean */
+    }
+}
+
 bool placement_choose(const struct cluster_state *cluster, int rows, int columns, bool is_big,
                       struct placement *placement)
 {
-    struct rectangle room = { 0, 0, rows, columns };
-    const struct badge_size *first = is_big ? big_sizes : sizes, *size = first;
-    const struct badge_size *end = first + (is_big ? COUNT(big_sizes) : COUNT(sizes));
-    if (cluster->peers > PLACED_MAX) return false;
+    uint32_t order[PLACED_MAX], peers = cluster->peers;
+    if (peers > PLACED_MAX) return false;
     *placement = (struct placement){ 0 };
     find_sides(cluster, placement);
-    while (size < end && !place_around(placement, cluster->peers, room, size)) size++;
-    if (placement->sides == 1) return size < end;
-    if (size < end && place_fence(placement)) return true;
-    for (size = first; size < end; size++)
-        if (place_bands(placement, room, size)) return true;
+    find_order(placement, peers, order);
+    for (const struct badge_size *size = sizes; size < sizes + COUNT(sizes); size++) {
+        placement->has_discs = size->rows >= DISC_MIN_ROWS;
+        int y = placement->has_discs ? RING_ROWS : 0, x = placement->has_discs ? RING_COLUMNS : 1;
+        struct rectangle room = { y, x, rows - 2 * y, columns - 2 * x };
+        if ((size->is_only_big && !is_big) || !place_circle(placement, order, peers, room, size) ||
+            !has_room_for_wires(placement, peers, is_big ? size->big_gap : size->gap))
+            continue;
+        place_walls(placement, order, peers);
+        return true;
+    }
     return false;
 }

@@ -1,32 +1,36 @@
-/* viz/paint/placement.h - chooses the size and position of the peers' badges in the cluster pane.
- * Owns   two arrangements: a circle (for five peers, on a grid), in which a wall can fence off
- *        neighbors, and one band for each side of any other partition.
- * Leaves the lines between the badges to viz/paint/wires.h.
- * Always (PM1) badges are inside the area, don't touch each other, and don't overlap a wall. */
+/* viz/paint/placement.h - arranges the peers' badges in a circle, for the cluster diagram.
+ * Owns   the size and order of the badges, the ends of the wires, and the walls of a partition.
+ * Leaves drawing to viz/paint/diagram.h.
+ * Always (PM1) badges and their timers are inside the area, and badges don't touch each other
+ *        (PM2) the peers on each side of a partition are neighbors. If they already are, no peer
+ *              moves. */
 #ifndef VIZ_PAINT_PLACEMENT_H
 #define VIZ_PAINT_PLACEMENT_H
 
 #include "viz/paint/wires.h"
 
-enum { PLACED_MAX = FAN_MAX + 1 }; /* maximum number of peers in a diagram */
+enum { PLACED_MAX = 11 }; /* maximum number of peers in a diagram */
+enum { DISC_MIN_ROWS = 5 };
 struct placement {
     struct rectangle badge[PLACED_MAX + 1]; /* indexed by peer */
+    bool has_discs;                         /* otherwise, the badges are boxes or single rows */
     /* The sides of a partition, largest first. Without walls, there is one side that contains all
      * peers. */
     uint32_t sides;
     peer_set side[PLACED_MAX];
-    /* In a circle, the smaller side is inside a fence. Each of its peers has a rectangle that
-     * reaches beyond the area, and the wall is the outline of their union. */
-    bool has_fence;
-    struct rectangle fenced[PLACED_MAX + 1];
-    int wall_y[PLACED_MAX]; /* without a fence, the row below each side, except the last */
+    /* With several sides, there are as many walls. Each begins at the junction, and passes through
+     * a gap between two peers. */
+    struct spot junction, gap[PLACED_MAX];
 };
-
-/* Return true if a wall passes through this cell. The cell may be outside the area. */
-bool placement_is_wall(const struct placement *placement, struct point cell);
 
 /* Place the largest badges that fit in an area of the given size. Return false if none fit. */
 bool placement_choose(const struct cluster_state *cluster, int rows, int columns, bool is_big,
                       struct placement *placement);
+/* Return true if the badge of peer `id` covers at least a part of a cell. */
+bool placement_covers(const struct placement *placement, uint32_t id, struct point cell);
+/* Return the side of the partition that contains peer `id`. */
+peer_set placement_side_of(const struct placement *placement, uint32_t id);
+/* Return the wire between two different peers. */
+struct wire placement_wire(const struct placement *placement, uint32_t from, uint32_t to);
 
 #endif

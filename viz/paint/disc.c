@@ -1,0 +1,122 @@
+/* viz/paint/disc.c - draws a peer as a disc in its role's color. The disc shows the peer's number,
+ * role, term and votes. The election timer is a ring around it. */
+#include "viz/model/summary.h"
+#include "viz/paint/diagram.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+static const double RING_MARGIN = 1.4;  /* in columns */
+static const double OUTLINE_MARGIN = -0.3;
+enum { TEXT_ROWS = 2 };                 /* the role and the term */
+
+/* The font of the peer's number in big type, by the height of the disc. */
+static const struct number_font {
+    int disc_rows;
+    enum font font;
+    int rows, gap; /* in rows; the gap is above the role */
+} fonts[] = {
+    { 17, FONT_HUGE, 8, 1 }, { 13, FONT_LARGE, 4, 1 }, { 9, FONT_LARGE, 4, 0 },
+    { 7, FONT_SMALL, 3, 0 }, { 0, FONT_TEXT, 1, 0 },
+};
+
+static const struct number_font *font_of(const struct area *disc)
+{
+    const struct number_font *font = fonts;
+    while (font->disc_rows > (disc->is_big && !disc->theme->ascii ? disc->rows : 0)) font++;
+    return font;
+}
+
+/* A dead peer has only an outline, and so has every peer if the theme cannot fill a disc. */
+static bool is_filled(const struct diagram *diagram, uint32_t id)
+{
+    const struct theme *theme = diagram->area->theme;
+    return theme->scheme == VIZ_256 && !theme->ascii &&
+           diagram->model->cluster.peer[id].process.alive;
+}
+
+void diagram_paint_ring(const struct diagram *diagram, uint32_t id)
+{
+    const struct model_peer *peer = &diagram->model->cluster.peer[id];
+    struct rectangle box = diagram->placement.badge[id];
+    enum ink role = peer_ink(diagram->model, id);
+    uint32_t left_ppm;
+    if (!is_filled(diagram, id))
+        dots_put_arc(diagram->area, box, OUTLINE_MARGIN, 1, role == INK_PLAIN ? INK_QUIET : role,
+                     peer->process.alive ? STROKE_THIN : STROKE_DOTTED);
+    if (!peer->published || !peer->process.alive || peer->process.paused ||
+        !state_timer_left_ppm(&diagram->model->cluster, id, &left_ppm))
+        return;
+    bool is_heavy = diagram->area->is_big || !is_filled(diagram, id);
+    dots_put_arc(diagram->area, box, is_filled(diagram, id) ? RING_MARGIN : 0.2,
+                 (double)left_ppm / PPM, role == INK_CANDIDATE ? role : timer_ink(left_ppm),
+                 is_heavy ? STROKE_HEAVY : STROKE_THIN);
+}
+
+static void put_centered(const struct area *disc, int y, enum ink ink, const char *text)
+{
+    /* "paused leader" is a little wider than the smallest disc */
+    struct area row = area_part(disc, y, 0, 1, disc->columns + 1);
+    put_text(&row, 0, MAX_OF((disc->columns - (int)strlen(text) + 1) / 2, 0), ink, "%s", text);
+}
+
+/* Draw the peer's number from row `y` on, and symbols next to it if it is selected or marked. */
+static void paint_number(const struct area *disc, int y, enum ink ink, const struct view *view,
+                         uint32_t id)
+{
+    const struct number_font *font = font_of(disc);
+    struct area nowhere = area_part(disc, 0, 0, 0, 0);
+    char text[16];
+    snprintf(text, sizeof(text), font->font == FONT_TEXT ? "peer %u" : "%u", id);
+    int width = put_blocks(&nowhere, 0, 0, ink, font->font, text) - 1;
+    int x = (disc->columns - width + 1) / 2, gap = font->font != FONT_TEXT;
+    put_blocks(disc, 2 * y + (font->font == FONT_SMALL), x, ink, font->font, text);
+    y += font->rows / 2;
+    if (id == view->selected) put_glyph(disc, y, x - 1 - gap, ink, GLYPH_SELECTED);
+    else if (id == view->link_to) put_glyph(disc, y, x - 1 - gap, ink, GLYPH_OTHER);
+    if (peer_in(view->marked, id)) put_glyph(disc, y, x + width + gap, ink, GLYPH_MARKED);
+}
+
+/* Draw a symbol for each peer's vote, or the number of votes if the symbols don't fit. */
+static void paint_votes(const struct area *disc, int y, enum ink ink,
+                        const struct cluster_state *cluster, uint32_t id)
+{
+    const struct model_peer *peer = &cluster->peer[id];
+    int peers = (int)cluster->peers, room = disc->columns / 2 + 2;
+    int pitch = 2 * peers - 1 <= room ? 2 : 1, x = (disc->columns - pitch * (peers - 1)) / 2;
+    if (peers > room) {
+        char text[16];
+        snprintf(text, sizeof(text), "%u/%d", peer_count(state_votes(peer)), peers);
+        put_centered(disc, y, ink, text);
+        return;
+    }
+    for (uint32_t voter = 1; voter <= cluster->peers; voter++, x += pitch)
+        put_glyph(disc, y, x, ink,
+                  peer_in(state_votes(peer), voter)        ? GLYPH_VOTE_YES
+                  : peer_in(state_rejections(peer), voter) ? GLYPH_VOTE_NO
+                                                           : GLYPH_VOTE_OPEN);
+}
+
+void diagram_paint_disc(const struct diagram *diagram, uint32_t id)
+{
+    const struct model *model = diagram->model;
+    struct rectangle box = diagram->placement.badge[id];
+    struct area disc = area_part(diagram->area, box.y, box.x, box.rows, box.columns);
+    const struct number_font *font = font_of(&disc);
+    enum ink ink = is_filled(diagram, id) ? badge_ink(model, id) : peer_ink(model, id);
+    enum ink role_ink = ink == INK_PLAIN || ink == INK_DEAD ? ink : badge_ink(model, id);
+    int y = (disc.rows - font->rows - font->gap - TEXT_ROWS) / 2;
+    char term[32];
+    if (is_filled(diagram, id)) dots_put_ellipse(diagram->area, box, ink);
+    put_hit(&disc, 0, 0, disc.rows, disc.columns, (struct hit){ HIT_PEER, id, 0 });
+    paint_number(&disc, y, ink, diagram->view, id);
+    y += font->rows + font->gap;
+    put_centered(&disc, y, role_ink, summary_peer(&model->cluster, id));
+    if (highlight_has_peer(diagram->view, id))
+        highlight_cell(&disc, y, (disc.columns - (int)strlen(summary_peer(&model->cluster, id)) + 1) / 2,
+                       (int)strlen(summary_peer(&model->cluster, id)));
+    if (!model->cluster.peer[id].published) return;
+    snprintf(term, sizeof(term), "term %" PRIu64, model->cluster.peer[id].page.term);
+    put_centered(&disc, y + 1, ink, term);
+    if (badge_shows_votes(&model->cluster, id)) paint_votes(&disc, y + 2, ink, &model->cluster, id);
+}

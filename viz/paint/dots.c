@@ -1,0 +1,152 @@
+/* viz/paint/dots.c - lines, arcs and filled ellipses that are finer than the grid of cells. */
+#include "viz/paint/dots.h"
+
+#include <math.h>
+
+enum { DOT_ROWS = 4, DOT_COLUMNS = 2 }; /* the dots of a Braille character */
+enum { BRAILLE_FIRST = 0x2800, BRAILLE_LAST = 0x28ff };
+enum { EIGHTHS = 8, DOTTED_PERIOD = 3 };
+static const double DOT_WIDTH = 1.0 / DOT_COLUMNS; /* in columns; a dot is as high as it is wide */
+
+struct spot rectangle_center(struct rectangle rectangle)
+{
+    return (struct spot){ rectangle.y + rectangle.rows / 2.0,
+                          rectangle.x + rectangle.columns / 2.0 };
+}
+
+struct spot spot_between(struct spot a, struct spot b, double fraction)
+{
+    return (struct spot){ a.y + (b.y - a.y) * fraction, a.x + (b.x - a.x) * fraction };
+}
+
+double spot_distance(struct spot a, struct spot b)
+{
+    return hypot(CELL_ASPECT * (b.y - a.y), b.x - a.x);
+}
+
+struct point spot_cell(struct spot spot)
+{
+    return (struct point){ (int)floor(spot.y), (int)floor(spot.x) };
+}
+
+/* ---- dots ---- */
+
+static wchar_t character_at(const struct area *area, struct point cell)
+{
+    cchar_t complex;
+    wchar_t text[CCHARW_MAX + 1] = L" ";
+    attr_t attributes;
+    short pair;
+    if (mvwin_wch(area->window, area->y + cell.y, area->x + cell.x, &complex) != ERR)
+        getcchar(&complex, text, &attributes, &pair, NULL);
+    return text[0];
+}
+
+/* Return the ASCII character for a stroke that runs in `direction`. */
+static wchar_t ascii_of(struct spot direction, enum stroke stroke)
+{
+    double rise = fabs(CELL_ASPECT * direction.y), run = fabs(direction.x);
+    if (stroke != STROKE_THIN) return stroke == STROKE_HEAVY ? L'*' : L'.';
+    if (rise < run) return L'-';
+    if (rise > 4 * run) return L'|';
+    return direction.y * direction.x > 0 ? L'\\' : L'/';
+}
+
+/* Draw one dot, or fill its cell with `ascii` if the theme has no Unicode. */
+static void put_dot(const struct area *area, struct spot spot, enum ink ink, wchar_t ascii)
+{
+    static const int bits[DOT_ROWS][DOT_COLUMNS] = { { 1, 8 }, { 2, 16 }, { 4, 32 }, { 64, 128 } };
+    struct point dot = spot_cell((struct spot){ spot.y * DOT_ROWS, spot.x * DOT_COLUMNS });
+    struct point cell = { dot.y / DOT_ROWS, dot.x / DOT_COLUMNS };
+    if (dot.y < 0 || cell.y >= area->rows || dot.x < 0 || cell.x >= area->columns) return;
+    wchar_t dots = character_at(area, cell);
+    if (dots < BRAILLE_FIRST || dots > BRAILLE_LAST) dots = BRAILLE_FIRST;
+    dots |= bits[dot.y % DOT_ROWS][dot.x % DOT_COLUMNS];
+    put_char(area, cell.y, cell.x, ink, area->theme->ascii ? ascii : dots);
+}
+
+void dots_put_line(const struct area *area, struct spot from, struct spot to, enum ink ink,
+                   enum stroke stroke)
+{
+    struct spot way = { to.y - from.y, to.x - from.x };
+    int rows = area->theme->ascii ? 1 : DOT_ROWS, columns = area->theme->ascii ? 1 : DOT_COLUMNS;
+    bool is_steep = fabs(way.y) * rows > fabs(way.x) * columns;
+    /* sample the middle of each dot, so that a part of a line has the same dots as the whole */
+    double begin = is_steep ? from.y * rows : from.x * columns;
+    double end = is_steep ? to.y * rows : to.x * columns;
+    wchar_t ascii = ascii_of(way, stroke);
+    for (long i = lround(fmin(begin, end)); i < lround(fmax(begin, end)); i++) {
+        struct spot spot = spot_between(from, to, ((double)i + 0.5 - begin) / (end - begin));
+        if (stroke == STROKE_DOTTED && !area->theme->ascii && i % DOTTED_PERIOD != 0) continue;
+        put_dot(area, spot, ink, ascii);
+        if (stroke != STROKE_HEAVY || area->theme->ascii) continue;
+        if (is_steep) spot.x += DOT_WIDTH;
+        else spot.y -= DOT_WIDTH / CELL_ASPECT;
+        put_dot(area, spot, ink, ascii);
+    }
+}
+
+static struct spot spot_on_ellipse(struct rectangle box, double margin, double angle)
+{
+    struct spot center = rectangle_center(box);
+    return (struct spot){ center.y - (box.rows / 2.0 + margin / CELL_ASPECT) * cos(angle),
+                          center.x + (box.columns / 2.0 + margin) * sin(angle) };
+}
+
+void dots_put_arc(const struct area *area, struct rectangle box, double margin, double fraction,
+                  enum ink ink, enum stroke stroke)
+{
+    enum { SEGMENTS = 32 };
+    if (stroke == STROKE_HEAVY && !area->theme->ascii) {
+        dots_put_arc(area, box, margin, fraction, ink, STROKE_THIN);
+        dots_put_arc(area, box, margin + DOT_WIDTH, fraction, ink, STROKE_THIN);
+        return;
+    }
+    struct spot from = spot_on_ellipse(box, margin, 0);
+    for (int i = 1; i < fraction * SEGMENTS + 1; i++) {
+        double angle = 2 * M_PI * fmin((double)i / SEGMENTS, fraction);
+        struct spot to = spot_on_ellipse(box, margin, angle);
+        dots_put_line(area, from, to, ink, stroke);
+        from = to;
+    }
+}
+
+/* ---- filled ellipses ---- */
+
+int dots_coverage(struct rectangle box, struct point cell)
+{
+    struct spot center = rectangle_center(box);
+    double inside = 0;
+    for (int i = 0; i < EIGHTHS; i++) {
+        double y = (cell.y + (i + 0.5) / EIGHTHS - center.y) / (box.rows / 2.0);
+        double reach = box.columns / 2.0 * sqrt(fmax(1 - y * y, 0));
+        inside += fmax(fmin(center.x + reach, cell.x + 1) - fmax(center.x - reach, cell.x), 0);
+    }
+    return (int)lround(inside);
+}
+
+/* Draw a cell on the rim. Block elements grow only from the bottom and from the left, so the other
+ * two sides use reverse video. */
+static void put_rim(const struct area *area, struct rectangle box, struct point cell, int eighths,
+                    enum ink edge)
+{
+    struct spot center = rectangle_center(box);
+    double down = (cell.y + 0.5 - center.y) / (box.rows * box.rows);
+    double right = (cell.x + 0.5 - center.x) / (box.columns * box.columns);
+    bool is_side = fabs(right) > fabs(down), is_reversed = is_side ? right < 0 : down > 0;
+    const wchar_t *blocks = is_side ? L" ▏▎▍▌▋▊▉" : L" ▁▂▃▄▅▆▇";
+    put_char(area, cell.y, cell.x, edge, blocks[is_reversed ? EIGHTHS - eighths : eighths]);
+    if (cell.y >= 0 && cell.y < area->rows && cell.x >= 0 && cell.x < area->columns)
+        mvwchgat(area->window, area->y + cell.y, area->x + cell.x, 1,
+                 is_reversed ? A_REVERSE : A_NORMAL, ink_pair(area->theme, edge), NULL);
+}
+
+void dots_put_ellipse(const struct area *area, struct rectangle box, enum ink ink)
+{
+    for (struct point cell = { box.y, 0 }; cell.y < box.y + box.rows; cell.y++)
+        for (cell.x = box.x; cell.x < box.x + box.columns; cell.x++) {
+            int eighths = dots_coverage(box, cell);
+            if (eighths == EIGHTHS) put_char(area, cell.y, cell.x, ink, L' ');
+            else if (eighths > 0) put_rim(area, box, cell, eighths, ink_of_edge(ink));
+        }
+}

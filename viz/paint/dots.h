@@ -1,0 +1,42 @@
+/* viz/paint/dots.h - draws shapes that are finer than the grid of cells: lines and arcs of Braille
+ * dots, and filled ellipses with a rim of block elements.
+ * Owns   the mapping from positions to characters, in Unicode and in ASCII.
+ * Leaves the meaning of the shapes to the cluster diagram. */
+#ifndef VIZ_PAINT_DOTS_H
+#define VIZ_PAINT_DOTS_H
+
+#include "viz/paint/paint.h"
+
+enum { CELL_ASPECT = 2 }; /* a cell is twice as high as it is wide */
+struct point {
+    int y, x;
+};
+struct rectangle {
+    int y, x, rows, columns;
+};
+/* A position in rows and columns. The middle of the first cell is { 0.5, 0.5 }. */
+struct spot {
+    double y, x;
+};
+enum stroke { STROKE_THIN, STROKE_DOTTED, STROKE_HEAVY };
+
+struct spot rectangle_center(struct rectangle rectangle);
+/* Return the position at `fraction` of the way from `a` to `b`. The fraction may exceed 1. */
+struct spot spot_between(struct spot a, struct spot b, double fraction);
+/* Return the distance on the screen, in widths of a cell. */
+double spot_distance(struct spot a, struct spot b);
+struct point spot_cell(struct spot spot);
+
+/* Draw a line. Its dots join those already in a cell, and the whole cell takes the color `ink`. */
+void dots_put_line(const struct area *area, struct spot from, struct spot to, enum ink ink,
+                   enum stroke stroke);
+/* Draw `fraction` (0 to 1) of an ellipse, clockwise from the top. The ellipse is `margin` columns
+ * outside the one that fills `box`. */
+void dots_put_arc(const struct area *area, struct rectangle box, double margin, double fraction,
+                  enum ink ink, enum stroke stroke);
+/* Return how many eighths (0 to 8) of a cell are inside the ellipse that fills `box`. */
+int dots_coverage(struct rectangle box, struct point cell);
+/* Fill that ellipse with the background of `ink`. Requires Unicode and 256 colors. */
+void dots_put_ellipse(const struct area *area, struct rectangle box, enum ink ink);
+
+#endif
