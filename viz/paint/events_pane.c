@@ -515,3 +515,38 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     if (put_text(&row, 0, x, sentence.ink, "%s", sentence.text) > row.columns)
         put_glyph(&row, 0, row.columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
+
+int current_event_rows(int columns, const struct model *model, const struct view *view)
+{
+    struct feed_line recorded;
+    const struct feed_line *line = shown_line(model, view, &recorded);
+    struct sentence sentence;
+    if (line != NULL) sentence_make(&sentence, line, model);
+    if (line != NULL && sentence.ink == INK_BAD)
+        return 2 + MAX_OF(rows_of(sentence.text, (size_t)columns - 4), 2);
+    return view->past ? 4 : 0; /* a constant height keeps the list above it steady */
+}
+
+void paint_current_event(const struct area *box, const struct model *model, const struct view *view)
+{
+    struct feed_line recorded;
+    const struct feed_line *line = shown_line(model, view, &recorded);
+    struct area inside = put_box(box, INK_FAINT);
+    struct sentence sentence;
+    char title[64] = "latest event", time[32];
+    if (line == NULL) return;
+    sentence_make(&sentence, line, model);
+    if (line == &recorded)
+        snprintf(title, sizeof(title), "event %" PRIu64 " of %" PRIu64, view->at,
+                 recording_end(model->recording) - 1);
+    else if (sentence.ink == INK_BAD) snprintf(title, sizeof(title), "failure");
+    put_title(box, 1, title, text_time(sentence.time_ns, time));
+    if (sentence.ink == INK_BAD) {
+        paint_failure(&inside, sentence.text);
+        return;
+    }
+    int x = has_subject(&line->event) ? put_actors(&inside, 1, &sentence, model) : 0;
+    struct area rest = area_part(&inside, 0, x, inside.rows, inside.columns - x);
+    if (put_wrapped(&rest, 0, sentence.ink, sentence.text) > rest.rows)
+        put_glyph(&rest, rest.rows - 1, rest.columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+}

@@ -1,6 +1,7 @@
 /* viz/paint/frame.c - computes the layout of a frame and draws its parts. */
 #include "viz/paint/panes.h"
 
+#include "viz/paint/placement.h"
 #include "viz/view/lesson_strip.h"
 
 #include <string.h>
@@ -15,7 +16,7 @@ enum {
     DIAGRAM_COLUMNS = 59,
     LANES_ROWS = 18,         /* the lanes join the other panes only if they get this many rows */
     DIAGRAM_ROOMY_ROWS = 23, /* the diagram does not need more rows than this */
-    SIDEBAR_ROWS = 9,        /* the rows that a screen with a sidebar needs, apart from the peers */
+    EVENTS_COLUMNS_MIN = 48, /* a narrower sidebar shows only the logs */
     SLIDE_ROWS = 24,         /* a lesson needs this many rows for both the table and the diagram */
 };
 
@@ -194,29 +195,46 @@ static bool is_slide(const struct area *above, const struct model *model, const 
            above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
 }
 
-/* Return true if the diagram and the table of peers would crowd the screen. */
-static bool needs_sidebar(const struct area *above, const struct model *model,
-                          const struct view *view)
+static int sidebar_rows(int peers, int pitch)
 {
-    int peers = (int)model->cluster.peers;
-    return view->pane == PANE_CLUSTER && !view->is_film && !strip_is_active(view) &&
-           above->rows < SLIDE_ROWS && above->rows >= 2 * peers + SIDEBAR_ROWS &&
-           above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
+    return pitch * peers + 5;
 }
 
-/* Shrink the pane to make room for the sidebar and the latest event. */
-static void place_sidebar(struct layout *layout, const struct model *model)
+/* Divide `room` among the diagram on the left, the logs on the right, and the events. The events go
+ * below the logs, or below both if the screen is narrow. If it is also short, they get a single row.
+ * Return false if the cluster is too large for this layout. */
+static bool place_sidebar(struct layout *layout, struct area room, int screen_rows,
+                          const struct model *model, const struct view *view)
 {
-    struct area *pane = &layout->pane;
-    int columns = MAX_OF(pane->columns / 3 - BORDERS, GRID_MIN),
-        rows = 1 + 2 * (int)model->cluster.peers, latest = layout->explanation.rows == 0;
-    layout->latest = area_part(pane, pane->rows - latest, 0, latest, pane->columns);
-    pane->rows -= latest;
-    layout->sidebar = area_part(pane, 0, pane->columns - columns, pane->rows, columns);
-    layout->log = area_part(&layout->sidebar, 1, 1, rows, columns - BORDERS);
-    layout->legend = area_part(&layout->sidebar, 2 + rows, 2, pane->rows - 3 - rows, columns - 3);
+    int peers = (int)model->cluster.peers, diagram = cluster_columns(model->cluster.peers);
+    int rows = sidebar_rows(peers, 2), columns = MAX_OF(room.columns / 3 - BORDERS, GRID_MIN);
+    struct area events = { 0 };
+    if (peers > PLACED_MAX || room.columns < diagram + GRID_MIN) return false;
+    if (room.columns >= diagram + BORDERS + EVENTS_COLUMNS_MIN &&
+        room.rows >= MAX_OF(sidebar_rows(peers, 1) + LIST_ROWS, SLIDE_ROWS - 4)) {
+        /* a round diagram is about twice as many columns wide as it is rows high */
+        int round = MAX_OF((screen_rows - 6) * 21 / 10, DIAGRAM_COLUMNS + BORDERS);
+        columns = MAX_OF(room.columns - round, pane_rows[PANE_EVENTS].columns);
+        columns = MIN_OF(columns, room.columns - diagram - BORDERS);
+        if (room.rows < rows + LIST_ROWS) rows = sidebar_rows(peers, 1);
+        events = area_part(&room, rows, room.columns - columns, room.rows - rows, columns);
+    } else if (view->is_film || strip_is_active(view) || room.rows < rows + 2) return false;
+    else if (room.rows >= MAX_OF(rows, SLIDE_ROWS - 4) + LIST_ROWS) {
+        rows = room.rows = MAX_OF(rows, MIN_OF(room.rows - LIST_ROWS, DIAGRAM_ROOMY_ROWS));
+        events = area_part(&room, rows, 0, layout->pane.rows - rows, room.columns);
+    } else {
+        int latest = layout->explanation.rows == 0;
+        rows = room.rows -= latest;
+        layout->latest = area_part(&room, rows, 0, latest, room.columns);
+    }
+    layout->events = events;
+    layout->pane = area_part(&room, 0, 0, room.rows, room.columns - columns);
+    layout->sidebar = area_part(&room, 0, room.columns - columns, rows, columns);
+    int grid = MIN_OF(1 + 2 * peers, rows - 4);
+    layout->log = area_part(&layout->sidebar, 1, 1, grid, columns - BORDERS);
+    layout->legend = area_part(&layout->sidebar, 2 + grid, 2, rows - 3 - grid, columns - 3);
     layout->visible = model->cluster.peers;
-    pane->columns -= columns;
+    return true;
 }
 
 /* Make room for the numbers that the first page of the help puts before these rows. */
@@ -235,21 +253,22 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     int end = place_bottom(&layout, all, view);
     struct area above = area_part(all, 0, 0, end, all->columns);
     bool has_peers = !view->zoom && !view->big_type;
-    bool has_side_logs = has_peers && is_slide(&above, model, view);
-    bool has_sidebar = has_peers && needs_sidebar(&above, model, view);
+    layout.pane = area_part(all, 2, 0, end - 2, all->columns);
+    bool has_sidebar = has_peers && view->pane == PANE_CLUSTER &&
+                       place_sidebar(&layout, layout.pane, all->rows, model, view);
+    bool has_side_logs = has_peers && !has_sidebar && is_slide(&above, model, view);
     has_peers = has_peers && !has_side_logs && !has_sidebar;
     layout.tabs =
         area_part(all, 1, 0, has_sidebar || (!view->big_type && !view->help), all->columns);
     int y = 1 + layout.tabs.rows;
     if (has_peers) y = place_peers(&layout, &above, y, model, view);
-    layout.pane = area_part(all, y, 0, end - y, all->columns);
+    if (!has_sidebar) layout.pane = area_part(all, y, 0, end - y, all->columns);
     /* also make room for logs that are still empty, so that no badge moves when an entry appears */
     if (has_side_logs && !cluster_shows_logs(&layout.pane, model)) {
         layout.pane.columns -= MAX_OF(GRID_MIN - 2, all->columns / 4);
         layout.side_logs =
             area_part(all, y, layout.pane.columns, end - y, all->columns - layout.pane.columns);
     }
-    if (has_sidebar) place_sidebar(&layout, model);
     if (has_peers && !view->help) place_more_panes(&layout, model, view);
     layout.has_boxes =
         layout.side_pane_count > 0 || has_sidebar || (all->rows >= ROOMY_ROWS && !view->zoom);
@@ -368,6 +387,15 @@ static void paint_sidebar(const struct layout *layout, const struct model *model
     put_title(&layout->sidebar, 1, "logs", "entry terms");
     paint_log_grid(layout, model, view);
     paint_latest(&layout->latest, model, view);
+    struct area list = layout->events;
+    if (list.rows == 0) return;
+    /* an explanation says more than the current event */
+    int rows = layout->explanation.rows > 0 ? 0 : current_event_rows(list.columns, model, view);
+    if (list.rows - rows < 1 + BORDERS) rows = rows > 0 ? list.rows : 0;
+    list.rows -= rows;
+    struct area current = area_part(&list, list.rows, 0, rows, list.columns);
+    if (list.rows > 0) paint_boxed_pane(&list, PANE_EVENTS, false, model, view);
+    if (rows > 0) paint_current_event(&current, model, view);
 }
 
 /* Draw the cluster diagram or the logs on the whole screen, for a projector. The header has the

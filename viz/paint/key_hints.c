@@ -167,12 +167,11 @@ static void paint_selection_keys(struct area edge, int x, const struct model *mo
     add_view_key(&bar, VIEW_LEADER, "leader");
 }
 
-/* Draw the keys that act on the selected peer on the lower edge of the table's box. */
-static void paint_peer_keys(const struct layout *layout, const struct model *model,
+/* Draw the keys that act on the selected peer on the lower edge of a box, up to column `end`. */
+static void paint_peer_keys(const struct area *box, int end, const struct model *model,
                             const struct view *view)
 {
-    const struct area *box = &layout->peers_box;
-    struct area edge = area_part(box, box->rows - 1, 0, 1, layout->rule_end);
+    struct area edge = area_part(box, box->rows - 1, 0, 1, end);
     struct key_bar bar = { &edge, model, view, 1, INK_KEY, INK_TITLE, { 0 } };
     char text[PEER_MAX * 3 + 16];
     struct out out = { text, sizeof(text), 0 };
@@ -259,8 +258,9 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
         paint_selection_keys(area_part(has_box ? &layout->peers_box : &layout->legend, 0, 0, 1,
                                        (has_box ? layout->log.x : layout->rule_end) - 1),
                              has_box ? (int)strlen("- peers - ") : 2, model, view);
-    if (shows_table && has_box) {
-        paint_peer_keys(layout, model, view);
-        add_long_list(&bar);
-    } else add_short_list(&bar, layout);
+    bool is_roomy = layout->events.rows > 0 && !view->help;
+    if (is_roomy) paint_peer_keys(&layout->pane, layout->pane.columns - 2, model, view);
+    if (shows_table && has_box) paint_peer_keys(&layout->peers_box, layout->rule_end, model, view);
+    if (is_roomy || (shows_table && has_box)) add_long_list(&bar);
+    else add_short_list(&bar, layout);
 }

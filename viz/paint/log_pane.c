@@ -533,7 +533,8 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         put_text(area, 0, x, INK_TITLE, is_sidebar ? "no entries" : "no log entries to show");
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
-        y += is_sidebar; /* leave an empty row above each log */
+        y += is_sidebar &&
+             area->rows > 2 * (int)layout->visible; /* leave an empty row above each log */
         if (is_sidebar && x == NAME) paint_name(area, y, model, view, id);
         else if (!has_table) put_peer(area, y, model, view, id);
         if (x > LABEL + 2 && !is_sidebar)

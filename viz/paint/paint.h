@@ -56,7 +56,8 @@ struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
     struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
-    struct area sidebar;   /* next to a small diagram, this replaces the table of peers */
+    struct area sidebar;   /* the box with the logs; on the cluster tab, it replaces the table */
+    struct area events;    /* the box that replaces the latest event if there is a sidebar */
     struct area message;   /* the last row of the message */
     struct area explanation;
     bool has_explanation_box; /* otherwise, the explanation has only a top edge */
@@ -210,6 +211,11 @@ void paint_events(const struct area *area, const struct model *model, const stru
 void paint_latest(const struct area *area, const struct model *model, const struct view *view);
 /* Return the number of rows that paint_latest needs. Only a failure needs more than one. */
 int latest_rows(int columns, const struct model *model, const struct view *view);
+/* Draw a box with the current event of a recording, or with a failure and its rule. */
+void paint_current_event(const struct area *box, const struct model *model,
+                         const struct view *view);
+/* Return the height of that box, or 0 if there is nothing to show. */
+int current_event_rows(int columns, const struct model *model, const struct view *view);
 /* Return the number of rows needed for the user's writes: one for each write that is outstanding,
  * or has just been committed or lost. */
 int writes_rows(const struct view *view);
