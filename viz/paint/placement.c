@@ -5,17 +5,20 @@
 
 #include <math.h>
 
-/* The sizes of a badge, largest first, and the least gap between two badges, in columns. */
+/* The sizes of a badge, largest first, and the least gap between two badges, in columns, in normal
+ * and in big type. A size is not used if its gap is 0. */
 static const struct badge_size {
     int rows, columns, gap, big_gap;
-    bool is_only_big;
+    bool has_ring;
 } sizes[] = {
     { 17, 34, 0, 14, true },
     { 13, 26, 0, 11, true },
     { 11, 22, 0, 9, true },
-    { 9, 18, 14, 8, false },
-    { 7, 14, 9, 6, false },
-    { DISC_MIN_ROWS, 12, 4, 4, false },
+    { 9, 18, 16, 7, true },
+    { 7, 14, 8, 7, true },
+    { 7, 16, 0, 4, false },
+    { DISC_MIN_ROWS, 14, 7, 7, true },
+    { DISC_MIN_ROWS, 14, 2, 2, false },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 2, 2, false },
     { 1, BADGE_COLUMNS, 1, 1, false },
 };
@@ -60,7 +63,7 @@ struct wire placement_wire(const struct placement *placement, uint32_t from, uin
     struct spot a = rectangle_center(placement->badge[from]);
     struct spot b = rectangle_center(placement->badge[to]);
     double spare = fmax(gap_between(placement, from, to) - LENGTH_MIN, 0) / 2;
-    double margin = placement->has_discs ? fmin(spare, RING_COLUMNS) : 0;
+    double margin = fmin(spare, placement->has_rings ? RING_COLUMNS : placement->has_discs);
     double end = inner_fraction(placement, from, to) + margin / distance_of(placement, from, to);
     return (struct wire){ spot_between(a, b, end), spot_between(b, a, end) };
 }
@@ -77,55 +80,72 @@ static bool passes_behind_a_badge(const struct placement *placement, uint32_t pe
     return false;
 }
 
-static bool has_room_for_wires(const struct placement *placement, uint32_t peers, int gap)
+static bool has_clear_wires(const struct placement *placement, uint32_t peers)
 {
-    bool must_be_clear = peers <= CLEAR_WIRES_MAX && placement->badge[1].rows > 1;
     for (uint32_t a = 1; a <= peers; a++)
         for (uint32_t b = a + 1; b <= peers; b++)
-            if (gap_between(placement, a, b) < gap ||
-                (must_be_clear && passes_behind_a_badge(placement, peers, a, b)))
-                return false;
+            if (passes_behind_a_badge(placement, peers, a, b)) return false;
     return true;
 }
 
 /* ---- the circle ---- */
 
-/* Find the angle of each seat, clockwise from the top. If the circle is `stretch` times as wide as
- * it is high, equal angles would crowd its left and right ends, so the angles are corrected. */
-static double angle_of(uint32_t seat, uint32_t peers, double stretch)
+static double smallest_gap(const struct placement *placement, uint32_t peers)
 {
-    /* two peers are side by side, and four form a square */
-    double angle = 2 * M_PI * (seat - (peers == 2 || peers == 4 ? 0.5 : 0)) / peers;
-    return angle - sin(2 * angle) * (stretch - 1) / (stretch + 1) / 2;
+    double gap = INFINITY;
+    for (uint32_t a = 1; a <= peers; a++)
+        for (uint32_t b = a + 1; b <= peers; b++) gap = fmin(gap, gap_between(placement, a, b));
+    return gap;
 }
 
-/* Place the peers in the given order, so that they use the whole height or width of `room`. */
-static bool place_circle(struct placement *placement, const uint32_t *order, uint32_t peers,
-                         struct rectangle room, const struct badge_size *size)
+/* Place the peers clockwise from the top, so that they use the whole height or width of `room`. A
+ * positive `skew` moves them away from the left and right ends of the circle. */
+static void place_circle(struct placement *placement, const uint32_t *order, uint32_t peers,
+                         struct rectangle room, const struct badge_size *size, double skew)
 {
     int rows = room.rows - size->rows, columns = room.columns - size->columns;
-    if (rows < 0 || columns < 0) return false;
-    double height = fmin(rows, columns * 0.55), width = fmin(columns, 1.2 * rows + 44);
-    if (!placement->has_discs) width = fmin(columns, 5 * rows + 30);
-    double stretch = peers > 4 ? (width + 1) / (CELL_ASPECT * height + 1) : 1;
-    if (!placement->has_discs) stretch /= 2;
+    /* the circle is not much higher than wide, or wider than high */
+    double height = fmin(rows, columns * 0.55);
+    double width = fmin(columns, placement->has_discs ? 1.2 * rows + 44 : 5 * rows + 30);
     double top = 0, bottom = 1e-3, widest = 1e-3;
-    for (uint32_t seat = 0; seat < peers; seat++) {
-        double angle = angle_of(seat, peers, stretch);
-        top = fmin(top, -cos(angle));
-        bottom = fmax(bottom, -cos(angle));
-        widest = fmax(widest, sin(angle));
+    struct spot seats[PLACED_MAX];
+    for (uint32_t i = 0; i < peers; i++) {
+        /* two peers are side by side, and four form a square */
+        double angle = 2 * M_PI * (i - (peers == 2 || peers == 4 ? 0.5 : 0)) / peers;
+        angle -= skew * sin(2 * angle);
+        seats[i] = (struct spot){ -cos(angle), sin(angle) };
+        top = fmin(top, seats[i].y);
+        bottom = fmax(bottom, seats[i].y);
+        widest = fmax(widest, seats[i].x);
     }
-    for (uint32_t seat = 0; seat < peers; seat++) {
-        double angle = angle_of(seat, peers, stretch);
-        double down = peers > 2 ? (-cos(angle) - top) / (bottom - top) - 0.5 : 0;
+    for (uint32_t i = 0; i < peers; i++) {
+        double down = peers > 2 ? (seats[i].y - top) / (bottom - top) - 0.5 : 0;
         /* the small terms make both halves of the circle round the same way */
         int y = (int)floor(rows / 2.0 + height * down + 0.501);
-        int x = columns / 2 + (int)(width / 2 * sin(angle) / widest * 1.0001);
-        placement->badge[order[seat]] =
+        int x = columns / 2 + (int)(width / 2 * seats[i].x / widest * 1.0001);
+        placement->badge[order[i]] =
             (struct rectangle){ room.y + y, room.x + x, size->rows, size->columns };
     }
-    return true;
+}
+
+/* Find the skew that leaves the most room between the badges. Return the smallest gap, or 0 if the
+ * badges don't fit. */
+static double place_evenly(struct placement *placement, const uint32_t *order, uint32_t peers,
+                           struct rectangle room, const struct badge_size *size)
+{
+    static const double skews[] = { 0, 0.04, 0.08, 0.12, 0.16, 0.2, 0.25, 0.3, -0.05, -0.1 };
+    bool may_hide = peers > CLEAR_WIRES_MAX || size->rows == 1;
+    struct placement trial = *placement;
+    double best = 0;
+    if (room.rows < size->rows || room.columns < size->columns) return 0;
+    for (size_t i = 0; i < COUNT(skews); i++) {
+        place_circle(&trial, order, peers, room, size, skews[i]);
+        double gap = smallest_gap(&trial, peers);
+        if (gap <= best || !(may_hide || has_clear_wires(&trial, peers))) continue;
+        best = gap;
+        *placement = trial;
+    }
+    return best;
 }
 
 /* ---- partitions ---- */
@@ -190,11 +210,11 @@ bool placement_choose(const struct cluster_state *cluster, int rows, int columns
     find_order(placement, peers, order);
     for (const struct badge_size *size = sizes; size < sizes + COUNT(sizes); size++) {
         placement->has_discs = size->rows >= DISC_MIN_ROWS;
-        int y = placement->has_discs ? RING_ROWS : 0, x = placement->has_discs ? RING_COLUMNS : 1;
+        placement->has_rings = size->has_ring;
+        int y = size->has_ring ? RING_ROWS : 0, x = size->has_ring ? RING_COLUMNS : 1;
         struct rectangle room = { y, x, rows - 2 * y, columns - 2 * x };
-        if ((size->is_only_big && !is_big) || !place_circle(placement, order, peers, room, size) ||
-            !has_room_for_wires(placement, peers, is_big ? size->big_gap : size->gap))
-            continue;
+        int gap = is_big ? size->big_gap : size->gap;
+        if (gap == 0 || place_evenly(placement, order, peers, room, size) < gap) continue;
         place_walls(placement, order, peers);
         return true;
     }

@@ -14,6 +14,7 @@ enum { DISC_MIN_ROWS = 5 };
 struct placement {
     struct rectangle badge[PLACED_MAX + 1]; /* indexed by peer */
     bool has_discs;                         /* otherwise, the badges are boxes or single rows */
+    bool has_rings; /* there is room for a timer around each disc */
     /* The sides of a partition, largest first. Without walls, there is one side that contains all
      * peers. */
     uint32_t sides;
