@@ -16,7 +16,7 @@ int cluster_columns(uint32_t peers)
     return 3 * BADGE_COLUMNS + spare;
 }
 
-/* Return the place of a peer's label: below its disc (or else above), on the lower edge of its box, or next to a
+/* Return the place of a peer's label: below its disc, on the lower edge of its box, or next to a
  * badge of one row. */
 static struct point place_label(const struct diagram *diagram, uint32_t id)
 {
@@ -25,7 +25,6 @@ static struct point place_label(const struct diagram *diagram, uint32_t id)
     int x = MIN_OF(badge.x + (badge.columns - width + 1) / 2, diagram->area->columns - width);
     int y = badge.y + badge.rows - !diagram->placement.has_discs;
     if (badge.rows == 1) y = badge.y > 0 ? badge.y - 1 : 1;
-    if (y >= diagram->area->rows) y = badge.y - 1;
     return (struct point){ y, MAX_OF(x, 0) };
 }
 
@@ -139,7 +138,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         enum glyph glyph;
         const char *meaning;
     } marks[] = {
-        { diagram->placement.has_discs, INK_TIMER, diagram->placement.has_rings ? GLYPH_RING : GLYPH_TIMER, "election timer" },
+        { diagram->placement.has_discs, INK_TIMER, GLYPH_RING, "election timer" },
         { !diagram->is_still && has_leader, INK_LEADER, GLYPH_MESSAGE,
           diagram->is_busy ? "entries" : "heartbeat" },
         { cut || lost, INK_BAD, GLYPH_LINK_CUT,
@@ -181,8 +180,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
 {
     struct area inside = inside_of(area);
     struct diagram diagram = { .area = &inside, .model = model, .view = view };
-    if (!placement_choose(&model->cluster, inside.rows, inside.columns, area->is_big,
-                          &diagram.placement)) {
+    if (!placement_choose(&model->cluster, &inside, &diagram.placement)) {
         paint_badge_rows(area, model, view);
         return;
     }

@@ -128,12 +128,21 @@ int dots_coverage(struct rectangle box, struct point cell)
 /* Draw a cell on the rim. Block elements grow only from the bottom and from the left, so the other
  * two sides use reverse video. */
 static void put_rim(const struct area *area, struct rectangle box, struct point cell, int eighths,
-                    enum ink edge)
+                    enum ink ink)
 {
     struct spot center = rectangle_center(box);
     double down = (cell.y + 0.5 - center.y) / (box.rows * box.rows);
     double right = (cell.x + 0.5 - center.x) / (box.columns * box.columns);
     bool is_side = fabs(right) > fabs(down), is_reversed = is_side ? right < 0 : down > 0;
+    struct point outer = cell;
+    if (is_side) outer.x += is_reversed ? -1 : 1;
+    else outer.y += is_reversed ? 1 : -1;
+    /* a partial block would leave a slit if the rim continues in the next cell */
+    if (dots_coverage(box, outer) > 0) {
+        put_char(area, cell.y, cell.x, ink, L' ');
+        return;
+    }
+    enum ink edge = ink_of_edge(ink);
     const wchar_t *blocks = is_side ? L" ▏▎▍▌▋▊▉" : L" ▁▂▃▄▅▆▇";
     put_char(area, cell.y, cell.x, edge, blocks[is_reversed ? EIGHTHS - eighths : eighths]);
     if (cell.y >= 0 && cell.y < area->rows && cell.x >= 0 && cell.x < area->columns)
@@ -147,6 +156,6 @@ void dots_put_ellipse(const struct area *area, struct rectangle box, enum ink in
         for (cell.x = box.x; cell.x < box.x + box.columns; cell.x++) {
             int eighths = dots_coverage(box, cell);
             if (eighths == EIGHTHS) put_char(area, cell.y, cell.x, ink, L' ');
-            else if (eighths > 0) put_rim(area, box, cell, eighths, ink_of_edge(ink));
+            else if (eighths > 0) put_rim(area, box, cell, eighths, ink);
         }
 }

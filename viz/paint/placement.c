@@ -9,18 +9,15 @@
  * and in big type. A size is not used if its gap is 0. */
 static const struct badge_size {
     int rows, columns, gap, big_gap;
-    bool has_ring;
 } sizes[] = {
-    { 17, 34, 0, 14, true },
-    { 13, 26, 0, 11, true },
-    { 11, 22, 0, 9, true },
-    { 9, 18, 16, 7, true },
-    { 7, 14, 8, 7, true },
-    { 7, 16, 0, 4, false },
-    { DISC_MIN_ROWS, 14, 7, 7, true },
-    { DISC_MIN_ROWS, 14, 2, 2, false },
-    { BADGE_BOX_ROWS, BADGE_COLUMNS, 2, 2, false },
-    { 1, BADGE_COLUMNS, 1, 1, false },
+    { 17, 34, 0, 14 },
+    { 13, 26, 0, 11 },
+    { 11, 22, 0, 9 },
+    { 9, 18, 16, 7 },
+    { 7, 14, 8, 6 },
+    { DISC_MIN_ROWS, 12, 6, 4 },
+    { BADGE_BOX_ROWS, BADGE_COLUMNS, 2, 2 },
+    { 1, BADGE_COLUMNS, 1, 1 },
 };
 enum { RING_ROWS = 1, RING_COLUMNS = 3 }; /* the room around a disc for its timer */
 /* In a larger circle, a wire may pass behind a neighbor. Otherwise, the badges would be tiny. */
@@ -63,7 +60,7 @@ struct wire placement_wire(const struct placement *placement, uint32_t from, uin
     struct spot a = rectangle_center(placement->badge[from]);
     struct spot b = rectangle_center(placement->badge[to]);
     double spare = fmax(gap_between(placement, from, to) - LENGTH_MIN, 0) / 2;
-    double margin = fmin(spare, placement->has_rings ? RING_COLUMNS : placement->has_discs);
+    double margin = placement->has_discs ? fmin(spare, RING_COLUMNS) : 0;
     double end = inner_fraction(placement, from, to) + margin / distance_of(placement, from, to);
     return (struct wire){ spot_between(a, b, end), spot_between(b, a, end) };
 }
@@ -200,7 +197,7 @@ static void place_walls(struct placement *placement, const uint32_t *order, uint
     }
 }
 
-bool placement_choose(const struct cluster_state *cluster, int rows, int columns, bool is_big,
+bool placement_choose(const struct cluster_state *cluster, const struct area *area,
                       struct placement *placement)
 {
     uint32_t order[PLACED_MAX], peers = cluster->peers;
@@ -210,10 +207,11 @@ bool placement_choose(const struct cluster_state *cluster, int rows, int columns
     find_order(placement, peers, order);
     for (const struct badge_size *size = sizes; size < sizes + COUNT(sizes); size++) {
         placement->has_discs = size->rows >= DISC_MIN_ROWS;
-        placement->has_rings = size->has_ring;
-        int y = size->has_ring ? RING_ROWS : 0, x = size->has_ring ? RING_COLUMNS : 1;
-        struct rectangle room = { y, x, rows - 2 * y, columns - 2 * x };
-        int gap = is_big ? size->big_gap : size->gap;
+        int y = placement->has_discs ? RING_ROWS : 0, x = placement->has_discs ? RING_COLUMNS : 1;
+        struct rectangle room = { y, x, area->rows - 2 * y, area->columns - 2 * x };
+        int gap = area->is_big ? size->big_gap : size->gap;
+        /* in ASCII, a box is easier to read than a circle */
+        if (placement->has_discs && area->theme->ascii && !area->is_big) continue;
         if (gap == 0 || place_evenly(placement, order, peers, room, size) < gap) continue;
         place_walls(placement, order, peers);
         return true;

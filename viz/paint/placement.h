@@ -14,7 +14,6 @@ enum { DISC_MIN_ROWS = 5 };
 struct placement {
     struct rectangle badge[PLACED_MAX + 1]; /* indexed by peer */
     bool has_discs;                         /* otherwise, the badges are boxes or single rows */
-    bool has_rings; /* there is room for a timer around each disc */
     /* The sides of a partition, largest first. Without walls, there is one side that contains all
      * peers. */
     uint32_t sides;
@@ -24,8 +23,8 @@ struct placement {
     struct spot junction, gap[PLACED_MAX];
 };
 
-/* Place the largest badges that fit in an area of the given size. Return false if none fit. */
-bool placement_choose(const struct cluster_state *cluster, int rows, int columns, bool is_big,
+/* Place the largest badges that fit in an area. Return false if none fit. */
+bool placement_choose(const struct cluster_state *cluster, const struct area *area,
                       struct placement *placement);
 /* Return true if the badge of peer `id` covers at least a part of a cell. */
 bool placement_covers(const struct placement *placement, uint32_t id, struct point cell);
