@@ -169,7 +169,8 @@ static void small_lesson_screen_has_boxes_and_logs_instead_of_the_table(void **s
     assert_non_null(strstr(small, "│ term "));
     assert_non_null(strstr(small, " logs"));
     assert_non_null(strstr(small, " peer 5 "));
-    assert_non_null(strstr(large, "timeout or votes"));
+    assert_null(strstr(large, "timeout or votes"));
+    assert_non_null(strstr(large, "╭ events "));
     free(small);
     free(large);
     free(view);

@@ -142,7 +142,7 @@ static const struct fault_row {
     { "under load, the log is one band per term",
       lag_at_full_speed,
       "",
-      { " behind: 56", "          1000" } },
+      { " behind: 56", "====== [+0]" } },
     { "the sliders say which links the keys change",
       delay_one_link,
       "\xfa",

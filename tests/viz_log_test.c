@@ -265,7 +265,7 @@ static void small_grid_shows_the_entry_of_a_violation(void **state)
     model->cluster.peer[1].page.commit_index = 11501; /* each of these needs a column */
     model->cluster.peer[3].page.commit_index = 11502;
     model->proof.index = 11500;
-    assert_small_screen_has(model, "1..11499 ");
+    assert_small_screen_has(model, " 11500 11501 11502");
     free(model);
 }
 
@@ -276,9 +276,11 @@ static void small_grid_ends_at_the_commit_index_under_load(void **state)
     model->commits_per_s = 200;
     model->cluster.peer[1].page.commit_index = 880;
     model->cluster.peer[3].page.commit_index = 100; /* this peer doesn't keep up */
-    assert_small_screen_has(model, " 880 |\n");
+    assert_small_screen_has(model, " 900       |\n");
+    assert_small_screen_has(model, "=== [+20] |\n");
+    assert_small_screen_has(model, "=== [+800]|\n");
     model->cluster.clock.rate_ppm = 0;
-    assert_small_screen_has(model, " 899 900    |\n");
+    assert_small_screen_has(model, " 899 900   |\n");
     free(model);
 }
 

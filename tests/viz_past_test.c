@@ -360,6 +360,7 @@ static void past_does_not_report_writes_as_lost(void **state)
     state_derive(&model->cluster);
     struct view *view = new_view(model, true);
     view->past = true;
+    view->pane = PANE_LOG;
     char *frame = frame_text(model, view, 120, 40);
     assert_non_null(strstr(frame, "put a b")); /* the entry is still listed */
     assert_null(strstr(frame, "lost"));

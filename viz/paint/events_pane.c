@@ -233,6 +233,46 @@ static void paint_sentences(const struct area *area, const struct sentence *sent
         put_glyph(area, area->rows - 1, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 
+/* Return true if the line is a candidacy in a term that another peer has already won. */
+static bool is_late_candidacy(const struct feed_line *line, const struct feed *feed)
+{
+    if (line->event.kind != TRACE_BECAME_CANDIDATE) return false;
+    for (const struct feed_line *earlier = feed->lines; earlier < line; earlier++)
+        if (earlier->event.kind == TRACE_BECAME_LEADER && earlier->event.term == line->event.term)
+            return true;
+    return false;
+}
+
+/* Return the newest fault, candidate, split vote, leader change or deleted entry. If there is none,
+ * return the newest event, or NULL. But if safety was violated, return the violation. */
+static const struct feed_line *latest_line(const struct feed *feed)
+{
+    const struct feed_line *found = NULL;
+    for (uint32_t i = feed->count; i > 0; i--) {
+        uint32_t kind = feed->lines[i - 1].event.kind;
+        bool minor = kind == TRACE_LEADER_KNOWN || kind == TRACE_CLOCK_RATE ||
+                     (kind == TRACE_PLAN_STEP && !feed->lines[i - 1].is_fault_step);
+        if (kind == TRACE_UNSAFE) return &feed->lines[i - 1];
+        if (found == NULL && is_major(kind) && !minor &&
+            !is_late_candidacy(&feed->lines[i - 1], feed))
+            found = &feed->lines[i - 1];
+    }
+    return found != NULL || feed->count == 0 ? found : &feed->lines[feed->count - 1];
+}
+
+/* Add what a kill means for the cluster. If a follower dies, no later event tells the user. */
+static void add_survivors(struct sentence *sentence, const struct cluster_state *cluster)
+{
+    struct out out = { sentence->text, sizeof(sentence->text), strlen(sentence->text) };
+    uint32_t alive = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++) alive += cluster->peer[id].process.alive != 0;
+    if (alive == cluster->peers) return;
+    out_add(&out, ": %u of %u peers left", alive, cluster->peers);
+    peer_set groups[PEER_MAX];
+    if (2 * alive <= cluster->peers) out_add(&out, ", not a majority");
+    else if (summary_partition(cluster, groups) == 1) out_add(&out, ", still a majority");
+}
+
 /* The events that the pane shows, newest first. */
 struct event_list {
     struct sentence sentences[256];
@@ -249,6 +289,8 @@ static void collect_events(struct event_list *list, const struct area *area,
     bool is_brief = !view->zoom || area->rows < ROOMY_ROWS;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
+    /* the cluster tab has no row for the latest event, so the list gives that event more room */
+    const struct feed_line *latest = view->pane == PANE_CLUSTER ? latest_line(&model->feed) : NULL;
     list->count = list->rows = list->minor_rows = 0;
     list->hides_minor = false;
     for (uint32_t i = model->feed.count;
@@ -270,8 +312,10 @@ static void collect_events(struct event_list *list, const struct area *area,
         if (filtered && !matches_filter(sentence, line, view->filter, model->cluster.peers))
             continue;
         if (skip > 0 && skip-- > 0) continue;
+        if (line == latest && line->event.kind == TRACE_KILLED)
+            add_survivors(sentence, &model->cluster);
         if (is_brief && sentence->ink != INK_BAD)
-            sentence_shorten(sentence, line->event.kind, width);
+            sentence_shorten(sentence, line->event.kind, line == latest ? 2 * width : width);
         if (sentence->ink == INK_BAD && !view->zoom)
             sentence_split_failure(sentence, model,
                                    view->pane == PANE_EVENTS ? PART_DETAILS : PART_TITLE);
@@ -314,33 +358,6 @@ void paint_events(const struct area *area, const struct model *model, const stru
     if (list.count == 0 && view->filter[0] != L'\0')
         put_text(area, 0, 1, INK_QUIET, "no event matches /%ls", view->filter);
     paint_sentences(area, list.sentences, list.count, model, (size_t)(area->columns - INDENT - 1));
-}
-
-/* Return true if the line is a candidacy in a term that another peer has already won. */
-static bool is_late_candidacy(const struct feed_line *line, const struct feed *feed)
-{
-    if (line->event.kind != TRACE_BECAME_CANDIDATE) return false;
-    for (const struct feed_line *earlier = feed->lines; earlier < line; earlier++)
-        if (earlier->event.kind == TRACE_BECAME_LEADER && earlier->event.term == line->event.term)
-            return true;
-    return false;
-}
-
-/* Return the newest fault, candidate, split vote, leader change or deleted entry. If there is none,
- * return the newest event, or NULL. But if safety was violated, return the violation. */
-static const struct feed_line *latest_line(const struct feed *feed)
-{
-    const struct feed_line *found = NULL;
-    for (uint32_t i = feed->count; i > 0; i--) {
-        uint32_t kind = feed->lines[i - 1].event.kind;
-        bool minor = kind == TRACE_LEADER_KNOWN || kind == TRACE_CLOCK_RATE ||
-                     (kind == TRACE_PLAN_STEP && !feed->lines[i - 1].is_fault_step);
-        if (kind == TRACE_UNSAFE) return &feed->lines[i - 1];
-        if (found == NULL && is_major(kind) && !minor &&
-            !is_late_candidacy(&feed->lines[i - 1], feed))
-            found = &feed->lines[i - 1];
-    }
-    return found != NULL || feed->count == 0 ? found : &feed->lines[feed->count - 1];
 }
 
 /* Return the newest write, its commit or a snapshot, if it is newer than `line`. Otherwise, return
@@ -402,19 +419,6 @@ static bool is_failure_listed(const struct model *model, const struct view *view
     for (uint32_t i = feed->count; i > 0 && i + LAST_LINES > feed->count; i--)
         if (ink_of_event(feed->lines[i - 1].event.kind) == INK_BAD) return true;
     return false;
-}
-
-/* Add what a kill means for the cluster. If a follower dies, no later event tells the user. */
-static void add_survivors(struct sentence *sentence, const struct cluster_state *cluster)
-{
-    struct out out = { sentence->text, sizeof(sentence->text), strlen(sentence->text) };
-    uint32_t alive = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++) alive += cluster->peer[id].process.alive != 0;
-    if (alive == cluster->peers) return;
-    out_add(&out, ": %u of %u peers left", alive, cluster->peers);
-    peer_set groups[PEER_MAX];
-    if (2 * alive <= cluster->peers) out_add(&out, ", not a majority");
-    else if (summary_partition(cluster, groups) == 1) out_add(&out, ", still a majority");
 }
 
 /* Return true if `v` would explain this event. On narrow screens, always offer the key, because the

@@ -16,6 +16,9 @@ enum {
     DIAGRAM_COLUMNS = 59,
     LANES_ROWS = 18,         /* the lanes join the other panes only if they get this many rows */
     DIAGRAM_ROOMY_ROWS = 23, /* the diagram does not need more rows than this */
+    DIAGRAM_ROUND_ROWS = 20, /* the events get a box only if the diagram keeps this many rows */
+    STATUS_ROWS = 28,        /* screens with this many rows have two status rows and a timeline */
+    TALL_CELL_ROWS = 48,     /* screens with this many rows have tall cells in the sidebar */
     EVENTS_COLUMNS_MIN = 48, /* a narrower sidebar shows only the logs */
     SLIDE_ROWS = 24,         /* a lesson needs this many rows for both the table and the diagram */
 };
@@ -162,7 +165,7 @@ static int place_explanation(struct layout *layout, const struct area *all, cons
 static int place_bottom(struct layout *layout, const struct area *all, const struct view *view)
 {
     int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
-    int roomy = all->rows >= ROOMY_ROWS && !view->big_type;
+    int roomy = all->rows >= (strip > 0 ? ROOMY_ROWS : STATUS_ROWS) && !view->big_type;
     layout->bottom = area_part(all, y, 0, 1, columns);
     if (view->playback.explanation.count > 0 && !view->help)
         return place_explanation(layout, all, view);
@@ -195,46 +198,72 @@ static bool is_slide(const struct area *above, const struct model *model, const 
            above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
 }
 
-static int sidebar_rows(int peers, int pitch)
+/* Put the events below the logs. Return false if the room is too small. */
+static bool place_wide_sidebar(struct layout *layout, int screen_rows, uint32_t peers)
 {
-    return pitch * peers + 5;
+    struct area room = layout->pane;
+    int max_columns = room.columns - cluster_columns(peers) - BORDERS, pitch = 2;
+    if (max_columns < EVENTS_COLUMNS_MIN ||
+        room.rows < MAX_OF(sidebar_rows(peers, 1) + LIST_ROWS, DIAGRAM_ROUND_ROWS))
+        return false;
+    /* a round diagram is about twice as many columns wide as it is rows high */
+    int round = MAX_OF((screen_rows - 6) * 21 / 10, DIAGRAM_COLUMNS + BORDERS);
+    int columns = MIN_OF(MAX_OF(room.columns - round, pane_rows[PANE_EVENTS].columns), max_columns);
+    if (screen_rows >= TALL_CELL_ROWS && 2 * sidebar_rows(peers, 3) < screen_rows) pitch = 3;
+    if (room.rows < sidebar_rows(peers, pitch) + LIST_ROWS) pitch = 1;
+    int rows = sidebar_rows(peers, pitch);
+    layout->pane.columns -= columns;
+    layout->sidebar = area_part(&room, 0, layout->pane.columns, rows, columns);
+    layout->events = area_part(&layout->sidebar, rows, 0, room.rows - rows, columns);
+    return true;
 }
 
-/* Divide `room` among the diagram on the left, the logs on the right, and the events. The events go
- * below the logs, or below both if the screen is narrow. If it is also short, they get a single row.
- * Return false if the cluster is too large for this layout. */
-static bool place_sidebar(struct layout *layout, struct area room, int screen_rows,
-                          const struct model *model, const struct view *view)
+/* Put the events below the diagram and the logs, or only the latest one if the room is short.
+ * Return false if the room is too small. */
+static bool place_narrow_sidebar(struct layout *layout, uint32_t peers)
 {
-    int peers = (int)model->cluster.peers, diagram = cluster_columns(model->cluster.peers);
-    int rows = sidebar_rows(peers, 2), columns = MAX_OF(room.columns / 3 - BORDERS, GRID_MIN);
-    struct area events = { 0 };
-    if (peers > PLACED_MAX || room.columns < diagram + GRID_MIN) return false;
-    if (room.columns >= diagram + BORDERS + EVENTS_COLUMNS_MIN &&
-        room.rows >= MAX_OF(sidebar_rows(peers, 1) + LIST_ROWS, SLIDE_ROWS - 4)) {
-        /* a round diagram is about twice as many columns wide as it is rows high */
-        int round = MAX_OF((screen_rows - 6) * 21 / 10, DIAGRAM_COLUMNS + BORDERS);
-        columns = MAX_OF(room.columns - round, pane_rows[PANE_EVENTS].columns);
-        columns = MIN_OF(columns, room.columns - diagram - BORDERS);
-        if (room.rows < rows + LIST_ROWS) rows = sidebar_rows(peers, 1);
-        events = area_part(&room, rows, room.columns - columns, room.rows - rows, columns);
-    } else if (view->is_film || strip_is_active(view) || room.rows < rows + 2) return false;
-    else if (room.rows >= MAX_OF(rows, SLIDE_ROWS - 4) + LIST_ROWS) {
-        rows = room.rows = MAX_OF(rows, MIN_OF(room.rows - LIST_ROWS, DIAGRAM_ROOMY_ROWS));
-        events = area_part(&room, rows, 0, layout->pane.rows - rows, room.columns);
+    struct area room = layout->pane;
+    int columns = MAX_OF(room.columns / 3 - BORDERS, GRID_MIN), rows = sidebar_rows(peers, 2);
+    columns = MIN_OF(columns, room.columns - cluster_columns(peers));
+    if (columns < GRID_MIN || room.rows < rows + 2) return false;
+    if (room.rows >= MAX_OF(rows, DIAGRAM_ROUND_ROWS) + LIST_ROWS) {
+        rows = MAX_OF(rows, MIN_OF(room.rows - LIST_ROWS, DIAGRAM_ROOMY_ROWS));
+        layout->events = area_part(&room, rows, 0, room.rows - rows, room.columns);
     } else {
-        int latest = layout->explanation.rows == 0;
-        rows = room.rows -= latest;
-        layout->latest = area_part(&room, rows, 0, latest, room.columns);
+        rows = room.rows - (layout->explanation.rows == 0);
+        layout->latest = area_part(&room, rows, 0, room.rows - rows, room.columns);
     }
-    layout->events = events;
-    layout->pane = area_part(&room, 0, 0, room.rows, room.columns - columns);
-    layout->sidebar = area_part(&room, 0, room.columns - columns, rows, columns);
-    int grid = MIN_OF(1 + 2 * peers, rows - 4);
-    layout->log = area_part(&layout->sidebar, 1, 1, grid, columns - BORDERS);
-    layout->legend = area_part(&layout->sidebar, 2 + grid, 2, rows - 3 - grid, columns - 3);
-    layout->visible = model->cluster.peers;
+    layout->pane = area_part(&room, 0, 0, rows, room.columns - columns);
+    layout->sidebar = area_part(&room, 0, layout->pane.columns, rows, columns);
     return true;
+}
+
+/* Divide layout->pane among the diagram on the left, the logs on the right, and the events. Return
+ * false if the screen needs another layout. */
+static bool place_sidebar(struct layout *layout, const struct area *all, const struct model *model,
+                          const struct view *view)
+{
+    uint32_t peers = model->cluster.peers;
+    if (view->pane != PANE_CLUSTER || peers > PLACED_MAX) return false;
+    if (all->rows >= STATUS_ROWS && place_wide_sidebar(layout, all->rows, peers)) return true;
+    /* films and lessons need a wider diagram for their labels */
+    return !view->is_film && !strip_is_active(view) && place_narrow_sidebar(layout, peers);
+}
+
+/* Put the help below the diagram, the logs and the events, and shorten them. On a small screen, the
+ * help covers their lower part instead, so that their first rows remain as examples. */
+static void place_help(struct layout *layout, int columns)
+{
+    struct area *pane = &layout->pane, *events = &layout->events;
+    int end = events->rows > 0 ? events->y + events->rows : pane->y + pane->rows;
+    int rows = help_overview_rows(end - pane->y - DIAGRAM_ROUND_ROWS);
+    layout->help = area_part(pane, end - rows - pane->y, 0, rows, columns);
+    if (events->rows == 0) return;
+    end -= rows;
+    events->y = MIN_OF(events->y, end - 1 - BORDERS);
+    events->rows = end - events->y;
+    layout->sidebar.rows = events->y - pane->y;
+    pane->rows = events->x == pane->x ? layout->sidebar.rows : end - pane->y;
 }
 
 /* Make room for the numbers that the first page of the help puts before these rows. */
@@ -254,8 +283,7 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     struct area above = area_part(all, 0, 0, end, all->columns);
     bool has_peers = !view->zoom && !view->big_type;
     layout.pane = area_part(all, 2, 0, end - 2, all->columns);
-    bool has_sidebar = has_peers && view->pane == PANE_CLUSTER &&
-                       place_sidebar(&layout, layout.pane, all->rows, model, view);
+    bool has_sidebar = has_peers && place_sidebar(&layout, all, model, view);
     bool has_side_logs = has_peers && !has_sidebar && is_slide(&above, model, view);
     has_peers = has_peers && !has_side_logs && !has_sidebar;
     layout.tabs =
@@ -269,6 +297,7 @@ struct layout layout_compute(const struct area *all, const struct model *model,
         layout.side_logs =
             area_part(all, y, layout.pane.columns, end - y, all->columns - layout.pane.columns);
     }
+    if (has_sidebar && view->help) place_help(&layout, all->columns);
     if (has_peers && !view->help) place_more_panes(&layout, model, view);
     layout.has_boxes =
         layout.side_pane_count > 0 || has_sidebar || (all->rows >= ROOMY_ROWS && !view->zoom);
@@ -353,8 +382,8 @@ static void paint_panes(const struct layout *layout, const struct model *model,
 {
     const struct area *pane = &layout->pane;
     paint_tabs(&layout->tabs, model, view);
-    if (layout->has_boxes)
-        paint_boxed_pane(pane, view->pane, layout->side_pane_count > 0, model, view);
+    bool is_focus = layout->side_pane_count > 0 && view->pane != PANE_CLUSTER;
+    if (layout->has_boxes) paint_boxed_pane(pane, view->pane, is_focus, model, view);
     else {
         struct area below = area_part(pane, 1, 0, pane->rows - 1, pane->columns);
         bool hides_minor = view->pane == PANE_EVENTS && events_hide_minor(&below, model, view);
@@ -383,14 +412,13 @@ static void paint_peers_box(const struct layout *layout)
 static void paint_sidebar(const struct layout *layout, const struct model *model,
                           const struct view *view)
 {
-    put_box(&layout->sidebar, INK_FAINT);
-    put_title(&layout->sidebar, 1, "logs", "entry terms");
-    paint_log_grid(layout, model, view);
+    paint_log_sidebar(&layout->sidebar, model, view);
     paint_latest(&layout->latest, model, view);
     struct area list = layout->events;
     if (list.rows == 0) return;
     /* an explanation says more than the current event */
-    int rows = layout->explanation.rows > 0 ? 0 : current_event_rows(list.columns, model, view);
+    bool has_current = layout->explanation.rows == 0 && !view->help;
+    int rows = has_current ? current_event_rows(list.columns, model, view) : 0;
     if (list.rows - rows < 1 + BORDERS) rows = rows > 0 ? list.rows : 0;
     list.rows -= rows;
     struct area current = area_part(&list, list.rows, 0, rows, list.columns);

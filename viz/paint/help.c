@@ -12,9 +12,9 @@ enum { KEY = 2, TEXT = 13, WORD = 5, HELP = 17 }; /* columns */
 
 /* ---- the first page explains the screen ---- */
 
-static void put_callout(const struct area *area, int y, int x, int number)
+static void put_callout(const struct area *area, int x, int number)
 {
-    struct area callout = area_part(area, y, x, y < area->rows, CALLOUT_COLUMNS);
+    struct area callout = area_part(area, 0, x, area->rows > 0, CALLOUT_COLUMNS);
     put_text(&callout, 0, 0, INK_TAB, " %d ", number);
 }
 
@@ -30,52 +30,64 @@ static void explain(const struct area *area, int y, int x, const char *text)
 /* Number the parts of the screen, and explain them from row y on. Return the next free row. */
 static int explain_screen(const struct layout *layout, const struct area *area, int y, bool replay)
 {
-    bool has_table = layout->peers.rows > 0;
+    bool has_table = layout->peers.rows > 0, has_list = layout->events.rows > 0;
+    const struct area *peers = has_table ? &layout->peers : &layout->pane;
+    const struct area *logs = has_table ? &layout->log : &layout->sidebar;
+    const int corner = CALLOUT_COLUMNS + 1; /* a box has its number at the end of its top edge */
     const struct {
         const struct area *area;
-        int y, x;
+        int x;
         const char *text;
     } parts[] = {
-        { &layout->header, 0, -CALLOUT_COLUMNS,
+        { &layout->header, -CALLOUT_COLUMNS,
           "The cluster's state. It is safe as long as no Raft rule is broken." },
-        { has_table ? &layout->peers : &layout->pane, has_table ? 0 : 3,
-          has_table ? 0 : (layout->pane.columns - BADGE_COLUMNS) / 2 - CALLOUT_COLUMNS - 1,
+        { peers, has_table ? 0 : peers->columns - corner,
           has_table ? "One row per peer. If a follower's timer runs out, it asks for votes."
-                    : "One box per peer. If a follower's timer bar runs out, it asks for votes." },
-        { &layout->log, has_table ? 0 : 1, layout->log.columns - CALLOUT_COLUMNS,
+                    : "The peers. If a follower's timer runs out, it asks for votes." },
+        { logs, logs->columns - (has_table ? CALLOUT_COLUMNS : corner),
           "Each peer's log. Each cell is an entry, and shows the entry's term." },
-        { &layout->latest, 0, -CALLOUT_COLUMNS,
-          replay ? "The current event. The events tab lists earlier ones."
-                 : "The last important event. The events tab lists all of them." },
-        { &layout->timeline, 0, -CALLOUT_COLUMNS,
+        { has_list ? &layout->events : &layout->latest,
+          has_list ? layout->events.columns - corner : -CALLOUT_COLUMNS,
+          has_list ? "What happened, newest last. The events tab lists earlier events."
+          : replay ? "The current event. The events tab lists earlier ones."
+                   : "The last important event. The events tab lists all of them." },
+        { &layout->timeline, -CALLOUT_COLUMNS,
           replay ? "The whole recording. Click anywhere to jump to that moment."
                  : "The last few minutes. Click anywhere to return to that moment." },
-        { &layout->bottom, 0, -CALLOUT_COLUMNS,
+        { &layout->bottom, -CALLOUT_COLUMNS,
           replay ? "Keys. They control playback and move through the recording."
                  : "Keys. They act on the selected peer. Capital letters cause faults." },
     };
     for (int i = 0; i < (int)COUNT(parts); i++, y++) {
-        put_callout(parts[i].area, parts[i].y, parts[i].x, i + 1);
+        put_callout(parts[i].area, parts[i].x, i + 1);
         put_text(area, y, KEY, INK_KEY, "%d", i + 1);
         explain(area, y, KEY + 3, parts[i].text);
     }
     return y;
 }
 
-enum { TIPS = 5, ROOMY_ROWS = 18, OVERVIEW_ROWS = 13 };
+enum { TIPS = 5, ROOMY_ROWS = 19, OVERVIEW_ROWS = 14 };
 
-/* Return the area for the text. If the screen has no table of peers, clear the lower part of the
- * diagram and the logs, so that their first rows remain as examples. */
-static struct area make_room(const struct layout *layout)
+int help_overview_rows(int spare_rows)
 {
-    struct area room = layout->pane;
-    if (layout->sidebar.rows == 0) return room;
-    room.columns += layout->sidebar.columns;
-    room = area_part(&room, room.rows - OVERVIEW_ROWS - 1, 0, OVERVIEW_ROWS + 1, room.columns);
+    return spare_rows >= ROOMY_ROWS ? ROOMY_ROWS : OVERVIEW_ROWS + (spare_rows > OVERVIEW_ROWS);
+}
+
+/* Return the area for the text, after drawing its box or its title. */
+static struct area make_room(const struct layout *layout, int *roomy)
+{
+    struct area room = layout->help.rows > 0 ? layout->help : layout->pane;
+    *roomy = room.rows >= ROOMY_ROWS - 1;
+    for (int y = 0; y < room.rows; y++) put_fill(&room, y, 0, room.columns, INK_PLAIN, L' ');
+    if (*roomy) {
+        struct area inside = put_box(&room, INK_FAINT);
+        put_title(&room, 1, "help", NULL);
+        return inside;
+    }
+    if (layout->help.rows == 0) return room;
     put_fill(&room, 0, 0, room.columns, INK_FAINT, glyph_char(room.theme, GLYPH_RULE));
-    for (int y = 1; y < room.rows; y++) put_fill(&room, y, 0, room.columns, INK_PLAIN, L' ');
     put_title(&room, 1, "The screen", NULL);
-    return area_part(&room, 1, 0, OVERVIEW_ROWS, room.columns);
+    return area_part(&room, 1, 0, room.rows - 1, room.columns);
 }
 
 void paint_help_overview(const struct layout *layout, const struct model *model,
@@ -105,14 +117,9 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "v", "Explain the failure in steps. If there is none, explain an election." },
         },
     };
-    struct area area = make_room(layout);
-    int roomy = area.rows >= ROOMY_ROWS, y = 0;
-    if (roomy) {
-        area = put_box(&layout->pane, INK_FAINT);
-        put_title(&layout->pane, 1, "help", NULL);
-        y = 1;
-    }
-    y = explain_screen(layout, &area, y, view->replay) + roomy;
+    int roomy;
+    struct area area = make_room(layout, &roomy);
+    int y = explain_screen(layout, &area, roomy, view->replay) + roomy;
     struct area rule = area_part(&area, y++, 0, 1, area.columns);
     put_fill(&rule, 0, 0, rule.columns, INK_FAINT, glyph_char(area.theme, GLYPH_RULE));
     put_title(&rule, 1, "Five things to try",
@@ -125,9 +132,9 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     put_text(&area, y + roomy, KEY, INK_KEY, "down");
     explain(&area, y + roomy, KEY + 6,
             "All keys and symbols. b shows big type for projectors. Esc closes this.");
-    if (view->replay || !roomy) return;
-    put_text(&area, y + 2, KEY, INK_KEY, "F8");
-    explain(&area, y + 2, KEY + 6,
+    if (view->replay) return;
+    put_text(&area, y + roomy + 1, KEY, INK_KEY, "F8");
+    explain(&area, y + roomy + 1, KEY + 6,
             "Graphs. Start clients with :load 50/s, and stop them with :load off.");
 }
 

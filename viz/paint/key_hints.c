@@ -1,5 +1,5 @@
-/* viz/paint/key_hints.c - the keys at the bottom of the screen. If the table of peers has a box,
- * the keys that act on a peer are on its edges. */
+/* viz/paint/key_hints.c - the keys at the bottom of the screen. If there is room, the keys that
+ * act on a peer are on the edge of the diagram or of the table of peers. */
 #include "viz/model/summary.h"
 #include "viz/paint/panes.h"
 #include "viz/view/key_table.h"
@@ -181,6 +181,35 @@ static void paint_peer_keys(const struct area *box, int end, const struct model 
     add_keys(&bar, view->marked != 0 ? "TKIrcZ" : "rKcIZT");
 }
 
+/* Draw keys on the edges of the boxes. Return true if they include the selected peer's keys. */
+static bool paint_edge_keys(const struct layout *layout, const struct model *model,
+                            const struct view *view)
+{
+    const struct area *diagram = &layout->pane, *logs = &layout->sidebar;
+    const struct area *table = &layout->peers_box;
+    if (layout->events.rows > 0) { /* the keys replace the diagram's subtitle */
+        int x = (int)strlen("- cluster ");
+        put_fill(diagram, 0, x, diagram->columns - x - 1, INK_FAINT,
+                 glyph_char(diagram->theme, GLYPH_RULE));
+        paint_selection_keys(*diagram, x + 2, model, view);
+        paint_peer_keys(diagram, diagram->columns - 2, model, view);
+        return true;
+    }
+    if (table->rows > 0) {
+        paint_selection_keys(area_part(table, 0, 0, 1, layout->log.x - 1),
+                             (int)strlen("- peers - "), model, view);
+        paint_peer_keys(table, layout->rule_end, model, view);
+        return true;
+    }
+    if (logs->rows > 0)
+        paint_selection_keys(area_part(logs, logs->rows - 1, 0, 1, logs->columns - 1), 2, model,
+                             view);
+    else if (layout->peers.rows > 0)
+        paint_selection_keys(area_part(&layout->legend, 0, 0, 1, layout->rule_end - 1), 2, model,
+                             view);
+    return false;
+}
+
 /* Add the most important keys, including those for the selected peer. */
 static void add_short_list(struct key_bar *bar, const struct layout *layout)
 {
@@ -248,19 +277,7 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
         add_playback_keys(&bar);
         return;
     }
-    bool shows_table = layout->peers.rows > 0 && !(view->help && view->help_top > 0);
-    bool has_box = layout->peers_box.rows > 0;
-    const struct area *sidebar = &layout->sidebar;
-    if (sidebar->rows > 0 && !view->help)
-        paint_selection_keys(area_part(sidebar, sidebar->rows - 1, 0, 1, sidebar->columns - 1), 2,
-                             model, view);
-    else if (shows_table)
-        paint_selection_keys(area_part(has_box ? &layout->peers_box : &layout->legend, 0, 0, 1,
-                                       (has_box ? layout->log.x : layout->rule_end) - 1),
-                             has_box ? (int)strlen("- peers - ") : 2, model, view);
-    bool is_roomy = layout->events.rows > 0 && !view->help;
-    if (is_roomy) paint_peer_keys(&layout->pane, layout->pane.columns - 2, model, view);
-    if (shows_table && has_box) paint_peer_keys(&layout->peers_box, layout->rule_end, model, view);
-    if (is_roomy || (shows_table && has_box)) add_long_list(&bar);
+    bool has_boxes = !view->help || view->help_top == 0;
+    if (has_boxes && paint_edge_keys(layout, model, view)) add_long_list(&bar);
     else add_short_list(&bar, layout);
 }

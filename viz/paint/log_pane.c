@@ -1,5 +1,5 @@
 /* viz/paint/log_pane.c - the logs as a grid: one row per peer, one column per index. */
-#include "viz/paint/paint.h"
+#include "viz/paint/log_grid.h"
 
 #include "viz/model/summary.h"
 #include "viz/view/lesson_strip.h"
@@ -8,43 +8,16 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LABEL = 4, NAME = 8 /* " peer 1 " */, ENTRIES_AFTER = 4, SLOTS_MAX = 128, DIGITS_MAX = 4 };
+enum { LABEL = 4, ENTRIES_AFTER = 4, DIGITS_MAX = 4 };
 enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
-/* Limits on how many of the newest entries get their own column. NEWEST_WITH_TABLE is the maximum
- * when the grid is next to the peer table, unless the logs are short. */
-enum { NEWEST_MIN = 2, NEWEST_MAX = 20, NEWEST_WITH_TABLE = 6 };
+/* How many entries of a long log get their own column, next to the table and above the list. */
+enum { NEWEST_WITH_TABLE = 6, NEWEST_WITH_LIST = 20 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
-enum { LOAD_PER_S = 10, LAG_MIN = 3 };
-/* Widths of the newest term's bar, and of the text " behind: 1.2k". */
-enum { BAND_MIN = 14, BAND_MAX = 24, LAG_COLUMNS = 12 };
-
-/* A column of the grid. It shows one entry, or several that are collapsed. */
-struct slot {
-    uint64_t first, last;
-    int x, width;
-};
-/* What a cell of the grid shows. COMMITTED reflects the peer's own commit index: after a restart,
- * its entries appear as UNCOMMITTED until it learns the commit index again. */
-enum content {
-    COMMITTED,
-    UNCOMMITTED,
-    VOLATILE,
-    COMPACTED,
-    OLDER,
-    UNKNOWN,
-    MATCH,
-    NEXT,
-    CONTENT_COUNT
-};
-struct grid {
-    uint32_t count;
-    struct slot slot[SLOTS_MAX]; /* columns of the grid, from the newest entries to the oldest */
-    int gap;                     /* empty columns at the end of each cell */
-    int entry_width;             /* width of a column that shows a single entry */
-    bool has_bands;              /* each column shows a whole term */
-    bool is_mixed;               /* the column for the oldest entries spans several terms */
-    uint32_t seen;               /* one bit for each value of enum content that has been drawn */
-};
+/* The threshold is not a round number, because a load of exactly that rate would keep crossing
+ * it. */
+enum { LOAD_PER_S = 13, LAG_MIN = 3 };
+/* Widths of the newest term's bar, and of the texts " behind: 1.2k" and " [+12k]". */
+enum { BAND_MIN = 14, BAND_MAX = 40, LAG_COLUMNS = 12, TAIL_COLUMNS = 7 };
 
 /* ---- columns ---- */
 
@@ -83,32 +56,16 @@ bool log_is_under_load(const struct model *model, const struct view *view)
     return is_moving && model->commits_per_s >= LOAD_PER_S;
 }
 
-/* Under load, the ends of the logs differ in every frame. Return the last index that all peers
- * that keep up have committed, or 0 if there is no load or if commits have stalled. */
-static uint64_t steady_index(const struct model *model, const struct view *view)
+bool grid_wants_bands(const struct model *model, const struct view *view)
 {
-    const struct cluster_state *cluster = &model->cluster;
-    if (!log_is_under_load(model, view)) return 0;
-    uint64_t slack = (uint64_t)MIN_OF(model->commits_per_s, 1e9), steady = 0; /* one second */
-    if (cluster->log_end <= slack) return 0; /* the load has only just begun */
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
-        const struct model_peer *peer = &cluster->peer[id];
-        uint64_t commit = MIN_OF(peer->page.commit_index, cluster->log_end);
-        if (!peer->process.alive || cluster->log_end - commit > slack || lag_of(model, id) > 0)
-            continue;
-        steady = steady == 0 ? commit : MIN_OF(steady, commit);
-    }
-    return steady;
+    return log_is_under_load(model, view) && focus_index(model, view) == 0 &&
+           model->cluster.commit_index > NEWEST_MAX;
 }
 
-/* Return the last index to show: a few entries past the focus. Without a focus, it is the end of
- * the longest log, plus one if there is a next_index mark just past the end. */
-static uint64_t last_visible_index(const struct layout *layout, const struct model *model,
-                                   const struct view *view)
+int grid_cell_width(const struct model *model, uint64_t last_index, int digits_max)
 {
-    uint64_t end = model->cluster.log_end, focus = focus_index(model, view);
-    if (focus != 0) return MIN_OF(MIN_OF(focus, end) + ENTRIES_AFTER, end + layout->shows_progress);
-    return end + layout->shows_progress;
+    int index = MIN_OF(digits_of(last_index), digits_max) + 1;
+    return MAX_OF(digits_of(model->cluster.term) + 2, index);
 }
 
 /* Return `start` if it is between `begin` and `index`, otherwise `begin`. */
@@ -141,6 +98,11 @@ static int width_of(const struct grid *grid, uint64_t first, uint64_t last)
     return first == last ? grid->entry_width : MAX_OF(range, grid->entry_width);
 }
 
+static int older_width(const struct grid *grid, uint64_t last)
+{
+    return grid->older_width > 0 ? grid->older_width : width_of(grid, 1, last);
+}
+
 /* Add columns from right to left. The `newest` entries have their own columns. If there is not
  * enough room for all entries, the first column contains the oldest ones. Return the last entry in
  * that column, or 0. */
@@ -150,9 +112,10 @@ static uint64_t make_columns(struct grid *grid, const struct model *model, const
     grid->count = 0;
     for (uint64_t index = last_index; index > 0;) {
         uint64_t begin = last_index - index < newest ? index : run_begin(model, view, index);
-        int older = begin > 1 ? width_of(grid, 1, begin - 1) : 0;
+        int older = begin > 1 ? older_width(grid, begin - 1) : 0;
         bool fits = width_of(grid, begin, index) + older <= room && grid->count < SLOTS_MAX - 1;
-        struct slot slot = { fits ? begin : 1, index, 0, width_of(grid, fits ? begin : 1, index) };
+        int width = fits ? width_of(grid, begin, index) : older_width(grid, index);
+        struct slot slot = { fits ? begin : 1, index, 0, width };
         grid->slot[grid->count++] = slot;
         if (!fits) return index;
         room -= slot.width;
@@ -169,42 +132,34 @@ static void place_columns(struct grid *grid, int x)
     }
 }
 
-/* Give as many of the newest entries as possible their own columns. The selected entry, and the
- * first one at which logs differ, stay visible. */
-static void choose_columns(struct grid *grid, const struct layout *layout,
-                           const struct model *model, const struct view *view, int x)
+/* The selected entry, and the first one at which logs differ, stay visible. */
+void grid_choose_columns(struct grid *grid, const struct area *area, const struct model *model,
+                         const struct view *view, int x, uint64_t end, uint64_t newest)
 {
-    const struct area *area = &layout->log;
-    uint64_t last_index = last_visible_index(layout, model, view), focus = focus_index(model, view),
-             oldest;
-    uint64_t newest = layout->peers.columns > 0 && last_index > 2 * NEWEST_WITH_TABLE
-                          ? NEWEST_WITH_TABLE
-                          : NEWEST_MAX;
+    uint64_t focus = focus_index(model, view), oldest;
+    uint64_t last_index = focus != 0 ? MIN_OF(MIN_OF(focus, end) + ENTRIES_AFTER, end) : end;
     uint64_t divergence = state_divergence(&model->cluster, 0);
     /* 0 means none; subtracting 1 wraps around to UINT64_MAX */
     uint64_t needed = MIN_OF(divergence - 1, focus - 1);
-    int term = digits_of(model->cluster.term) + 2,
-        index = MIN_OF(digits_of(last_index), DIGITS_MAX) + 1;
-    grid->gap = area->columns >= ROOMY_COLUMNS;
-    grid->entry_width = MAX_OF(term, index) + grid->gap;
+    uint64_t newest_min = grid->older_width > 0 ? 0 : 2; /* a narrow grid cannot spare any room */
     do oldest = make_columns(grid, model, view, last_index, area->columns - x, newest);
-    while (oldest > needed && newest-- > (layout->sidebar.rows > 0 ? 0 : NEWEST_MIN));
+    while (oldest > needed && newest-- > newest_min);
     while (focus != 0 && oldest >= focus && last_index > focus) /* give up the entries after it */
         oldest = make_columns(grid, model, view, --last_index, area->columns - x, 1);
-    grid->is_mixed = oldest > 0 && run_begin(model, view, oldest) > 1;
+    grid->is_mixed = oldest > 0 && (grid->older_width > 0 || run_begin(model, view, oldest) > 1);
     place_columns(grid, x);
 }
 
-/* Make one column for each of the newest terms up to `last_index`. The widths depend only on the
- * terms, so that no column moves while the log grows. */
-static void choose_bands(struct grid *grid, const struct area *area,
-                         const struct cluster_state *cluster, uint64_t last_index, int x)
+/* The widths depend only on the terms, so that no column moves while the log grows. */
+void grid_choose_bands(struct grid *grid, const struct area *area,
+                       const struct cluster_state *cluster, int x)
 {
+    uint64_t last_index = cluster->commit_index;
     const struct status_page *page = &cluster->peer[1].page;
     for (uint32_t id = 2; id <= cluster->peers; id++)
         if (cluster->peer[id].page.commit_index > page->commit_index)
             page = &cluster->peer[id].page;
-    int room = area->columns - x - BAND_MIN;
+    int room = area->columns - x - BAND_MIN - TAIL_COLUMNS + 1;
     grid->has_bands = true;
     grid->gap = 1;
     grid->count = 1;
@@ -218,7 +173,7 @@ static void choose_bands(struct grid *grid, const struct area *area,
         grid->slot[grid->count++] = (struct slot){ 1, first - 1, 0, width };
         room -= width;
     }
-    grid->slot[0].width = MIN_OF(BAND_MIN + room, BAND_MAX);
+    grid->slot[0].width = MAX_OF(MIN_OF(BAND_MIN + room, BAND_MAX), 2);
     place_columns(grid, x);
 }
 
@@ -317,13 +272,17 @@ static int put_legend_item(const struct area *area, int y, int x, enum content c
     return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
 }
 
-/* Draw the legend with one row for each kind of cell. Return its first column. */
-static int paint_legend_rows(const struct area *area, uint32_t seen, uint64_t term)
+void grid_paint_legend(const struct area *area, const struct grid *grid, uint64_t term)
 {
-    for (int i = 0, y = 0; i < CONTENT_COUNT; i++)
-        if ((seen & 1u << i) != 0 || i <= UNCOMMITTED)
-            put_legend_item(area, y++, 0, (enum content)i, term);
-    return 0;
+    uint32_t seen = (grid->seen | 1u << COMMITTED | 1u << UNCOMMITTED) & ~(1u << OLDER);
+    for (int i = 0, y = 0, x = 0; i < CONTENT_COUNT; i++) {
+        if ((seen & 1u << i) == 0) continue;
+        if (x > 0 && x + legend_width("", 1u << i) > area->columns) {
+            x = 0;
+            y++;
+        }
+        x = put_legend_item(area, y, x, (enum content)i, term) + 2;
+    }
 }
 
 /* Draw the legend for the cells, and for the change marker in the table of peers. Committed and
@@ -358,9 +317,8 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, uint6
     return begin;
 }
 
-/* Draw the index of each column. */
-static void paint_indexes(const struct area *area, const struct grid *grid,
-                          const struct model *model, const struct view *view)
+void grid_paint_indexes(const struct area *area, const struct grid *grid, const struct model *model,
+                        const struct view *view)
 {
     uint64_t chosen = view->entry > 0 || view->pane == PANE_LOG ? log_selection(view, model)
                                                                 : focus_index(model, view);
@@ -372,9 +330,26 @@ static void paint_indexes(const struct area *area, const struct grid *grid,
             put_fill(area, 0, slot->x, slot->width - grid->gap, ink, L' ');
         }
         if (grid->has_bands) put_number(area, 0, slot->x, ink, slot->width - grid->gap, slot->last);
-        else if (slot->first == slot->last)
-            put_number(area, 0, slot->x, ink, slot->width - grid->gap - 1, slot->last);
-        else put_text(area, 0, slot->x, ink, "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
+        else if (slot->width < grid->entry_width) continue; /* the oldest entries */
+        else if (slot->first == slot->last) {               /* centered like the term in a cell */
+            int width = slot->width - grid->gap, digits = MIN_OF(digits_of(slot->last), width - 1);
+            put_number(area, 0, slot->x, ink, MAX_OF(width / 2 + 1, digits), slot->last);
+        } else put_text(area, 0, slot->x, ink, "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
+    }
+}
+
+/* Shape a filled cell with half blocks. */
+static void put_edges(const struct area *area, int y, int x, int width, const struct grid *grid,
+                      enum ink filled)
+{
+    if (area->theme->scheme != VIZ_256 || area->theme->ascii) return;
+    enum ink ink = ink_of_edge(filled);
+    if (grid->is_tall) {
+        put_fill(area, y - 1, x, width, ink, glyph_char(area->theme, GLYPH_LOWER_HALF));
+        put_fill(area, y + 1, x, width, ink, glyph_char(area->theme, GLYPH_UPPER_HALF));
+    } else if (grid->has_edges && width >= grid->entry_width) {
+        put_char(area, y, x, ink, L'▐');
+        put_char(area, y, x + width - 1, ink, L'▌');
     }
 }
 
@@ -396,14 +371,21 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
             put_text(area, y, slot->x, INK_PLAIN, "to %" PRIu64, page->last_index);
             continue;
         }
-        put_cell(area, y, slot->x, slot->width - grid->gap, content, term);
+        int width = slot->width - grid->gap;
+        if (content == OLDER && width < grid->entry_width - grid->gap)
+            put_glyph(area, y, slot->x, INK_QUIET, GLYPH_OLDER);
+        else put_cell(area, y, slot->x, width, content, term);
+        if (content == COMMITTED) put_edges(area, y, slot->x, width, grid, ink_of_committed(term));
+        else if (content > VOLATILE && width > 1)
+            put_edges(area, y, slot->x, width, grid, INK_BADGE);
         if (highlight_has_entry(view, model, id, slot->last))
             highlight_cell(area, y, slot->x, slot->width - grid->gap);
         grid->seen |= 1u << content;
     }
 }
 
-/* Draw a peer's part of each term. If the peer is behind, leave room to say so. */
+/* Draw a peer's part of each term, and the number of its uncommitted entries. If the peer is
+ * behind, leave room to say so. */
 static void paint_bands(const struct area *area, int y, const struct grid *grid,
                         const struct model *model, uint32_t id)
 {
@@ -425,6 +407,10 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
                      glyph_char(area->theme, GLYPH_HEAVY_RULE));
         put_cell(area, y, slot->x, MIN_OF(width, digits_of(term) + 2), content, term);
     }
+    char count[32];
+    uint64_t tail = page->last_index - MIN_OF(page->commit_index, page->last_index);
+    put_text(area, y, grid->slot[0].x + grid->slot[0].width, INK_QUIET, "[+%s]",
+             text_short(tail, count));
 }
 
 /* Return the number of committed entries that a peer's log lacks. An entry of another term at the
@@ -464,7 +450,11 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
     for (uint32_t i = grid->count; i > 0; i--)
         if (grid->slot[i - 1].first <= last_index)
             free_x = grid->slot[i - 1].x + grid->slot[i - 1].width - grid->gap;
-    if (steady_index(model, view) == 0) x = MAX_OF(x, free_x);
+    if (!grid->has_bands) x = MAX_OF(x, free_x);
+    else if (x < grid->slot[grid->count - 1].x) { /* the bars are too short, so cover the row */
+        x = grid->slot[grid->count - 1].x - 1;
+        put_fill(area, y, x, area->columns - x, INK_PLAIN, L' ');
+    }
     put_if_fits(area, y, x, INK_WARN, "%s", text);
 }
 
@@ -485,16 +475,24 @@ static void paint_progress_marks(const struct area *area, int y, struct grid *gr
     }
 }
 
-/* Draw "peer 2" in the color of its role. */
-static void paint_name(const struct area *area, int y, const struct model *model,
-                       const struct view *view, uint32_t id)
+void grid_paint_row(const struct area *area, int y, struct grid *grid, const struct model *model,
+                    const struct view *view, uint32_t id)
 {
-    enum ink ink = peer_ink(model, id);
-    if (highlight_has_peer(view, id)) ink = ink == INK_PLAIN ? INK_CAPTION : badge_ink(model, id);
-    put_text(area, y, 1, ink, "peer %u", id);
-    if (id == view->selected) put_glyph(area, y, 0, INK_SELECTED, GLYPH_SELECTED);
-    if (peer_in(view->marked, id)) put_glyph(area, y, NAME - 1, INK_FAULT, GLYPH_MARKED);
-    put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_PEER, id, 0 });
+    if (grid->has_bands) paint_bands(area, y, grid, model, id);
+    else paint_cells(area, y, grid, model, view, id);
+    paint_lag(area, y, grid, model, view, id);
+}
+
+static void choose_columns(struct grid *grid, const struct layout *layout,
+                           const struct model *model, const struct view *view, int x)
+{
+    /* there may be a next_index mark just past the end */
+    uint64_t end = model->cluster.log_end + layout->shows_progress;
+    bool is_brief = layout->peers.columns > 0 && end > 2 * NEWEST_WITH_TABLE;
+    grid->gap = layout->log.columns >= ROOMY_COLUMNS;
+    grid->entry_width = grid_cell_width(model, end, DIGITS_MAX) + grid->gap;
+    grid_choose_columns(grid, &layout->log, model, view, x, end,
+                        is_brief ? NEWEST_WITH_TABLE : NEWEST_WITH_LIST);
 }
 
 int paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view)
@@ -504,44 +502,34 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     char label[4];
     /* the table of peers is next to the grid, so the grid needs no peer numbers */
     bool has_table = layout->peers.columns > 0;
-    bool is_sidebar = layout->sidebar.rows > 0, is_beside = has_table || is_sidebar;
-    int x = has_table ? 1 : LABEL, y = 1;
+    int x = has_table ? 1 : LABEL, y = 1, label_width = (int)strlen("index ");
     /* lessons refer to single entries, and need all the room for them */
-    bool is_narrow = is_beside && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
-    uint64_t steady = is_beside && focus_index(model, view) == 0 ? steady_index(model, view) : 0;
-    int label_width = is_sidebar ? NAME : (int)strlen("index ");
-    if (is_narrow && steady == 0) choose_columns(&grid, layout, model, view, label_width);
-    /* the newest entries and logs that differ are more important than the label */
+    bool is_narrow = has_table && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
+    bool has_bands = has_table && grid_wants_bands(model, view);
+    if (is_narrow && !has_bands) choose_columns(&grid, layout, model, view, label_width);
+    /* logs that differ are more important than the label */
     uint64_t divergence = state_divergence(&model->cluster, 0);
     bool is_crowded =
-        grid.is_mixed && ((is_sidebar && grid.count <= NEWEST_MIN) ||
-                          (divergence != 0 && divergence <= grid.slot[grid.count - 1].last));
+        grid.is_mixed && divergence != 0 && divergence <= grid.slot[grid.count - 1].last;
     if (is_narrow && !is_crowded && model->cluster.log_end > 0) {
         x = label_width;
-        put_text(area, 0, is_sidebar, INK_TITLE, "index");
-        if (has_table) put_text(area, 1, 1, INK_TITLE, "term");
+        put_text(area, 0, 0, INK_TITLE, "index");
+        put_text(area, 1, 1, INK_TITLE, "term");
     } else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0) {
         bool has_letters = view->strip.lesson.peer_letters[0] != '\0';
         x = put_text(area, 0, 1, INK_TITLE, "index") + 1 + has_letters;
         if (has_table && !has_letters) put_text(area, 1, 2, INK_TITLE, "term");
     } else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
-    else if (is_sidebar) x = NAME;
-    if (steady != 0) choose_bands(&grid, area, &model->cluster, steady, x);
+    if (has_bands) grid_choose_bands(&grid, area, &model->cluster, x);
     else choose_columns(&grid, layout, model, view, x);
-    paint_indexes(area, &grid, model, view);
-    if (model->cluster.log_end == 0)
-        put_text(area, 0, x, INK_TITLE, is_sidebar ? "no entries" : "no log entries to show");
+    grid_paint_indexes(area, &grid, model, view);
+    if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
-        y += is_sidebar &&
-             area->rows > 2 * (int)layout->visible; /* leave an empty row above each log */
-        if (is_sidebar && x == NAME) paint_name(area, y, model, view, id);
-        else if (!has_table) put_peer(area, y, model, view, id);
-        if (x > LABEL + 2 && !is_sidebar)
+        if (!has_table) put_peer(area, y, model, view, id);
+        if (x > LABEL + 2)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
-        if (grid.has_bands) paint_bands(area, y, &grid, model, id);
-        else paint_cells(area, y, &grid, model, view, id);
-        paint_lag(area, y++, &grid, model, view, id);
+        grid_paint_row(area, y++, &grid, model, view, id);
         /* the row below the leader is empty, so omit it to make room for the last follower */
         if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
         if (layout->shows_progress) paint_progress_marks(area, y++, &grid, model, id);
@@ -551,7 +539,6 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
     if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
     uint64_t term = model->cluster.peer[layout->top].page.last_term; /* for the sample's color */
-    if (is_sidebar) return paint_legend_rows(&layout->legend, grid.seen, term);
     return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen, term);
 }
 

@@ -58,6 +58,7 @@ struct layout {
     struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
     struct area sidebar;   /* the box with the logs; on the cluster tab, it replaces the table */
     struct area events;    /* the box that replaces the latest event if there is a sidebar */
+    struct area help;      /* the text on the first page of the help, if there is a sidebar */
     struct area message;   /* the last row of the message */
     struct area explanation;
     bool has_explanation_box; /* otherwise, the explanation has only a top edge */
@@ -200,6 +201,9 @@ bool paint_peers(const struct layout *layout, const struct model *model, const s
 int peers_columns(int columns);
 /* Return the column of layout->legend at which the legend begins. */
 int paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view);
+/* Draw a box with the logs. It needs sidebar_rows rows if the logs are `pitch` rows apart. */
+void paint_log_sidebar(const struct area *box, const struct model *model, const struct view *view);
+int sidebar_rows(uint32_t peers, int pitch);
 /* Draw the log pane: a list of entries, below a grid if there is room. */
 void paint_log_pane(const struct area *area, const struct model *model, const struct view *view);
 /* Draw log entries, one per row, with the peers that have stored, committed and applied them. */
@@ -276,6 +280,8 @@ void paint_side_logs(const struct area *area, const struct model *model, const s
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */
 void paint_help_overview(const struct layout *layout, const struct model *model,
                          const struct view *view);
+/* Return the height of that help. It is taller if there are enough `spare_rows`. */
+int help_overview_rows(int spare_rows);
 /* Draw the list of keys, commands and symbols. */
 void paint_help(const struct area *area, const struct view *view);
 /* Draw the keys that are useful at the moment. */

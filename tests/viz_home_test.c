@@ -1,0 +1,160 @@
+/* tests/viz_home_test.c - the layout of the cluster tab, and the logs next to the diagram. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/control.h"
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sample_recording.h"
+#include "tests/harness/scenes.h"
+
+static struct model *scene_with(uint64_t entries, double commits_per_s)
+{
+    struct model *model = scene_steady();
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        page->last_index = page->durable_index = page->commit_index = entries;
+    }
+    model->commits_per_s = commits_per_s;
+    return model;
+}
+
+static struct model *six_entries(void)
+{
+    return scene_with(6, 0);
+}
+
+static struct model *eight_entries(void)
+{
+    return scene_with(8, 0);
+}
+
+static struct model *thirteen_entries(void)
+{
+    return scene_with(13, 0);
+}
+
+/* The log is shorter than the commits of one second. */
+static struct model *new_load(void)
+{
+    return scene_with(500, 1000);
+}
+
+/* A load of 10 per second is measured as slightly more or less. */
+static struct model *light_load(void)
+{
+    return scene_with(500, 11);
+}
+
+static struct model *killed_follower(void)
+{
+    struct model *model = scene_steady();
+    struct trace_event event = { .time_ns = 12 * NS_PER_S, .kind = TRACE_KILLED, .self = 3 };
+    model->cluster.peer[3].process.alive = false;
+    feed_add(&model->feed, &event);
+    return model;
+}
+
+static const struct home_row {
+    const char *name;
+    struct model *(*build)(void);
+    int columns, rows;
+    const char *keys;
+    const char *parts[4]; /* parts after '!' must be absent */
+} home_rows[] = {
+    { "each fact appears once",
+      scene_steady,
+      120,
+      40,
+      "",
+      { "+ events ", "!timeout or votes", "!latest event", "!the command in each entry" } },
+    { "the events fit at 110x30",
+      scene_steady,
+      110,
+      30,
+      "",
+      { "|+ events ", "!timeout or votes", " commit |" } },
+    { "a narrow screen has the events at the bottom",
+      scene_steady,
+      100,
+      40,
+      "",
+      { "\n+ events ", "!timeout or votes", " logs " } },
+    { "the peer keys are on the diagram",
+      scene_steady,
+      120,
+      40,
+      "",
+      { "+ cluster - 1-5 select", "+ peer 1:  K kill  I isolate  Z pause  T timeout" } },
+    { "other tabs keep the table", scene_steady, 120, 40, "\xf4", { "timeout or votes" } },
+    { "large clusters keep the table", scene_many, 120, 40, "", { "voted for" } },
+    { "a violation is shown with its rule",
+      scene_unsafe,
+      120,
+      40,
+      "",
+      { "+ failure ", "Election Safety", "by a majority" } },
+    { "a kill says how many peers are left", killed_follower, 120, 40, "", { "4 of 5" } },
+    { "the help numbers the three boxes",
+      scene_steady,
+      110,
+      30,
+      "?",
+      { "- 2 ++ logs", "- 3 +\n", " 4 +\n", "4  What happened" } },
+    { "six entries fit at 80x24", six_entries, 80, 24, "", { "#  1  2  3  4  5  6 " } },
+    { "a longer log scrolls at 80x24", eight_entries, 80, 24, "", { "#   3  4  5  6  7  8 " } },
+    { "cells get narrower before they are collapsed",
+      thirteen_entries,
+      120,
+      40,
+      "",
+      { "index    1  2  3  4  5  6  7  8  9 10 11 12 13 " } },
+    { "a new load has bars at once", new_load, 120, 40, "", { "=== [+0]" } },
+    { "a light load keeps its cells", light_load, 120, 40, "", { " 499 500", "![+" } },
+};
+
+static void frame_has_its_parts(void **state)
+{
+    const struct home_row *row = *state;
+    struct model *model = row->build();
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, true);
+    type_keys(view, model, row->keys);
+    char *frame = frame_text(model, view, row->columns, row->rows);
+    for (size_t i = 0; i < COUNT(row->parts) && row->parts[i] != NULL; i++) {
+        if (row->parts[i][0] == '!') assert_null(strstr(frame, row->parts[i] + 1));
+        else assert_contains(frame, row->parts[i]);
+    }
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void recording_shows_its_current_event(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = sample_recording(0, 0);
+    struct model *model = scene_steady();
+    model->recording = recording;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, true);
+    view->past = true;
+    view->at = 2;
+    char *frame = frame_text(model, view, 120, 40);
+    assert_contains(frame, "|+ event 2 of ");
+    free(frame);
+    free(view);
+    free(model);
+    recording_free(recording);
+}
+
+int main(void)
+{
+    const struct CMUnitTest others[] = { cmocka_unit_test(recording_shows_its_current_event) };
+    GROUP_ROWS(home_rows, name, frame_has_its_parts);
+    frames_open();
+    GROUP_TESTS(others);
+    int failed = group_run("home");
+    frames_close();
+    return failed;
+}
