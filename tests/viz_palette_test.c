@@ -101,20 +101,26 @@ static void nearby_terms_have_different_hues(void **state)
     UNUSED(state);
     for (int is_light = 0; is_light < 2; is_light++)
         for (uint64_t term = 0; term < 8; term++)
-            for (uint64_t later = term + 1; later <= term + 3; later++)
+            for (uint64_t later = term + 1; later <= term + 4; later++)
                 assert_true(hue_distance(text_color(ink_of_term(term), is_light),
                                          text_color(ink_of_term(later), is_light)) > 35);
 }
 
-static void eight_consecutive_terms_have_different_fills(void **state)
+/* No two fills look alike, none is much brighter than another, and none is grayish. */
+static void five_consecutive_terms_have_distinct_fills_of_equal_weight(void **state)
 {
     UNUSED(state);
     for (int is_light = 0; is_light < 2; is_light++)
-        for (uint64_t term = 0; term < 4; term++) {
-            int a = background_color(ink_of_committed(term), is_light);
-            int b = background_color(ink_of_committed(term + 4), is_light);
-            assert_true(hue_distance(a, b) > 25 ||
-                        contrast_of(color_rgb(a, 0), color_rgb(b, 0)) > 1.3);
+        for (uint64_t term = 0; term < 5; term++) {
+            int fill = background_color(ink_of_committed(term), is_light);
+            unsigned rgb = color_rgb(fill, 0);
+            int red = (int)(rgb >> 16), green = rgb >> 8 & 0xff, blue = rgb & 0xff;
+            assert_true(abs(red - green) + abs(green - blue) + abs(blue - red) >= 240);
+            for (uint64_t later = term + 1; later <= term + 4; later++) {
+                int other = background_color(ink_of_committed(later), is_light);
+                assert_true(hue_distance(fill, other) > 35);
+                assert_true(contrast_of(rgb, color_rgb(other, 0)) < 1.5);
+            }
         }
 }
 
@@ -148,7 +154,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(term_colors_differ_from_state_colors),
         cmocka_unit_test(nearby_terms_have_different_hues),
-        cmocka_unit_test(eight_consecutive_terms_have_different_fills),
+        cmocka_unit_test(five_consecutive_terms_have_distinct_fills_of_equal_weight),
         cmocka_unit_test(edges_match_their_fills),
         cmocka_unit_test(stale_leader_has_its_own_color),
     };

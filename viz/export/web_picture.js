@@ -111,7 +111,7 @@ function drawEntry(x, size, term, isCommitted, was, command) {
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
   const font = Math.min((command ? 0.36 : 0.45) * size.row, (isCommitted ? 1.6 : 1.25) * size.column / (String(term).length + 2));
   const top = (command ? -9 : 0) - (was ? (command ? 7 : 8) : 0), words = command?.replaceAll('"', ""), room = Math.floor(size.column / 9);
-  return at(x, 0, `entry t${term % 8} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
+  return at(x, 0, `entry t${term % 5} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
     command ? label(0, was ? -1 : 13, "command", words.length > room ? `…${words.slice(1 - room)}` : words) : "",
     was ? drawOverwritten(17, size, was) : "");
 }

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { TERM_COLORS = 8 };
-_Static_assert(INK_TERM_7 - INK_TERM_0 == TERM_COLORS - 1,
+enum { TERM_COLORS = 5 };
+_Static_assert(INK_TERM_4 - INK_TERM_0 == TERM_COLORS - 1,
                "ink_of_term expects consecutive colors from INK_TERM_0 on");
 
 static const struct {

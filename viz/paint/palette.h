@@ -16,8 +16,8 @@
 /* The colors of each role. Each row has a name; with 256 colors, the foreground and background on a
  * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
- * States are green, yellow, orange, red and violet. Terms cycle through blue, pink, turquoise and
- * khaki, so any four consecutive terms have clearly different hues. */
+ * States are green, yellow, orange, red and violet. Terms cycle through blue, pink, turquoise,
+ * orchid and lime, so any five consecutive terms have clearly different hues. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -55,22 +55,16 @@
     X(CURSOR, -1, -1, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                             \
     X(CAPTION, -1, -1, -1, -1, A_REVERSE | A_BOLD, -1, -1, A_REVERSE, A_REVERSE)                   \
     X(KEY, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                         \
-    X(TERM_0, 187, -1, 58, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
+    X(TERM_0, 149, -1, 58, -1, 0, -1, -1, 0, 0)                                                    \
     X(TERM_1, 111, -1, 27, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
-    X(TERM_2, 176, -1, 162, -1, 0, -1, -1, 0, 0)                                                   \
+    X(TERM_2, 211, -1, 161, -1, 0, -1, -1, 0, 0)                                                   \
     X(TERM_3, 80, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
-    X(TERM_4, 144, -1, 58, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
-    X(TERM_5, 147, -1, 62, -1, 0, -1, -1, 0, 0)                                                    \
-    X(TERM_6, 218, -1, 127, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                      \
-    X(TERM_7, 116, -1, 23, -1, 0, -1, -1, 0, 0)                                                    \
-    X(COMMITTED_0, 16, 187, 16, 143, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
-    X(COMMITTED_1, 16, 68, 16, 153, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                      \
-    X(COMMITTED_2, 16, 133, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
-    X(COMMITTED_3, 16, 37, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                      \
-    X(COMMITTED_4, 16, 144, 16, 187, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_5, 16, 147, 16, 147, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
-    X(COMMITTED_6, 16, 218, 16, 176, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_7, 16, 116, 16, 109, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)
+    X(TERM_4, 177, -1, 93, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
+    X(COMMITTED_0, 16, 149, 16, 149, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_1, 16, 111, 16, 111, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_2, 16, 211, 16, 211, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_3, 16, 80, 16, 80, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                       \
+    X(COMMITTED_4, 16, 177, 16, 177, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink {
     INK_LIST(INK_ENUM) INK_EDGE, /* the first of the inks that ink_of_edge returns */
@@ -187,7 +181,7 @@ short ink_pair(const struct theme *theme, enum ink ink);
 /* Get the colors of an ink in the 256-color scheme. A color is -1 if it is the terminal's default,
  * or if the ink is invalid. */
 void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
-/* Return the color of a term: one of eight, or of three if the terminal has 8 colors. These colors
+/* Return the color of a term: one of five, or of three if the terminal has 8 colors. These colors
  * have no other meaning. */
 enum ink ink_of_term(uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */
