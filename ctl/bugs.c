@@ -1,4 +1,5 @@
 /* ctl/bugs.c - `ringside bugs`: list published bugs, or explain one. */
+#include "base/preset.h"
 #include "bugs/bug_story.h"
 #include "ctl/dashboard.h"
 #include "ctl/sim_run.h"
@@ -15,40 +16,18 @@
 
 /* ---- the table ---- */
 
-/* Explain the abbreviations, such as ES, of the safety rules that the bugs violate. */
-static void print_legend(void)
-{
-#define LEGEND_ROW(name, title, text) { #name, text },
-    static const char *const rows[][2] = { SAFETY_RULE_LIST(LEGEND_ROW) FAILURE_LIST(LEGEND_ROW) };
-#undef LEGEND_ROW
-    for (size_t row = 0; row < COUNT(rows); row++) {
-        size_t i = 0;
-        while (i < bug_count && strstr(bugs[i].breaks, rows[row][0]) == NULL) i++;
-        if (i < bug_count) printf("  %-5s %s\n", rows[row][0], rows[row][1]);
-    }
-}
-
 static void print_table(void)
 {
-    char number[16];
-    printf(
-        "To read about a bug:  ringside bugs NAME\n"
-        "To see it fail:       ringside bugs NAME --play\n"
-        "To run peers with it: ringside up --bug NAME\n"
-        "Start with one of:    vote-forgotten, longer-log-wins, commit-by-counting (Figure 8)\n");
     for (uint32_t group = 0; group < BUG_GROUP_COUNT; group++) {
-        printf("\n%s\n", bug_group_name((enum bug_group)group));
-        for (size_t i = 0; i < bug_count; i++) {
-            const struct bug *bug = &bugs[i];
-            if (bug->group != (enum bug_group)group) continue;
-            printf("  %4s  %-26s %-58s  %s\n", bug_number(bug, number), bug->name, bug->title,
-                   bug->breaks);
-        }
+        printf("%s\n", bug_group_name((enum bug_group)group));
+        for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++)
+            if (bug->group == (enum bug_group)group) printf("  %-26s %s\n", bug->name, bug->title);
+        printf("\n");
     }
-    printf("\nThe last column names the safety rules that a bug breaks, or the failures that it "
-           "causes:\n");
-    print_legend();
-    printf("\nTo see a bug fail: ringside bugs NAME --play\n");
+    printf("To read about a bug:  ringside bugs NAME\n"
+           "To see it fail:       ringside bugs NAME --play\n"
+           "To run peers with it: ringside up --bug NAME\n"
+           "Start with one of:    vote-forgotten, longer-log-wins, commit-by-counting\n");
 }
 
 /* ---- one bug ---- */
@@ -91,12 +70,20 @@ static void print_broken_rules(const char *codes)
     }
 }
 
-/* Return the number of peers in a bug's plan. */
-static unsigned long count_peers(const struct bug *bug)
+/* Say how the run that --play shows differs from the story and from a default cluster. */
+static void describe_plan(const struct bug *bug)
 {
-    const char *line = strstr(bug_plan(bug).text, "\ncluster ");
-    CHECK(line != NULL);
-    return strtoul(line + strlen("\ncluster "), NULL, 10);
+    struct parse_error error;
+    struct plan plan;
+    struct span text = bug_plan(bug);
+    CHECK(plan_parse(text.text, text.bytes, &plan, &error) == ERR_OK);
+    printf("\n--play shows a run with %u peers. Its peer numbers, terms and steps can differ\n"
+           "from the schedule above. --plan describes that run.\n",
+           plan.peers);
+    if (!preset_find(plan.preset)->noop_on_election)
+        printf("The plan turns noops off (preset %s): a new leader appends no entry of its own.\n",
+               plan.preset);
+    plan_free(&plan);
 }
 
 static void print_bug(const struct bug *bug)
@@ -113,10 +100,7 @@ static void print_bug(const struct bug *bug)
            "Read the code:  ringside bugs %s --code\n",
            bug->name, bug->name);
     printf("\n%.*s\n", (int)story.bytes, story.text);
-    if (bug->plan != NULL)
-        printf("\n--play shows a run with %lu peers. Its peer numbers, terms and steps can differ\n"
-               "from the schedule above. --plan describes that run.\n",
-               count_peers(bug));
+    if (bug->plan != NULL) describe_plan(bug);
     printf("\n%.*s\n", (int)source.bytes, source.text);
 }
 
@@ -199,7 +183,7 @@ int bugs_main(int argc, char **argv)
     static const struct syntax syntax = {
         "[NAME]",
         "List published bugs in Raft implementations, or explain one. "
-        "NAME can also be a number from the list. To run all peers with a bug, use the "
+        "To run all peers with a bug, use the "
         "--bug option of up, run, sim or explore.",
         0, 1
     };

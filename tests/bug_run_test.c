@@ -56,7 +56,10 @@ static void each_bug_is_described(void **state)
 static void rules_are_explained(void **state)
 {
     UNUSED(state);
-    assert_contains(RUN("bugs").out, "\n  V1    a peer votes at most once");
+    /* the list has no codes to explain */
+    assert_contains(
+        RUN("bugs").out,
+        "\n  vote-forgotten             a peer forgets its vote when its role changes\n");
     assert_contains(RUN("bugs", "28").out,
                     "\n  The commit rule (CQ)\n    a leader directly commits only");
     assert_null(strstr(RUN("bugs", "28").out, "(V1)"));
@@ -116,6 +119,8 @@ static void play_accepts_display_options_and_its_run_is_described(void **state)
     assert_contains(RUN("bugs", "28").out, "--play shows a run with 3 peers.");
     assert_null(strstr(RUN("bugs", "28").out, "eer 5"));
     assert_contains(RUN("bugs", "vote-then-term").out, "--play shows a run with 5 peers.");
+    assert_contains(RUN("bugs", "28").out, "The plan turns noops off (preset lab)");
+    assert_null(strstr(RUN("bugs", "longer-log-wins").out, "noops off"));
 }
 
 static void big_type_shows_the_whole_failure(void **state)

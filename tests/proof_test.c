@@ -293,12 +293,15 @@ static void steps_explain_a_violation_and_its_harm(void **state)
         (const char *[]){
             "\nPeer 1 is cut off. Peers 2 and 3 are already in term 3. Peer 1, a stale leader,",
             " appends entry 1 from a client in term 2",
-            "Leader 1 was cut off: isolate 1 (plan line 9). Peer 2 becomes leader of term 3",
-            "Cause: leader 1 of term 4 commits entry 1 of term 2",
+            "Leader 1 was cut off: isolate 1. Peer 2 becomes leader of term 3",
+            "Noops are off in this run", "\nPeer 1 receives a reply to AppendEntries from peer 3",
+            "this copy must not count", "Cause: leader 1 of term 4 commits entry 1 of term 2",
             "The commit rule is broken. A later leader could lack the entry",
             "\nThis recording ends at the first broken rule. To see the harm, play a-harm.rec",
             NULL });
-    assert_steps(harm, (const char *[]){ "(section 5.4.2). The commit rule is broken.",
+    assert_steps(harm, (const char *[]){ "This is Figure 8 of the Raft paper.",
+                                         "this copy must not count",
+                                         "(section 5.4.2, Figure 8). The commit rule is broken.",
                                          "lacks the committed entry 1",
                                          "\nHarm: ", "State Machine Safety is broken", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
@@ -318,8 +321,8 @@ static void steps_say_why_each_event_matters(void **state)
     } rows[] = {
         { "vote-forgotten", { "Cause: peer 3 votes for peer 2 in term 2, but has already voted" } },
         { "stale-vote-reply",
-          { "\nFault: delay 500ms on 2 > 1 (plan line 12)",
-            "(vote, term 3) will arrive 500 ms late",
+          { "\nFault: delay 500ms on 2 > 1. In term 3, peer 2 sends a reply to RequestVote",
+            "already in term 4, so it must ignore this reply",
             "Cause: peer 1 counts peer 2's vote from term 3", "But peer 1 has already won" } },
         { "half-is-enough", { "Cause: peer 2 becomes leader of term 1 with only 2 of 4 votes" } },
         { "longer-log-wins",
@@ -331,14 +334,15 @@ static void steps_say_why_each_event_matters(void **state)
         { "commit-own-tail", { "a noop, an entry without a command", "Cause: peer 3 commits" } },
         { "ack-own-last", { "Cause: peer 3 acknowledges leader 1's entry 185" } },
         { "two-terms", { "Cause: peer 3 is in term 4, but accepts entries" } },
+        { "retry-executed-twice", { "In short: a client appended \"c2-94;\" once, but a read" } },
+        { "conflict-by-leader-term", { "\"put k3 c4-1;...\"" } },
         { "rollback-on-step-down", { "must keep its log", "Cause: peer 2 deletes entry 1" } },
         { "failed-write-unsaid", { "what it cannot write", "Cause: peer 2 acknowledges" } },
         { "asked-is-contact", { "Cause: peer 2 rejects", "still resets its election timer" } },
         { "same-timeout", { "Cause: peers 2 and 3 both time out after exactly 150 ms" } },
         { "sync-rpc", { "Cause: leader 2 has sent nothing to peer 3" } },
         { "heartbeats-without-disk", { "Cause: leader 3 cannot write to its disk" } },
-        { "vote-then-term",
-          { "\nFault: cut 1 3 4 5 > 2 (plan line 12). It is still in effect", "\nCause: " } },
+        { "vote-then-term", { "\nFault: cut 1 3 4 5 > 2. It is still in effect", "\nCause: " } },
         { "followers-do-not-apply",
           { "Cause: peer 1 has committed entry 2 (\"put x 1\"), but its data lacks that write",
             "Harm: peer 1 answers get x with no value. But before the client asked, peer 3 had "
@@ -363,7 +367,7 @@ static void harm_shows_the_restart_that_loses_a_vote(void **state)
         value_after(output.out, " of the harm: ringside play "),
         (const char *[]){ "In short: peer 3 crashes and restarts in term 2", "both lead term 2",
                           "peer 3 votes in term 1, but the vote is not on its disk",
-                          "Peer 3 votes for 1 in term 2",
+                          "Peer 3 votes for peer 1 in term 2",
                           "Cause: peer 3 crashes and restarts in term 2, with no vote",
                           "has already voted for peer 1", "Election Safety is broken", NULL });
     output = RUN("sim", "--bug", "failed-write-unsaid", "plans/bugs/failed-write-unsaid.plan");
@@ -389,6 +393,9 @@ static void long_story_opens_with_its_summary_and_merges_steps(void **state)
                           "\nCause: ", "Raft requires that", "Peer 2 makes the same mistake",
                           "term 6 (terms 4-5 had no winner)", "Leader Completeness is broken",
                           "but an entry of term 3 (a noop) is already committed there", NULL });
+    assert_steps(harm_of("half-is-enough"),
+                 (const char *[]){ "a unique value, such as \"c14-4;\".",
+                                   "votes. This is the same mistake again.", NULL });
     assert_steps(harm_of("skip-large-entry"),
                  (const char *[]){ "Cause: peer 2 gets a different command at index 40", NULL });
 }
@@ -470,6 +477,18 @@ static void cause_names_the_vote_that_has_arrived(void **state)
     assert_null(strstr(text, "▌2 votes for 1 in term 8"));
 }
 
+static void late_reply_that_moves_match_index_back_is_a_step(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "match-goes-back", "--record", path,
+        sandbox_file("a.plan", "cluster 2 seed 11 preset lab\nload put 10/s keys 1 clients 4\nat "
+                               "0s reorder 47% on all\nat 275ms  # run until this time\n"));
+    assert_steps(path,
+                 (const char *[]){ "acknowledged entry 2, so the leader must ignore this late",
+                                   "\nCause: ", NULL });
+}
+
 static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
 {
     UNUSED(state);
@@ -497,8 +516,9 @@ static void steps_explain_a_failed_plan_or_check(void **state)
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\nput a b\nkill 1 2\n"
                                               "expect leader within 1s\n");
     RUN("sim", "--record", path, plan);
-    assert_steps(path, (const char *[]){ "Plan line 4: kill 1.",
-                                         "The plan fails at line 5: expect leader", NULL });
+    assert_steps(path, (const char *[]){
+                           "Fault: kill 1.", "Peers 1 and 2 are now stopped",
+                           "The plan fails at \"expect leader within 1s\": peer 3 leads", NULL });
     RUN("sim", "--bug", "apply-all", "--record", path, plan);
     assert_steps(path, (const char *[]){ "becomes candidate", "to RequestVote from", "\nCause: ",
                                          " has applied an entry beyond its commit index", NULL });
@@ -553,6 +573,7 @@ int main(void)
         IN_SANDBOX_FAILED(reply_to_a_stale_term_does_not_blame_the_log),
         IN_SANDBOX_FAILED(broken_rule_without_harm_says_so),
         IN_SANDBOX_FAILED(cause_names_the_vote_that_has_arrived),
+        IN_SANDBOX_FAILED(late_reply_that_moves_match_index_back_is_a_step),
         IN_SANDBOX_FAILED(shrunk_run_starts_with_its_story_and_names_its_page),
         IN_SANDBOX_FAILED(steps_say_why_each_event_matters),
         IN_SANDBOX_FAILED(steps_explain_a_failed_plan_or_check),

@@ -3,6 +3,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "viz/model/election.h"
+#include "viz/model/proof_search.h"
 #include "viz/model/proof_steps.h"
 #include "viz/model/summary.h"
 #include "viz/paint/sentence.h"
@@ -15,7 +16,7 @@
 
 /* A step of an explanation, with the cluster at that step and at the cause. */
 struct claims {
-    const char *text, *plan;
+    const char *text;
     const struct cluster_state *now, *at_cause;
 };
 
@@ -91,6 +92,14 @@ static void check_logs(const struct claims *claims)
     }
     if (says(claims, "Peer # has a different entry #, of term #", n))
         EXPECT(claims, state_term_at(now, n[0], n[1]) == n[2]);
+    if (says(claims, "But leader # already has a different entry #, of term #", n))
+        EXPECT(claims, leads(now, n[0]) && state_term_at(now, n[0], n[1]) == n[2]);
+    if (says(claims, "peer # has its entry #, but that peer's log now ends at entry #", n))
+        EXPECT(claims, now->peer[n[0]].page.last_index == n[2] && n[2] < n[1]);
+    if (says(claims, "peer # has its entry #. That is true, but the entry is of term #", n))
+        EXPECT(claims, state_term_at(now, n[0], n[1]) == n[2] && n[2] < now->term);
+    if (says(claims, "Noops are off", n) && says(claims, "eer # becomes leader of term #", n))
+        EXPECT(claims, now->peer[n[0]].page.last_term < n[1]);
     if (says(claims, "lacks entry #. That is allowed", n)) EXPECT(claims, now->commit_index < n[0]);
     if (says(claims, "Entry # is now committed", n)) EXPECT(claims, now->commit_index >= n[0]);
 }
@@ -98,15 +107,7 @@ static void check_logs(const struct claims *claims)
 static void check_faults(const struct claims *claims)
 {
     uint32_t n[4], lasting_cuts = 0;
-    char verb[32];
-    if (says(claims, "Plan line #: ", n) || says(claims, " (plan line #)", n)) {
-        const char *line = claims->plan; /* its first line is a shell command */
-        for (uint32_t i = 0; i < n[0]; i++) line = strchr(line, '\n') + 1;
-        assert_int_equal(sscanf(strstr(claims->text, ": "), ": %31s", verb), 1);
-        if (strcmp(verb, "kill") == 0 && memmem(line, strcspn(line, "\n"), "power-", 6) != NULL)
-            snprintf(verb, sizeof(verb), "power-cut");
-        EXPECT(claims, memmem(line, strcspn(line, "\n"), verb, strlen(verb)) != NULL);
-    }
+    EXPECT(claims, !says(claims, "line #", n));
     if (!says(claims, "Fault: ", n) || !says(claims, "It is still in effect", n)) return;
     for (uint32_t from = 1; from <= claims->now->peers; from++)
         for (uint32_t to = 1; to <= claims->now->peers; to++)
@@ -116,6 +117,24 @@ static void check_faults(const struct claims *claims)
         says(claims, "Fault: peer # has died", n))
         EXPECT(claims, !is_running(claims->at_cause, n[0]));
     else EXPECT(claims, lasting_cuts > 0);
+}
+
+/* The events pane marks the plan line of each fault in the proof. */
+static void check_plan_lines(const struct recording *recording)
+{
+    struct proof proof;
+    proof_of_recording(recording, &proof);
+    for (uint32_t row = 0; row < proof.count; row++) {
+        const char *line = recording_reproducer(recording); /* its first line is a shell command */
+        char verb[128] = "";
+        if (proof.plan_line[row] == 0) continue;
+        for (uint32_t i = 0; i < proof.plan_line[row]; i++) line = strchr(line, '\n') + 1;
+        feed_describe(&(struct out){ verb, sizeof(verb), 0 }, &proof.row[row].event, peer_bit(0));
+        verb[strcspn(verb, " ")] = '\0';
+        if (strcmp(verb, "kill") == 0 && memmem(line, strcspn(line, "\n"), "power-", 6) != NULL)
+            snprintf(verb, sizeof(verb), "power-cut");
+        assert_non_null(memmem(line, strcspn(line, "\n"), verb, strlen(verb)));
+    }
 }
 
 /* Check the steps of a recording's failure and of its last election, and delete the recording.
@@ -129,11 +148,11 @@ static const char *check_steps(const char *path)
     bool is_truncated;
     assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
     assert_true(proof_explain(recording, &steps));
+    check_plan_lines(recording);
     struct model *now = recording_model(recording), *at_cause = recording_model(recording);
     recording_show(recording, steps.step[0].position, at_cause);
     for (uint32_t i = 0; i < steps.count; i++) {
-        struct claims claims = { steps.step[i].text, recording_reproducer(recording), &now->cluster,
-                                 &at_cause->cluster };
+        struct claims claims = { steps.step[i].text, &now->cluster, &at_cause->cluster };
         recording_show(recording, steps.step[i].position, now);
         check_peers(&claims);
         check_logs(&claims);
@@ -191,6 +210,15 @@ static const char *record(const char *bug, const char *plan)
     return path;
 }
 
+static void commit_of_a_stale_leader_names_the_conflict(void **state)
+{
+    UNUSED(state);
+    RUN("sim", "--bug", "two-terms", "--record", sandbox_path("a.rec"),
+        "plans/bugs/two-terms.plan");
+    assert_contains(check_steps(sandbox_path("a-harm.rec")),
+                    "But leader 2 already has a different entry 3, of term 4.");
+}
+
 static void fault_of_every_gets_no_other_plan_line(void **state)
 {
     UNUSED(state);
@@ -235,6 +263,7 @@ int main(void)
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(steps_of_every_bug_plan_are_true),
         IN_SANDBOX_FAILED(steps_of_failing_seeds_are_true),
+        IN_SANDBOX_FAILED(commit_of_a_stale_leader_names_the_conflict),
         IN_SANDBOX_FAILED(fault_of_every_gets_no_other_plan_line),
         IN_SANDBOX_FAILED(merged_commits_keep_their_range),
         cmocka_unit_test(events_with_different_numbers_are_no_repetitions),

@@ -250,6 +250,29 @@ static void lost_write_is_explained(void **state)
                        (const char *[]){ "Peer 1 times out", "Peer 1 wins", NULL });
 }
 
+/* The leader needs several requests to send all the entries that peers 1 and 2 lack. */
+static void lost_write_ends_when_the_repair_is_complete(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record("at 1s partition 1 2 | rest\npropose 1\nwait 1s\n"
+                                         "load put 200/s bytes 4000\nwait 1s\nload off\nheal\n"
+                                         "wait 2s\n");
+    struct explanation steps = { 0 };
+    struct model *model = recording_model(recording);
+    const struct cluster_state *cluster = &model->cluster;
+    assert_true(lost_entry_explain(recording, &steps));
+    recording_show(recording, steps.step[steps.count - 1].position, model);
+    for (uint32_t id = 1; id <= 2; id++) {
+        assert_int_equal(cluster->peer[id].page.last_index, cluster->log_end);
+        assert_int_equal(cluster->peer[id].page.commit_index, cluster->commit_index);
+    }
+    assert_non_null(
+        strstr(steps.step[steps.count - 2].text,
+               "The repair is complete. Peers 1 and 2 now match the leader up to entry "));
+    model_free(model);
+    recording_free(recording);
+}
+
 static void refusal_of_a_newer_log_is_a_mistake(void **state)
 {
     UNUSED(state);
@@ -438,6 +461,7 @@ int main(void)
         cmocka_unit_test(old_election_is_dated_and_starts_at_the_kill),
         cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
         cmocka_unit_test(lost_write_is_explained),
+        cmocka_unit_test(lost_write_ends_when_the_repair_is_complete),
         cmocka_unit_test(refusal_of_a_newer_log_is_a_mistake),
         cmocka_unit_test(long_step_loses_its_last_sentences),
         cmocka_unit_test(file_keeps_the_whole_failure_text),

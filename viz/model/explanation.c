@@ -58,10 +58,29 @@ void explanation_shorten(struct explanation *explanation)
     }
 }
 
+void explanation_define_value(struct explanation *explanation)
+{
+    for (uint32_t i = 0; i < explanation->count; i++) {
+        char *text = explanation->step[i].text, client[12], request[24], end = '\0';
+        const char *at = text;
+        while ((at = strchr(at, 'c')) != NULL &&
+               (sscanf(at, "c%11[0-9]-%23[0-9]%c", client, request, &end) != 3 || end != ';'))
+            at++;
+        if (at == NULL) continue;
+        size_t length = strlen(text);
+        out_add(&(struct out){ text, EXPLANATION_TEXT, length },
+                " The load gives each write a unique value, such as \"c%s-%s;\".", client, request);
+        if (text[fitting_bytes(text)] == '\0') return;
+        text[length] = '\0';
+    }
+}
+
 void explanation_quote(struct out *out, const char *command)
 {
     enum { BYTES_MAX = 24 };
     int length = (int)strnlen(command, BYTES_MAX);
+    const char *padding = strstr(command, ";~"); /* the load fills its values with ~ */
+    if (padding != NULL) length = MIN_OF(length, (int)(padding + 1 - command));
     while (length > 0 && (command[length] & 0xc0) == 0x80) length--; /* keep characters whole */
     bool is_cut = command[length] != '\0', is_quoted = command[0] == '"';
     out_add(out, "%s%.*s%s%s", is_quoted ? "" : "\"", length, command, is_cut ? "..." : "",

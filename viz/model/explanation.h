@@ -35,6 +35,9 @@ void explanation_add_age(struct explanation *steps, const struct recording *reco
                          const char *subject);
 /* Remove the last sentences of each step that would take more than three rows of 80 columns. */
 void explanation_shorten(struct explanation *explanation);
+/* Say where a value such as "c3-4;" comes from, in the first step that has one and has room
+ * for another sentence. */
+void explanation_define_value(struct explanation *explanation);
 /* Write a command in quotes, and shorten a long one. */
 void explanation_quote(struct out *out, const char *command);
 /* Return the set that contains peer `id`, or the empty set if an untrusted ID is invalid. */

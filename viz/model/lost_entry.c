@@ -17,6 +17,7 @@ struct loss {
     peer_set peers;              /* the peers that delete the entry */
     uint64_t new_term;  /* the term of the new leader's entry at `index`, or 0 if it is unknown */
     uint64_t rejection; /* the position at which the last peer first rejects a request, or 0 */
+    uint64_t repaired_index; /* the peers end up with the leader's log up to here; 0: they do not */
     struct trace_event rival; /* the new leader's last write before the deletion, if there is one */
 };
 
@@ -230,17 +231,55 @@ static uint64_t explain_replacement(struct loss *loss)
     return loss->last;
 }
 
+/* Return true if the peers that deleted the entry have reached the leader's position `goal`. */
+static bool is_repaired(const struct loss *loss, const struct status_page *goal)
+{
+    const struct cluster_state *state = &loss->model->cluster;
+    for (uint32_t id = 1; id <= state->peers; id++)
+        if (peer_in(loss->peers, id) &&
+            (state_term_at(state, id, goal->last_index) != goal->last_term ||
+             state->peer[id].page.commit_index < goal->commit_index))
+            return false;
+    return true;
+}
+
+/* Advance `position` until the peers have all entries and commits that the leader had there. If the
+ * leader's term or the recording ends first, leave it unchanged. */
+static uint64_t find_repair_end(struct loss *loss, uint64_t position)
+{
+    uint32_t leader = loss->deletion.other;
+    struct trace_event event = { 0 };
+    if (leader < 1 || leader > loss->model->cluster.peers) return position;
+    recording_show(loss->recording, position, loss->model);
+    const struct status_page goal = loss->model->cluster.peer[leader].page;
+    for (uint64_t at = position;
+         recording_event(loss->recording, at, &event) && event.kind != TRACE_BECAME_LEADER;
+         at = recording_find(loss->recording, at, false, STOP_EVENT)) {
+        recording_show(loss->recording, at, loss->model);
+        if (!is_repaired(loss, &goal)) continue;
+        loss->repaired_index = goal.last_index;
+        return at;
+    }
+    return position;
+}
+
 static void explain_safety(struct loss *loss, uint64_t position, uint32_t copies)
 {
     struct out out = begin_step(loss, position, loss->peers, loss->index);
     uint32_t peers = loss->model->cluster.peers;
+    if (loss->repaired_index >= loss->index) {
+        out_add(&out, "The repair is complete. ");
+        summary_name_peers(&out, loss->peers);
+        out_add(&out, " now %s the leader up to entry %llu. ",
+                peer_count(loss->peers) == 1 ? "matches" : "match", U(loss->repaired_index));
+    }
     if (recording_get_header(loss->recording)->violation[0] != '\0' ||
         recording_end_state(loss->recording)->page.violations > 0) {
         out_add(&out, "A deletion is safe only if the entry was never committed. This run has "
                       "broken a safety rule.");
         return;
     }
-    out_add(&out, "This is safe: the deleted entry ");
+    out_add(&out, "The deletion is safe: the entry ");
     if (copies > 0 && 2 * copies <= peers)
         out_add(&out, "was on only %u of %u peers and ", copies, peers);
     out_add(&out, "was never committed, so no client was told that it had succeeded.");
@@ -317,9 +356,10 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     uint32_t copies = explain_conflict(&loss);
     explain_rejection(&loss);
     explain_deletion(&loss);
-    uint64_t last = explain_replacement(&loss);
+    uint64_t last = find_repair_end(&loss, explain_replacement(&loss));
     explain_safety(&loss, last, copies);
     if (loss.rival.self != 0) explain_survivor(&loss, last);
+    explanation_define_value(steps);
     explanation_shorten(steps);
     model_free(loss.model);
     return true;

@@ -90,8 +90,7 @@ static const char *check_commit(const struct suspect *now)
         out_add(now->out,
                 "leader %u of term %llu commits entry %llu of term %llu by counting copies",
                 commit->self, U(commit->term), U(commit->index), U(commit->index_term));
-        return "a leader counts copies only for entries of its own term, which commit the older "
-               "ones (section 5.4.2).";
+        return "a leader counts copies only for entries of its own term (section 5.4.2, Figure 8).";
     }
     if (commit->holders == 0 || 2 * holders > now->state->peers) return NULL;
     out_add(now->out, "leader %u commits entry %llu, although it knows of only %u of %u copies",

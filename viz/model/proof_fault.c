@@ -32,10 +32,8 @@ uint32_t proof_plan_line(const struct recording *recording, uint64_t position)
 static void name_fault(struct out *out, const struct recording *recording, uint64_t position)
 {
     struct trace_event event = { 0 };
-    uint32_t line = proof_plan_line(recording, position);
     recording_event(recording, position, &event);
     feed_describe(out, &event, peer_bit(0));
-    if (line != 0) out_add(out, " (plan line %u)", line);
 }
 
 /* Compare a message with the ones that arrived while it was in flight. */
@@ -102,18 +100,17 @@ uint64_t proof_explain_late(struct out *out, const struct recording *recording, 
 {
     struct trace_event event;
     struct message_event message;
-    char text[128];
     if (!recording_event(recording, arrival, &event) || event.kind != TRACE_RECEIVED ||
         !message_event_decode(&event, &message))
         return 0;
     enum effect effect = find_effect(recording, arrival, &message);
     uint64_t command = effect != ON_TIME ? find_command(recording, arrival, &message, effect) : 0;
     if (command == 0) return 0;
-    message_event_text(&message, text, sizeof(text));
     out_add(out, "Fault: ");
     name_fault(out, recording, command);
-    out_add(out, ". A message from peer %u to peer %u (%s) will arrive ", message.from, message.to,
-            text);
+    if (out->text[out->length - 1] != '.') out_add(out, "."); /* a long command ends in "..." */
+    out_add(out, " In term %llu, peer %u sends %s to peer %u. It will arrive ", U(message.term),
+            message.from, proof_message_name(&message), message.to);
     if (effect == DUPLICATED) out_add(out, "twice.");
     else if (effect == OVERTAKEN) out_add(out, "after a newer one.");
     else out_add(out, "%llu ms late.", U((message.time_ns - message.detail) / NS_PER_MS));

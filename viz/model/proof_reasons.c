@@ -87,6 +87,8 @@ static void explain_win(const struct moment *now)
     const struct trace_event *win = now->event, *rival = find_earlier(now, TRACE_BECAME_LEADER, 0);
     uint64_t committed = now->walk->committed_term, term = now->old_term;
     bool is_missing = ends_before(now->state, win->self, now->index + (win->extra != 0));
+    /* a user's node does not report its noops */
+    bool skips_noop = win->extra == 0 && now->state->peer[win->self].page.knows_disk;
     if (rival != NULL && rival->term == win->term && rival->self != win->self)
         out_add(now->out, " But peer %u has already won this term.", rival->self);
     else if (committed != 0 && term > committed && term < win->term)
@@ -99,8 +101,9 @@ static void explain_win(const struct moment *now)
                 U(now->index), U(committed));
     else if (term != 0)
         out_add(now->out,
-                " It has entry %llu of term %llu, and sends it to followers that lack it.",
-                U(now->index), U(term));
+                " It has entry %llu of term %llu, and sends it to followers that lack it.%s",
+                U(now->index), U(term),
+                skips_noop ? " Noops are off in this run, so it appends no entry of its own." : "");
     else if (win->extra == 1 && state_term_at(now->state, win->self, now->index) == win->term)
         out_add(now->out, " It appends a noop, an entry without a command, as entry %llu.",
                 U(now->index));
@@ -115,7 +118,6 @@ static void explain_win(const struct moment *now)
     else if (breaks(now, "ES")) out_add(now->out, " No other peer may win this term.");
     else if (find_earlier(now, TRACE_CONFLICTING, 0) != NULL)
         out_add(now->out, " Its answers must reflect all writes that earlier leaders confirmed.");
-    else out_add(now->out, " Clients now depend on this peer.");
 }
 
 /* ---- entries ---- */
@@ -148,18 +150,63 @@ static void explain_append(const struct moment *now)
     else out_add(now->out, " To commit entry %llu, a majority must store it.", U(index));
 }
 
-static void explain_ack(const struct moment *now, const struct message_event *ack)
+/* Return true if the leader's next commit in the proof is for an entry of an earlier term. */
+static bool commits_old_entry(const struct moment *now)
+{
+    const struct proof *proof = now->walk->proof;
+    for (uint32_t row = now->row + 1; row < proof->count; row++) {
+        const struct trace_event *event = &proof->row[row].event;
+        if (event->kind == TRACE_COMMITTED && event->self == now->event->self)
+            return event->index_term != 0 && event->index_term < event->term;
+    }
+    return false;
+}
+
+/* Return true if the leader must not count the acknowledgment. */
+static bool explain_ack(const struct moment *now, const struct message_event *ack)
 {
     uint64_t index = now->index != 0 ? now->index : message_event_last_index(ack);
     uint64_t theirs = state_term_at(now->state, ack->from, index),
              own = state_term_at(now->state, ack->to, index);
-    if (!ack->granted || message_event_last_index(ack) < index) return;
+    const struct status_page *leader = &now->state->peer[ack->to].page;
+    uint64_t match = leader->followers[ack->from].match_index;
+    bool is_late = ack->granted ? message_event_last_index(ack) < match : ack->prev_index <= match;
+    if (is_late && match > 0 && leader->role == LEADER && leader->term == ack->term &&
+        now->row + 1 == now->walk->proof->count) {
+        out_add(now->out,
+                " But peer %u has already acknowledged entry %llu, so the leader must ignore this "
+                "late reply.",
+                ack->from, U(match));
+        return true;
+    }
+    if (!ack->granted || message_event_last_index(ack) < index) return false;
     out_add(now->out, " The leader concludes that peer %u has its entry %llu", ack->from, U(index));
-    if (ends_before(now->state, ack->from, index)) out_add(now->out, ", but that is not true now");
+    if (ends_before(now->state, ack->from, index))
+        out_add(now->out, ", but that peer's log now ends at entry %llu.",
+                U(now->state->peer[ack->from].page.last_index));
     else if (theirs != 0 && own != 0 && theirs != own)
-        out_add(now->out, " of term %llu, but that peer's entry is of term %llu", U(own),
+        out_add(now->out, " of term %llu, but that peer's entry is of term %llu.", U(own),
                 U(theirs));
-    out_add(now->out, ".");
+    else if (own != 0 && own == theirs && own < ack->term && commits_old_entry(now))
+        out_add(now->out,
+                ". That is true, but the entry is of term %llu, so this copy must not "
+                "count toward a commit.",
+                U(own));
+    else {
+        out_add(now->out, ".");
+        return false;
+    }
+    return true;
+}
+
+/* Return true if a reply to RequestVote is from an earlier term. */
+static bool explain_vote_reply(const struct moment *now, const struct message_event *reply)
+{
+    uint64_t term = now->state->peer[reply->to].page.term;
+    if (reply->term >= term) return false;
+    out_add(now->out, " Peer %u is already in term %llu, so it must ignore this reply.", reply->to,
+            U(term));
+    return true;
 }
 
 static void explain_request(const struct moment *now, const struct message_event *request)
@@ -191,6 +238,7 @@ static void explain_commit(const struct moment *now)
     const struct trace_event *commit = now->event;
     const struct cluster_state *state = now->state;
     uint64_t index = now->index, earlier = now->walk->committed_term, term = now->old_term;
+    uint64_t newer = state_term_at(state, state->leader, index); /* the newest leader's entry */
     uint32_t lacking = 0;
     if (index == 0) {
         out_add(now->out, " Up to this point, the cluster makes progress.");
@@ -208,6 +256,9 @@ static void explain_commit(const struct moment *now)
     else if (state->peers - lacking < majority(now))
         out_add(now->out, " But entry %llu is in only %u of %u logs.", U(index),
                 state->peers - lacking, state->peers);
+    else if (term != 0 && newer != 0 && newer != term)
+        out_add(now->out, " But leader %u already has a different entry %llu, of term %llu.",
+                state->leader, U(index), U(newer));
     else if (!breaks(now, "CQ") || now->row + 1 < now->walk->proof->count)
         out_add(now->out, " Entry %llu is now committed, so every later leader must have it.",
                 U(index));
@@ -241,9 +292,16 @@ static void explain_operation(const struct moment *now)
 
 static void explain_stop(const struct moment *now)
 {
-    uint32_t running = 0;
+    peer_set stopped = 0;
     for (uint32_t id = 1; id <= now->state->peers; id++)
-        running += now->state->peer[id].process.alive && !now->state->peer[id].process.paused;
+        if (!now->state->peer[id].process.alive || now->state->peer[id].process.paused)
+            stopped |= peer_bit(id);
+    uint32_t running = now->state->peers - peer_count(stopped);
+    if (peer_count(stopped) > 1) {
+        out_add(now->out, " ");
+        summary_name_peers(now->out, stopped);
+        out_add(now->out, " are now stopped.");
+    }
     out_add(now->out, " That leaves %u of %u peers, which is %s a majority.", running,
             now->state->peers, running >= majority(now) ? "still" : "not");
 }
@@ -281,7 +339,7 @@ static const char *const fixed_reasons[TRACE_KIND_COUNT] = {
     [TRACE_SKEWED] = "This changes how fast that peer's timers run.",
 };
 
-static void explain(const struct moment *now)
+static bool explain(const struct moment *now)
 {
     uint32_t kind = now->event->kind;
     struct message_event message;
@@ -305,24 +363,39 @@ static void explain(const struct moment *now)
     case TRACE_INJECTED: explain_injection(now); break;
     case TRACE_RECEIVED:
         if (!message_event_decode(now->event, &message)) break;
-        if (message.kind == MESSAGE_APPEND_REPLY) explain_ack(now, &message);
+        if (message.kind == MESSAGE_APPEND_REPLY) return explain_ack(now, &message);
+        if (message.kind == MESSAGE_VOTE_REPLY) return explain_vote_reply(now, &message);
         if (message.kind == MESSAGE_APPEND_REQUEST) explain_request(now, &message);
         break;
     default:
         if (kind < TRACE_KIND_COUNT && fixed_reasons[kind] != NULL)
             out_add(now->out, " %s", fixed_reasons[kind]);
     }
+    return false;
 }
 
-void proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row)
+bool proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row)
 {
     const struct trace_event *event = &walk->proof->row[row].event;
     const struct cluster_state *state = &walk->model->cluster;
     uint64_t position = walk->proof->row[row].position;
     struct moment now = { out, walk, row, event, state, walk->proof->index, 0 };
     recording_show(walk->recording, position - (position > 0), walk->model);
-    if (event->self > state->peers || event->other > state->peers) return;
+    if (event->self > state->peers || event->other > state->peers) return false;
     now.old_term = state_term_at(state, event->self, now.index);
     recording_show(walk->recording, position, walk->model);
-    explain(&now);
+    return explain(&now);
+}
+
+const char *proof_message_name(const struct message_event *message)
+{
+    static const char *const names[] = {
+        [MESSAGE_VOTE_REQUEST] = "RequestVote",
+        [MESSAGE_VOTE_REPLY] = "a reply to RequestVote",
+        [MESSAGE_APPEND_REQUEST] = "AppendEntries",
+        [MESSAGE_APPEND_REPLY] = "a reply to AppendEntries",
+        [MESSAGE_SNAPSHOT_REQUEST] = "InstallSnapshot",
+        [MESSAGE_SNAPSHOT_REPLY] = "a reply to InstallSnapshot",
+    };
+    return message->kind < COUNT(names) ? names[message->kind] : "a message";
 }

@@ -16,7 +16,9 @@ struct proof_walk {
 };
 
 /* Append a space and the reason for a row of the proof, or nothing if there is no reason. Call it
- * for each row in order. */
-void proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row);
+ * for each row in order. Return true if the event is a reply that must not be counted. */
+bool proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row);
+/* Return the paper's name for a message, such as "a reply to RequestVote". */
+const char *proof_message_name(const struct message_event *message);
 
 #endif

@@ -48,7 +48,7 @@ static void explain_ignored_rule(struct out *out, const struct proof_walk *walk,
     if (strcmp(kind->name, "PR") != 0 ||
         !add_unstored(out, walk->recording, walk->proof->ignored_at, &walk->model->cluster))
         out_add(out, "it requires that %s", kind->text);
-    out_add(out, ". The run continues to show the harm.");
+    out_add(out, ". The run goes on, so that the harm can be seen.");
 }
 
 /* Describe an election, with the fault that led to it and the terms that it has skipped. */
@@ -77,16 +77,10 @@ static void explain_election(struct out *out, const struct proof_walk *walk, uin
 
 static void explain_message(struct out *out, const struct message_event *message)
 {
-    static const char *const rpcs[] = { "RequestVote", "AppendEntries", "InstallSnapshot" };
     char text[128];
     message_event_text(message, text, sizeof(text));
-    if (message->kind > MESSAGE_SNAPSHOT_REPLY)
-        out_add(out, "Peer %u receives a message", message->to);
-    else
-        out_add(out, "Peer %u receives %s%s", message->to,
-                message_is_request(message->kind, false) ? "" : "a reply to ",
-                rpcs[message->kind / 2]);
-    out_add(out, " from peer %u: %s.", message->from, text);
+    out_add(out, "Peer %u receives %s from peer %u: %s.", message->to, proof_message_name(message),
+            message->from, text);
 }
 
 /* Introduce a stale leader with the peers that make it stale. */
@@ -110,14 +104,16 @@ static void explain_event(struct out *out, const struct proof_walk *walk, uint32
     const struct proof *proof = walk->proof;
     const struct entry_texts *texts = recording_texts(walk->recording);
     const struct trace_event *event = &proof->row[row].event;
-    uint32_t plan_line = proof->plan_line[row];
     if (proof->by_stale_leader[row]) put_stale_leader(out, &walk->model->cluster, event->self);
     else if (event->self != 0) out_add(out, "Peer %u ", event->self);
     else if (trace_is_operation(event->kind))
         out_add(out, event->kind == TRACE_CALLED ? "A " : "The cluster ");
-    else if (plan_line != 0) out_add(out, "Plan line %u: ", plan_line);
     else out_add(out, "Fault: ");
-    feed_describe(out, event, peer_bit(event->self));
+    if (event->kind == TRACE_VOTE_GRANTED)
+        out_add(out, "votes for peer %u in term %llu", event->other, U(event->term));
+    else if (event->kind == TRACE_COMMITTED)
+        out_add(out, "commits up to entry %llu", U(event->index));
+    else feed_describe(out, event, peer_bit(event->self));
     if (event->kind == TRACE_LINKS_CHANGED && event->other != 0)
         out_add(out, " (peer %u)", event->other);
     if (event->kind == TRACE_PROPOSED) {
@@ -141,6 +137,12 @@ static void add_violation(struct out *out, const char *violation, bool defines_n
     if (history != NULL) text = history + strlen("not linearizable: ");
     const char *key = history != NULL ? strstr(text, ": operation ") : NULL;
     if (key != NULL) text = key + strlen(": ");
+    const char *append = strstr(text, " appended "), *once = strstr(text, " only once, and the ");
+    if (append != NULL && once > append) { /* the whole value is too long to be useful */
+        out_add(out, "a client%.*s once, but a read returns it twice", (int)(once - append),
+                append);
+        return;
+    }
     const char *check = strstr(text, " (internal error at ");
     const char *end = check != NULL ? check : text + strlen(text);
     for (const char *at = text; at < end; at++) {
@@ -190,14 +192,29 @@ static bool add_stale_answer(struct out *out, const struct proof *proof, const c
     return true;
 }
 
+/* Write which command of the plan has failed, and return the reason. */
+static const char *add_failed_command(struct out *out, const char *violation)
+{
+    int length = 0;
+    sscanf(violation, "LV: line %*u: %n", &length);
+    const char *command = violation + length, *end = strstr(command, ": ");
+    out_add(out, "the plan fails");
+    if (length == 0) return violation + strlen("LV");
+    if (end == NULL) end = command + strlen(command);
+    out_add(out, " at \"%.*s\"", (int)(end - command), command);
+    return end;
+}
+
 static void explain_failure(struct out *out, const struct proof *proof, const char *violation,
                             bool defines_noop)
 {
     const struct failure_kind *kind = failure_find(violation);
-    if (strcmp(kind->name, FAILURE_LV) == 0)
-        out_add(out, "The plan fails%s ", strncmp(violation, "LV: line ", 9) == 0 ? " at" : ":");
-    else if (kind->is_rule && is_harm(proof, violation)) out_add(out, "Harm: ");
-    if (!add_stale_answer(out, proof, violation)) add_violation(out, violation, defines_noop);
+    if (kind->is_rule && is_harm(proof, violation)) out_add(out, "Harm: ");
+    if (strcmp(kind->name, FAILURE_LV) == 0) {
+        const char *reason = add_failed_command(out, violation);
+        out_add(out, "%s", reason);
+    } else if (!add_stale_answer(out, proof, violation))
+        add_violation(out, violation, defines_noop);
     out_add(out, ".");
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
     if (kind->is_rule) out_add(out, " %s is broken.", failure_rule_name(kind));
@@ -237,7 +254,8 @@ static void add_harm(struct out *out, const struct proof *proof, const char *vio
     else if (strcmp(kind->name, "SM") == 0 && proof->index != 0)
         out_add(out, "the peers disagree about committed entry %llu", U(proof->index));
     else if (strcmp(kind->name, "LZ") == 0) out_add(out, "a client gets a wrong answer");
-    else if (strcmp(kind->name, FAILURE_LV) == 0) out_add(out, "the plan fails");
+    else if (strcmp(kind->name, FAILURE_LV) == 0) add_failed_command(out, violation);
+    else if (strcmp(kind->name, "X1") == 0) out_add(out, "the client cannot trust an error");
     else if (strcmp(kind->name, FAILURE_CHECK) == 0)
         out_add(out, "the peer stops at an internal check");
     else out_add(out, "%s", kind->title);
@@ -271,6 +289,7 @@ struct story {
     struct mistake cause;           /* the first mistake; its rule is NULL until there is one */
     const struct trace_event *last; /* the event of the last step */
     const char *last_rule;          /* the rule that this event ignores, or NULL */
+    bool has_wrong_reply;           /* a step shows a reply that must not be counted */
 };
 
 static enum weight weigh(const struct story *story, uint32_t row)
@@ -301,11 +320,12 @@ static enum weight weigh(const struct story *story, uint32_t row)
 /* Write a mistake. The first one is the cause. */
 static void explain_mistake(struct story *story, struct out *out, const struct mistake *mistake)
 {
-    bool is_cause = story->cause.rule == NULL;
-    out_add(out, "%s%s. Raft requires that %s", is_cause ? "Cause: " : "", mistake->action,
-            mistake->rule);
+    bool is_cause = story->cause.rule == NULL, is_repeated = mistake->rule == story->cause.rule;
+    out_add(out, "%s%s. ", is_cause ? "Cause: " : "", mistake->action);
+    if (is_repeated) out_add(out, "This is the same mistake again.");
+    else out_add(out, "Raft requires that %s", mistake->rule);
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
-    story->weight[story->steps->count - 1] = is_cause ? CAUSE : KEY;
+    story->weight[story->steps->count - 1] = is_cause ? CAUSE : is_repeated ? CONTEXT : KEY;
     story->steps->step[story->steps->count - 1].is_cause = is_cause;
     if (!is_cause) return;
     story->cause = *mistake;
@@ -323,7 +343,8 @@ static bool merge(struct story *story, const struct space_time_row *row, const c
     enum weight *weight = &story->weight[story->steps->count - 1];
     struct out out = { step->text, sizeof(step->text), strlen(step->text) };
     bool is_repeated =
-        (event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_VOTE_REJECTED_LOG) &&
+        (event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_VOTE_REJECTED_LOG ||
+         event->kind == TRACE_APPEND_REJECTED_TERM) &&
         event->kind == last->kind && event->term == last->term && event->other == last->other &&
         rule == story->last_rule && event->self != last->self;
     if (ignored != NULL && story->cause.rule != NULL &&
@@ -349,7 +370,7 @@ static void add_row(struct story *story, uint32_t row)
     struct message_event message;
     struct mistake mistake = { 0 };
     char reason[EXPLANATION_TEXT] = "";
-    proof_add_reason(&(struct out){ reason, sizeof(reason), 0 }, &story->walk, row);
+    bool is_wrong = proof_add_reason(&(struct out){ reason, sizeof(reason), 0 }, &story->walk, row);
     /* a fault that cuts no peer off is only the background of a violation */
     if (event->kind == TRACE_LINKS_CHANGED && reason[0] == '\0' &&
         failure_find(story->violation) != failure_find(FAILURE_LV))
@@ -359,6 +380,8 @@ static void add_row(struct story *story, uint32_t row)
     story->last = event;
     story->last_rule = mistake.rule;
     story->weight[story->steps->count] = weigh(story, row);
+    if (is_wrong && !story->has_wrong_reply) story->weight[story->steps->count] = KEY;
+    story->has_wrong_reply |= is_wrong;
     /* a restarted peer reports its vote as the other peer */
     if (event->kind != TRACE_STARTED) step.peers = explanation_peer(event->other);
     struct out out = explanation_add_step(story->steps, recording, step);
@@ -439,8 +462,7 @@ static bool names_fault(const struct story *story)
 {
     const struct explanation *steps = story->steps;
     for (uint32_t i = 0; i < steps->count; i++)
-        if (strcasestr(steps->step[i].text, "plan line ") != NULL ||
-            strstr(steps->step[i].text, "Fault: ") != NULL ||
+        if (strstr(steps->step[i].text, "Fault: ") != NULL ||
             strstr(steps->step[i].text, " was cut off: ") != NULL ||
             strstr(steps->step[i].text, " was stopped: ") != NULL)
             return true;
@@ -500,6 +522,9 @@ static void add_summary(struct story *story)
     out_add(&out, "In short: %s.", story->cause.action);
     if (!add_risk(&out, story->walk.proof, story->violation))
         add_harm(&out, story->walk.proof, story->violation);
+    if (strstr(story->cause.rule, "Figure 8") != NULL &&
+        failure_find(story->violation) == failure_find("SM"))
+        out_add(&out, " This is Figure 8 of the Raft paper.");
     out_add(&out, " The next steps start from the beginning.");
     memmove(steps->step + 1, steps->step, steps->count++ * sizeof(summary));
     steps->step[0] = summary;
@@ -524,6 +549,7 @@ bool proof_explain(const struct recording *recording, struct explanation *steps)
     if (steps->has_summary) add_fault(&story);
     if (harm != NULL) add_harm_file(&story, harm + strlen("\n# " HARM_RECORDED_IN));
     if (steps->has_summary) add_summary(&story);
+    explanation_define_value(steps);
     explanation_shorten(steps);
     for (uint32_t i = 0; i < steps->count; i++)
         steps->step[i].peers |= find_named_peers(steps->step[i].text);
