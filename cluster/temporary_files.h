@@ -34,7 +34,9 @@ int unnamed_file_open(const char *directory, int flags);
 /* Copy the contents of `fd` from `offset` onward to the stream `to`. Return the end-of-file
  * offset. */
 off_t file_copy(int fd, off_t offset, FILE *to);
-/* Print the paths as TAP comments. The command that opens the recording comes last. */
-void artifacts_print(const struct artifacts *artifacts, struct tap *tap);
+/* Print the paths of the trace and the nodes' stderr as TAP comments. */
+void artifacts_print_logs(const struct artifacts *artifacts, struct tap *tap);
+/* Print the command that opens the recording as a TAP comment. */
+void artifacts_print_recording(const struct artifacts *artifacts, struct tap *tap);
 
 #endif

@@ -144,8 +144,9 @@ static void print_summary(const struct plan *plan, const struct bug *bug, bool s
                     "the machine stalled: ringside did not run for %llu ms, and the peers probably "
                     "did not run either",
                     U(summary->stall_ms));
+    artifacts_print_logs(&summary->artifacts, tap);
     if (!expected && failure[0] != '\0') tap_comment(tap, "failed: %s", failure);
-    artifacts_print(&summary->artifacts, tap);
+    artifacts_print_recording(&summary->artifacts, tap);
 }
 
 static void copy_outcome(const struct summary *summary, struct run_outcome *outcome)

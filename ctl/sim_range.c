@@ -162,10 +162,10 @@ static void print_progress(struct range_run *run, bool is_final)
     if (run->range->hides_progress) return;
     bool terminal = isatty(STDERR_FILENO) != 0;
     uint64_t now_ns = real_now_ns(), done = seeds_done(run);
-    if (!is_final && now_ns - run->printed_ns < (terminal ? NS_PER_S / 5 : PROGRESS_INTERVAL_NS))
+    if (is_final && terminal) fputs("\r\033[K", stderr); /* the result replaces the progress */
+    if (is_final || now_ns - run->printed_ns < (terminal ? NS_PER_S / 5 : PROGRESS_INTERVAL_NS))
         return;
     run->printed_ns = now_ns;
-    if (is_final && !terminal) return;
     double elapsed_s = (double)(now_ns - run->run_started_ns) / 1e9,
            per_s = (double)done / elapsed_s;
     double left_s = per_s > 0 ? (double)(run->total - done) / per_s : 0;
@@ -174,7 +174,7 @@ static void print_progress(struct range_run *run, bool is_final)
     fprintf(stderr, "%ssim: %llu of %llu seeds, %.*f/s, %u:%02u:%02u left, %zu failed%s",
             terminal ? "\r\033[K" : "", U(done), U(run->total), per_s < 10, per_s,
             (unsigned)left_s / 3600, (unsigned)left_s / 60 % 60, (unsigned)left_s % 60,
-            run->result->failure_count, terminal && !is_final ? "" : "\n");
+            run->result->failure_count, terminal ? "" : "\n");
     fflush(stderr);
 }
 

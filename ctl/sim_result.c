@@ -65,6 +65,10 @@ static void print_totals(const struct sim_result *result, bool is_brief, struct 
     if (result->bug[0] != '\0') tap_yaml_text(tap, "bug", result->bug);
     tap_yaml_number(tap, "seeds", result->seeds);
     tap_yaml_number(tap, "failed", result->failure_count);
+    if (is_brief && result->failure_count > 0) {
+        tap_yaml_end(tap);
+        return;
+    }
     snprintf(text, sizeof(text), "%016llx", U(result->hash));
     tap_yaml_text(tap, "hash", text);
     double virtual_s = (double)result->counts[COUNT_VIRTUAL_MS] / 1000;
@@ -210,6 +214,16 @@ void sim_result_print(const struct sim_result *result, const char *title, bool i
         snprintf(count, sizeof(count), "%llu of the ", U(result->seeds));
     tap_point(tap, passed, "%s, %sseeds %llu..%llu", title, count, U(result->from), U(result->to));
     print_totals(result, is_brief, tap);
+}
+
+void sim_result_print_early_stop(const struct sim_result *result, bool stops_at_failure,
+                                 struct tap *tap)
+{
+    uint64_t total = sim_result_total(result);
+    bool has_failed = stops_at_failure && result->failure_count > 0;
+    if (result->seeds >= total) return;
+    tap_comment(tap, "stopped early, after %llu of %llu seeds: %s", U(result->seeds), U(total),
+                has_failed ? "a seed failed (--all continues)" : "the --for limit was reached");
 }
 
 /* ---- merging ---- */

@@ -43,6 +43,9 @@ err_t sim_result_add_shard(struct sim_result *sum, const struct sim_result *shar
  * not to claim that all of them passed. */
 void sim_result_print(const struct sim_result *result, const char *title, bool is_brief,
                       struct tap *tap);
+/* If not all seeds of the range have run, say how many have, and why. */
+void sim_result_print_early_stop(const struct sim_result *result, bool stops_at_failure,
+                                 struct tap *tap);
 /* Combine the results of all shards in a range, print the test point, and set *code to an exit
  * code. Return false if an input is invalid, if the shards do not belong together, or if one is
  * missing. */

@@ -231,8 +231,9 @@ static void print_outcome(const struct sim_options *options, const struct plan *
             tap_yaml_number(tap, count_label(i), outcome->counts[i]);
     tap_yaml_end(tap);
     run_summary_comment(&outcome->summary, tap);
+    artifacts_print_logs(artifacts, tap);
     if (outcome->end != PLAN_DONE) print_failure(outcome, tap);
-    artifacts_print(artifacts, tap);
+    artifacts_print_recording(artifacts, tap);
 }
 
 /* A museum bug has violated a safety rule. To show why the rule matters, run the plan again and
@@ -349,7 +350,7 @@ static uint64_t time_limit_deadline(const struct sim_options *options)
     return now_ns + MIN_OF(options->range.time_limit_ns, TIME_NEVER - now_ns);
 }
 
-/* Print the names of a failed seed's files. The command that opens the recording comes last. */
+/* Print the names of a failed seed's files, except for the recording. */
 static void print_files(const struct sim_options *options, const struct artifacts *artifacts,
                         struct tap *tap)
 {
@@ -358,7 +359,7 @@ static void print_files(const struct sim_options *options, const struct artifact
     if (files->exports.lanes != NULL) tap_comment(tap, "lanes: %s", files->exports.lanes);
     if (files->exports.html != NULL) tap_comment(tap, "web page: %s", files->exports.html);
     if (files->exports.cast != NULL) tap_comment(tap, "asciicast: %s", files->exports.cast);
-    artifacts_print(artifacts, tap);
+    artifacts_print_logs(artifacts, tap);
 }
 
 /* Shrink the plan `text`. Then run the smallest plan to write its files. */
@@ -393,10 +394,11 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
     shrunk.harm_path = harm.files.recording;
     err_t err = save_artifacts(&shrunk, &plan, "smallest.plan", NULL, &artifacts, &outcome);
     if (err == ERR_OK) {
+        print_files(options, &artifacts, tap);
         if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
         else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
         print_harm(config.bug, &harm, tap);
-        print_files(options, &artifacts, tap);
+        artifacts_print_recording(&artifacts, tap);
     }
     plan_free(&original);
     plan_free(&plan);
@@ -495,7 +497,8 @@ static void print_seed(const struct sim_failure *failure, struct tap *tap)
 
 /* Report the plan `text` of a failed seed as it is, and write its files. */
 static err_t record_seed(const struct sim_options *options, const struct plan *plan,
-                         const char *text, const char *path, struct tap *tap)
+                         const char *text, const char *path, const struct sim_failure *failure,
+                         struct tap *tap)
 {
     struct artifacts artifacts = { 0 };
     struct sim_outcome outcome;
@@ -507,6 +510,8 @@ static err_t record_seed(const struct sim_options *options, const struct plan *p
                          "add --twice");
     if (options->no_shrink || outcome.end == PLAN_DONE) tap_comment(tap, "%s", text);
     print_files(options, &artifacts, tap);
+    print_seed(failure, tap);
+    artifacts_print_recording(&artifacts, tap);
     return ERR_OK;
 }
 
@@ -523,9 +528,8 @@ static err_t rerun_seed(const struct sim_options *options, const char *text, con
     CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
     if (!options->no_shrink) runner_run(&config, &plan, NULL, &outcome);
     bool shrinks = outcome.end != PLAN_DONE && !failed_at_start(&outcome);
-    if (!shrinks) print_seed(failure, tap);
     err_t err = shrinks ? shrink_and_record(options, text, &outcome, until_ns, tap)
-                        : record_seed(options, &plan, text, path, tap);
+                        : record_seed(options, &plan, text, path, failure, tap);
     plan_free(&plan);
     return err;
 }
@@ -575,13 +579,19 @@ bool sim_run_seeds(const struct sim_options *options, const char *title, const s
      * interrupted */
     err_t err = options->json_path != NULL ? sim_result_write(&result, options->json_path) : ERR_OK;
     sim_result_print(&result, title, !range.continues_after_failure, tap);
+    sim_result_print_early_stop(&result, !range.continues_after_failure, tap);
     if (result.failure_count > 0) {
         struct sim_options ranged = *options;
         ranged.range = range;
         err_t file_err = print_first_failure(&ranged, plan, plan != NULL ? title : NULL,
                                              &result.failures[0], until_ns, tap);
         if (err == ERR_OK) err = file_err;
-    } else print_nothing_saved(options, "no seed failed", tap);
+    } else {
+        print_nothing_saved(options, "no seed failed", tap);
+        if (tap_is_terminal(tap))
+            tap_comment(tap, "passed: no failure in %llu seed%s", U(result.seeds),
+                        result.seeds == 1 ? "" : "s");
+    }
     if (err != ERR_OK) *code = MAX_OF(*code, EXIT_INPUT);
     sim_result_free(&result);
     return err == ERR_OK;

@@ -14,6 +14,14 @@ static void failed_seed_reports_its_harm(void **state)
     assert_contains(output.out, "\n# harm, if the run continues: ");
 }
 
+static void early_stop_is_reported(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("sim", "--seeds", "1..9999999", "--for", "1s").out,
+                    " of 9999999 seeds: the --for limit was reached\n");
+    assert_null(strstr(RUN("sim", "--seeds", "1..2").out, "stopped early"));
+}
+
 static void harmless_run_names_one_with_harm(void **state)
 {
     UNUSED(state);
@@ -79,6 +87,7 @@ int main(void)
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
         IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
+        IN_SANDBOX_FAILED(early_stop_is_reported),
         IN_SANDBOX_FAILED(harm_gets_a_small_plan_of_its_own),
         IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),
         IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),

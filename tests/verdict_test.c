@@ -351,6 +351,31 @@ static void terminal_gets_few_counters_if_nothing_fails(void **state)
     terminal_gets_few_counters((const char *[]){ "sim", plan, NULL });
 }
 
+/* Run the words in a terminal until `last` appears, and return the output. */
+static const char *terminal_output(const char **words, const char *last, int code)
+{
+    static struct terminal terminal;
+    terminal_open(&terminal, 80, 24, words);
+    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, last) != NULL));
+    assert_int_equal(terminal_close(&terminal), code);
+    return terminal.output;
+}
+
+static void range_of_seeds_ends_with_its_verdict(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", UNMET);
+    const char *text =
+        terminal_output((const char *[]){ "sim", "--seeds", "1..9", "--jobs", "1", plan, NULL },
+                        "# recording: ", 2);
+    assert_contains(text, "\n# stopped early, after 1 of 9 seeds: a seed failed (--all continues)");
+    assert_contains(text, "\n# trace: ");
+    assert_contains(strstr(text, "\n# trace: "), "\n# failed: ");
+    assert_null(strstr(text, "hash: "));
+    text = terminal_output((const char *[]){ "sim", "--seeds", "1..2", NULL }, " in 2 seeds", 0);
+    assert_contains(text, "  ...\r\n# passed: no failure in 2 seeds");
+}
+
 static void link_commands_name_the_chosen_peers(void **state)
 {
     UNUSED(state);
@@ -401,7 +426,7 @@ static void long_shrunk_plan_is_saved_but_not_printed(void **state)
     struct out plan = { text, sizeof(text), strlen(text) };
     for (int i = 0; i < 95; i++) out_add(&plan, "heal\n");
     assert_contains(RUN("sim", "--shrink", "--for", "1us", sandbox_file("a.plan", text)).out,
-                    "\n# (100 lines; see the file)\n# failed: ");
+                    "\n# (100 lines; see the file)\n# trace: ");
 }
 
 /* ---- the text of a violation ---- */
@@ -516,6 +541,7 @@ int main(void)
         IN_SANDBOX_FAILED(failure_is_described_once),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
         IN_SANDBOX_FAILED(terminal_gets_few_counters_if_nothing_fails),
+        IN_SANDBOX_FAILED(range_of_seeds_ends_with_its_verdict),
         IN_SANDBOX_FAILED(link_commands_name_the_chosen_peers),
         IN_SANDBOX_FAILED(plan_of_a_bug_names_the_option),
         IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_shrunk_plan),
