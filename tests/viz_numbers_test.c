@@ -6,6 +6,7 @@
 #include "base/trace_text.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/run_text.h"
+#include "tests/harness/sandbox.h"
 #include "viz/model/apply_event.h"
 #include "viz/model/numbers.h"
 
@@ -108,6 +109,28 @@ static void commit_times_are_measured(void **state)
     assert_int_equal(numbers.commit.count, 2);
     assert_int_equal(latencies_percentile(&numbers.commit, 0), 50000);
     assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].commits, 4);
+}
+
+static void add_operation(uint64_t ms, enum trace_kind kind, uint32_t number, const char *text)
+{
+    struct trace_event event = { .time_ns = ms * NS_PER_MS, .kind = kind, .extra = number };
+    trace_event_set_command(&event, text);
+    numbers_event(&numbers, &event, &cluster);
+}
+
+static void client_latencies_and_errors_are_counted(void **state)
+{
+    UNUSED(state);
+    add_operation(0, TRACE_CALLED, 1, "put a 1");
+    for (uint32_t i = 2; i < 2 + NUMBER_CALLS; i++) { /* these must not displace the slow call */
+        add_operation(i, TRACE_CALLED, i, "get a");
+        add_operation(i + 1, TRACE_ANSWERED, i, "get a with an");
+    }
+    add_operation(700, TRACE_ANSWERED, 1, "put a 1 with an error");
+    assert_int_equal(latencies_percentile(&numbers.call, 50), 1000);
+    assert_int_equal(latencies_percentile(&numbers.call, 100), 700000);
+    assert_int_equal(numbers.errors, 1);
+    assert_int_equal(numbers.answers, numbers.calls);
 }
 
 static void messages_and_their_latency_are_counted(void **state)
@@ -290,8 +313,7 @@ static void faults_in_quick_succession_share_one_comparison(void **state)
     change_links(7000, "delay 200ms on leader");
     run_load(7000, 12000, 500, 400);
     assert_effect("since drop 30% and delay 200ms on leader:",
-                  "commits 100/s -> 2/s, limited by the number of clients, p99 5.0 ms -> 400 ms",
-                  true);
+                  "commits 100/s -> 2/s, p99 5.0 ms -> 400 ms", true);
     change_links(12000, "dup 5% on 2");
     change_links(12000, "dup 9% on 3");
     run_load(12000, 16000, 500, 400);
@@ -377,6 +399,24 @@ static void numbers_match_the_simulator_counters(void **state)
                     outcome.summary.leaderless_ns + 40 * NS_PER_MS);
 }
 
+static void pane_shows_clients_and_followers_if_it_has_room(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--record", path,
+        sandbox_file("a.plan", "cluster 5 seed 1\nat 0s kill 5\ntimeout 1\nwait leader\n"
+                               "delay 10ms on all\nput a 1\npause 4\nput a 2\nwait 50ms\n"));
+    const char *frame = RUN("play", path, "--dump", "numbers", "--size", "120x40").out;
+    assert_contains(frame, "calls not answered       0");
+    assert_contains(frame, "follower    match  in flight  behind");
+    assert_contains(frame, "peer 3          3          0       0");
+    assert_contains(frame, "peer 4          2          1       1");
+    assert_contains(frame, "peer 5    unknown");
+    frame = RUN("play", path, "--dump", "numbers", "--size", "80x24").out;
+    assert_contains(frame, " call to answer: median 20.");
+    assert_null(strstr(frame, "whole run"));
+}
+
 static void random_events_cause_no_crash(void **state)
 {
     UNUSED(state);
@@ -401,6 +441,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(election_times_are_measured, begin),
         cmocka_unit_test_setup(commit_times_are_measured, begin),
+        cmocka_unit_test_setup(client_latencies_and_errors_are_counted, begin),
         cmocka_unit_test_setup(messages_and_their_latency_are_counted, begin),
         cmocka_unit_test_setup(recent_traffic_forgets_old_losses, begin),
         cmocka_unit_test_setup(messages_to_a_dead_peer_are_counted_as_lost, begin),
@@ -414,6 +455,7 @@ int main(void)
         cmocka_unit_test_setup(only_a_timeout_under_a_working_leader_is_early, begin),
         cmocka_unit_test_setup(cells_mark_faults_and_count_the_lag_of_dead_peers, begin),
         cmocka_unit_test_setup(numbers_match_the_simulator_counters, begin),
+        IN_SANDBOX(pane_shows_clients_and_followers_if_it_has_room),
         cmocka_unit_test_setup(random_events_cause_no_crash, begin),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

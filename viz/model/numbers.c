@@ -245,7 +245,37 @@ static void change_links(struct numbers *numbers, const struct trace_event *even
     change->command[MIN_OF(change->commands, CHANGE_COMMANDS - 1)] = *event;
     change->commands++;
     change->cell = numbers->cell;
-    numbers->commit.count = 0;
+    numbers->commit.count = numbers->call.count = 0;
+}
+
+/* ---- clients ---- */
+
+static void remove_call(struct numbers *numbers, uint32_t at)
+{
+    struct open_call *call = &numbers->open_call[at];
+    memmove(call, call + 1, (--numbers->open_calls - at) * sizeof(*call));
+}
+
+static void add_call(struct numbers *numbers, const struct trace_event *event)
+{
+    if (numbers->open_calls == NUMBER_CALLS) remove_call(numbers, 0);
+    numbers->open_call[numbers->open_calls++] = (struct open_call){ event->time_ns, event->extra };
+    numbers->calls++;
+}
+
+static void add_answer(struct numbers *numbers, const struct trace_event *event)
+{
+    char text[128];
+    trace_event_text(event, text, sizeof(text));
+    numbers->answers++;
+    numbers->errors += strstr(text, " with an e") != NULL; /* a long text loses its end */
+    for (uint32_t i = numbers->open_calls; i-- > 0;) {
+        const struct open_call *call = &numbers->open_call[i];
+        if (call->operation != event->extra) continue;
+        add_sample(&numbers->call, event->time_ns - MIN_OF(call->time_ns, event->time_ns));
+        remove_call(numbers, i);
+        return;
+    }
 }
 
 /* ---- messages ---- */
@@ -328,6 +358,9 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     case TRACE_APPEND_REJECTED_TERM:
     case TRACE_APPEND_REJECTED_SHORT:
     case TRACE_APPEND_REJECTED_PREV: numbers->change.rejections++; break;
+    case TRACE_CALLED: add_call(numbers, event); break;
+    case TRACE_ANSWERED:
+    case TRACE_CONFLICTING: add_answer(numbers, event); break;
     case TRACE_PROPOSED: add_proposal(numbers, event); break;
     case TRACE_COMMITTED:
         commit(numbers, event);
@@ -408,7 +441,7 @@ static void out_count(struct out *out, uint64_t count, const char *noun)
 
 struct link_effect numbers_effect(const struct numbers *numbers)
 {
-    enum { NOISE_US = 10000, NOISE_LAG = 3, DEFAULT_CLIENTS = 16 };
+    enum { NOISE_US = 10000, NOISE_LAG = 3 };
     const struct link_change *before = &numbers->change;
     struct link_effect effect = { 0 };
     struct out cause = { .text = effect.cause, .size = sizeof(effect.cause) };
@@ -428,13 +461,8 @@ struct link_effect numbers_effect(const struct numbers *numbers)
     bool is_slower = before->p99_us > 0 && far_exceeds(p99_us, before->p99_us, NOISE_US);
     if (is_rarer || rate * 4 > before->commits_per_s * 5)
         out_add(&out, "commits %llu/s -> %llu/s", U(before->commits_per_s), U(rate));
-    /* A client waits for each answer, so the old rate would now need rate * latency clients
-     * (Little's law). The trace does not say how many there are, so assume the default. */
-    uint64_t clients = before->commits_per_s * latencies_percentile(&numbers->commit, 50) / 1000000;
     if (is_rarer && rate == 0 && numbers->proposals > 0)
         out_add(&out, ", clients wait for answers");
-    else if (is_rarer && clients >= DEFAULT_CLIENTS)
-        out_add(&out, ", limited by the number of clients");
     if (is_slower || (p99_us > 0 && far_exceeds(before->p99_us, p99_us, NOISE_US))) {
         out_add(next_item(&out), "p99 ");
         out_us(&out, before->p99_us);

@@ -13,6 +13,7 @@
 #include "viz/model/timeline.h"
 
 enum { NUMBER_SAMPLES = 512, NUMBER_CELLS = 128, NUMBER_PROPOSALS = 256, NUMBER_BUCKETS = 16 };
+enum { NUMBER_CALLS = 256 };
 #define NUMBER_CELLS_PER_S 2
 #define NUMBER_CELL_NS (NS_PER_S / NUMBER_CELLS_PER_S)
 
@@ -35,7 +36,7 @@ struct link_traffic {
 struct numbers {
     bool begun;
     uint64_t first_ns, last_ns; /* time of the first and last event */
-    struct latencies commit, disk, election;
+    struct latencies commit, disk, election, call;
     /* Messages on links without and with a delay. If both were in one set, its percentiles would
      * jump with the share of the traffic that the delayed links carry. */
     struct latencies delivery, delayed;
@@ -56,6 +57,14 @@ struct numbers {
         uint64_t last, time_ns, term;
         uint32_t self;
     } proposal[NUMBER_PROPOSALS];
+    /* Client operations. Only the recording of a plan has those of the load. `errors` are also
+     * counted as answers. */
+    uint64_t calls, answers, errors;
+    uint32_t open_calls; /* the newest calls without an answer, oldest first */
+    struct open_call {
+        uint64_t time_ns;
+        uint32_t operation;
+    } open_call[NUMBER_CALLS];
     /* The newest series of commands that changed links, and the numbers just before it. */
     struct link_change {
         uint32_t commands;

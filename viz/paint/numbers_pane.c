@@ -1,5 +1,5 @@
-/* viz/paint/numbers_pane.c - the numbers pane: rates, latencies, elections, messages, and advice on
- * timeouts. */
+/* viz/paint/numbers_pane.c - the numbers pane: rates, latencies, elections, messages, followers,
+ * and advice on timeouts. */
 #include "viz/paint/paint.h"
 
 #include "viz/model/numbers.h"
@@ -7,10 +7,11 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { TABLE_ROWS = 6 };
+enum { TABLE_ROWS = 7 };
 /* The widths of the labels in the two tables, of a value, and of each table. */
 enum { TIME_LABEL = 20, TOTAL_LABEL = 19, VALUE = 9 };
 enum { TIMES_COLUMNS = TIME_LABEL + 3 * VALUE + 3, TOTALS_COLUMNS = TOTAL_LABEL + VALUE };
+enum { FOLLOWERS_COLUMNS = 39 };
 
 const char *text_us(uint32_t us, char text[32])
 {
@@ -32,10 +33,18 @@ static void paint_time(struct rows *rows, const char *name, const struct latenci
                     text_us(latencies_percentile(times, percentiles[i]), text));
 }
 
-static void paint_times(struct rows *rows, const struct numbers *numbers)
+/* Return true if the events include all client operations. A live load only counts its own. */
+static bool knows_clients(const struct model *model)
 {
+    return model->numbers.calls > 0 && model->cluster.page.operations <= model->numbers.calls;
+}
+
+static void paint_times(struct rows *rows, const struct model *model)
+{
+    const struct numbers *numbers = &model->numbers;
     put_text(rows->area, ++rows->y, 1, INK_STRONG, "%-*s%*s%*s%*s", TIME_LABEL - 1,
              "recent time from", VALUE, "median", VALUE, "p99", VALUE, "longest");
+    if (knows_clients(model)) paint_time(rows, "call to answer", &numbers->call);
     paint_time(rows, "append to commit", &numbers->commit);
     paint_time(rows, "candidate to leader", &numbers->election);
     paint_time(rows, "write to disk sync", &numbers->disk);
@@ -59,8 +68,9 @@ static void paint_part(struct rows *rows, const char *name, uint64_t count)
                               text_short(count, text));
 }
 
-static void paint_totals(struct rows *rows, const struct numbers *numbers)
+static void paint_totals(struct rows *rows, const struct model *model)
 {
+    const struct numbers *numbers = &model->numbers;
     const struct leader_gaps *gaps = &numbers->leader_gaps;
     double total_ns = (double)MAX_OF(numbers->last_ns - numbers->first_ns, 1);
     uint32_t gap_us = (uint32_t)MIN_OF(gaps->longest_ns / NS_PER_US, UINT32_MAX);
@@ -69,6 +79,11 @@ static void paint_totals(struct rows *rows, const struct numbers *numbers)
     for (uint32_t kind = 0; kind <= MESSAGE_NODE; kind++) sent += numbers->sent[kind];
     for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++) lost += numbers->lost[cause];
     put_text(rows->area, ++rows->y, 1, INK_STRONG, "whole run");
+    if (knows_clients(model)) {
+        uint64_t open = numbers->calls - MIN_OF(numbers->answers, numbers->calls);
+        paint_total(rows, "calls that failed", text_short(numbers->errors, text));
+        paint_total(rows, "calls not answered", text_short(open, text));
+    }
     paint_total(rows, "elections won", text_short(numbers->elections, text));
     if (numbers->max_rounds > 1)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "one took %" PRIu64 " terms",
@@ -86,19 +101,58 @@ static void paint_totals(struct rows *rows, const struct numbers *numbers)
     if (numbers->skipped > 0) paint_total(rows, "not counted", text_short(numbers->skipped, text));
 }
 
-/* Draw the tables next to each other. If the area is too narrow, draw one below the other. */
-static void paint_tables(const struct area *area, uint32_t scroll_offset,
-                         const struct numbers *numbers)
+/* Draw what the leader knows about each follower, in entries. */
+static void paint_followers(const struct area *area, const struct cluster_state *cluster)
 {
-    bool is_split = area->columns >= TIMES_COLUMNS + TOTALS_COLUMNS;
+    const struct status_page *page = &cluster->peer[cluster->leader].page;
+    int y = 0;
+    for (uint32_t id = 1; id <= cluster->peers && cluster->leader != 0; id++) {
+        uint64_t match = page->followers[id].match_index, next = page->followers[id].next_index;
+        /* users' nodes do not report next_index */
+        if (id == cluster->leader || next == 0) continue;
+        if (y == 0) put_text(area, y++, 3, INK_STRONG, "follower    match  in flight  behind");
+        put_text(area, y, 3, INK_TITLE, "peer %u", id);
+        /* until the logs match somewhere, next_index is only a guess */
+        if (match == 0 && page->last_index > 0)
+            put_text(area, y++, 11, INK_QUIET, "%9s", "unknown");
+        else
+            put_text(area, y++, 11, INK_PLAIN, "%9llu %10llu %7llu", U(match),
+                     U(next - 1 - MIN_OF(match, next - 1)),
+                     U(page->last_index - MIN_OF(match, page->last_index)));
+    }
+}
+
+/* Draw the tables next to each other. If the area is too narrow, omit the followers, and then draw
+ * one table below the other. */
+static void paint_tables(const struct area *area, uint32_t scroll_offset, const struct model *model)
+{
+    int room = area->columns - TIMES_COLUMNS, peers = (int)model->cluster.peers;
+    bool is_split = room >= TOTALS_COLUMNS;
+    if (room >= TOTALS_COLUMNS + FOLLOWERS_COLUMNS && peers > 1 && peers <= area->rows) {
+        room -= FOLLOWERS_COLUMNS + 1;
+        struct area last = area_part(area, 0, TIMES_COLUMNS + room, area->rows, FOLLOWERS_COLUMNS);
+        paint_followers(&last, &model->cluster);
+    }
     uint32_t hidden = (uint32_t)MAX_OF(TABLE_ROWS * (is_split ? 1 : 2) - area->rows, 0);
     int top = -1 - (int)MIN_OF(scroll_offset, hidden);
-    struct area right =
-        area_part(area, 0, TIMES_COLUMNS, area->rows, area->columns - TIMES_COLUMNS);
+    struct area right = area_part(area, 0, TIMES_COLUMNS, area->rows, room);
     struct rows rows = { area, TIME_LABEL, top, 0 };
-    paint_times(&rows, numbers);
+    paint_times(&rows, model);
     if (is_split) rows = (struct rows){ &right, TOTAL_LABEL, top, 0 };
-    paint_totals(&rows, numbers);
+    paint_totals(&rows, model);
+}
+
+/* Draw the most important latency in one row, instead of the tables. */
+static void paint_latency(const struct area *area, int y, const struct model *model)
+{
+    bool is_call = knows_clients(model);
+    const struct latencies *times = is_call ? &model->numbers.call : &model->numbers.commit;
+    char median[32], p99[32];
+    if (times->count == 0) return;
+    put_text(area, y, 1, INK_PLAIN, "%s: median %s, p99 %s",
+             is_call ? "call to answer" : "append to commit",
+             text_us(latencies_percentile(times, 50), median),
+             text_us(latencies_percentile(times, 99), p99));
 }
 
 /* Draw the commands and their effects. Rows break between effects. Return the next row. */
@@ -130,15 +184,17 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     bool is_warning = !numbers_advice(numbers, &model->cluster, advice, sizeof(advice)) &&
                       numbers_show_early_timeouts(numbers);
     /* The graphs leave room for the effect and the advice, so they keep their size when a fault
-     * begins. A small pane keeps its graphs, and the tables scroll. */
-    struct area graphs = area_part(area, 0, 1, MAX_OF(area->rows - TABLE_ROWS - 4, GRAPH_MIN_ROWS),
+     * begins. */
+    struct area graphs = area_part(area, 0, 1, MAX_OF(area->rows - TABLE_ROWS - 3, GRAPH_MIN_ROWS),
                                    area->columns - 1);
     struct area hidden = area_part(area, 0, 0, 0, area->columns);
+    bool is_small = area->rows < GRAPH_MIN_ROWS + 2 + TABLE_ROWS;
     int y = paint_graphs(&graphs, model, view);
-    int spare = area->rows - paint_effect(&hidden, y, &effect) - 1 - (TABLE_ROWS - 1) -
-                (numbers->delayed.count > 0);
-    y = paint_effect(area, y + (spare > 1), &effect);
+    int spare = area->rows - paint_effect(&hidden, y, &effect) - 1 - (is_small ? 0 : TABLE_ROWS);
+    y += spare > 1;
+    if (is_small && spare > 0) paint_latency(area, y++, model);
+    y = paint_effect(area, y, &effect);
     y = put_wrapped(area, y, is_warning ? INK_WARN : INK_QUIET, advice) + (spare > 0);
     struct area tables = area_part(area, y, 0, area->rows - y, area->columns);
-    if (tables.rows > 1) paint_tables(&tables, view->scroll_offset, numbers);
+    if (!is_small) paint_tables(&tables, view->scroll_offset, model);
 }
