@@ -162,7 +162,7 @@ static const struct fault_row {
     { "the events count recurring repairs",
       repair_often,
       "\xf2",
-      { " 5 misses entries 12 times", "" } },
+      { " 5 needs 12 log repairs", "" } },
     { "the first line names a slow disk", slow_down_disk, "", { "Peer 4 has a slow disk.", "" } },
     { "link details keep all counters and the slowest messages",
       spread_latencies,

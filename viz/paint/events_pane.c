@@ -42,7 +42,7 @@ static int rows_of(const char *text, size_t width)
     return rows;
 }
 
-/* Write how far the peers have got: "up to 23", or "up to 21 or more" if they differ. `reached` has
+/* Write how far the peers have got: "up to 23", or "up to at least 21" if they differ. `reached` has
  * an index for each peer, or 0. Return the peers that have one, and set *highest. */
 static peer_set put_progress(struct out *out, const uint64_t *reached, uint64_t *highest)
 {
@@ -55,8 +55,8 @@ static peer_set put_progress(struct out *out, const uint64_t *reached, uint64_t 
         lowest = MIN_OF(lowest, reached[id]);
         *highest = MAX_OF(*highest, reached[id]);
     }
-    out_add(out, " entries up to %" PRIu64 "%s", MIN_OF(lowest, *highest),
-            lowest < *highest ? " or more" : "");
+    out_add(out, " entries up to %s%" PRIu64, lowest < *highest ? "at least " : "",
+            MIN_OF(lowest, *highest));
     return peers;
 }
 

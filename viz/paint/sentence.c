@@ -180,8 +180,8 @@ static void put_split_vote(struct out *out, uint64_t term, uint32_t peers)
 static void put_repairs(struct out *out, const struct feed_line *line)
 {
     out->length = 0;
-    out_add(out, "misses entries %u times; rejects appends until leader %u resends them",
-            line->repairs, line->event.other);
+    out_add(out, "needs %u log repairs: leader %u resends the entries that it lacks", line->repairs,
+            line->event.other);
 }
 
 bool sentence_is_proof(const struct feed_line *line, const struct model *model)
