@@ -1,7 +1,6 @@
 /* tests/viz_big_type_test.c - the layout of big type. tests/viz_test.c compares whole screens. */
 #include <stdlib.h>
 #include <string.h>
-#include <wchar.h>
 
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
@@ -211,61 +210,21 @@ static char *cluster_page(struct model *model, const char *keys, int columns, in
     return frame;
 }
 
-static void big_type_has_wires_and_uses_block_letters_only_if_they_fit(void **state)
+static void big_type_has_block_digits_only_if_they_fit(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
-    char *small = cluster_page(model, "b", 80, 24), *medium = cluster_page(model, "b", 120, 40);
-    char *large = cluster_page(model, "b", 160, 50);
-    assert_non_null(strstr(small, " LEADER "));
-    assert_non_null(strstr(small, "━━━"));
-    assert_non_null(strstr(small, "timer ▆"));
-    assert_non_null(strstr(small, "votes ▆▆ ▆▆ "));
-    assert_non_null(strstr(medium, "L E A D E R"));
-    assert_non_null(strstr(large, "█    █▀▀  █▄▄█ █  █ █▀▀  █▄▄▀")); /* the middle of LEADER */
-    assert_non_null(strstr(large, "█▀▀  █  █ █    █    █  █ "));     /* and of FOLLOWER */
+    char *small = cluster_page(model, "b", 80, 24), *large = cluster_page(model, "b", 160, 50);
+    assert_non_null(strstr(small, "peer 4"));
+    assert_null(strstr(small, "█"));
+    assert_non_null(strstr(large, " leader "));
+    assert_non_null(strstr(large, "▄▄██▄▄")); /* the foot of the digit 1 */
     free(small);
-    free(medium);
     free(large);
     free(model);
 }
 
-/* Return the position of `text` in a card, which is drawn in the corner of an empty frame. */
-static size_t place_in_card(const struct model *model, uint32_t id, const wchar_t *text)
-{
-    enum { ROWS = 6, COLUMNS = 38 };
-    wchar_t cells[ROWS * COLUMNS + 1];
-    struct view *view = new_view(model, false);
-    struct area card = { newpad(ROWS, COLUMNS), &view->theme, .rows = ROWS, .columns = COLUMNS };
-    paint_big_badge(&card, model, view, id);
-    for (int y = 0; y < ROWS; y++) mvwinnwstr(card.window, y, 0, cells + y * COLUMNS, COLUMNS);
-    delwin(card.window);
-    free(view);
-    assert_non_null(wcsstr(cells, text));
-    return (size_t)(wcsstr(cells, text) - cells);
-}
-
-static void all_roles_have_the_same_layout(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_steady();
-    model->cluster.peer[1].page.role = CANDIDATE;
-    model->cluster.peer[1].page.votes = peer_bit(1);
-    model->cluster.peer[4].process.alive = false;
-    state_derive(&model->cluster);
-    static const wchar_t *const roles[] = { L"CANDIDATE", L"LEADER", L"FOLLOWER", L"DEAD" };
-    for (uint32_t id = 2; id <= COUNT(roles); id++) {
-        assert_int_equal(place_in_card(model, id, roles[id - 1]),
-                         place_in_card(model, 1, roles[0]));
-        assert_int_equal(place_in_card(model, id, L"term"), place_in_card(model, 1, L"term"));
-        assert_int_equal(place_in_card(model, id, L"log"), place_in_card(model, 1, L"log"));
-    }
-    assert_int_equal(place_in_card(model, 2, L"votes"), place_in_card(model, 1, L"votes"));
-    assert_int_equal(place_in_card(model, 3, L"timer"), place_in_card(model, 1, L"timer"));
-    free(model);
-}
-
-static void big_badge_shows_a_short_log(void **state)
+static void big_diagram_has_the_logs_next_to_it_if_there_is_room(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -277,8 +236,8 @@ static void big_badge_shows_a_short_log(void **state)
     }
     model->commits_per_s = 0;
     char *frame = cluster_page(model, "b", 160, 50), *small = cluster_page(model, "b", 80, 24);
-    assert_non_null(strstr(frame, "log    5   5  [5]"));
-    assert_non_null(strstr(small, "log    5   5  [5]"));
+    assert_non_null(strstr(frame, "awaiting commit"));
+    assert_null(strstr(small, "awaiting commit"));
     free(frame);
     free(small);
     free(model);
@@ -319,7 +278,7 @@ static void lesson_hides_its_setup_and_shows_its_label(void **state)
     free(model);
 }
 
-static void small_candidate_has_votes_and_a_timer(void **state)
+static void candidate_shows_its_votes(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -329,10 +288,9 @@ static void small_candidate_has_votes_and_a_timer(void **state)
     model->cluster.peer[1].vote_term = model->cluster.peer[1].page.term;
     model->cluster.peer[2].page.role = FOLLOWER;
     model->cluster.peer[2].page.voted_for = 1;
-    char *frame = cluster_page(model, "b", 80, 24);
-    assert_non_null(strstr(frame, "▄▄█  voted for 1")); /* next to the middle of the digit 2 */
-    assert_non_null(strstr(frame, "votes ▆▆ ▁▁ no ▁▁ ▁▁"));
-    assert_true(place_in_card(model, 1, L"timer ▆") > 0);
+    char *frame = cluster_page(model, "b", 120, 40);
+    assert_non_null(strstr(frame, " voted for 1 "));
+    assert_non_null(strstr(frame, "● ○ ✕ ○ ○"));
     free(frame);
     free(model);
 }
@@ -347,9 +305,9 @@ static void explanation_marks_its_peers_in_big_type(void **state)
     for (int is_log = 0; is_log < 2; is_log++) {
         view->pane = is_log ? PANE_LOG : PANE_CLUSTER;
         view->playback.explanation.step[0].peers = peer_bit(3);
-        char *third = frame_text(model, view, 120, 40);
+        char *third = frame_colors(model, view, 120, 40);
         view->playback.explanation.step[0].peers = peer_bit(4);
-        char *fourth = frame_text(model, view, 120, 40);
+        char *fourth = frame_colors(model, view, 120, 40);
         assert_string_not_equal(third, fourth);
         free(third);
         free(fourth);
@@ -358,16 +316,15 @@ static void explanation_marks_its_peers_in_big_type(void **state)
     free(model);
 }
 
-static void lesson_shows_each_log_once_even_if_it_is_empty(void **state)
+static void lesson_shows_the_logs_even_if_they_are_empty(void **state)
 {
     UNUSED(state);
     struct model *three = scene_three(), *fresh = scene_fresh();
-    char *in_badges = cluster_page(three, "", 80, 24), *aside = cluster_page(fresh, "", 80, 24);
-    assert_non_null(strstr(in_badges, "│ log "));
-    assert_null(strstr(in_badges, " logs"));
-    assert_non_null(strstr(aside, " logs"));
-    free(in_badges);
-    free(aside);
+    char *filled = cluster_page(three, "", 80, 24), *empty = cluster_page(fresh, "", 80, 24);
+    assert_non_null(strstr(filled, " logs"));
+    assert_non_null(strstr(empty, " logs"));
+    free(filled);
+    free(empty);
     free(three);
     free(fresh);
 }
@@ -442,39 +399,6 @@ static void narrow_uncommitted_cell_shows_its_command(void **state)
     free(model);
 }
 
-/* Return the number of cells with a horizontal wall in big type at 80x24. */
-static int count_wall_cells(struct model *model)
-{
-    struct view *view = new_view(model, false);
-    int count = 0;
-    state_derive(&model->cluster);
-    type_keys(view, model, "b");
-    char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, "═ ↑ majority   ↓ minority ═"));
-    assert_null(strstr(frame, "  minority")); /* the cards do not repeat it */
-    for (const char *c = frame; (c = strstr(c, "═")) != NULL; c++) count++;
-    free(frame);
-    free(view);
-    return count;
-}
-
-static void labels_do_not_cover_walls(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_steady();
-    for (uint32_t from = 1; from <= 5; from++)
-        for (uint32_t to = 1; to <= 5; to++)
-            model->cluster.link[from][to].rule.cut = (from > 3) != (to > 3);
-    int without_labels = count_wall_cells(model);
-    for (uint32_t id = 1; id <= 5; id++) { /* the followers get the label "voted for 1" */
-        struct status_page *page = &model->cluster.peer[id].page;
-        page->role = id == 1 ? CANDIDATE : FOLLOWER;
-        page->voted_for = 1;
-    }
-    assert_int_equal(count_wall_cells(model), without_labels);
-    free(model);
-}
-
 static void logs_have_a_card_for_each_peer_and_a_wall(void **state)
 {
     UNUSED(state);
@@ -495,19 +419,6 @@ static void logs_have_a_card_for_each_peer_and_a_wall(void **state)
     assert_non_null(strstr(wall, "▀▀  ██")); /* only large digits have such strokes */
     free(frame);
     free(view);
-    free(model);
-}
-
-static void card_has_a_small_term_and_marks_older_entries(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_steady();
-    model->commits_per_s = 0;
-    model->cluster.peer[3].page.term = 77;
-    state_derive(&model->cluster);
-    assert_true(place_in_card(model, 3, L"term 77") > place_in_card(model, 3, L"FOLLOWER"));
-    assert_true(place_in_card(model, 3, L"log   …") > 0);
-    assert_int_equal(place_in_card(model, 3, L"╭──"), 0); /* a follower has only an outline */
     free(model);
 }
 
@@ -551,20 +462,17 @@ int main(void)
         cmocka_unit_test(repair_shows_the_rejection_and_the_next_probe),
         cmocka_unit_test(small_lesson_screen_has_boxes_and_logs_instead_of_the_table),
         cmocka_unit_test(replay_hides_earlier_pages_and_ignores_enter),
-        cmocka_unit_test(big_type_has_wires_and_uses_block_letters_only_if_they_fit),
-        cmocka_unit_test(lesson_shows_each_log_once_even_if_it_is_empty),
-        cmocka_unit_test(all_roles_have_the_same_layout),
-        cmocka_unit_test(big_badge_shows_a_short_log),
-        cmocka_unit_test(small_candidate_has_votes_and_a_timer),
+        cmocka_unit_test(big_type_has_block_digits_only_if_they_fit),
+        cmocka_unit_test(lesson_shows_the_logs_even_if_they_are_empty),
+        cmocka_unit_test(big_diagram_has_the_logs_next_to_it_if_there_is_room),
+        cmocka_unit_test(candidate_shows_its_votes),
         cmocka_unit_test(explanation_marks_its_peers_in_big_type),
         cmocka_unit_test(big_type_shows_two_writes),
         cmocka_unit_test(step_about_an_index_shows_that_index_of_all_logs),
         cmocka_unit_test(lesson_hides_its_setup_and_shows_its_label),
         cmocka_unit_test(live_logs_show_commands_and_a_stale_leader),
         cmocka_unit_test(narrow_uncommitted_cell_shows_its_command),
-        cmocka_unit_test(labels_do_not_cover_walls),
         cmocka_unit_test(logs_have_a_card_for_each_peer_and_a_wall),
-        cmocka_unit_test(card_has_a_small_term_and_marks_older_entries),
         cmocka_unit_test(header_color_shows_stale_leaders_and_violations),
     };
     frames_open();

@@ -1,5 +1,6 @@
 /* tests/viz_diagram_test.c - the geometry of the cluster diagram at every size: badges don't touch,
- * wires go around them, and faults are drawn where they are. */
+ * wires pass between them, and faults are drawn where they are. */
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,11 +8,6 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
 #include "viz/paint/placement.h"
-
-static bool contains(struct rectangle box, struct point p)
-{
-    return p.y >= box.y && p.y < box.y + box.rows && p.x >= box.x && p.x < box.x + box.columns;
-}
 
 static void separate(struct model *model, peer_set side)
 {
@@ -26,86 +22,82 @@ static void partition(struct model *model, uint32_t size)
     separate(model, peers_up_to(size));
 }
 
+static const struct theme unicode = { .scheme = VIZ_256 };
+
+static bool place(const struct model *model, int rows, int columns, bool is_big,
+                  struct placement *placement)
+{
+    struct area area = { .theme = &unicode, .rows = rows, .columns = columns, .is_big = is_big };
+    return placement_choose(&model->cluster, &area, placement);
+}
+
+/* Return the peer whose badge covers a cell, or 0. Fail if there are several. */
+static uint32_t peer_at(const struct placement *placement, uint32_t peers, struct point cell)
+{
+    uint32_t found = 0;
+    for (uint32_t id = 1; id <= peers; id++) {
+        if (!placement_covers(placement, id, cell)) continue;
+        assert_int_equal(found, 0);
+        found = id;
+    }
+    return found;
+}
+
 static void assert_separate(const struct placement *placement, uint32_t peers, int rows,
                             int columns)
 {
-    for (uint32_t i = 1; i <= peers; i++) {
-        struct rectangle a = placement->badge[i];
-        assert_in_range(a.y, 0, rows - a.rows);
-        assert_in_range(a.x, 0, columns - a.columns);
-        for (uint32_t j = 1; j < i; j++) {
-            struct rectangle b = placement->badge[j];
-            assert_true(abs(a.y - b.y) > a.rows || abs(a.x - b.x) > a.columns);
-        }
-        for (int cell = 0; placement->has_fence && cell < a.rows * a.columns; cell++)
-            assert_false(placement_is_wall(
-                placement, (struct point){ a.y + cell / a.columns, a.x + cell % a.columns }));
-        for (uint32_t side = 0, is_below = true;
-             !placement->has_fence && side + 1 < placement->sides; side++) {
-            is_below = is_below && !peer_in(placement->side[side], i);
-            int wall_y = placement->wall_y[side];
-            assert_true(is_below ? a.y > wall_y : a.y + a.rows <= wall_y);
+    int ring = placement->has_discs;
+    for (uint32_t id = 1; id <= peers; id++) {
+        struct rectangle a = placement->badge[id];
+        assert_true(a.y >= ring && a.y + a.rows + ring <= rows);
+        assert_true(a.x >= 2 * ring && a.x + a.columns + 2 * ring <= columns);
+        for (int cell = 0; cell < a.rows * a.columns; cell++)
+            peer_at(placement, peers,
+                    (struct point){ a.y + cell / a.columns, a.x + cell % a.columns });
+        for (uint32_t to = 1; to < id; to++) {
+            struct wire wire = placement_wire(placement, id, to);
+            for (int step = 1; step <= wire_length(&wire); step++) {
+                struct point p = wire_cell(&wire, step);
+                assert_true(p.y >= 0 && p.y < rows && p.x >= 0 && p.x < columns);
+            }
         }
     }
 }
 
 /* PM1 */
-static void badges_are_separate_and_on_their_side(void **state)
+static void badges_are_separate_and_inside_the_area(void **state)
 {
     UNUSED(state);
     int placed = 0;
-    for (uint32_t peers = 1; peers <= PLACED_MAX; peers++)
-        for (uint32_t size = 0; size < peers; size++) {
-            struct model *model = scene_led_by(1, peers);
-            struct placement placement;
-            partition(model, size);
-            for (int rows = 0; rows < 50; rows++)
-                for (int i = 0; i < 60; i++) {
-                    int columns = i / 2 * 7;
-                    if (!placement_choose(&model->cluster, rows, columns, i % 2, &placement))
-                        continue;
-                    assert_separate(&placement, peers, rows, columns);
-                    placed++;
-                }
-            free(model);
-        }
+    for (uint32_t peers = 1; peers <= PLACED_MAX; peers++) {
+        struct model *model = scene_led_by(1, peers);
+        struct placement placement;
+        for (int rows = 0; rows < 60; rows++)
+            for (int i = 0; i < 60; i++) {
+                int columns = i / 2 * 7;
+                if (!place(model, rows, columns, i % 2, &placement)) continue;
+                assert_separate(&placement, peers, rows, columns);
+                placed++;
+            }
+        free(model);
+    }
     assert_true(placed > 10000);
 }
 
-static struct fan fan_of(const struct placement *placement, uint32_t leader, uint32_t peers)
+static void assert_wire(const struct placement *placement, uint32_t peers, uint32_t from,
+                        uint32_t to)
 {
-    struct fan fan = { .from = placement->badge[leader] };
-    for (uint32_t to = 1; to <= peers; to++)
-        if (to != leader)
-            fan.target[fan.count++] =
-                (struct wire_target){ .box = placement->badge[to],
-                                      .ends = peer_bit(leader) | peer_bit(to) };
-    return fan;
-}
-
-static void assert_wires_of(const struct placement *placement, uint32_t leader, uint32_t peers,
-                            const struct area *area)
-{
-    struct wires *wires = wires_new(area);
-    for (uint32_t id = 1; id <= peers; id++) wires_avoid(wires, placement->badge[id]);
-    struct fan fan = fan_of(placement, leader, peers);
-    wires_add(wires, &fan);
-    for (uint32_t to = 1; to <= peers; to++) {
-        if (to == leader) continue;
-        struct wire wire = fan.target[to - 1 - (to > leader)].wire;
-        int length = wire_length(&wire);
-        assert_true(contains(placement->badge[leader], wire_cell(&wire, 0)));
-        assert_true(contains(placement->badge[to], wire_cell(&wire, length + 1)));
-        for (int step = 1; step <= length; step++) {
-            struct point p = wire_cell(&wire, step), before = wire_cell(&wire, step - 1);
-            assert_int_equal(abs(p.y - before.y) + abs(p.x - before.x), 1);
-            for (uint32_t id = 1; id <= peers; id++)
-                if (contains(placement->badge[id], p))
-                    fail_msg("%dx%d, %u peers: wire %u > %u passes under %u", area->columns,
-                             area->rows, peers, leader, to, id);
-        }
+    struct wire wire = placement_wire(placement, from, to);
+    struct spot sender = rectangle_center(placement->badge[from]);
+    struct spot receiver = rectangle_center(placement->badge[to]);
+    /* both ends are on the line between the centers, in the right order */
+    assert_true(fabs(spot_distance(sender, wire.from) + spot_distance(wire.from, wire.to) +
+                     spot_distance(wire.to, receiver) - spot_distance(sender, receiver)) < 0.001);
+    for (int step = 1; step <= wire_length(&wire); step++) {
+        uint32_t id = peer_at(placement, peers, wire_cell(&wire, step));
+        if (id != 0 && id != from && id != to)
+            fail_msg("%u peers: wire %u > %u passes behind %u", peers, from, to, id);
     }
-    wires_free(wires);
 }
 
 static void wires_connect_their_badges_and_avoid_all_others(void **state)
@@ -114,12 +106,12 @@ static void wires_connect_their_badges_and_avoid_all_others(void **state)
     for (uint32_t peers = 2; peers <= 7; peers++) {
         struct model *model = scene_led_by(1, peers);
         struct placement placement;
-        for (struct area area = { .rows = 5 }; area.rows < 32; area.rows++)
-            for (area.columns = cluster_columns(peers); area.columns < 130; area.columns += 11) {
-                if (!placement_choose(&model->cluster, area.rows, area.columns, false, &placement))
-                    continue;
-                for (uint32_t leader = 1; leader <= peers; leader++)
-                    assert_wires_of(&placement, leader, peers, &area);
+        for (int rows = 5; rows < 45; rows++)
+            for (int columns = cluster_columns(peers); columns < 130; columns += 11) {
+                if (!place(model, rows, columns, false, &placement)) continue;
+                for (uint32_t i = 0; i < peers * peers && placement.badge[1].rows > 1; i++)
+                    if (i / peers != i % peers)
+                        assert_wire(&placement, peers, 1 + i / peers, 1 + i % peers);
             }
         free(model);
     }
@@ -131,7 +123,10 @@ static void assert_shows(struct model *model, const char *text, bool is_expected
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
     char *frame = frame_text(model, view, 80, 24);
-    if ((strstr(frame, text) != NULL) != is_expected) fail_msg("'%s' in:\n%s", text, frame);
+    if ((strstr(frame, text) != NULL) != is_expected) {
+        fputs(frame, stderr); /* cmocka would truncate it */
+        fail_msg("the frame %s '%s'", is_expected ? "lacks" : "contains", text);
+    }
     free(frame);
     free(view);
 }
@@ -182,7 +177,7 @@ static void faults_on_all_links_of_a_peer_become_one_label(void **state)
     assert_shows(model, "%", false);
     model->cluster.link[2][3].rule.loss_ppm = PPM / 4;
     assert_shows(model, " in: ", false);
-    assert_shows(model, "  delay 200ms..400ms  ", true);
+    assert_shows(model, "  delay 200ms..400ms ", true);
     assert_shows(model, "2>3 drop 25%", true);
     free(model);
 }
@@ -212,152 +207,77 @@ static void long_faults_of_a_peer_are_named_once(void **state)
         }
 }
 
-static void three_peers_stay_together_in_a_large_pane(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_led_by(1, 3);
-    struct placement placement;
-    assert_true(placement_choose(&model->cluster, 40, 158, false, &placement));
-    struct rectangle top = placement.badge[1], right = placement.badge[2];
-    struct rectangle left = placement.badge[3];
-    assert_in_range(right.x - left.x - left.columns, 14, 24);
-    assert_in_range(left.y - top.y - top.rows, 3, 5);
-    assert_int_equal(left.x, 158 - right.x - right.columns);
-    free(model);
-}
-
-/* The sizes of the diagram on screens of 80x24 (with and without the sidebar), 120x40, 160x50 and
- * 200x60. */
-static const struct area usual_areas[] = {
-    { .rows = 14, .columns = 54 }, { .rows = 9, .columns = 80 },   { .rows = 21, .columns = 58 },
-    { .rows = 21, .columns = 59 }, { .rows = 21, .columns = 76 },  { .rows = 20, .columns = 76 },
-    { .rows = 26, .columns = 96 }, { .rows = 10, .columns = 118 },
+/* The sizes of the diagram on screens of 80x24 (also in a lesson), 120x40, 160x50 and 200x60. */
+static const struct {
+    int rows, columns, badge_rows;
+} usual_areas[] = {
+    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 7 }, { 40, 90, 9 }, { 50, 110, 9 },
 };
 
-/* Route the wires of a leader, and assert that they neither cross nor touch. */
-static struct fan separate_fan(const struct placement *placement, uint32_t leader, uint32_t peers,
-                               const struct area *area)
-{
-    struct wires *wires = wires_new(area);
-    struct fan fan = fan_of(placement, leader, peers);
-    for (uint32_t id = 1; id <= peers; id++) wires_avoid(wires, placement->badge[id]);
-    wires_add(wires, &fan);
-    for (const struct wire_target *to = fan.target; to < fan.target + fan.count; to++)
-        for (int step = 1; step <= wire_length(&to->wire); step++) {
-            struct point p = wire_cell(&to->wire, step), right = { p.y, p.x + 1 };
-            bool is_vertical = wire_cell(&to->wire, step - 1).x == wire_cell(&to->wire, step + 1).x;
-            if (wires_count(wires, p) != 1 || (is_vertical && wires_count(wires, right) != 0))
-                fail_msg("%dx%d, %u peers: the wires of %u meet", area->columns, area->rows, peers,
-                         leader);
-        }
-    wires_free(wires);
-    return fan;
-}
-
-/* Assert that the wires of `leader` are the mirror image of those of the opposite peer. */
-static void assert_mirrored(const struct placement *placement, uint32_t leader, uint32_t peers,
-                            const struct area *area)
-{
-    struct fan right = separate_fan(placement, leader, peers, area);
-    struct fan left = separate_fan(placement, peers + 2 - leader, peers, area);
-    int axis = 2 * placement->badge[1].x + placement->badge[1].columns - 1;
-    for (uint32_t i = 0; i < right.count; i++) {
-        const struct wire *wire = &right.target[i].wire;
-        const struct wire *image = &left.target[i == 0 ? 0 : right.count - i].wire;
-        for (size_t j = 0; j < COUNT(wire->point); j++)
-            if (wire->point[j].y != image->point[j].y ||
-                wire->point[j].x != axis - image->point[j].x)
-                fail_msg("%dx%d, %u peers: the wires of %u have no mirror image", area->columns,
-                         area->rows, peers, leader);
-    }
-}
-
-static void wires_of_a_leader_are_separate_and_mirrored(void **state)
-{
-    UNUSED(state);
-    static const uint32_t sizes[] = { 3, 4, 5, 7 };
-    for (size_t i = 0; i < COUNT(sizes) * COUNT(usual_areas); i++) {
-        const struct area *area = &usual_areas[i / COUNT(sizes)];
-        uint32_t peers = sizes[i % COUNT(sizes)];
-        if (area->columns < cluster_columns(peers) && peers > 5) continue;
-        struct model *model = scene_led_by(1, peers);
-        struct placement placement;
-        assert_true(
-            placement_choose(&model->cluster, area->rows, area->columns, false, &placement));
-        for (uint32_t leader = 1; leader <= peers; leader++)
-            if (leader > 1 && 2 * leader < peers + 2)
-                assert_mirrored(&placement, leader, peers, area);
-            else separate_fan(&placement, leader, peers, area);
-        free(model);
-    }
-}
-
-static void five_peers_stand_in_columns_above_an_empty_row(void **state)
+static void five_peers_form_a_symmetric_circle(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(1, 5);
-    for (const struct area *area = usual_areas; area < usual_areas + COUNT(usual_areas); area++) {
+    for (size_t i = 0; i < COUNT(usual_areas); i++) {
         struct placement placement;
         const struct rectangle *badge = placement.badge;
-        if (area->rows < 14) continue;
-        assert_true(
-            placement_choose(&model->cluster, area->rows, area->columns, false, &placement));
-        assert_int_equal(badge[2].x, badge[3].x);
-        assert_int_equal(badge[4].x, badge[5].x);
-        assert_true(badge[3].y + badge[3].rows < area->rows);
+        assert_true(place(model, usual_areas[i].rows, usual_areas[i].columns, false, &placement));
+        assert_int_equal(badge[1].rows, usual_areas[i].badge_rows);
+        assert_true(badge[1].y < badge[2].y && badge[2].y < badge[3].y);
+        for (uint32_t id = 2; id <= 3; id++) {
+            assert_true(badge[id].x > badge[1].x);
+            assert_int_equal(badge[id].y, badge[7 - id].y);
+            assert_int_equal(badge[id].x - badge[1].x, badge[1].x - badge[7 - id].x);
+        }
     }
     free(model);
 }
 
-static void assert_avoids_walls(const struct placement *placement, peer_set side, uint32_t leader,
-                                const struct area *area)
+/* Return true if a peer is on the left of the straight wall between two sides. */
+static bool is_left_of_wall(const struct placement *placement, uint32_t id)
 {
-    struct wires *wires = wires_new(area);
-    struct fan fan = { .from = placement->badge[leader] };
-    for (int i = 0; i < area->rows * area->columns; i++) {
-        struct point p = { i / area->columns, i % area->columns };
-        if (placement_is_wall(placement, p))
-            wires_avoid(wires, (struct rectangle){ p.y, p.x, 1, 1 });
-    }
-    for (uint32_t id = 1; id <= 5; id++) {
-        wires_avoid(wires, placement->badge[id]);
-        if (id != leader && peer_in(side, id) == peer_in(side, leader))
-            fan.target[fan.count++].box = placement->badge[id];
-    }
-    wires_add(wires, &fan);
-    for (const struct wire_target *to = fan.target; to < fan.target + fan.count; to++)
-        for (int step = 1; step <= wire_length(&to->wire); step++)
-            assert_false(placement_is_wall(placement, wire_cell(&to->wire, step)));
-    wires_free(wires);
+    struct spot a = placement->gap[0], b = placement->gap[1];
+    struct spot peer = rectangle_center(placement->badge[id]);
+    return (b.x - a.x) * (peer.y - a.y) > (b.y - a.y) * (peer.x - a.x);
 }
 
-static void partition_of_neighbors_moves_no_peer(void **state)
+/* PM2 */
+static void wall_separates_the_sides_and_moves_no_neighbors(void **state)
 {
     UNUSED(state);
-    for (size_t i = 0; i < 5 * COUNT(usual_areas); i++) {
-        const struct area *area = &usual_areas[i / 5];
+    for (size_t i = 0; i < 10 * COUNT(usual_areas); i++) {
+        int rows = usual_areas[i / 10].rows, columns = usual_areas[i / 10].columns;
+        uint32_t first = 1 + (uint32_t)i % 5, distance = 1 + (uint32_t)i / 5 % 2;
+        peer_set side = peer_bit(first) | peer_bit(1 + (first - 1 + distance) % 5);
         struct model *model = scene_led_by(1, 5);
         struct placement before, after;
-        peer_set side = peer_bit(1 + (uint32_t)i % 5) | peer_bit(1 + (uint32_t)(i + 1) % 5);
-        assert_true(placement_choose(&model->cluster, area->rows, area->columns, false, &before));
+        assert_true(place(model, rows, columns, false, &before));
         separate(model, side);
-        assert_true(placement_choose(&model->cluster, area->rows, area->columns, false, &after));
-        assert_true(after.has_fence);
-        assert_memory_equal(before.badge, after.badge, sizeof(before.badge));
-        for (uint32_t leader = 1; leader <= 5; leader++)
-            assert_avoids_walls(&after, side, leader, area);
+        assert_true(place(model, rows, columns, false, &after));
+        assert_int_equal(after.sides, 2);
+        assert_separate(&after, 5, rows, columns);
+        if (distance == 1) assert_memory_equal(before.badge, after.badge, sizeof(before.badge));
+        for (uint32_t id = 1; id <= 5; id++)
+            assert_int_equal(is_left_of_wall(&after, id) == is_left_of_wall(&after, first),
+                             peer_in(side, id));
         free(model);
     }
 }
 
-static void marks_avoid_the_bends_of_a_wire(void **state)
+static void three_sides_have_three_walls(void **state)
 {
     UNUSED(state);
-    const struct wire wire = { { { 0, 0 }, { 0, 5 }, { 4, 5 }, { 4, 9 } } };
-    for (int percent = 0; percent <= 100; percent++) {
-        int step = wire_step_at(&wire, percent / 100.0);
-        assert_true(step != 5 && step != 9);
+    struct model *model = scene_led_by(1, 7);
+    struct placement placement;
+    for (uint32_t a = 1; a <= 7; a++)
+        for (uint32_t b = 1; b <= 7; b++) model->cluster.link[a][b].rule.cut = a % 3 != b % 3;
+    assert_true(place(model, 40, 90, false, &placement));
+    assert_int_equal(placement.sides, 3);
+    for (uint32_t i = 0; i < 3 * 100; i++) {
+        struct spot spot = spot_between(placement.junction, placement.gap[i % 3], i / 100.0);
+        assert_int_equal(peer_at(&placement, 7, spot_cell(spot)), 0);
     }
+    free(model);
 }
 
 static void wall_says_whether_a_majority_is_running(void **state)
@@ -366,35 +286,13 @@ static void wall_says_whether_a_majority_is_running(void **state)
     struct model *model = scene_led_by(4, 5);
     partition(model, 1);
     assert_shows(model, " isolated ", true);
-    assert_shows(model, "═", false);
+    assert_shows(model, " minority ", false);
     partition(model, 2);
-    assert_shows(model, "═ partition ═", true);
     assert_shows(model, " minority ", true);
-    separate(model, peer_bit(1) | peer_bit(3));
-    assert_shows(model, "═ ↑ majority ══ partition ══ ↓ minority ═", true);
+    assert_shows(model, "no side has a majority", false);
     model->cluster.peer[5].process.alive = 0;
-    assert_shows(model, "═ partition: no side has a majority ═", true);
-    free(model);
-}
-
-static void box_names_the_end_of_a_log_that_is_behind(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_led_by(1, 5);
-    model->cluster.peer[1].page.last_index = 12;
-    model->cluster.peer[2].page.last_index = 0;
-    state_derive(&model->cluster);
-    struct view *view = new_view(model, false);
-    for (uint64_t last = 1; last <= 9; last++) {
-        char expected[32];
-        model->cluster.peer[3].page.last_index = last;
-        snprintf(expected, sizeof(expected), "log … to %llu ", U(last));
-        char *frame = frame_text(model, view, 120, 40);
-        assert_non_null(strstr(frame, "log empty"));
-        assert_non_null(strstr(frame, expected));
-        free(frame);
-    }
-    free(view);
+    assert_shows(model, " minority ", false);
+    assert_shows(model, "no side has a majority", true);
     free(model);
 }
 
@@ -540,20 +438,15 @@ static void legend_names_lost_messages_and_cut_links(void **state)
     free(model);
 }
 
-static void leader_shows_its_votes_and_later_its_followers(void **state)
+static void leader_shows_its_votes_for_a_while(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(2, 3);
     model->cluster.peer[2].page.votes = peer_bit(1) | peer_bit(2);
-    assert_shows(model, "votes ●●○", true);
+    assert_shows(model, "●●○", true);
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;
     assert_shows(model, "●", false);
-    assert_shows(model, "followers: 2", true);
-    model->cluster.link[3][2].rule.cut = true;
-    assert_shows(model, "followers: 1", true);
-    model->cluster.peer[1].process.alive = 0;
-    assert_shows(model, "followers: 0", true);
     free(model);
 }
 
@@ -568,22 +461,19 @@ static void symbols_of_a_title_do_not_touch_the_border(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(badges_are_separate_and_on_their_side),
+        cmocka_unit_test(badges_are_separate_and_inside_the_area),
         cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
         cmocka_unit_test(faults_on_all_links_of_a_peer_become_one_label),
         cmocka_unit_test(long_faults_of_a_peer_are_named_once),
-        cmocka_unit_test(three_peers_stay_together_in_a_large_pane),
-        cmocka_unit_test(wires_of_a_leader_are_separate_and_mirrored),
-        cmocka_unit_test(five_peers_stand_in_columns_above_an_empty_row),
+        cmocka_unit_test(three_sides_have_three_walls),
+        cmocka_unit_test(five_peers_form_a_symmetric_circle),
         cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),
         cmocka_unit_test(legend_names_lost_messages_and_cut_links),
-        cmocka_unit_test(leader_shows_its_votes_and_later_its_followers),
+        cmocka_unit_test(leader_shows_its_votes_for_a_while),
         cmocka_unit_test(symbols_of_a_title_do_not_touch_the_border),
-        cmocka_unit_test(partition_of_neighbors_moves_no_peer),
-        cmocka_unit_test(box_names_the_end_of_a_log_that_is_behind),
+        cmocka_unit_test(wall_separates_the_sides_and_moves_no_neighbors),
         cmocka_unit_test(small_screen_lists_the_logs_next_to_the_diagram),
-        cmocka_unit_test(marks_avoid_the_bends_of_a_wire),
         cmocka_unit_test(wall_says_whether_a_majority_is_running),
         cmocka_unit_test(replay_shows_the_candidate_that_it_explains),
         cmocka_unit_test(split_vote_shows_the_deciding_vote),

@@ -1,10 +1,10 @@
 /* viz/export/frame_svg.c - writes a dashboard frame as SVG, in 256 colors. */
 #include "viz/export/cells.h"
-#include "viz/paint/paint.h"
+#include "viz/paint/dots.h"
 
 #include <string.h>
 
-enum { CELL_WIDTH = 8, CELL_HEIGHT = 16, BASELINE = 12, MARGIN = 8 };
+enum { CELL_WIDTH = 8, CELL_HEIGHT = 16, BASELINE = 12, MARGIN = 8, DOT_SIZE = 2 };
 enum { FOREGROUND = 0xd0d0d0, BACKGROUND = 0x1c1c1c };
 
 struct colors {
@@ -41,8 +41,64 @@ static bool colors_equal(const struct colors *a, const struct colors *b)
            a->underlined == b->underlined;
 }
 
+static bool is_block(wchar_t character)
+{
+    return character >= L'▀' && character <= L'▐';
+}
+
+static bool is_braille(wchar_t character)
+{
+    return character >= BRAILLE_FIRST && character <= BRAILLE_LAST;
+}
+
+static void put_rectangle(FILE *file, int left, int top, int width, int height)
+{
+    fprintf(file, "M%d %dh%dv%dh-%dz", left, top, width, height, width);
+}
+
+/* Add a block element or a Braille pattern to a path. Few fonts make these fill their cells. */
+static void put_shape(FILE *file, int left, int top, wchar_t character)
+{
+    int width = CELL_WIDTH, height = CELL_HEIGHT;
+    if (is_braille(character)) {
+        for (int y = 0; y < DOT_ROWS; y++)
+            for (int x = 0; x < DOT_COLUMNS; x++)
+                if ((character & dots_bit(y, x)) != 0)
+                    put_rectangle(file, left + x * width / DOT_COLUMNS + 1,
+                                  top + y * height / DOT_ROWS + 1, DOT_SIZE, DOT_SIZE);
+        return;
+    }
+    if (character == L'▀') height /= 2;
+    else if (character == L'▐') left += width /= 2;
+    else if (character > L'█') width = width * (L'▐' - character) / 8;
+    else height = height * (character - L'▀') / 8;
+    put_rectangle(file, left, character == L'▀' ? top : top + CELL_HEIGHT - height, width, height);
+}
+
+static void put_shapes(FILE *file, WINDOW *window, int y, int x, int end, unsigned color)
+{
+    bool is_open = false;
+    for (; x < end; x++) {
+        struct style ignored;
+        wchar_t character = cell_read(window, y, x, &ignored);
+        if (!is_block(character) && !is_braille(character)) continue;
+        if (!is_open) fprintf(file, "<path fill=\"#%06x\" d=\"", color);
+        is_open = true;
+        put_shape(file, MARGIN + x * CELL_WIDTH, MARGIN + y * CELL_HEIGHT, character);
+    }
+    if (is_open) fputs("\"/>\n", file);
+}
+
+/* Return the character of a cell, or a space if the cell is drawn as a shape. */
+static wchar_t text_at(WINDOW *window, int y, int x)
+{
+    struct style ignored;
+    wchar_t character = cell_read(window, y, x, &ignored);
+    return is_block(character) || is_braille(character) ? L' ' : character;
+}
+
 /* Draw adjacent cells of the same style, from `x` up to but not including `end`: the background,
- * then the text. */
+ * then the shapes and the text. */
 static void put_run(FILE *file, WINDOW *window, int y, int x, int end, const struct colors *colors)
 {
     int left = MARGIN + x * CELL_WIDTH, top = MARGIN + y * CELL_HEIGHT;
@@ -51,21 +107,13 @@ static void put_run(FILE *file, WINDOW *window, int y, int x, int end, const str
     if (colors->background != BACKGROUND)
         fprintf(file, "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"#%06x\"/>\n", left,
                 top, width, CELL_HEIGHT, colors->background);
-    for (int i = x; i < end; i++) {
-        wchar_t character;
-        struct colors ignored;
-        if (read_cell(window, y, i, &character, &ignored) && character != L' ') has_text = true;
-    }
+    put_shapes(file, window, y, x, end, colors->text);
+    for (int i = x; i < end; i++) has_text = has_text || text_at(window, y, i) != L' ';
     if (!has_text) return;
     fprintf(file, "<text x=\"%d\" y=\"%d\" textLength=\"%d\" fill=\"#%06x\"%s%s>", left,
             top + BASELINE, width, colors->text, colors->bold ? " font-weight=\"bold\"" : "",
             colors->underlined ? " text-decoration=\"underline\"" : "");
-    for (; x < end; x++) {
-        wchar_t character;
-        struct colors ignored;
-        if (!read_cell(window, y, x, &character, &ignored)) character = L' ';
-        put_character(file, character);
-    }
+    for (; x < end; x++) put_character(file, text_at(window, y, x));
     fputs("</text>\n", file);
 }
 
@@ -77,7 +125,7 @@ void frame_svg(WINDOW *window, FILE *file)
     fprintf(file,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" xml:space=\"preserve\" width=\"%d\" "
             "height=\"%d\" viewBox=\"0 0 %d %d\">\n"
-            "<style>rect{shape-rendering:crispEdges}"
+            "<style>rect,path{shape-rendering:crispEdges}"
             "text{font-size:13.3px;font-family:ui-monospace,Menlo,Consolas,'DejaVu Sans "
             "Mono',monospace;"
             "white-space:pre}</style>\n"

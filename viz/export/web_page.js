@@ -49,10 +49,19 @@ function readRecordings(text) {
   });
 }
 
+/* Few fonts make block elements fill their cells. Block 0 is the upper half, 1 to 8 grow from the bottom, 9 to 15 shrink
+ * to the left, and 16 is the right half. */
+function fillBlock(box, block) {
+  const [side, eighths] = block === 0 ? ["bottom", 4] : block <= 8 ? ["top", block] : block < 16 ? ["right", 16 - block] : ["left", 4];
+  box.className = "block";
+  box.style.background = `linear-gradient(to ${side}, currentcolor ${12.5 * eighths}%, transparent 0)`;
+}
+
 function cell(character) {
   const box = document.createElement("i");
   box.textContent = character;
   if ("│┃├┤┬┴┼╭╮╰╯".includes(character)) box.className = "line";
+  if (character >= "▀" && character <= "▐") fillBlock(box, character.charCodeAt(0) - "▀".charCodeAt(0));
   return box;
 }
 

@@ -83,7 +83,8 @@ static void paint_badges(const struct diagram *diagram)
         else paint_badge(&badge, diagram->model, diagram->view, id);
         const struct peer_label *label = &diagram->label[id];
         struct point p = place_label(diagram, id);
-        put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, label->ink), "%s", label->text);
+        put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, label->ink), "%s",
+                 label->text);
     }
 }
 

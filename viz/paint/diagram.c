@@ -32,7 +32,8 @@ static uint8_t *wires_at(const struct diagram *diagram, struct point p)
 
 void diagram_count_wire(const struct diagram *diagram, const struct wire *wire)
 {
-    for (int step = wire_length(wire); step > 0; step--) ++*wires_at(diagram, wire_cell(wire, step));
+    for (int step = wire_length(wire); step > 0; step--)
+        ++*wires_at(diagram, wire_cell(wire, step));
 }
 
 /* The cells must be inside the area. */
@@ -86,8 +87,7 @@ static int step_near(int step, int i)
 
 static bool is_own_step(const struct diagram *diagram, const struct wire *wire, int step)
 {
-    return step >= 1 && step <= wire_length(wire) &&
-           *wires_at(diagram, wire_cell(wire, step)) == 1;
+    return step >= 1 && step <= wire_length(wire) && *wires_at(diagram, wire_cell(wire, step)) == 1;
 }
 
 struct point diagram_clear_cell(const struct diagram *diagram, const struct wire *wire, int step,

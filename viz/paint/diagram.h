@@ -32,9 +32,9 @@ struct diagram {
     peer_set wired[PLACED_MAX + 1];                   /* the peers to which each peer has a wire */
     struct wire wire[PLACED_MAX + 1][PLACED_MAX + 1]; /* indexed by sender and receiver */
     uint8_t *wire_count; /* for each cell, the number of wires that pass through it */
-    bool *occupied; /* for each cell, whether a badge or a label is already drawn there */
-    bool is_still;  /* messages are stationary or slow enough for their labels to be read */
-    bool is_busy;   /* clients are writing continuously, so entries are not labeled */
+    bool *occupied;      /* for each cell, whether a badge or a label is already drawn there */
+    bool is_still;       /* messages are stationary or slow enough for their labels to be read */
+    bool is_busy;        /* clients are writing continuously, so entries are not labeled */
     /* the faults that most links have, as after "drop 10%"; NULL if there are none */
     const struct link_rule *common_rule;
     struct peer_label label[PLACED_MAX + 1];

@@ -327,7 +327,8 @@ static void label_state(struct diagram *diagram, uint32_t id)
     if (shown_vote(diagram, id) != 0) {
         snprintf(label->text, sizeof(label->text), " voted for %u ", shown_vote(diagram, id));
         label->ink = INK_GOOD;
-    } else if (diagram_has_majority(diagram, placement->side[0]) && !peer_in(placement->side[0], id))
+    } else if (diagram_has_majority(diagram, placement->side[0]) &&
+               !peer_in(placement->side[0], id))
         *label = (struct peer_label){ .text = " minority ", .ink = INK_QUIET };
 }
 

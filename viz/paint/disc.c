@@ -6,25 +6,24 @@
 #include <inttypes.h>
 #include <string.h>
 
-static const double RING_MARGIN = 1.4;  /* in columns */
+static const double RING_MARGIN = 1.4; /* in columns */
 static const double OUTLINE_MARGIN = -0.3;
-enum { TEXT_ROWS = 2 };                 /* the role and the term */
 
-/* The font of the peer's number in big type, by the height of the disc. */
-static const struct number_font {
-    int disc_rows;
+/* The place of the peer's number and role in big type, by the height of the disc. */
+static const struct design {
+    int rows;
     enum font font;
-    int rows, gap; /* in rows; the gap is above the role */
-} fonts[] = {
-    { 17, FONT_HUGE, 8, 1 }, { 11, FONT_LARGE, 4, 1 }, { 9, FONT_LARGE, 4, 0 },
-    { 7, FONT_SMALL, 3, 0 }, { 0, FONT_TEXT, 1, 0 },
+    int top, role_y; /* the top of the number is in half rows */
+} big_designs[] = {
+    { 17, FONT_HUGE, 5, 11 }, { 13, FONT_LARGE, 6, 8 }, { 11, FONT_LARGE, 3, 6 },
+    { 9, FONT_LARGE, 1, 5 },  { 7, FONT_SMALL, 2, 4 },
 };
 
-static const struct number_font *font_of(const struct area *disc)
+static struct design design_of(const struct area *disc)
 {
-    const struct number_font *font = fonts;
-    while (font->disc_rows > (disc->is_big && !disc->theme->ascii ? disc->rows : 0)) font++;
-    return font;
+    for (size_t i = 0; i < COUNT(big_designs) && disc->is_big && !disc->theme->ascii; i++)
+        if (big_designs[i].rows == disc->rows) return big_designs[i];
+    return (struct design){ disc->rows, FONT_TEXT, disc->rows - 3, disc->rows / 2 };
 }
 
 /* A dead peer has only an outline, and so has every peer if the theme cannot fill a disc. */
@@ -50,13 +49,14 @@ void diagram_paint_ring(const struct diagram *diagram, uint32_t id)
     enum ink role = peer_ink(diagram->model, id);
     bool is_outline = !is_filled(diagram, id), is_plain = role == INK_PLAIN || role == INK_DEAD;
     uint32_t left_ppm;
-    if (is_outline) dots_put_arc(area, box, OUTLINE_MARGIN, 1, is_plain ? INK_FAINT : role, STROKE_THIN);
+    if (is_outline)
+        dots_put_arc(area, box, OUTLINE_MARGIN, 1, is_plain ? INK_FAINT : role, STROKE_THIN);
     if (!peer->published || !peer->process.alive || peer->process.paused ||
-        !state_timer_left_ppm(&diagram->model->cluster, id, &left_ppm)) return;
+        !state_timer_left_ppm(&diagram->model->cluster, id, &left_ppm))
+        return;
     /* without a fill, the timer thickens the outline */
     dots_put_arc(area, box, is_outline ? OUTLINE_MARGIN : RING_MARGIN, (double)left_ppm / PPM,
-                 ring_ink(peer, left_ppm),
-                 is_outline || area->is_big ? STROKE_HEAVY : STROKE_THIN);
+                 ring_ink(peer, left_ppm), is_outline || area->is_big ? STROKE_HEAVY : STROKE_THIN);
 }
 
 static int centered(const struct area *disc, int width)
@@ -71,18 +71,18 @@ static void put_centered(const struct area *disc, int y, enum ink ink, const cha
     put_text(&row, 0, centered(disc, (int)strlen(text)), ink, "%s", text);
 }
 
-/* Draw the peer's number from row `y` on, and symbols next to it if it is selected or marked. */
-static void paint_number(const struct area *disc, int y, enum ink ink, const struct view *view,
+/* Draw the peer's number, and symbols next to it if it is selected or marked. */
+static void paint_number(const struct area *disc, enum ink ink, const struct view *view,
                          uint32_t id)
 {
-    const struct number_font *font = font_of(disc);
+    struct design design = design_of(disc);
     struct area nowhere = area_part(disc, 0, 0, 0, 0);
     char text[16];
-    snprintf(text, sizeof(text), font->font == FONT_TEXT ? "peer %u" : "%u", id);
-    int width = put_blocks(&nowhere, 0, 0, ink, font->font, text) - 1;
-    int x = centered(disc, width), gap = font->font != FONT_TEXT;
-    put_blocks(disc, 2 * y + (font->font == FONT_SMALL), x, ink, font->font, text);
-    y += font->rows / 2;
+    snprintf(text, sizeof(text), design.font == FONT_TEXT ? "peer %u" : "%u", id);
+    int width = put_blocks(&nowhere, 0, 0, ink, design.font, text) - 1;
+    int x = centered(disc, width), gap = design.font != FONT_TEXT;
+    put_blocks(disc, design.top, x, ink, design.font, text);
+    int y = (design.top / 2 + design.role_y) / 2;
     if (id == view->selected) put_glyph(disc, y, x - 1 - gap, ink, GLYPH_SELECTED);
     else if (id == view->link_to) put_glyph(disc, y, x - 1 - gap, ink, GLYPH_OTHER);
     if (peer_in(view->marked, id)) put_glyph(disc, y, x + width + gap, ink, GLYPH_MARKED);
@@ -94,7 +94,8 @@ static void paint_votes(const struct area *disc, int y, enum ink ink,
 {
     const struct model_peer *peer = &cluster->peer[id];
     int peers = (int)cluster->peers, room = disc->columns / 2 + 1;
-    int pitch = 2 * peers - 1 <= room ? 2 : 1, x = centered(disc, pitch * (peers - 1) + 1);
+    int pitch = 2 * peers - 1 <= room && y + 1 < disc->rows ? 2 : 1;
+    int x = centered(disc, pitch * (peers - 1) + 1);
     if (peers > room) {
         char text[32];
         snprintf(text, sizeof(text), "%u/%d", peer_count(state_votes(peer)), peers);
@@ -120,14 +121,12 @@ void diagram_paint_disc(const struct diagram *diagram, uint32_t id)
     const struct model *model = diagram->model;
     struct rectangle box = diagram->placement.badge[id];
     struct area disc = area_part(diagram->area, box.y, box.x, box.rows, box.columns);
-    const struct number_font *font = font_of(&disc);
     enum ink ink = is_filled(diagram, id) ? badge_ink(model, id) : peer_ink(model, id);
-    int y = (disc.rows - font->rows - font->gap - TEXT_ROWS) / 2 - (font->font == FONT_SMALL);
+    int y = design_of(&disc).role_y;
     char term[32];
     if (is_filled(diagram, id)) dots_put_ellipse(diagram->area, box, ink);
     put_hit(&disc, 0, 0, disc.rows, disc.columns, (struct hit){ HIT_PEER, id, 0 });
-    paint_number(&disc, y, ink, diagram->view, id);
-    y += font->rows + font->gap;
+    paint_number(&disc, ink, diagram->view, id);
     put_centered(&disc, y, role_ink(diagram, id, ink), summary_peer(&model->cluster, id));
     if (!model->cluster.peer[id].published) return;
     snprintf(term, sizeof(term), "term %" PRIu64, model->cluster.peer[id].page.term);

@@ -3,8 +3,6 @@
 
 #include <math.h>
 
-enum { DOT_ROWS = 4, DOT_COLUMNS = 2 }; /* the dots of a Braille character */
-enum { BRAILLE_FIRST = 0x2800, BRAILLE_LAST = 0x28ff };
 enum { EIGHTHS = 8, DOTTED_PERIOD = 3 };
 static const double DOT_WIDTH = 1.0 / DOT_COLUMNS; /* in columns; a dot is as high as it is wide */
 
@@ -31,6 +29,12 @@ struct point spot_cell(struct spot spot)
 
 /* ---- dots ---- */
 
+int dots_bit(int y, int x)
+{
+    static const int bits[DOT_ROWS][DOT_COLUMNS] = { { 1, 8 }, { 2, 16 }, { 4, 32 }, { 64, 128 } };
+    return bits[y][x];
+}
+
 static wchar_t character_at(const struct area *area, struct point cell)
 {
     cchar_t complex;
@@ -55,13 +59,12 @@ static wchar_t ascii_of(struct spot direction, enum stroke stroke)
 /* Draw one dot, or fill its cell with `ascii` if the theme has no Unicode. */
 static void put_dot(const struct area *area, struct spot spot, enum ink ink, wchar_t ascii)
 {
-    static const int bits[DOT_ROWS][DOT_COLUMNS] = { { 1, 8 }, { 2, 16 }, { 4, 32 }, { 64, 128 } };
     struct point dot = spot_cell((struct spot){ spot.y * DOT_ROWS, spot.x * DOT_COLUMNS });
     struct point cell = { dot.y / DOT_ROWS, dot.x / DOT_COLUMNS };
     if (dot.y < 0 || cell.y >= area->rows || dot.x < 0 || cell.x >= area->columns) return;
     wchar_t dots = character_at(area, cell);
     if (dots < BRAILLE_FIRST || dots > BRAILLE_LAST) dots = BRAILLE_FIRST;
-    dots |= bits[dot.y % DOT_ROWS][dot.x % DOT_COLUMNS];
+    dots |= dots_bit(dot.y % DOT_ROWS, dot.x % DOT_COLUMNS);
     put_char(area, cell.y, cell.x, ink, area->theme->ascii ? ascii : dots);
 }
 

@@ -7,7 +7,9 @@
 
 #include "viz/paint/paint.h"
 
-enum { CELL_ASPECT = 2 }; /* a cell is twice as high as it is wide */
+enum { CELL_ASPECT = 2 };               /* a cell is twice as high as it is wide */
+enum { DOT_ROWS = 4, DOT_COLUMNS = 2 }; /* the dots of a Braille character */
+enum { BRAILLE_FIRST = 0x2800, BRAILLE_LAST = 0x28ff };
 struct point {
     int y, x;
 };
@@ -27,6 +29,8 @@ struct spot spot_between(struct spot a, struct spot b, double fraction);
 double spot_distance(struct spot a, struct spot b);
 struct point spot_cell(struct spot spot);
 
+/* Return the bit of a Braille character for the dot in row `y` (0 to 3) and column `x` (0 or 1). */
+int dots_bit(int y, int x);
 /* Draw a line. Its dots join those already in a cell, and the whole cell takes the color `ink`. */
 void dots_put_line(const struct area *area, struct spot from, struct spot to, enum ink ink,
                    enum stroke stroke);

@@ -426,6 +426,21 @@ static void paint_sidebar(const struct layout *layout, const struct model *model
     if (rows > 0) paint_current_event(&current, model, view);
 }
 
+/* Draw the diagram in big type, and the logs next to it if there is room. */
+static void paint_big_cluster(const struct area *slide, const struct model *model,
+                              const struct view *view)
+{
+    enum { LOGS_MIN = 36, PITCH_MAX = 3 };
+    uint32_t peers = model->cluster.peers;
+    int rows = MIN_OF(slide->rows, sidebar_rows(peers, PITCH_MAX)),
+        columns = slide->columns * 9 / 25;
+    if (columns < LOGS_MIN || rows < sidebar_rows(peers, 2)) columns = 0;
+    struct area diagram = area_part(slide, 0, 0, slide->rows, slide->columns - columns);
+    struct area logs = area_part(slide, (slide->rows - rows) / 2, diagram.columns, rows, columns);
+    paint_cluster(&diagram, model, view);
+    if (columns > 0) paint_log_sidebar(&logs, model, view);
+}
+
 /* Draw the cluster diagram or the logs on the whole screen, for a projector. The header has the
  * color of the cluster's state. */
 static void paint_big_type(const struct layout *layout, const struct model *model,
@@ -447,7 +462,8 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
         paint_latest(&latest, model, view);
     }
     bool is_about_logs = view->pane == PANE_LOG || highlight_index(view) != 0;
-    if (!is_about_logs || slide.rows <= 2 * (int)cluster->peers) paint_cluster(&slide, model, view);
+    if (!is_about_logs || slide.rows <= 2 * (int)cluster->peers)
+        paint_big_cluster(&slide, model, view);
     else if (strip_is_active(view) && layout->explanation.rows == 0)
         paint_wide_logs(&slide, model, view);
     else paint_big_logs(&slide, model, view);

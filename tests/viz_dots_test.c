@@ -1,0 +1,172 @@
+/* tests/viz_dots_test.c - lines, arcs and filled discs that are finer than the grid of cells. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/cmocka.h"
+#include "tests/harness/frames.h"
+#include "tests/harness/scenes.h"
+#include "viz/export/cells.h"
+#include "viz/paint/dots.h"
+
+enum { ROWS = 11, COLUMNS = 22 };
+static const struct theme unicode = { .scheme = VIZ_256 };
+static const struct theme ascii = { .scheme = VIZ_MONO, .ascii = true };
+static const struct rectangle disc = { 2, 4, 7, 14 };
+
+static struct area new_area(const struct theme *theme)
+{
+    return (struct area){ newpad(ROWS, COLUMNS), theme, .rows = ROWS, .columns = COLUMNS };
+}
+
+/* Return the area's rows as text, and delete its window. The caller frees the text. */
+static char *finish(struct area *area, void (*write)(WINDOW *window, FILE *file))
+{
+    char *text = NULL;
+    size_t size;
+    FILE *file = open_memstream(&text, &size);
+    write(area->window, file);
+    fclose(file);
+    delwin(area->window);
+    return text;
+}
+
+static void assert_begins_with(struct area *area, const char *expected)
+{
+    char *text = finish(area, frame_write);
+    text[strnlen(text, strlen(expected))] = '\0';
+    assert_string_equal(text, expected);
+    free(text);
+}
+
+static int count_dots(const struct area *area, int first_column, int end_column)
+{
+    int count = 0;
+    for (int y = 0; y < ROWS; y++)
+        for (int x = first_column; x < end_column; x++) {
+            struct style style;
+            wchar_t cell = cell_read(area->window, y, x, &style);
+            if (cell >= BRAILLE_FIRST) count += __builtin_popcount((unsigned)cell - BRAILLE_FIRST);
+        }
+    return count;
+}
+
+static void lines_join_in_a_cell(void **state)
+{
+    UNUSED(state);
+    struct area area = new_area(&unicode);
+    dots_put_line(&area, (struct spot){ 0.1, 0 }, (struct spot){ 0.1, 3 }, INK_PLAIN, STROKE_THIN);
+    dots_put_line(&area, (struct spot){ 0, 1.1 }, (struct spot){ 2, 1.1 }, INK_PLAIN, STROKE_THIN);
+    assert_begins_with(&area, "⠉⡏⠉\n ⡇\n\n");
+}
+
+static void ascii_lines_show_their_direction(void **state)
+{
+    UNUSED(state);
+    struct area area = new_area(&ascii);
+    dots_put_line(&area, (struct spot){ 0, 0 }, (struct spot){ 2, 2 }, INK_PLAIN, STROKE_THIN);
+    dots_put_line(&area, (struct spot){ 2, 3 }, (struct spot){ 0, 5 }, INK_PLAIN, STROKE_THIN);
+    dots_put_line(&area, (struct spot){ 0, 6 }, (struct spot){ 2, 6 }, INK_PLAIN, STROKE_THIN);
+    dots_put_line(&area, (struct spot){ 0, 8 }, (struct spot){ 0, 11 }, INK_PLAIN, STROKE_THIN);
+    assert_begins_with(&area, "\\   / | ---\n \\ /  |\n\n");
+}
+
+/* PA2 */
+static void shapes_are_clipped_to_their_area(void **state)
+{
+    UNUSED(state);
+    struct area all = new_area(&unicode), part = area_part(&all, 1, 1, 1, 1);
+    struct rectangle large = { -3, -7, 7, 14 };
+    dots_put_line(&part, (struct spot){ -9, -9 }, (struct spot){ 9, 9 }, INK_PLAIN, STROKE_HEAVY);
+    dots_put_arc(&part, large, 1, 1, INK_PLAIN, STROKE_HEAVY);
+    dots_put_ellipse(&part, large, INK_BADGE);
+    for (int i = 0; i < ROWS * COLUMNS; i++)
+        assert_int_equal(mvwinch(all.window, i / COLUMNS, i % COLUMNS) == ' ', i != COLUMNS + 1);
+    delwin(all.window);
+}
+
+static void arc_grows_clockwise_from_the_top(void **state)
+{
+    UNUSED(state);
+    for (int eighths = 0, before = -1; eighths <= 8; eighths++) {
+        struct area area = new_area(&unicode);
+        dots_put_arc(&area, disc, 1, eighths / 8.0, INK_PLAIN, STROKE_THIN);
+        int left = count_dots(&area, 0, COLUMNS / 2), all = count_dots(&area, 0, COLUMNS);
+        assert_true(all > before);
+        assert_int_equal(all > 0, eighths > 0);
+        assert_int_equal(left > 0, eighths > 4);
+        before = all;
+        delwin(area.window);
+    }
+}
+
+static void ellipse_has_a_rim_of_blocks(void **state)
+{
+    UNUSED(state);
+    struct area area = new_area(&unicode);
+    struct style top, bottom, inside;
+    int foreground, background;
+    ink_colors(INK_BADGE_LEADER, false, &foreground, &background);
+    dots_put_ellipse(&area, disc, INK_BADGE_LEADER);
+    assert_int_equal(cell_read(area.window, 5, 11, &inside), L' ');
+    assert_int_equal(inside.background, background);
+    /* the same part of a cell is filled at the top and at the bottom */
+    assert_int_equal(cell_read(area.window, 2, 7, &top) - L'▀',
+                     8 - (cell_read(area.window, 8, 7, &bottom) - L'▀'));
+    assert_true(!top.reversed && bottom.reversed);
+    assert_true(top.foreground == background && bottom.foreground == background);
+    assert_int_equal(mvwinch(area.window, 2, 4), ' ');
+    delwin(area.window);
+}
+
+static void svg_draws_blocks_and_dots_as_shapes(void **state)
+{
+    UNUSED(state);
+    struct area area = new_area(&unicode);
+    put_wide(&area, 0, 0, INK_PLAIN, L"▂▎⢁a");
+    char *svg = finish(&area, frame_svg);
+    assert_non_null(strstr(svg, "d=\"M8 20h8v4h-8zM16 8h2v16h-2zM25 9h2v2h-2zM29 21h2v2h-2z\""));
+    assert_non_null(strstr(svg, ">   a</text>"));
+    free(svg);
+}
+
+/* Return the number of Braille cells on the home screen. */
+static int count_braille(const struct model *model)
+{
+    struct view *view = new_view(model, false);
+    view->theme.scheme = VIZ_256;
+    char *frame = frame_text(model, view, 120, 40);
+    int count = 0;
+    for (const char *c = frame; *c != '\0'; c++)
+        count += c[0] == '\xe2' && c[1] >= '\xa0' && c[1] <= '\xa3';
+    free(frame);
+    free(view);
+    return count;
+}
+
+static void rings_shrink_as_the_timers_run(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    state_derive(&model->cluster);
+    int before = count_braille(model);
+    model->cluster.time_ns += 10 * NS_PER_S;
+    assert_in_range(count_braille(model), 1, before - 50);
+    free(model);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(lines_join_in_a_cell),
+        cmocka_unit_test(ascii_lines_show_their_direction),
+        cmocka_unit_test(shapes_are_clipped_to_their_area),
+        cmocka_unit_test(arc_grows_clockwise_from_the_top),
+        cmocka_unit_test(ellipse_has_a_rim_of_blocks),
+        cmocka_unit_test(svg_draws_blocks_and_dots_as_shapes),
+        cmocka_unit_test(rings_shrink_as_the_timers_run),
+    };
+    frames_open();
+    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    frames_close();
+    return failed;
+}
