@@ -218,7 +218,7 @@ static void big_type_has_block_digits_only_if_they_fit(void **state)
     assert_non_null(strstr(small, "peer 4"));
     assert_null(strstr(small, "█"));
     assert_non_null(strstr(large, " leader "));
-    assert_non_null(strstr(large, "▄▄██▄▄")); /* the foot of the digit 1 */
+    assert_non_null(strstr(large, "██  ██")); /* the top of the digit 4 */
     free(small);
     free(large);
     free(model);
