@@ -183,7 +183,7 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     layout->message = area_part(all, y - covered, 0, covered - writes, columns);
     y -= shared;
     layout->timeline = area_part(all, y, 0, MAX_OF(shared - covered, 0), columns);
-    /* If two status rows cover the timeline, move the timeline up by one row. */
+    /* On a short screen, two status rows cover the timeline. It then covers the latest event. */
     if (covered == 2 && shared == 2 && strip == 0 && view->pane == PANE_CLUSTER && !view->big_type)
         layout->timeline = area_part(all, y - 1, 0, 1, columns);
     layout->strip = area_part(all, y - strip, 0, strip, columns);

@@ -40,7 +40,7 @@ static int choose_grid(struct grid *grid, const struct area *area, bool is_wide,
     bool has_bands = grid_wants_bands(model, view);
     int x = NAME + is_wide, width = grid_cell_width(model, end, DIGITS_MAX);
     grid->gap = grid->is_tall || (is_wide && fits_all(area, x, width + 1, end));
-    grid->has_edges = !grid->gap;
+    grid->has_edges = !grid->gap && !view->is_film; /* half blocks are too short in web fonts */
     grid->older_width = !is_wide;
     grid->entry_width = width + grid->gap;
     if (grid->is_tall && fits_all(area, x, grid->entry_width + 2, end)) grid->entry_width += 2;
