@@ -25,7 +25,7 @@ static struct point place_label(const struct diagram *diagram, uint32_t id)
     int x = MIN_OF(badge.x + (badge.columns - width + 1) / 2, diagram->area->columns - width);
     int y = badge.y + badge.rows - !diagram->placement.has_discs;
     if (badge.rows == 1) y = badge.y > 0 ? badge.y - 1 : 1;
-    return (struct point){ y, MAX_OF(x, 0) };
+    return (struct point){ MIN_OF(y, diagram->area->rows - 1), MAX_OF(x, 0) };
 }
 
 /* Keep marks and labels away from the badges. */
@@ -194,7 +194,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram_summarize(&diagram);
     reserve_badges(&diagram);
     for (uint32_t id = 1; id <= model->cluster.peers && diagram.placement.has_discs; id++)
-        diagram_paint_ring(&diagram, id);
+        diagram_paint_halo(&diagram, id);
     diagram_paint_walls(&diagram);
     diagram_add_links(&diagram);
     paint_long_labels(&diagram);

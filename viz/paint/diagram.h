@@ -77,13 +77,15 @@ bool diagram_has_majority(const struct diagram *diagram, peer_set side);
 
 /* ---- discs: disc.c ---- */
 
-/* Draw what is around a disc: the timer, and the outline if the disc is not filled. */
-void diagram_paint_ring(const struct diagram *diagram, uint32_t id);
+/* Draw a ring around a disc if its peer is isolated, or if the step of an explanation names it. */
+void diagram_paint_halo(const struct diagram *diagram, uint32_t id);
 void diagram_paint_disc(const struct diagram *diagram, uint32_t id);
 
 /* ---- links: diagram_links.c ---- */
 
 const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t from, uint32_t to);
+/* Return true if all links of a peer are cut, and the cluster has more than two peers. */
+bool diagram_is_isolated(const struct diagram *diagram, uint32_t id);
 /* Return true if a link is cut, or its faults differ from those of most links. */
 bool diagram_is_faulty(const struct diagram *diagram, uint32_t from, uint32_t to);
 /* Return true if a link is cut, or has faults that no peer's label names. */

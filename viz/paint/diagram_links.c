@@ -81,8 +81,7 @@ static bool crosses_wall(const struct diagram *diagram, uint32_t a, uint32_t b)
     return !peer_in(placement_side_of(&diagram->placement, a), b);
 }
 
-/* Return true if all links of a peer are cut, and the cluster has more than two peers. */
-static bool is_isolated(const struct diagram *diagram, uint32_t id)
+bool diagram_is_isolated(const struct diagram *diagram, uint32_t id)
 {
     uint32_t peers = diagram->model->cluster.peers;
     for (uint32_t other = 1; other <= peers; other++)
@@ -143,7 +142,7 @@ static void label_faults(struct diagram *diagram, uint32_t id)
         else in = NULL;
     }
     const struct link_rule *rule = out != NULL ? out : in;
-    bool is_behind_wall = diagram->placement.sides > 1 && is_isolated(diagram, id);
+    bool is_behind_wall = diagram->placement.sides > 1 && diagram_is_isolated(diagram, id);
     if (rule == NULL || is_behind_wall) return;
     const char *cut = in == NULL ? "cannot send" : out == NULL ? "cannot receive" : "isolated";
     const char *direction = in == NULL ? "out: " : out == NULL ? "in: " : "";
@@ -214,7 +213,7 @@ static uint32_t find_focus(const struct diagram *diagram)
     uint32_t active = 0, focus = 0, wanted = candidate != 0 ? candidate : diagram->view->selected;
     if (candidate == 0 && peer_count(named) == 1) wanted = (uint32_t)__builtin_ctzll(named);
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {
-        if (!is_active(diagram, id) || is_isolated(diagram, id)) continue;
+        if (!is_active(diagram, id) || diagram_is_isolated(diagram, id)) continue;
         if (active++ == 0 || id == wanted) focus = id;
     }
     if (active <= ACTIVE_MAX || model->cluster.peers <= 3 || diagram->placement.sides > 1) return 0;
@@ -224,9 +223,9 @@ static uint32_t find_focus(const struct diagram *diagram)
 /* Add the wires of an active peer. */
 static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
-    if (is_isolated(diagram, id)) return;
+    if (diagram_is_isolated(diagram, id)) return;
     for (uint32_t other = 1; other <= diagram->model->cluster.peers; other++)
-        if (!crosses_wall(diagram, id, other)) diagram_add_wire(diagram, id, other);
+        if (!crosses_wall(diagram, id, other) && !(diagram->placement.has_discs && diagram_is_isolated(diagram, other))) diagram_add_wire(diagram, id, other);
 }
 
 /* Return the candidate that follower `id` has voted for in the current term, or 0. */

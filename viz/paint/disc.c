@@ -1,13 +1,11 @@
-/* viz/paint/disc.c - draws a peer as a disc in its role's color. The disc shows the peer's number,
- * role, term and votes. The election timer is a ring around it. */
+/* viz/paint/disc.c - draws a peer as a disc that shows its number, role, term and votes. A
+ * leader is filled. The outline of the others is their election timer. */
 #include "viz/model/summary.h"
 #include "viz/paint/diagram.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
-
-static const double RING_MARGIN = 1.4; /* in columns */
-static const double OUTLINE_MARGIN = -0.3;
 
 /* The place of the peer's number and role in big type, by the height of the disc. */
 static const struct design {
@@ -23,40 +21,51 @@ static struct design design_of(const struct area *disc)
 {
     for (size_t i = 0; i < COUNT(big_designs) && disc->is_big && !disc->theme->ascii; i++)
         if (big_designs[i].rows == disc->rows) return big_designs[i];
-    return (struct design){ disc->rows, FONT_TEXT, disc->rows - 3, disc->rows / 2 };
+    return (struct design){ disc->rows, FONT_TEXT, (disc->rows - 3) / 2 * 2, (disc->rows - 1) / 2 };
 }
 
-/* A dead peer has only an outline, and so has every peer if the theme cannot fill a disc. */
+/* Only leaders are filled, so that they stand out. */
 static bool is_filled(const struct diagram *diagram, uint32_t id)
 {
     const struct theme *theme = diagram->area->theme;
-    return theme->scheme == VIZ_256 && !theme->ascii &&
-           diagram->model->cluster.peer[id].process.alive;
+    const struct model_peer *peer = &diagram->model->cluster.peer[id];
+    return theme->scheme == VIZ_256 && !theme->ascii && peer->process.alive &&
+           peer->page.role == LEADER && !getenv("NOFILL");
 }
 
 /* A follower's timer has the color of its term, until it is about to expire. */
-static enum ink ring_ink(const struct model_peer *peer, uint32_t left_ppm)
+static enum ink timer_ring_ink(const struct model_peer *peer, uint32_t left_ppm)
 {
     if (peer->page.role == CANDIDATE) return INK_CANDIDATE;
     return timer_ink(left_ppm) == INK_TIMER ? ink_of_term(peer->page.term) : INK_TIMER_LOW;
 }
 
-void diagram_paint_ring(const struct diagram *diagram, uint32_t id)
+/* Draw the outline of a disc that is not filled. It is also the election timer. */
+static void paint_outline(const struct diagram *diagram, uint32_t id)
 {
-    const struct area *area = diagram->area;
+    enum { DASHES = 10 };
     const struct model_peer *peer = &diagram->model->cluster.peer[id];
     struct rectangle box = diagram->placement.badge[id];
-    enum ink role = peer_ink(diagram->model, id);
-    bool is_outline = !is_filled(diagram, id), is_plain = role == INK_PLAIN || role == INK_DEAD;
+    struct arc arc = { peer_ink(diagram->model, id), 2 + (diagram->area->is_big && box.rows > 8), 1, 0 };
     uint32_t left_ppm;
-    if (is_outline)
-        dots_put_arc(area, box, OUTLINE_MARGIN, 1, is_plain ? INK_FAINT : role, STROKE_THIN);
-    if (!peer->published || !peer->process.alive || peer->process.paused ||
-        !state_timer_left_ppm(&diagram->model->cluster, id, &left_ppm))
-        return;
-    /* without a fill, the timer thickens the outline */
-    dots_put_arc(area, box, is_outline ? OUTLINE_MARGIN : RING_MARGIN, (double)left_ppm / PPM,
-                 ring_ink(peer, left_ppm), is_outline || area->is_big ? STROKE_HEAVY : STROKE_THIN);
+    if (!peer->process.alive) arc = (struct arc){ INK_DEAD, 1, 1, DASHES };
+    else if (!peer->published) arc = (struct arc){ INK_FAINT, 1, 1, 0 };
+    else if (!peer->process.paused && state_timer_left_ppm(&diagram->model->cluster, id, &left_ppm)) {
+        dots_put_arc(diagram->area, box, (struct arc){ INK_FAINT, 1, 1, 0 });
+        arc.ink = timer_ring_ink(peer, left_ppm);
+        arc.fraction = (double)left_ppm / PPM;
+    } else if (arc.ink == INK_PLAIN) arc = (struct arc){ INK_QUIET, 1, 1, 0 };
+    dots_put_arc(diagram->area, box, arc);
+}
+
+void diagram_paint_halo(const struct diagram *diagram, uint32_t id)
+{
+    struct rectangle box = diagram->placement.badge[id];
+    struct rectangle halo = { box.y - HALO_ROWS, box.x - HALO_COLUMNS, box.rows + 2 * HALO_ROWS,
+                              box.columns + 2 * HALO_COLUMNS };
+    if (diagram_is_isolated(diagram, id)) dots_put_arc(diagram->area, halo, (struct arc){ INK_DEAD, 2, 1, 0 });
+    else if (highlight_has_peer(diagram->view, id))
+        dots_put_arc(diagram->area, halo, (struct arc){ INK_STRONG, 1, 1, 0 });
 }
 
 static int centered(const struct area *disc, int width)
@@ -88,48 +97,39 @@ static void paint_number(const struct area *disc, enum ink ink, const struct vie
     if (peer_in(view->marked, id)) put_glyph(disc, y, x + width + gap, ink, GLYPH_MARKED);
 }
 
-/* Draw a symbol for each peer's vote, or the number of votes if the symbols don't fit. */
-static void paint_votes(const struct area *disc, int y, enum ink ink,
-                        const struct cluster_state *cluster, uint32_t id)
+/* Draw the role. A role other than follower is a badge, with a margin if there is room. */
+static void paint_role(const struct area *disc, int y, const struct model *model, uint32_t id)
 {
-    const struct model_peer *peer = &cluster->peer[id];
-    int peers = (int)cluster->peers, room = disc->columns / 2 + 1;
-    int pitch = 2 * peers - 1 <= room && y + 1 < disc->rows ? 2 : 1;
-    int x = centered(disc, pitch * (peers - 1) + 1);
-    if (peers > room) {
-        char text[32];
-        snprintf(text, sizeof(text), "%u/%d", peer_count(state_votes(peer)), peers);
-        put_centered(disc, y, ink, text);
-        return;
-    }
-    for (uint32_t voter = 1; voter <= cluster->peers; voter++, x += pitch)
-        put_glyph(disc, y, x, ink,
-                  peer_in(state_votes(peer), voter)        ? GLYPH_VOTE_YES
-                  : peer_in(state_rejections(peer), voter) ? GLYPH_VOTE_NO
-                                                           : GLYPH_VOTE_OPEN);
-}
-
-/* Return the colors of the role. It is highlighted if the step of an explanation names the peer. */
-static enum ink role_ink(const struct diagram *diagram, uint32_t id, enum ink ink)
-{
-    if (highlight_has_peer(diagram->view, id)) return INK_TAB;
-    return ink == INK_PLAIN || ink == INK_DEAD ? ink : badge_ink(diagram->model, id);
+    char text[32];
+    const char *role = summary_peer(&model->cluster, id);
+    bool is_plain = peer_ink(model, id) == INK_PLAIN;
+    const char *margin = !is_plain && (int)strlen(role) + 6 <= disc->columns ? " " : "";
+    snprintf(text, sizeof(text), "%s%s%s", margin, role, margin);
+    put_centered(disc, y, is_plain ? INK_QUIET : badge_ink(model, id), text);
 }
 
 void diagram_paint_disc(const struct diagram *diagram, uint32_t id)
 {
     const struct model *model = diagram->model;
+    const struct model_peer *peer = &model->cluster.peer[id];
     struct rectangle box = diagram->placement.badge[id];
     struct area disc = area_part(diagram->area, box.y, box.x, box.rows, box.columns);
-    enum ink ink = is_filled(diagram, id) ? badge_ink(model, id) : peer_ink(model, id);
+    bool has_fill = is_filled(diagram, id);
+    enum ink ink = has_fill ? badge_ink(model, id) : peer->process.alive ? INK_STRONG : INK_QUIET;
     int y = design_of(&disc).role_y;
     char term[32];
-    if (is_filled(diagram, id)) dots_put_ellipse(diagram->area, box, ink);
+    if (has_fill) dots_put_ellipse(diagram->area, box, ink);
+    else paint_outline(diagram, id);
     put_hit(&disc, 0, 0, disc.rows, disc.columns, (struct hit){ HIT_PEER, id, 0 });
     paint_number(&disc, ink, diagram->view, id);
-    put_centered(&disc, y, role_ink(diagram, id, ink), summary_peer(&model->cluster, id));
-    if (!model->cluster.peer[id].published) return;
-    snprintf(term, sizeof(term), "term %" PRIu64, model->cluster.peer[id].page.term);
-    put_centered(&disc, y + 1, ink, term);
-    if (badge_shows_votes(&model->cluster, id)) paint_votes(&disc, y + 2, ink, &model->cluster, id);
+    paint_role(&disc, y, model, id);
+    if (!peer->published) return;
+    snprintf(term, sizeof(term), "term %" PRIu64, peer->page.term);
+    put_centered(&disc, y + 1, has_fill || !peer->process.alive ? ink : ink_of_term(peer->page.term), term);
+    if (!badge_shows_votes(&model->cluster, id)) return;
+    int room = disc.columns / 2 + 1, peers = (int)model->cluster.peers;
+    int width = peers <= room ? peers : (int)strlen("6/11"), x = centered(&disc, width);
+    put_fill(&disc, y + 2, x, width, ink, L' ');
+    put_votes(&disc, y + 2, x, room, model, id, 1);
+    if (has_fill) put_colors(&disc, y + 2, x, width, ink);
 }

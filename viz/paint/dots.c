@@ -56,16 +56,20 @@ static wchar_t ascii_of(struct spot direction, enum stroke stroke)
     return direction.y * direction.x > 0 ? L'\\' : L'/';
 }
 
-/* Draw one dot, or fill its cell with `ascii` if the theme has no Unicode. */
+/* Add dots to a cell, or fill it with `ascii` if the theme has no Unicode. */
+static void put_dots(const struct area *area, struct point cell, int bits, enum ink ink,
+                     wchar_t ascii)
+{
+    wchar_t dots = character_at(area, cell);
+    if (dots < BRAILLE_FIRST || dots > BRAILLE_LAST) dots = BRAILLE_FIRST;
+    put_char(area, cell.y, cell.x, ink, area->theme->ascii ? ascii : dots | bits);
+}
+
 static void put_dot(const struct area *area, struct spot spot, enum ink ink, wchar_t ascii)
 {
     struct point dot = spot_cell((struct spot){ spot.y * DOT_ROWS, spot.x * DOT_COLUMNS });
-    struct point cell = { dot.y / DOT_ROWS, dot.x / DOT_COLUMNS };
-    if (dot.y < 0 || cell.y >= area->rows || dot.x < 0 || cell.x >= area->columns) return;
-    wchar_t dots = character_at(area, cell);
-    if (dots < BRAILLE_FIRST || dots > BRAILLE_LAST) dots = BRAILLE_FIRST;
-    dots |= dots_bit(dot.y % DOT_ROWS, dot.x % DOT_COLUMNS);
-    put_char(area, cell.y, cell.x, ink, area->theme->ascii ? ascii : dots);
+    if (dot.y < 0 || dot.x < 0) return;
+    put_dots(area, spot_cell(spot), dots_bit(dot.y % DOT_ROWS, dot.x % DOT_COLUMNS), ink, ascii);
 }
 
 void dots_put_line(const struct area *area, struct spot from, struct spot to, enum ink ink,
@@ -89,29 +93,41 @@ void dots_put_line(const struct area *area, struct spot from, struct spot to, en
     }
 }
 
-static struct spot spot_on_ellipse(struct rectangle box, double margin, double angle)
+/* ---- arcs ---- */
+
+/* Return true if a position is inside the ellipse that is `inset` dots smaller than `box`. */
+static bool is_inside(struct rectangle box, double inset, struct spot spot)
 {
     struct spot center = rectangle_center(box);
-    return (struct spot){ center.y - (box.rows / 2.0 + margin / CELL_ASPECT) * cos(angle),
-                          center.x + (box.columns / 2.0 + margin) * sin(angle) };
+    double y = (spot.y - center.y) / (box.rows / 2.0 - inset / DOT_ROWS);
+    double x = (spot.x - center.x) / (box.columns / 2.0 - inset / DOT_COLUMNS);
+    return y * y + x * x <= 1;
 }
 
-void dots_put_arc(const struct area *area, struct rectangle box, double margin, double fraction,
-                  enum ink ink, enum stroke stroke)
+/* Return the dots of a cell that are part of an arc. */
+static int arc_bits(struct rectangle box, const struct arc *arc, struct point cell)
 {
-    enum { SEGMENTS = 32 };
-    if (stroke == STROKE_HEAVY && !area->theme->ascii) {
-        dots_put_arc(area, box, margin, fraction, ink, STROKE_THIN);
-        dots_put_arc(area, box, margin + DOT_WIDTH, fraction, ink, STROKE_THIN);
-        return;
-    }
-    struct spot from = spot_on_ellipse(box, margin, 0);
-    for (int i = 1; i < fraction * SEGMENTS + 1; i++) {
-        double angle = 2 * M_PI * fmin((double)i / SEGMENTS, fraction);
-        struct spot to = spot_on_ellipse(box, margin, angle);
-        dots_put_line(area, from, to, ink, stroke);
-        from = to;
-    }
+    struct spot center = rectangle_center(box);
+    int bits = 0;
+    for (int y = 0; y < DOT_ROWS; y++)
+        for (int x = 0; x < DOT_COLUMNS; x++) {
+            struct spot dot = { cell.y + (y + 0.5) / DOT_ROWS, cell.x + (x + 0.5) / DOT_COLUMNS };
+            if (!is_inside(box, 0, dot) || is_inside(box, arc->width, dot)) continue;
+            double turn = 0.5 + atan2(center.x - dot.x, CELL_ASPECT * (dot.y - center.y)) / (2 * M_PI);
+            bool is_gap = arc->dashes > 0 && (int)(2 * arc->dashes * turn + 0.5) % 2 == 1;
+            if (turn < arc->fraction && !is_gap) bits |= dots_bit(y, x);
+        }
+    return bits;
+}
+
+void dots_put_arc(const struct area *area, struct rectangle box, struct arc arc)
+{
+    for (struct point cell = { box.y, 0 }; cell.y < box.y + box.rows; cell.y++)
+        for (cell.x = box.x; cell.x < box.x + box.columns; cell.x++) {
+            int bits = arc_bits(box, &arc, cell);
+            wchar_t ascii = arc.width > 1 ? L'*' : L'.';
+            if (bits != 0) put_dots(area, cell, bits, arc.ink, ascii);
+        }
 }
 
 /* ---- filled ellipses ---- */

@@ -21,6 +21,12 @@ struct spot {
     double y, x;
 };
 enum stroke { STROKE_THIN, STROKE_DOTTED, STROKE_HEAVY };
+struct arc {
+    enum ink ink;
+    int width;       /* in dots */
+    double fraction; /* the part that is drawn, clockwise from the top: 0 to 1 */
+    int dashes;      /* 0 for an unbroken arc */
+};
 
 struct spot rectangle_center(struct rectangle rectangle);
 /* Return the position at `fraction` of the way from `a` to `b`. The fraction may exceed 1. */
@@ -34,10 +40,8 @@ int dots_bit(int y, int x);
 /* Draw a line. Its dots join those already in a cell, and the whole cell takes the color `ink`. */
 void dots_put_line(const struct area *area, struct spot from, struct spot to, enum ink ink,
                    enum stroke stroke);
-/* Draw `fraction` (0 to 1) of an ellipse, clockwise from the top. The ellipse is `margin` columns
- * outside the one that fills `box`. */
-void dots_put_arc(const struct area *area, struct rectangle box, double margin, double fraction,
-                  enum ink ink, enum stroke stroke);
+/* Draw an arc along the inside of the ellipse that fills `box`. */
+void dots_put_arc(const struct area *area, struct rectangle box, struct arc arc);
 /* Return how many eighths (0 to 8) of a cell are inside the ellipse that fills `box`. */
 int dots_coverage(struct rectangle box, struct point cell);
 /* Fill that ellipse with the background of `ink`. Requires Unicode and 256 colors. */

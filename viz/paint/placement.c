@@ -13,13 +13,14 @@ static const struct badge_size {
     { 17, 34, 0, 14 },
     { 13, 26, 0, 11 },
     { 11, 22, 0, 9 },
-    { 9, 18, 16, 7 },
-    { 7, 14, 8, 6 },
-    { DISC_MIN_ROWS, 12, 6, 4 },
+    { 10, 20, 14, 0 },
+    { 9, 18, 0, 7 },
+    { 8, 16, 7, 0 },
+    { 7, 14, 5, 5 },
+    { DISC_MIN_ROWS, 12, 3, 3 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 2, 2 },
     { 1, BADGE_COLUMNS, 1, 1 },
 };
-enum { RING_ROWS = 1, RING_COLUMNS = 3 }; /* the room around a disc for its timer */
 /* In a larger circle, a wire may pass behind a neighbor. Otherwise, the badges would be tiny. */
 enum { CLEAR_WIRES_MAX = 7 };
 
@@ -56,11 +57,9 @@ static double gap_between(const struct placement *placement, uint32_t a, uint32_
 
 struct wire placement_wire(const struct placement *placement, uint32_t from, uint32_t to)
 {
-    enum { LENGTH_MIN = 5 }; /* a shorter wire runs through the timers */
     struct spot a = rectangle_center(placement->badge[from]);
     struct spot b = rectangle_center(placement->badge[to]);
-    double spare = fmax(gap_between(placement, from, to) - LENGTH_MIN, 0) / 2;
-    double margin = placement->has_discs ? fmin(spare, RING_COLUMNS) : 0;
+    double margin = placement->has_discs ? fmin(gap_between(placement, from, to) / 8, 1) : 0;
     double end = inner_fraction(placement, from, to) + margin / distance_of(placement, from, to);
     return (struct wire){ spot_between(a, b, end), spot_between(b, a, end) };
 }
@@ -207,7 +206,8 @@ bool placement_choose(const struct cluster_state *cluster, const struct area *ar
     find_order(placement, peers, order);
     for (const struct badge_size *size = sizes; size < sizes + COUNT(sizes); size++) {
         placement->has_discs = size->rows >= DISC_MIN_ROWS;
-        int y = placement->has_discs ? RING_ROWS : 0, x = placement->has_discs ? RING_COLUMNS : 1;
+        bool has_halo = size->rows > DISC_MIN_ROWS;
+        int y = has_halo ? HALO_ROWS : 0, x = has_halo ? HALO_COLUMNS : 1;
         struct rectangle room = { y, x, area->rows - 2 * y, area->columns - 2 * x };
         int gap = area->is_big ? size->big_gap : size->gap;
         /* in ASCII, a box is easier to read than a circle */

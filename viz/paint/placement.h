@@ -11,6 +11,7 @@
 
 enum { PLACED_MAX = 11 }; /* maximum number of peers in a diagram */
 enum { DISC_MIN_ROWS = 5 };
+enum { HALO_ROWS = 1, HALO_COLUMNS = 2 }; /* the room around a disc for a second ring */
 struct placement {
     struct rectangle badge[PLACED_MAX + 1]; /* indexed by peer */
     bool has_discs;                         /* otherwise, the badges are boxes or single rows */
