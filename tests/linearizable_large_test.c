@@ -8,7 +8,7 @@
 
 /* Only memory limits the search. With the default time limit, the verdict would depend on the speed
  * of the machine. */
-static const struct linearizable_limits plenty = { LINEARIZABLE_MEMORY_BYTES, 86400 * NS_PER_S };
+static const struct linearizable_limits plenty = { LINEARIZABLE_MEMORY_BYTES, TIME_NEVER };
 
 /* Check that the counterexample is itself non-linearizable (Z3). */
 static void assert_contradiction(const struct history *history,
@@ -95,7 +95,8 @@ static void take_effect(struct operation *operation, const char **value)
 }
 
 /* The history is linearizable: operations do not overlap, except that one in ten gets no reply and
- * takes effect much later or never. */
+ * takes effect much later or never. The memory limit bounds the number of states that the search
+ * may visit. */
 static void late_writes_are_explained(void **unused)
 {
     UNUSED(unused);
@@ -130,8 +131,7 @@ static void late_writes_are_explained(void **unused)
             }
             assert_int_equal(history_add(&history, &operation), ERR_OK);
         }
-        linearizable_check(&history,
-                           &(struct linearizable_limits){ LINEARIZABLE_MEMORY_BYTES, 5 * NS_PER_S },
+        linearizable_check(&history, &(struct linearizable_limits){ 32 << 20, TIME_NEVER },
                            &result);
         assert_int_equal(result.verdict, LINEARIZABLE_YES);
         history_free(&history);
@@ -146,21 +146,15 @@ static const struct limit_row {
     bool contradiction; /* true if the history of a second key is not linearizable */
     enum linearizable_verdict verdict;
 } limit_rows[] = {
-    { "not enough memory to start",
-      { 1000, LINEARIZABLE_TIMEOUT_NS },
-      false,
-      LINEARIZABLE_UNDECIDED },
-    { "not enough memory to finish",
-      { 3000000, LINEARIZABLE_TIMEOUT_NS },
-      false,
-      LINEARIZABLE_UNDECIDED },
+    { "not enough memory to start", { 1000, TIME_NEVER }, false, LINEARIZABLE_UNDECIDED },
+    { "not enough memory to finish", { 3000000, TIME_NEVER }, false, LINEARIZABLE_UNDECIDED },
     { "the time limit is zero", { LINEARIZABLE_MEMORY_BYTES, 0 }, false, LINEARIZABLE_UNDECIDED },
     { "the time limit is too short",
       { LINEARIZABLE_MEMORY_BYTES, 50 * NS_PER_MS },
       false,
       LINEARIZABLE_UNDECIDED },
     { "one key is undecided, another is not linearizable",
-      { 100000, LINEARIZABLE_TIMEOUT_NS },
+      { 100000, TIME_NEVER },
       true,
       LINEARIZABLE_NO },
 };

@@ -9,8 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct linearizable_limits plenty = { LINEARIZABLE_MEMORY_BYTES,
-                                                   LINEARIZABLE_TIMEOUT_NS };
+static const struct linearizable_limits plenty = { LINEARIZABLE_MEMORY_BYTES, TIME_NEVER };
 
 /* --- histories in one line -------------------------------------------------------------------- */
 

@@ -90,7 +90,7 @@ static void safety_violation_stops_all_peers(void **state)
 static void impossible_history_is_reported(void **state)
 {
     UNUSED(state);
-    static const struct linearizable_limits limits = { 1 << 20, 10 * NS_PER_S };
+    static const struct linearizable_limits limits = { 1 << 20, TIME_NEVER };
     static const struct operation operations[] = {
         { .client = 1,
           .op = OPERATION_PUT,

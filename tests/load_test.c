@@ -65,8 +65,7 @@ static size_t count_status(enum history_status status)
 
 static enum linearizable_verdict verdict(void)
 {
-    static const struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES,
-                                                       LINEARIZABLE_TIMEOUT_NS };
+    static const struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES, TIME_NEVER };
     struct linearizable_result result;
     linearizable_check(&history, &limits, &result);
     free(result.counterexample);

@@ -24,7 +24,7 @@
 #endif
 #define CLIENTS 5
 #define RECOVERY_MAX_NS (20 * NS_PER_S)
-static const struct linearizable_limits limits = { 256u << 20, 60 * NS_PER_S };
+static const struct linearizable_limits limits = { 256u << 20, TIME_NEVER };
 
 /* The actions that a test performs, such as crashes and partitions. The seed determines how often
  * each of them occurs. */

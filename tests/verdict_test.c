@@ -153,6 +153,17 @@ static const char *play(const char *path, const char *keys)
     return terminal.output;
 }
 
+static void bug_opens_with_its_explanation(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal;
+    terminal_open(&terminal, 80, 24,
+                  (const char *const[]){ "bugs", "vote-forgotten", "--play", NULL });
+    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "In short: peer 3") != NULL));
+    assert_int_equal(write(terminal.master, "q", 1), 1);
+    assert_int_equal(terminal_close(&terminal), 0);
+}
+
 static void play_says_how_to_return_to_an_event(void **state)
 {
     UNUSED(state);
@@ -531,6 +542,7 @@ int main(void)
         IN_SANDBOX_FAILED(a_lost_vote_is_found_after_kills_during_slow_writes),
         IN_SANDBOX_FAILED(chosen_recording_is_not_saved_twice),
         IN_SANDBOX_FAILED(play_says_that_no_check_has_failed),
+        IN_SANDBOX_FAILED(bug_opens_with_its_explanation),
         IN_SANDBOX_FAILED(play_says_how_to_return_to_an_event),
         IN_SANDBOX_FAILED(operations_are_shown_on_the_clusters_clock),
         IN_SANDBOX_FAILED(recording_opens_at_the_wrong_answer),

@@ -1,9 +1,11 @@
 /* tests/viz_explain_test.c - what the dashboard explains: elections, lost writes and replies. */
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/text.h"
 #include "ctl/lessons.h"
+#include "ctl/sim_run.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/run_text.h"
@@ -199,6 +201,37 @@ static void old_election_is_dated_and_starts_at_the_kill(void **state)
     assert_int_equal(steps->step[2].peers,
                      steps->step[1].peers); /* the candidate, not its voters */
     assert_int_equal(strip_rows(view, 80), 0);
+    free(view);
+    model_free(model);
+    recording_free(recording);
+}
+
+static void header_says_when_the_mistake_is_made(void **state)
+{
+    UNUSED(state);
+    char path[ARTIFACT_PATH_MAX];
+    struct recording *recording;
+    bool is_truncated;
+    assert_int_equal(sim_record_bug(bug_find("stale-vote-reply"), path), ERR_OK);
+    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    unlink(path);
+    struct model *model = recording_model(recording);
+    struct view *view = new_view(model, true);
+    model->recording = recording;
+    assert_true(playback_explain(view, recording));
+    /* the summary shows the moment of the cause; the last two steps show both leaders */
+    static const char *const verdicts[] = { "mistake made", " safe ",       " safe ",
+                                            " safe ",       "mistake made", "mistake made",
+                                            "mistake made", "UNSAFE",       "UNSAFE" };
+    assert_true(view->playback.explanation.step[4].is_cause);
+    for (size_t i = 0; i < COUNT(verdicts); i++) {
+        playback_show(view, model);
+        char *text = frame_text(model, view, 120, 40);
+        text[strcspn(text, "\n")] = '\0';
+        if (strstr(text, verdicts[i]) == NULL) fail_msg("step %zu: %s", i + 1, text);
+        free(text);
+        playback_turn_step(view, false);
+    }
     free(view);
     model_free(model);
     recording_free(recording);
@@ -459,6 +492,7 @@ int main(void)
         cmocka_unit_test(split_vote_takes_five_steps_in_the_order_of_terms),
         cmocka_unit_test(candidacy_in_the_old_leaders_term_is_left_out),
         cmocka_unit_test(old_election_is_dated_and_starts_at_the_kill),
+        cmocka_unit_test(header_says_when_the_mistake_is_made),
         cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
         cmocka_unit_test(lost_write_is_explained),
         cmocka_unit_test(lost_write_ends_when_the_repair_is_complete),

@@ -42,8 +42,8 @@ static int rows_of(const char *text, size_t width)
     return rows;
 }
 
-/* Write how far the peers have got: "up to 23", or "up to at least 21" if they differ. `reached` has
- * an index for each peer, or 0. Return the peers that have one, and set *highest. */
+/* Write how far the peers have got: "up to 23", or "up to at least 21" if they differ. `reached`
+ * has an index for each peer, or 0. Return the peers that have one, and set *highest. */
 static peer_set put_progress(struct out *out, const uint64_t *reached, uint64_t *highest)
 {
     peer_set peers = 0;
