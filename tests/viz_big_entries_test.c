@@ -49,7 +49,7 @@ static void card_shows_a_whole_short_log_and_its_last_write(void **state)
     free(model);
 }
 
-static void step_has_colors_and_heavy_brackets_only_for_its_entries(void **state)
+static void step_keeps_the_colors_and_has_bars_only_beside_its_entries(void **state)
 {
     UNUSED(state);
     struct model *model = scene_five_entries();
@@ -61,23 +61,24 @@ static void step_has_colors_and_heavy_brackets_only_for_its_entries(void **state
     view->playback.explanation.step[0].peers = peer_bit(1) | peer_bit(4);
     WINDOW *window = newpad(30, 100);
     paint_frame(window, model, view, NULL);
-    int corners = 0;
+    int bars = 0, filled = 0;
     for (int y = 1; y < 24; y++)
         for (int x = 0; x < 100; x++) {
             wchar_t text[CCHARW_MAX + 1];
             short pair = (short)PAIR_NUMBER(mvwinch(window, y, x));
             mvwinnwstr(window, y, x, text, 1);
-            corners += text[0] == L'┏';
-            assert_int_not_equal(pair, ink_pair(&view->theme, ink_of_committed(5)));
+            bars += text[0] == L'┃';
+            filled += pair == ink_pair(&view->theme, ink_of_committed(5));
         }
-    assert_int_equal(corners, 2);
+    assert_int_equal(bars, 2 * 2 * 5); /* two entries, two sides, five rows */
+    assert_true(filled > 0);
     delwin(window);
     free(view);
     free(model->texts);
     free(model);
 }
 
-static void big_type_does_not_foretell_a_loss(void **state)
+static void big_type_and_lessons_do_not_foretell_a_loss(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -87,10 +88,11 @@ static void big_type_does_not_foretell_a_loss(void **state)
                                             .status = "will be lost",
                                             .waiting = "waiting: entry 2",
                                             .visible = true };
-    for (int is_big = 0; is_big < 2; is_big++) {
-        view->big_type = is_big;
+    for (int mode = 0; mode < 3; mode++) {
+        view->big_type = mode == 1;
+        view->strip.count = mode == 2;
         char *frame = frame_text(model, view, 100, 30);
-        assert_non_null(strstr(frame, is_big ? "a 1  waiting: entry 2" : "a 1  will be lost"));
+        assert_non_null(strstr(frame, mode > 0 ? "a 1: waiting: entry 2" : "a 1: will be lost"));
         free(frame);
     }
     free(view);
@@ -118,9 +120,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(card_shows_a_whole_short_log_and_its_last_write),
-        cmocka_unit_test(step_has_colors_and_heavy_brackets_only_for_its_entries),
+        cmocka_unit_test(step_keeps_the_colors_and_has_bars_only_beside_its_entries),
         cmocka_unit_test(big_type_returns_after_the_help),
-        cmocka_unit_test(big_type_does_not_foretell_a_loss),
+        cmocka_unit_test(big_type_and_lessons_do_not_foretell_a_loss),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -380,8 +380,8 @@ static void big_type_shows_two_writes(void **state)
     view->writes.write[1] = (struct write){ .line = "put a 2", .visible = true };
     view->big_type = true;
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, "sent: put a 1"));
-    assert_non_null(strstr(frame, "sent: put a 2"));
+    assert_non_null(strstr(frame, "\n put a 1:"));
+    assert_non_null(strstr(frame, "\n put a 2:"));
     free(frame);
     free(view);
     free(model);
@@ -490,7 +490,7 @@ static void logs_have_a_card_for_each_peer_and_a_wall(void **state)
     assert_non_null(wall);
     assert_non_null(strstr(wall, "PEER 2"));
     assert_non_null(strstr(wall, "follower"));
-    assert_non_null(strstr(wall, "term 77"));
+    assert_non_null(strstr(wall, "term ▀▀█ ▀▀█"));
     assert_non_null(strstr(wall, "▀▀  ██")); /* only large digits have such strokes */
     free(frame);
     free(view);

@@ -79,6 +79,26 @@ static void prompt_shows_the_expected_hint(void **state)
     free(model);
 }
 
+/* The help is longest on the narrowest screen. */
+static void help_scrolls_to_its_last_symbol(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    bool has_arguments = false, has_end = false;
+    type_keys(view, model, "?");
+    for (int i = 0; i < 30; i++) {
+        type_keys(view, model, "jjjjjjjjjj");
+        char *frame = frame_text(model, view, 80, 24);
+        has_arguments |= strstr(frame, "KEY EXPECTED VALUE [on PEER]") != NULL;
+        has_end |= strstr(frame, glyph_legend(GLYPH_LANE_MARK)) != NULL;
+        free(frame);
+    }
+    assert_true(has_arguments && has_end);
+    free(view);
+    free(model);
+}
+
 /* In a recording, the help contains only keys that work there. */
 static void help_in_a_recording_names_no_commands(void **state)
 {
@@ -172,6 +192,7 @@ int main(void)
     GROUP_TEST(link_fault_applies_to_the_selected_link);
     GROUP_TEST(rejected_line_keeps_its_characters);
     GROUP_ROWS(prompt_cases, name, prompt_shows_the_expected_hint);
+    GROUP_TEST(help_scrolls_to_its_last_symbol);
     GROUP_TEST(help_in_a_recording_names_no_commands);
     GROUP_TEST(echo_is_replaced_with_the_effect);
     frames_open();

@@ -297,10 +297,14 @@ static void two_writes_do_not_cover_the_timeline(void **state)
         view->writes.write[0] = (struct write){ .line = "put a b", .visible = true };
         view->writes.write[1] = (struct write){ .line = "put c d", .visible = true };
         char *after = frame_text(model, view, columns, rows);
-        assert_non_null(strstr(after, "sent: put c d"));
-        assert_non_null(memmem(after, strlen(after), marks, length));
+        assert_non_null(strstr(after, "\n put c d:"));
+        /* the marks move into the line, which stays three rows above the keys */
+        const char *line = row_from_bottom(after, rows, 4);
+        assert_int_equal(strcspn(line, "\n"), length);
+        assert_memory_equal(line, marks, 20);
+        assert_non_null(memmem(line, length, " term ", 6));
         assert_non_null(strstr(after, "v explain"));
-        assert_non_null(strstr(after, "sent: put a b"));
+        assert_non_null(strstr(after, "\n put a b:"));
         free(after);
         free(before);
         free(view);

@@ -259,11 +259,41 @@ static void writes_that_changed_last_are_shown(void **state)
                                     { .line = "put a kept", .visible = true, .changed_ns = 5 } } };
     view_show_message(view, true, "kill 4");
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "\n kill 4\n sent: put a lost\n sent: put a kept\n ? help"));
+    assert_non_null(strstr(text, "\n kill 4\n put a lost:\n put a kept:\n ? help"));
     assert_non_null(strstr(text, "P partition  w write  : cmd"));
     free(text);
     free(view);
     free(model);
+}
+
+static bool reply_committed(void *context, bool *done, char *answer, size_t size)
+{
+    UNUSED(context);
+    snprintf(answer, size, "put a b: committed");
+    return *done = true;
+}
+
+/* A fast write has a message instead of a row in the list of writes. */
+static void fast_and_slow_writes_look_alike(void **state)
+{
+    char *frames[2];
+    UNUSED(state);
+    for (int slow = 0; slow <= 1; slow++) {
+        struct model *model = scene_steady();
+        struct view *view = new_view(model, true);
+        view->theme.scheme = VIZ_256;
+        writes_add(&view->writes, model, "put a b", 0);
+        view->writes.write[0].visible = slow;
+        view->replies_pending = 1;
+        commands_show_replies(view, model, &(struct viz_options){ .receive = reply_committed });
+        assert_int_equal(view->message[0] == L'\0', slow);
+        frames[slow] = frame_colors(model, view, 80, 24);
+        free(view);
+        free(model);
+    }
+    assert_string_equal(frames[0], frames[1]);
+    free(frames[0]);
+    free(frames[1]);
 }
 
 static void settled_writes_are_dismissed_unless_one_waits(void **state)
@@ -288,6 +318,7 @@ int main(void)
         cmocka_unit_test(follower_names_its_leader),
         cmocka_unit_test(fast_write_is_shown_next_to_a_waiting_one),
         cmocka_unit_test(paused_leader_is_named),
+        cmocka_unit_test(fast_and_slow_writes_look_alike),
         cmocka_unit_test(settled_writes_are_dismissed_unless_one_waits),
         cmocka_unit_test(writes_that_changed_last_are_shown),
         cmocka_unit_test(reply_is_shown_in_the_row_of_its_write),

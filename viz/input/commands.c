@@ -191,5 +191,6 @@ void commands_show_replies(struct view *view, const struct model *model,
                  view->message[0] != L'\0' && !view->prompt.open)
             prompt_keys_reopen(view, view->last_command, 1, reply);
         if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, reply);
+        view->message_status = writes_find_status(&view->writes, reply);
     }
 }

@@ -42,14 +42,17 @@ static void toggle_detail(struct view *view, const struct model *model)
     if (view_has_live_lanes(view, model)) {
         view->shows_all_lanes = view->hide_routine || !view->shows_all_lanes;
         view->hide_routine = false;
-        view_show_message(view, false,
+        view_show_message(view, true,
                           view->shows_all_lanes
                               ? "detail on: the lanes show every heartbeat, append and ack"
                               : "detail off: the lanes show only the newest routine events");
         return;
     }
-    view->hide_routine = !view->hide_routine;
-    view_show_message(view, false,
+    /* next to another pane, the events pane has no details, so show it first */
+    bool has_details = view->pane == PANE_EVENTS || view->pane == PANE_LANES;
+    if (!has_details) view_show_pane(view, PANE_EVENTS);
+    view->hide_routine = has_details && !view->hide_routine;
+    view_show_message(view, true,
                       view->hide_routine
                           ? "detail off: routine events (replication, lost messages) are hidden"
                           : "detail on: routine events (replication, lost messages) are shown");
@@ -141,7 +144,7 @@ static bool handle_help_key(struct view *view, bool is_function_key, wint_t key)
     bool page = is_function_key && (key == KEY_NPAGE || key == KEY_PPAGE);
     bool down = is_function_key ? key == KEY_DOWN || key == KEY_NPAGE : key == 'j';
     bool up = is_function_key ? key == KEY_UP || key == KEY_PPAGE : key == 'k';
-    uint32_t rows = page ? PAGE : 1, last = VERB_COUNT + VIEW_KEY_COUNT + GLYPH_COUNT;
+    uint32_t rows = page ? PAGE : 1, last = 2 * VERB_COUNT + VIEW_KEY_COUNT + GLYPH_COUNT;
     if (down) view->help_top = MIN_OF(view->help_top + rows, last);
     else if (up) view->help_top -= MIN_OF(view->help_top, rows);
     else view->help = false;

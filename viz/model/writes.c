@@ -236,19 +236,30 @@ static void suggest_leader(struct write *write, const struct cluster_state *clus
     write->visible = true;
 }
 
+static bool is_reply_to(const struct write *write, const char *reply)
+{
+    size_t length = strlen(write->line);
+    return length > 0 && strncmp(reply, write->line, length) == 0 &&
+           strncmp(reply + length, ": ", 2) == 0;
+}
+
+size_t writes_find_status(const struct writes *writes, const char *reply)
+{
+    for (uint32_t i = 0; i < WRITES; i++)
+        if (is_reply_to(&writes->write[i], reply)) return strlen(writes->write[i].line) + 2;
+    return 0;
+}
+
 bool writes_reply(struct writes *writes, const struct model *model, const char *reply, bool done)
 {
     for (uint32_t i = 0; i < WRITES; i++) {
         struct write *write = &writes->write[(writes->next + i) % WRITES];
-        size_t length = strlen(write->line);
-        if (length == 0 || write->answered || strncmp(reply, write->line, length) != 0 ||
-            strncmp(reply + length, ": ", 2) != 0)
-            continue;
+        if (write->answered || !is_reply_to(write, reply)) continue;
         write->answered = true;
         /* The client has given up. The entry may still be committed, or is known to be lost. */
         if (!done && (write->index != 0 || write->state == WRITE_FAILED)) return write->visible;
         set_outcome(write, done ? WRITE_DONE : WRITE_UNANSWERED, model->now_ns);
-        snprintf(write->status, sizeof(write->status), "%s", reply + length + 2);
+        snprintf(write->status, sizeof(write->status), "%s", reply + strlen(write->line) + 2);
         if (!done) suggest_leader(write, &model->cluster);
         return write->visible;
     }

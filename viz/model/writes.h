@@ -46,6 +46,8 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
 void writes_dismiss(struct writes *writes);
 /* Update all writes. Call it once per frame. */
 void writes_update(struct writes *writes, const struct model *model);
+/* If `reply` is about one of the writes, return the offset of its status. Otherwise, return 0. */
+size_t writes_find_status(const struct writes *writes, const char *reply);
 /* Handle a reply in the form "put color red on 1: ok". Return true if the write is visible, so the
  * reply needs no message. */
 bool writes_reply(struct writes *writes, const struct model *model, const char *reply, bool done);

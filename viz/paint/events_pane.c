@@ -14,22 +14,16 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { TIME_WIDTH = 10, ACTORS_WIDTH = 7, BUSY_EVENTS = 100 };
-enum { INDENT = TIME_WIDTH + 1 + ACTORS_WIDTH + 1 };
-enum { ROOMY_ROWS = 16 }; /* below this height, each event is limited to one row */
+enum { TIME_WIDTH = 10, BUSY_EVENTS = 100, COLUMNS_MIN = 27 };
+enum { ROOMY_ROWS = 16 };   /* below this height, each event is limited to one row */
+enum { EPISODE_ROWS = 12 }; /* from this height on, an empty row separates episodes */
 
-/* Return the actors of an event in at most ACTORS_WIDTH columns: "1,3-5", "12 +3" if the list is
- * too long, or the label for a supervisor event. */
-static const char *text_actors(uint32_t kind, peer_set actors, uint32_t peers, char text[32])
+/* Return the column at which the sentences begin. It leaves room for the newest time. */
+static int indent_of(const struct feed *feed)
 {
-    struct out out = { text, 32, 0 };
-    if (actors == peer_bit(0)) return feed_label(kind);
-    actors &= peers_up_to(peers);
-    text[0] = '\0';
-    feed_list_peers(&out, actors);
-    if (out.length > ACTORS_WIDTH)
-        snprintf(text, 32, "%d +%u", __builtin_ctzll(actors), peer_count(actors) - 1);
-    return text;
+    char text[32];
+    uint64_t newest_ns = feed->count > 0 ? feed->lines[feed->count - 1].event.time_ns : 0;
+    return (int)strlen(text_brief_time(MAX_OF(newest_ns, 10 * NS_PER_S), text)) + 3;
 }
 
 static int rows_of(const char *text, size_t width)
@@ -99,33 +93,13 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     return combined;
 }
 
-/* Draw an event. Omit its time if the event above it has the same time. The peers have
- * the color of the time, so that the descriptions form a straight edge. */
-static void paint_sentence(const struct area *area, int y, const struct sentence *sentence,
-                           bool same_time, const struct model *model, size_t width)
-{
-    char text[32];
-    int x = TIME_WIDTH + 1;
-    if (!same_time) put_text(area, y, 1, INK_QUIET, "%s", text_time(sentence->time_ns, text));
-    put_text(area, y, x, INK_QUIET, "%*s", ACTORS_WIDTH,
-             text_actors(sentence->kind, sentence->peers, model->cluster.peers, text));
-    x += ACTORS_WIDTH + 1;
-    int length;
-    for (const char *rest = sentence->text; *rest != '\0'; y++) {
-        const char *row = text_wrap_next(&rest, width, &length);
-        if (sentence->is_proof) put_glyph(area, y, 0, INK_BAD, GLYPH_PROOF);
-        put_text(area, y, x, sentence->ink, "%.*s", length, row);
-    }
-}
-
 /* Return true if the sentence contains the filter, ignoring case. */
-static bool matches_filter(const struct sentence *sentence, const struct feed_line *line,
-                           const wchar_t *filter, uint32_t peers)
+static bool matches_filter(const struct sentence *sentence, const struct model *model,
+                           const wchar_t *filter)
 {
-    char all[SENTENCE_MAX + 64], actors[32];
-    snprintf(all, sizeof(all), "%s %s %s",
-             text_actors(line->event.kind, line->peers, peers, actors), sentence->text,
-             topic_name(trace_topic(line->event.kind)));
+    char all[SENTENCE_MAX + 64], subject[SUBJECT_MAX];
+    snprintf(all, sizeof(all), "%s%s %s", sentence_subject(sentence, model, subject),
+             sentence->text, topic_name(trace_topic(sentence->kind)));
     return text_matches(all, filter);
 }
 
@@ -135,6 +109,22 @@ static bool matches_filter(const struct sentence *sentence, const struct feed_li
 static bool can_be_hidden(uint32_t kind)
 {
     return feed_is_frequent(kind) && kind != TRACE_PROPOSED && kind != TRACE_COMMITTED;
+}
+
+/* Return true if the pane shows only faults, elections, writes, commits and conflicts.
+ * It does so next to another pane. If it is selected, it also lists the details. */
+static bool is_summary(const struct view *view)
+{
+    return view->pane != PANE_EVENTS && view->filter[0] == L'\0';
+}
+
+/* Return true if a line only spells out a step of an election or of replication. */
+static bool is_detail(const struct feed_line *line)
+{
+    uint32_t kind = line->event.kind;
+    return can_be_hidden(kind) || kind == TRACE_TERM_SEEN || kind == TRACE_VOTE_COUNTED ||
+           kind == TRACE_LEADER_KNOWN || kind == TRACE_BACKED_OFF ||
+           kind == TRACE_APPEND_REJECTED_TERM || kind == TRACE_APPEND_REJECTED_SHORT;
 }
 
 /* Return how many rows frequent events may use: the rows that other events leave free, but at least
@@ -211,23 +201,35 @@ static int room_for_kind(const struct view *view, uint32_t kind, int rows)
 {
     if (feed_is_milestone(kind)) return rows;
     if (kind == TRACE_COMMITTED && view->hide_routine) return 0;
-    if (kind == TRACE_COMMITTED) return MAX_OF(rows / 6, 1);
+    if (kind == TRACE_COMMITTED && !is_summary(view)) return MAX_OF(rows / 6, 1);
+    if (feed_is_routine(kind) && is_summary(view)) return MAX_OF(rows / 3, 3);
     return kind == TRACE_PROPOSED && !view->replay ? MAX_OF(rows / 4, 3) : rows / 2 + 1;
 }
 
-/* Draw sentences, which are ordered newest first. Omit those that would be cut off at the top. */
+/* Draw sentences, which are ordered newest first. Omit those that would be cut off at the top. A
+ * time is drawn only if it is at least `gap_ns` after the last one that was drawn. */
 static void paint_sentences(const struct area *area, const struct sentence *sentences, int count,
-                            const struct model *model, size_t width)
+                            int indent, uint64_t gap_ns)
 {
-    int rows = 0;
+    char text[32];
+    uint64_t next_ns = 0;
+    int rows = 0, y = 0, length;
     for (int i = 0; i < count; i++) rows += sentences[i].rows;
     while (rows > area->rows && count > 1) rows -= sentences[--count].rows;
-    int y = 0;
-    for (int i = count - 1; i >= 0; i--) {
-        bool same_time = i + 1 < count &&
-                         sentences[i].time_ns / NS_PER_MS == sentences[i + 1].time_ns / NS_PER_MS;
-        paint_sentence(area, y, &sentences[i], same_time && y > 0, model, width);
-        y += sentences[i].rows;
+    for (int i = count - 1; i >= 0; y += sentences[i--].rows) {
+        const struct sentence *sentence = &sentences[i];
+        const char *rest = sentence->text;
+        if (sentence->time_ns >= next_ns) {
+            put_text(area, y, 1, INK_QUIET, "%*s", indent - 3,
+                     text_brief_time(sentence->time_ns, text));
+            next_ns = sentence->time_ns / NS_PER_MS * NS_PER_MS + gap_ns;
+        }
+        for (int row = y; *rest != '\0'; row++) {
+            const char *part = text_wrap_next(&rest, (size_t)(area->columns - indent - 1), &length);
+            if (sentence->is_proof) put_glyph(area, row, 0, INK_BAD, GLYPH_PROOF);
+            put_text(area, row, indent, sentence->ink, "%.*s", length, part);
+        }
+        if (sentence->ends_episode) next_ns = 0;
     }
     if (y > area->rows) /* a single long failure; a zoomed pane shows all of it */
         put_glyph(area, area->rows - 1, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
@@ -240,13 +242,42 @@ struct event_list {
     bool hides_minor;
 };
 
+/* Return true for a command of the user or the plan. A group of commands begins an episode. */
+static bool is_command(const struct sentence *sentence)
+{
+    if (sentence->kind == TRACE_TIMEOUT_FORCED) return true;
+    return sentence->peers == peer_bit(0) && sentence->ink != INK_BAD;
+}
+
+/* Shorten a sentence for the pane, put its subject in front, and count its rows. */
+static void fit_sentence(struct sentence *sentence, const struct area *area,
+                         const struct model *model, const struct view *view)
+{
+    char subject[SUBJECT_MAX], text[SENTENCE_MAX];
+    int width = area->columns - indent_of(&model->feed) - 1;
+    int length = (int)strlen(sentence_subject(sentence, model, subject));
+    if (sentence->kind == TRACE_COMMITTED && sentence->ink == INK_GOOD && is_summary(view))
+        text_shorten(sentence->text, 0); /* the reason is the same for every commit */
+    if ((!view->zoom || area->rows < ROOMY_ROWS) && sentence->ink != INK_BAD)
+        sentence_shorten(sentence, sentence->kind, (size_t)MAX_OF(width - length, 1));
+    if (sentence->ink == INK_BAD && !view->zoom)
+        sentence_split_failure(sentence, model,
+                               view->pane == PANE_EVENTS ? PART_DETAILS : PART_TITLE);
+    snprintf(text, sizeof(text), "%s", sentence->text);
+    out_add(&(struct out){ sentence->text, sizeof(sentence->text), 0 }, "%s%s", subject, text);
+    sentence->rows = rows_of(sentence->text, (size_t)width);
+}
+
 /* Fill `list` with the newest events. Minor events get at most `minor_room` rows. */
 static void collect_events(struct event_list *list, const struct area *area,
                            const struct model *model, const struct view *view, int minor_room)
 {
     int frequent_rows = room_for_frequent(model, view, area->rows);
-    size_t width = (size_t)(area->columns - INDENT - 1);
-    bool is_brief = !view->zoom || area->rows < ROOMY_ROWS;
+    bool filtered = view->filter[0] != L'\0';
+    bool has_gaps = !filtered && area->rows >= EPISODE_ROWS &&
+                    room_for_minor(model, view, area->rows) == area->rows;
+    /* a user who goes from event to event must see the newest one */
+    bool is_stepping = view->past ? !view->playback.on : model->cluster.page.holding != 0;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
     list->count = list->rows = list->minor_rows = 0;
@@ -256,34 +287,40 @@ static void collect_events(struct event_list *list, const struct area *area,
          i -= combined) {
         struct sentence *sentence = &list->sentences[list->count];
         const struct feed_line *line = &model->feed.lines[i - 1];
-        bool frequent = can_be_hidden(line->event.kind), filtered = view->filter[0] != L'\0';
+        bool frequent = can_be_hidden(line->event.kind), minor = !explains_failure(line, model);
         combined = 1;
-        bool minor = !explains_failure(line, model);
         if ((frequent && frequent_rows <= 0) || (minor && list->hides_minor)) continue;
         if (line->repairs > 0 && view->hide_routine) continue;
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
         uint32_t routine =
             filtered ? 0 : combine_routine(sentence, model->feed.lines, i, model->texts);
-        if (routine > 0) combined = routine;
-        else sentence_make(sentence, line, model);
-        if (filtered && !matches_filter(sentence, line, view->filter, model->cluster.peers))
-            continue;
+        bool is_quiet = minor && is_detail(line),
+             is_current = is_stepping && i == model->feed.count;
+        combined = MAX_OF(routine, 1);
+        /* of the lines that combine the events of a load, the newest one in a row says it all */
+        bool is_minor_step = routine > 0 ? list->count > 0 && feed_is_routine(sentence[-1].kind)
+                                         : is_quiet && !is_current;
+        if (is_minor_step && is_summary(view)) continue;
+        if (routine == 0) sentence_make(sentence, line, model);
+        if (filtered && !matches_filter(sentence, model, view->filter)) continue;
         if (skip > 0 && skip-- > 0) continue;
-        if (is_brief && sentence->ink != INK_BAD)
-            sentence_shorten(sentence, line->event.kind, width);
-        if (sentence->ink == INK_BAD && !view->zoom)
-            sentence_split_failure(sentence, model,
-                                   view->pane == PANE_EVENTS ? PART_DETAILS : PART_TITLE);
-        sentence->rows = rows_of(sentence->text, width);
+        if (sentence->ink == INK_PLAIN && minor &&
+            (is_quiet || sentence->kind == TRACE_VOTE_GRANTED))
+            sentence->ink = INK_QUIET;
+        if (sentence->kind == TRACE_COMMITTED && routine == 0) sentence->ink = INK_GOOD;
+        fit_sentence(sentence, area, model, view);
         if (minor && minor_room < area->rows && list->minor_rows + sentence->rows > minor_room) {
             list->hides_minor = true;
             continue;
         }
-        list->rows += sentence->rows;
         *same_kind += sentence->rows;
         if (frequent) frequent_rows -= sentence->rows;
         if (minor) list->minor_rows += sentence->rows;
+        sentence->ends_episode =
+            has_gaps && list->count > 0 && is_command(sentence - 1) && !is_command(sentence);
+        sentence->rows += sentence->ends_episode;
+        list->rows += sentence->rows;
         list->count++;
     }
 }
@@ -293,7 +330,7 @@ static void collect_events(struct event_list *list, const struct area *area,
 static bool list_events(struct event_list *list, const struct area *area, const struct model *model,
                         const struct view *view)
 {
-    if (area->rows <= 0 || area->columns < INDENT + 8) return false;
+    if (area->rows <= 0 || area->columns < COLUMNS_MIN) return false;
     collect_events(list, area, model, view, room_for_minor(model, view, area->rows));
     if (list->hides_minor && list->rows < area->rows)
         collect_events(list, area, model, view, list->minor_rows + area->rows - list->rows);
@@ -313,7 +350,8 @@ void paint_events(const struct area *area, const struct model *model, const stru
     if (!list_events(&list, area, model, view)) return;
     if (list.count == 0 && view->filter[0] != L'\0')
         put_text(area, 0, 1, INK_QUIET, "no event matches /%ls", view->filter);
-    paint_sentences(area, list.sentences, list.count, model, (size_t)(area->columns - INDENT - 1));
+    paint_sentences(area, list.sentences, list.count, indent_of(&model->feed),
+                    is_summary(view) ? 100 * NS_PER_MS : NS_PER_MS);
 }
 
 /* Return true if the line is a candidacy in a term that another peer has already won. */
@@ -358,15 +396,12 @@ static const struct feed_line *latest_write(const struct feed *feed, const struc
     return line;
 }
 
-/* Write "peer 2", "peers 3-5" or "plan". */
+/* Write "peer 2", "peers 3-5" or "plan". Return the column of the space after it. */
 static int put_actors(const struct area *area, int x, const struct sentence *sentence,
                       const struct model *model)
 {
-    char text[32];
-    uint32_t count = peer_count(sentence->peers);
-    const char *all = text_actors(sentence->kind, sentence->peers, model->cluster.peers, text);
-    if (sentence->peers == peer_bit(0)) return put_text(area, 0, x, INK_PLAIN, "%s", all);
-    return put_text(area, 0, x, INK_PLAIN, "peer%s %s", count > 1 ? "s" : "", all);
+    char text[SUBJECT_MAX];
+    return put_text(area, 0, x, INK_PLAIN, "%s", sentence_subject(sentence, model, text)) - 1;
 }
 
 /* Return true if an event's description needs a subject. Commands and failures do not. */

@@ -45,7 +45,7 @@ void paint_explanation(const struct area *area, const struct view *view, bool ha
     enum ink edge = step->is_cause ? INK_DEAD : INK_TIMER;
     if (has_box) put_box(area, edge);
     else put_fill(area, 0, 0, area->columns, edge, glyph_char(area->theme, GLYPH_RULE));
-    int x = put_text(area, 0, 2, step->is_cause ? INK_BADGE_DEAD : INK_TAB, " Step %u of %u ",
+    int x = put_text(area, 0, 2, step->is_cause ? INK_BADGE_DEAD : INK_STRONG, " Step %u of %u ",
                      playback->step + 1, playback->explanation.count);
     put_char(area, 0, 1, INK_PLAIN, L' ');
     put_char(area, 0, x, INK_PLAIN, L' ');

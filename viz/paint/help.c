@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-enum { KEY = 2, TEXT = 13, WORD = 5, HELP = 17 }; /* columns */
+enum { KEY = 2, WORD = 5, TEXT = 16, TEXT_END = 110 }; /* columns */
 
 /* ---- the first page explains the screen ---- */
 
@@ -139,44 +139,112 @@ struct page {
     int row; /* number of the next row, relative to the first visible one */
 };
 
-static void title(struct page *page, const char *text)
+/* Draw text, wrapped at column `x`, and go to the next row. */
+static void describe(struct page *page, int x, enum ink ink, const char *text)
 {
-    page->row++;
-    put_text(page->area, page->row++, KEY, INK_STRONG, "%s", text);
-}
-
-/* Draw the explanation of a row, wrapped at column `x`, and go to the next row. */
-static void describe(struct page *page, int x, const char *text)
-{
+    size_t width = (size_t)MIN_OF(page->area->columns - 1, TEXT_END) - (size_t)x;
     for (int length; *text != '\0'; page->row++) {
-        const char *row = text_wrap_next(&text, (size_t)(page->area->columns - x - 1), &length);
-        put_text(page->area, page->row, x, INK_QUIET, "%.*s", length, row);
+        const char *row = text_wrap_next(&text, width, &length);
+        put_text(page->area, page->row, x, ink, "%.*s", length, row);
     }
 }
 
-/* Draw the commands that have a key, or those that have none. */
-static void paint_verbs(struct page *page, bool with_key)
+/* Begin a section. `introduction` may be "". */
+static void title(struct page *page, const char *text, const char *introduction)
 {
-    title(page, with_key ? "Faults and commands, for the selected or marked peers, link or message"
-                         : "More commands (press : and type them)");
+    const struct area *area = page->area;
+    put_fill(area, ++page->row, 0, area->columns, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
+    put_text(area, page->row++, KEY - 1, INK_STRONG, " %s ", text);
+    describe(page, KEY, INK_QUIET, introduction);
+}
+
+/* The help of a verb describes its typed form. These texts describe its key. */
+static const char *const verb_key_help[VERB_COUNT] = {
+    [VERB_KILL] = "kill the peer; it keeps only what it has written to its disk",
+    [VERB_RESTART] = "restart a dead peer; it reads its disk and starts as a follower",
+    [VERB_PAUSE] = "pause the peer; it keeps its memory, but does not answer",
+    [VERB_RESUME] = "let a paused peer continue from where it stopped",
+    [VERB_TIMEOUT_NOW] = "let the peer's timer run out now, so that it starts an election",
+    [VERB_CUT] = "cut one direction of a link; o selects the link",
+    [VERB_ISOLATE] = "cut all links of the peer; it keeps running on its own",
+    [VERB_PARTITION] = "split the cluster; only a side with a majority can commit",
+    [VERB_HEAL] = "restore all links, and remove their faults",
+    [VERB_PUT] = "write a key and a value, such as \"color red\"",
+};
+
+static void paint_verb_keys(struct page *page)
+{
+    title(page, "Faults and writes",
+          "These keys act on the selected peer, link or message, or on all marked peers.");
     for (size_t i = 0; i < VERB_COUNT; i++) {
         const struct verb_row *verb = &verb_rows[i];
-        if ((verb->key != 0) != with_key) continue;
-        if (with_key) put_char(page->area, page->row, KEY, INK_KEY, (wchar_t)verb->key);
-        put_text(page->area, page->row, with_key ? WORD : KEY, INK_PLAIN, "%s",
-                 i == VERB_PUT ? "write (put)" : verb->word);
-        describe(page, HELP, verb->help);
+        if (verb->key == 0) continue;
+        put_char(page->area, page->row, KEY, INK_KEY, (wchar_t)verb->key);
+        put_text(page->area, page->row, WORD, INK_QUIET, "%s",
+                 i == VERB_PUT ? "write" : verb->word);
+        describe(page, TEXT, INK_PLAIN, verb_key_help[i] != NULL ? verb_key_help[i] : verb->help);
     }
+}
+
+/* Draw the commands that have no key, with their arguments. */
+static void paint_commands(struct page *page)
+{
+    title(
+        page, "More commands",
+        "Press : and type a command, such as \"slow-disk 50ms on 2\". PEERS are numbers, or words "
+        "such as leader and all. Arguments in brackets are optional.");
+    for (const struct verb_row *verb = verb_rows; verb < verb_rows + VERB_COUNT; verb++) {
+        if (verb->key != 0) continue;
+        put_text(page->area, page->row, KEY, INK_KEY, "%s", verb->word);
+        describe(page, TEXT, INK_QUIET, verb->arguments);
+        describe(page, TEXT, INK_PLAIN, verb->help);
+    }
+}
+
+static void paint_colors(struct page *page)
+{
+    static const struct {
+        enum ink ink;
+        const char *name, *text;
+    } roles[] = {
+        { INK_LEADER, "leader", "accepts writes and copies them to the followers" },
+        { INK_CANDIDATE, "candidate", "has timed out, and asks the other peers for votes" },
+        { INK_STALE_LEADER, "stale leader", "thinks that it leads, but a newer term has begun" },
+    };
+    title(page, "Colors", "");
+    for (size_t i = 0; i < COUNT(roles); i++) {
+        put_text(page->area, page->row, KEY, roles[i].ink, "%s", roles[i].name);
+        describe(page, TEXT, INK_PLAIN, roles[i].text);
+    }
+    for (int term = 1; term <= 4; term++)
+        put_text(page->area, page->row, KEY + 3 * (term - 1), ink_of_committed((uint64_t)term),
+                 " %d ", term);
+    describe(page, TEXT, INK_PLAIN,
+             "terms, in the logs and the timeline; each has at most one leader");
 }
 
 static void paint_symbols(struct page *page)
 {
-    title(page, "Symbols");
+    title(page, "Symbols", "");
     for (unsigned i = 0; i < GLYPH_COUNT; i++) {
         if (glyph_legend((enum glyph)i) == NULL) continue;
         put_glyph(page->area, page->row, KEY, INK_STRONG, (enum glyph)i);
-        describe(page, TEXT, glyph_legend((enum glyph)i));
+        describe(page, TEXT, INK_PLAIN, glyph_legend((enum glyph)i));
     }
+}
+
+/* Return the introduction to the section that begins with a key. */
+static const char *introduction_of(enum view_key key, bool replay)
+{
+    if (key == VIEW_DOWN)
+        return "An arrow marks the selected peer. The peer pane shows its details.";
+    if (key == VIEW_PANE) return "Each pane shows the same cluster in a different way.";
+    if (replay) return "";
+    if (key == VIEW_CLOCK)
+        return "All peers share one clock. Stop it to follow Raft one message at a time.";
+    return key == VIEW_EVENT_BACK
+               ? "The dashboard records the run. Looking back does not change the cluster."
+               : "";
 }
 
 void paint_help(const struct area *area, const struct view *view)
@@ -185,14 +253,16 @@ void paint_help(const struct area *area, const struct view *view)
     struct page page = { &body, -(int)view->help_top };
     put_text(area, --body.rows, KEY, INK_QUIET,
              "up, down, pgup, pgdn scroll; esc closes the help; other keys also take effect");
-    if (!view->replay) paint_verbs(&page, true);
+    if (!view->replay) paint_verb_keys(&page);
     for (enum view_key key = 0; key < VIEW_KEY_COUNT; key++) {
         const char *help = key_help(key, view->replay);
-        if (key_rows[key].topic != NULL) title(&page, key_rows[key].topic);
+        if (key_rows[key].topic != NULL)
+            title(&page, key_rows[key].topic, introduction_of(key, view->replay));
         if (help == NULL) continue;
         put_text(&body, page.row, KEY, INK_KEY, "%s", key_rows[key].shown);
-        describe(&page, TEXT, help);
+        describe(&page, TEXT, INK_PLAIN, help);
     }
-    if (!view->replay) paint_verbs(&page, false);
+    if (!view->replay) paint_commands(&page);
+    paint_colors(&page);
     paint_symbols(&page);
 }

@@ -45,6 +45,16 @@ void highlight_cell(const struct area *area, int y, int x, int columns)
     }
 }
 
+void highlight_entry(const struct area *cell)
+{
+    struct area around = area_part(cell, 0, -1, cell->rows, cell->columns + 2);
+    if (cell->rows == 1) highlight_cell(cell, 0, 0, cell->columns);
+    for (int y = 0; y < cell->rows && cell->rows > 1; y++) {
+        put_glyph(&around, y, 0, INK_STRONG, GLYPH_HEAVY_DIVIDER);
+        put_glyph(&around, y, around.columns - 1, INK_STRONG, GLYPH_HEAVY_DIVIDER);
+    }
+}
+
 bool highlight_has_entry(const struct view *view, const struct model *model, uint32_t id,
                          uint64_t index)
 {

@@ -255,6 +255,13 @@ const char *text_time(uint64_t cluster_ns, char text[32])
     return text;
 }
 
+const char *text_brief_time(uint64_t time_ns, char text[32])
+{
+    const char *brief = text_time(time_ns, text);
+    while ((*brief == '0' || *brief == ':') && brief[1] != '.') brief++;
+    return brief;
+}
+
 void text_plan_failure(const char *description, char *text, size_t size)
 {
     const char *reason = plan_failure_reason(description), *statement = strstr(description, ": ");

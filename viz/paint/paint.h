@@ -121,6 +121,8 @@ bool highlight_has_entry(const struct view *view, const struct model *model, uin
 void highlight_box(const struct area *box, enum ink ink);
 /* Underline text that is already drawn. Its colors stay, because they show a term or a commit. */
 void highlight_cell(const struct area *area, int y, int x, int columns);
+/* Point at a wide cell of a log: underline it or, if it is tall, draw a bar on each side. */
+void highlight_entry(const struct area *cell);
 
 /* Scroll a list with rows 1 .. all so that `chosen` is centered among the `visible` rows, if
  * possible. Return the first visible row. */
@@ -157,6 +159,8 @@ const char *text_count(uint64_t number, char text[32]);
 const char *text_short(uint64_t number, char text[32]);
 /* Format a time as mm:ss.mmm. */
 const char *text_time(uint64_t cluster_ns, char text[32]);
+/* Format a time without leading zeros: "8.873" or "1:08.873". */
+const char *text_brief_time(uint64_t time_ns, char text[32]);
 /* Describe a plan's failure, with the reason first, in case the end is cut off: change "line 4:
  * expect leader: no leader" to "PLAN FAILED at line 4: no leader (expect leader)". */
 void text_plan_failure(const char *description, char *text, size_t size);

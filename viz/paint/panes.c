@@ -9,11 +9,7 @@
 #include <string.h>
 
 const struct pane_row pane_rows[PANE_COUNT] = {
-    [PANE_EVENTS] = { .function_key = 2,
-                      .subtitle = "when, which peers, and what happened",
-                      .columns = 59,
-                      .paint = paint_events,
-                      .hints = "f/" },
+    [PANE_EVENTS] = { .function_key = 2, .columns = 59, .paint = paint_events, .hints = "f/" },
     [PANE_CLUSTER] = { .function_key = 3,
                        .subtitle = "peers and the messages between them",
                        .columns = 59,

@@ -62,7 +62,7 @@ void put_peer(const struct area *area, int y, const struct model *model, const s
     /* a two-digit number leaves room for only one symbol */
     if (peer_in(view->marked, id) && (id < 10 || !selected))
         put_glyph(area, y, id < 10, INK_FAULT, GLYPH_MARKED);
-    if (highlight_has_peer(view, id) && y < area->rows) put_colors(area, y, 0, LABEL, INK_CAPTION);
+    if (highlight_has_peer(view, id) && y < area->rows) put_colors(area, y, 0, LABEL, INK_BADGE);
     put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_PEER, id, 0 });
 }
 
@@ -150,7 +150,10 @@ static void paint_votes(const struct cell *cell, int room)
     int length = snprintf(words, sizeof(words), "%u yes", yes);
     if (no > 0) length += snprintf(words + length, sizeof(words) - (size_t)length, " %u no", no);
     if (peer->page.role == LEADER)
-        length = snprintf(words, sizeof(words), "won %u vote%s", yes, yes > 1 ? "s" : "");
+        length =
+            snprintf(words, sizeof(words), "%u of %u vote%s", yes, peers, peers > 1 ? "s" : "");
+    if (peer->page.role == LEADER && (int)peers + 1 + length > room)
+        length = snprintf(words, sizeof(words), "%u of %u", yes, peers);
     if (summary_is_stale_leader(&cell->model->cluster, cell->id))
         length = snprintf(words, sizeof(words), "won term %" PRIu64, peer->page.term);
     if ((int)peers + 1 + length <= room)
@@ -338,8 +341,7 @@ static bool paint_row(const struct layout *layout, const struct model *model,
         cell.x += cell.width + GAP;
     }
     if (highlight_has_peer(view, id) && y < cell.area->rows)
-        put_colors(cell.area, y, 0, LABEL + widths[COLUMN_ROLE],
-                   peer_ink(model, id) == INK_PLAIN ? INK_CAPTION : badge_ink(model, id));
+        put_colors(cell.area, y, 0, LABEL + widths[COLUMN_ROLE], badge_ink(model, id));
     return marks_changes;
 }
 

@@ -118,6 +118,14 @@ static size_t message_row(const wchar_t *text, size_t width)
     return width;
 }
 
+/* Return the color of a character. The reply to a write looks like a row of the list of writes. */
+static enum ink message_ink(const struct view *view, size_t at)
+{
+    if (at < view->message_status) return INK_PLAIN;
+    if (view->message_is_error) return INK_BAD;
+    return view->message_status > 0 ? INK_GOOD : INK_STRONG;
+}
+
 /* Draw a message. A long one also covers the rows above its area. */
 static void paint_message(const struct area *area, const struct view *view)
 {
@@ -136,7 +144,7 @@ static void paint_message(const struct area *area, const struct view *view)
     for (int row = 0; row < rows; row++) {
         put_fill(&above, row, 0, area->columns, INK_PLAIN, L' ');
         for (size_t i = 0, x = 1; i < length[row]; i++)
-            x = (size_t)put_char(&above, row, (int)x, view->message_is_error ? INK_BAD : INK_STRONG,
+            x = (size_t)put_char(&above, row, (int)x, message_ink(view, begin[row] + i),
                                  view->message[begin[row] + i]);
     }
 }

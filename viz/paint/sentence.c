@@ -230,6 +230,22 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     sentence->ink = INK_BAD;
 }
 
+const char *sentence_subject(const struct sentence *sentence, const struct model *model,
+                             char text[SUBJECT_MAX])
+{
+    enum { LIST_MAX = 9 };
+    struct out out = { text, SUBJECT_MAX, 0 };
+    peer_set peers = sentence->peers & peers_up_to(model->cluster.peers);
+    text[0] = '\0';
+    if (sentence->peers == peer_bit(0)) out_add(&out, "%s", feed_label(sentence->kind));
+    else if (peers != 0) out_add(&out, peer_count(peers) > 1 ? "peers " : "peer ");
+    feed_list_peers(&out, peers);
+    if (out.length > strlen("peers ") + LIST_MAX)
+        snprintf(text, SUBJECT_MAX, "%u peers ", peer_count(peers));
+    else if (out.length > 0) out_add(&out, " ");
+    return text;
+}
+
 /* Change "becomes candidate in term 6 after 158 ms without a heartbeat" to "times out, now
  * candidate in term 6". */
 static void shorten_timeout(char *text)

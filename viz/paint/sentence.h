@@ -6,7 +6,7 @@
 
 #include "viz/paint/paint.h"
 
-enum { SENTENCE_MAX = VIOLATION_TEXT + 160 };
+enum { SENTENCE_MAX = VIOLATION_TEXT + 160, SUBJECT_MAX = 32 };
 enum failure_part { PART_TITLE, PART_DETAILS, PART_RULE };
 struct sentence {
     uint64_t time_ns;
@@ -16,11 +16,16 @@ struct sentence {
     bool is_proof;
     char text[SENTENCE_MAX];
     int rows;
+    bool ends_episode; /* the last of its rows is empty */
 };
 
 /* Describe a line of the feed. */
 void sentence_make(struct sentence *sentence, const struct feed_line *line,
                    const struct model *model);
+/* Return the subject of a sentence and a space: "peer 2 ", "peers 1,3-5 ", "12 peers " if the list
+ * is too long, or the label for a supervisor event. Return "" if there is no subject. */
+const char *sentence_subject(const struct sentence *sentence, const struct model *model,
+                             char text[SUBJECT_MAX]);
 /* Shorten the text to one row. Use a second row if the reason for a rejection needs
  * it. */
 void sentence_shorten(struct sentence *sentence, uint32_t kind, size_t width);

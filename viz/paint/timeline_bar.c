@@ -1,11 +1,11 @@
-/* viz/paint/timeline_bar.c - draws the timeline: a labeled segment for each leader's term, with
- * marks for faults and writes. A second row explains the marks. */
+/* viz/paint/timeline_bar.c - draws the timeline: a labeled band for each leader's term, and
+ * marks for faults and writes below it. If there is only one row, the faults are on the band. */
 #include "viz/paint/paint.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-enum { TIME = 5 /* "00:02" */ };
+enum { TIME = 5 /* "00:02" */, TALL_ROWS = 34 /* from this height on, the bands are filled */ };
 
 static const struct {
     enum ink ink;
@@ -36,8 +36,10 @@ int put_timeline_symbol(const struct area *area, int y, int x, enum timeline_mar
 /* The timeline's cells, merged into one cell per screen column. */
 struct columns {
     struct area area;
+    bool is_filled;     /* a term is a filled band instead of a line */
     int count, current; /* `current` is the column of the current position, or -1 */
     struct timeline_cell cell[TIMELINE_CELLS];
+    bool has_text[TIMELINE_CELLS]; /* the meaning of a mark uses this column of the second row */
 };
 
 /* ---- columns ---- */
@@ -72,14 +74,15 @@ static void fit(struct columns *columns, const struct timeline *timeline, bool i
     columns->count = (int)room;
 }
 
-/* Under load, omit the marks for writes, which would cover the whole timeline. */
-static void omit_steady_writes(struct columns *columns, const struct timeline *timeline)
+/* Omit the marks for writes if they have no row, or if a load would fill that row with them. */
+static void omit_writes(struct columns *columns, const struct timeline *timeline)
 {
     enum { WRITES_MAX = 10 };
     int writes = 0;
     for (uint64_t i = 0; i < MIN_OF(timeline->count, TIMELINE_CELLS); i++)
         writes += timeline->cells[i].mark == TIMELINE_WRITE;
-    for (int x = 0; x < columns->count && writes > WRITES_MAX; x++)
+    if (writes <= WRITES_MAX && columns->area.rows > 1) return;
+    for (int x = 0; x < columns->count; x++)
         if (columns->cell[x].mark == TIMELINE_WRITE) columns->cell[x].mark = TIMELINE_NO_MARK;
 }
 
@@ -121,9 +124,11 @@ static void thin_out(struct columns *columns)
 
 /* ---- rows ---- */
 
-static enum ink ink_of_cell(const struct timeline_cell *cell)
+static enum ink ink_of_column(const struct columns *columns, int x)
 {
-    return cell->has_leader ? ink_of_term(cell->term) : INK_QUIET;
+    const struct timeline_cell *cell = &columns->cell[x];
+    if (!cell->has_leader) return INK_QUIET;
+    return columns->is_filled ? ink_of_committed(cell->term) : ink_of_term(cell->term);
 }
 
 /* Return the end of the period that begins at x: one leader's term, or a time without a leader. */
@@ -136,18 +141,19 @@ static int period_end(const struct columns *columns, int x)
     return x;
 }
 
-/* Write a label at the first place between `begin` and `end` that has no mark above `covered`, and
- * remove the marks under it. Return false if there is no such place. */
+/* Write a label at the first place between `begin` and `end` where it fits. If the marks share its
+ * row, it replaces only those up to `covered`. Return false if there is no such place. */
 static bool put_label(struct columns *columns, int begin, int end, const char *label,
                       enum timeline_mark covered)
 {
     int length = (int)strlen(label), free_columns = 0;
+    bool is_shared = columns->area.rows == 1;
     for (int x = begin; x < end; x++) {
-        bool is_free = columns->cell[x].mark <= covered && x != columns->current;
+        bool is_free = !is_shared || (columns->cell[x].mark <= covered && x != columns->current);
         free_columns = is_free ? free_columns + 1 : 0;
         if (free_columns < length) continue;
-        put_text(&columns->area, 0, x + 1 - length, ink_of_cell(&columns->cell[x]), "%s", label);
-        for (int i = 0; i < length; i++) columns->cell[x - i].mark = TIMELINE_NO_MARK;
+        put_text(&columns->area, 0, x + 1 - length, ink_of_column(columns, x), "%s", label);
+        for (int i = 0; i < length && is_shared; i++) columns->cell[x - i].mark = TIMELINE_NO_MARK;
         return true;
     }
     return false;
@@ -166,36 +172,66 @@ static void label_period(struct columns *columns, int begin, int end)
     snprintf(full, sizeof(full), " term %" PRIu64 " ", term);
     snprintf(brief, sizeof(brief), " t%" PRIu64 " ", term);
     snprintf(bare, sizeof(bare), "t%" PRIu64, term);
-    if (!put_label(columns, begin + 1, end - 1, full, TIMELINE_NO_MARK) &&
-        !put_label(columns, begin + 1, end, brief, TIMELINE_NO_MARK) &&
+    int margin = !columns->is_filled; /* a line must be visible on both sides of its label */
+    if (!put_label(columns, begin + margin, end - margin, full, TIMELINE_NO_MARK) &&
+        !put_label(columns, begin + margin, end, brief, TIMELINE_NO_MARK) &&
         !put_label(columns, begin, end, brief, TIMELINE_RESTART))
         put_label(columns, begin, end, bare, TIMELINE_RESTART);
 }
 
-static void paint_line(struct columns *columns)
+static void paint_bands(struct columns *columns)
 {
     const struct area *area = &columns->area;
-    for (int x = 0; x < columns->count; x++)
-        put_glyph(area, 0, x, ink_of_cell(&columns->cell[x]),
-                  columns->cell[x].has_leader ? GLYPH_TIMELINE_LED : GLYPH_TIMELINE_LEADERLESS);
+    for (int x = 0; x < columns->count; x++) {
+        enum ink ink = ink_of_column(columns, x);
+        if (!columns->cell[x].has_leader) put_glyph(area, 0, x, ink, GLYPH_TIMELINE_LEADERLESS);
+        else if (columns->is_filled) put_char(area, 0, x, ink, L' ');
+        else put_glyph(area, 0, x, ink, GLYPH_TIMELINE_LED);
+    }
     for (int x = 0; x < columns->count; x = period_end(columns, x))
         label_period(columns, x, period_end(columns, x));
-    for (int x = 0; x < columns->count; x++)
-        if (columns->cell[x].mark != TIMELINE_NO_MARK)
-            put_timeline_mark(area, 0, x, columns->cell[x].mark);
-    if (columns->current >= 0)
-        put_glyph(area, 0, columns->current, INK_CURSOR, GLYPH_TIMELINE_HERE);
 }
 
-/* Explain the marks that are on the line, the most important first. */
-static void paint_legend(const struct area *area, const struct columns *columns)
+/* Write the meaning of a mark after the first such mark that has room, or before it if `step` is
+ * -1. It may replace the marks for writes. Return false if there is no room. */
+static bool put_meaning(struct columns *columns, enum timeline_mark mark, int step)
 {
-    bool is_used[COUNT(marks)] = { false };
-    for (int x = 0; x < columns->count; x++) is_used[columns->cell[x].mark] = true;
-    int x = columns->area.x - area->x;
-    for (size_t mark = COUNT(marks) - 1; mark > TIMELINE_NO_MARK; mark--)
-        if (is_used[mark])
-            x = put_symbol(area, 1, x, marks[mark].ink, marks[mark].glyph, marks[mark].meaning);
+    int length = (int)strlen(marks[mark].meaning), width = length + 3; /* with the spaces */
+    for (int x = 0; x < columns->count; x++) {
+        int begin = step > 0 ? x + 1 : x - width, end = MIN_OF(begin + width, columns->count);
+        bool fits = columns->cell[x].mark == mark && begin >= 0 &&
+                    begin + width <= columns->area.columns + 2;
+        for (int i = begin; fits && i < end; i++)
+            fits =
+                !columns->has_text[i] && columns->cell[i].mark <= MIN_OF(mark - 1, TIMELINE_WRITE);
+        if (!fits) continue;
+        for (int i = begin; i < end; i++) {
+            columns->cell[i].mark = TIMELINE_NO_MARK;
+            columns->has_text[i] = true;
+        }
+        put_text(&columns->area, 1, step > 0 ? x + 2 : x - 1 - length, INK_TITLE, "%s",
+                 marks[mark].meaning);
+        return true;
+    }
+    return false;
+}
+
+static void paint_marks(struct columns *columns)
+{
+    const struct area *area = &columns->area;
+    int y = area->rows - 1;
+    for (enum timeline_mark mark = TIMELINE_UNSAFE; mark > TIMELINE_NO_MARK && y > 0; mark--)
+        if (!put_meaning(columns, mark, 1)) put_meaning(columns, mark, -1);
+    for (int x = 0; x < columns->count; x++) {
+        enum timeline_mark mark = columns->cell[x].mark;
+        if (mark == TIMELINE_NO_MARK) continue;
+        bool is_on_fill = y == 0 && columns->is_filled && columns->cell[x].has_leader;
+        if (is_on_fill && mark < TIMELINE_PLAN_FAILED)
+            put_glyph(area, y, x, ink_of_column(columns, x), marks[mark].glyph);
+        else put_timeline_mark(area, y, x, mark);
+    }
+    if (columns->current >= 0)
+        put_glyph(area, 0, columns->current, INK_CURSOR, GLYPH_TIMELINE_HERE);
 }
 
 /* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
@@ -219,20 +255,22 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     bool explores = strip->back == 0 && (view->past || strip->lesson.state == LESSON_OVER);
     if (strip->lesson.state != LESSON_NONE && !explores) return;
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
-    columns.area = area_part(area, 0, left, 1, room);
+    columns.area = area_part(area, 0, left, MIN_OF(area->rows, 2), room);
+    columns.is_filled = area->theme->scheme == VIZ_256 && getmaxy(area->window) >= TALL_ROWS;
     fit(&columns, &model->timeline, view->replay);
-    omit_steady_writes(&columns, &model->timeline);
+    omit_writes(&columns, &model->timeline);
+    columns.area.columns = area->columns - left; /* a meaning may extend below the end time */
     for (int x = 0; x < columns.count; x++) {
         const struct timeline_cell *cell = &columns.cell[x];
-        put_hit(&columns.area, 0, x, 1, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });
+        put_hit(&columns.area, 0, x, 2, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });
         bool is_new = x == 0 || cell->begin_ns != cell[-1].begin_ns;
         if (view->past && is_new && cell->begin_ns <= model->cluster.time_ns) columns.current = x;
     }
     separate_terms(&columns);
     omit_elections(&columns);
     thin_out(&columns);
-    paint_line(&columns);
-    paint_legend(area, &columns);
+    paint_bands(&columns);
+    paint_marks(&columns);
     uint64_t end_ns = MAX_OF(model->timeline.end_ns, model->cluster.time_ns);
     put_time(area, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
     put_time(area, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);

@@ -26,7 +26,6 @@ struct cells {
     bool has_commands;
     bool hides_commits; /* as in Figure 7, all entries look alike except for their terms */
     uint64_t named;     /* an index that must be visible, or 0 */
-    bool dims_others;   /* only the entries that the step of an explanation names have colors */
 };
 
 /* Return the part of a row that belongs to an index. It is empty if the index is not visible. */
@@ -60,8 +59,7 @@ static void put_filled(const struct area *cell, enum ink ink, const char *text)
              glyph_char(cell->theme, GLYPH_UPPER_HALF));
 }
 
-/* Draw a cell without a background. If it has several rows, it gets an outline, which is heavy
- * for INK_STRONG. */
+/* Draw a cell without a background. If it has several rows, it gets an outline. */
 static void put_hollow(const struct area *cell, enum ink ink, const char *text)
 {
     int bottom = cell->rows - 1, right = cell->columns - 1;
@@ -77,7 +75,6 @@ static void put_hollow(const struct area *cell, enum ink ink, const char *text)
                   : y == 0 ? GLYPH_TOP_RIGHT
                            : GLYPH_BOTTOM_RIGHT);
     }
-    if (bottom > 0 && ink == INK_STRONG) highlight_box(cell, ink);
     put_centered(cell, ink, text);
 }
 
@@ -134,27 +131,18 @@ static const char *unquote(const char *command, char *text, size_t size)
     return text;
 }
 
-static bool is_filled_at(const struct cells *cells, const struct model *model, uint32_t id,
-                         uint64_t index)
-{
-    return cells->hides_commits || index <= model->cluster.peer[id].page.commit_index;
-}
-
 /* Draw an entry in the color of its term. As in all other views, a committed entry is filled, and
  * an uncommitted entry is in brackets. In a narrow outline, the term is on the upper edge. */
 static void paint_entry(const struct area *cell, const struct cells *cells,
-                        const struct model *model, uint32_t id, uint64_t index, uint64_t term,
-                        bool is_named)
+                        const struct model *model, uint32_t id, uint64_t index, uint64_t term)
 {
     char text[128], unquoted[128];
     struct out out = { .text = text, .size = sizeof(text) };
-    bool is_filled = is_filled_at(cells, model, id, index);
+    bool is_filled = cells->hides_commits || index <= model->cluster.peer[id].page.commit_index;
     bool is_wordy = cells->has_commands && cells->width >= WORDY_WIDTH;
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
     command = unquote(command, unquoted, sizeof(unquoted));
     enum ink ink = is_filled ? ink_of_committed(term) : ink_of_term(term);
-    if (cells->dims_others && !is_named) ink = is_filled ? INK_BAR_QUIET : INK_QUIET;
-    else if (cells->dims_others && !is_filled) ink = INK_STRONG;
     if (paint_block_entry(cell, term, command, is_filled, ink)) return;
     out_add(&out, is_filled ? "%s%" PRIu64 : "[%s%" PRIu64 "]", is_wordy ? "term " : "", term);
     int gap = is_wordy && cells->width < WORDY_WIDTH + 8 ? 1 : 2;
@@ -187,10 +175,8 @@ static void paint_cells(const struct area *row, const struct cells *cells,
         if (found == ENTRY_PRESENT && cells->is_on_card) put_filled(&cell, INK_PLAIN, "");
         if (found == ENTRY_MISSING && !cells->is_on_card)
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
-        if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term, is_named);
-        int outline = cell.rows > 1 && !is_filled_at(cells, model, id, index);
-        if (is_named && found != ENTRY_MISSING && !has_block_digits(&cell))
-            highlight_cell(&cell, cell.rows / 2, outline, cell.columns - 2 * outline);
+        if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
+        if (is_named && found != ENTRY_MISSING && cell.columns > 0) highlight_entry(&cell);
     }
 }
 
@@ -209,11 +195,11 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
     char text[24], label[4] = "";
     struct area name = area_part(row, 0, 1, row->rows, LEFT - 2);
     bool is_marked = highlight_has_peer(view, id) && peer_ink(model, id) == INK_PLAIN;
-    enum ink ink = is_marked ? INK_TAB : badge_ink(model, id);
+    enum ink ink = badge_ink(model, id);
     put_peer(row, row->rows / 2, model, view, id);
     snprintf(text, sizeof(text), "%2u %-3s", id, strip_peer_label(view, id, label));
     if (cells->has_plain_names)
-        put_text(row, 0, 1, is_marked ? INK_CAPTION : peer_ink(model, id), "peer %u", id);
+        put_text(row, 0, 1, is_marked ? INK_BADGE : peer_ink(model, id), "peer %u", id);
     else if (label[0] != '\0' || !paint_block_name(&name, ink, id)) put_filled(&name, ink, text);
     if (highlight_has_peer(view, id)) put_glyph(row, row->rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
     paint_cells(row, cells, model, view, id);
@@ -235,8 +221,8 @@ static void paint_indexes(const struct area *area, int y, struct cells *cells, u
         snprintf(text, sizeof(text), "%" PRIu64, index);
         if ((int)strlen(text) > cell.columns)
             put_number(&cell, 0, 0, INK_STRONG, cell.columns, index);
-        else if (index == cells->named) put_filled(&cell, INK_CAPTION, text);
-        else put_centered(&cell, INK_STRONG, text);
+        else if (index == cells->named) put_filled(&cell, INK_BADGE, text);
+        else put_centered(&cell, cells->named != 0 ? INK_QUIET : INK_STRONG, text);
     }
 }
 
@@ -515,6 +501,18 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     paint_repair(&last, &marks[watched], &cells, cluster, watched);
 }
 
+/* Draw a peer's term in block digits over the small label on its card, if the card has room. */
+static void enlarge_term(const struct area *card, const struct model *model, uint32_t id)
+{
+    char digits[24];
+    enum ink ink = badge_ink(model, id);
+    int length = snprintf(digits, sizeof(digits), "%" PRIu64, model->cluster.peer[id].page.term);
+    int y = card->rows / 2 - 1, x = card->columns - 1 - length * BLOCK_DIGIT_COLUMNS;
+    if (!has_block_digits(card) || length > 2 || !model->cluster.peer[id].published) return;
+    put_text(card, y, x - 5, ink, "%-*s", card->columns - x + 5, "term");
+    put_blocks(card, 2 * y, x, ink, FONT_SMALL, digits);
+}
+
 void paint_big_logs(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
@@ -523,7 +521,6 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
     int count = (int)MIN_OF(MAX_OF(cluster->log_end, 2), CELLS_MIN);
     cells.has_commands = cluster->log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
     cells.width = MAX_OF(room / count, WIDTH_MIN);
-    cells.dims_others = cells.named != 0;
     peer_set walls = find_walls(cluster);
     /* the indexes, the legend and each wall need a row */
     int spare = area->rows - 2 - (int)peer_count(walls), pitch = MIN_OF(spare / peers, PITCH_MAX);
@@ -540,6 +537,7 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
                                                  : id == view->selected)
             put_glyph(&row, rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
         paint_log_card(&card, model, id);
+        if (cut_off == NULL || rows > TALLEST_ROWS) enlarge_term(&card, model, id);
         paint_cells(&row, &cells, model, view, id);
         if (cut_off != NULL)
             put_text(&row, rows - 1, CARD_COLUMNS - 1 - (int)strlen(cut_off), INK_BADGE_DEAD,

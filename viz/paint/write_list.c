@@ -2,6 +2,8 @@
  * draws the most recently changed ones. */
 #include "viz/paint/paint.h"
 
+#include "viz/view/lesson_strip.h"
+
 #include <string.h>
 
 int writes_rows(const struct view *view)
@@ -12,26 +14,27 @@ int writes_rows(const struct view *view)
 }
 
 /* Draw the command and its status. If they don't fit, first drop the details of the status
- * (after the semicolon), then the end of the command. Big type does not foretell a loss, so that
- * a class can predict it. */
-static void paint_write(const struct area *area, int y, const struct write *write, bool is_big)
+ * (after the semicolon), then the end of the command. If `is_quiz` is true, do not foretell a
+ * loss, so that a class or the reader of a lesson can predict it. */
+static void paint_write(const struct area *area, int y, const struct write *write, bool is_quiz)
 {
     static const enum ink inks[] = { [WRITE_WAITING] = INK_WARN,
                                      [WRITE_CONFLICTING] = INK_BAD,
                                      [WRITE_UNANSWERED] = INK_WARN,
                                      [WRITE_DONE] = INK_GOOD,
                                      [WRITE_FAILED] = INK_BAD };
-    bool hides_loss = is_big && write->state == WRITE_CONFLICTING;
+    bool hides_loss = is_quiz && write->state == WRITE_CONFLICTING;
     const char *text = hides_loss ? write->waiting : write->status;
     int length = (int)strlen(write->line), status = (int)strlen(text);
     put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
-    int x = put_text(area, y, 1, INK_TITLE, "sent:") + 1;
+    int x = 1;
     for (int i = status; i > 0 && x + length + 2 + status > area->columns; i--)
         if (text[i] == ';') status = i;
     int room = MAX_OF(area->columns - x - status - 2, 0);
     x = put_text(area, y, x, INK_PLAIN, "%.*s", room, write->line);
     if (length > room && room > 0) put_glyph(area, y, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
-    put_text(area, y, x + 2, inks[hides_loss ? WRITE_WAITING : write->state], "%.*s", status, text);
+    x = put_text(area, y, x, INK_PLAIN, ": ");
+    put_text(area, y, x, inks[hides_loss ? WRITE_WAITING : write->state], "%.*s", status, text);
 }
 
 /* Return how many visible writes have changed more recently than `write`. */
@@ -50,6 +53,6 @@ void paint_writes(const struct area *area, const struct view *view)
     for (uint32_t i = 1; i <= WRITES && y > 0; i++) {
         const struct write *write = &writes->write[(writes->next + WRITES - i) % WRITES];
         if (write->visible && count_newer(writes, write) < area->rows)
-            paint_write(area, --y, write, view->big_type);
+            paint_write(area, --y, write, view->big_type || strip_is_active(view));
     }
 }

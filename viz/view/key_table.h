@@ -62,7 +62,7 @@
     X(PAGE_UP, "", "pgup", NULL, NULL, "move up one page in the pane")                             \
     X(PAGE_DOWN, "", "pgdn", NULL, NULL, "move down one page in the pane")                         \
     X(ROUTINE, "f", "f", "detail", NULL,                                                           \
-      "events, lanes: hide or show replication and lost messages; left and right skip hidden "     \
+      "show or hide routine events, such as replication; left and right skip hidden "              \
       "ones")                                                                                      \
     X(FILTER, "/", "/", "filter", NULL,                                                            \
       "events, lanes: show only rows that match a filter; Esc clears it")                          \

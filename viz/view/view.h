@@ -94,6 +94,7 @@ struct view {
     char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
     wchar_t message[MESSAGE_MAX];      /* a message that is shown above the keys */
     bool message_is_error;
+    size_t message_status;      /* in the reply to a write, the offset of its status; otherwise 0 */
     uint64_t message_until_ns;  /* real time at which the message disappears */
     uint64_t previous_rate_ppm; /* clock rate before the user stopped the clock */
     uint32_t typed;             /* the peer number that the user is typing */

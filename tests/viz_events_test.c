@@ -1,0 +1,123 @@
+/* tests/viz_events_test.c - the events pane shows a summary, and lists details on request. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/scenes.h"
+
+/* Peer 1 is killed, and peer 2 wins the election. Then peer 1 is restarted. */
+static struct model *scene_story(void)
+{
+    static const struct {
+        uint64_t ms;
+        struct trace_event event;
+    } events[] = {
+        { 1000, { .kind = TRACE_KILLED, .other = 1 } },
+        { 1200, { .kind = TRACE_TERM_SEEN, .self = 3, .other = 2, .term = 2, .a = 1 } },
+        { 1201, { .kind = TRACE_VOTE_GRANTED, .self = 3, .other = 2, .term = 2 } },
+        { 1202, { .kind = TRACE_VOTE_GRANTED, .self = 5, .other = 2, .term = 2 } },
+        { 1210, { .kind = TRACE_BECAME_LEADER, .self = 2, .term = 2 } },
+        { 1220, { .kind = TRACE_COMMIT_LEARNED, .self = 3, .term = 2, .a = 4 } },
+        { 9000, { .kind = TRACE_RESTARTED, .other = 1 } },
+        { 9100, { .kind = TRACE_DROPPED_CUT, .self = 3, .other = 4 } },
+    };
+    struct model *model = scene_steady();
+    model->feed.count = 0;
+    for (size_t i = 0; i < COUNT(events); i++) {
+        struct trace_event event = events[i].event;
+        event.time_ns = events[i].ms * NS_PER_MS;
+        feed_add(&model->feed, &event);
+    }
+    return model;
+}
+
+/* Return the events pane at a size of 56x16. The caller frees it. */
+static char *pane_text(const struct model *model, const struct view *view)
+{
+    char *text;
+    size_t size;
+    FILE *file = open_memstream(&text, &size);
+    struct area area = {
+        .window = newpad(16, 56), .theme = &view->theme, .rows = 16, .columns = 56
+    };
+    paint_events(&area, model, view);
+    frame_write(area.window, file);
+    fclose(file);
+    delwin(area.window);
+    return text;
+}
+
+static void assert_pane(const struct model *model, const struct view *view, const char *shown)
+{
+    char *text = pane_text(model, view);
+    if (strstr(text, shown) == NULL) fail_msg("no '%s' in\n%s", shown, text);
+    free(text);
+}
+
+static void side_pane_shows_episodes_without_details(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_story();
+    struct view *view = new_view(model, true);
+    view->pane = PANE_CLUSTER;
+    assert_pane(model, view,
+                "  1.000  action: kill 1\n"
+                "  1.201  peers 3,5 vote for 2 in term 2\n"
+                "         peer 2 becomes leader of term 2\n"
+                "\n"
+                "  9.000  action: restart 1\n"
+                "\n\n");
+    model->cluster.page.holding = 1; /* in manual mode, the newest event is always shown */
+    assert_pane(model, view, "restart 1\n  9.100  peer 3 loses a message from 4");
+    free(view);
+    free(model);
+}
+
+static void forced_timeout_begins_an_episode(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_story();
+    struct view *view = new_view(model, true);
+    feed_add(&model->feed, &(struct trace_event){
+                               .kind = TRACE_TIMEOUT_FORCED, .self = 4, .time_ns = 5 * NS_PER_S });
+    assert_pane(model, view, "\n\n  5.000  peer 4 times out early");
+    free(view);
+    free(model);
+}
+
+static void key_f_opens_the_details(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_story();
+    struct view *view = new_view(model, true);
+    view->pane = PANE_CLUSTER;
+    type_keys(view, model, "f");
+    assert_false(view->message_is_error);
+    assert_pane(model, view, "  1.200  peer 3 updates term from 1 to 2");
+    assert_pane(model, view, "  1.220  peer 3 advances commit index to 4");
+    type_keys(view, model, "f");
+    assert_true(view->hide_routine);
+    free(view);
+    free(model);
+}
+
+static void times_have_no_leading_zeros(void **state)
+{
+    char text[32];
+    UNUSED(state);
+    assert_string_equal(text_brief_time(27 * NS_PER_MS, text), "0.027");
+    assert_string_equal(text_brief_time(60 * NS_PER_S, text), "1:00.000");
+}
+
+int main(void)
+{
+    GROUP_TEST(side_pane_shows_episodes_without_details);
+    GROUP_TEST(forced_timeout_begins_an_episode);
+    GROUP_TEST(key_f_opens_the_details);
+    GROUP_TEST(times_have_no_leading_zeros);
+    frames_open();
+    int failed = group_run("events");
+    frames_close();
+    return failed;
+}
