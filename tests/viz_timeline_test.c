@@ -66,7 +66,6 @@ static void tall_screen_has_filled_bands(void **state)
     UNUSED(state);
     struct model *model = scene_timeline();
     struct view *view = new_view(model, false);
-    view->theme.scheme = VIZ_256;
     for (int rows = 33; rows <= 34; rows++) {
         char *frame = frame_text(model, view, 120, rows);
         assert_non_null(strstr(frame, rows == 34 ? "╌ term 3     " : "╌━ term 3 ━━━━"));

@@ -256,7 +256,7 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     if (strip->lesson.state != LESSON_NONE && !explores) return;
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
     columns.area = area_part(area, 0, left, MIN_OF(area->rows, 2), room);
-    columns.is_filled = area->theme->scheme == VIZ_256 && getmaxy(area->window) >= TALL_ROWS;
+    columns.is_filled = !area->theme->ascii && getmaxy(area->window) >= TALL_ROWS;
     fit(&columns, &model->timeline, view->replay);
     omit_writes(&columns, &model->timeline);
     columns.area.columns = area->columns - left; /* a meaning may extend below the end time */
