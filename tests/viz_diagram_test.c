@@ -46,11 +46,10 @@ static uint32_t peer_at(const struct placement *placement, uint32_t peers, struc
 static void assert_separate(const struct placement *placement, uint32_t peers, int rows,
                             int columns)
 {
-    int ring = placement->has_discs;
     for (uint32_t id = 1; id <= peers; id++) {
         struct rectangle a = placement->badge[id];
-        assert_true(a.y >= ring && a.y + a.rows + ring <= rows);
-        assert_true(a.x >= 2 * ring && a.x + a.columns + 2 * ring <= columns);
+        assert_true(a.y >= 0 && a.y + a.rows <= rows);
+        assert_true(a.x >= 0 && a.x + a.columns <= columns);
         for (int cell = 0; cell < a.rows * a.columns; cell++)
             peer_at(placement, peers,
                     (struct point){ a.y + cell / a.columns, a.x + cell % a.columns });
@@ -211,7 +210,7 @@ static void long_faults_of_a_peer_are_named_once(void **state)
 static const struct {
     int rows, columns, badge_rows;
 } usual_areas[] = {
-    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 7 }, { 40, 90, 9 }, { 50, 110, 9 },
+    { 15, 54, 5 }, { 14, 58, 5 }, { 30, 58, 7 }, { 40, 90, 9 }, { 50, 110, 9 },
 };
 
 static void five_peers_form_a_symmetric_circle(void **state)

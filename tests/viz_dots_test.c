@@ -38,14 +38,15 @@ static void assert_begins_with(struct area *area, const char *expected)
     free(text);
 }
 
-static int count_dots(const struct area *area, int first_column, int end_column)
+static int count_dots(const struct area *area, int columns)
 {
     int count = 0;
-    for (int y = 0; y < ROWS; y++)
-        for (int x = first_column; x < end_column; x++) {
+    for (int y = 0; y < area->rows; y++)
+        for (int x = 0; x < columns; x++) {
             struct style style;
             wchar_t cell = cell_read(area->window, y, x, &style);
-            if (cell >= BRAILLE_FIRST) count += __builtin_popcount((unsigned)cell - BRAILLE_FIRST);
+            if (cell >= BRAILLE_FIRST && cell <= BRAILLE_LAST)
+                count += __builtin_popcount((unsigned)cell - BRAILLE_FIRST);
         }
     return count;
 }
@@ -77,7 +78,7 @@ static void shapes_are_clipped_to_their_area(void **state)
     struct area all = new_area(&unicode), part = area_part(&all, 1, 1, 1, 1);
     struct rectangle large = { -3, -7, 7, 14 };
     dots_put_line(&part, (struct spot){ -9, -9 }, (struct spot){ 9, 9 }, INK_PLAIN, STROKE_HEAVY);
-    dots_put_arc(&part, large, 1, 1, INK_PLAIN, STROKE_HEAVY);
+    dots_put_arc(&part, large, (struct arc){ INK_PLAIN, 2, 1 });
     dots_put_ellipse(&part, large, INK_BADGE);
     for (int i = 0; i < ROWS * COLUMNS; i++)
         assert_int_equal(mvwinch(all.window, i / COLUMNS, i % COLUMNS) == ' ', i != COLUMNS + 1);
@@ -89,8 +90,8 @@ static void arc_grows_clockwise_from_the_top(void **state)
     UNUSED(state);
     for (int eighths = 0, before = -1; eighths <= 8; eighths++) {
         struct area area = new_area(&unicode);
-        dots_put_arc(&area, disc, 1, eighths / 8.0, INK_PLAIN, STROKE_THIN);
-        int left = count_dots(&area, 0, COLUMNS / 2), all = count_dots(&area, 0, COLUMNS);
+        dots_put_arc(&area, disc, (struct arc){ INK_PLAIN, 1, eighths / 8.0 });
+        int left = count_dots(&area, COLUMNS / 2), all = count_dots(&area, COLUMNS);
         assert_true(all > before);
         assert_int_equal(all > 0, eighths > 0);
         assert_int_equal(left > 0, eighths > 4);
@@ -129,16 +130,15 @@ static void svg_draws_blocks_and_dots_as_shapes(void **state)
     free(svg);
 }
 
-/* Return the number of Braille cells on the home screen. */
-static int count_braille(const struct model *model)
+/* Return the number of Braille dots on the home screen. */
+static int count_dots_of(struct model *model)
 {
     struct view *view = new_view(model, false);
-    view->theme.scheme = VIZ_256;
-    char *frame = frame_text(model, view, 120, 40);
-    int count = 0;
-    for (const char *c = frame; *c != '\0'; c++)
-        count += c[0] == '\xe2' && c[1] >= '\xa0' && c[1] <= '\xa3';
-    free(frame);
+    struct area area = { newpad(40, 120), .rows = 40, .columns = 120 };
+    state_derive(&model->cluster);
+    paint_frame(area.window, model, view, NULL);
+    int count = count_dots(&area, area.columns);
+    delwin(area.window);
     free(view);
     return count;
 }
@@ -147,10 +147,20 @@ static void rings_shrink_as_the_timers_run(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
-    state_derive(&model->cluster);
-    int before = count_braille(model);
+    int before = count_dots_of(model);
     model->cluster.time_ns += 10 * NS_PER_S;
-    assert_in_range(count_braille(model), 1, before - 50);
+    assert_in_range(count_dots_of(model), 1, before - 100);
+    free(model);
+}
+
+static void isolated_peer_has_a_second_ring(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    int before = count_dots_of(model);
+    for (uint32_t id = 1; id <= 4; id++)
+        model->cluster.link[id][5].rule.cut = model->cluster.link[5][id].rule.cut = true;
+    assert_true(count_dots_of(model) > before + 100);
     free(model);
 }
 
@@ -163,6 +173,7 @@ int main(void)
         cmocka_unit_test(arc_grows_clockwise_from_the_top),
         cmocka_unit_test(ellipse_has_a_rim_of_blocks),
         cmocka_unit_test(svg_draws_blocks_and_dots_as_shapes),
+        cmocka_unit_test(isolated_peer_has_a_second_ring),
         cmocka_unit_test(rings_shrink_as_the_timers_run),
     };
     frames_open();

@@ -94,17 +94,6 @@ static bool is_read(const char *command)
     return false;
 }
 
-const char *entries_last_write(const struct model *model, uint32_t peer)
-{
-    uint64_t term, last = model->cluster.peer[peer].page.last_index;
-    for (uint64_t index = last; index > 0 && last - index < PREVIEW_ENTRIES; index--) {
-        if (state_entry(&model->cluster, peer, index, &term) != ENTRY_PRESENT) break;
-        const char *command = entries_text(model->texts, peer, index, term);
-        if (command == NULL || (strcmp(command, "noop") != 0 && !is_read(command))) return command;
-    }
-    return NULL;
-}
-
 static struct proposed find_proposed(const struct entry_texts *texts,
                                      const struct trace_event *event)
 {

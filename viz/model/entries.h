@@ -47,9 +47,6 @@ bool entries_list_proposed(const struct entry_texts *texts, const struct trace_e
 /* Return true if a PROPOSED event contains only reads. */
 bool entries_are_reads(const struct entry_texts *texts, const struct trace_event *event);
 
-/* Return the command of the newest entry in the log of `peer` that is not a noop or a read. Return
- * NULL if it is not known, or not among the last PREVIEW_ENTRIES entries. */
-const char *entries_last_write(const struct model *model, uint32_t peer);
 /* Return the index of the last entry whose command is known. Under load, it lags behind the end of
  * the log, because peers publish commands less often than log positions. */
 uint64_t entries_newest(const struct model *model);

@@ -225,7 +225,9 @@ static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
     if (diagram_is_isolated(diagram, id)) return;
     for (uint32_t other = 1; other <= diagram->model->cluster.peers; other++)
-        if (!crosses_wall(diagram, id, other) && !(diagram->placement.has_discs && diagram_is_isolated(diagram, other))) diagram_add_wire(diagram, id, other);
+        if (!crosses_wall(diagram, id, other) &&
+            !(diagram->placement.has_discs && diagram_is_isolated(diagram, other)))
+            diagram_add_wire(diagram, id, other);
 }
 
 /* Return the candidate that follower `id` has voted for in the current term, or 0. */

@@ -4,7 +4,6 @@
 #include "viz/paint/diagram.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* The place of the peer's number and role in big type, by the height of the disc. */
@@ -13,15 +12,15 @@ static const struct design {
     enum font font;
     int top, role_y; /* the top of the number is in half rows */
 } big_designs[] = {
-    { 17, FONT_HUGE, 5, 11 }, { 13, FONT_LARGE, 6, 8 }, { 11, FONT_LARGE, 3, 6 },
-    { 9, FONT_LARGE, 1, 5 },  { 7, FONT_SMALL, 2, 4 },
+    { 17, FONT_HUGE, 5, 11 }, { 13, FONT_LARGE, 6, 8 }, { 11, FONT_LARGE, 4, 7 },
+    { 9, FONT_SMALL, 4, 5 },  { 7, FONT_SMALL, 2, 4 },
 };
 
 static struct design design_of(const struct area *disc)
 {
     for (size_t i = 0; i < COUNT(big_designs) && disc->is_big && !disc->theme->ascii; i++)
         if (big_designs[i].rows == disc->rows) return big_designs[i];
-    return (struct design){ disc->rows, FONT_TEXT, (disc->rows - 3) / 2 * 2, (disc->rows - 1) / 2 };
+    return (struct design){ disc->rows, FONT_TEXT, disc->rows - 3, disc->rows / 2 };
 }
 
 /* Only leaders are filled, so that they stand out. */
@@ -30,7 +29,7 @@ static bool is_filled(const struct diagram *diagram, uint32_t id)
     const struct theme *theme = diagram->area->theme;
     const struct model_peer *peer = &diagram->model->cluster.peer[id];
     return theme->scheme == VIZ_256 && !theme->ascii && peer->process.alive &&
-           peer->page.role == LEADER && !getenv("NOFILL");
+           peer->page.role == LEADER;
 }
 
 /* A follower's timer has the color of its term, until it is about to expire. */
@@ -43,18 +42,19 @@ static enum ink timer_ring_ink(const struct model_peer *peer, uint32_t left_ppm)
 /* Draw the outline of a disc that is not filled. It is also the election timer. */
 static void paint_outline(const struct diagram *diagram, uint32_t id)
 {
-    enum { DASHES = 10 };
     const struct model_peer *peer = &diagram->model->cluster.peer[id];
     struct rectangle box = diagram->placement.badge[id];
-    struct arc arc = { peer_ink(diagram->model, id), 2 + (diagram->area->is_big && box.rows > 8), 1, 0 };
+    struct arc arc = { peer_ink(diagram->model, id), 2 + (diagram->area->is_big && box.rows > 9),
+                       1 };
     uint32_t left_ppm;
-    if (!peer->process.alive) arc = (struct arc){ INK_DEAD, 1, 1, DASHES };
-    else if (!peer->published) arc = (struct arc){ INK_FAINT, 1, 1, 0 };
-    else if (!peer->process.paused && state_timer_left_ppm(&diagram->model->cluster, id, &left_ppm)) {
-        dots_put_arc(diagram->area, box, (struct arc){ INK_FAINT, 1, 1, 0 });
+    if (!peer->process.alive) arc = (struct arc){ INK_DEAD, 1, 1 };
+    else if (!peer->published) arc = (struct arc){ INK_FAINT, 1, 1 };
+    else if (!peer->process.paused &&
+             state_timer_left_ppm(&diagram->model->cluster, id, &left_ppm)) {
+        dots_put_arc(diagram->area, box, (struct arc){ INK_FAINT, 1, 1 });
         arc.ink = timer_ring_ink(peer, left_ppm);
         arc.fraction = (double)left_ppm / PPM;
-    } else if (arc.ink == INK_PLAIN) arc = (struct arc){ INK_QUIET, 1, 1, 0 };
+    } else if (arc.ink == INK_PLAIN) arc = (struct arc){ INK_QUIET, 1, 1 };
     dots_put_arc(diagram->area, box, arc);
 }
 
@@ -63,9 +63,10 @@ void diagram_paint_halo(const struct diagram *diagram, uint32_t id)
     struct rectangle box = diagram->placement.badge[id];
     struct rectangle halo = { box.y - HALO_ROWS, box.x - HALO_COLUMNS, box.rows + 2 * HALO_ROWS,
                               box.columns + 2 * HALO_COLUMNS };
-    if (diagram_is_isolated(diagram, id)) dots_put_arc(diagram->area, halo, (struct arc){ INK_DEAD, 2, 1, 0 });
+    if (diagram_is_isolated(diagram, id))
+        dots_put_arc(diagram->area, halo, (struct arc){ INK_DEAD, 2, 1 });
     else if (highlight_has_peer(diagram->view, id))
-        dots_put_arc(diagram->area, halo, (struct arc){ INK_STRONG, 1, 1, 0 });
+        dots_put_arc(diagram->area, halo, (struct arc){ INK_STRONG, 1, 1 });
 }
 
 static int centered(const struct area *disc, int width)
@@ -125,7 +126,8 @@ void diagram_paint_disc(const struct diagram *diagram, uint32_t id)
     paint_role(&disc, y, model, id);
     if (!peer->published) return;
     snprintf(term, sizeof(term), "term %" PRIu64, peer->page.term);
-    put_centered(&disc, y + 1, has_fill || !peer->process.alive ? ink : ink_of_term(peer->page.term), term);
+    put_centered(&disc, y + 1,
+                 has_fill || !peer->process.alive ? ink : ink_of_term(peer->page.term), term);
     if (!badge_shows_votes(&model->cluster, id)) return;
     int room = disc.columns / 2 + 1, peers = (int)model->cluster.peers;
     int width = peers <= room ? peers : (int)strlen("6/11"), x = centered(&disc, width);

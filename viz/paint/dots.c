@@ -113,9 +113,9 @@ static int arc_bits(struct rectangle box, const struct arc *arc, struct point ce
         for (int x = 0; x < DOT_COLUMNS; x++) {
             struct spot dot = { cell.y + (y + 0.5) / DOT_ROWS, cell.x + (x + 0.5) / DOT_COLUMNS };
             if (!is_inside(box, 0, dot) || is_inside(box, arc->width, dot)) continue;
-            double turn = 0.5 + atan2(center.x - dot.x, CELL_ASPECT * (dot.y - center.y)) / (2 * M_PI);
-            bool is_gap = arc->dashes > 0 && (int)(2 * arc->dashes * turn + 0.5) % 2 == 1;
-            if (turn < arc->fraction && !is_gap) bits |= dots_bit(y, x);
+            double turn =
+                0.5 + atan2(center.x - dot.x, CELL_ASPECT * (dot.y - center.y)) / (2 * M_PI);
+            if (turn < arc->fraction) bits |= dots_bit(y, x);
         }
     return bits;
 }

@@ -25,7 +25,6 @@ struct arc {
     enum ink ink;
     int width;       /* in dots */
     double fraction; /* the part that is drawn, clockwise from the top: 0 to 1 */
-    int dashes;      /* 0 for an unbroken arc */
 };
 
 struct spot rectangle_center(struct rectangle rectangle);

@@ -289,8 +289,8 @@ static bool is_command(const struct sentence *sentence)
     return sentence->peers == peer_bit(0) && sentence->ink != INK_BAD;
 }
 
-/* Shorten a sentence for the pane, put its subject in front, and count its rows. */
-static void fit_sentence(struct sentence *sentence, const struct area *area, size_t rows,
+/* Shorten a sentence to `rows` rows, put its subject in front, and count its rows. */
+static void fit_sentence(struct sentence *sentence, const struct area *area, int rows,
                          const struct model *model, const struct view *view)
 {
     char subject[SUBJECT_MAX], text[SENTENCE_MAX];
@@ -299,7 +299,7 @@ static void fit_sentence(struct sentence *sentence, const struct area *area, siz
     if (sentence->kind == TRACE_COMMITTED && sentence->ink == INK_GOOD && is_summary(view))
         text_shorten(sentence->text, 0); /* the reason is the same for every commit */
     if ((!view->zoom || area->rows < ROOMY_ROWS) && sentence->ink != INK_BAD)
-        sentence_shorten(sentence, sentence->kind, (size_t)MAX_OF(width - length, 1));
+        sentence_shorten(sentence, sentence->kind, (size_t)MAX_OF(rows * width - length, 1));
     if (sentence->ink == INK_BAD && !view->zoom)
         sentence_split_failure(sentence, model,
                                view->pane == PANE_EVENTS ? PART_DETAILS : PART_TITLE);

@@ -217,34 +217,6 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
     }
 }
 
-void paint_log_end(const struct area *area, const struct model *model, const struct view *view,
-                   uint32_t id)
-{
-    const struct cluster_state *cluster = &model->cluster;
-    const struct status_page *page = &cluster->peer[id].page;
-    if (page->last_index == 0) return;
-    if (log_is_under_load(model, view)) { /* single cells would flicker */
-        char last[32];
-        put_text(area, 0, 0, INK_QUIET, "up to %s", text_short(page->last_index, last));
-        return;
-    }
-    int width = digits_of(MAX_OF(cluster->term, page->term)) + 2, x = 0;
-    uint64_t first = 1, term;
-    if (cluster->log_end > (uint64_t)(area->columns / width)) {
-        x = put_glyph(area, 0, 0, INK_QUIET, GLYPH_OLDER);
-        first = cluster->log_end + 1 - (uint64_t)(MAX_OF(area->columns - x, 0) / width);
-        if (page->last_index < first)
-            put_if_fits(area, 0, x + 1, INK_QUIET, "to %" PRIu64, page->last_index);
-    }
-    for (uint64_t index = first; index <= page->last_index && x + width <= area->columns;
-         index++, x += width) {
-        enum entry_state found = state_entry(cluster, id, index, &term);
-        if (found != ENTRY_PRESENT)
-            put_cell(area, 0, x, width, found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN, 0);
-        else put_cell(area, 0, x, width, content_of_entry(page, index), term);
-    }
-}
-
 /* The sample cells in the legend show no term, because users would mistake it for an entry
  * count. */
 static const char *const legend_cells[CONTENT_COUNT] = {

@@ -86,9 +86,9 @@ int put_wide(const struct area *area, int y, int x, enum ink ink, const wchar_t 
 int put_text(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 enum { BLOCK_ROWS = 3, BLOCK_DIGIT_COLUMNS = 4 /* including the gap after the digit */ };
-/* Ordinary text; digits that are 5, 8 and 16 half rows high; and letters of 6 half rows. */
-enum font { FONT_TEXT, FONT_SMALL, FONT_LARGE, FONT_HUGE, FONT_LETTERS };
-/* Draw a word below `top` empty half rows. Return the column after the word and a gap. */
+/* Ordinary text, and digits that are 5, 8 and 16 half rows high. */
+enum font { FONT_TEXT, FONT_SMALL, FONT_LARGE, FONT_HUGE };
+/* Draw a number below `top` empty half rows. Return the column after it and a gap. */
 int put_blocks(const struct area *area, int top, int x, enum ink ink, enum font font,
                const char *word);
 /* Draw a number right-aligned in `width` columns. If it is too long, omit its first digits, because
@@ -232,9 +232,6 @@ int writes_rows(const struct view *view);
 void paint_writes(const struct area *area, const struct view *view);
 /* Return true if entries are committed so quickly that single cells would flicker. */
 bool log_is_under_load(const struct model *model, const struct view *view);
-/* Draw a peer's entries at the cluster's highest indexes, so that the rows of all peers line up. */
-void paint_log_end(const struct area *area, const struct model *model, const struct view *view,
-                   uint32_t id);
 
 enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3 };
 /* Draw a peer's number and role. If the area is BADGE_BOX_ROWS high, also draw a box that contains
@@ -269,11 +266,6 @@ void paint_peer(const struct area *area, const struct model *model, const struct
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw a card and large cells for each peer, in big type. The area needs as many rows. */
 void paint_big_logs(const struct area *area, const struct model *model, const struct view *view);
-/* Draw a peer's log in a big badge of color `ink`. All badges show the same indexes. */
-void paint_box_log(const struct area *area, enum ink ink, const struct model *model,
-                   const struct view *view, uint32_t id);
-/* Return the columns that paint_box_log needs to show all entries. */
-int box_log_columns(const struct model *model);
 /* Draw the newest entries of each log in a narrow area, next to a lesson's cluster diagram. */
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */

@@ -13,10 +13,8 @@ static const struct badge_size {
     { 17, 34, 0, 14 },
     { 13, 26, 0, 11 },
     { 11, 22, 0, 9 },
-    { 10, 20, 14, 0 },
-    { 9, 18, 0, 7 },
-    { 8, 16, 7, 0 },
-    { 7, 14, 5, 5 },
+    { 9, 18, 13, 7 },
+    { 7, 14, 7, 5 },
     { DISC_MIN_ROWS, 12, 3, 3 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 2, 2 },
     { 1, BADGE_COLUMNS, 1, 1 },
@@ -196,6 +194,21 @@ static void place_walls(struct placement *placement, const uint32_t *order, uint
     }
 }
 
+/* Try a size, and leave room for the halos of discs if possible. */
+static bool try_size(struct placement *placement, const uint32_t *order, uint32_t peers,
+                     const struct area *area, const struct badge_size *size)
+{
+    struct rectangle all = { 0, 1, area->rows, area->columns - 2 };
+    struct rectangle less = { HALO_ROWS, HALO_COLUMNS, area->rows - 2 * HALO_ROWS,
+                              area->columns - 2 * HALO_COLUMNS };
+    int gap = area->is_big ? size->big_gap : size->gap;
+    placement->has_discs = size->rows >= DISC_MIN_ROWS;
+    /* in ASCII, a box is easier to read than a circle */
+    if (gap == 0 || (placement->has_discs && area->theme->ascii && !area->is_big)) return false;
+    return (placement->has_discs && place_evenly(placement, order, peers, less, size) >= gap + 2) ||
+           place_evenly(placement, order, peers, all, size) >= gap;
+}
+
 bool placement_choose(const struct cluster_state *cluster, const struct area *area,
                       struct placement *placement)
 {
@@ -204,15 +217,8 @@ bool placement_choose(const struct cluster_state *cluster, const struct area *ar
     *placement = (struct placement){ 0 };
     find_sides(cluster, placement);
     find_order(placement, peers, order);
-    for (const struct badge_size *size = sizes; size < sizes + COUNT(sizes); size++) {
-        placement->has_discs = size->rows >= DISC_MIN_ROWS;
-        bool has_halo = size->rows > DISC_MIN_ROWS;
-        int y = has_halo ? HALO_ROWS : 0, x = has_halo ? HALO_COLUMNS : 1;
-        struct rectangle room = { y, x, area->rows - 2 * y, area->columns - 2 * x };
-        int gap = area->is_big ? size->big_gap : size->gap;
-        /* in ASCII, a box is easier to read than a circle */
-        if (placement->has_discs && area->theme->ascii && !area->is_big) continue;
-        if (gap == 0 || place_evenly(placement, order, peers, room, size) < gap) continue;
+    for (size_t i = 0; i < COUNT(sizes); i++) {
+        if (!try_size(placement, order, peers, area, &sizes[i])) continue;
         place_walls(placement, order, peers);
         return true;
     }

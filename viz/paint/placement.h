@@ -1,7 +1,7 @@
 /* viz/paint/placement.h - arranges the peers' badges in a circle, for the cluster diagram.
  * Owns   the size and order of the badges, the ends of the wires, and the walls of a partition.
  * Leaves drawing to viz/paint/diagram.h.
- * Always (PM1) badges and their timers are inside the area, and badges don't touch each other
+ * Always (PM1) badges are inside the area and don't touch each other
  *        (PM2) the peers on each side of a partition are neighbors. If they already are, no peer
  *              moves. */
 #ifndef VIZ_PAINT_PLACEMENT_H

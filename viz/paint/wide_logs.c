@@ -22,7 +22,6 @@ struct cells {
     int left;             /* the column of the first cell */
     int width;            /* width of a cell, including the gap after it */
     bool has_plain_names; /* the names of the peers have no background */
-    bool is_on_card;      /* the row has the background color of a big badge */
     bool has_commands;
     bool hides_commits; /* as in Figure 7, all entries look alike except for their terms */
     uint64_t named;     /* an index that must be visible, or 0 */
@@ -172,8 +171,7 @@ static void paint_cells(const struct area *row, const struct cells *cells,
             put_filled(&cell, INK_BADGE, "");
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_BADGE, GLYPH_COMPACTED);
         }
-        if (found == ENTRY_PRESENT && cells->is_on_card) put_filled(&cell, INK_PLAIN, "");
-        if (found == ENTRY_MISSING && !cells->is_on_card)
+        if (found == ENTRY_MISSING)
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
         if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
         if (is_named && found != ENTRY_MISSING && cell.columns > 0) highlight_entry(&cell);
@@ -557,31 +555,6 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
 static int narrow_width(const struct model *model)
 {
     return model->cluster.term > 9 ? 5 : 4;
-}
-
-int box_log_columns(const struct model *model)
-{
-    return (int)MIN_OF(model->cluster.log_end, CELLS_MIN) * narrow_width(model) - 1;
-}
-
-void paint_box_log(const struct area *area, enum ink ink, const struct model *model,
-                   const struct view *view, uint32_t id)
-{
-    char text[32];
-    struct area row = area_part(area, 0, 0, area->rows, area->columns + 1); /* with the last gap */
-    struct cells cells = { .width = narrow_width(model), .is_on_card = true };
-    uint64_t last = model->cluster.peer[id].page.last_index;
-    if (model->cluster.log_end > (uint64_t)(row.columns / cells.width))
-        cells.left = 2; /* for "…" */
-    paint_indexes(&row, -1, &cells, model->cluster.log_end);
-    if (last == 0) put_text(area, 0, 0, ink, "empty");
-    else if (log_is_under_load(model, view) || last < cells.first) /* single cells would flicker */
-        put_text(area, 0, 0, ink, "%s%s", area->columns > 10 ? "up to " : "",
-                 text_short(last, text));
-    else {
-        if (cells.first > 1) put_glyph(area, 0, 0, ink, GLYPH_OLDER);
-        paint_cells(&row, &cells, model, view, id);
-    }
 }
 
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view)

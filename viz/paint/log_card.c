@@ -1,17 +1,16 @@
-/* viz/paint/big_badge.c - draws the card in front of a log in big type. */
+/* viz/paint/log_card.c - draws the card in front of a log in big type. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-/* Draw "term 5" at the right end of row y. Return the column at which it begins. */
-static int put_term(const struct area *area, int y, enum ink ink, const struct model_peer *peer)
+/* Draw "term 5" at the right end of row y. */
+static void put_term(const struct area *area, int y, enum ink ink, const struct model_peer *peer)
 {
     char text[32];
     int x = area->columns - snprintf(text, sizeof(text), " term %" PRIu64, peer->page.term);
     if (peer->published) put_text(area, y, MAX_OF(x, 0), ink, "%s", text);
-    return x;
 }
 
 /* Only the terms of entries have block digits, so that peers are not mistaken for terms. */
