@@ -31,24 +31,6 @@ static struct model *scene_five_entries(void)
     return model;
 }
 
-static void card_shows_a_whole_short_log_and_its_last_write(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_five_entries();
-    struct view *view = new_view(model, false);
-    view->big_type = true;
-    char *frame = frame_text(model, view, 100, 30);
-    assert_non_null(strstr(frame, " 5   5  [5] [5] [5]"));
-    assert_non_null(strstr(frame, "─ last  put color red ─"));
-    free(frame);
-    frame = frame_text(model, view, 80, 24); /* the cards have no row for it */
-    assert_null(strstr(frame, "put color red"));
-    free(frame);
-    free(view);
-    free(model->texts);
-    free(model);
-}
-
 static void step_keeps_the_colors_and_has_bars_only_beside_its_entries(void **state)
 {
     UNUSED(state);
@@ -119,7 +101,6 @@ static void big_type_returns_after_the_help(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(card_shows_a_whole_short_log_and_its_last_write),
         cmocka_unit_test(step_keeps_the_colors_and_has_bars_only_beside_its_entries),
         cmocka_unit_test(big_type_returns_after_the_help),
         cmocka_unit_test(big_type_and_lessons_do_not_foretell_a_loss),

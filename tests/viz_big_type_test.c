@@ -154,7 +154,7 @@ static void repair_shows_the_rejection_and_the_next_probe(void **state)
     free(model);
 }
 
-static void small_lesson_screen_has_boxes_and_logs_instead_of_the_table(void **state)
+static void small_lesson_screen_has_the_diagram_and_logs_instead_of_the_table(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -165,7 +165,7 @@ static void small_lesson_screen_has_boxes_and_logs_instead_of_the_table(void **s
     strip_update(view, model);
     char *small = frame_text(model, view, 80, 24), *large = frame_text(model, view, 120, 40);
     assert_null(strstr(small, "timeout or votes"));
-    assert_non_null(strstr(small, "│ term "));
+    assert_non_null(strstr(small, " term 4"));
     assert_non_null(strstr(small, " logs"));
     assert_non_null(strstr(small, " peer 5 "));
     assert_null(strstr(large, "timeout or votes"));
@@ -290,7 +290,7 @@ static void candidate_shows_its_votes(void **state)
     model->cluster.peer[2].page.voted_for = 1;
     char *frame = cluster_page(model, "b", 120, 40);
     assert_non_null(strstr(frame, " voted for 1 "));
-    assert_non_null(strstr(frame, "● ○ ✕ ○ ○"));
+    assert_non_null(strstr(frame, "●○✕○○"));
     free(frame);
     free(model);
 }
@@ -460,7 +460,7 @@ int main(void)
         cmocka_unit_test(colors_depend_on_the_watched_peer),
         cmocka_unit_test(short_figure_shows_roles_votes_and_overwritten_entries),
         cmocka_unit_test(repair_shows_the_rejection_and_the_next_probe),
-        cmocka_unit_test(small_lesson_screen_has_boxes_and_logs_instead_of_the_table),
+        cmocka_unit_test(small_lesson_screen_has_the_diagram_and_logs_instead_of_the_table),
         cmocka_unit_test(replay_hides_earlier_pages_and_ignores_enter),
         cmocka_unit_test(big_type_has_block_digits_only_if_they_fit),
         cmocka_unit_test(lesson_shows_the_logs_even_if_they_are_empty),

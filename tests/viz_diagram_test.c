@@ -94,7 +94,7 @@ static void assert_wire(const struct placement *placement, uint32_t peers, uint3
                      spot_distance(wire.to, receiver) - spot_distance(sender, receiver)) < 0.001);
     for (int step = 1; step <= wire_length(&wire); step++) {
         uint32_t id = peer_at(placement, peers, wire_cell(&wire, step));
-        if (id != 0 && id != from && id != to)
+        if (id != 0 && (wire_length(&wire) > 1 || (id != from && id != to)))
             fail_msg("%u peers: wire %u > %u passes behind %u", peers, from, to, id);
     }
 }
@@ -176,7 +176,7 @@ static void faults_on_all_links_of_a_peer_become_one_label(void **state)
     assert_shows(model, "%", false);
     model->cluster.link[2][3].rule.loss_ppm = PPM / 4;
     assert_shows(model, " in: ", false);
-    assert_shows(model, "  delay 200ms..400ms ", true);
+    assert_shows(model, " delay 200ms..400ms │", true); /* below peer 2 */
     assert_shows(model, "2>3 drop 25%", true);
     free(model);
 }
@@ -212,6 +212,18 @@ static const struct {
 } usual_areas[] = {
     { 15, 54, 5 }, { 14, 58, 5 }, { 30, 58, 7 }, { 40, 90, 9 }, { 50, 110, 9 },
 };
+
+static void marks_stay_close_to_a_flat_wire(void **state)
+{
+    UNUSED(state);
+    const struct wire wire = { { 0.5, 0 }, { 4.5, 20 } };
+    for (int percent = 0, before = 1; percent <= 100; percent++) {
+        int step = wire_step_at(&wire, percent / 100.0);
+        struct point cell = wire_cell(&wire, step);
+        assert_true(fabs(cell.y - (cell.x + 0.5) / 5) <= 0.31 && step >= before);
+        before = step;
+    }
+}
 
 static void five_peers_form_a_symmetric_circle(void **state)
 {
@@ -300,7 +312,7 @@ static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
     model->cluster.peer[4].process.alive = 0;
-    assert_shows(model, " 4 dead ", true);
+    assert_shows(model, " dead  ", true);
     assert_shows(model, "│ peer 4  1  1 ", true);
     assert_shows(model, "1-5 select  g leader", true);
     assert_shows(model, "voted for", false);
@@ -453,7 +465,11 @@ static void symbols_of_a_title_do_not_touch_the_border(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
-    assert_shows(model, "─ ▸1 follower ─", true);
+    struct view *view = new_view(model, true);
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, "- >1 follower -"));
+    free(frame);
+    free(view);
     free(model);
 }
 
@@ -466,6 +482,7 @@ int main(void)
         cmocka_unit_test(faults_on_all_links_of_a_peer_become_one_label),
         cmocka_unit_test(long_faults_of_a_peer_are_named_once),
         cmocka_unit_test(three_sides_have_three_walls),
+        cmocka_unit_test(marks_stay_close_to_a_flat_wire),
         cmocka_unit_test(five_peers_form_a_symmetric_circle),
         cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),
         cmocka_unit_test(legend_names_lost_messages_and_cut_links),

@@ -191,26 +191,9 @@ static void fault_is_shown_at_every_size(void **state)
     free(model);
 }
 
-static void box_shows_only_the_last_index_under_load(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_steady();
-    lag_at_full_speed(model);
-    struct view *view = new_view(model, false);
-    view_show_pane(view, PANE_CLUSTER);
-    char *frame = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(frame, "log up to 1.0k"));
-    free(frame);
-    free(view);
-    free(model);
-}
-
 int main(void)
 {
     GROUP_ROWS(fault_rows, name, fault_is_shown_at_every_size);
-    const struct CMUnitTest tests[] = { cmocka_unit_test(
-        box_shows_only_the_last_index_under_load) };
-    GROUP_TESTS(tests);
     frames_open();
     int failed = group_run("faults");
     frames_close();

@@ -506,8 +506,8 @@ static void election_names_the_peer_that_deposed_the_leader(void **state)
     feed_add(&model->feed, &event);
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(text, "term 4: returning "));
-    assert_non_null(strstr(text, " peer 5's inflated term deposed peer 1"));
+    assert_non_null(strstr(text, "term 4: returning peer "));
+    assert_non_null(strstr(text, " 5's inflated term deposed peer 1"));
     free(text);
     free(view);
     free(model);

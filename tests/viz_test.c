@@ -8,6 +8,7 @@
 #include "tests/harness/scenes.h"
 #include "viz/model/reader.h"
 #include "viz/model/recording.h"
+#include "viz/paint/dots.h"
 #include "viz/paint/panes.h"
 
 /* ---- screens ---- */
@@ -154,14 +155,20 @@ static void colors_match_the_saved_screens(void **state)
     free(model);
 }
 
-/* The text of a frame is the same in all color schemes. */
-/* Replace the half blocks that shape the cells of a log with spaces. */
-static char *without_edges(char *text)
+/* Replace block elements and Braille dots with spaces, and remove trailing spaces. Only 256 colors
+ * can fill shapes. */
+static char *without_shapes(char *text)
 {
-    static const char *const edges[] = { "▀", "▄", "▌", "▐" };
-    for (size_t i = 0; i < COUNT(edges); i++)
-        for (char *at = text; (at = strstr(at, edges[i])) != NULL; *at = ' ')
-            memmove(at, at + 2, strlen(at + 2) + 1);
+    char *out = text;
+    for (const char *in = text; *in != '\0'; in++) {
+        wchar_t c = 0;
+        int length = mbtowc(&c, in, MB_CUR_MAX);
+        bool is_shape = (c >= L'▀' && c <= L'▐') || (c >= BRAILLE_FIRST && c <= BRAILLE_LAST);
+        while (*in == '\n' && out > text && out[-1] == ' ') out--;
+        if (is_shape) in += length - 1;
+        *out++ = is_shape ? ' ' : *in;
+    }
+    *out = '\0';
     return text;
 }
 
@@ -173,11 +180,11 @@ static void all_color_schemes_show_the_same_text(void **state)
         state_derive(&model->cluster);
         struct view *view = new_view(model, views[i].ascii);
         type_keys(view, model, views[i].keys);
-        char *mono = without_edges(frame_text(model, view, views[i].columns, views[i].rows));
+        char *mono = without_shapes(frame_text(model, view, views[i].columns, views[i].rows));
         for (int scheme = VIZ_256; scheme <= VIZ_8; scheme++) {
             view->theme.scheme = (enum viz_scheme)scheme;
             char *text = frame_text(model, view, views[i].columns, views[i].rows);
-            assert_string_equal(without_edges(text), mono);
+            assert_string_equal(without_shapes(text), mono);
             free(text);
         }
         free(mono);

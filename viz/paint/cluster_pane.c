@@ -88,8 +88,9 @@ static void paint_badges(const struct diagram *diagram)
     }
 }
 
-/* Explain the votes that candidates and leaders show, from column `x` of the last row. */
-static void paint_vote_legend(const struct area *area, int x, const struct cluster_state *cluster)
+/* Explain the votes that candidates and leaders show, from column `x` of the last row. Return the
+ * next column. */
+static int paint_vote_legend(const struct area *area, int x, const struct cluster_state *cluster)
 {
     bool yes = false, no = false, open = false, is_running = false;
     int y = area->rows - 1;
@@ -106,7 +107,8 @@ static void paint_vote_legend(const struct area *area, int x, const struct clust
     if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "refused");
     /* after an election, "no reply" would seem to describe the present */
     if (open)
-        put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, is_running ? "no reply" : "no vote");
+        x = put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, is_running ? "no reply" : "no vote");
+    return x;
 }
 
 /* Explain the visible marks in the last row of `area`, and name the faults that most links have. */
@@ -139,7 +141,6 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         enum glyph glyph;
         const char *meaning;
     } marks[] = {
-        { diagram->placement.has_discs, INK_TIMER, GLYPH_RING, "election timer" },
         { !diagram->is_still && has_leader, INK_LEADER, GLYPH_MESSAGE,
           diagram->is_busy ? "entries" : "heartbeat" },
         { cut || lost, INK_BAD, GLYPH_LINK_CUT,
@@ -167,7 +168,9 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     if (diagram->focus != 0 && diagram->model->cluster.in_flight.count > 0 && !held)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
-    paint_vote_legend(area, x, &diagram->model->cluster);
+    x = paint_vote_legend(area, x, &diagram->model->cluster);
+    if (diagram->placement.has_discs)
+        put_symbol(area, y, x, INK_TIMER, GLYPH_RING, "election timer");
 }
 
 /* Return the part of the pane that is left for the diagram, without the margin and the legend. */

@@ -143,7 +143,9 @@ void diagram_find_room(const struct diagram *diagram, const char *text, struct p
         for (int x = -1; x + width < diagram->area->columns; x++) {
             int distance = 2 * abs(y - wanted.y) + abs(x + width / 2 - wanted.x);
             place = (struct point){ y, x + 1 };
-            if (distance >= best || !is_clear(diagram, place, width)) continue;
+            if (!is_free(diagram, place, width)) continue;
+            if (covers_wire(diagram, place, width)) distance += diagram->area->columns;
+            if (distance >= best) continue;
             best = distance;
             *at = (struct point){ y, x };
         }

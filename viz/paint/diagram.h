@@ -77,7 +77,7 @@ bool diagram_has_majority(const struct diagram *diagram, peer_set side);
 
 /* ---- discs: disc.c ---- */
 
-/* Draw a ring around a disc if its peer is isolated, or if the step of an explanation names it. */
+/* Draw a ring around a disc if its peer is isolated. */
 void diagram_paint_halo(const struct diagram *diagram, uint32_t id);
 void diagram_paint_disc(const struct diagram *diagram, uint32_t id);
 

@@ -32,6 +32,12 @@ static bool is_filled(const struct diagram *diagram, uint32_t id)
            peer->page.role == LEADER;
 }
 
+/* Return true if the step of an explanation is about other peers, so this one should recede. */
+static bool is_bystander(const struct diagram *diagram, uint32_t id)
+{
+    return highlight_has_peers(diagram->view) && !highlight_has_peer(diagram->view, id);
+}
+
 /* A follower's timer has the color of its term, until it is about to expire. */
 static enum ink timer_ring_ink(const struct model_peer *peer, uint32_t left_ppm)
 {
@@ -55,6 +61,8 @@ static void paint_outline(const struct diagram *diagram, uint32_t id)
         arc.ink = timer_ring_ink(peer, left_ppm);
         arc.fraction = (double)left_ppm / PPM;
     } else if (arc.ink == INK_PLAIN) arc = (struct arc){ INK_QUIET, 1, 1 };
+    if (is_bystander(diagram, id) && peer->page.role == FOLLOWER && peer->process.alive)
+        arc.ink = INK_FAINT;
     dots_put_arc(diagram->area, box, arc);
 }
 
@@ -64,9 +72,7 @@ void diagram_paint_halo(const struct diagram *diagram, uint32_t id)
     struct rectangle halo = { box.y - HALO_ROWS, box.x - HALO_COLUMNS, box.rows + 2 * HALO_ROWS,
                               box.columns + 2 * HALO_COLUMNS };
     if (diagram_is_isolated(diagram, id))
-        dots_put_arc(diagram->area, halo, (struct arc){ INK_DEAD, 2, 1 });
-    else if (highlight_has_peer(diagram->view, id))
-        dots_put_arc(diagram->area, halo, (struct arc){ INK_STRONG, 1, 1 });
+        dots_put_arc(diagram->area, halo, (struct arc){ INK_DEAD, 1, 1 });
 }
 
 static int centered(const struct area *disc, int width)
@@ -115,8 +121,9 @@ void diagram_paint_disc(const struct diagram *diagram, uint32_t id)
     const struct model_peer *peer = &model->cluster.peer[id];
     struct rectangle box = diagram->placement.badge[id];
     struct area disc = area_part(diagram->area, box.y, box.x, box.rows, box.columns);
-    bool has_fill = is_filled(diagram, id);
-    enum ink ink = has_fill ? badge_ink(model, id) : peer->process.alive ? INK_STRONG : INK_QUIET;
+    bool has_fill = is_filled(diagram, id),
+         is_quiet = !peer->process.alive || is_bystander(diagram, id);
+    enum ink ink = has_fill ? badge_ink(model, id) : is_quiet ? INK_QUIET : INK_STRONG;
     int y = design_of(&disc).role_y;
     char term[32];
     if (has_fill) dots_put_ellipse(diagram->area, box, ink);
@@ -126,8 +133,7 @@ void diagram_paint_disc(const struct diagram *diagram, uint32_t id)
     paint_role(&disc, y, model, id);
     if (!peer->published) return;
     snprintf(term, sizeof(term), "term %" PRIu64, peer->page.term);
-    put_centered(&disc, y + 1,
-                 has_fill || !peer->process.alive ? ink : ink_of_term(peer->page.term), term);
+    put_centered(&disc, y + 1, has_fill || is_quiet ? ink : ink_of_term(peer->page.term), term);
     if (!badge_shows_votes(&model->cluster, id)) return;
     int room = disc.columns / 2 + 1, peers = (int)model->cluster.peers;
     int width = peers <= room ? peers : (int)strlen("6/11"), x = centered(&disc, width);

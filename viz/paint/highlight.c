@@ -9,6 +9,11 @@ static const struct explanation_step *current_step(const struct view *view)
     return playback->explanation.count > 0 ? &playback->explanation.step[playback->step] : &none;
 }
 
+bool highlight_has_peers(const struct view *view)
+{
+    return current_step(view)->peers != 0;
+}
+
 bool highlight_has_peer(const struct view *view, uint32_t id)
 {
     return peer_in(current_step(view)->peers, id);

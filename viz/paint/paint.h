@@ -111,7 +111,8 @@ void put_fill(const struct area *area, int y, int x, int columns, enum ink ink, 
 /* Change the colors of text that is already drawn. */
 void put_colors(const struct area *area, int y, int x, int columns, enum ink ink);
 
-/* Return true if the current step of an explanation names a peer. */
+/* Return true if the current step of an explanation names any peer, or a certain one. */
+bool highlight_has_peers(const struct view *view);
 bool highlight_has_peer(const struct view *view, uint32_t id);
 /* Return the log index that the current step of an explanation names, or 0. */
 uint64_t highlight_index(const struct view *view);

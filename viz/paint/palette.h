@@ -107,7 +107,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(NEXT, L'^', L'^', "next_index: the leader sends this entry next")                            \
     X(LINK_FINE, L'·', L'.', "links: no faults")                                                   \
     X(LINK_CUT, L'✕', L'X', "links: cut")                                                          \
-    X(LINK_FAULTY, L'%', L'%', "links: drops, delays, duplicates, reorders or corrupts messages")  \
+    X(LINK_FAULTY, L'≈', L'%', "links: drops, delays, duplicates, reorders or corrupts messages")  \
     X(LINK_BUSY, L'≥', L'q', "links: messages are waiting")                                        \
     X(TIMELINE_LED, L'━', L'-', "timeline: time with a leader, in the color of its term")          \
     X(TIMELINE_LEADERLESS, L'╌', L'.', "timeline: time without a leader")                          \

@@ -57,9 +57,15 @@ struct wire placement_wire(const struct placement *placement, uint32_t from, uin
 {
     struct spot a = rectangle_center(placement->badge[from]);
     struct spot b = rectangle_center(placement->badge[to]);
-    double margin = placement->has_discs ? fmin(gap_between(placement, from, to) / 8, 1) : 0;
-    double end = inner_fraction(placement, from, to) + margin / distance_of(placement, from, to);
-    return (struct wire){ spot_between(a, b, end), spot_between(b, a, end) };
+    double step = 0.5 / distance_of(placement, from, to), end = inner_fraction(placement, from, to);
+    struct wire wire;
+    /* shorten the wire until a mark at either end is outside the badges */
+    do {
+        wire = (struct wire){ spot_between(a, b, end), spot_between(b, a, end) };
+        end += step;
+    } while (end < 0.5 && (placement_covers(placement, from, wire_cell(&wire, 1)) ||
+                           placement_covers(placement, to, wire_cell(&wire, wire_length(&wire)))));
+    return wire;
 }
 
 static bool passes_behind_a_badge(const struct placement *placement, uint32_t peers, uint32_t a,

@@ -9,11 +9,6 @@ int wire_length(const struct wire *wire)
     return MAX_OF((int)cells, 1);
 }
 
-int wire_step_at(const struct wire *wire, double progress)
-{
-    return 1 + (int)lround(fmin(fmax(progress, 0), 1) * (wire_length(wire) - 1));
-}
-
 static double fraction_at(const struct wire *wire, int step)
 {
     return (step - 0.5) / wire_length(wire);
@@ -22,6 +17,23 @@ static double fraction_at(const struct wire *wire, int step)
 struct point wire_cell(const struct wire *wire, int step)
 {
     return spot_cell(spot_between(wire->from, wire->to, fraction_at(wire, step)));
+}
+
+/* Return true if the wire passes through the middle of a step's row, so a mark looks attached. */
+static bool is_centered(const struct wire *wire, int step)
+{
+    double y = spot_between(wire->from, wire->to, fraction_at(wire, step)).y;
+    return fabs(y - floor(y) - 0.5) <= 0.301;
+}
+
+int wire_step_at(const struct wire *wire, double progress)
+{
+    int length = wire_length(wire),
+        step = 1 + (int)lround(fmin(fmax(progress, 0), 1) * (length - 1));
+    bool is_flat = fabs(wire->to.x - wire->from.x) > CELL_ASPECT * fabs(wire->to.y - wire->from.y);
+    if (!is_flat || is_centered(wire, step)) return step;
+    if (step > 1 && is_centered(wire, step - 1)) return step - 1;
+    return step < length && is_centered(wire, step + 1) ? step + 1 : step;
 }
 
 enum glyph wire_arrow(const struct wire *wire, bool is_hollow)

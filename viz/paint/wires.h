@@ -13,7 +13,8 @@ struct wire {
 
 /* Return the number of steps, which is at least 1. */
 int wire_length(const struct wire *wire);
-/* Return the step (1 to length) at `progress` (0 to 1) of a wire. */
+/* Return the step (1 to length) at `progress` (0 to 1) of a wire. Avoid steps at which the wire
+ * changes rows. */
 int wire_step_at(const struct wire *wire, double progress);
 /* Return the cell of a step (1 to length). */
 struct point wire_cell(const struct wire *wire, int step);
