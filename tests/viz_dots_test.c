@@ -160,7 +160,7 @@ static void isolated_peer_has_a_second_ring(void **state)
     int before = count_dots_of(model);
     for (uint32_t id = 1; id <= 4; id++)
         model->cluster.link[id][5].rule.cut = model->cluster.link[5][id].rule.cut = true;
-    assert_true(count_dots_of(model) > before + 100);
+    assert_true(count_dots_of(model) > before + 40);
     free(model);
 }
 

@@ -32,9 +32,14 @@ static bool is_filled(const struct diagram *diagram, uint32_t id)
            peer->page.role == LEADER;
 }
 
-/* Return true if the step of an explanation is about other peers, so this one should recede. */
+/* Return true if the step of an explanation is about other peers, and this one has no
+ * visible message. It is then drawn in gray. */
 static bool is_bystander(const struct diagram *diagram, uint32_t id)
 {
+    for (uint32_t i = 0; i < diagram->messages; i++) {
+        const struct message_event *sent = &diagram->message[i].transit->sent;
+        if (sent->from == id || sent->to == id) return false;
+    }
     return highlight_has_peers(diagram->view) && !highlight_has_peer(diagram->view, id);
 }
 
