@@ -158,8 +158,8 @@ static void isolated_peer_has_a_second_ring(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
     int before = count_dots_of(model);
-    for (uint32_t id = 1; id <= 4; id++)
-        model->cluster.link[id][5].rule.cut = model->cluster.link[5][id].rule.cut = true;
+    for (uint32_t id = 2; id <= 5; id++)
+        model->cluster.link[id][1].rule.cut = model->cluster.link[1][id].rule.cut = true;
     assert_true(count_dots_of(model) > before + 40);
     free(model);
 }

@@ -104,11 +104,21 @@ static bool is_inside(struct rectangle box, double inset, struct spot spot)
     return y * y + x * x <= 1;
 }
 
+/* Return true if a whole cell is inside that ellipse. Most cells are, and this test is fast. */
+static bool is_cell_inside(struct rectangle box, double inset, struct point cell)
+{
+    struct spot center = rectangle_center(box);
+    struct spot far_corner = { cell.y + (cell.y + 0.5 > center.y),
+                               cell.x + (cell.x + 0.5 > center.x) };
+    return is_inside(box, inset, far_corner);
+}
+
 /* Return the dots of a cell that are part of an arc. */
 static int arc_bits(struct rectangle box, const struct arc *arc, struct point cell)
 {
     struct spot center = rectangle_center(box);
     int bits = 0;
+    if (is_cell_inside(box, arc->width, cell)) return 0;
     for (int y = 0; y < DOT_ROWS; y++)
         for (int x = 0; x < DOT_COLUMNS; x++) {
             struct spot dot = { cell.y + (y + 0.5) / DOT_ROWS, cell.x + (x + 0.5) / DOT_COLUMNS };
@@ -136,10 +146,13 @@ int dots_coverage(struct rectangle box, struct point cell)
 {
     struct spot center = rectangle_center(box);
     double inside = 0;
+    if (is_cell_inside(box, 0, cell)) return EIGHTHS;
     for (int i = 0; i < EIGHTHS; i++) {
         double y = (cell.y + (i + 0.5) / EIGHTHS - center.y) / (box.rows / 2.0);
-        double reach = box.columns / 2.0 * sqrt(fmax(1 - y * y, 0));
-        inside += fmax(fmin(center.x + reach, cell.x + 1) - fmax(center.x - reach, cell.x), 0);
+        double reach = box.columns / 2.0 * sqrt(MAX_OF(1 - y * y, 0));
+        double left = MAX_OF(center.x - reach, cell.x),
+               right = MIN_OF(center.x + reach, cell.x + 1);
+        inside += MAX_OF(right - left, 0);
     }
     return (int)lround(inside);
 }
