@@ -50,13 +50,20 @@ static enum ink timer_ring_ink(const struct model_peer *peer, uint32_t left_ppm)
     return timer_ink(left_ppm) == INK_TIMER ? ink_of_term(peer->page.term) : INK_TIMER_LOW;
 }
 
+/* Return the width of an outline, in dots. Without colors, only its width sets a timer apart. */
+static int outline_width(const struct area *area, int rows)
+{
+    enum { THICK_ROWS = 11 };
+    if (rows >= THICK_ROWS) return 3;
+    return rows > DISC_MIN_ROWS || area->is_big || area->theme->scheme != VIZ_256 ? 2 : 1;
+}
+
 /* Draw the outline of a disc that is not filled. It is also the election timer. */
 static void paint_outline(const struct diagram *diagram, uint32_t id)
 {
     const struct model_peer *peer = &diagram->model->cluster.peer[id];
     struct rectangle box = diagram->placement.badge[id];
-    struct arc arc = { peer_ink(diagram->model, id), 2 + (diagram->area->is_big && box.rows > 9),
-                       1 };
+    struct arc arc = { peer_ink(diagram->model, id), outline_width(diagram->area, box.rows), 1 };
     uint32_t left_ppm;
     if (!peer->process.alive) arc = (struct arc){ INK_DEAD, 1, 1 };
     else if (!peer->published) arc = (struct arc){ INK_FAINT, 1, 1 };
