@@ -196,7 +196,7 @@ static void old_election_is_dated_and_starts_at_the_kill(void **state)
     view->strip.lesson.state = LESSON_WAITS;
     assert_true(playback_explain(view, recording));
     playback_show(view, model);
-    assert_non_null(strstr(steps->step[0].text, "The last election, 3 s ago: leader 2 is dead"));
+    assert_non_null(strstr(steps->step[0].text, "The last election, at 2.0 s: leader 2 is dead"));
     assert_int_equal(model->cluster.leaderless_ns, 0);
     assert_int_equal(steps->step[2].peers,
                      steps->step[1].peers); /* the candidate, not its voters */

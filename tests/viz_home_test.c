@@ -34,6 +34,13 @@ static struct model *thirteen_entries(void)
     return scene_with(13, 0);
 }
 
+static struct model *thirteen_entries_without_commands(void)
+{
+    struct model *model = thirteen_entries();
+    model->texts = NULL;
+    return model;
+}
+
 /* The log is shorter than the commits of one second. */
 static struct model *new_load(void)
 {
@@ -103,14 +110,20 @@ static const struct home_row {
       { "- 2 ++ logs", "- 3 +\n", " 4 +\n", "4  What happened" } },
     { "six entries fit at 80x24", six_entries, 80, 24, "", { "#  1  2  3  4  5  6 " } },
     { "a longer log scrolls at 80x24", eight_entries, 80, 24, "", { "#   3  4  5  6  7  8 " } },
-    { "cells get narrower before they are collapsed",
+    { "cells stay wide enough for commands",
       thirteen_entries,
+      120,
+      40,
+      "",
+      { "  11   12   13 ", " command  " } },
+    { "cells without commands get narrower before they are collapsed",
+      thirteen_entries_without_commands,
       120,
       40,
       "",
       { "index    1  2  3  4  5  6  7  8  9 10 11 12 13 " } },
     { "a new load has bars at once", new_load, 120, 40, "", { "=== [+0]" } },
-    { "a light load keeps its cells", light_load, 120, 40, "", { " 499 500", "![+" } },
+    { "a light load keeps its cells", light_load, 120, 40, "", { " 499  500", "![+" } },
 };
 
 static void frame_has_its_parts(void **state)

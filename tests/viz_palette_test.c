@@ -90,6 +90,8 @@ static void term_colors_differ_from_state_colors(void **state)
             int color = text_color(ink_of_term(term), is_light);
             int background = background_color(ink_of_committed(term), is_light);
             assert_true(hue_distance(color, background) < 20);
+            assert_true(hue_distance(background, background_color(INK_BADGE_LEADER, is_light)) >
+                        55);
             for (size_t i = 0; i < COUNT(states); i++)
                 assert_true(hue_distance(color, text_color(states[i], is_light)) > 8);
         }

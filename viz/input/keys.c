@@ -28,6 +28,17 @@ static void move_by(struct view *view, const struct model *model, int rows)
     }
 }
 
+/* Make all election timers expire. A leader has no such timer, and its vote goes to a candidate. */
+static void split_vote(struct view *view, const struct model *model)
+{
+    if (view_refuse_command(view)) return;
+    if (model->cluster.peers == 1) view_show_message(view, false, "a single peer always wins");
+    else if (model->cluster.peers < SPLIT_VOTE_PEERS && model->cluster.leader != 0)
+        view_show_message(view, false,
+                          "the leader's vote would break the tie: press space, g, K, V and space");
+    else snprintf(view->outgoing, sizeof(view->outgoing), "timeout all");
+}
+
 /* Select the next or previous link of the selected peer. After the last link, clear the link
  * selection. */
 static void select_link(struct view *view, const struct model *model, bool back)
@@ -114,6 +125,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
         view->marked ^= peer_bit(view->selected);
         view->marks_used = false;
         break;
+    case VIEW_SPLIT_VOTE: split_vote(view, model); break;
     case VIEW_SAVE: snprintf(view->outgoing, sizeof(view->outgoing), "save"); break;
     case VIEW_CLEAR: clear_view(view, model); break;
     case VIEW_PANE: view_show_pane(view, (view->pane + 1) % PANE_COUNT); break;

@@ -86,9 +86,9 @@ static bool is_committed(const struct cluster_state *cluster, const struct write
 }
 
 /* Look for a committed entry that conflicts with the write. It has the same index, or a lower
- * index and a later term, because the terms in a log never decrease. Return its kind ("noop" or
- * "entry"), or NULL if there is no conflict. */
-static const char *find_conflict(const struct model *model, const struct write *write)
+ * index and a later term, because the terms in a log never decrease. Return its index, or 0 if
+ * there is no conflict. */
+static uint64_t find_conflict(const struct model *model, const struct write *write)
 {
     const struct cluster_state *cluster = &model->cluster;
     uint64_t term;
@@ -96,10 +96,9 @@ static const char *find_conflict(const struct model *model, const struct write *
         uint64_t index = MIN_OF(cluster->peer[id].page.commit_index, write->index);
         if (state_entry(cluster, id, index, &term) != ENTRY_PRESENT) continue;
         if (term == write->term || (term < write->term && index != write->index)) continue;
-        const char *command = entries_text(model->texts, id, index, term);
-        return command != NULL && strcmp(command, "noop") == 0 ? "noop" : "entry";
+        return index;
     }
-    return NULL;
+    return 0;
 }
 
 /* Return true if the peer has deleted the entry (WR2). */
@@ -138,13 +137,11 @@ static void describe_waiting(struct write *write, const struct model *model)
                 cluster->peers);
         if (copies < needed) out_add(&out, ", but needs %u", needed);
     }
-    const char *conflict = write->state == WRITE_CONFLICTING ? find_conflict(model, write) : NULL;
-    if (conflict == NULL) snprintf(write->status, sizeof(write->status), "%s", write->waiting);
+    uint64_t conflict = write->state == WRITE_CONFLICTING ? find_conflict(model, write) : 0;
+    if (conflict == 0) snprintf(write->status, sizeof(write->status), "%s", write->waiting);
     else
-        snprintf(
-            write->status, sizeof(write->status),
-            "will be lost: a conflicting %s is committed; this entry is on only %u of %u peers",
-            conflict, copies, cluster->peers);
+        snprintf(write->status, sizeof(write->status),
+                 "will be lost: the other side has committed a different entry %llu", U(conflict));
 }
 
 static void set_outcome(struct write *write, enum write_state state, uint64_t now_ns)
@@ -160,7 +157,7 @@ static void find_entry(struct write *write, const struct model *model)
     write->index = 0;
     for (uint32_t id = 1; id <= model->cluster.peers; id++)
         if (peer_in(write->peers, id) && find_in_log(write, model, id) &&
-            find_conflict(model, write) == NULL)
+            find_conflict(model, write) == 0)
             return;
 }
 
@@ -185,10 +182,10 @@ static void update(struct write *write, const struct model *model)
     const struct cluster_state *cluster = &model->cluster;
     bool has_one_peer = peer_count(write->peers) == 1;
     uint64_t index = write->index;
-    bool conflict = index != 0 && find_conflict(model, write) != NULL;
+    bool conflict = index != 0 && find_conflict(model, write) != 0;
     if (index == 0 || (conflict && (!has_one_peer || is_deleted(cluster, write))))
         find_entry(write, model);
-    if (write->index != 0) conflict = find_conflict(model, write) != NULL;
+    if (write->index != 0) conflict = find_conflict(model, write) != 0;
     if (write->index != 0 && is_committed(cluster, write)) {
         set_outcome(write, WRITE_DONE, model->now_ns);
         describe_commit(write);

@@ -211,7 +211,7 @@ static bool place_wide_sidebar(struct layout *layout, int screen_rows, uint32_t 
     int columns = MIN_OF(MAX_OF(room.columns - round, pane_rows[PANE_EVENTS].columns), max_columns);
     if (screen_rows >= TALL_CELL_ROWS && 2 * sidebar_rows(peers, 3) < screen_rows) pitch = 3;
     if (room.rows < sidebar_rows(peers, pitch) + LIST_ROWS) pitch = 1;
-    int rows = sidebar_rows(peers, pitch);
+    int rows = sidebar_rows(peers, pitch) + SIDEBAR_STATE_ROWS;
     layout->pane.columns -= columns;
     layout->sidebar = area_part(&room, 0, layout->pane.columns, rows, columns);
     layout->events = area_part(&layout->sidebar, rows, 0, room.rows - rows, columns);

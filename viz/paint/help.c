@@ -97,8 +97,8 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
      * the election */
     const char *split =
         model->cluster.peers == 3
-            ? "Split the vote: press g, space and K, type \"timeout all\", press space."
-            : "Split the vote: type \"timeout all\". All followers become candidates.";
+            ? "Split the vote: press space, g, K, V and space. The leader must be dead."
+            : "Split the vote: all followers time out and become candidates at once.";
     const struct {
         const char *key, *text;
     } tips[2][TIPS] = {
@@ -106,7 +106,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "g K", "Kill the leader. The others elect a new one. r restarts the dead peer." },
             { "w", "Write: type \"color red\". If there are two leaders, select one first." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
-            { ":", split },
+            { "V", split },
             { "v", "Explain the last election, lost write or failure. End returns." },
         },
         {

@@ -153,6 +153,14 @@ static void add_clock_key(struct key_bar *bar)
     add_view_key(bar, VIEW_CLOCK, bar->model->cluster.clock.rate_ppm == 0 ? "run" : "freeze");
 }
 
+/* Return true on the home screen of a healthy cluster in which one key can split the vote. */
+static bool offers_split_vote(const struct model *model, const struct view *view)
+{
+    return view->pane == PANE_CLUSTER && !strip_is_active(view) &&
+           model->cluster.peers >= SPLIT_VOTE_PEERS && model->output[1].path[0] == '\0' &&
+           state_is_faultless(&model->cluster);
+}
+
 /* ---- rows ---- */
 
 /* Draw the keys that select a peer, from column x of `edge`. */
@@ -201,6 +209,10 @@ static bool paint_edge_keys(const struct layout *layout, const struct model *mod
         paint_peer_keys(table, layout->rule_end, model, view);
         return true;
     }
+    if (logs->rows > 0 && offers_split_vote(model, view)) { /* the last row has no room for it */
+        struct area edge = area_part(diagram, diagram->rows - 1, 0, 1, diagram->columns - 1);
+        add_keys(&(struct key_bar){ &edge, model, view, 2, INK_KEY, INK_TITLE, { 0 } }, "V");
+    }
     if (logs->rows > 0)
         paint_selection_keys(area_part(logs, logs->rows - 1, 0, 1, logs->columns - 1), 2, model,
                              view);
@@ -233,13 +245,15 @@ static void add_long_list(struct key_bar *bar)
     bool is_wide = bar->area->columns >= WIDE_COLUMNS;
     add_keys(bar, "q");
     add_pane_keys(bar);
-    add_keys(bar, is_wide || state_is_faultless(&bar->model->cluster) ? "wPH:" : "wH:");
+    add_keys(bar, is_wide || state_is_faultless(&bar->model->cluster) ? "wPH" : "wH");
+    if (offers_split_vote(bar->model, bar->view)) add_keys(bar, "V");
+    add_keys(bar, ":");
     add_clock_key(bar);
     if (is_wide) add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
     if (!strip_uses_arrows(bar->view)) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
-    add_keys(bar, "vSf");
+    add_keys(bar, offers_split_vote(bar->model, bar->view) ? "vS" : "vSf");
     add_view_key(bar, VIEW_BIG_TYPE, is_wide ? "big type" : "big");
-    add_keys(bar, "PR");
+    add_keys(bar, "fPR");
 }
 
 /* Add the keys that navigate a recording. */

@@ -45,11 +45,16 @@ static int put_key(const struct area *area, int x, const char *name, const char 
     return end + 2;
 }
 
+/* Return true if the lesson is waiting at a question that the reader has not answered. */
+static bool needs_guess(const struct view *view)
+{
+    return strip_choice_count(view) > 0 && !view->past && strip_shown(&view->strip)->choice == 0;
+}
+
 /* Return true if Enter has pointed at the choices, and the reader has not chosen yet. */
 static bool is_reminding(const struct view *view)
 {
-    return strip_choice_count(view) > 0 && !view->past && strip_shown(&view->strip)->was_reminded &&
-           strip_shown(&view->strip)->choice == 0;
+    return needs_guess(view) && strip_shown(&view->strip)->was_reminded;
 }
 
 /* Draw the lesson's title on the left, and the keys on the right. */
@@ -63,6 +68,7 @@ static void paint_title(const struct area *area, const struct view *view)
          has_previous = strip->back + 1 < strip->count || page->page > 1;
     const char *enter = strip_uses_enter(view) ? "Enter" : "n";
     const char *word = forward ? "forward" : is_reminding(view) ? "skip" : strip->lesson.enter;
+    if (needs_guess(view) && !is_reminding(view) && strip_uses_enter(view)) word = "after a guess";
     int keys = (int)(strlen(enter) + strlen(word) + sizeof(back_key) + 10);
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,

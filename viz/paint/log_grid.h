@@ -58,7 +58,8 @@ void grid_paint_indexes(const struct area *area, const struct grid *grid, const 
 /* Draw a peer's log in row y. */
 void grid_paint_row(const struct area *area, int y, struct grid *grid, const struct model *model,
                     const struct view *view, uint32_t id);
-/* Explain the cells that have been drawn, in as many rows of `area` as are needed. */
-void grid_paint_legend(const struct area *area, const struct grid *grid, uint64_t term);
+/* Explain the cells that have been drawn, in as many rows of `area` as are needed. Return the
+ * column at which the first row ends. */
+int grid_paint_legend(const struct area *area, const struct grid *grid, uint64_t term);
 
 #endif

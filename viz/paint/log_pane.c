@@ -244,9 +244,10 @@ static int put_legend_item(const struct area *area, int y, int x, enum content c
     return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
 }
 
-void grid_paint_legend(const struct area *area, const struct grid *grid, uint64_t term)
+int grid_paint_legend(const struct area *area, const struct grid *grid, uint64_t term)
 {
     uint32_t seen = (grid->seen | 1u << COMMITTED | 1u << UNCOMMITTED) & ~(1u << OLDER);
+    int end = 0;
     for (int i = 0, y = 0, x = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
         if (x > 0 && x + legend_width("", 1u << i) > area->columns) {
@@ -254,7 +255,9 @@ void grid_paint_legend(const struct area *area, const struct grid *grid, uint64_
             y++;
         }
         x = put_legend_item(area, y, x, (enum content)i, term) + 2;
+        if (y == 0) end = x - 2;
     }
+    return end;
 }
 
 /* Draw the legend for the cells, and for the change marker in the table of peers. Committed and

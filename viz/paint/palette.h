@@ -17,7 +17,8 @@
  * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
  * States are green, yellow, orange, red and violet. Terms cycle through blue, pink, turquoise,
- * orchid and lime, so any five consecutive terms have clearly different hues. */
+ * orchid and peach (olive on a light terminal), so any five consecutive terms have clearly
+ * different hues. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -55,12 +56,12 @@
     X(CURSOR, -1, -1, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                             \
     X(CAPTION, -1, -1, -1, -1, A_REVERSE | A_BOLD, -1, -1, A_REVERSE, A_REVERSE)                   \
     X(KEY, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                         \
-    X(TERM_0, 149, -1, 58, -1, 0, -1, -1, 0, 0)                                                    \
+    X(TERM_0, 216, -1, 58, -1, 0, -1, -1, 0, 0)                                                    \
     X(TERM_1, 111, -1, 27, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
     X(TERM_2, 211, -1, 161, -1, 0, -1, -1, 0, 0)                                                   \
     X(TERM_3, 80, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
     X(TERM_4, 177, -1, 93, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
-    X(COMMITTED_0, 16, 149, 16, 149, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_0, 16, 216, 16, 142, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_1, 16, 111, 16, 111, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(COMMITTED_2, 16, 211, 16, 211, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_3, 16, 80, 16, 80, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                       \

@@ -31,6 +31,7 @@ const char *key_help(enum view_key key, bool replay)
         { VIEW_LIVE, "show the last recorded event" },
         { VIEW_LESS, NULL },
         { VIEW_MORE, NULL },
+        { VIEW_SPLIT_VOTE, NULL },
         { VIEW_PROMPT, "type a time such as 1.5s, a log index, or save FILE" },
         { VIEW_QUIT, "quit" },
     };

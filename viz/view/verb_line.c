@@ -47,7 +47,9 @@ const char *verb_line_example(enum verb verb)
 bool verb_line_suggest(const struct view *view, const struct model *model, char *text, size_t size)
 {
     uint32_t peers = model->cluster.peers;
-    peer_set minority = peer_bit(view->selected);
+    uint32_t leader = model->cluster.leader;
+    uint32_t first = view->has_selected || leader == 0 ? view->selected : leader;
+    peer_set minority = peer_bit(first);
     const wchar_t *typed = view->prompt.sign == L':' ? view->prompt.text : L"";
     if (wcscmp(typed, L"load") == 0 || wcscmp(typed, L"load ") == 0) {
         snprintf(text, size, "%s%s", typed[4] == L' ' ? "" : " ",
@@ -56,7 +58,7 @@ bool verb_line_suggest(const struct view *view, const struct model *model, char 
     }
     if (peers < 2 || wcscmp(typed, L"partition ") != 0) return false;
     for (uint32_t i = 1; i < (peers - 1) / 2; i++)
-        minority |= peer_bit((view->selected - 1 + i) % peers + 1);
+        minority |= peer_bit((first - 1 + i) % peers + 1);
     struct out out = { text, size, 0 };
     out_peers(&out, minority);
     out_add(&out, peers < 10 ? " | " : " | rest");

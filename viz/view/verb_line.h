@@ -12,7 +12,8 @@ bool verb_line(const struct view *view, const struct model *model, enum verb ver
                size_t size);
 /* If the prompt waits for the arguments of `load` or `partition`, write those that Enter accepts
  * and return true. The load starts or stops. In the partition, the selected peer and the peers
- * after it form the largest possible minority. */
+ * after it form the largest possible minority. Until the user selects a peer, the leader takes
+ * its place, so that the partition leads to two leaders. */
 bool verb_line_suggest(const struct view *view, const struct model *model, char *text, size_t size);
 /* Return a typical amount for a link fault, such as "30%", or NULL if the verb needs none. */
 const char *verb_line_example(enum verb verb);

@@ -28,6 +28,7 @@ void view_select_peer(struct view *view, const struct model *model, uint32_t pee
     if (view->marks_used) view->marked = 0;
     view->marks_used = false;
     view->selected = peer;
+    view->has_selected = true;
     if (view->link_to == peer) view->link_to = 0;
 }
 

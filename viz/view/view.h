@@ -60,6 +60,7 @@ struct lesson_strip {
 struct view {
     struct theme theme;
     uint32_t selected; /* the selected peer */
+    bool has_selected; /* the user has selected a peer; otherwise, `selected` is a default */
     /* the selected link goes from peer `selected` to this peer; 0: no link is selected */
     uint32_t link_to;
     peer_set marked; /* the marked peers, on which the next command acts */
