@@ -291,12 +291,13 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_steps(
         path,
         (const char *[]){
+            "A later leader could lack the entry",
             "\nPeer 1 is cut off. Peers 2 and 3 are already in term 3. Peer 1, a stale leader,",
             " appends entry 1 from a client in term 2",
             "Leader 1 was cut off: isolate 1. Peer 2 becomes leader of term 3",
             "Noops are off in this run", "\nPeer 1 receives a reply to AppendEntries from peer 3",
             "this copy must not count", "Cause: leader 1 of term 4 commits entry 1 of term 2",
-            "The commit rule is broken. A later leader could lack the entry",
+            "\nThe commit rule is broken, so the checker stops the run.\n",
             "\nThis recording ends at the first broken rule. To see the harm, play a-harm.rec",
             NULL });
     assert_steps(harm, (const char *[]){ "This is Figure 8 of the Raft paper.",
@@ -331,8 +332,13 @@ static void steps_say_why_each_event_matters(void **state)
         { "truncate-on-overlap",
           { "only up to index 1", "Cause: peer 2 deletes entry 2", "only 1 of 3 peers have it" } },
         { "prev-by-index", { "(prevLogTerm), but its own is of term 2", "Cause: peer 1 accepts" } },
-        { "commit-own-tail", { "a noop, an entry without a command", "Cause: peer 3 commits" } },
-        { "ack-own-last", { "Cause: peer 3 acknowledges leader 1's entry 185" } },
+        { "commit-own-tail",
+          { "a noop, an entry without a command", "Cause: peer 3 commits",
+            "Request: prevLogIndex 153, 0 entries, leaderCommit " } },
+        { "ack-own-last",
+          { "Cause: peer 3 acknowledges index 185, but the request verified only up to 153",
+            "Request: prevLogIndex 153, 0 entries. Reply: success, matchIndex 185. Raft "
+            "requires" } },
         { "two-terms", { "Cause: peer 3 is in term 4, but accepts entries" } },
         { "retry-executed-twice", { "In short: a client appended \"c2-94;\" once, but a read" } },
         { "conflict-by-leader-term", { "\"put k3 c4-1;...\"" } },
@@ -455,9 +461,9 @@ static void broken_rule_without_harm_says_so(void **state)
         sandbox_file("a.plan", "cluster 3 seed 1 preset lab\nload put 20/s keys 1 clients 8\n"
                                "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
                                "at 1.16s heal\nwait 2s\n"));
-    assert_steps(path, (const char *[]){ "In short: ", ": \"put k1 ",
+    assert_steps(path, (const char *[]){ "In short: ", "No harm follows here", ": \"put k1 ",
                                          "Leader 3 stepped down: peer 2 had term 2. Peer 1 becomes",
-                                         "Cause: ", "No harm follows here", NULL });
+                                         "Cause: ", "The commit rule is broken", NULL });
 }
 
 /* Peer 2 votes for peer 1 in several terms. Only its oldest votes have arrived. */

@@ -98,6 +98,12 @@ static void check_logs(const struct claims *claims)
         EXPECT(claims, now->peer[n[0]].page.last_index == n[2] && n[2] < n[1]);
     if (says(claims, "peer # has its entry #. That is true, but the entry is of term #", n))
         EXPECT(claims, state_term_at(now, n[0], n[1]) == n[2] && n[2] < now->term);
+    if (says(claims, "peer # acknowledges index #, but the request verified only up to #", n)) {
+        uint32_t fields[2];
+        EXPECT(claims, n[2] < n[1]);
+        if (says(claims, "Request: prevLogIndex #, # entr", fields))
+            EXPECT(claims, fields[0] + fields[1] == n[2]);
+    }
     if (says(claims, "Noops are off", n) && says(claims, "eer # becomes leader of term #", n))
         EXPECT(claims, now->peer[n[0]].page.last_term < n[1]);
     if (says(claims, "lacks entry #. That is allowed", n)) EXPECT(claims, now->commit_index < n[0]);
@@ -219,6 +225,20 @@ static void commit_of_a_stale_leader_names_the_conflict(void **state)
                     "But leader 2 already has a different entry 3, of term 4.");
 }
 
+static void steps_name_the_index_at_which_the_logs_diverge(void **state)
+{
+    UNUSED(state);
+    const char *steps = check_steps(
+        record("ack-own-last", "cluster 3 seed 22 preset lab\nload put 10/s keys 1 clients 4\n"
+                               "at 2.131s drop 20% delay 0s..20ms reorder 47% on all\nat 2.907s "
+                               "slow-disk 55ms on follower\n"
+                               "at 3.741s slow-disk 0s on all\nwait 1s\n"));
+    assert_contains(steps, "they will diverge at index 40, and the failure will be at 42.");
+    assert_contains(steps,
+                    "Cause: peer 1 acknowledges index 42, but the request verified only up to 39.");
+    assert_null(strstr(strstr(steps, "Cause: "), "could commit too early"));
+}
+
 static void fault_of_every_gets_no_other_plan_line(void **state)
 {
     UNUSED(state);
@@ -264,6 +284,7 @@ int main(void)
         IN_SANDBOX_FAILED(steps_of_every_bug_plan_are_true),
         IN_SANDBOX_FAILED(steps_of_failing_seeds_are_true),
         IN_SANDBOX_FAILED(commit_of_a_stale_leader_names_the_conflict),
+        IN_SANDBOX_FAILED(steps_name_the_index_at_which_the_logs_diverge),
         IN_SANDBOX_FAILED(fault_of_every_gets_no_other_plan_line),
         IN_SANDBOX_FAILED(merged_commits_keep_their_range),
         cmocka_unit_test(events_with_different_numbers_are_no_repetitions),

@@ -225,6 +225,8 @@ static const char *check_ack(const struct suspect *now)
     uint64_t theirs = state_term_at(now->state, ack.from, index),
              own = state_term_at(now->state, ack.to, index);
     if (theirs == 0 || own == 0 || theirs == own || theirs > ack.term) return NULL;
+    const char *rule = suspect_check_ack(now, &ack);
+    if (rule != NULL) return rule;
     out_add(now->out,
             "peer %u acknowledges leader %u's entry %llu, but has one of term %llu, not %llu",
             ack.from, ack.to, U(index), U(theirs), U(own));
@@ -344,7 +346,8 @@ bool proof_find_mistake(const struct recording *recording, const struct proof *p
     if (event->self == 0 || event->self > state->peers || event->other > state->peers) return false;
     uint64_t old_term = state_term_at(state, event->self, proof->index);
     recording_show(recording, position, model);
-    struct suspect now = { recording, proof, event, state, position, old_term, &out };
+    struct out fields = { mistake->fields, sizeof(mistake->fields), 0 };
+    struct suspect now = { recording, proof, event, state, position, old_term, &out, &fields };
     mistake->rule = check(&now, row + 1 == proof->count);
     return mistake->rule != NULL;
 }
@@ -369,7 +372,7 @@ const char *proof_check_stop(const struct recording *recording, const struct pro
         event.a != invariant_encode(FAILURE_CHECK) || event.other == 0)
         return NULL;
     return suspect_check_stop(
-        &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out });
+        &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out, NULL });
 }
 
 const char *proof_violated_rule(const char *violation)

@@ -11,6 +11,7 @@
 
 struct mistake {
     char action[192]; /* starts in lower case and has no final period */
+    char fields[128]; /* sentences with the fields of the offending messages, or "" */
     const char *rule; /* completes "Raft requires that", and cites the paper */
 };
 

@@ -14,13 +14,15 @@ struct suspect {
     const struct cluster_state *state;
     uint64_t position;
     uint64_t old_term; /* the term of the peer's entry at proof->index before the event, or 0 */
-    struct out *out;
+    struct out *out, *fields; /* the action and the fields of a struct mistake */
 };
 
 /* Get the last earlier event of a kind that `self` has reported. If `other` is not 0, the event
  * must mention that peer. Return its position, or 0. */
 uint64_t suspect_find_last(const struct suspect *now, uint32_t kind, uint32_t self, uint32_t other,
                            struct trace_event *event);
+/* If `ack` confirms more entries than its request has verified, describe both messages. */
+const char *suspect_check_ack(const struct suspect *now, const struct message_event *ack);
 /* Check an event that changes a peer's log, commit index or snapshot. */
 const char *suspect_check_log(const struct suspect *now);
 /* Check the peer that stopped at a failed CHECK. The event is the failure. */

@@ -46,6 +46,48 @@ static uint64_t find_snapshot(const struct suspect *now, uint32_t self, uint64_t
 
 /* ---- entries ---- */
 
+static void quote_request(const struct suspect *now, const struct message_event *request)
+{
+    out_add(now->fields, " Request: prevLogIndex %llu, %u entr%s", U(request->prev_index),
+            request->count, request->count == 1 ? "y" : "ies");
+}
+
+/* Add the leaderCommit of a received request. Only the sender records it. */
+static void quote_leader_commit(const struct suspect *now, const struct message_event *request)
+{
+    struct trace_event event;
+    struct message_event sent;
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
+        if (event.kind != TRACE_SENT || !message_event_decode(&event, &sent) ||
+            sent.from != request->from || sent.to != request->to ||
+            sent.sequence != request->sequence || sent.time_ns != request->detail)
+            continue;
+        out_add(now->fields, ", leaderCommit %llu", U(sent.detail));
+        return;
+    }
+}
+
+const char *suspect_check_ack(const struct suspect *now, const struct message_event *ack)
+{
+    struct trace_event event;
+    struct message_event request, answered = { 0 };
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
+        if (event.kind != TRACE_RECEIVED || event.time_ns > ack->detail ||
+            !message_event_decode(&event, &request) || request.kind != MESSAGE_APPEND_REQUEST ||
+            request.from != ack->to || request.to != ack->from || request.term != ack->term ||
+            request.prev_index != ack->prev_index)
+            continue;
+        if (request.count >= ack->count) return NULL; /* this request justifies the reply */
+        if (answered.from == 0) answered = request;
+    }
+    if (answered.from == 0) return NULL;
+    out_add(now->out, "peer %u acknowledges index %llu, but the request verified only up to %llu",
+            ack->from, U(message_event_last_index(ack)), U(message_event_last_index(&answered)));
+    quote_request(now, &answered);
+    out_add(now->fields, ". Reply: success, matchIndex %llu.", U(message_event_last_index(ack)));
+    return "a reply confirms only verified entries (Figure 2).";
+}
+
 /* Return the newest term of the requests that may have delivered the appended entries, or 0. */
 static uint64_t delivering_term(const struct suspect *now)
 {
@@ -138,7 +180,10 @@ static const char *check_commit_learned(const struct suspect *now)
     out_add(now->out,
             "peer %u commits up to %llu, but AppendEntries verified its log only up to %llu",
             commit->self, U(commit->index), U(message_event_last_index(&request)));
-    return "a follower commits only entries that are known to match the leader's (Figure 2).";
+    quote_request(now, &request);
+    quote_leader_commit(now, &request);
+    out_add(now->fields, ".");
+    return "a follower commits only verified entries (Figure 2).";
 }
 
 static const char *check_deletion(const struct suspect *now)

@@ -82,6 +82,36 @@ static void explain_count(const struct moment *now)
         out_add(now->out, " The vote is from term %llu, so it counts.", U(vote->term));
 }
 
+static bool logs_differ(const struct cluster_state *state, uint64_t index)
+{
+    uint64_t known = 0;
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        uint64_t term = state_term_at(state, id, index);
+        if (term != 0 && known != 0 && term != known) return true;
+        if (term != 0) known = term;
+    }
+    return false;
+}
+
+/* Name the index of the failure, and the index at which the logs diverge if that is lower. */
+static void explain_watched_index(const struct moment *now)
+{
+    const struct proof_walk *walk = now->walk;
+    uint64_t first = now->index;
+    recording_show(walk->recording, walk->proof->end, walk->model);
+    while (first > 1 && now->index - first < UINT16_MAX && logs_differ(now->state, first - 1))
+        first--;
+    recording_show(walk->recording, walk->proof->row[now->row].position, walk->model);
+    if (first < now->index)
+        out_add(
+            now->out,
+            " Watch the logs: they will diverge at index %llu, and the failure will be at %llu.",
+            U(first), U(now->index));
+    else
+        out_add(now->out, " Watch index %llu of the logs: the failure will happen there.",
+                U(first));
+}
+
 static void explain_win(const struct moment *now)
 {
     const struct trace_event *win = now->event, *rival = find_earlier(now, TRACE_BECAME_LEADER, 0);
@@ -107,9 +137,7 @@ static void explain_win(const struct moment *now)
     else if (win->extra == 1 && state_term_at(now->state, win->self, now->index) == win->term)
         out_add(now->out, " It appends a noop, an entry without a command, as entry %llu.",
                 U(now->index));
-    else if (now->index != 0 && now->row == 0)
-        out_add(now->out, " Watch index %llu of the logs: the failure will happen there.",
-                U(now->index));
+    else if (now->index != 0 && now->row == 0) explain_watched_index(now);
     else if (now->index != 0 && is_missing && find_earlier(now, TRACE_PROPOSED, 0) != NULL &&
              find_earlier(now, TRACE_COMMITTED, 0) == NULL && now->state->commit_index < now->index)
         out_add(now->out, " It lacks entry %llu. That is allowed, because it is not committed.",
@@ -225,10 +253,11 @@ static void explain_request(const struct moment *now, const struct message_event
         out_add(now->out, " It knows that entry %llu is committed, and no message may undo that.",
                 U(now->index));
     else if (now->index > message_event_last_index(request))
-        out_add(now->out,
-                " This verifies its log only up to index %llu, so it is no reason to commit or "
-                "delete entry %llu.",
-                U(message_event_last_index(request)), U(now->index));
+        out_add(
+            now->out,
+            " This verifies its log only up to index %llu, so it is no reason to %s entry %llu.",
+            U(message_event_last_index(request)),
+            breaks(now, "MI") ? "acknowledge" : "commit or delete", U(now->index));
     else if (now->index > request->prev_index)
         out_add(now->out, " The message carries the leader's entry %llu.", U(now->index));
 }

@@ -321,7 +321,7 @@ static enum weight weigh(const struct story *story, uint32_t row)
 static void explain_mistake(struct story *story, struct out *out, const struct mistake *mistake)
 {
     bool is_cause = story->cause.rule == NULL, is_repeated = mistake->rule == story->cause.rule;
-    out_add(out, "%s%s. ", is_cause ? "Cause: " : "", mistake->action);
+    out_add(out, "%s%s.%s ", is_cause ? "Cause: " : "", mistake->action, mistake->fields);
     if (is_repeated) out_add(out, "This is the same mistake again.");
     else out_add(out, "Raft requires that %s", mistake->rule);
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
@@ -423,6 +423,16 @@ static bool mentions_noop(const struct explanation *steps)
     return false;
 }
 
+/* Return true if the violation would only repeat the cause, in the checker's words. */
+static bool repeats_cause(const struct story *story)
+{
+    const struct proof *proof = story->walk.proof;
+    const char *name = failure_find(story->violation)->name;
+    return story->cause.rule != NULL && story->cause_at == proof->row[proof->count - 1].position &&
+           !is_harm(proof, story->violation) &&
+           (strcmp(name, "ES") == 0 || strcmp(name, "V1") == 0 || strcmp(name, "CQ") == 0);
+}
+
 /* Add the failure. The violation itself may be the first mistake. */
 static void add_failure(struct story *story)
 {
@@ -437,8 +447,11 @@ static void add_failure(struct story *story)
     if (own.rule != NULL) add_violation(&action, story->violation, defines_noop);
     else own.rule = proof_check_stop(recording, proof, &action);
     if (story->cause.rule == NULL && own.rule != NULL) explain_mistake(story, &out, &own);
+    else if (repeats_cause(story))
+        out_add(&out, "%s is broken, so the checker stops the run.", failure_rule_name(kind));
     else explain_failure(&out, proof, story->violation, defines_noop);
-    add_risk(&out, proof, story->violation);
+    if (story->cause.rule == NULL)
+        add_risk(&out, proof, story->violation); /* else the summary has it */
     if (story->cause.rule == NULL && kind != failure_find(FAILURE_LV))
         out_add(&out, " The recording does not show which peer made a mistake.");
 }
