@@ -137,6 +137,8 @@ static err_t load(void *state, const struct command *command, bool *changed)
 {
     struct supervisor *supervisor = state;
     *changed = command->load.ops != 0 || supervisor->cluster->page.load_on != 0;
+    if (*changed) supervisor->cluster->page.load_changed_ns = cluster_now_ns(supervisor->cluster);
+    cluster_publish_page(supervisor->cluster);
     if (command->load.ops != 0) return load_start(supervisor->cluster, command, &supervisor->load);
     if (supervisor->load != NULL) load_finish(supervisor->load);
     return ERR_OK;

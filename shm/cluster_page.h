@@ -13,7 +13,8 @@ struct cluster_page {
     uint64_t missed;
     uint64_t operations; /* number of completed client operations, from the load and from users */
     uint64_t load_on;    /* 1 if the load is running, otherwise 0 */
-    uint64_t holding;    /* 1 if the user delivers messages manually, otherwise 0 */
+    uint64_t load_changed_ns; /* cluster time of the last command that changed the load, or 0 */
+    uint64_t holding;         /* 1 if the user delivers messages manually, otherwise 0 */
     /* the first violation: "CQ: peer 1 commits ...", null-terminated */
     char first_violation[VIOLATION_TEXT];
 };

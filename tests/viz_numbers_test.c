@@ -272,7 +272,7 @@ static void run_load(uint64_t from_ms, uint64_t to_ms, uint64_t every_ms, uint64
 
 static void assert_effect(const char *cause, const char *changes, bool is_harmful)
 {
-    struct link_effect effect = numbers_effect(&numbers);
+    struct link_effect effect = numbers_effect(&numbers, 0);
     assert_string_equal(effect.cause, cause);
     assert_string_equal(effect.changes, changes);
     assert_int_equal(effect.is_harmful, is_harmful);
@@ -286,6 +286,22 @@ static void effect_of_a_link_fault_is_measured(void **state)
     run_load(4000, 8001, 250, 200);
     assert_effect("since drop 40% on all:", "commits 50/s -> 4/s, p99 10 ms -> 200 ms", true);
     assert_int_equal(latencies_percentile(&numbers.commit, 50), 200000);
+}
+
+static void effect_is_not_measured_across_a_change_of_load(void **state)
+{
+    UNUSED(state);
+    static const char none[] = "no steady load to compare with";
+    send(0, TRACE_SENT, 0);
+    run_load(3000, 4000, 5, 2);
+    change_links(4000, "drop 40% on 4 > 2");
+    run_load(4000, 20000, 5, 2);
+    assert_effect("since drop 40% on 4 > 2:", none, false);
+    change_links(20000, "drop 50% on 4 > 2");
+    run_load(20000, 24000, 20, 2);
+    assert_string_equal(numbers_effect(&numbers, 3 * NS_PER_S).changes, "commits 200/s -> 50/s");
+    assert_string_equal(numbers_effect(&numbers, 19 * NS_PER_S).changes, none);
+    assert_string_equal(numbers_effect(&numbers, 21 * NS_PER_S).changes, none);
 }
 
 static void effect_names_only_what_changed(void **state)
@@ -317,17 +333,17 @@ static void faults_in_quick_succession_share_one_comparison(void **state)
     change_links(12000, "dup 5% on 2");
     change_links(12000, "dup 9% on 3");
     run_load(12000, 16000, 500, 400);
-    assert_string_equal(numbers_effect(&numbers).cause,
+    assert_string_equal(numbers_effect(&numbers, 0).cause,
                         "since drop 30%, delay 200ms on leader, 1 more and dup 9% on 3:");
     change_links(16000, "heal");
     run_load(16000, 20000, 10, 5);
     assert_effect("since heal:", "commits 2/s -> 100/s, p99 400 ms -> 5.0 ms", false);
     change_links(20000, "dup 5% on 2");
     run_load(20000, 32000, 10, 5);
-    assert_string_equal(numbers_effect(&numbers).cause, "since dup 5% on 2:");
+    assert_string_equal(numbers_effect(&numbers, 0).cause, "since dup 5% on 2:");
     change_links(32000, "dup 9% on 3");
     run_load(32000, 34000, 10, 5);
-    assert_string_equal(numbers_effect(&numbers).cause, "since dup 9% on 3:");
+    assert_string_equal(numbers_effect(&numbers, 0).cause, "since dup 9% on 3:");
 }
 
 static void only_a_timeout_under_a_working_leader_is_early(void **state)
@@ -450,6 +466,7 @@ int main(void)
         cmocka_unit_test_setup(cells_keep_the_worst_latency_and_lag, begin),
         cmocka_unit_test_setup(loss_is_a_warning, begin),
         cmocka_unit_test_setup(effect_of_a_link_fault_is_measured, begin),
+        cmocka_unit_test_setup(effect_is_not_measured_across_a_change_of_load, begin),
         cmocka_unit_test_setup(effect_names_only_what_changed, begin),
         cmocka_unit_test_setup(faults_in_quick_succession_share_one_comparison, begin),
         cmocka_unit_test_setup(only_a_timeout_under_a_working_leader_is_early, begin),

@@ -235,12 +235,17 @@ static void change_links(struct numbers *numbers, const struct trace_event *even
     uint64_t cells = MIN_OF(cells_since_change(numbers), RECENT_CELLS);
     bool is_first = change->commands == 0 || numbers->cell > change->cell + SERIES_CELLS ||
                     is_heal(event) || is_heal(&change->command[0]);
+    uint64_t first_cell = numbers->cell - cells;
+    bool was_idle = (change->commands == 0 || is_heal(&change->command[0])) &&
+                    numbers->cells[(first_cell - 1) % NUMBER_CELLS].commits == 0;
     /* without a complete cell since the last command, the earlier numbers are the best there are */
     if (is_first && (cells > 0 || change->commands == 0))
         *change = (struct link_change){ .commits_per_s = commit_rate(numbers, cells),
                                         .elections = numbers->elections,
                                         .p99_us = latencies_percentile(&numbers->commit, 99),
-                                        .lag = largest_lag(numbers, cells) };
+                                        .lag = largest_lag(numbers, cells),
+                                        .first_cell = first_cell,
+                                        .was_idle = was_idle };
     if (is_first) change->commands = 0;
     change->command[MIN_OF(change->commands, CHANGE_COMMANDS - 1)] = *event;
     change->commands++;
@@ -439,16 +444,37 @@ static void out_count(struct out *out, uint64_t count, const char *noun)
     if (count > 0) out_add(next_item(out), "%llu %s%s", U(count), noun, count > 1 ? "s" : "");
 }
 
-struct link_effect numbers_effect(const struct numbers *numbers)
+/* Compare commits and lag with those before the links changed. Return true if they are worse. */
+static bool out_comparison(struct out *out, const struct numbers *numbers, uint64_t cells)
 {
     enum { NOISE_US = 10000, NOISE_LAG = 3 };
+    const struct link_change *before = &numbers->change;
+    uint64_t rate = commit_rate(numbers, cells);
+    uint32_t p99_us = latencies_percentile(&numbers->commit, 99);
+    uint32_t lag = largest_lag(numbers, MIN_OF(cells, RECENT_CELLS));
+    bool is_rarer = rate * 5 < before->commits_per_s * 4;
+    bool is_slower = before->p99_us > 0 && far_exceeds(p99_us, before->p99_us, NOISE_US);
+    if (is_rarer || rate * 4 > before->commits_per_s * 5)
+        out_add(out, "commits %llu/s -> %llu/s", U(before->commits_per_s), U(rate));
+    if (is_rarer && rate == 0 && numbers->proposals > 0) out_add(out, ", clients wait for answers");
+    if (is_slower || (p99_us > 0 && far_exceeds(before->p99_us, p99_us, NOISE_US))) {
+        out_add(next_item(out), "p99 ");
+        out_us(out, before->p99_us);
+        out_add(out, " -> ");
+        out_us(out, p99_us);
+    }
+    if (far_exceeds(lag, before->lag, NOISE_LAG) || far_exceeds(before->lag, lag, NOISE_LAG))
+        out_add(next_item(out), "lag %u -> %u", before->lag, lag);
+    return is_rarer || is_slower;
+}
+
+struct link_effect numbers_effect(const struct numbers *numbers, uint64_t load_changed_ns)
+{
     const struct link_change *before = &numbers->change;
     struct link_effect effect = { 0 };
     struct out cause = { .text = effect.cause, .size = sizeof(effect.cause) };
     struct out out = { .text = effect.changes, .size = sizeof(effect.changes) };
     uint64_t cells = cells_since_change(numbers), rate = commit_rate(numbers, cells);
-    uint32_t p99_us = latencies_percentile(&numbers->commit, 99);
-    uint32_t lag = largest_lag(numbers, MIN_OF(cells, RECENT_CELLS));
     bool is_idle = numbers->leader_gaps.has_leader && numbers->proposals == 0 &&
                    commit_rate(numbers, RECENT_CELLS) == 0;
     if (before->commands == 0 || cells < NUMBER_CELLS_PER_S || is_idle ||
@@ -457,24 +483,13 @@ struct link_effect numbers_effect(const struct numbers *numbers)
     out_add(&cause, "since ");
     out_commands(&cause, before);
     out_add(&cause, ":");
-    bool is_rarer = rate * 5 < before->commits_per_s * 4;
-    bool is_slower = before->p99_us > 0 && far_exceeds(p99_us, before->p99_us, NOISE_US);
-    if (is_rarer || rate * 4 > before->commits_per_s * 5)
-        out_add(&out, "commits %llu/s -> %llu/s", U(before->commits_per_s), U(rate));
-    if (is_rarer && rate == 0 && numbers->proposals > 0)
-        out_add(&out, ", clients wait for answers");
-    if (is_slower || (p99_us > 0 && far_exceeds(before->p99_us, p99_us, NOISE_US))) {
-        out_add(next_item(&out), "p99 ");
-        out_us(&out, before->p99_us);
-        out_add(&out, " -> ");
-        out_us(&out, p99_us);
-    }
-    if (far_exceeds(lag, before->lag, NOISE_LAG) || far_exceeds(before->lag, lag, NOISE_LAG))
-        out_add(next_item(&out), "lag %u -> %u", before->lag, lag);
+    bool is_comparable =
+        !before->was_idle && load_changed_ns <= before->first_cell * NUMBER_CELL_NS;
+    if (is_comparable) effect.is_harmful = out_comparison(&out, numbers, cells);
     out_count(&out, before->rejections, "rejection");
     out_count(&out, numbers->elections - before->elections, "new leader");
-    if (out.length == 0) out_add(&out, "no clear effect");
-    effect.is_harmful = is_rarer || is_slower;
+    if (out.length == 0)
+        out_add(&out, is_comparable ? "no clear effect" : "no steady load to compare with");
     return effect;
 }
 

@@ -72,6 +72,8 @@ struct numbers {
         uint64_t cell;                               /* the cell of the newest command */
         uint64_t commits_per_s, elections;
         uint32_t p99_us, lag;
+        uint64_t first_cell; /* the first cell that these numbers cover */
+        bool was_idle; /* nothing was committed before that cell, although no link had changed */
         /* Counted since the first command: rejected append requests, and elections that started
          * although there was a leader. */
         uint64_t rejections, early_timeouts;
@@ -108,8 +110,10 @@ struct link_effect {
     char changes[160]; /* "commits 100/s -> 12/s, 1 new leader" */
     bool is_harmful;   /* commits have become much rarer or slower */
 };
-/* Describe what has changed since the newest series of commands that changed links. */
-struct link_effect numbers_effect(const struct numbers *numbers);
+/* Describe what has changed since the newest series of commands that changed links. Compare
+ * nothing across a change of the load. `load_changed_ns` is the time of the last one, or 0 if it is
+ * unknown, as in a recording. */
+struct link_effect numbers_effect(const struct numbers *numbers, uint64_t load_changed_ns);
 /* Compare latencies and the delays of links with election timeouts, and write the result to `text`
  * as one short line. Return false if the timing is not safe or links drop messages. */
 bool numbers_advice(const struct numbers *numbers, const struct cluster_state *cluster, char *text,

@@ -180,7 +180,7 @@ void paint_numbers(const struct area *area, const struct model *model, const str
 {
     const struct numbers *numbers = &model->numbers;
     char advice[160];
-    struct link_effect effect = numbers_effect(numbers);
+    struct link_effect effect = numbers_effect(numbers, model->cluster.page.load_changed_ns);
     bool is_warning = !numbers_advice(numbers, &model->cluster, advice, sizeof(advice)) &&
                       numbers_show_early_timeouts(numbers);
     /* The graphs leave room for the effect and the advice, so they keep their size when a fault
