@@ -109,6 +109,35 @@ static void message_that_outlives_its_sender_has_two_rows(void **state)
     free(model);
 }
 
+static void loss_that_causes_a_rejection_outlasts_routine_rows(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    struct view *view = new_view(model, true);
+    struct trace_event rejection = { .time_ns = 9 * NS_PER_MS,
+                                     .kind = TRACE_APPEND_REJECTED_SHORT,
+                                     .self = 1,
+                                     .other = 2,
+                                     .term = 4,
+                                     .a = 8,
+                                     .b = 6 };
+    for (uint32_t ms = 7; ms <= 8; ms++)
+        add_step(model, (struct step){ TRACE_LOST_LOSS, 1, ms, ms });
+    for (; rejection.prev_index < 28; rejection.prev_index++)
+        model_event(model, &rejection, &model->cluster, 0);
+    model->commits_per_s = 200;
+    for (uint32_t ms = 10; ms < 10 + SPACE_TIME_ROWS; ms++)
+        add_step(model, (struct step)ARRIVED(3, ms, ms));
+    type_keys(view, model, "\xf7");
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, "2 > 1 append 7, term 4: lost"));
+    assert_null(strstr(frame, "2 > 1 append 8"));
+    assert_non_null(strstr(frame, "lacks entry 27 x20"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
 static void routine_loss_has_the_colors_of_an_arrival(void **state)
 {
     UNUSED(state);
@@ -148,6 +177,7 @@ int main(void)
     GROUP_ROWS(message_rows, name, messages_have_their_rows);
     GROUP_TEST(message_that_outlives_its_sender_has_two_rows);
     GROUP_TEST(routine_loss_has_the_colors_of_an_arrival);
+    GROUP_TEST(loss_that_causes_a_rejection_outlasts_routine_rows);
     GROUP_TEST(stale_leader_has_its_own_color);
     frames_open();
     int failed = group_run("lanes");

@@ -70,6 +70,24 @@ static void keep_row(struct space_time *diagram, const struct space_time_row *ro
     diagram->kept[diagram->kept_rows++ % SPACE_TIME_KEPT] = *row;
 }
 
+/* A follower rejects a request because its log is too short. Mark the lost request that carried
+ * the first missing entry. */
+static void mark_gap(struct space_time *diagram, const struct trace_event *rejection)
+{
+    struct message_event lost;
+    for (uint64_t age = 0; age < MIN_OF(diagram->rows, (uint64_t)SPACE_TIME_ROWS); age++) {
+        struct space_time_row *row = &diagram->row[(diagram->rows - 1 - age) % SPACE_TIME_ROWS];
+        if (row->event.kind == TRACE_SENT || row->event.kind == TRACE_RECEIVED ||
+            !message_event_decode(&row->event, &lost) || lost.kind != MESSAGE_APPEND_REQUEST ||
+            lost.from != rejection->other || lost.to != rejection->self ||
+            lost.prev_index > rejection->last_index ||
+            message_event_last_index(&lost) <= rejection->last_index)
+            continue;
+        row->leaves_gap = true;
+        return;
+    }
+}
+
 bool space_time_event(struct space_time *diagram, const struct cluster_state *state,
                       const struct trace_event *event, uint64_t position)
 {
@@ -77,6 +95,7 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     if (event->self > PEER_MAX || event->other > PEER_MAX) return false;
     if (!space_time_has_row(event->kind)) return false;
     if (trace_is_message(event->kind) && !message_event_decode(event, &message)) return false;
+    if (event->kind == TRACE_APPEND_REJECTED_SHORT) mark_gap(diagram, event);
     uint32_t self = event->kind == TRACE_SENT ? event->other : event->self;
     struct space_time_row *row =
         &diagram->row[(diagram->rows + SPACE_TIME_ROWS - 1) % SPACE_TIME_ROWS];
@@ -148,7 +167,8 @@ bool space_time_is_routine(const struct space_time_row *row)
 bool space_time_is_replication(const struct space_time_row *row)
 {
     struct message_event message;
-    if (trace_is_operation(row->event.kind) || row->event.kind == TRACE_PROPOSED) return false;
+    if (trace_is_operation(row->event.kind) || row->event.kind == TRACE_PROPOSED || row->leaves_gap)
+        return false;
     return space_time_is_routine(row) ||
            (message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST);
 }

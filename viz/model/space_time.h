@@ -17,9 +17,10 @@ struct space_time_row {
     struct trace_event event; /* the newest event of the row */
     uint64_t first_ns;        /* time of the first event in the row */
     uint64_t position;        /* number of the newest event in the recording */
-    peer_set peers; /* the peers that report the event, or the receivers of a sent message */
-    peer_set stale; /* the stale leaders after the event */
-    bool is_copy;   /* the second copy of a duplicated message has arrived */
+    peer_set peers;  /* the peers that report the event, or the receivers of a sent message */
+    peer_set stale;  /* the stale leaders after the event */
+    bool is_copy;    /* the second copy of a duplicated message has arrived */
+    bool leaves_gap; /* a lost append request that has caused a rejection */
     uint8_t lanes[PEER_MAX + 1]; /* the state of each peer's lane after the event (enum lane) */
 };
 struct space_time {

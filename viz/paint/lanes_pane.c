@@ -209,7 +209,7 @@ static bool decode_loss(const struct space_time_row *row, struct message_event *
 static bool is_routine_loss(const struct space_time_row *row)
 {
     struct message_event message;
-    return decode_loss(row, &message) &&
+    return decode_loss(row, &message) && !row->leaves_gap &&
            (message.kind == MESSAGE_APPEND_REQUEST || message.kind == MESSAGE_APPEND_REPLY);
 }
 
@@ -260,6 +260,7 @@ static bool is_similar_loss(const struct space_time_row *older, const struct spa
     if (a.event != b.event || a.from != b.from || a.kind != b.kind || a.term != b.term ||
         a.granted != b.granted)
         return false;
+    if (older->leaves_gap || newer->leaves_gap) return false;
     if (a.to != b.to && a.event != TRACE_LOST_CUT) return false;
     return is_routine_loss(older) ? (a.count > 0) == (b.count > 0) || a.kind == MESSAGE_APPEND_REPLY
                                   : a.count == b.count && a.prev_index == b.prev_index;
@@ -275,6 +276,31 @@ static bool fold_loss(struct shown_rows *shown, const struct space_time_row *row
         if (!is_similar_loss(row, newer)) continue;
         newer->peers |= row->peers;
         shown->at[i].times += newer->event.self == row->event.self;
+        return true;
+    }
+    return false;
+}
+
+/* Return true if both rows reject a request because of the same gap in a log, or both are replies
+ * that report a mismatch on the same link. */
+static bool is_similar_rejection(const struct trace_event *older, const struct trace_event *newer)
+{
+    struct message_event a, b;
+    if (older->kind != newer->kind || older->self != newer->self || older->other != newer->other)
+        return false;
+    if (older->kind == TRACE_APPEND_REJECTED_SHORT) return older->last_index == newer->last_index;
+    return message_event_decode(older, &a) && message_event_decode(newer, &b) &&
+           a.kind == MESSAGE_APPEND_REPLY && b.kind == a.kind && a.term == b.term && !a.granted &&
+           !b.granted;
+}
+
+/* Under load, one lost request causes many rejections, which would push it off the screen. If `row`
+ * is like a newer rejection with no such loss between them, add it to that row and return true. */
+static bool fold_rejection(struct shown_rows *shown, const struct space_time_row *row)
+{
+    for (int i = shown->count - 1; i >= 0 && !shown->at[i].row.leaves_gap; i--) {
+        if (!is_similar_rejection(&row->event, &shown->at[i].row.event)) continue;
+        shown->at[i].times++;
         return true;
     }
     return false;
@@ -346,6 +372,7 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
     bool is_filtered = is_limited || hides_routine(view) || view->filter[0] != L'\0';
     uint64_t ages = is_filtered ? AGES : SPACE_TIME_ROWS;
     uint32_t skip = view->pane == PANE_LANES ? view->scroll_offset : 0;
+    bool folds_rejections = is_limited && model->commits_per_s >= LOAD_PER_S;
     int older = 0;
     shown->count = 0;
     shown->fresh = is_limited && skip == 0 ? rows / 4 : 0;
@@ -356,6 +383,7 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
             continue;
         if (is_limited && shown->count >= shown->fresh && is_hidden(row, model, view, true))
             continue;
+        if (folds_rejections && fold_rejection(shown, row)) continue;
         if (skip > 0 && skip-- > 0) continue;
         if (shown->count >= rows) break;
         int before = view->filter[0] == L'\0' ? proof_before(&model->proof, row) : 0;
