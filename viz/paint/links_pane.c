@@ -27,7 +27,7 @@ static void out_delay(struct out *out, const struct link_rule *rule, int width)
     else out_add(out, "slow");
 }
 
-/* Format a link's faults compactly: "cut", "drop 5% slow", "10-20ms" or another fault's name. */
+/* Format a link's faults compactly: "cut", "drop 5% slow", "-5%", "10-20ms" or a fault's name. */
 static void rule_summary(struct out *out, const struct link_rule *rule, int width)
 {
     if (rule->cut) {
@@ -38,6 +38,9 @@ static void rule_summary(struct out *out, const struct link_rule *rule, int widt
         const char *slow = rule->delay_max_ns > 0 ? " slow" : "";
         out_add(out, "drop %g%%%s", (double)rule->loss_ppm * 100 / PPM, slow);
         if ((int)out->length <= width) return;
+        out->length = 0;
+        if (slow[0] == '\0') out_add(out, "-%g%%", (double)rule->loss_ppm * 100 / PPM);
+        if (slow[0] == '\0' && (int)out->length <= width) return;
         out->length = 0;
         out_add(out, "drop%s", (int)strlen("drop slow") <= width ? slow : "");
     } else if (rule->delay_max_ns > 0) out_delay(out, rule, width);
@@ -57,19 +60,26 @@ static uint64_t recent_rate(const struct model *model, uint32_t from, uint32_t t
     return (sent * NS_PER_S + span_ns / 2) / span_ns;
 }
 
-/* Draw a link's faults in words, or compactly if the words don't fit. Without faults, draw the
- * message rate. */
+/* Describe a link's faults in words, or compactly if the words don't fit. Return true if the text
+ * fits in `width` columns. */
+static bool fit_rule(const struct link_rule *rule, int width, char text[128])
+{
+    if ((int)strlen(text_rule(rule, text, 128)) > width)
+        rule_summary(&(struct out){ .text = text, .size = 128 }, rule, width);
+    return (int)strlen(text) <= width;
+}
+
+/* Draw a link's message rate and its faults. If both don't fit, omit the rate. */
 static void paint_cell(const struct area *area, int y, int x, int width,
                        const struct link_rule *rule, uint64_t rate)
 {
-    char text[128];
-    text_rule(rule, text, sizeof(text));
-    if ((int)strlen(text) >= width)
-        rule_summary(&(struct out){ .text = text, .size = sizeof(text) }, rule, width - 1);
-    if (text[0] == '\0' && rate > 0)
-        put_text(area, y, x, INK_QUIET, "%s/s", text_short(rate, text));
-    else if (text[0] == '\0') put_glyph(area, y, x, INK_QUIET, GLYPH_LINK_FINE);
-    else put_text(area, y, x, rule->cut ? INK_DEAD : INK_FAULT, "%.*s", width - 1, text);
+    char text[128], count[32];
+    int rest = width - 1 - (int)(strlen(text_short(rate, count)) + strlen("/s "));
+    if (rate > 0 && !rule->cut && fit_rule(rule, MAX_OF(rest, 0), text))
+        x = put_text(area, y, x, INK_QUIET, "%s/s", count) + 1;
+    else if (fit_rule(rule, width - 1, text) && text[0] == '\0')
+        put_glyph(area, y, x, INK_QUIET, GLYPH_LINK_FINE);
+    put_text(area, y, x, rule->cut ? INK_DEAD : INK_FAULT, "%.*s", width - 1, text);
 }
 
 /* Return the position of a link in the table: 0 is first, and RANKS means that it is not listed. */
@@ -320,6 +330,7 @@ void paint_links(const struct area *area, const struct model *model, const struc
     bool has_legend = area->rows - y > 6, has_gap = area->rows - y > 12;
     if (has_legend)
         put_symbol(area, y++, LABEL, INK_QUIET, GLYPH_LINK_FINE,
-                   width < CELL_DETAILED ? "no faults" : "idle   9/s messages per second");
+                   width < CELL_DETAILED ? "no faults"
+                                         : "idle   rates are messages sent per second");
     paint_table(area, y + has_gap, model);
 }
