@@ -104,7 +104,14 @@ static void election_steps_give_reasons(void **state)
         "at 1s timeout all\nwait 1s\n",
         (const char *[]){ "The vote in term 2 will split. Peer 1 leads term 1. The command",
                           "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
+                          "Peer 1 steps down: a leader that sees a higher term (2)",
                           "The vote is split: a peer has one vote per term", "wins term 3", NULL });
+    assert_explanation(
+        "at 1s cut 2 > 3 4 5\ntimeout 2\nwait 15ms\ntimeout 3\nwait 1s\n",
+        (const char *[]){
+            "Peers 2 and 3 time out",
+            "Leader 1 saw this higher term and stepped down. Some peers have already replied.",
+            NULL });
     assert_explanation("at 1s kill 1\nrestart 1\nskew -50% on 1\nwait 1s\n",
                        (const char *[]){ "Peer 1 no longer leads", NULL });
     /* the new leader cannot send, so the step must not promise a commit */
@@ -149,7 +156,7 @@ static void v_waits_for_the_next_election(void **state)
     }
 }
 
-static void split_vote_takes_five_steps_in_the_order_of_terms(void **state)
+static void split_vote_takes_six_steps_in_the_order_of_terms(void **state)
 {
     UNUSED(state);
     static const char *const plans[] = {
@@ -162,8 +169,8 @@ static void split_vote_takes_five_steps_in_the_order_of_terms(void **state)
         uint32_t stale = 0;
         bool has_term_3 = false;
         assert_true(election_explain(recording, &steps));
-        assert_int_equal(steps.count, 5);
-        for (const struct explanation_step *step = steps.step; step < steps.step + 5; step++) {
+        assert_int_equal(steps.count, 6);
+        for (const struct explanation_step *step = steps.step; step < steps.step + 6; step++) {
             stale += strstr(step->text, "is now stale") != NULL;
             if (has_term_3) assert_null(strstr(step->text, "term 2"));
             has_term_3 |= strstr(step->text, "term 3") != NULL;
@@ -489,7 +496,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(election_steps_give_reasons),
         cmocka_unit_test(v_waits_for_the_next_election),
-        cmocka_unit_test(split_vote_takes_five_steps_in_the_order_of_terms),
+        cmocka_unit_test(split_vote_takes_six_steps_in_the_order_of_terms),
         cmocka_unit_test(candidacy_in_the_old_leaders_term_is_left_out),
         cmocka_unit_test(old_election_is_dated_and_starts_at_the_kill),
         cmocka_unit_test(header_says_when_the_mistake_is_made),

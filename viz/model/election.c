@@ -160,6 +160,15 @@ static bool is_split(const struct group *group, const struct cluster_state *stat
            term == group->event.term;
 }
 
+/* Return true if the step-down at `group` comes before the last candidacy of its term. */
+static bool precedes_candidacy(const struct groups *groups, const struct group *group)
+{
+    for (const struct group *later = group; later < groups->group + groups->count; later++)
+        if (later->event.kind == TRACE_BECAME_CANDIDATE && later->event.term == group->event.term)
+            return true;
+    return false;
+}
+
 /* If several candidates have failed in one term, that is the story. Remove the single votes, but
  * keep the refusals that depend on a log. Return the first term with a split vote, or 0. */
 static uint64_t condense(struct groups *groups, const struct recording *recording,
@@ -179,8 +188,10 @@ static uint64_t condense(struct groups *groups, const struct recording *recordin
     }
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct trace_event *event = &groups->group[i].event;
-        bool is_detail = event->kind == TRACE_STEPPED_DOWN ||
-                         (is_answer(event->kind) && event->kind != TRACE_VOTE_REJECTED_LOG);
+        bool is_detail = is_answer(event->kind) && event->kind != TRACE_VOTE_REJECTED_LOG;
+        /* explain_early_answers describes such a step-down */
+        if (event->kind == TRACE_STEPPED_DOWN && precedes_candidacy(groups, &groups->group[i]))
+            continue;
         if (event->kind == OUTCOME && event->term == groups->won_term) continue;
         if (!is_contested || !is_detail) groups->group[count++] = groups->group[i];
     }
@@ -293,6 +304,22 @@ static void explain_stale_leaders(struct out *out, const struct cluster_state *s
         out_add(out, " Leader %u is now stale: a majority has left its term.", id);
         *named |= peer_bit(id);
     }
+}
+
+/* Real peers time out one after another, so the first candidate of `term` may have answers before
+ * the last one asks. Describe the answers from position `first` to `last`. */
+static void explain_early_answers(struct out *out, const struct recording *recording, uint64_t term,
+                                  uint64_t first, uint64_t last)
+{
+    struct trace_event event;
+    bool has_answer = false;
+    for (uint64_t at = first; at <= last && recording_event(recording, at, &event); at++) {
+        if (event.term != term) continue;
+        has_answer |= is_answer(event.kind);
+        if (event.kind == TRACE_STEPPED_DOWN)
+            out_add(out, " Leader %u saw this higher term and stepped down.", event.self);
+    }
+    if (has_answer) out_add(out, " Some peers have already replied.");
 }
 
 static void explain_group(struct out *out, const struct group *group,
@@ -441,8 +468,9 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
         struct out out = explanation_add_step(steps, recording, step);
         recording_show(recording, at, model);
         explain_group(&out, group, &model->cluster);
-        if (group->event.kind == TRACE_BECAME_CANDIDATE)
-            explain_stale_leaders(&out, &model->cluster, &stale);
+        if (group->event.kind != TRACE_BECAME_CANDIDATE) continue;
+        explain_early_answers(&out, recording, group->event.term, extent->first, at);
+        explain_stale_leaders(&out, &model->cluster, &stale);
     }
     if (split_term == 0) return;
     char opening[64];
