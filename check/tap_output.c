@@ -49,6 +49,13 @@ void tap_comment(struct tap *tap, const char *format, ...)
     fflush(tap->file);
 }
 
+void tap_progress(struct tap *tap, const char *text)
+{
+    if (tap_is_terminal(tap)) fprintf(tap->file, "\r\033[K%s", text != NULL ? text : "");
+    else if (text != NULL) tap_comment(tap, "%s", text);
+    fflush(tap->file);
+}
+
 void tap_plan(struct tap *tap)
 {
     fprintf(tap->file, "%*s1..%u\n", tap->indent, "", tap->points);

@@ -29,6 +29,8 @@ void tap_yaml_lines(struct tap *tap, const char *key, const char *lines);
 void tap_yaml_number(struct tap *tap, const char *key, uint64_t value);
 /* Return true if the output is a terminal, where long summaries push the verdict off the screen. */
 bool tap_is_terminal(const struct tap *tap);
+/* Say what takes time. A terminal shows `text` until a call with NULL; a file gets a comment. */
+void tap_progress(struct tap *tap, const char *text);
 void tap_yaml_null(struct tap *tap, const char *key); /* writes "KEY: null" */
 void tap_yaml_end(struct tap *tap);
 

@@ -25,8 +25,14 @@ void plan_files_free(struct plan_files *files)
     files->plans = NULL;
 }
 
-void plan_files_suggest_bug(const char *path, const struct shared_options *options, struct tap *tap)
+void plan_files_explain_pass(const char *path, const struct shared_options *options, bool is_real,
+                             struct tap *tap)
 {
+    if (options->bug != NULL)
+        tap_comment(tap, "the bug %s was on, but broke no rule in this run", options->bug->name);
+    if (options->bug != NULL && is_real)
+        tap_comment(tap, "real runs vary; sim is deterministic: ringside sim --bug %s %s",
+                    options->bug->name, path);
     if (options->bug != NULL || options->node != NULL) return;
     for (size_t i = 0; i < bug_count; i++)
         if (bugs[i].plan != NULL && strcmp(bugs[i].plan, basename(path)) == 0)

@@ -17,9 +17,9 @@ struct plan_files {
  * ERR_INPUT or ERR_SYSTEM, with the complete message in err_context(). */
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed);
 void plan_files_free(struct plan_files *files);
-/* Call this after the plan at `path` has passed. If it is the plan of a known bug that was not
- * turned on, tell the user how to do that. */
-void plan_files_suggest_bug(const char *path, const struct shared_options *options,
-                            struct tap *tap);
+/* After a plan has passed, say that its bug is off, or that the bug was on and broke no rule.
+ * `is_real` is true for a run on real processes. */
+void plan_files_explain_pass(const char *path, const struct shared_options *options, bool is_real,
+                             struct tap *tap);
 
 #endif

@@ -162,7 +162,8 @@ static int run_all(struct command_line *line)
             return worst;
         }
         if (!can_continue) return subcommand_bail_out("sim", worst);
-        if (code == EXIT_OK && path != NULL) plan_files_suggest_bug(path, &options->shared, &tap);
+        if (code == EXIT_OK && path != NULL)
+            plan_files_explain_pass(path, &options->shared, false, &tap);
     }
     return worst;
 }

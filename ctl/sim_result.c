@@ -50,25 +50,23 @@ int sim_result_exit_code(const struct sim_result *result)
 static void print_totals(const struct sim_result *result, bool is_brief, struct tap *tap)
 {
     char text[1200];
-    is_brief = is_brief && tap_is_terminal(tap); /* programs rely on the complete output */
+    bool is_terminal = tap_is_terminal(tap); /* programs rely on the complete output */
+    if (is_brief && is_terminal && result->failure_count > 0) return;
     tap_yaml_begin(tap);
-    for (size_t i = 0; i < MIN_OF(result->failure_count, is_brief ? 1u : SHOWN_MAX); i++) {
+    for (size_t i = 0; i < MIN_OF(result->failure_count, (size_t)SHOWN_MAX); i++) {
         const struct sim_failure *failure = &result->failures[i];
         struct out out = { text, sizeof(text), 0 };
         const char *title = failure_find(failure->invariant)->title;
         const char *repeated = strstr(failure->failure, "not linearizable: ");
-        out_add(&out, "seed %llu: %s: %s", U(failure->seed), failure->invariant, title);
-        if (!is_brief)
-            out_add(&out, ": %s", repeated != NULL ? strchr(repeated, ':') + 2 : failure->failure);
+        out_add(&out, "seed %llu: ", U(failure->seed));
+        if (!is_terminal) out_add(&out, "%s: ", failure->invariant);
+        out_add(&out, "%s: %s", title,
+                repeated != NULL ? strchr(repeated, ':') + 2 : failure->failure);
         tap_yaml_text(tap, i == 0 ? "failure" : "also", text);
     }
     if (result->bug[0] != '\0') tap_yaml_text(tap, "bug", result->bug);
     tap_yaml_number(tap, "seeds", result->seeds);
     tap_yaml_number(tap, "failed", result->failure_count);
-    if (is_brief && result->failure_count > 0) {
-        tap_yaml_end(tap);
-        return;
-    }
     snprintf(text, sizeof(text), "%016llx", U(result->hash));
     tap_yaml_text(tap, "hash", text);
     double virtual_s = (double)result->counts[COUNT_VIRTUAL_MS] / 1000;
@@ -76,9 +74,8 @@ static void print_totals(const struct sim_result *result, bool is_brief, struct 
     snprintf(text, sizeof(text), "%.1f s, %.*f seeds/s, %.0f times real time", result->seconds,
              per_s < 10, per_s, virtual_s / result->seconds);
     if (result->seconds > 0) tap_yaml_text(tap, "speed", text);
-    if (tap_is_terminal(tap) && result->failure_count == 0)
-        run_summary_main_counts(result->counts, tap);
-    else if (!tap_is_terminal(tap))
+    if (is_terminal && result->failure_count == 0) run_summary_main_counts(result->counts, tap);
+    else if (!is_terminal)
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             if (run_summary_shows(i, result->counts[i]))
                 tap_yaml_number(tap, count_label(i), result->counts[i]);
@@ -221,9 +218,12 @@ void sim_result_print_early_stop(const struct sim_result *result, bool stops_at_
 {
     uint64_t total = sim_result_total(result);
     bool has_failed = stops_at_failure && result->failure_count > 0;
-    if (result->seeds >= total) return;
-    tap_comment(tap, "stopped early, after %llu of %llu seeds: %s", U(result->seeds), U(total),
-                has_failed ? "a seed failed (--all continues)" : "the --for limit was reached");
+    if (has_failed && tap_is_terminal(tap))
+        tap_comment(tap, "seed %llu failed%s", U(result->failures[0].seed),
+                    result->seeds < total ? "; --all also runs the remaining seeds" : "");
+    else if (result->seeds < total)
+        tap_comment(tap, "stopped early, after %llu of %llu seeds: %s", U(result->seeds), U(total),
+                    has_failed ? "a seed failed (--all continues)" : "the --for limit was reached");
 }
 
 /* ---- merging ---- */

@@ -8,6 +8,7 @@
 #include "base/trace_text.h"
 #include "bugs/bug_story.h"
 #include "ctl/recorder.h"
+#include "ctl/sim_print.h"
 #include "ctl/sim_shrink.h"
 #include "ctl/subcommands.h"
 #include "sim/random_plan.h"
@@ -191,50 +192,7 @@ static bool failed_at_start(const struct sim_outcome *outcome)
     return strcmp(outcome->invariant, FAILURE_NODE) == 0 && outcome->counts[COUNT_VIRTUAL_MS] == 0;
 }
 
-/* ---- printing ---- */
-
-static void print_failure(const struct sim_outcome *outcome, struct tap *tap)
-{
-    char text[1100];
-    tap_comment(tap, "failed: %s",
-                failure_print(outcome->invariant, outcome->failure, text, sizeof(text)));
-}
-
-static void print_outcome(const struct sim_options *options, const struct plan *plan,
-                          const struct sim_outcome *outcome, const struct artifacts *artifacts,
-                          struct tap *tap)
-{
-    char hash[24];
-    struct run_fields fields = {
-        .failure = outcome->failure,
-        .trace = artifacts->trace,
-        .recording = artifacts->recording,
-        .bug = options->range.bug != NULL ? options->range.bug->name : NULL,
-        .plan = plan,
-        .duration_ms = outcome->counts[COUNT_VIRTUAL_MS],
-        .safe = outcome->end == PLAN_UNSAFE ? "no" : "yes",
-        .linearizable =
-            outcome->checked ? linearizable_verdict_name(outcome->linearizable) : "no operations",
-        .counts = outcome->counts,
-        .summary = &outcome->summary,
-    };
-    tap_yaml_begin(tap);
-    bool is_complete = run_summary_yaml(&fields, tap);
-    if (outcome->failure[0] != '\0') {
-        tap_yaml_text(tap, "invariant", outcome->invariant);
-        tap_yaml_text(tap, "invariant_text", failure_find(outcome->invariant)->text);
-    }
-    snprintf(hash, sizeof(hash), "%016llx", U(outcome->hash));
-    tap_yaml_text(tap, "hash", hash);
-    for (uint32_t i = RUN_COUNT_COUNT; is_complete && i < COUNT_PRINTED; i++)
-        if (run_summary_shows(i, outcome->counts[i]))
-            tap_yaml_number(tap, count_label(i), outcome->counts[i]);
-    tap_yaml_end(tap);
-    run_summary_comment(&outcome->summary, tap);
-    artifacts_print_logs(artifacts, tap);
-    if (outcome->end != PLAN_DONE) print_failure(outcome, tap);
-    artifacts_print_recording(artifacts, tap);
-}
+/* ---- harm ---- */
 
 /* A museum bug has violated a safety rule. To show why the rule matters, run the plan again and
  * continue past the violation. Return true if that causes visible harm. */
@@ -288,6 +246,12 @@ static void print_harm(const struct bug *bug, const struct harm *harm, struct ta
 {
     char text[1100];
     if (bug == NULL || !harm->is_searched) return;
+    if (tap_is_terminal(tap)) {
+        if (harm->files.recording[0] != '\0')
+            tap_comment(tap, "to see the harm (%s): ringside play %s",
+                        failure_find(harm->outcome.invariant)->title, harm->files.recording);
+        return;
+    }
     if (harm->files.recording[0] == '\0') {
         if (harm->outcome.end == PLAN_DONE) print_no_harm(bug, tap);
         return;
@@ -311,9 +275,9 @@ static void shrink_to_harm(const struct sim_options *options, const struct plan 
     struct plan plan;
     struct sim_options shrunk = *options;
     struct plan origin = { .seed = original->seed };
-    tap_comment(tap, "this plan does no harm; searching for a small plan that does");
-    fflush(tap->file);
+    tap_progress(tap, "this plan does no harm; searching for a small plan that does");
     char *text = sim_shrink_to_harm(&options->range, until_ns, &origin.seed);
+    tap_progress(tap, NULL);
     if (text == NULL) return;
     FILE *file = artifact_open_beside(options->shared.record_path, "harm", ".plan", harm->plan);
     if (file != NULL) {
@@ -350,18 +314,6 @@ static uint64_t time_limit_deadline(const struct sim_options *options)
     return now_ns + MIN_OF(options->range.time_limit_ns, TIME_NEVER - now_ns);
 }
 
-/* Print the names of a failed seed's files, except for the recording. */
-static void print_files(const struct sim_options *options, const struct artifacts *artifacts,
-                        struct tap *tap)
-{
-    const struct shared_options *files = &options->shared;
-    if (files->history_path != NULL) tap_comment(tap, "history: %s", files->history_path);
-    if (files->exports.lanes != NULL) tap_comment(tap, "lanes: %s", files->exports.lanes);
-    if (files->exports.html != NULL) tap_comment(tap, "web page: %s", files->exports.html);
-    if (files->exports.cast != NULL) tap_comment(tap, "asciicast: %s", files->exports.cast);
-    artifacts_print_logs(artifacts, tap);
-}
-
 /* Shrink the plan `text`. Then run the smallest plan to write its files. */
 static err_t shrink_and_record(const struct sim_options *options, const char *text,
                                const struct sim_outcome *failed, uint64_t until_ns, struct tap *tap)
@@ -375,10 +327,14 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
     struct harm harm = { 0 };
     struct sim_options shrunk = *options;
     shrunk.shrunk_from = &original;
-    char *smallest = sim_shrink(&config, text, failed, until_ns, options->shared.record_path, tap);
+    char path[ARTIFACT_PATH_MAX];
+    bool is_brief = tap_is_terminal(tap);
+    char *smallest =
+        sim_shrink(&config, text, failed, until_ns, options->shared.record_path, path, tap);
+    if (!is_brief) sim_shrink_print(&config, smallest, path, tap);
     CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
     CHECK(plan_parse(text, strlen(text), &original, &error) == ERR_OK);
-    if (plan.seed != original.seed)
+    if (plan.seed != original.seed && !is_brief)
         tap_comment(
             tap,
             SHRUNK_FROM_SEED
@@ -394,11 +350,14 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
     shrunk.harm_path = harm.files.recording;
     err_t err = save_artifacts(&shrunk, &plan, "smallest.plan", NULL, &artifacts, &outcome);
     if (err == ERR_OK) {
-        print_files(options, &artifacts, tap);
-        if (outcome.end != PLAN_DONE) print_failure(&outcome, tap);
+        sim_print_files(&options->shared, &artifacts, tap);
+        if (outcome.end != PLAN_DONE) sim_print_failure(&outcome, tap);
         else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
+    }
+    if (is_brief) sim_shrink_print(&config, smallest, path, tap);
+    if (err == ERR_OK) {
         print_harm(config.bug, &harm, tap);
-        artifacts_print_recording(&artifacts, tap);
+        sim_print_recording(&artifacts, tap);
     }
     plan_free(&original);
     plan_free(&plan);
@@ -462,7 +421,7 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     struct sim_outcome rerun;
     if (outcome.end != PLAN_DONE) save_artifacts(&with_harm, plan, title, NULL, &artifacts, &rerun);
     tap_point(tap, outcome.end == PLAN_DONE, "%s", title);
-    print_outcome(options, plan, &outcome, &artifacts, tap);
+    sim_print_outcome(options->range.bug, plan, &outcome, &artifacts, tap);
     print_harm(options->range.bug, &harm, tap);
     if (outcome.end != PLAN_DONE && options->shrink && !failed_at_start(&outcome)) {
         char *text = plan_print(plan);
@@ -488,13 +447,6 @@ static void print_nothing_saved(const struct sim_options *options, const char *r
     if (option != NULL) tap_comment(tap, "%s: nothing was recorded, because %s", option, reason);
 }
 
-static void print_seed(const struct sim_failure *failure, struct tap *tap)
-{
-    char reason[1100];
-    tap_comment(tap, "seed %llu: %s", U(failure->seed),
-                failure_print(failure->invariant, failure->failure, reason, sizeof(reason)));
-}
-
 /* Report the plan `text` of a failed seed as it is, and write its files. */
 static err_t record_seed(const struct sim_options *options, const struct plan *plan,
                          const char *text, const char *path, const struct sim_failure *failure,
@@ -509,9 +461,9 @@ static err_t record_seed(const struct sim_options *options, const struct plan *p
                          "gets a new init message, or it is not deterministic; to find out more, "
                          "add --twice");
     if (options->no_shrink || outcome.end == PLAN_DONE) tap_comment(tap, "%s", text);
-    print_files(options, &artifacts, tap);
-    print_seed(failure, tap);
-    artifacts_print_recording(&artifacts, tap);
+    sim_print_files(&options->shared, &artifacts, tap);
+    sim_print_seed(failure, tap);
+    sim_print_recording(&artifacts, tap);
     return ERR_OK;
 }
 
@@ -553,7 +505,7 @@ static err_t print_first_failure(const struct sim_options *options, const struct
     CHECK(text != NULL);
     if (can_rerun) err = rerun_seed(options, text, path, failure, until_ns, tap);
     else {
-        print_seed(failure, tap);
+        sim_print_seed(failure, tap);
         if (!is_random) tap_comment(tap, "%s", text);
         print_nothing_saved(options, "this seed cannot be repeated", tap);
     }

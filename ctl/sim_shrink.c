@@ -50,10 +50,10 @@ static char *search(const struct runner_config *original, const char *text,
     struct sigaction old_sigint, old_sigterm;
     catch_signal(SIGINT, &old_sigint);
     catch_signal(SIGTERM, &old_sigterm);
-    tap_comment(tap, "shrinking the plan; Ctrl-C prints the smallest plan found so far");
-    fflush(tap->file);
+    tap_progress(tap, "shrinking the plan; Ctrl-C prints the smallest plan found so far");
     bool is_own_bug = original->bug == NULL && original->user_nodes == NULL;
     char *smallest = shrink_plan(&config, is_own_bug ? NULL : &correct, text, failed, RUNS_MAX);
+    tap_progress(tap, NULL);
     sigaction(SIGINT, &old_sigint, NULL);
     sigaction(SIGTERM, &old_sigterm, NULL);
     return smallest;
@@ -77,16 +77,17 @@ static void print_plan(const char *text, struct tap *tap)
 {
     size_t lines = 0;
     for (const char *c = text; *c != '\0'; c++) lines += *c == '\n';
-    if (lines <= PRINTED_LINES_MAX) tap_comment(tap, "%s", text);
-    else tap_comment(tap, "(%zu lines; see the file)", lines);
+    if (lines > PRINTED_LINES_MAX) tap_comment(tap, "(%zu lines; see the file)", lines);
+    else
+        for (const char *line = text; lines-- > 0; line = strchr(line, '\n') + 1)
+            tap_comment(tap, "%s%.*s", tap_is_terminal(tap) ? "    " : "", (int)strcspn(line, "\n"),
+                        line);
 }
 
 char *sim_shrink(const struct runner_config *config, const char *text,
                  const struct sim_outcome *failed, uint64_t until_ns, const char *record_path,
-                 struct tap *tap)
+                 char path[ARTIFACT_PATH_MAX], struct tap *tap)
 {
-    char path[ARTIFACT_PATH_MAX];
-    const struct bug *bug = config->bug;
     limit_ns = until_ns;
     char *smallest = explain_last_line(search(config, text, failed, tap));
     FILE *file = artifact_open_beside(record_path, "smallest", ".plan", path);
@@ -98,14 +99,21 @@ char *sim_shrink(const struct runner_config *config, const char *text,
     if (should_stop())
         tap_comment(tap, "shrinking stopped %s: a longer search may find a smaller plan",
                     interrupted ? "by a signal" : "at the --for limit");
+    return smallest;
+}
+
+void sim_shrink_print(const struct runner_config *config, const char *smallest, const char *path,
+                      struct tap *tap)
+{
+    const struct bug *bug = config->bug;
     const char *node =
         config->user_nodes != NULL ? virtual_nodes_command(config->user_nodes) : NULL;
-    tap_comment(
-        tap, "the smallest plan that fails in the same way, for `ringside sim%s%s%s%s%s %s`:",
-        bug != NULL ? " --bug " : "", bug != NULL ? bug->name : "", node != NULL ? " --node '" : "",
-        node != NULL ? node : "", node != NULL ? "'" : "", path);
+    tap_comment(tap, "the smallest plan%s, for `ringside sim%s%s%s%s%s %s`:",
+                tap_is_terminal(tap) ? "" : " that fails in the same way",
+                bug != NULL ? " --bug " : "", bug != NULL ? bug->name : "",
+                node != NULL ? " --node '" : "", node != NULL ? node : "", node != NULL ? "'" : "",
+                path);
     print_plan(smallest, tap);
-    return smallest;
 }
 
 /* Return the text of the plan for a seed of the range. The caller frees it. */

@@ -5,14 +5,18 @@
 #ifndef CTL_SIM_SHRINK_H
 #define CTL_SIM_SHRINK_H
 
+#include "cluster/temporary_files.h"
 #include "ctl/sim_range.h"
 
 /* Shrink the plan `text`, which ended with the outcome `failed` under `config`. `until_ns` is the
  * real time at which the search stops, or TIME_NEVER. Return the smallest plan, which the caller
- * frees. It is saved next to `record_path`, which may be NULL. */
+ * frees. It is saved next to `record_path`, which may be NULL, and `path` gets the name. */
 char *sim_shrink(const struct runner_config *config, const char *text,
                  const struct sim_outcome *failed, uint64_t until_ns, const char *record_path,
-                 struct tap *tap);
+                 char path[ARTIFACT_PATH_MAX], struct tap *tap);
+/* Print the smallest plan, and the command that runs its file. */
+void sim_shrink_print(const struct runner_config *config, const char *smallest, const char *path,
+                      struct tap *tap);
 /* Search the seeds of `range` from *seed on for a run that does harm if it continues past broken
  * rules. Set *seed to the first one, and return its smallest plan that still does this harm, which
  * the caller frees. Return NULL if there is none. */

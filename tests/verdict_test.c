@@ -329,9 +329,9 @@ static void counters_do_not_hide_the_reason(void **state)
     static struct terminal terminal;
     const char *words[] = { "sim", sandbox_file("a.plan", UNMET), NULL };
     terminal_open(&terminal, 80, 24, words);
-    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "# recording: ") != NULL));
+    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "ringside play ") != NULL));
     assert_int_equal(terminal_close(&terminal), 2);
-    assert_contains(terminal.output, "  commits: ");
+    assert_null(strstr(terminal.output, "  commits: "));
     assert_null(strstr(terminal.output, "put_ok"));
     assert_contains(terminal.output, "\n# failed: line 5: ");
     words[0] = "run";
@@ -378,13 +378,39 @@ static void range_of_seeds_ends_with_its_verdict(void **state)
     const char *plan = sandbox_file("a.plan", UNMET);
     const char *text =
         terminal_output((const char *[]){ "sim", "--seeds", "1..9", "--jobs", "1", plan, NULL },
-                        "# recording: ", 2);
-    assert_contains(text, "\n# stopped early, after 1 of 9 seeds: a seed failed (--all continues)");
-    assert_contains(text, "\n# trace: ");
-    assert_contains(strstr(text, "\n# trace: "), "\n# failed: ");
-    assert_null(strstr(text, "hash: "));
+                        "press v: ringside play ", 2);
+    assert_contains(text, "\n# seed 1 failed; --all also runs the remaining seeds");
+    assert_contains(text, "# failed: ");
+    assert_contains(strstr(text, "# failed: "), "\n# the smallest plan, for ");
+    assert_null(strstr(text, "# trace: "));
+    assert_null(strstr(text, "  ---"));
     text = terminal_output((const char *[]){ "sim", "--seeds", "1..2", NULL }, " in 2 seeds", 0);
     assert_contains(text, "  ...\r\n# passed: no failure in 2 seeds");
+}
+
+static void terminal_gets_no_counters_or_abbreviations_after_a_failure(void **state)
+{
+    UNUSED(state);
+    const char *words[] = { "sim", "--bug", "commit-by-counting",
+                            "plans/bugs/commit-by-counting.plan", NULL };
+    const char *text = terminal_output(words, "# to see the harm (peers diverge): ", 3);
+    assert_contains(text, "\n# failed: early commit: peer 1 leads term 4");
+    assert_null(strstr(text, "CQ"));
+    assert_null(strstr(text, "elections: "));
+    run(words);
+    assert_contains(out, "\n  invariant: \"CQ\"\n");
+}
+
+static void passing_run_says_that_its_bug_was_on(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\n");
+    const char *text = RUN("run", "--bug", "commit-by-counting", plan).out;
+    assert_contains(text, "# the bug commit-by-counting was on, but broke no rule in this run\n");
+    assert_contains(text, "sim is deterministic: ringside sim --bug commit-by-counting ");
+    text = RUN("sim", "--bug", "commit-by-counting", plan).out;
+    assert_contains(text, "was on, but broke no rule");
+    assert_null(strstr(text, "deterministic"));
 }
 
 static void link_commands_name_the_chosen_peers(void **state)
@@ -554,6 +580,8 @@ int main(void)
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
         IN_SANDBOX_FAILED(terminal_gets_few_counters_if_nothing_fails),
         IN_SANDBOX_FAILED(range_of_seeds_ends_with_its_verdict),
+        IN_SANDBOX_FAILED(passing_run_says_that_its_bug_was_on),
+        IN_SANDBOX_FAILED(terminal_gets_no_counters_or_abbreviations_after_a_failure),
         IN_SANDBOX_FAILED(link_commands_name_the_chosen_peers),
         IN_SANDBOX_FAILED(plan_of_a_bug_names_the_option),
         IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_shrunk_plan),

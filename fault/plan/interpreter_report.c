@@ -53,7 +53,9 @@ void interpreter_fail(struct interpreter *run, enum interpreter_end end, const c
     uint64_t at_ns = run->backend->record_failure(run->backend->state, invariant,
                                                   step != NULL ? step->line : 0, result->failure);
     if (run->tap == NULL) return;
-    tap_point(run->tap, false, "%s", name);
+    if (tap_is_terminal(run->tap) && strncmp(name, "safety ", strlen("safety ")) == 0)
+        tap_point(run->tap, false, "safety: %s", failure_find(invariant)->title);
+    else tap_point(run->tap, false, "%s", name);
     tap_yaml_begin(run->tap);
     tap_yaml_text(run->tap, "seen", reason);
     fprintf(run->tap->file, "%*s  at: %.3f\n", run->tap->indent, "", seconds(at_ns));

@@ -1,0 +1,99 @@
+/* ctl/sim_print.c - prints the outcome of one simulated run. */
+#include "ctl/sim_print.h"
+
+#include <string.h>
+#include <unistd.h>
+
+/* Describe a failure. A terminal gets no abbreviation of the rule. */
+static void print_reason(const char *label, const char *invariant, const char *failure,
+                         struct tap *tap)
+{
+    char text[1100];
+    size_t length = strlen(invariant);
+    failure_print(invariant, failure, text, sizeof(text));
+    bool omits_name = tap_is_terminal(tap) && strncmp(text, invariant, length) == 0 &&
+                      strncmp(text + length, ": ", 2) == 0;
+    tap_comment(tap, "%s: %s", label, omits_name ? text + length + 2 : text);
+}
+
+void sim_print_failure(const struct sim_outcome *outcome, struct tap *tap)
+{
+    print_reason("failed", outcome->invariant, outcome->failure, tap);
+}
+
+void sim_print_seed(const struct sim_failure *failure, struct tap *tap)
+{
+    char label[32];
+    snprintf(label, sizeof(label), "seed %llu", U(failure->seed));
+    print_reason(label, failure->invariant, failure->failure, tap);
+}
+
+/* In a terminal, the recording replaces the trace. */
+static void print_logs(const struct artifacts *artifacts, struct tap *tap)
+{
+    struct artifacts shown = *artifacts;
+    if (tap_is_terminal(tap) && shown.recording[0] != '\0') shown.trace[0] = '\0';
+    artifacts_print_logs(&shown, tap);
+}
+
+void sim_print_files(const struct shared_options *files, const struct artifacts *artifacts,
+                     struct tap *tap)
+{
+    if (files->history_path != NULL) tap_comment(tap, "history: %s", files->history_path);
+    if (files->exports.lanes != NULL) tap_comment(tap, "lanes: %s", files->exports.lanes);
+    if (files->exports.html != NULL) tap_comment(tap, "web page: %s", files->exports.html);
+    if (files->exports.cast != NULL) tap_comment(tap, "asciicast: %s", files->exports.cast);
+    print_logs(artifacts, tap);
+}
+
+void sim_print_recording(const struct artifacts *artifacts, struct tap *tap)
+{
+    if (tap_is_terminal(tap) && access(artifacts->recording, R_OK) == 0)
+        tap_comment(tap, "to see why, run this and press v: ringside play %s",
+                    artifacts->recording);
+    else artifacts_print_recording(artifacts, tap);
+}
+
+static void print_fields(const struct bug *bug, const struct plan *plan,
+                         const struct sim_outcome *outcome, const struct artifacts *artifacts,
+                         struct tap *tap)
+{
+    char hash[24];
+    struct run_fields fields = {
+        .failure = outcome->failure,
+        .trace = artifacts->trace,
+        .recording = artifacts->recording,
+        .bug = bug != NULL ? bug->name : NULL,
+        .plan = plan,
+        .duration_ms = outcome->counts[COUNT_VIRTUAL_MS],
+        .safe = outcome->end == PLAN_UNSAFE ? "no" : "yes",
+        .linearizable =
+            outcome->checked ? linearizable_verdict_name(outcome->linearizable) : "no operations",
+        .counts = outcome->counts,
+        .summary = &outcome->summary,
+    };
+    tap_yaml_begin(tap);
+    bool is_complete = run_summary_yaml(&fields, tap);
+    if (outcome->failure[0] != '\0') {
+        tap_yaml_text(tap, "invariant", outcome->invariant);
+        tap_yaml_text(tap, "invariant_text", failure_find(outcome->invariant)->text);
+    }
+    snprintf(hash, sizeof(hash), "%016llx", U(outcome->hash));
+    tap_yaml_text(tap, "hash", hash);
+    for (uint32_t i = RUN_COUNT_COUNT; is_complete && i < COUNT_PRINTED; i++)
+        if (run_summary_shows(i, outcome->counts[i]))
+            tap_yaml_number(tap, count_label(i), outcome->counts[i]);
+    tap_yaml_end(tap);
+}
+
+void sim_print_outcome(const struct bug *bug, const struct plan *plan,
+                       const struct sim_outcome *outcome, const struct artifacts *artifacts,
+                       struct tap *tap)
+{
+    if (outcome->end == PLAN_DONE || !tap_is_terminal(tap))
+        print_fields(bug, plan, outcome, artifacts, tap);
+    run_summary_comment(&outcome->summary, tap);
+    print_logs(artifacts, tap);
+    if (outcome->end != PLAN_DONE) sim_print_failure(outcome, tap);
+    sim_print_recording(artifacts, tap);
+}
