@@ -5,6 +5,7 @@
 #include "viz/model/entries.h"
 #include "viz/model/repair.h"
 #include "viz/model/summary.h"
+#include "viz/paint/wide_cells.h"
 #include "viz/view/lesson_strip.h"
 
 #include <inttypes.h>
@@ -12,177 +13,15 @@
 
 enum { LEFT = 8 /* width of a peer's name */, CELLS_MIN = 12, WIDTH_MIN = 6 };
 enum { CELLS_SHORT = 5, STATE_COLUMNS = 27 /* width of a peer's role, term and vote */ };
-enum { CELLS_SHORT_MIN = 3, TALL_ROWS = 3, TALLEST_ROWS = 5, BLOCK_CELL_ROWS = BLOCK_ROWS + 1 };
-enum { CARD_COLUMNS = 25, LARGE_CELL_ROWS = 6, PITCH_MAX = 9, COMMAND_WIDTH_MIN = 9 };
+enum { CELLS_SHORT_MIN = 3, TALL_ROWS = 3, TALLEST_ROWS = 5 };
+enum { CARD_COLUMNS = 25, PITCH_MAX = 9, COMMAND_WIDTH_MIN = 9 };
 enum { BALLOT_LEFT = LEFT + 12 /* width of a name and "votes for 1" */ };
-enum { WORDY_WIDTH = 15 }; /* a cell of this width has room for the word "term" and a command */
-
-struct cells {
-    uint64_t first;       /* the first visible index */
-    int left;             /* the column of the first cell */
-    int width;            /* width of a cell, including the gap after it */
-    bool has_plain_names; /* the names of the peers have no background */
-    bool has_commands;
-    bool hides_commits; /* as in Figure 7, all entries look alike except for their terms */
-    uint64_t named;     /* an index that must be visible, or 0 */
-};
-
-/* Return the part of a row that belongs to an index. It is empty if the index is not visible. */
-static struct area cell_of(const struct area *row, const struct cells *cells, uint64_t index)
-{
-    if (index < cells->first ||
-        index - cells->first >= (uint64_t)MAX_OF(row->columns - cells->left, 0) / cells->width)
-        return area_part(row, 0, 0, 0, 0);
-    return area_part(row, 0, cells->left + (int)(index - cells->first) * cells->width, row->rows,
-                     cells->width - 1);
-}
-
-static void put_centered(const struct area *cell, enum ink ink, const char *text)
-{
-    put_text(cell, cell->rows / 2, MAX_OF(cell->columns + 1 - (int)strlen(text), 0) / 2, ink, "%s",
-             text);
-}
-
-/* Draw a filled cell. If it has several rows, it fills only half of the first and the last. An even
- * number of rows is for block digits, which need all of the last row. */
-static void put_filled(const struct area *cell, enum ink ink, const char *text)
-{
-    int top = cell->rows > 1, bottom = top && cell->rows % 2 == 1;
-    for (int y = top; y < cell->rows - bottom; y++) put_fill(cell, y, 0, cell->columns, ink, L' ');
-    put_centered(cell, ink, text);
-    if (!top || cell->theme->scheme != VIZ_256 || cell->theme->ascii) return;
-    put_fill(cell, 0, 0, cell->columns, ink_of_edge(ink),
-             glyph_char(cell->theme, GLYPH_LOWER_HALF));
-    if (!bottom) return;
-    put_fill(cell, cell->rows - 1, 0, cell->columns, ink_of_edge(ink),
-             glyph_char(cell->theme, GLYPH_UPPER_HALF));
-}
-
-/* Draw a cell without a background. If it has several rows, it gets an outline. */
-static void put_hollow(const struct area *cell, enum ink ink, const char *text)
-{
-    int bottom = cell->rows - 1, right = cell->columns - 1;
-    for (int y = 0; bottom > 0 && y <= bottom; y++) {
-        bool is_edge = y == 0 || y == bottom;
-        if (is_edge) put_fill(cell, y, 0, right, ink, glyph_char(cell->theme, GLYPH_RULE));
-        put_glyph(cell, y, 0, ink,
-                  !is_edge ? GLYPH_DIVIDER
-                  : y == 0 ? GLYPH_TOP_LEFT
-                           : GLYPH_BOTTOM_LEFT);
-        put_glyph(cell, y, right, ink,
-                  !is_edge ? GLYPH_DIVIDER
-                  : y == 0 ? GLYPH_TOP_RIGHT
-                           : GLYPH_BOTTOM_RIGHT);
-    }
-    put_centered(cell, ink, text);
-}
-
-/* Shorten "put color red" to "color red" or "red". Return NULL if not even that fits. */
-static const char *fit_command(const char *command, int columns)
-{
-    while (command != NULL && (int)strlen(command) > columns)
-        if ((command = strchr(command, ' ')) != NULL) command++;
-    return command;
-}
-
-/* Draw the brackets around an uncommitted entry with block digits. */
-static void put_tall_brackets(const struct area *cell, enum ink ink)
-{
-    put_hollow(cell, ink, "");
-    put_fill(cell, 0, 1, cell->columns - 2, INK_PLAIN, L' ');
-    put_fill(cell, cell->rows - 1, 1, cell->columns - 2, INK_PLAIN, L' ');
-}
-
-static bool has_block_digits(const struct area *cell)
-{
-    return cell->is_big && cell->rows >= BLOCK_CELL_ROWS && !cell->theme->ascii;
-}
-
-/* Draw an entry with its term in block digits. Return false if the cell is too small. */
-static bool paint_block_entry(const struct area *cell, uint64_t term, const char *command,
-                              bool is_filled, enum ink ink)
-{
-    char digits[24];
-    int length = snprintf(digits, sizeof(digits), "%" PRIu64, term), y = cell->rows / 2;
-    bool is_large = cell->rows >= LARGE_CELL_ROWS && cell->columns > 7 * length + 2;
-    int width = length * (is_large ? 7 : BLOCK_DIGIT_COLUMNS) - 1;
-    if (!has_block_digits(cell) || cell->columns < width + 2) return false;
-    const char *shown = fit_command(command, cell->columns - width - (is_filled ? 4 : 6));
-    if (shown != NULL) width += 2 + (int)strlen(shown);
-    /* the command matters more than the word "term" */
-    bool is_wordy = shown == command && cell->columns >= MAX_OF(width + 7, WORDY_WIDTH - 1);
-    const char *word = is_wordy ? "term " : "";
-    width += (int)strlen(word);
-    if (is_filled) put_filled(cell, ink, "");
-    else put_tall_brackets(cell, ink);
-    int x = put_text(cell, y, (cell->columns - width) / 2, ink, "%s", word);
-    x = put_blocks(cell, is_large ? 3 : cell->rows - 2, x, ink, is_large ? FONT_LARGE : FONT_SMALL,
-                   digits);
-    if (shown != NULL) put_text(cell, y, x + 1, ink, "%s", shown);
-    return true;
-}
-
-/* Return the command of an entry without its quotes, or NULL if it is unknown. */
-static const char *unquote(const char *command, char *text, size_t size)
-{
-    if (command == NULL || command[0] != '"') return command;
-    snprintf(text, size, "%.*s", (int)strcspn(command + 1, "\""), command + 1);
-    return text;
-}
-
-/* Draw an entry in the color of its term. As in all other views, a committed entry is filled, and
- * an uncommitted entry is in brackets. In a narrow outline, the term is on the upper edge. */
-static void paint_entry(const struct area *cell, const struct cells *cells,
-                        const struct model *model, uint32_t id, uint64_t index, uint64_t term)
-{
-    char text[128], unquoted[128];
-    struct out out = { .text = text, .size = sizeof(text) };
-    bool is_filled = cells->hides_commits || index <= model->cluster.peer[id].page.commit_index;
-    bool is_wordy = cells->has_commands && cells->width >= WORDY_WIDTH;
-    const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
-    command = unquote(command, unquoted, sizeof(unquoted));
-    enum ink ink = is_filled ? ink_of_committed(term) : ink_of_term(term);
-    if (paint_block_entry(cell, term, command, is_filled, ink)) return;
-    out_add(&out, is_filled ? "%s%" PRIu64 : "[%s%" PRIu64 "]", is_wordy ? "term " : "", term);
-    int gap = is_wordy && cells->width < WORDY_WIDTH + 8 ? 1 : 2;
-    int outline = !is_filled && cell->rows > 1 ? 2 : 0;
-    int room = cell->columns - (int)strlen(text) - outline;
-    if (outline == 0 && fit_command(command, room - gap) == NULL) gap = 1;
-    const char *beside = fit_command(command, room - gap);
-    const char *alone = fit_command(command, cell->columns - outline);
-    if (beside != NULL) out_add(&out, "%*s%s", gap, "", beside);
-    if (is_filled) put_filled(cell, ink, text);
-    else if (outline > 0 && beside == NULL && alone != NULL) {
-        struct area edge = area_part(cell, 0, 0, 1, cell->columns);
-        put_hollow(cell, ink, alone);
-        put_centered(&edge, ink, text);
-    } else put_hollow(cell, ink, text);
-}
-
-static void paint_cells(const struct area *row, const struct cells *cells,
-                        const struct model *model, const struct view *view, uint32_t id)
-{
-    uint64_t term;
-    for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
-        struct area cell = cell_of(row, cells, index);
-        enum entry_state found = state_entry(&model->cluster, id, index, &term);
-        bool is_named = highlight_has_entry(view, model, id, index);
-        if (found == ENTRY_COMPACTED) {
-            put_filled(&cell, INK_BADGE, "");
-            put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_BADGE, GLYPH_COMPACTED);
-        }
-        if (found == ENTRY_MISSING)
-            put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
-        if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
-        if (is_named && found != ENTRY_MISSING && cell.columns > 0) highlight_entry(&cell);
-    }
-}
 
 /* Draw a peer's number in block digits. Return false if the cell is too small. */
 static bool paint_block_name(const struct area *cell, enum ink ink, uint32_t id)
 {
     if (cell->rows != BLOCK_CELL_ROWS || id > 9 || cell->theme->ascii) return false;
-    put_filled(cell, ink, "");
+    wide_cell_fill(cell, ink, "");
     put_blocks(cell, 2, cell->columns / 2 - 1, ink, FONT_SMALL, (char[]){ (char)('0' + id), 0 });
     return true;
 }
@@ -198,9 +37,10 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
     snprintf(text, sizeof(text), "%2u %-3s", id, strip_peer_label(view, id, label));
     if (cells->has_plain_names)
         put_text(row, 0, 1, is_marked ? INK_BADGE : peer_ink(model, id), "peer %u", id);
-    else if (label[0] != '\0' || !paint_block_name(&name, ink, id)) put_filled(&name, ink, text);
+    else if (label[0] != '\0' || !paint_block_name(&name, ink, id))
+        wide_cell_fill(&name, ink, text);
     if (highlight_has_peer(view, id)) put_glyph(row, row->rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
-    paint_cells(row, cells, model, view, id);
+    paint_wide_cells(row, cells, model, view, id);
 }
 
 /* Choose the newest indexes that fit, and draw them in row y, unless y is negative. */
@@ -215,12 +55,12 @@ static void paint_indexes(const struct area *area, int y, struct cells *cells, u
     put_text(&titles, 0, MAX_OF(cells->left - LEFT + 1, 0), INK_TITLE, "index");
     if (log_end == 0) put_text(&titles, 0, cells->left + 1, INK_QUIET, "(no entries)");
     for (uint64_t index = cells->first; index <= log_end; index++) {
-        struct area cell = cell_of(&titles, cells, index);
+        struct area cell = wide_cell_of(&titles, cells, index);
         snprintf(text, sizeof(text), "%" PRIu64, index);
         if ((int)strlen(text) > cell.columns)
             put_number(&cell, 0, 0, INK_STRONG, cell.columns, index);
-        else if (index == cells->named) put_filled(&cell, INK_BADGE, text);
-        else put_centered(&cell, cells->named != 0 ? INK_QUIET : INK_STRONG, text);
+        else if (index == cells->named) wide_cell_fill(&cell, INK_BADGE, text);
+        else wide_cell_center(&cell, cells->named != 0 ? INK_QUIET : INK_STRONG, text);
     }
 }
 
@@ -230,14 +70,14 @@ static void paint_marks(const struct area *row, const struct cells *cells,
 {
     if (cluster->leader == 0 || cluster->leader == id || !cluster->peer[id].process.alive) return;
     const struct follower_progress *follower = &cluster->peer[cluster->leader].page.followers[id];
-    struct area match = cell_of(row, cells, follower->match_index);
-    struct area next = cell_of(row, cells, follower->next_index);
+    struct area match = wide_cell_of(row, cells, follower->match_index);
+    struct area next = wide_cell_of(row, cells, follower->next_index);
     if (next.columns == 4) next = area_part(row, 0, next.x - row->x, 1, 5); /* use the gap */
-    put_filled(&match, INK_BADGE, match.columns > 6 ? "o match" : "o");
-    put_filled(&next, INK_CAPTION,
-               next.columns > 11  ? "^ next_index"
-               : next.columns > 5 ? "^ next"
-                                  : "^next");
+    wide_cell_fill(&match, INK_BADGE, match.columns > 6 ? "o match" : "o");
+    wide_cell_fill(&next, INK_CAPTION,
+                   next.columns > 11  ? "^ next_index"
+                   : next.columns > 5 ? "^ next"
+                                      : "^next");
 }
 
 /* Draw the newest messages between the leader and a follower in `row`, and the leader's open
@@ -248,11 +88,11 @@ static void paint_repair(const struct area *row, const struct area *marks,
 {
     char text[32];
     struct repair repair = repair_describe(cluster, id);
-    struct area probed = cell_of(marks, cells, repair.probed_index);
+    struct area probed = wide_cell_of(marks, cells, repair.probed_index);
     int length = snprintf(text, sizeof(text), "term %" PRIu64 "?", repair.probed_term);
     if (probed.columns > 0 && length > probed.columns) /* extend it, away from the next mark */
         probed = area_part(&probed, 0, probed.columns - length, 1, length);
-    put_filled(&probed, ink_of_committed(repair.probed_term), text);
+    wide_cell_fill(&probed, ink_of_committed(repair.probed_term), text);
     for (uint32_t i = 0, x = 1; i < repair.count; i++) {
         const struct repair_line *line = &repair.line[i];
         int end = put_text(row, 0, (int)x, line->is_rejection ? INK_BADGE_DEAD : INK_CAPTION,
@@ -290,16 +130,16 @@ static void paint_overwritten(const struct area *row, const struct cells *cells,
     char text[128], unquoted[128];
     bool is_safe = model->cluster.page.violations == 0;
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
-        struct area cell = cell_of(row, cells, index);
+        struct area cell = wide_cell_of(row, cells, index);
         uint64_t term = entries_overwritten_term(model, id, index);
         if (term == 0 || (is_safe && strip_is_active(view) && index < model->cluster.log_end))
             continue;
         const char *command = entries_text(model->texts, id, index, term);
-        command = fit_command(unquote(command, unquoted, sizeof(unquoted)),
-                              cell.columns - (int)strlen("was "));
+        command = wide_cell_fit_command(wide_cell_unquote(command, unquoted, sizeof(unquoted)),
+                                        cell.columns - (int)strlen("was "));
         if (command == NULL) snprintf(text, sizeof(text), "was term %" PRIu64, term);
         else snprintf(text, sizeof(text), "was %s", command);
-        put_filled(&cell, is_safe ? INK_BADGE : INK_BADGE_DEAD, text);
+        wide_cell_fill(&cell, is_safe ? INK_BADGE : INK_BADGE_DEAD, text);
     }
 }
 
@@ -467,7 +307,7 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     if (peers < (int)cluster->peers) y = MAX_OF(y, 1); /* below the note */
     paint_indexes(area, y++, &cells, cluster->log_end);
     struct area logs = area_part(area, y + rows / 2, 0, area->rows - y - rows / 2, area->columns);
-    struct area unused = cell_of(&logs, &cells, cluster->log_end + 1);
+    struct area unused = wide_cell_of(&logs, &cells, cluster->log_end + 1);
     if (is_short) paint_outcome(&unused, model);
     struct area marks[PEER_MAX + 1] = { 0 };
     for (uint32_t id = 1; id <= cluster->peers; id++) {
@@ -506,7 +346,8 @@ static void enlarge_term(const struct area *card, const struct model *model, uin
     enum ink ink = badge_ink(model, id);
     int length = snprintf(digits, sizeof(digits), "%" PRIu64, model->cluster.peer[id].page.term);
     int y = card->rows / 2 - 1, x = card->columns - 1 - length * BLOCK_DIGIT_COLUMNS;
-    if (!has_block_digits(card) || length > 2 || !model->cluster.peer[id].published) return;
+    if (!wide_cell_has_block_digits(card) || length > 2 || !model->cluster.peer[id].published)
+        return;
     put_text(card, y, x - 5, ink, "%-*s", card->columns - x + 5, "term");
     put_blocks(card, 2 * y, x, ink, FONT_SMALL, digits);
 }
@@ -530,13 +371,13 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
         struct area card = area_part(&row, 0, 1, rows, CARD_COLUMNS);
         const char *cut_off = walls != 0 || rows == 1 ? NULL : summary_cut_off(cluster, id);
         below[id] = row.y - area->y + rows - (rows > 1 && rows % 2 == 1);
-        put_filled(&card, badge_ink(model, id), "");
+        wide_cell_fill(&card, badge_ink(model, id), "");
         if (view->playback.explanation.count > 0 ? highlight_has_peer(view, id)
                                                  : id == view->selected)
             put_glyph(&row, rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
         paint_log_card(&card, model, id);
         if (cut_off == NULL || rows > TALLEST_ROWS) enlarge_term(&card, model, id);
-        paint_cells(&row, &cells, model, view, id);
+        paint_wide_cells(&row, &cells, model, view, id);
         if (cut_off != NULL)
             put_text(&row, rows - 1, CARD_COLUMNS - 1 - (int)strlen(cut_off), INK_BADGE_DEAD,
                      " %s ", cut_off);

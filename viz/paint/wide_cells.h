@@ -1,0 +1,37 @@
+/* viz/paint/wide_cells.h - draws log entries as wide cells with a term and a command.
+ * Leaves the arrangement of the logs, and the labels around them, to viz/paint/wide_logs.c. */
+#ifndef VIZ_PAINT_WIDE_CELLS_H
+#define VIZ_PAINT_WIDE_CELLS_H
+
+#include "viz/paint/paint.h"
+
+enum { BLOCK_CELL_ROWS = BLOCK_ROWS + 1, LARGE_CELL_ROWS = 6 };
+
+struct cells {
+    uint64_t first;       /* the first visible index */
+    int left;             /* the column of the first cell */
+    int width;            /* width of a cell, including the gap after it */
+    bool has_plain_names; /* the names of the peers have no background */
+    bool has_commands;
+    bool hides_commits; /* as in Figure 7, all entries look alike except for their terms */
+    uint64_t named;     /* an index that must be visible, or 0 */
+};
+
+/* Return the part of a row that belongs to an index. It is empty if the index is not visible. */
+struct area wide_cell_of(const struct area *row, const struct cells *cells, uint64_t index);
+/* Draw text in the middle of a cell. */
+void wide_cell_center(const struct area *cell, enum ink ink, const char *text);
+/* Draw a filled cell. If it has several rows, it fills only half of the first and the last. An even
+ * number of rows is for block digits, which need all of the last row. */
+void wide_cell_fill(const struct area *cell, enum ink ink, const char *text);
+/* Shorten "put color red" to "color red" or "red". Return NULL if not even that fits. */
+const char *wide_cell_fit_command(const char *command, int columns);
+/* Return the command of an entry without its quotes, or NULL if it is unknown. */
+const char *wide_cell_unquote(const char *command, char *text, size_t size);
+/* Return true if a cell is tall enough for block digits, and big type is on. */
+bool wide_cell_has_block_digits(const struct area *cell);
+/* Draw the visible entries of a peer's log. */
+void paint_wide_cells(const struct area *row, const struct cells *cells, const struct model *model,
+                      const struct view *view, uint32_t id);
+
+#endif
