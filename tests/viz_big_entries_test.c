@@ -8,6 +8,7 @@
 #include "tests/harness/scenes.h"
 #include "viz/model/entries.h"
 #include "viz/paint/paint.h"
+#include "viz/view/lesson_strip.h"
 
 /* Return a cluster whose logs have five entries of term 5. The first two are committed. */
 static struct model *scene_five_entries(void)
@@ -78,6 +79,67 @@ static void step_keeps_the_colors_and_has_bars_only_beside_its_entries(void **st
     free(model);
 }
 
+static void step_shows_the_command_of_an_uncommitted_entry_at_every_width(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    struct view *view = new_view(model, false);
+    view->big_type = true;
+    view->playback.explanation.count = 1;
+    view->playback.explanation.step[0].index = 3;
+    for (uint64_t last = 5; last <= 20; last += 5) {
+        for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.last_index = last;
+        state_derive(&model->cluster);
+        for (int columns = 80; columns <= 160; columns += 5) {
+            char *frame = frame_text(model, view, columns, columns * 3 / 10);
+            if (strstr(frame, "red") == NULL) fail_msg("no command in:\n%s", frame);
+            free(frame);
+        }
+    }
+    /* a long word goes below the term */
+    entries_add(model->texts, 2,
+                &(struct preview_entry){ .index = 2, .term = 5, .text = "magenta" });
+    char *frame = frame_text(model, view, 100, 40);
+    assert_non_null(strstr(frame, "magenta"));
+    free(frame);
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
+static void small_seven_has_a_slanted_stem(void **state)
+{
+    UNUSED(state);
+    struct theme theme = { .scheme = VIZ_256 };
+    struct area area = { .window = newpad(3, 4), .rows = 3, .columns = 4, .theme = &theme };
+    wchar_t row[4];
+    put_blocks(&area, 0, 0, INK_PLAIN, FONT_SMALL, "7");
+    mvwinnwstr(area.window, 2, 0, row, 3);
+    assert_int_equal(wcscmp(row, L" ▀ "), 0);
+    delwin(area.window);
+}
+
+static void peers_of_figure_7_have_names_of_the_same_size(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    struct view *view = new_view(model, false);
+    model->lesson = (struct lesson_page){ .state = LESSON_WAITS,
+                                          .say_count = 1,
+                                          .pane = PANE_LOG,
+                                          .watched_peer = 2,
+                                          .peer_letters = "-abcd" };
+    strip_update(view, model);
+    view->big_type = true;
+    char *frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, " 2 (a)"));
+    assert_non_null(strstr(frame, "▸ 1  "));
+    free(frame);
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
 static void big_type_and_lessons_do_not_foretell_a_loss(void **state)
 {
     UNUSED(state);
@@ -121,6 +183,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(card_shows_a_whole_short_log_and_its_last_write),
         cmocka_unit_test(step_keeps_the_colors_and_has_bars_only_beside_its_entries),
+        cmocka_unit_test(step_shows_the_command_of_an_uncommitted_entry_at_every_width),
+        cmocka_unit_test(small_seven_has_a_slanted_stem),
+        cmocka_unit_test(peers_of_figure_7_have_names_of_the_same_size),
         cmocka_unit_test(big_type_returns_after_the_help),
         cmocka_unit_test(big_type_and_lessons_do_not_foretell_a_loss),
     };

@@ -255,7 +255,7 @@ static void step_about_an_index_shows_that_index_of_all_logs(void **state)
     view->playback.explanation.count = 1;
     view->playback.explanation.step[0].index = 4;
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, " index    3     4     5 "));
+    assert_non_null(strstr(frame, " index      3         4         5 "));
     free(frame);
     free(view);
     free(model);

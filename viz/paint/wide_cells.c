@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+enum { WORD_COLUMNS = 4 };
 enum { WORDY_WIDTH = 15 }; /* a cell of this width has room for the word "term" and a command */
 
 struct area wide_cell_of(const struct area *row, const struct cells *cells, uint64_t index)
@@ -75,27 +76,34 @@ bool wide_cell_has_block_digits(const struct area *cell)
     return cell->is_big && cell->rows >= BLOCK_CELL_ROWS && !cell->theme->ascii;
 }
 
-/* Draw an entry with its term in block digits. Return false if the cell is too small. */
+/* Draw an entry with its term in block digits. Return false if the cell is too small, or if the
+ * digits would take the place of the command. */
 static bool paint_block_entry(const struct area *cell, uint64_t term, const char *command,
                               bool is_filled, enum ink ink)
 {
     char digits[24];
     int length = snprintf(digits, sizeof(digits), "%" PRIu64, term), y = cell->rows / 2;
-    bool is_large = cell->rows >= LARGE_CELL_ROWS && cell->columns > 7 * length + 2;
+    const char *word = wide_cell_fit_command(command, cell->columns - (is_filled ? 0 : 2));
+    if (word != NULL && strrchr(word, ' ') != NULL) word = strrchr(word, ' ') + 1;
+    /* all cells leave room for a short word, so that their digits have the same size */
+    int margins = word != NULL ? 3 + MAX_OF((int)strlen(word), WORD_COLUMNS) : 2;
+    bool is_large = cell->rows >= LARGE_CELL_ROWS && cell->columns > 7 * length + margins;
     int width = length * (is_large ? 7 : BLOCK_DIGIT_COLUMNS) - 1;
-    if (!wide_cell_has_block_digits(cell) || cell->columns < width + 2) return false;
+    if (!wide_cell_has_block_digits(cell) || cell->columns < width + margins) return false;
     const char *shown = wide_cell_fit_command(command, cell->columns - width - (is_filled ? 4 : 6));
-    if (shown != NULL) width += 2 + (int)strlen(shown);
+    int gap = shown != NULL ? 2 : 1;
+    if (shown == NULL) shown = word;
+    if (shown != NULL) width += gap + (int)strlen(shown);
     /* the command matters more than the word "term" */
     bool is_wordy = shown == command && cell->columns >= MAX_OF(width + 7, WORDY_WIDTH - 1);
-    const char *word = is_wordy ? "term " : "";
-    width += (int)strlen(word);
+    const char *label = is_wordy ? "term " : "";
+    width += (int)strlen(label);
     if (is_filled) wide_cell_fill(cell, ink, "");
     else put_tall_brackets(cell, ink);
-    int x = put_text(cell, y, (cell->columns - width) / 2, ink, "%s", word);
+    int x = put_text(cell, y, (cell->columns - width) / 2, ink, "%s", label);
     x = put_blocks(cell, is_large ? 3 : cell->rows - 2, x, ink, is_large ? FONT_LARGE : FONT_SMALL,
                    digits);
-    if (shown != NULL) put_text(cell, y, x + 1, ink, "%s", shown);
+    if (shown != NULL) put_text(cell, y, x + gap - 1, ink, "%s", shown);
     return true;
 }
 
@@ -127,7 +135,11 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     const char *beside = wide_cell_fit_command(command, room - gap);
     const char *alone = wide_cell_fit_command(command, cell->columns - outline);
     if (beside != NULL) out_add(&out, "%*s%s", gap, "", beside);
-    if (is_filled) wide_cell_fill(cell, ink, text);
+    if (is_filled && cell->rows > BLOCK_ROWS && beside == NULL && alone != NULL) {
+        struct area above = area_part(cell, cell->rows / 2 - 1, 0, 1, cell->columns);
+        wide_cell_fill(cell, ink, alone);
+        wide_cell_center(&above, ink, text);
+    } else if (is_filled) wide_cell_fill(cell, ink, text);
     else if (outline > 0 && beside == NULL && alone != NULL) {
         struct area edge = area_part(cell, 0, 0, 1, cell->columns);
         put_hollow(cell, ink, alone);

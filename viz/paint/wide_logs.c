@@ -26,6 +26,15 @@ static bool paint_block_name(const struct area *cell, enum ink ink, uint32_t id)
     return true;
 }
 
+/* Return true if a lesson gives letters to the peers, as in Figure 7. */
+static bool has_letters(const struct model *model, const struct view *view)
+{
+    char label[4];
+    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+        if (strip_peer_label(view, id, label)[0] != '\0') return true;
+    return false;
+}
+
 static void paint_log(const struct area *row, const struct cells *cells, const struct model *model,
                       const struct view *view, uint32_t id)
 {
@@ -37,7 +46,7 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
     snprintf(text, sizeof(text), "%2u %-3s", id, strip_peer_label(view, id, label));
     if (cells->has_plain_names)
         put_text(row, 0, 1, is_marked ? INK_BADGE : peer_ink(model, id), "peer %u", id);
-    else if (label[0] != '\0' || !paint_block_name(&name, ink, id))
+    else if (has_letters(model, view) || !paint_block_name(&name, ink, id))
         wide_cell_fill(&name, ink, text);
     if (highlight_has_peer(view, id)) put_glyph(row, row->rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
     paint_wide_cells(row, cells, model, view, id);
@@ -352,13 +361,25 @@ static void enlarge_term(const struct area *card, const struct model *model, uin
     put_blocks(card, 2 * y, x, ink, FONT_SMALL, digits);
 }
 
+/* Return true if the steps of an explanation are open, and one of them names an entry. */
+static bool is_about_entries(const struct view *view)
+{
+    const struct explanation *steps = &view->playback.explanation;
+    for (uint32_t i = 0; i < steps->count; i++)
+        if (steps->step[i].index != 0) return true;
+    return false;
+}
+
 void paint_big_logs(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
     struct cells cells = { .left = CARD_COLUMNS + 3, .named = highlight_index(view) };
     int room = area->columns - cells.left, peers = (int)cluster->peers;
     int count = (int)MIN_OF(MAX_OF(cluster->log_end, 2), CELLS_MIN);
-    cells.has_commands = cluster->log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
+    /* an explanation shows fewer entries, to make room for their commands */
+    if (is_about_entries(view)) count = MIN_OF(count, MAX_OF(room / COMMAND_WIDTH_MIN, 2));
+    cells.has_commands =
+        is_about_entries(view) || cluster->log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
     cells.width = MAX_OF(room / count, WIDTH_MIN);
     peer_set walls = find_walls(cluster);
     /* the indexes, the legend and each wall need a row */
