@@ -2,6 +2,7 @@
  * a live cluster, and the timeline. */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/trace_text.h"
@@ -12,6 +13,7 @@
 #include "tests/harness/scenes.h"
 #include "viz/input/commands.h"
 #include "viz/model/entries.h"
+#include "viz/page_saver.h"
 #include "viz/view/past.h"
 
 static void keys_move_to_the_past(void **state)
@@ -57,6 +59,38 @@ static void keys_move_to_the_past(void **state)
     commands_send(view, live, &options);
     assert_false(view->message_is_error);
     assert_int_equal(access(sandbox_path("b.rec"), R_OK), 0);
+    free(view);
+    model_free(live);
+    recording_free(recording);
+}
+
+/* Type a command that saves a web page, and wait for its result. */
+static void save_page(struct view *view, struct model *model, const char *name)
+{
+    char line[512];
+    snprintf(line, sizeof(line), ":save %s\n", sandbox_path(name));
+    type_keys(view, model, line);
+    commands_send(view, model, &(struct viz_options){ 0 });
+    page_saver_step(view, model->recording);
+    assert_int_equal(wcsncmp(view->message, L"writing ", 8), 0); /* the call has not waited */
+    WAIT_UNTIL((page_saver_step(view, model->recording), wcsncmp(view->message, L"writing ", 8)));
+}
+
+static void web_page_is_saved_in_the_background(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = sample_recording(0, 0);
+    struct model *live = recording_model(recording);
+    struct stat file;
+    live->recording = recording;
+    struct view *view = new_view(live, true);
+    save_page(view, live, "a.html");
+    assert_false(view->message_is_error);
+    assert_int_equal(stat(sandbox_path("a.html"), &file), 0);
+    assert_true(file.st_size > 50000);
+    save_page(view, live, "missing/a.html");
+    assert_true(view->message_is_error);
+    assert_non_null(wcsstr(view->message, L"No such file"));
     free(view);
     model_free(live);
     recording_free(recording);
@@ -405,6 +439,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(keys_move_to_the_past),
+        cmocka_unit_test(web_page_is_saved_in_the_background),
         cmocka_unit_test(escape_does_not_move_in_time),
         cmocka_unit_test(jump_scrolls_to_the_current_event),
         cmocka_unit_test(recording_refuses_commands),

@@ -43,6 +43,7 @@ static int open_page(void **state)
     browser = browser_open();
     snprintf(url, sizeof(url), "file://%s", sandbox_path("run.html"));
     browser_visit(browser, url, "typeof current == 'number' && current >= 0");
+    browser_click(browser, "[data-do=terminal]");
     return 0;
 }
 
@@ -91,8 +92,8 @@ static void frames_match_the_dashboard(void **state)
                  (long long)frame);
         free(browser_evaluate(browser, code));
         snprintf(event, sizeof(event), "%lld", (long long)number("frames[current].event"));
-        struct output wanted =
-            RUN("play", sandbox_path("run.rec"), "--at", event, "--dump", "--size", "120x40");
+        struct output wanted = RUN("play", sandbox_path("run.rec"), "--at", event, "--dump",
+                                   "--size", "120x40", "--colors=dark");
         assert_value(
             "[...screenBox.children].map(row => row.textContent.trimEnd() + '\\n').join('')",
             wanted.out);

@@ -1,6 +1,8 @@
 /* tests/web_picture_test.c - the picture on a web page, in headless Chromium. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
 
 #include "tests/harness/browser.h"
 #include "tests/harness/cmocka.h"
@@ -77,9 +79,76 @@ static void answer_has_its_context_and_the_deleted_entries(void **state)
                     "true");
 }
 
+static const char story[] = "cluster 5 seed 7 preset watch\ntimeout 1\nwait 1s\n"
+                            "partition 1 2 | 3 4 5\npropose red on 1\nwait 100ms\n"
+                            "timeout 3\nwait 1s\n"
+                            "put color blue on 3\nheal\nwait 1s\ntimeout all\nwait 500ms\n";
+
+/* Simulate a plan, and write the page from the file of its recording. Return what `play` prints. */
+static struct output write_page(const char *plan, const char *name)
+{
+    const char *recording = sandbox_path("run.rec");
+    assert_int_equal(RUN("sim", sandbox_file("run.plan", plan), "--record", recording).code, 0);
+    struct output output = RUN("play", recording, "--html", sandbox_path(name));
+    assert_int_equal(output.code, 0);
+    return output;
+}
+
+static void page_describes_a_lost_write_and_a_split_vote(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    write_page(story, "story.html");
+    assert_page_has("story.html", "chosenView + ' ' + current", "picture 0");
+    assert_page_has("story.html",
+                    "[...document.querySelectorAll('#chapters span')].slice(2)"
+                    ".map(row => row.innerText).join('\\n')",
+                    "partition 1 2 | 3 4 5\n"
+                    "write to peer 1: \"red\"\n"
+                    "peer 3 is candidate in term 2 (forced timeout)\n"
+                    "peer 3 is leader of term 2\n"
+                    "write to peer 3: put color blue\n"
+                    "heal\n"
+                    "lost write: \"red\"\n"
+                    "split vote in term 3: peers 1, 2, 4, 5 are candidates (forced timeout)");
+    assert_page_has("story.html",
+                    "actions.explain() ?? explanationSteps()[0].innerText.includes('red') + "
+                    "' ' + document.querySelector('.log').textContent",
+                    "true 11noop[1]red");
+}
+
+static void terminal_ends_with_its_borders_and_draws_its_dots(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    write_page(story, "terminal.html");
+    assert_page_has("terminal.html", "cell('⢁').style.backgroundPosition", "0% 0%, 100% 100%");
+    assert_page_has("terminal.html", "cell('▞').style.backgroundPosition", "100% 0%, 0% 100%");
+    browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
+    char *corner = browser_evaluate(
+        browser, "showView('terminal') ?? "
+                 "[...screenBox.children].findLast(row => row.offsetHeight).textContent[0]");
+    assert_string_equal(corner, "╰");
+    free(corner);
+}
+
+static void quiet_run_keeps_its_heartbeats_within_a_megabyte(void **state)
+{
+    UNUSED(state);
+    struct stat file;
+    struct output output =
+        write_page("cluster 5 seed 7 preset watch\nput x 1\nwait 74s\n", "quiet.html");
+    assert_null(strstr(output.err, "leaves out"));
+    assert_int_equal(stat(sandbox_path("quiet.html"), &file), 0);
+    assert_true(file.st_size < 1000 * 1000);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(page_describes_a_lost_write_and_a_split_vote),
+        cmocka_unit_test(terminal_ends_with_its_borders_and_draws_its_dots),
+        cmocka_unit_test(quiet_run_keeps_its_heartbeats_within_a_megabyte),
         cmocka_unit_test(prediction_fits_a_phone),
         cmocka_unit_test(answer_has_its_context_and_the_deleted_entries),
         cmocka_unit_test(explanation_draws_the_message_of_its_step),

@@ -6,6 +6,7 @@
 #include "viz/model/entries.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/reader.h"
+#include "viz/page_saver.h"
 #include "viz/paint/offscreen.h"
 #include "viz/paint/panes.h"
 #include "viz/stderr_buffer.h"
@@ -316,6 +317,7 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         read_cluster(scene, view);
         strip_resume_command(view);
         send_commands(view, scene, scene->live, options);
+        page_saver_step(view, past_model(scene, view)->recording);
         playback_advance(view, past_model(scene, view), now_ns);
         if (now_ns >= view->message_until_ns) view->message[0] = L'\0';
         /* the first frame waits for the background color, so that it has the right colors */
@@ -440,10 +442,14 @@ static void dump_scene(const struct viz_options *options, const struct viz_dump 
     struct theme theme = theme_choose(VIZ_MONO, options->ascii);
     CHECK(view != NULL);
     open_scene(&scene, options);
-    /* An SVG drawing reads the color numbers from the palette, so no color pairs are needed. */
-    if (dump->svg) theme = (struct theme){ .scheme = VIZ_256, .ascii = options->ascii };
+    /* An SVG drawing reads the color numbers from the palette, so no color pairs are needed.
+     * Text also depends on the colors: a leader is a filled disc only if it has a color. */
+    bool has_colors = options->scheme == VIZ_DARK || options->scheme == VIZ_LIGHT;
+    bool is_film = has_colors && !dump->svg && scene.live == NULL;
+    if (dump->svg || is_film) theme = (struct theme){ .scheme = VIZ_256, .ascii = options->ascii };
     view_init(view, scene.live != NULL ? scene.live : scene.past, theme);
     if (scene.live == NULL) open_replay(view, &scene, options);
+    view->is_film = is_film;
     view->rows = dump->rows;
     view->columns = dump->columns;
     read_cluster(&scene, view);

@@ -54,7 +54,7 @@ static err_t write_drawing(const struct export_options *options, const struct re
     struct selection selection = selection_from(options);
     struct chart *chart;
     bool has_range = options->from_ns != 0 || options->to_ns != 0;
-    if (!has_range) selection_fit(&selection, recording, DRAWING_ROWS);
+    if (!has_range) selection_fit(&selection, recording, DRAWING_ROWS, 1);
     err_t err = chart_open(options->lanes, options->format, recording_get_header(recording),
                            &selection, &chart);
     if (err != ERR_OK) return err;

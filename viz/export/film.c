@@ -2,6 +2,7 @@
  * intervals. */
 #include "viz/export/film.h"
 
+#include "viz/model/entries.h"
 #include "viz/model/proof_search.h"
 #include "viz/paint/offscreen.h"
 #include "viz/paint/paint.h"
@@ -17,6 +18,8 @@
  * are too many events, the least important ones are left out. All messages of a broadcast share one
  * frame. */
 enum { EVENT_FRAMES = 1500, TIME_FRAMES = 600 };
+enum { HEARTBEATS_PER_EVENT = 4 }; /* the frames of heartbeats repeat, so they compress well */
+enum { FEW_ENTRIES = 40 };
 #define TICK_NS (NS_PER_S / 10) /* time between frames when nothing is happening */
 #define IDLE_MS 1000u           /* maximum display time of a frame */
 
@@ -81,6 +84,50 @@ static void write_caption(const struct space_time_row *row, char *caption, size_
     space_time_text(row, caption + strlen(start), size - strlen(start));
 }
 
+bool film_has_few_entries(const struct recording *recording)
+{
+    const struct cluster_state *end = recording_end_state(recording);
+    for (uint32_t id = 1; id <= end->peers; id++)
+        if (end->peer[id].page.last_index > FEW_ENTRIES) return false;
+    return true;
+}
+
+/* Return true if, by the end of the run, an entry of another term is committed at the index. */
+static bool is_lost(const struct recording *recording, uint64_t index, uint64_t term)
+{
+    const struct cluster_state *end = recording_end_state(recording);
+    uint64_t other;
+    for (uint32_t id = 1; id <= end->peers; id++)
+        if (end->peer[id].page.commit_index >= index &&
+            state_entry(end, id, index, &other) == ENTRY_PRESENT && other != term)
+            return true;
+    return false;
+}
+
+/* If the event appends a write or deletes a lost one, mark the frame and name the write. */
+static void mark_write(struct film *film, struct trace_event event)
+{
+    const struct entry_texts *texts = film->model->texts;
+    struct film_frame *frame = &film->frame;
+    bool is_deletion = event.kind == TRACE_TRUNCATED;
+    char writes[160] = "";
+    if ((!is_deletion && event.kind != TRACE_PROPOSED) || !film_has_few_entries(film->recording))
+        return;
+    if (is_deletion) {
+        event.term = event.entry_term;
+        if (!is_lost(film->recording, event.first_index, event.term)) return;
+        const char *first = entries_text(texts, event.self, event.first_index, event.term);
+        if (first != NULL && strcmp(first, "noop") == 0) event.first_index++;
+    }
+    if (entries_are_reads(texts, &event) ||
+        !entries_list_proposed(texts, &event, writes, sizeof(writes)))
+        return;
+    frame->mark = is_deletion ? FILM_LOST_WRITE : FILM_WRITE;
+    snprintf(frame->caption, sizeof(frame->caption),
+             is_deletion ? "peer %u deletes a lost write: %s" : "write to peer %u: %s", event.self,
+             writes);
+}
+
 /* Paint the moment just after the events in a row of the diagram. `back` is 0 for the newest row, 1
  * for the row before it, and so on. */
 static void paint_row(struct film *film, uint64_t back)
@@ -91,6 +138,7 @@ static void paint_row(struct film *film, uint64_t back)
     film->frame.mark = mark_of(&row->event);
     film->frame.row = film->rows.rows - back;
     write_caption(row, film->frame.caption, sizeof(film->frame.caption));
+    mark_write(film, row->event);
     const char *violation = recording_get_header(film->recording)->violation,
                *description = strstr(violation, ": ");
     if (film->frame.mark == FILM_FAILURE && description != NULL) {
@@ -204,7 +252,7 @@ err_t film_paint(struct recording *recording, struct selection *selection, bool 
     char *locale = strdup(setlocale(LC_CTYPE, NULL));
     setlocale(LC_CTYPE, "C.UTF-8"); /* character widths depend on the locale */
     film.frame.window = offscreen.window;
-    selection_fit(selection, recording, EVENT_FRAMES);
+    selection_fit(selection, recording, EVENT_FRAMES, HEARTBEATS_PER_EVENT);
     open_film(&film, selection);
     film.frame.model = film.model;
     film.frame.view = film.view;

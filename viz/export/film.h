@@ -17,7 +17,15 @@
 
 enum { FILM_ROWS = 40, FILM_COLUMNS = 120 };
 
-enum film_mark { FILM_NO_MARK, FILM_ELECTION, FILM_FAULT, FILM_FAILURE, FILM_PAGE };
+enum film_mark {
+    FILM_NO_MARK,
+    FILM_ELECTION,
+    FILM_FAULT,
+    FILM_FAILURE,
+    FILM_PAGE,
+    FILM_WRITE,
+    FILM_LOST_WRITE
+};
 struct film_frame {
     WINDOW *window;            /* the dashboard */
     const struct model *model; /* what the dashboard shows */
@@ -34,6 +42,8 @@ struct film_frame {
     const struct lesson_page *page; /* the current page of the lesson, or NULL */
 };
 
+/* Return true if a run has so few entries that each write is of interest. */
+bool film_has_few_entries(const struct recording *recording);
 /* Paint the frames of a recording in order, and call `on_frame` for every frame. Curses must not be
  * in use, and the selection must contain an event. Return the same errors as offscreen_open.
  * `selection` is set to the events that were shown. */

@@ -33,7 +33,8 @@ bool selection_shows(const struct selection *selection, const struct proof *proo
     return selection_contains(&widened, event);
 }
 
-void selection_fit(struct selection *selection, const struct recording *recording, uint64_t limit)
+void selection_fit(struct selection *selection, const struct recording *recording, uint64_t limit,
+                   uint64_t heartbeats_per_event)
 {
     struct trace_event event;
     uint64_t counts[DETAIL_ALL + 1] = { 0 };
@@ -44,6 +45,7 @@ void selection_fit(struct selection *selection, const struct recording *recordin
         counts[detail]++;
         if (detail == DETAIL_MARKS && counts[detail] == limit) selection->to_ns = event.time_ns;
     }
+    counts[DETAIL_ALL] /= heartbeats_per_event;
     uint64_t sum = 0;
     enum detail max_detail = selection->detail;
     selection->detail = DETAIL_MARKS;

@@ -21,7 +21,9 @@ bool selection_contains(const struct selection *selection, const struct trace_ev
 bool selection_shows(const struct selection *selection, const struct proof *proof,
                      const struct trace_event *event);
 /* Reduce the level of detail until at most `limit` events of the recording are selected. If even
- * DETAIL_MARKS has too many events, shorten the time range. */
-void selection_fit(struct selection *selection, const struct recording *recording, uint64_t limit);
+ * DETAIL_MARKS has too many events, shorten the time range. `heartbeats_per_event` events of
+ * heartbeats count as one event. */
+void selection_fit(struct selection *selection, const struct recording *recording, uint64_t limit,
+                   uint64_t heartbeats_per_event);
 
 #endif

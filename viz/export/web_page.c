@@ -18,6 +18,7 @@
 #include "viz/export/film.h"
 #include "viz/export/web_operations.h"
 #include "viz/export/web_state.h"
+#include "viz/model/lost_entry.h"
 #include "viz/model/proof_steps.h"
 
 #include <stdlib.h>
@@ -94,7 +95,8 @@ static void put_lesson(FILE *file, const struct lesson_page *page)
 static void add_frame(void *context, const struct film_frame *frame)
 {
     static const char marks[] = {
-        [FILM_ELECTION] = 'e', [FILM_FAULT] = 'f', [FILM_FAILURE] = 'x', [FILM_PAGE] = 'p'
+        [FILM_ELECTION] = 'e', [FILM_FAULT] = 'f', [FILM_FAILURE] = 'x',
+        [FILM_PAGE] = 'p',     [FILM_WRITE] = 'w', [FILM_LOST_WRITE] = 'l'
     };
     struct page *page = context;
     char mark[2] = { frame->mark != FILM_NO_MARK ? marks[frame->mark] : '\0', '\0' };
@@ -251,11 +253,14 @@ static void put_failure(FILE *file, const char *violation)
     fputs("</p>", file);
 }
 
-/* Write the steps that explain a failure, with the event, peers, index and message of each. */
+/* Write the steps that explain a failure, or else the last lost write, with the event, peers, index
+ * and message of each. */
 static void put_explanation(FILE *file, const struct recording *recording)
 {
-    struct explanation steps;
-    if (!proof_explain(recording, &steps)) return;
+    struct explanation steps = { 0 };
+    bool has_failed = recording_get_header(recording)->violation[0] != '\0';
+    if (!proof_explain(recording, &steps) && (has_failed || !lost_entry_explain(recording, &steps)))
+        return;
     /* the page shows all steps at once and opens at the cause, so it needs no summary */
     for (const struct explanation_step *step = steps.step + steps.has_summary;
          step < steps.step + steps.count; step++) {

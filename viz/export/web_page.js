@@ -1,13 +1,14 @@
 "use strict";
 const byId = id => document.getElementById(id);
 const screenBox = byId("screen"), slider = byId("slider"), speed = byId("speed"), caption = byId("caption");
-const COLUMNS = 120, ROWS = 35 /* visible rows */, FIRST_STYLE = 0xe000;
+const COLUMNS = 120, ROWS = 36 /* visible rows */, FIRST_STYLE = 0xe000;
 const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
-let chosenView = "terminal"; /* or "clients", "picture" or "messages" */
+let chosenView = "picture"; /* or "clients", "terminal" or "messages" */
 const logColumns = new Map(); /* by lesson title */
 let ownLink; /* the newest address that go() has set */
+let chapters = []; /* the frames in the table of contents */
 let zoom = 1; /* of the diagram */
 let stops = []; /* the frames at the slider's whole numbers */
 const button = action => document.querySelector(`[data-do=${action}]`);
@@ -57,11 +58,28 @@ function fillBlock(box, block) {
   box.style.background = `linear-gradient(to ${side}, currentcolor ${12.5 * eighths}%, transparent 0)`;
 }
 
+/* Draw the quadrants U+2596 to U+259F. The bits stand for upper left, upper right, lower left and lower right. */
+function fillQuadrants(box, number) {
+  const bits = [4, 8, 1, 13, 9, 7, 11, 2, 6, 14][number];
+  box.className = "block";
+  box.style.background = [0, 1, 2, 3].filter(i => bits >> i & 1).map(i =>
+    `linear-gradient(currentcolor 0 0) ${i % 2 * 100}% ${(i >> 1) * 100}% / 50% 50% no-repeat`).join();
+}
+
+/* Draw the dots of a Braille pattern on an even grid. Fonts leave gaps between cells, and some draw the missing dots as rings. */
+function fillDots(box, bits) {
+  box.className = "block";
+  box.style.background = [0, 2, 4, 1, 3, 5, 6, 7].flatMap((place, bit) => bits >> bit & 1 ?
+    `radial-gradient(circle closest-side, currentcolor 65%, transparent 95%) ${place % 2 * 100}% ${(place >> 1) * 100 / 3}% / 50% 25% no-repeat` : []).join();
+}
+
 function cell(character) {
   const box = document.createElement("i");
   box.textContent = character;
   if ("│┃├┤┬┴┼╭╮╰╯".includes(character)) box.className = "line";
   if (character >= "▀" && character <= "▐") fillBlock(box, character.charCodeAt(0) - "▀".charCodeAt(0));
+  if (character >= "▖" && character <= "▟") fillQuadrants(box, character.charCodeAt(0) - "▖".charCodeAt(0));
+  if (character >= "⠀" && character <= "⣿") fillDots(box, character.charCodeAt(0) & 255);
   return box;
 }
 
@@ -87,8 +105,11 @@ const pictureOf = ({ state, lesson, mark, named }, isNarrow, isTall) =>
 function drawScreen() {
   const { rows } = frames[current];
   if (screenBox.hidden) return byId("picture").replaceChildren(...pictureOf(frames[current], isPhone(), frames[current].lesson && innerWidth >= 900));
+  /* the timeline and the keys of the terminal, which don't work here, begin below the last border */
+  const lastRow = Math.max(rows.findLastIndex(row => row.includes("╰")), ROWS - 2);
   rows.forEach((row, y) => {
     const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
+    line.hidden = y > lastRow;
     if (drawn[y] === row) return;
     drawn[y] = row;
     line.replaceChildren(...drawRow(row));
@@ -119,7 +140,7 @@ function show(number) {
 }
 
 function followChapters() {
-  const chapter = chapters().findLast(i => i <= current), list = byId("chapters");
+  const chapter = chapters.findLast(i => i <= current), list = byId("chapters");
   for (const item of list.querySelectorAll("button")) {
     const isCurrent = +item.value === chapter;
     if (isCurrent) list.scrollTop = item.offsetTop - list.clientHeight / 2;
@@ -210,7 +231,9 @@ function addExplanation() {
     if (!step.disabled) frames[step.value].named = { peers: peers.split(" ").map(Number), index: +index, message: message?.split(",") };
   }
   if (explanationSteps().length === 0) return;
-  document.body.classList.add("explained");
+  const isLoss = !byId("verdict").matches("button");
+  document.body.classList.add(isLoss ? "loss" : "explained");
+  if (isLoss) byId("explanation").firstElementChild.textContent = "Why the last deleted entry was lost";
   byId("explanation").hidden = byId("plan").open = false;
   byId("keys").insertAdjacentHTML("beforeend", " &ensp;<kbd>↑</kbd> <kbd>↓</kbd> explain");
 }
@@ -346,9 +369,7 @@ function clock(time) {
   return [seconds / 60, seconds % 60].map(n => String(Math.floor(n)).padStart(2, "0")).join(":") + "." + part.slice(0, 3);
 }
 
-const marks = (kinds = "efxp") => frames.flatMap((frame, i) => frame.mark && kinds.includes(frame.mark) ? [i] : []);
-/* The table of contents lists the pages of a lesson, or else the elections and faults. */
-const chapters = () => marks("p").length > 0 ? marks("p") : marks();
+const marks = (kinds = "efxpwl") => frames.flatMap((frame, i) => frame.mark && kinds.includes(frame.mark) ? [i] : []);
 
 /* ---- controls ---- */
 
@@ -488,11 +509,11 @@ const firstSentence = ({ text }) => (text || "Exercise").replaceAll("`", "").mat
 
 /* Make the slider span the current lesson, with equal distances between its pages, or else the whole recording. */
 function spanSlider(title) {
-  const shown = chapters().filter(i => frames[i].lesson?.title === title);
+  const shown = chapters.filter(i => frames[i].lesson?.title === title);
   stops = title ? shown : [0, frames.length - 1];
   slider.max = stops.length - 1;
   byId("marks").replaceChildren(...shown.map((i, n) =>
-    make("i", { class: frames[i].mark, style: `left:${100 * positionOf(i) / (+slider.max || 1)}%` }, title ? n + 1 : "")));
+    make("i", { class: frames[i].chapter.kind, style: `left:${100 * positionOf(i) / (+slider.max || 1)}%` }, title ? n + 1 : "")));
 }
 
 function positionOf(frame) {
@@ -516,15 +537,48 @@ function moveSlider() {
 /* Shorten a caption for the table of contents. */
 const brief = caption => caption.replace(/^action: /, "").replace(/becomes (\w+ \w+ term \d+).*/, "is $1");
 
+/* Describe the candidates of a term, and lead to the moment at which their vote is split, if it is. */
+function describeElection({ frame, term, peers, isForced }, splits) {
+  const ids = [...peers].sort((a, b) => a - b), who = ids.length > 1 ? `peers ${ids.join(", ")} are candidates` : `peer ${ids} is candidate`;
+  const text = splits.has(term) ? `split vote in term ${term}: ${who}` : `${who} in term ${term}`;
+  return { frame: splits.get(term) ?? frame, kind: "e", text: text + (isForced ? " (forced timeout)" : "") };
+}
+
+/* Return the rows of the table of contents of a run. The candidates of a term share a row with the commands that made them
+ * time out, and a lost write has one row for all peers that delete it. */
+function listEvents() {
+  const rows = [], splits = new Map();
+  frames.forEach(({ state }, i) => {
+    const term = +state.match(/"splitTerm":(\d+)/)?.[1];
+    if (term && !splits.has(term)) splits.set(term, i);
+  });
+  for (const frame of marks()) {
+    const { mark: kind, caption, state, time } = frames[frame], term = +caption.match(/becomes? candidates? in term (\d+)/)?.[1];
+    const text = kind === "l" ? caption.replace(/^.*? a lost/, "lost") : brief(caption);
+    if (kind === "l" && rows.findLast(row => row.kind === "w" || row.text === text)?.kind === "l") continue;
+    if (kind !== "e" || !term) { rows.push({ frame, kind, text, time }); continue; }
+    let isForced = false;
+    while (/times? out early/.test(rows.at(-1)?.text) && time - rows.at(-1).time < 0.1) isForced = !!rows.pop();
+    const row = rows.findLast(row => row.term === term) ?? rows[rows.push({ frame, term, peers: new Set() }) - 1];
+    row.isForced ||= isForced;
+    JSON.parse(state).peers.forEach((peer, i) => peer.term === term && /candidate|leader/.test(peer.role) && row.peers.add(i + 1));
+  }
+  return rows.map(row => row.peers?.size ? describeElection(row, splits) : { kind: "e", text: brief(frames[row.frame].caption), ...row })
+    .sort((a, b) => a.frame - b.frame);
+}
+
 function addChapters() {
+  const rows = marks("p").length > 0 ? marks("p").map(frame => ({ frame, kind: "p", text: firstSentence(frames[frame].lesson) })) : listEvents();
+  chapters = rows.map(row => row.frame);
+  for (const { frame, kind, text } of rows) frames[frame].chapter = { kind, text };
   if (marks("p").length > 0) {
     document.body.classList.add("lesson");
     byId("keys").insertAdjacentHTML("afterbegin", "<kbd>Enter</kbd> next &ensp;");
     byId("contents").textContent = "Pages";
   }
-  let title = frames[chapters().at(-1)]?.lesson?.title; /* a single lesson needs no heading */
-  for (const i of chapters()) {
-    const item = document.createElement("li"), { time, caption, mark: kind, lesson } = frames[i];
+  let title = frames[chapters.at(-1)]?.lesson?.title; /* a single lesson needs no heading */
+  for (const i of chapters) {
+    const item = document.createElement("li"), { time, chapter: { kind, text }, lesson } = frames[i];
     if (lesson?.title !== title) {
       title = lesson.title;
       byId("lessons").hidden = false;
@@ -533,23 +587,23 @@ function addChapters() {
     }
     item.innerHTML = `<button class="${kind}" value="${i}"><time></time><span></span></button>`;
     item.querySelector("time").textContent = clock(time);
-    item.querySelector("span").textContent = kind === "p" ? firstSentence(lesson) : brief(caption);
+    item.querySelector("span").textContent = text;
     byId("chapters").append(item);
   }
 }
 
 const runTitle = () => [...document.querySelectorAll("header h1, #verdict, #about")].map(part => part.textContent).join(" · ");
 
-/* A printout has the picture and the text of each lesson page, or else of each election and fault. */
+/* A printout has the picture and the text of each lesson page, or else of each row of the table of contents. */
 function drawHandout() {
-  const shown = chapters().length > 0 ? chapters().map(i => frames[i]) : [frames[current]];
+  const shown = chapters.length > 0 ? chapters.map(i => frames[i]) : [frames[current]];
   byId("handout").replaceChildren(...shown.flatMap(frame => {
     const { lesson } = frame, pages = shown.filter(other => other.lesson?.title === lesson?.title), n = pages.indexOf(frame);
     return [n === 0 ? make("h1", {}, ...lesson ? titleOf(lesson) : [runTitle()]) : "",
       n === 0 && !lesson ? make("p", {}, [...byId("failure").children].map(part => part.textContent).join(": ")) : "", make("section", {},
       make("div", { class: "picture" }, ...pictureOf(frame, false)),
       make("div", {}, make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
-        make("p", {}, ...markUp(lesson?.text ?? frame.caption)),
+        make("p", {}, ...markUp(lesson?.text ?? frame.chapter?.text ?? frame.caption)),
         lesson?.choices.length ? make("ul", {}, ...lesson.choices.map(text => make("li", {}, text))) : "",
         lesson?.exercise ? make("p", { class: "exercise" }, make("b", {}, "Exercise"), ...markUp(lesson.exercise)) : ""))];
   }));
@@ -559,7 +613,7 @@ function drawHandout() {
 function firstFrame(hash) {
   if (/^#\d+$/.test(hash)) return +hash.slice(1);
   const link = new URLSearchParams(hash.slice(1)), pages = link.has("lesson") ? pagesOf(link.get("lesson")) : marks("p");
-  return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ?? causeFrame() ?? marks("x")[0] ?? explainedFrames().at(-1) ?? 0;
+  return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ?? causeFrame() ?? marks("x")[0] ?? (document.body.matches(".explained") ? explainedFrames().at(-1) : 0);
 }
 
 /* An open frame delays the load event. Otherwise, `chromium --print-to-pdf` could print before the page is ready. */
@@ -574,7 +628,7 @@ unpack(byId("frames").textContent).then(text => {
   addOperations();
   listen();
   show(firstFrame(location.hash));
-  showView(!button("clients").hidden ? "clients" : marks("p").length > 0 || !byId("explanation").hidden ? "picture" : "terminal");
+  showView(button("clients").hidden ? "picture" : "clients");
 }).finally(() => {
   document.body.classList.remove("loading");
   loading.contentDocument.close();

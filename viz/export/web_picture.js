@@ -97,7 +97,8 @@ function logSizes({ peers, repair, onlyLogs, isTall }, count, isNarrow) {
   if (repair) return isNarrow ? { name: 46, column: 30, row: 38 } : { name: 78, column: 52, row: 42 };
   if (onlyLogs) return isNarrow ? { name: 236, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
   if (isTall && count <= 6) return { name: 46, column: Math.min(64, 270 / count), row: 60 };
-  return isNarrow ? { name: 46, column: 380 / count, row: 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
+  if (peers[0].commands && !isNarrow) return { name: 46, column: count > 6 ? 44 : 56, row: 54 };
+  return isNarrow ? { name: 46, column: 380 / count, row: peers[0].commands ? 40 : 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
 
 /* Name the command that an entry has overwritten, in a label that fits into the cell. */
@@ -106,13 +107,22 @@ function drawOverwritten(y, size, was) {
   return make("g", { transform: `translate(0 ${y}) scale(${scale})` }, pill(0, 0, "was", text));
 }
 
+/* Shorten "put color red" to "color red" or "red", as the dashboard does. */
+function fitCommand(command, room) {
+  const words = command.replaceAll('"', "").split(" ");
+  while (words.length > 1 && words.join(" ").length > room) words.shift();
+  const text = words.join(" ");
+  return text.length > room ? `…${text.slice(1 - room)}` : text;
+}
+
 function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
   const font = Math.min((command ? 0.36 : 0.45) * size.row, (isCommitted ? 1.6 : 1.25) * size.column / (String(term).length + 2));
-  const top = (command ? -9 : 0) - (was ? (command ? 7 : 8) : 0), words = command?.replaceAll('"', ""), room = Math.floor(size.column / 9);
+  const isSmall = size.column < 60, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? (command ? 7 : 8) : 0);
   return at(x, 0, `entry t${term % 5} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
-    command ? label(0, was ? -1 : 13, "command", words.length > room ? `…${words.slice(1 - room)}` : words) : "",
+    command ? label(0, was ? -1 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : "command",
+      fitCommand(command, Math.floor(size.column / (isSmall ? 8 : 9)))) : "",
     was ? drawOverwritten(17, size, was) : "");
 }
 

@@ -2,6 +2,7 @@
 #include "viz/export/web_state.h"
 
 #include "viz/export/cells.h"
+#include "viz/export/film.h"
 #include "viz/model/entries.h"
 #include "viz/model/repair.h"
 #include "viz/model/summary.h"
@@ -82,16 +83,24 @@ static void add_deleted(json_t *json, const struct model *model, uint32_t id, ui
     json_decref(deleted);
 }
 
-/* Return the commands of a peer's entries from index 1. A missing or unknown command is null. */
-static json_t *commands_json(const struct model *model, uint32_t id)
+/* Return the commands of a peer's entries from index `first`. An unknown command is null. */
+static json_t *commands_json(const struct model *model, uint32_t id, uint64_t first)
 {
     json_t *commands = json_array();
-    for (uint64_t index = 1, term = 0; index <= model->cluster.log_end; index++) {
+    for (uint64_t index = first, term = 0; index <= model->cluster.log_end; index++) {
         bool is_present = state_entry(&model->cluster, id, index, &term) == ENTRY_PRESENT;
         json_t *text = json_string(is_present ? entries_text(model->texts, id, index, term) : NULL);
         json_array_append_new(commands, text != NULL ? text : json_null());
     }
     return commands;
+}
+
+/* A lesson shows commands only in a short figure of the logs. */
+static bool has_commands(const struct model *model, const struct view *view)
+{
+    if (!strip_is_active(view)) return film_has_few_entries(model->recording);
+    return view->pane == PANE_LOG && strip_watched_peer(view) == 0 &&
+           model->cluster.log_end <= COMMANDS_MAX;
 }
 
 static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
@@ -122,8 +131,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (view->pane == PANE_LOG) add_details(json, model, id, first);
     else if (strip_answered(view) != NULL) add_deleted(json, model, id, first);
-    if (view->pane == PANE_LOG && strip_watched_peer(view) == 0 && cluster->log_end <= COMMANDS_MAX)
-        json_object_set_new(json, "commands", commands_json(model, id));
+    if (has_commands(model, view))
+        json_object_set_new(json, "commands", commands_json(model, id, first));
     return json;
 }
 
@@ -187,6 +196,9 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
     if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));
+    uint64_t term;
+    if (summary_split_vote(cluster, &term) != 0)
+        json_object_set_new(state, "splitTerm", json_integer((json_int_t)term));
     if (broken != NULL) json_object_set_new(state, "violation", json_string(broken->title));
     json_dumpf(state, file, JSON_COMPACT | JSON_ENSURE_ASCII);
     json_decref(state);

@@ -26,16 +26,15 @@ static void save(struct view *view, const struct model *model, const char *line)
     const char *suffix = strrchr(path, '.');
     if (model->recording == NULL || recording_end(model->recording) == 0)
         view_show_message(view, false, "nothing has been recorded yet");
-    else if (suffix != NULL && strcmp(suffix, ".html") == 0)
-        view_show_message(view, false,
-                          "save writes a recording, such as run.rec; for a web page, "
-                          "type in a shell: ringside play run.rec --html run.html");
-    else if (recording_save(model->recording, path) != ERR_OK)
+    else if (suffix != NULL && strcmp(suffix, ".html") == 0) {
+        snprintf(view->page_to_save, sizeof(view->page_to_save), "%s", path);
+        snprintf(text, sizeof(text), "writing %s ...", path);
+        view_show_message(view, true, text);
+    } else if (recording_save(model->recording, path) != ERR_OK)
         view_show_message(view, false, err_context());
     else {
         snprintf(text, sizeof(text),
-                 "saved; open it with: ringside play %s (add --html FILE for a web page to share)",
-                 path);
+                 "saved; open it with: ringside play %s (:save run.html writes a web page)", path);
         view_show_message(view, true, text);
         snprintf(view->saved, sizeof(view->saved), "%s", path);
     }

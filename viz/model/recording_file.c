@@ -348,6 +348,10 @@ err_t recording_read(const void *bytes, size_t size, struct recording **recordin
     }
     free(keyframe);
     if (!damaged) {
+        struct model *model = recording_model(recording);
+        recording_show(recording, recording->end - 1, model);
+        recording->end_state = model->cluster;
+        model_free(model);
         *recording_found = recording;
         return ERR_OK;
     }

@@ -91,6 +91,7 @@ struct view {
     char last_command[LINE_MAX_BYTES]; /* the last command sent */
     uint32_t replies_pending;          /* number of commands that have not been answered yet */
     struct writes writes;              /* writes waiting to be committed */
+    char page_to_save[LINE_MAX_BYTES]; /* a web page for viz/page_saver.h to write, or "" */
     char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
     wchar_t message[MESSAGE_MAX];      /* a message that is shown above the keys */
     bool message_is_error;
