@@ -68,7 +68,7 @@ static void step_keeps_the_colors_and_has_bars_only_beside_its_entries(void **st
             short pair = (short)PAIR_NUMBER(mvwinch(window, y, x));
             mvwinnwstr(window, y, x, text, 1);
             bars += text[0] == L'┃';
-            filled += pair == ink_pair(&view->theme, ink_of_committed(5));
+            filled += pair == ink_pair(&view->theme, ink_of_committed(model, 5));
         }
     assert_int_equal(bars, 2 * 2 * 5); /* two entries, two sides, five rows */
     assert_true(filled > 0);

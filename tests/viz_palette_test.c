@@ -4,6 +4,9 @@
 
 #include "tests/harness/group.h"
 #include "viz/export/cells.h"
+#include "viz/model/recording.h"
+
+static struct model model; /* each of the terms 1 to 7 has had a leader */
 
 static double hue_of(int color)
 {
@@ -86,9 +89,9 @@ static void term_colors_differ_from_state_colors(void **state)
                                        INK_WARN,   INK_BAD,          INK_FAULT };
     UNUSED(state);
     for (int is_light = 0; is_light < 2; is_light++)
-        for (uint64_t term = 0; term < 8; term++) {
-            int color = text_color(ink_of_term(term), is_light);
-            int background = background_color(ink_of_committed(term), is_light);
+        for (uint64_t term = 1; term <= 5; term++) {
+            int color = text_color(ink_of_term(&model, term), is_light);
+            int background = background_color(ink_of_committed(&model, term), is_light);
             assert_true(hue_distance(color, background) < 20);
             for (size_t i = 0; i < COUNT(states); i++)
                 assert_true(hue_distance(color, text_color(states[i], is_light)) > 8);
@@ -100,10 +103,10 @@ static void nearby_terms_have_different_hues(void **state)
 {
     UNUSED(state);
     for (int is_light = 0; is_light < 2; is_light++)
-        for (uint64_t term = 0; term < 8; term++)
-            for (uint64_t later = term + 1; later <= term + 4; later++)
-                assert_true(hue_distance(text_color(ink_of_term(term), is_light),
-                                         text_color(ink_of_term(later), is_light)) > 35);
+        for (uint64_t term = 1; term <= 5; term++)
+            for (uint64_t later = term + 1; later <= 5; later++)
+                assert_true(hue_distance(text_color(ink_of_term(&model, term), is_light),
+                                         text_color(ink_of_term(&model, later), is_light)) > 35);
 }
 
 /* No two fills look alike, none is much brighter than another, and none is grayish. */
@@ -111,17 +114,67 @@ static void five_consecutive_terms_have_distinct_fills_of_equal_weight(void **st
 {
     UNUSED(state);
     for (int is_light = 0; is_light < 2; is_light++)
-        for (uint64_t term = 0; term < 5; term++) {
-            int fill = background_color(ink_of_committed(term), is_light);
+        for (uint64_t term = 1; term <= 5; term++) {
+            int fill = background_color(ink_of_committed(&model, term), is_light);
             unsigned rgb = color_rgb(fill, 0);
             int red = (int)(rgb >> 16), green = rgb >> 8 & 0xff, blue = rgb & 0xff;
             assert_true(abs(red - green) + abs(green - blue) + abs(blue - red) >= 240);
-            for (uint64_t later = term + 1; later <= term + 4; later++) {
-                int other = background_color(ink_of_committed(later), is_light);
+            for (uint64_t later = term + 1; later <= 5; later++) {
+                int other = background_color(ink_of_committed(&model, later), is_light);
                 assert_true(hue_distance(fill, other) > 35);
                 assert_true(contrast_of(rgb, color_rgb(other, 0)) < 1.5);
             }
         }
+}
+
+/* The sixth color has no hue, and is much lighter than the cell of a snapshot. */
+static void sixth_term_is_silver(void **state)
+{
+    UNUSED(state);
+    unsigned rgb = color_rgb(background_color(ink_of_committed(&model, 6), false), 0);
+    assert_int_equal(rgb, (rgb & 0xff) * 0x010101);
+    assert_true(contrast_of(rgb, color_rgb(background_color(INK_BADGE, false), 0)) > 3);
+    assert_int_equal(ink_of_committed(&model, 7), ink_of_committed(&model, 1));
+}
+
+static void only_leaders_use_up_colors(void **state)
+{
+    static const uint64_t led[] = { 1, 2, 4, 7, 64, 200, LED_TERMS_MAX, LED_TERMS_MAX + 1 };
+    struct led_terms terms = { 0 };
+    UNUSED(state);
+    for (size_t i = 0; i < COUNT(led); i++) {
+        assert_int_equal(led_terms_color(&terms, led[i]), i % TERM_COLORS); /* as a candidate */
+        led_terms_add(&terms, led[i]);
+    }
+    for (size_t i = 0; i < COUNT(led); i++)
+        assert_int_equal(led_terms_color(&terms, led[i]), i % TERM_COLORS);
+}
+
+/* A dashboard that attaches later sees only the logs. A replay also shows later terms. */
+static void logs_and_recordings_give_the_same_colors(void **state)
+{
+    static struct cluster_state late = {
+        .peers = 1,
+        .peer[1] = { .published = true,
+                     .page = { .term_run_count = 3,
+                               .term_runs = { { 1, 1 }, { 2, 4 }, { 3, 7 } } } }
+    };
+    UNUSED(state);
+    struct recording *recording = recording_new(&(struct recording_header){ .peers = 1 }, 0, 0);
+    for (uint64_t term = 1; term <= 7; term++) {
+        struct trace_event event = { .kind = term % 3 == 1 ? TRACE_BECAME_LEADER
+                                                           : TRACE_BECAME_CANDIDATE,
+                                     .self = 1,
+                                     .term = term };
+        recording_add(recording, &event, 0);
+    }
+    struct model *replay = recording_model(recording);
+    recording_show(recording, 0, replay);
+    state_derive(&late);
+    assert_int_equal(led_terms_color(&late.led_terms, 7), 2);
+    assert_memory_equal(&replay->cluster.led_terms, &late.led_terms, sizeof(late.led_terms));
+    model_free(replay);
+    recording_free(recording);
 }
 
 /* A half block extends a badge or a committed entry, so it must have the same color. */
@@ -155,9 +208,13 @@ int main(void)
         cmocka_unit_test(term_colors_differ_from_state_colors),
         cmocka_unit_test(nearby_terms_have_different_hues),
         cmocka_unit_test(five_consecutive_terms_have_distinct_fills_of_equal_weight),
+        cmocka_unit_test(sixth_term_is_silver),
+        cmocka_unit_test(only_leaders_use_up_colors),
+        cmocka_unit_test(logs_and_recordings_give_the_same_colors),
         cmocka_unit_test(edges_match_their_fills),
         cmocka_unit_test(stale_leader_has_its_own_color),
     };
+    for (uint64_t term = 1; term <= 7; term++) led_terms_add(&model.cluster.led_terms, term);
     GROUP_ROWS(terminal_rows, name, contrast_suits_the_terminal);
     GROUP_TESTS(tests);
     return group_run("palette");

@@ -285,6 +285,7 @@ struct model *scene_timeline(void)
         uint64_t term = ms < 2500 ? 0 : ms < 16000 ? 1 : 3;
         struct timeline_cell now = { .term = term, .position = ms, .has_leader = has_leader };
         timeline_step(&model->timeline, ms * NS_PER_MS, stopped, &now);
+        if (has_leader) led_terms_add(&model->cluster.led_terms, term);
         if (ms == 15000) timeline_event(&model->timeline, TRACE_KILLED);
         if (ms == 20000) timeline_event(&model->timeline, TRACE_RESTARTED);
         if (ms == 25000) timeline_event(&model->timeline, TRACE_PAUSED);

@@ -106,12 +106,15 @@ function drawOverwritten(y, size, was) {
   return make("g", { transform: `translate(0 ${y}) scale(${scale})` }, pill(0, 0, "was", text));
 }
 
+/* Return the color of a term. After the end of `colors`, its last six colors repeat. */
+const colorOf = (colors, term) => colors[term] ?? colors[colors.length - 6 + (term - colors.length) % 6];
+
 function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
   const font = Math.min((command ? 0.36 : 0.45) * size.row, (isCommitted ? 1.6 : 1.25) * size.column / (String(term).length + 2));
   const top = (command ? -9 : 0) - (was ? (command ? 7 : 8) : 0), words = command?.replaceAll('"', ""), room = Math.floor(size.column / 9);
-  return at(x, 0, `entry t${term % 5} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
+  return at(x, 0, `entry t${colorOf(size.colors, term)} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
     command ? label(0, was ? -1 : 13, "command", words.length > room ? `…${words.slice(1 - room)}` : words) : "",
     was ? drawOverwritten(17, size, was) : "");
 }
@@ -164,7 +167,7 @@ const drawBallot = (x, { role, term, votedFor }, candidate) => role === "followe
 function drawLogs(state, columnCount, isNarrow) {
   const { peers, first, repair, named } = state, deleted = peers.flatMap(peer => peer.deleted ?? []);
   const count = Math.max(peers[0].log.length, columnCount, 3, ...deleted.map(([x]) => x + 1)), columns = [...Array(count).keys()];
-  const size = logSizes(state, count, isNarrow), xOf = x => size.name + (x + 0.5) * size.column, HEAD = 44, MARKS = 42;
+  const size = { ...logSizes(state, count, isNarrow), colors: state.colors }, xOf = x => size.name + (x + 0.5) * size.column, HEAD = 44, MARKS = 42;
   const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24, isSafe = state.verdict !== "UNSAFE";
   const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0) + WALL * walls.filter(wall => wall < id).length +
     size.row * peers.filter((peer, i) => peer.deleted && i + 1 < id).length;

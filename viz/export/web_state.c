@@ -164,6 +164,19 @@ static json_t *messages_json(const struct model *model)
     return messages;
 }
 
+/* Return a string with a digit for each term: the number of its class in web_page.css. */
+static json_t *colors_json(const struct cluster_state *cluster)
+{
+    char digits[LED_TERMS_MAX + TERM_COLORS];
+    uint64_t last = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        last = MAX_OF(last, MAX_OF(cluster->peer[id].page.term, cluster->peer[id].page.last_term));
+    last = MIN_OF(last, sizeof(digits) - 1);
+    for (uint64_t term = 0; term <= last; term++)
+        digits[term] = "123405"[led_terms_color(&cluster->led_terms, term)];
+    return json_stringn(digits, last + 1);
+}
+
 void web_state_write(FILE *file, const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
@@ -182,6 +195,7 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
                               "onlyLogs", view->pane == PANE_LOG, "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));
+    json_object_set_new(state, "colors", colors_json(cluster));
     if (strip_is_active(view) && strip_shown(&view->strip)->page.label[0] != '\0')
         json_object_set_new(state, "label", json_string(strip_shown(&view->strip)->page.label));
     if (strip_watched_peer(view) != 0)

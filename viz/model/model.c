@@ -37,6 +37,7 @@ void model_event(struct model *model, const struct trace_event *event,
     space_time_event(&model->space_time, after, event, position);
     if (trace_is_message(event->kind)) return;
     state_count_vote(&model->cluster, event);
+    led_terms_add_event(&model->cluster.led_terms, event);
     feed_add(&model->feed, event);
     model_detect_split_vote(model, event, after);
     timeline_event(&model->timeline, event->kind);

@@ -237,6 +237,8 @@ static struct block *append_block(struct recording *recording, struct keyframe *
     block->first = recording->end;
     block->real_ns = real_ns;
     block->keyframe = keyframe;
+    for (uint32_t i = 0; i < keyframe->peers; i++)
+        led_terms_add_page(&recording->led_terms, &keyframe_peers(keyframe)[i].page);
     recording->blocks[recording->count++] = block;
     recording->bytes += block_bytes(block);
     return block;
@@ -253,7 +255,8 @@ bool recording_restore_events(struct recording *recording, const struct trace_ev
     struct block *block = recording->count > 0 ? recording->blocks[recording->count - 1] : NULL;
     if (block == NULL || count > BLOCK_EVENTS - block->count) return false;
     memcpy(&block->events[block->count], events, count * sizeof(*events));
-    block->count += count;
+    for (uint32_t i = 0; i < count; i++)
+        led_terms_add_event(&recording->led_terms, &block->events[block->count++]);
     recording->end += count;
     return true;
 }
@@ -276,6 +279,7 @@ void recording_add(struct recording *recording, const struct trace_event *event,
     }
     block->events[block->count++] = *event;
     recording->end++;
+    led_terms_add_event(&recording->led_terms, event);
     apply_event(&recording->end_state, event, 0);
 }
 
@@ -549,6 +553,7 @@ void recording_show(const struct recording *recording, uint64_t position, struct
         apply_next(recording, model);
     }
     show_loaded_log(recording, position, model);
+    model->cluster.led_terms = recording->led_terms;
     model->position_ns = model->cluster.time_ns;
     model->highlights_changes = true;
     model->play_ppm = 0;

@@ -50,6 +50,7 @@ void state_derive(struct cluster_state *state)
     for (uint32_t i = 1; i <= state->peers; i++) {
         const struct model_peer *peer = &state->peer[i];
         if (!peer->published) continue;
+        led_terms_add_page(&state->led_terms, &peer->page);
         state->commit_index = MAX_OF(state->commit_index, peer->page.commit_index);
         state->log_end = MAX_OF(state->log_end, MIN_OF(peer->page.last_index, INDEX_MAX));
         if (!peer->process.alive) continue;

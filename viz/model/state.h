@@ -8,6 +8,7 @@
 #include "base/link_rule.h"
 #include "shm/region.h"
 #include "viz/model/in_flight.h"
+#include "viz/model/led_terms.h"
 
 #define SIMULATED_NAME "simulated" /* the name of each simulated cluster */
 
@@ -52,9 +53,10 @@ struct cluster_state {
     struct model_peer peer[PEER_MAX + 1];
     struct model_link link[PEER_MAX + 1][PEER_MAX + 1]; /* [from][to] */
     struct in_flight in_flight;
+    struct led_terms led_terms; /* in a recording, this includes later terms */
 };
 
-/* Update leader, term, commit_index and log_end from the peers' pages. */
+/* Update leader, term, commit_index, log_end and led_terms from the peers' pages. */
 void state_derive(struct cluster_state *state);
 /* Return true if a majority of the peers, dead or alive, is in a newer term than `id`. If this peer
  * leads, it can no longer commit entries [R §5.1]. */

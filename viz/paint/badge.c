@@ -83,8 +83,9 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
     put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
     if (badge->rows == 1 || !peer->published) return;
     struct area inside = area_part(badge, 1, 2, badge->rows - 2, badge->columns - 4);
-    int x =
-        put_text(&inside, 0, 0, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term) + 1;
+    int x = put_text(&inside, 0, 0, ink_of_term(model, peer->page.term), "term %" PRIu64,
+                     peer->page.term) +
+            1;
     if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
     paint_candidate_timer(badge, model, id);
 }

@@ -33,10 +33,11 @@ static bool is_filled(const struct diagram *diagram, uint32_t id)
 }
 
 /* A follower's timer has the color of its term, until it is about to expire. */
-static enum ink timer_ring_ink(const struct model_peer *peer, uint32_t left_ppm)
+static enum ink timer_ring_ink(const struct model *model, const struct model_peer *peer,
+                               uint32_t left_ppm)
 {
     if (peer->page.role == CANDIDATE) return INK_CANDIDATE;
-    return timer_ink(left_ppm) == INK_TIMER ? ink_of_term(peer->page.term) : INK_TIMER_LOW;
+    return timer_ink(left_ppm) == INK_TIMER ? ink_of_term(model, peer->page.term) : INK_TIMER_LOW;
 }
 
 /* Draw the outline of a disc that is not filled. It is also the election timer. */
@@ -52,7 +53,7 @@ static void paint_outline(const struct diagram *diagram, uint32_t id)
     else if (!peer->process.paused &&
              state_timer_left_ppm(&diagram->model->cluster, id, &left_ppm)) {
         dots_put_arc(diagram->area, box, (struct arc){ INK_FAINT, 1, 1 });
-        arc.ink = timer_ring_ink(peer, left_ppm);
+        arc.ink = timer_ring_ink(diagram->model, peer, left_ppm);
         arc.fraction = (double)left_ppm / PPM;
     } else if (arc.ink == INK_PLAIN) arc = (struct arc){ INK_QUIET, 1, 1 };
     dots_put_arc(diagram->area, box, arc);
@@ -127,7 +128,8 @@ void diagram_paint_disc(const struct diagram *diagram, uint32_t id)
     if (!peer->published) return;
     snprintf(term, sizeof(term), "term %" PRIu64, peer->page.term);
     put_centered(&disc, y + 1,
-                 has_fill || !peer->process.alive ? ink : ink_of_term(peer->page.term), term);
+                 has_fill || !peer->process.alive ? ink : ink_of_term(model, peer->page.term),
+                 term);
     if (!badge_shows_votes(&model->cluster, id)) return;
     int room = disc.columns / 2 + 1, peers = (int)model->cluster.peers;
     int width = peers <= room ? peers : (int)strlen("6/11"), x = centered(&disc, width);

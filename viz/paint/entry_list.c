@@ -103,7 +103,7 @@ static void paint_entry_copies(const struct area *area, int y, const struct entr
 {
     int x = sets_column(area, model);
     if (copies->term == 0) put_glyph(area, y, TERM + 3, INK_QUIET, GLYPH_UNKNOWN);
-    else put_number(area, y, TERM, ink_of_term(copies->term), 4, copies->term);
+    else put_number(area, y, TERM, ink_of_term(model, copies->term), 4, copies->term);
     paint_command(area, y, x, copies, model, view);
     if (copies->deleted != 0) {
         x = put_text(area, y, x + GAP, INK_WARN, "deleted on");

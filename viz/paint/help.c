@@ -224,7 +224,7 @@ static void paint_colors(struct page *page)
         describe(page, TEXT, INK_PLAIN, roles[i].text);
     }
     for (int term = 1; term <= 4; term++)
-        put_text(page->area, page->row, KEY + 3 * (term - 1), ink_of_committed((uint64_t)term),
+        put_text(page->area, page->row, KEY + 3 * (term - 1), (enum ink)(INK_COMMITTED_0 + term),
                  " %d ", term);
     describe(page, TEXT, INK_PLAIN,
              "terms, in the logs and the timeline; each has at most one leader");

@@ -59,6 +59,6 @@ void grid_paint_indexes(const struct area *area, const struct grid *grid, const 
 void grid_paint_row(const struct area *area, int y, struct grid *grid, const struct model *model,
                     const struct view *view, uint32_t id);
 /* Explain the cells that have been drawn, in as many rows of `area` as are needed. */
-void grid_paint_legend(const struct area *area, const struct grid *grid, uint64_t term);
+void grid_paint_legend(const struct area *area, const struct grid *grid, enum ink sample);
 
 #endif

@@ -199,12 +199,12 @@ static enum content content_of_entry(const struct status_page *page, uint64_t in
 /* Draw a cell. Committed entries are solid. Brackets or parentheses enclose the others: " 4 ",
  * "[4]", "(4)". */
 static void put_cell(const struct area *area, int y, int x, int width, enum content content,
-                     uint64_t term)
+                     const struct model *model, uint64_t term)
 {
     bool has_term = contents[content].glyph == GLYPH_COUNT;
     int length = has_term ? digits_of(term) : 1, at = x + (width - length + 1) / 2;
-    enum ink ink = content == COMMITTED ? ink_of_committed(term)
-                   : has_term           ? ink_of_term(term)
+    enum ink ink = content == COMMITTED ? ink_of_committed(model, term)
+                   : has_term           ? ink_of_term(model, term)
                    : content < MATCH    ? INK_BADGE
                                         : INK_STRONG;
     if (content != UNCOMMITTED && content != VOLATILE && content < MATCH)
@@ -234,17 +234,17 @@ static int legend_width(const char *title, uint32_t seen)
 }
 
 static int put_legend_item(const struct area *area, int y, int x, enum content content,
-                           uint64_t term)
+                           enum ink sample)
 {
     if (legend_cells[content] != NULL)
         x = put_text(area, y, x, INK_QUIET, "%s", legend_cells[content]);
     else
-        x = put_glyph(area, y, x, content == COMMITTED ? ink_of_term(term) : INK_QUIET,
+        x = put_glyph(area, y, x, content == COMMITTED ? sample : INK_QUIET,
                       content == COMMITTED ? GLYPH_COMMITTED : contents[content].glyph);
     return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
 }
 
-void grid_paint_legend(const struct area *area, const struct grid *grid, uint64_t term)
+void grid_paint_legend(const struct area *area, const struct grid *grid, enum ink sample)
 {
     uint32_t seen = (grid->seen | 1u << COMMITTED | 1u << UNCOMMITTED) & ~(1u << OLDER);
     for (int i = 0, y = 0, x = 0; i < CONTENT_COUNT; i++) {
@@ -253,7 +253,7 @@ void grid_paint_legend(const struct area *area, const struct grid *grid, uint64_
             x = 0;
             y++;
         }
-        x = put_legend_item(area, y, x, (enum content)i, term) + 2;
+        x = put_legend_item(area, y, x, (enum content)i, sample) + 2;
     }
 }
 
@@ -261,7 +261,7 @@ void grid_paint_legend(const struct area *area, const struct grid *grid, uint64_
  * uncommitted cells are always listed, because a legend that keeps changing is hard to read. The
  * legend begins at column `x`, or further left if it is too long. If it still does not fit, omit
  * the symbols that are easiest to guess. Return its first column. */
-static int paint_legend(const struct layout *layout, int x, uint32_t seen, uint64_t term)
+static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum ink sample)
 {
     const struct area *area = &layout->legend;
     const char *title = layout->peers_box.rows > 0 ? "" : "log:  ";
@@ -284,7 +284,7 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, uint6
     x = put_text(area, 0, x, INK_TITLE, "%s", title);
     for (int i = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
-        x = put_legend_item(area, 0, x, (enum content)i, term) + 2;
+        x = put_legend_item(area, 0, x, (enum content)i, sample) + 2;
     }
     return begin;
 }
@@ -346,8 +346,9 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         int width = slot->width - grid->gap;
         if (content == OLDER && width < grid->entry_width - grid->gap)
             put_glyph(area, y, slot->x, INK_QUIET, GLYPH_OLDER);
-        else put_cell(area, y, slot->x, width, content, term);
-        if (content == COMMITTED) put_edges(area, y, slot->x, width, grid, ink_of_committed(term));
+        else put_cell(area, y, slot->x, width, content, model, term);
+        if (content == COMMITTED)
+            put_edges(area, y, slot->x, width, grid, ink_of_committed(model, term));
         else if (content > VOLATILE && width > 1)
             put_edges(area, y, slot->x, width, grid, INK_BADGE);
         if (highlight_has_entry(view, model, id, slot->last))
@@ -375,9 +376,9 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
         if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
         /* the term stays at the left end, so that it does not move if the bar gets shorter */
         if (content == COMMITTED)
-            put_fill(area, y, slot->x, width, ink_of_term(term),
+            put_fill(area, y, slot->x, width, ink_of_term(model, term),
                      glyph_char(area->theme, GLYPH_HEAVY_RULE));
-        put_cell(area, y, slot->x, MIN_OF(width, digits_of(term) + 2), content, term);
+        put_cell(area, y, slot->x, MIN_OF(width, digits_of(term) + 2), content, model, term);
     }
     char count[32];
     uint64_t tail = page->last_index - MIN_OF(page->commit_index, page->last_index);
@@ -441,8 +442,8 @@ static void paint_progress_marks(const struct area *area, int y, struct grid *gr
         const struct slot *slot = &grid->slot[i];
         bool match = follower->match_index >= slot->first && follower->match_index <= slot->last;
         bool next = follower->next_index >= slot->first && follower->next_index <= slot->last;
-        if (match) put_cell(area, y, slot->x, slot->width - grid->gap - 2 * next, MATCH, 0);
-        if (next) put_cell(area, y, slot->x + match, slot->width - grid->gap, NEXT, 0);
+        if (match) put_cell(area, y, slot->x, slot->width - grid->gap - 2 * next, MATCH, model, 0);
+        if (next) put_cell(area, y, slot->x + match, slot->width - grid->gap, NEXT, model, 0);
         grid->seen |= (uint32_t)match << MATCH | (uint32_t)next << NEXT;
     }
 }
@@ -511,7 +512,8 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
     if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
     uint64_t term = model->cluster.peer[layout->top].page.last_term; /* for the sample's color */
-    return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen, term);
+    return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen,
+                        ink_of_term(model, term));
 }
 
 /* Draw the grid at the top of the log pane. If not all peers fit, show those around the selected

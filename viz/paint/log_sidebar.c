@@ -98,5 +98,6 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     }
     y = 2 + pitch * peers;
     struct area legend = area_part(&inside, y, 1, inside.rows - y, inside.columns - 1);
-    if (cluster->log_end > 0) grid_paint_legend(&legend, &grid, cluster->peer[1].page.last_term);
+    if (cluster->log_end > 0)
+        grid_paint_legend(&legend, &grid, ink_of_term(model, cluster->peer[1].page.last_term));
 }

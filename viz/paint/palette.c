@@ -8,9 +8,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { TERM_COLORS = 5 };
-_Static_assert(INK_TERM_4 - INK_TERM_0 == TERM_COLORS - 1,
-               "ink_of_term expects consecutive colors from INK_TERM_0 on");
+/* The inks of each color of viz/model/led_terms.h. Silver has no hue, so it comes last. */
+static const struct {
+    enum ink text, committed;
+} term_inks[TERM_COLORS] = {
+    { INK_TERM_1, INK_COMMITTED_1 }, { INK_TERM_2, INK_COMMITTED_2 },
+    { INK_TERM_3, INK_COMMITTED_3 }, { INK_TERM_4, INK_COMMITTED_4 },
+    { INK_TERM_0, INK_COMMITTED_0 }, { INK_TERM_5, INK_COMMITTED_5 },
+};
 
 static const struct {
     short dark_foreground, dark_background, light_foreground, light_background;
@@ -92,14 +97,14 @@ void ink_colors(enum ink ink, bool is_light, int *foreground, int *background)
     *background = -1;
 }
 
-enum ink ink_of_term(uint64_t term)
+enum ink ink_of_term(const struct model *model, uint64_t term)
 {
-    return (enum ink)(INK_TERM_0 + (int)(term % TERM_COLORS));
+    return term_inks[led_terms_color(&model->cluster.led_terms, term)].text;
 }
 
-enum ink ink_of_committed(uint64_t term)
+enum ink ink_of_committed(const struct model *model, uint64_t term)
 {
-    return (enum ink)(INK_COMMITTED_0 + (int)(term % TERM_COLORS));
+    return term_inks[led_terms_color(&model->cluster.led_terms, term)].committed;
 }
 
 enum ink ink_of_edge(enum ink filled)

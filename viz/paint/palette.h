@@ -64,7 +64,9 @@
     X(COMMITTED_1, 16, 111, 16, 111, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(COMMITTED_2, 16, 211, 16, 211, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_3, 16, 80, 16, 80, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                       \
-    X(COMMITTED_4, 16, 177, 16, 177, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)
+    X(COMMITTED_4, 16, 177, 16, 177, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_5, 16, 250, 16, 250, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
+    X(TERM_5, 250, -1, 240, -1, 0, COLOR_CYAN, -1, 0, 0)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink {
     INK_LIST(INK_ENUM) INK_EDGE, /* the first of the inks that ink_of_edge returns */
@@ -160,11 +162,11 @@ short ink_pair(const struct theme *theme, enum ink ink);
 /* Get the colors of an ink in the 256-color scheme. A color is -1 if it is the terminal's default,
  * or if the ink is invalid. */
 void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
-/* Return the color of a term: one of five, or of three if the terminal has 8 colors. These colors
+/* Return the color of a term: one of six, or of three if the terminal has 8 colors. These colors
  * have no other meaning. */
-enum ink ink_of_term(uint64_t term);
+enum ink ink_of_term(const struct model *model, uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */
-enum ink ink_of_committed(uint64_t term);
+enum ink ink_of_committed(const struct model *model, uint64_t term);
 /* Return the ink whose foreground is the background of `filled`. Half blocks in this ink extend a
  * filled area. Requires 256 colors. */
 enum ink ink_of_edge(enum ink filled);

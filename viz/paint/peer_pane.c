@@ -77,7 +77,7 @@ static void paint_figure_2(struct rows *rows, const struct model_peer *peer)
 }
 
 /* Draw the newest terms in the log with their indexes, as many as fit in a row. */
-static void paint_runs(struct rows *rows, const struct status_page *page)
+static void paint_runs(struct rows *rows, const struct model *model, const struct status_page *page)
 {
     row_begin(rows, "log");
     uint64_t shown =
@@ -90,7 +90,7 @@ static void paint_runs(struct rows *rows, const struct status_page *page)
     for (uint64_t i = page->term_run_count - shown; i < page->term_run_count; i++) {
         uint64_t last = i + 1 < page->term_run_count ? page->term_runs[i + 1].first_index - 1
                                                      : page->last_index;
-        row_add(rows, ink_of_term(page->term_runs[i].term), "term %" PRIu64 ":",
+        row_add(rows, ink_of_term(model, page->term_runs[i].term), "term %" PRIu64 ":",
                 page->term_runs[i].term);
         row_add(rows, INK_PLAIN, " %" PRIu64 "..%" PRIu64 "  ", page->term_runs[i].first_index,
                 last);
@@ -216,7 +216,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     paint_figure_2(&rows, &model->cluster.peer[id]);
     paint_followers(&rows, model, id, gap);
     rows.y += gap;
-    paint_runs(&rows, &model->cluster.peer[id].page);
+    paint_runs(&rows, model, &model->cluster.peer[id].page);
     paint_state_machine(&rows, model, id);
     paint_problems(&rows, model, id);
     if (model->output[id].path[0] == '\0') paint_disk(&rows, &model->cluster.peer[id].page);

@@ -140,7 +140,7 @@ static void paint_role(const struct cell *cell)
 static void paint_term(const struct cell *cell)
 {
     uint64_t term = cell->peer->page.term;
-    put_number(cell->area, cell->y, cell->x, ink_of_term(term), cell->width, term);
+    put_number(cell->area, cell->y, cell->x, ink_of_term(cell->model, term), cell->width, term);
 }
 
 /* Draw the votes. If `room` columns are available, also write the count, such as "3 yes". */

@@ -36,6 +36,7 @@ int put_timeline_symbol(const struct area *area, int y, int x, enum timeline_mar
 /* The timeline's cells, merged into one cell per screen column. */
 struct columns {
     struct area area;
+    const struct model *model;
     bool is_filled;     /* a term is a filled band instead of a line */
     int count, current; /* `current` is the column of the current position, or -1 */
     struct timeline_cell cell[TIMELINE_CELLS];
@@ -128,7 +129,8 @@ static enum ink ink_of_column(const struct columns *columns, int x)
 {
     const struct timeline_cell *cell = &columns->cell[x];
     if (!cell->has_leader) return INK_QUIET;
-    return columns->is_filled ? ink_of_committed(cell->term) : ink_of_term(cell->term);
+    return columns->is_filled ? ink_of_committed(columns->model, cell->term)
+                              : ink_of_term(columns->model, cell->term);
 }
 
 /* Return the end of the period that begins at x: one leader's term, or a time without a leader. */
@@ -246,7 +248,7 @@ static void put_time(const struct area *area, int x, uint64_t time_ns, bool is_s
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view)
 {
     const int left = TIME + 2;
-    struct columns columns = { .current = -1 };
+    struct columns columns = { .model = model, .current = -1 };
     int room = MIN_OF(area->columns - 2 * left, TIMELINE_CELLS);
     const struct lesson_strip *strip = &view->strip;
     if (model->timeline.count == 0 || area->rows == 0) return;

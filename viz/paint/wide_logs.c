@@ -141,7 +141,7 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     bool is_wordy = cells->has_commands && cells->width >= WORDY_WIDTH;
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
     command = unquote(command, unquoted, sizeof(unquoted));
-    enum ink ink = is_filled ? ink_of_committed(term) : ink_of_term(term);
+    enum ink ink = is_filled ? ink_of_committed(model, term) : ink_of_term(model, term);
     if (paint_block_entry(cell, term, command, is_filled, ink)) return;
     out_add(&out, is_filled ? "%s%" PRIu64 : "[%s%" PRIu64 "]", is_wordy ? "term " : "", term);
     int gap = is_wordy && cells->width < WORDY_WIDTH + 8 ? 1 : 2;
@@ -243,16 +243,15 @@ static void paint_marks(const struct area *row, const struct cells *cells,
 /* Draw the newest messages between the leader and a follower in `row`, and the leader's open
  * probe in `marks`, below the entry that it is about. */
 static void paint_repair(const struct area *row, const struct area *marks,
-                         const struct cells *cells, const struct cluster_state *cluster,
-                         uint32_t id)
+                         const struct cells *cells, const struct model *model, uint32_t id)
 {
     char text[32];
-    struct repair repair = repair_describe(cluster, id);
+    struct repair repair = repair_describe(&model->cluster, id);
     struct area probed = cell_of(marks, cells, repair.probed_index);
     int length = snprintf(text, sizeof(text), "term %" PRIu64 "?", repair.probed_term);
     if (probed.columns > 0 && length > probed.columns) /* extend it, away from the next mark */
         probed = area_part(&probed, 0, probed.columns - length, 1, length);
-    put_filled(&probed, ink_of_committed(repair.probed_term), text);
+    put_filled(&probed, ink_of_committed(model, repair.probed_term), text);
     for (uint32_t i = 0, x = 1; i < repair.count; i++) {
         const struct repair_line *line = &repair.line[i];
         int end = put_text(row, 0, (int)x, line->is_rejection ? INK_BADGE_DEAD : INK_CAPTION,
@@ -373,7 +372,7 @@ static void paint_state(const struct area *area, const struct model *model, uint
     int x = 0;
     put_text(area, 0, 0, peer_ink(model, id), "%s", summary_peer(&model->cluster, id));
     if (!peer->published) return;
-    put_text(area, 0, 15, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term);
+    put_text(area, 0, 15, ink_of_term(model, peer->page.term), "term %" PRIu64, peer->page.term);
     if (!peer->process.alive) return;
     if (peer->page.role != FOLLOWER && !peer->process.paused) {
         x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
@@ -496,7 +495,7 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     }
     if (watched == 0 || watched > cluster->peers || y >= area->rows) return;
     struct area last = area_part(area, y + (y + 1 < area->rows), 0, 1, area->columns);
-    paint_repair(&last, &marks[watched], &cells, cluster, watched);
+    paint_repair(&last, &marks[watched], &cells, model, watched);
 }
 
 /* Draw a peer's term in block digits over the small label on its card, if the card has room. */
