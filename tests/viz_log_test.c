@@ -284,6 +284,65 @@ static void small_grid_ends_at_the_commit_index_under_load(void **state)
     free(model);
 }
 
+/* Return the length of the bar before `text`. Nothing else may follow the text. */
+static size_t bar_before(const char *frame, const char *text)
+{
+    const char *end = strstr(frame, text);
+    size_t length = 0;
+    if (end == NULL) fail_msg("no '%s' in\n%s", text, frame);
+    assert_int_not_equal(end[strlen(text) + 1], '[');
+    for (; *end != '\n'; end--) length += *end == '=';
+    return length;
+}
+
+static void bar_gets_shorter_with_the_lag(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_with_long_logs(900);
+    struct view *view = new_view(model, true);
+    model->commits_per_s = 200;
+    for (uint32_t id = 1; id <= 3; id += 2) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        page->last_index = page->durable_index = page->commit_index = id == 1 ? 877 : 613;
+    }
+    state_derive(&model->cluster);
+    char *frame = frame_text(model, view, 160, 40);
+    assert_true(bar_before(frame, "behind: 23") > bar_before(frame, "behind: 287"));
+    assert_non_null(strstr(frame, "[+n] awaiting commit"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void entries_after_the_last_column_have_a_mark(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_with_long_logs(900);
+    model->proof.index = 500;
+    assert_small_screen_has(model, " >|\n");
+    free(model);
+}
+
+static void uncommitted_entry_has_a_filled_cell(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_with_long_logs(5);
+    struct view *view = new_view(model, false);
+    WINDOW *window = newpad(40, 120);
+    view->theme.scheme = VIZ_256;
+    model->cluster.peer[1].page.commit_index = 4;
+    state_derive(&model->cluster);
+    paint_frame(window, model, view, NULL);
+    enum ink ink = ink_of_pending(model, state_term_at(&model->cluster, 1, 5));
+    int filled = 0;
+    for (int i = 0; i < 40 * 120; i++)
+        filled += PAIR_NUMBER(mvwinch(window, i / 120, i % 120)) == ink_pair(&view->theme, ink);
+    assert_int_equal(filled, 3);
+    delwin(window);
+    free(view);
+    free(model);
+}
+
 /* After a partition, users can see which commands were lost. */
 static void deleted_entry_is_shown_with_its_command(void **state)
 {
@@ -480,6 +539,9 @@ int main(void)
         cmocka_unit_test(deleted_entry_is_shown_with_its_command),
         cmocka_unit_test(small_grid_shows_the_entry_of_a_violation),
         cmocka_unit_test(small_grid_ends_at_the_commit_index_under_load),
+        cmocka_unit_test(bar_gets_shorter_with_the_lag),
+        cmocka_unit_test(entries_after_the_last_column_have_a_mark),
+        cmocka_unit_test(uncommitted_entry_has_a_filled_cell),
         cmocka_unit_test(random_page_causes_no_crash),
     };
     const struct CMUnitTest live[] = { cmocka_unit_test_setup_teardown(log_pane_matches_the_cluster,

@@ -93,6 +93,8 @@ static void term_colors_differ_from_state_colors(void **state)
             int color = text_color(ink_of_term(&model, term), is_light);
             int background = background_color(ink_of_committed(&model, term), is_light);
             assert_true(hue_distance(color, background) < 20);
+            assert_true(hue_distance(color, text_color(ink_of_pending(&model, term), is_light)) <
+                        20);
             for (size_t i = 0; i < COUNT(states); i++)
                 assert_true(hue_distance(color, text_color(states[i], is_light)) > 8);
         }

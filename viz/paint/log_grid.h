@@ -25,6 +25,7 @@ enum content {
     UNKNOWN,
     MATCH,
     NEXT,
+    TAIL, /* under load, the number of uncommitted entries */
     CONTENT_COUNT
 };
 struct grid {

@@ -188,12 +188,20 @@ static const struct {
     [VOLATILE] = { GLYPH_COUNT, "not on disk" }, [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
     [OLDER] = { GLYPH_OLDER, "older" },          [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
     [MATCH] = { GLYPH_MATCH, "match_index" },    [NEXT] = { GLYPH_NEXT, "next_index" },
+    [TAIL] = { GLYPH_COUNT, "awaiting commit" },
 };
 
 static enum content content_of_entry(const struct status_page *page, uint64_t index)
 {
     if (index <= page->commit_index) return COMMITTED;
     return index <= page->durable_index ? UNCOMMITTED : VOLATILE;
+}
+
+static enum ink ink_of_cell(enum content content, const struct model *model, uint64_t term)
+{
+    if (content == COMMITTED) return ink_of_committed(model, term);
+    if (content <= VOLATILE) return ink_of_pending(model, term);
+    return content < MATCH ? INK_BADGE : INK_STRONG;
 }
 
 /* Draw a cell. Committed entries are solid. Brackets or parentheses enclose the others: " 4 ",
@@ -203,25 +211,28 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
 {
     bool has_term = contents[content].glyph == GLYPH_COUNT;
     int length = has_term ? digits_of(term) : 1, at = x + (width - length + 1) / 2;
-    enum ink ink = content == COMMITTED ? ink_of_committed(model, term)
-                   : has_term           ? ink_of_term(model, term)
-                   : content < MATCH    ? INK_BADGE
-                                        : INK_STRONG;
-    if (content != UNCOMMITTED && content != VOLATILE && content < MATCH)
-        put_fill(area, y, x, width, ink, L' ');
+    enum ink ink = ink_of_cell(content, model, term);
+    if (content < MATCH) put_fill(area, y, x, width, ink, L' ');
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
     else put_text(area, y, at, ink, "%" PRIu64, term);
     if (content == UNCOMMITTED || content == VOLATILE) {
-        put_char(area, y, at - 1, INK_PLAIN, content == UNCOMMITTED ? L'[' : L'(');
-        put_char(area, y, at + length, INK_PLAIN, content == UNCOMMITTED ? L']' : L')');
+        put_char(area, y, at - 1, ink, content == UNCOMMITTED ? L'[' : L'(');
+        put_char(area, y, at + length, ink, content == UNCOMMITTED ? L']' : L')');
     }
 }
 
 /* The sample cells in the legend show no term, because users would mistake it for an entry
  * count. */
 static const char *const legend_cells[CONTENT_COUNT] = {
-    [UNCOMMITTED] = "[ ]", [VOLATILE] = "( )"
+    [UNCOMMITTED] = "[ ]", [VOLATILE] = "( )", [TAIL] = "[+n]"
 };
+
+/* Committed and uncommitted entries are always listed, because a legend that keeps changing is hard
+ * to read. */
+static uint32_t legend_items(const struct grid *grid)
+{
+    return grid->seen | 1u << COMMITTED | 1u << (grid->has_bands ? TAIL : UNCOMMITTED);
+}
 
 static int legend_width(const char *title, uint32_t seen)
 {
@@ -246,7 +257,7 @@ static int put_legend_item(const struct area *area, int y, int x, enum content c
 
 void grid_paint_legend(const struct area *area, const struct grid *grid, enum ink sample)
 {
-    uint32_t seen = (grid->seen | 1u << COMMITTED | 1u << UNCOMMITTED) & ~(1u << OLDER);
+    uint32_t seen = legend_items(grid) & ~(1u << OLDER);
     for (int i = 0, y = 0, x = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
         if (x > 0 && x + legend_width("", 1u << i) > area->columns) {
@@ -257,10 +268,9 @@ void grid_paint_legend(const struct area *area, const struct grid *grid, enum in
     }
 }
 
-/* Draw the legend for the cells, and for the change marker in the table of peers. Committed and
- * uncommitted cells are always listed, because a legend that keeps changing is hard to read. The
- * legend begins at column `x`, or further left if it is too long. If it still does not fit, omit
- * the symbols that are easiest to guess. Return its first column. */
+/* Draw the legend for the cells, and for the change marker in the table of peers. The legend begins
+ * at column `x`, or further left if it is too long. If it still does not fit, omit the symbols that
+ * are easiest to guess. Return its first column. */
 static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum ink sample)
 {
     const struct area *area = &layout->legend;
@@ -269,7 +279,6 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum 
     /* below a table without a box, the legend is part of a line that also has keys */
     bool is_rule = layout->peers.columns > 0 && layout->peers_box.rows == 0;
     int left = is_rule, room = area->columns - left - is_rule;
-    seen |= 1u << COMMITTED | 1u << UNCOMMITTED;
     for (size_t i = 0; i < COUNT(optional) && legend_width(title, seen) >= room; i++)
         seen &= ~(1u << optional[i]);
     x = MAX_OF(MIN_OF(x, left + room - legend_width(title, seen)), left + 1);
@@ -312,14 +321,18 @@ void grid_paint_indexes(const struct area *area, const struct grid *grid, const 
 
 /* Shape a filled cell with half blocks. */
 static void put_edges(const struct area *area, int y, int x, int width, const struct grid *grid,
-                      enum ink filled)
+                      enum content content, const struct model *model, uint64_t term)
 {
     if (area->theme->scheme != VIZ_256 || area->theme->ascii) return;
-    enum ink ink = ink_of_edge(filled);
+    enum ink ink = ink_of_edge(ink_of_cell(content, model, term)), text = ink_of_term(model, term);
     if (grid->is_tall) {
         put_fill(area, y - 1, x, width, ink, glyph_char(area->theme, GLYPH_LOWER_HALF));
         put_fill(area, y + 1, x, width, ink, glyph_char(area->theme, GLYPH_UPPER_HALF));
-    } else if (grid->has_edges && width >= grid->entry_width) {
+    } else if (!grid->has_edges || width < grid->entry_width) return;
+    else if (content == UNCOMMITTED || content == VOLATILE) { /* the brackets are the edges */
+        put_colors(area, y, x, 1, text);
+        put_colors(area, y, x + width - 1, 1, text);
+    } else {
         put_char(area, y, x, ink, L'▐');
         put_char(area, y, x + width - 1, ink, L'▌');
     }
@@ -347,22 +360,32 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         if (content == OLDER && width < grid->entry_width - grid->gap)
             put_glyph(area, y, slot->x, INK_QUIET, GLYPH_OLDER);
         else put_cell(area, y, slot->x, width, content, model, term);
-        if (content == COMMITTED)
-            put_edges(area, y, slot->x, width, grid, ink_of_committed(model, term));
-        else if (content > VOLATILE && width > 1)
-            put_edges(area, y, slot->x, width, grid, INK_BADGE);
+        if (content <= VOLATILE || width > 1)
+            put_edges(area, y, slot->x, width, grid, content, model, term);
         if (highlight_has_entry(view, model, id, slot->last))
             highlight_cell(area, y, slot->x, slot->width - grid->gap);
         grid->seen |= 1u << content;
     }
+    const struct slot *newest = &grid->slot[0];
+    if (grid->count > 0 && page->last_index > newest->last)
+        put_glyph(area, y, MIN_OF(newest->x + newest->width - grid->gap, area->columns - 1),
+                  INK_STRONG, GLYPH_MORE_RIGHT);
+}
+
+static int lagging_width(int width, uint64_t lag)
+{
+    enum { BITS_MAX = 18, TERM_COLUMNS = 3 };
+    int room = width - LAG_COLUMNS, bits = 64 - __builtin_clzll(lag);
+    return MAX_OF(room - room * bits / BITS_MAX, MAX_OF(MIN_OF(room, TERM_COLUMNS), 1));
 }
 
 /* Draw a peer's part of each term, and the number of its uncommitted entries. If the peer is
- * behind, leave room to say so. */
+ * behind, leave room to say so, and shorten the bar by the logarithm of the lag. */
 static void paint_bands(const struct area *area, int y, const struct grid *grid,
                         const struct model *model, uint32_t id)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
+    uint64_t lag = lag_of(model, id);
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         bool is_committed = page->commit_index >= slot->first;
@@ -370,7 +393,7 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
         uint64_t term = 0;
         int width = slot->width - grid->gap;
         if (index < slot->first) continue;
-        if (i == 0 && lag_of(model, id) > 0) width = MAX_OF(width - LAG_COLUMNS, 1);
+        if (i == 0 && lag > 0) width = lagging_width(width, lag);
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
         enum content content = is_committed ? COMMITTED : UNCOMMITTED;
         if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
@@ -382,6 +405,7 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
     }
     char count[32];
     uint64_t tail = page->last_index - MIN_OF(page->commit_index, page->last_index);
+    if (tail == 0 && lag > 0) return; /* "[+0]" would look healthy */
     put_text(area, y, grid->slot[0].x + grid->slot[0].width, INK_QUIET, "[+%s]",
              text_short(tail, count));
 }
@@ -512,7 +536,7 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
     if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
     uint64_t term = model->cluster.peer[layout->top].page.last_term; /* for the sample's color */
-    return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen,
+    return paint_legend(layout, area->x - layout->legend.x + 1, legend_items(&grid),
                         ink_of_term(model, term));
 }
 

@@ -66,6 +66,12 @@
     X(COMMITTED_3, 16, 80, 16, 80, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                       \
     X(COMMITTED_4, 16, 177, 16, 177, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(COMMITTED_5, 16, 250, 16, 250, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
+    X(PENDING_0, 149, 237, 58, 254, A_BOLD, -1, -1, 0, 0)                                          \
+    X(PENDING_1, 111, 237, 26, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
+    X(PENDING_2, 211, 237, 125, 254, A_BOLD, -1, -1, 0, 0)                                         \
+    X(PENDING_3, 80, 237, 23, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)                                   \
+    X(PENDING_4, 177, 237, 92, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
+    X(PENDING_5, 250, 237, 240, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)                                 \
     X(TERM_5, 250, -1, 240, -1, 0, COLOR_CYAN, -1, 0, 0)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink {
@@ -167,6 +173,8 @@ void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
 enum ink ink_of_term(const struct model *model, uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */
 enum ink ink_of_committed(const struct model *model, uint64_t term);
+/* Return the colors of an uncommitted entry: its term's color on a neutral fill. */
+enum ink ink_of_pending(const struct model *model, uint64_t term);
 /* Return the ink whose foreground is the background of `filled`. Half blocks in this ink extend a
  * filled area. Requires 256 colors. */
 enum ink ink_of_edge(enum ink filled);

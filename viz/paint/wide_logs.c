@@ -176,6 +176,9 @@ static void paint_cells(const struct area *row, const struct cells *cells,
         if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
         if (is_named && found != ENTRY_MISSING && cell.columns > 0) highlight_entry(&cell);
     }
+    uint64_t last = model->cluster.peer[id].page.last_index;
+    if (last >= cells->first && cell_of(row, cells, last).columns == 0)
+        put_glyph(row, row->rows / 2, row->columns - 1, INK_STRONG, GLYPH_MORE_RIGHT);
 }
 
 /* Draw a peer's number in block digits. Return false if the cell is too small. */
