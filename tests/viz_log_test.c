@@ -335,8 +335,11 @@ static void uncommitted_entry_has_a_filled_cell(void **state)
     paint_frame(window, model, view, NULL);
     enum ink ink = ink_of_pending(model, state_term_at(&model->cluster, 1, 5));
     int filled = 0;
-    for (int i = 0; i < 40 * 120; i++)
-        filled += PAIR_NUMBER(mvwinch(window, i / 120, i % 120)) == ink_pair(&view->theme, ink);
+    for (int i = 0; i < 40 * 120; i++) {
+        cchar_t cell;
+        mvwin_wch(window, i / 120, i % 120, &cell);
+        filled += PAIR_NUMBER(cell.attr) == ink_pair(&view->theme, ink);
+    }
     assert_int_equal(filled, 3);
     delwin(window);
     free(view);

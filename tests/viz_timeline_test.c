@@ -6,6 +6,9 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 
+#include "base/trace_text.h"
+#include "viz/model/entries.h"
+
 enum { COLUMNS = 66 }; /* of the line, on a screen that is 80 columns wide */
 
 /* `terms` and `marks` have a character for each cell. Their last one fills the remaining cells. */
@@ -14,23 +17,27 @@ static const struct bar_row {
     int rows;
     const char *shown;
 } bar_rows[] = {
-    { "the label avoids the marks, and an isolated peer's elections have one mark", "4",
-      "  /   x   +              e", 1,
-      " 00:00 --/---x---+ term 4 ------e---------------------------------------- 00:12\n" },
-    { "marks have their own row, and are explained there", "4", "  /              x              e",
-      2,
+    { "a single row has no marks", "4", "  /   x   +    w         e ", 1,
+      " 00:00 - term 4 --------------------------------------------------------- 00:12\n" },
+    { "a single row shows a failure", "4", "            ! ", 1, "- term 4 -- ! unsafe ---" },
+    { "marks have labels, and an isolated peer's elections have one mark", "4",
+      "  /              x              e", 2,
       " 00:00 - term 4 --------------------------------------------------------- 00:12\n"
-      "         / link change  x death        e election\n" },
-    { "a meaning goes before its mark if another mark follows", "4", "          x   + ", 2,
-      "\n           death x   + restart\n" },
-    { "a meaning replaces a write", "4", "x    w         w ", 2,
-      "\n       x death        w write\n" },
-    { "of close marks, only the most important one is drawn and explained", "4", "  /x+ ", 2,
-      " 00:12\n          x death\n" },
-    { "a single row has no writes", "4", "            w ", 1, " 00:00 - term 4 ----------------" },
+      "         / partition    x kill 3       e election\n" },
+    { "a heal differs from a cut", "4", "/           h         + ", 2,
+      "\n       / partition + heal    + restart 3\n" },
+    { "a write is labeled with its command", "4", "x    w         w ", 2,
+      "\n       x kill 1       w put a 1\n" },
+    { "of close marks, only the most important one is drawn", "4", "  /x+ ", 2,
+      " 00:12\n          x kill 4\n" },
+    { "a partition matters more than a restart", "4", "+   / ", 2,
+      " 00:12\n           / partition\n" },
+    { "close kills share a label", "4", "x x ", 2, " 00:12\n       x kill 1 3\n" },
+    { "the newest mark has a whole label", "4",
+      "                                                                 /", 2, " / partition\n" },
     { "short terms have short labels", "1111111.22..3", " ", 2, " 00:00 - t1 --.t2..- term 3 --" },
     { "a gap stands for an election", "11111112", "       e ", 1, " 00:00 - t1 -.- term 2 --" },
-    { "a label replaces a minor mark", "11111.2", "  /  ", 1, " 00:00  t1 -.- term 2 --" },
+    { "a mark does not move a label", "11111.2", "  /  ", 1, " 00:00 - t1 .- term 2 --" },
 };
 
 static void assert_shown(const struct model *model, const struct view *view, const char *shown)
@@ -40,20 +47,40 @@ static void assert_shown(const struct model *model, const struct view *view, con
     free(frame);
 }
 
+/* Add the events that a character of `marks` stands for. The peer depends on the column. */
+static void add_events(struct timeline *timeline, char symbol)
+{
+    static const char symbols[] = "we/h+x!";
+    static const uint16_t kinds[] = { TRACE_PROPOSED, TRACE_BECAME_CANDIDATE, TRACE_RULE,
+                                      TRACE_RULE,     TRACE_RESTARTED,        TRACE_KILLED,
+                                      TRACE_UNSAFE };
+    if (symbol == ' ') return;
+    struct trace_event event = { .kind = kinds[strchr(symbols, symbol) - symbols],
+                                 .self = 1,
+                                 .other = (uint8_t)((timeline->count - 1) % 5 + 1),
+                                 .term = 4 };
+    event.last_index = 1;
+    timeline_event(timeline, &event);
+    if (event.kind != TRACE_RULE) return;
+    event = (struct trace_event){ .kind = TRACE_LINKS_CHANGED };
+    trace_event_set_command(&event, symbol == 'h' ? "heal" : "partition 1 2 | 3 4 5");
+    timeline_event(timeline, &event);
+}
+
 static void bar_is_labeled(void **state)
 {
-    static const char symbols[] = " we/+px"; /* in the order of enum timeline_mark */
+    static struct entry_texts texts;
     const struct bar_row *row = *state;
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
-    model->timeline.count = COLUMNS;
+    model->texts = &texts;
+    entries_add(&texts, 1, &(struct preview_entry){ .index = 1, .term = 4, .text = "put a 1" });
     for (size_t i = 0; i < COLUMNS; i++) {
         char term = row->terms[MIN_OF(i, strlen(row->terms) - 1)];
-        const char *mark = strchr(symbols, row->marks[MIN_OF(i, strlen(row->marks) - 1)]);
+        model->timeline.count = i + 1;
         model->timeline.cells[i] =
-            (struct timeline_cell){ .term = (uint64_t)term % 16,
-                                    .has_leader = term != '.',
-                                    .mark = (enum timeline_mark)(mark - symbols) };
+            (struct timeline_cell){ .term = (uint64_t)term % 16, .has_leader = term != '.' };
+        add_events(&model->timeline, row->marks[MIN_OF(i, strlen(row->marks) - 1)]);
     }
     if (row->rows == 1) view_show_message(view, true, "this covers the second row");
     assert_shown(model, view, row->shown);
@@ -61,16 +88,25 @@ static void bar_is_labeled(void **state)
     free(model);
 }
 
-static void tall_screen_has_filled_bands(void **state)
+static void tall_screen_has_a_line_instead_of_filled_bands(void **state)
 {
     UNUSED(state);
     struct model *model = scene_timeline();
     struct view *view = new_view(model, false);
-    for (int rows = 33; rows <= 34; rows++) {
-        char *frame = frame_text(model, view, 120, rows);
-        assert_non_null(strstr(frame, rows == 34 ? "╌ term 3     " : "╌━ term 3 ━━━━"));
-        free(frame);
-    }
+    char *frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, "╌━ term 3 ━━━━"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void big_type_keeps_the_timeline_above_two_writes(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_timeline();
+    struct view *view = new_view(model, true);
+    view->big_type = view->writes.write[0].visible = view->writes.write[1].visible = true;
+    assert_shown(model, view, "- term 3 -");
     free(view);
     free(model);
 }
@@ -103,7 +139,8 @@ static void end_time_does_not_depend_on_the_position(void **state)
 int main(void)
 {
     GROUP_ROWS(bar_rows, name, bar_is_labeled);
-    GROUP_TEST(tall_screen_has_filled_bands);
+    GROUP_TEST(tall_screen_has_a_line_instead_of_filled_bands);
+    GROUP_TEST(big_type_keeps_the_timeline_above_two_writes);
     GROUP_TEST(cell_of_a_win_has_a_leader);
     GROUP_TEST(end_time_does_not_depend_on_the_position);
     frames_open();

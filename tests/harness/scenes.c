@@ -274,6 +274,11 @@ struct model *scene_snapshots(void)
     return model;
 }
 
+static void mark_timeline(struct model *model, uint16_t kind)
+{
+    timeline_event(&model->timeline, &(struct trace_event){ .kind = kind, .other = 4 });
+}
+
 /* Fill the timeline with 40 seconds: elections, commands, a killed leader, a pause, a cut link
  * and a stopped clock. */
 struct model *scene_timeline(void)
@@ -286,15 +291,15 @@ struct model *scene_timeline(void)
         struct timeline_cell now = { .term = term, .position = ms, .has_leader = has_leader };
         timeline_step(&model->timeline, ms * NS_PER_MS, stopped, &now);
         if (has_leader) led_terms_add(&model->cluster.led_terms, term);
-        if (ms == 15000) timeline_event(&model->timeline, TRACE_KILLED);
-        if (ms == 20000) timeline_event(&model->timeline, TRACE_RESTARTED);
-        if (ms == 25000) timeline_event(&model->timeline, TRACE_PAUSED);
+        if (ms == 15000) mark_timeline(model, TRACE_KILLED);
+        if (ms == 20000) mark_timeline(model, TRACE_RESTARTED);
+        if (ms == 25000) mark_timeline(model, TRACE_PAUSED);
         /* the timeline hides this event behind the pause, because both are in the same column */
-        if (ms == 25050) timeline_event(&model->timeline, TRACE_RULE);
-        if (ms == 35000) timeline_event(&model->timeline, TRACE_RULE);
+        if (ms == 25050) mark_timeline(model, TRACE_RULE);
+        if (ms == 35000) mark_timeline(model, TRACE_RULE);
         if (ms == 37000) /* the timeline does not mark this event, because no link has changed */
-            timeline_event(&model->timeline, TRACE_LINKS_CHANGED);
-        if (ms == 39000) timeline_event(&model->timeline, TRACE_UNSAFE);
+            mark_timeline(model, TRACE_LINKS_CHANGED);
+        if (ms == 39000) mark_timeline(model, TRACE_UNSAFE);
     }
     for (uint32_t i = 2; i <= 5; i++) model->cluster.link[1][i].rule.delay_max_ns = 200 * NS_PER_MS;
     model->cluster.election_min_ns = 150 * NS_PER_MS;

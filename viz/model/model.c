@@ -40,7 +40,7 @@ void model_event(struct model *model, const struct trace_event *event,
     led_terms_add_event(&model->cluster.led_terms, event);
     feed_add(&model->feed, event);
     model_detect_split_vote(model, event, after);
-    timeline_event(&model->timeline, event->kind);
+    timeline_event(&model->timeline, event);
 }
 
 const struct failure_kind *model_broken_rule(const struct model *model)

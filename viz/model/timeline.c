@@ -1,7 +1,9 @@
 /* viz/model/timeline.c - extends the timeline as time passes and marks events on it. */
 #include "viz/model/timeline.h"
 
-#include "base/trace_event.h"
+#include "base/trace_text.h"
+
+#include <string.h>
 
 void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
                    const struct timeline_cell *now)
@@ -40,10 +42,28 @@ enum timeline_mark timeline_mark_of(uint32_t kind)
     }
 }
 
-void timeline_event(struct timeline *timeline, uint32_t kind)
+void timeline_merge_mark(struct timeline_cell *cell, const struct timeline_cell *later)
 {
-    enum timeline_mark mark = timeline_mark_of(kind);
-    if (timeline->count == 0) return;
+    if (later->mark == cell->mark && later->event.kind == cell->event.kind)
+        cell->peers |= later->peers;
+    /* the command that has changed links follows their new rules */
+    bool is_command = cell->event.kind == TRACE_RULE && later->event.kind == TRACE_LINKS_CHANGED;
+    if (later->mark <= cell->mark && !is_command) return;
+    cell->mark = later->mark;
+    cell->event = later->event;
+    cell->peers = later->peers;
+}
+
+void timeline_event(struct timeline *timeline, const struct trace_event *event)
+{
+    if (timeline->count == 0 || trace_confirms_kill(event)) return;
     struct timeline_cell *cell = &timeline->cells[(timeline->count - 1) % TIMELINE_CELLS];
-    cell->mark = MAX_OF(cell->mark, mark); /* keep the most important mark (TL2) */
+    struct timeline_cell later = { .mark = timeline_mark_of(event->kind), .event = *event };
+    if (event->other >= 1 && event->other <= PEER_MAX) later.peers = peer_bit(event->other);
+    if (event->kind == TRACE_LINKS_CHANGED && cell->event.kind == TRACE_RULE) {
+        char command[8];
+        trace_event_text(event, command, sizeof(command));
+        later.mark = strncmp(command, "heal", 4) == 0 ? TIMELINE_RESTART : TIMELINE_LINKS;
+    }
+    timeline_merge_mark(cell, &later);
 }

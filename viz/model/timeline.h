@@ -8,6 +8,7 @@
 #define VIZ_MODEL_TIMELINE_H
 
 #include "base/raft_types.h"
+#include "base/trace_event.h"
 
 #define TIMELINE_CELLS 512
 #define TIMELINE_CELL_NS (500 * NS_PER_MS)
@@ -17,8 +18,8 @@ enum timeline_mark {
     TIMELINE_NO_MARK,
     TIMELINE_WRITE,
     TIMELINE_ELECTION,
-    TIMELINE_LINKS,
     TIMELINE_RESTART,
+    TIMELINE_LINKS,
     TIMELINE_PAUSE,
     TIMELINE_KILL,
     TIMELINE_PLAN_FAILED,
@@ -31,6 +32,8 @@ struct timeline_cell {
     uint64_t term, position;
     bool has_leader; /* there was a leader at the end of the cell */
     enum timeline_mark mark;
+    struct trace_event event; /* the event that the mark stands for */
+    peer_set peers;           /* the `other` peers of all such events in this cell */
 };
 struct timeline {
     uint64_t ran_ns;  /* real time during which the clock was running */
@@ -45,7 +48,9 @@ struct timeline {
 void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
                    const struct timeline_cell *now);
 enum timeline_mark timeline_mark_of(uint32_t kind);
-/* Mark the newest cell if this kind of event has a mark. */
-void timeline_event(struct timeline *timeline, uint32_t kind);
+/* Mark the newest cell if the event has a mark. */
+void timeline_event(struct timeline *timeline, const struct trace_event *event);
+/* Add the mark of a later cell to `cell` (TL2). */
+void timeline_merge_mark(struct timeline_cell *cell, const struct timeline_cell *later);
 
 #endif

@@ -183,8 +183,9 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     layout->message = area_part(all, y - covered, 0, covered - writes, columns);
     y -= shared;
     layout->timeline = area_part(all, y, 0, MAX_OF(shared - covered, 0), columns);
-    /* On a short screen, two status rows cover the timeline. It then covers the latest event. */
-    if (covered == 2 && shared == 2 && strip == 0 && view->pane == PANE_CLUSTER && !view->big_type)
+    /* On a short screen and in big type, two status rows cover the timeline. It then replaces the
+     * latest event. */
+    if (covered == 2 && shared == 2 && strip == 0 && (view->pane == PANE_CLUSTER || view->big_type))
         layout->timeline = area_part(all, y - 1, 0, 1, columns);
     layout->strip = area_part(all, y - strip, 0, strip, columns);
     return y - strip;
@@ -459,7 +460,7 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
         int rows = MIN_OF(latest_rows(slide.columns, model, view), slide.rows);
         slide.rows -= rows;
         struct area latest = area_part(&slide, slide.rows, 0, rows, slide.columns);
-        paint_latest(&latest, model, view);
+        if (layout->timeline.y >= latest.y + rows) paint_latest(&latest, model, view);
     }
     bool is_about_logs = view->pane == PANE_LOG || highlight_index(view) != 0;
     if (!is_about_logs || slide.rows <= 2 * (int)cluster->peers)

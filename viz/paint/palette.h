@@ -124,8 +124,8 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(TIMELINE_ELECTION, L'◇', L'e', "timeline: an election started")                              \
     X(TIMELINE_KILL, L'†', L'x', "timeline: a peer was killed or died")                            \
     X(TIMELINE_PAUSE, L'‖', L'p', "timeline: a peer was paused")                                   \
-    X(TIMELINE_RESTART, L'+', L'+', "timeline: a peer was restarted or resumed")                   \
-    X(TIMELINE_LINKS, L'/', L'/', "timeline: links were cut, healed or given faults")              \
+    X(TIMELINE_RESTART, L'+', L'+', "timeline: a restart, a resumed peer or healed links")         \
+    X(TIMELINE_LINKS, L'/', L'/', "timeline: links were cut or given faults")                      \
     X(TIMELINE_PLAN_FAILED, L'F', L'F', "timeline: the plan failed")                               \
     X(TIMELINE_UNSAFE, L'!', L'!', "timeline: safety was violated")                                \
     X(LANE, L'│', L'|', "lanes: a follower's lane; time runs downwards")                           \

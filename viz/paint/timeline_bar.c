@@ -1,11 +1,14 @@
-/* viz/paint/timeline_bar.c - draws the timeline: a labeled band for each leader's term, and
- * marks for faults and writes below it. If there is only one row, the faults are on the band. */
+/* viz/paint/timeline_bar.c - draws the timeline: a labeled line for each leader's term, and
+ * labeled marks for faults and writes below it. A single row has marks only for failures. */
 #include "viz/paint/paint.h"
+
+#include "base/trace_text.h"
+#include "viz/model/entries.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-enum { TIME = 5 /* "00:02" */, TALL_ROWS = 34 /* from this height on, the bands are filled */ };
+enum { TIME = 5 /* "00:02" */, LABEL_SIZE = 16 };
 
 static const struct {
     enum ink ink;
@@ -37,10 +40,9 @@ int put_timeline_symbol(const struct area *area, int y, int x, enum timeline_mar
 struct columns {
     struct area area;
     const struct model *model;
-    bool is_filled;     /* a term is a filled band instead of a line */
     int count, current; /* `current` is the column of the current position, or -1 */
     struct timeline_cell cell[TIMELINE_CELLS];
-    bool has_text[TIMELINE_CELLS]; /* the meaning of a mark uses this column of the second row */
+    bool is_used[TIMELINE_CELLS + TIME + 2]; /* a mark or its label is in this column */
 };
 
 /* ---- columns ---- */
@@ -53,7 +55,7 @@ static struct timeline_cell combine(const struct timeline *timeline, uint64_t fi
         const struct timeline_cell *cell = &timeline->cells[i % TIMELINE_CELLS];
         combined.term = cell->term;
         combined.has_leader = cell->has_leader;
-        combined.mark = MAX_OF(combined.mark, cell->mark);
+        timeline_merge_mark(&combined, cell);
     }
     return combined;
 }
@@ -75,14 +77,14 @@ static void fit(struct columns *columns, const struct timeline *timeline, bool i
     columns->count = (int)room;
 }
 
-/* Omit the marks for writes if they have no row, or if a load would fill that row with them. */
+/* Omit the marks for writes if a load would fill the row with them. */
 static void omit_writes(struct columns *columns, const struct timeline *timeline)
 {
     enum { WRITES_MAX = 10 };
     int writes = 0;
     for (uint64_t i = 0; i < MIN_OF(timeline->count, TIMELINE_CELLS); i++)
         writes += timeline->cells[i].mark == TIMELINE_WRITE;
-    if (writes <= WRITES_MAX && columns->area.rows > 1) return;
+    if (writes <= WRITES_MAX) return;
     for (int x = 0; x < columns->count; x++)
         if (columns->cell[x].mark == TIMELINE_WRITE) columns->cell[x].mark = TIMELINE_NO_MARK;
 }
@@ -110,27 +112,12 @@ static void omit_elections(struct columns *columns)
     }
 }
 
-/* Of marks that are close together, keep only the most important one. */
-static void thin_out(struct columns *columns)
-{
-    enum { DISTANCE_MIN = 4 };
-    for (unsigned kind = TIMELINE_UNSAFE; kind > TIMELINE_NO_MARK; kind--)
-        for (int x = 0; x < columns->count; x++) {
-            if (columns->cell[x].mark != kind) continue;
-            for (int near = MAX_OF(x + 1 - DISTANCE_MIN, 0);
-                 near < MIN_OF(x + DISTANCE_MIN, columns->count); near++)
-                if (near != x) columns->cell[near].mark = TIMELINE_NO_MARK;
-        }
-}
-
 /* ---- rows ---- */
 
 static enum ink ink_of_column(const struct columns *columns, int x)
 {
     const struct timeline_cell *cell = &columns->cell[x];
-    if (!cell->has_leader) return INK_QUIET;
-    return columns->is_filled ? ink_of_committed(columns->model, cell->term)
-                              : ink_of_term(columns->model, cell->term);
+    return cell->has_leader ? ink_of_term(columns->model, cell->term) : INK_QUIET;
 }
 
 /* Return the end of the period that begins at x: one leader's term, or a time without a leader. */
@@ -143,97 +130,130 @@ static int period_end(const struct columns *columns, int x)
     return x;
 }
 
-/* Write a label at the first place between `begin` and `end` where it fits. If the marks share its
- * row, it replaces only those up to `covered`. Return false if there is no such place. */
-static bool put_label(struct columns *columns, int begin, int end, const char *label,
-                      enum timeline_mark covered)
+/* Return true if the first row has nothing but the line in this column. */
+static bool is_free(const struct columns *columns, int x)
+{
+    return x != columns->current && (columns->area.rows > 1 || !columns->is_used[x]);
+}
+
+/* Write a label at the first place between `begin` and `end` where it fits. Return false if there
+ * is no such place. */
+static bool put_label(const struct columns *columns, int begin, int end, const char *label)
 {
     int length = (int)strlen(label), free_columns = 0;
-    bool is_shared = columns->area.rows == 1;
     for (int x = begin; x < end; x++) {
-        bool is_free = !is_shared || (columns->cell[x].mark <= covered && x != columns->current);
-        free_columns = is_free ? free_columns + 1 : 0;
+        free_columns = is_free(columns, x) ? free_columns + 1 : 0;
         if (free_columns < length) continue;
         put_text(&columns->area, 0, x + 1 - length, ink_of_column(columns, x), "%s", label);
-        for (int i = 0; i < length && is_shared; i++) columns->cell[x - i].mark = TIMELINE_NO_MARK;
         return true;
     }
     return false;
 }
 
-/* Label a period with the longest text that fits. If there is no room between the marks, the
- * label of a term replaces minor ones. */
-static void label_period(struct columns *columns, int begin, int end)
+/* Label a period with the longest text that fits. */
+static void label_period(const struct columns *columns, int begin, int end)
 {
     char full[32], brief[32], bare[32];
     uint64_t term = columns->cell[begin].term;
     if (!columns->cell[begin].has_leader) {
-        put_label(columns, begin + 1, end - 1, " no leader ", TIMELINE_NO_MARK);
+        put_label(columns, begin + 1, end - 1, " no leader ");
         return;
     }
     snprintf(full, sizeof(full), " term %" PRIu64 " ", term);
     snprintf(brief, sizeof(brief), " t%" PRIu64 " ", term);
     snprintf(bare, sizeof(bare), "t%" PRIu64, term);
-    int margin = !columns->is_filled; /* a line must be visible on both sides of its label */
-    if (!put_label(columns, begin + margin, end - margin, full, TIMELINE_NO_MARK) &&
-        !put_label(columns, begin + margin, end, brief, TIMELINE_NO_MARK) &&
-        !put_label(columns, begin, end, brief, TIMELINE_RESTART))
-        put_label(columns, begin, end, bare, TIMELINE_RESTART);
+    if (!put_label(columns, begin + 1, end - 1, full) &&
+        !put_label(columns, begin + 1, end, brief) && !put_label(columns, begin, end, brief))
+        put_label(columns, begin, end, bare);
 }
 
-static void paint_bands(struct columns *columns)
+static void paint_bands(const struct columns *columns)
 {
     const struct area *area = &columns->area;
-    for (int x = 0; x < columns->count; x++) {
-        enum ink ink = ink_of_column(columns, x);
-        if (!columns->cell[x].has_leader) put_glyph(area, 0, x, ink, GLYPH_TIMELINE_LEADERLESS);
-        else if (columns->is_filled) put_char(area, 0, x, ink, L' ');
-        else put_glyph(area, 0, x, ink, GLYPH_TIMELINE_LED);
-    }
+    for (int x = 0; x < columns->count; x++)
+        if (is_free(columns, x))
+            put_glyph(area, 0, x, ink_of_column(columns, x),
+                      columns->cell[x].has_leader ? GLYPH_TIMELINE_LED : GLYPH_TIMELINE_LEADERLESS);
     for (int x = 0; x < columns->count; x = period_end(columns, x))
         label_period(columns, x, period_end(columns, x));
-}
-
-/* Write the meaning of a mark after the first such mark that has room, or before it if `step` is
- * -1. It may replace the marks for writes. Return false if there is no room. */
-static bool put_meaning(struct columns *columns, enum timeline_mark mark, int step)
-{
-    int length = (int)strlen(marks[mark].meaning), width = length + 3; /* with the spaces */
-    for (int x = 0; x < columns->count; x++) {
-        int begin = step > 0 ? x + 1 : x - width, end = MIN_OF(begin + width, columns->count);
-        bool fits = columns->cell[x].mark == mark && begin >= 0 &&
-                    begin + width <= columns->area.columns + 2;
-        for (int i = begin; fits && i < end; i++)
-            fits =
-                !columns->has_text[i] && columns->cell[i].mark <= MIN_OF(mark - 1, TIMELINE_WRITE);
-        if (!fits) continue;
-        for (int i = begin; i < end; i++) {
-            columns->cell[i].mark = TIMELINE_NO_MARK;
-            columns->has_text[i] = true;
-        }
-        put_text(&columns->area, 1, step > 0 ? x + 2 : x - 1 - length, INK_TITLE, "%s",
-                 marks[mark].meaning);
-        return true;
-    }
-    return false;
-}
-
-static void paint_marks(struct columns *columns)
-{
-    const struct area *area = &columns->area;
-    int y = area->rows - 1;
-    for (enum timeline_mark mark = TIMELINE_UNSAFE; mark > TIMELINE_NO_MARK && y > 0; mark--)
-        if (!put_meaning(columns, mark, 1)) put_meaning(columns, mark, -1);
-    for (int x = 0; x < columns->count; x++) {
-        enum timeline_mark mark = columns->cell[x].mark;
-        if (mark == TIMELINE_NO_MARK) continue;
-        bool is_on_fill = y == 0 && columns->is_filled && columns->cell[x].has_leader;
-        if (is_on_fill && mark < TIMELINE_PLAN_FAILED)
-            put_glyph(area, y, x, ink_of_column(columns, x), marks[mark].glyph);
-        else put_timeline_mark(area, y, x, mark);
-    }
     if (columns->current >= 0)
         put_glyph(area, 0, columns->current, INK_CURSOR, GLYPH_TIMELINE_HERE);
+}
+
+/* ---- marks ---- */
+
+/* Return the verb for an event that happens to a peer, or NULL. */
+static const char *verb_of(uint32_t kind)
+{
+    switch (kind) {
+    case TRACE_KILLED: return "kill";
+    case TRACE_DIED: return "crash";
+    case TRACE_PAUSED: return "pause";
+    case TRACE_RESUMED: return "resume";
+    case TRACE_RESTARTED: return "restart";
+    default: return NULL;
+    }
+}
+
+/* Say what has happened, as in "kill 4", "partition" or "put a 1". Return the label's length. */
+static int describe_mark(const struct model *model, const struct timeline_cell *cell,
+                         char label[LABEL_SIZE])
+{
+    enum { COMMAND_MAX = 10 }; /* of a longer command, only the verb is shown */
+    char text[128] = "";
+    struct out out = { text, sizeof(text), 0 };
+    const struct trace_event *event = &cell->event;
+    if (verb_of(event->kind) != NULL) {
+        out_add(&out, "%s ", verb_of(event->kind));
+        out_peers(&out, cell->peers);
+    } else if (event->kind == TRACE_LINKS_CHANGED) {
+        if (trace_event_text(event, text, sizeof(text)) > COMMAND_MAX) {
+            text[out.length = strcspn(text, " ")] = '\0';
+            if (event->other != 0) out_add(&out, " %u", event->other);
+        }
+    } else if (event->kind == TRACE_PROPOSED) {
+        const char *command =
+            entries_text(model->texts, event->self, event->last_index, event->term);
+        if (command != NULL) out_add(&out, "%s", command);
+    }
+    if (strlen(text) >= LABEL_SIZE) text[strcspn(text, " ")] = '\0';
+    snprintf(label, LABEL_SIZE, "%.*s", LABEL_SIZE - 1,
+             text[0] != '\0' ? text : marks[cell->mark].meaning);
+    return (int)strlen(label);
+}
+
+/* Draw the mark of column x with its label after it, unless another mark is in the way. At the
+ * right edge, both move left. The label includes the peers of similar marks that it covers. */
+static void paint_mark(struct columns *columns, int x)
+{
+    char label[LABEL_SIZE];
+    struct timeline_cell *cell = &columns->cell[x];
+    int y = columns->area.rows - 1, room = y > 0 ? columns->area.columns : columns->count;
+    int width = 2 + describe_mark(columns->model, cell, label);
+    for (int i = x + 1; i <= x + width && i < columns->count; i++) {
+        if (columns->cell[i].mark == TIMELINE_NO_MARK) continue;
+        if (verb_of(cell->event.kind) == NULL || columns->cell[i].event.kind != cell->event.kind)
+            continue;
+        cell->peers |= columns->cell[i].peers;
+        width = 2 + describe_mark(columns->model, cell, label);
+    }
+    x = MAX_OF(MIN_OF(x, room - width), 0);
+    int begin = MAX_OF(x - 1, 0), end = MIN_OF(x + width + 1, room);
+    for (int i = x; i < MIN_OF(x + width, room); i++)
+        if (columns->is_used[i]) return;
+    for (int i = begin; i < end; i++) columns->is_used[i] = true;
+    put_timeline_mark(&columns->area, y, x, cell->mark);
+    put_text(&columns->area, y, x + 2, cell->mark >= TIMELINE_PLAN_FAILED ? INK_BAD : INK_TITLE,
+             "%s", label);
+}
+
+/* Draw the most important marks first, so that minor ones are omitted if the row is crowded. */
+static void paint_marks(struct columns *columns)
+{
+    enum timeline_mark least = columns->area.rows > 1 ? TIMELINE_WRITE : TIMELINE_PLAN_FAILED;
+    for (enum timeline_mark mark = TIMELINE_UNSAFE; mark >= least; mark--)
+        for (int x = 0; x < columns->count; x++)
+            if (columns->cell[x].mark == mark) paint_mark(columns, x);
 }
 
 /* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
@@ -258,10 +278,9 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     if (strip->lesson.state != LESSON_NONE && !explores) return;
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
     columns.area = area_part(area, 0, left, MIN_OF(area->rows, 2), room);
-    columns.is_filled = !area->theme->ascii && getmaxy(area->window) >= TALL_ROWS;
     fit(&columns, &model->timeline, view->replay);
     omit_writes(&columns, &model->timeline);
-    columns.area.columns = area->columns - left; /* a meaning may extend below the end time */
+    columns.area.columns = area->columns - left; /* a label may extend below the end time */
     for (int x = 0; x < columns.count; x++) {
         const struct timeline_cell *cell = &columns.cell[x];
         put_hit(&columns.area, 0, x, 2, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });
@@ -270,9 +289,8 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     }
     separate_terms(&columns);
     omit_elections(&columns);
-    thin_out(&columns);
-    paint_bands(&columns);
     paint_marks(&columns);
+    paint_bands(&columns);
     uint64_t end_ns = MAX_OF(model->timeline.end_ns, model->cluster.time_ns);
     put_time(area, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
     put_time(area, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);

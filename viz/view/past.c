@@ -118,7 +118,7 @@ void past_timeline(const struct recording *recording, uint64_t shortest_ns,
         struct timeline_cell *cell = &timeline->cells[timeline->count - 1];
         cell->term = leadership.term;
         cell->has_leader = leadership.leader != 0;
-        timeline_event(timeline, event.kind);
+        timeline_event(timeline, &event);
     }
 }
 
