@@ -25,6 +25,7 @@ enum content {
     UNKNOWN,
     MATCH,
     NEXT,
+    TAIL, /* under load, the number of uncommitted entries */
     CONTENT_COUNT
 };
 struct grid {
@@ -60,6 +61,6 @@ void grid_paint_row(const struct area *area, int y, struct grid *grid, const str
                     const struct view *view, uint32_t id);
 /* Explain the cells that have been drawn, in as many rows of `area` as are needed. Return the
  * column at which the first row ends. */
-int grid_paint_legend(const struct area *area, const struct grid *grid, uint64_t term);
+int grid_paint_legend(const struct area *area, const struct grid *grid, enum ink sample);
 
 #endif

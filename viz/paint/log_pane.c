@@ -188,6 +188,7 @@ static const struct {
     [VOLATILE] = { GLYPH_COUNT, "not on disk" }, [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
     [OLDER] = { GLYPH_OLDER, "older" },          [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
     [MATCH] = { GLYPH_MATCH, "match_index" },    [NEXT] = { GLYPH_NEXT, "next_index" },
+    [TAIL] = { GLYPH_COUNT, "awaiting commit" },
 };
 
 static enum content content_of_entry(const struct status_page *page, uint64_t index)
@@ -196,32 +197,42 @@ static enum content content_of_entry(const struct status_page *page, uint64_t in
     return index <= page->durable_index ? UNCOMMITTED : VOLATILE;
 }
 
+static enum ink ink_of_cell(enum content content, const struct model *model, uint64_t term)
+{
+    if (content == COMMITTED) return ink_of_committed(model, term);
+    if (content <= VOLATILE) return ink_of_pending(model, term);
+    return content < MATCH ? INK_BADGE : INK_STRONG;
+}
+
 /* Draw a cell. Committed entries are solid. Brackets or parentheses enclose the others: " 4 ",
  * "[4]", "(4)". */
 static void put_cell(const struct area *area, int y, int x, int width, enum content content,
-                     uint64_t term)
+                     const struct model *model, uint64_t term)
 {
     bool has_term = contents[content].glyph == GLYPH_COUNT;
     int length = has_term ? digits_of(term) : 1, at = x + (width - length + 1) / 2;
-    enum ink ink = content == COMMITTED ? ink_of_committed(term)
-                   : has_term           ? ink_of_term(term)
-                   : content < MATCH    ? INK_BADGE
-                                        : INK_STRONG;
-    if (content != UNCOMMITTED && content != VOLATILE && content < MATCH)
-        put_fill(area, y, x, width, ink, L' ');
+    enum ink ink = ink_of_cell(content, model, term);
+    if (content < MATCH) put_fill(area, y, x, width, ink, L' ');
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
     else put_text(area, y, at, ink, "%" PRIu64, term);
     if (content == UNCOMMITTED || content == VOLATILE) {
-        put_char(area, y, at - 1, INK_PLAIN, content == UNCOMMITTED ? L'[' : L'(');
-        put_char(area, y, at + length, INK_PLAIN, content == UNCOMMITTED ? L']' : L')');
+        put_char(area, y, at - 1, ink, content == UNCOMMITTED ? L'[' : L'(');
+        put_char(area, y, at + length, ink, content == UNCOMMITTED ? L']' : L')');
     }
 }
 
 /* The sample cells in the legend show no term, because users would mistake it for an entry
  * count. */
 static const char *const legend_cells[CONTENT_COUNT] = {
-    [UNCOMMITTED] = "[ ]", [VOLATILE] = "( )"
+    [UNCOMMITTED] = "[ ]", [VOLATILE] = "( )", [TAIL] = "[+n]"
 };
+
+/* Committed and uncommitted entries are always listed, because a legend that keeps changing is hard
+ * to read. */
+static uint32_t legend_items(const struct grid *grid)
+{
+    return grid->seen | 1u << COMMITTED | 1u << (grid->has_bands ? TAIL : UNCOMMITTED);
+}
 
 static int legend_width(const char *title, uint32_t seen)
 {
@@ -234,19 +245,19 @@ static int legend_width(const char *title, uint32_t seen)
 }
 
 static int put_legend_item(const struct area *area, int y, int x, enum content content,
-                           uint64_t term)
+                           enum ink sample)
 {
     if (legend_cells[content] != NULL)
         x = put_text(area, y, x, INK_QUIET, "%s", legend_cells[content]);
     else
-        x = put_glyph(area, y, x, content == COMMITTED ? ink_of_term(term) : INK_QUIET,
+        x = put_glyph(area, y, x, content == COMMITTED ? sample : INK_QUIET,
                       content == COMMITTED ? GLYPH_COMMITTED : contents[content].glyph);
     return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
 }
 
-int grid_paint_legend(const struct area *area, const struct grid *grid, uint64_t term)
+int grid_paint_legend(const struct area *area, const struct grid *grid, enum ink sample)
 {
-    uint32_t seen = (grid->seen | 1u << COMMITTED | 1u << UNCOMMITTED) & ~(1u << OLDER);
+    uint32_t seen = legend_items(grid) & ~(1u << OLDER);
     int end = 0;
     for (int i = 0, y = 0, x = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
@@ -254,17 +265,16 @@ int grid_paint_legend(const struct area *area, const struct grid *grid, uint64_t
             x = 0;
             y++;
         }
-        x = put_legend_item(area, y, x, (enum content)i, term) + 2;
+        x = put_legend_item(area, y, x, (enum content)i, sample) + 2;
         if (y == 0) end = x - 2;
     }
     return end;
 }
 
-/* Draw the legend for the cells, and for the change marker in the table of peers. Committed and
- * uncommitted cells are always listed, because a legend that keeps changing is hard to read. The
- * legend begins at column `x`, or further left if it is too long. If it still does not fit, omit
- * the symbols that are easiest to guess. Return its first column. */
-static int paint_legend(const struct layout *layout, int x, uint32_t seen, uint64_t term)
+/* Draw the legend for the cells, and for the change marker in the table of peers. The legend begins
+ * at column `x`, or further left if it is too long. If it still does not fit, omit the symbols that
+ * are easiest to guess. Return its first column. */
+static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum ink sample)
 {
     const struct area *area = &layout->legend;
     const char *title = layout->peers_box.rows > 0 ? "" : "log:  ";
@@ -272,7 +282,6 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, uint6
     /* below a table without a box, the legend is part of a line that also has keys */
     bool is_rule = layout->peers.columns > 0 && layout->peers_box.rows == 0;
     int left = is_rule, room = area->columns - left - is_rule;
-    seen |= 1u << COMMITTED | 1u << UNCOMMITTED;
     for (size_t i = 0; i < COUNT(optional) && legend_width(title, seen) >= room; i++)
         seen &= ~(1u << optional[i]);
     x = MAX_OF(MIN_OF(x, left + room - legend_width(title, seen)), left + 1);
@@ -287,7 +296,7 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, uint6
     x = put_text(area, 0, x, INK_TITLE, "%s", title);
     for (int i = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
-        x = put_legend_item(area, 0, x, (enum content)i, term) + 2;
+        x = put_legend_item(area, 0, x, (enum content)i, sample) + 2;
     }
     return begin;
 }
@@ -315,14 +324,18 @@ void grid_paint_indexes(const struct area *area, const struct grid *grid, const 
 
 /* Shape a filled cell with half blocks. */
 static void put_edges(const struct area *area, int y, int x, int width, const struct grid *grid,
-                      enum ink filled)
+                      enum content content, const struct model *model, uint64_t term)
 {
     if (area->theme->scheme != VIZ_256 || area->theme->ascii) return;
-    enum ink ink = ink_of_edge(filled);
+    enum ink ink = ink_of_edge(ink_of_cell(content, model, term)), text = ink_of_term(model, term);
     if (grid->is_tall) {
         put_fill(area, y - 1, x, width, ink, glyph_char(area->theme, GLYPH_LOWER_HALF));
         put_fill(area, y + 1, x, width, ink, glyph_char(area->theme, GLYPH_UPPER_HALF));
-    } else if (grid->has_edges && width >= grid->entry_width) {
+    } else if (!grid->has_edges || width < grid->entry_width) return;
+    else if (content == UNCOMMITTED || content == VOLATILE) { /* the brackets are the edges */
+        put_colors(area, y, x, 1, text);
+        put_colors(area, y, x + width - 1, 1, text);
+    } else {
         put_char(area, y, x, ink, L'▐');
         put_char(area, y, x + width - 1, ink, L'▌');
     }
@@ -349,22 +362,33 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         int width = slot->width - grid->gap;
         if (content == OLDER && width < grid->entry_width - grid->gap)
             put_glyph(area, y, slot->x, INK_QUIET, GLYPH_OLDER);
-        else put_cell(area, y, slot->x, width, content, term);
-        if (content == COMMITTED) put_edges(area, y, slot->x, width, grid, ink_of_committed(term));
-        else if (content > VOLATILE && width > 1)
-            put_edges(area, y, slot->x, width, grid, INK_BADGE);
+        else put_cell(area, y, slot->x, width, content, model, term);
+        if (content <= VOLATILE || width > 1)
+            put_edges(area, y, slot->x, width, grid, content, model, term);
         if (highlight_has_entry(view, model, id, slot->last))
             highlight_cell(area, y, slot->x, slot->width - grid->gap);
         grid->seen |= 1u << content;
     }
+    const struct slot *newest = &grid->slot[0];
+    if (grid->count > 0 && page->last_index > newest->last)
+        put_glyph(area, y, MIN_OF(newest->x + newest->width - grid->gap, area->columns - 1),
+                  INK_STRONG, GLYPH_MORE_RIGHT);
+}
+
+static int lagging_width(int width, uint64_t lag)
+{
+    enum { BITS_MAX = 18, TERM_COLUMNS = 3 };
+    int room = width - LAG_COLUMNS, bits = 64 - __builtin_clzll(lag);
+    return MAX_OF(room - room * bits / BITS_MAX, MAX_OF(MIN_OF(room, TERM_COLUMNS), 1));
 }
 
 /* Draw a peer's part of each term, and the number of its uncommitted entries. If the peer is
- * behind, leave room to say so. */
+ * behind, leave room to say so, and shorten the bar by the logarithm of the lag. */
 static void paint_bands(const struct area *area, int y, const struct grid *grid,
                         const struct model *model, uint32_t id)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
+    uint64_t lag = lag_of(model, id);
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         bool is_committed = page->commit_index >= slot->first;
@@ -372,18 +396,19 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
         uint64_t term = 0;
         int width = slot->width - grid->gap;
         if (index < slot->first) continue;
-        if (i == 0 && lag_of(model, id) > 0) width = MAX_OF(width - LAG_COLUMNS, 1);
+        if (i == 0 && lag > 0) width = lagging_width(width, lag);
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
         enum content content = is_committed ? COMMITTED : UNCOMMITTED;
         if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
         /* the term stays at the left end, so that it does not move if the bar gets shorter */
         if (content == COMMITTED)
-            put_fill(area, y, slot->x, width, ink_of_term(term),
+            put_fill(area, y, slot->x, width, ink_of_term(model, term),
                      glyph_char(area->theme, GLYPH_HEAVY_RULE));
-        put_cell(area, y, slot->x, MIN_OF(width, digits_of(term) + 2), content, term);
+        put_cell(area, y, slot->x, MIN_OF(width, digits_of(term) + 2), content, model, term);
     }
     char count[32];
     uint64_t tail = page->last_index - MIN_OF(page->commit_index, page->last_index);
+    if (tail == 0 && lag > 0) return; /* "[+0]" would look healthy */
     put_text(area, y, grid->slot[0].x + grid->slot[0].width, INK_QUIET, "[+%s]",
              text_short(tail, count));
 }
@@ -444,8 +469,8 @@ static void paint_progress_marks(const struct area *area, int y, struct grid *gr
         const struct slot *slot = &grid->slot[i];
         bool match = follower->match_index >= slot->first && follower->match_index <= slot->last;
         bool next = follower->next_index >= slot->first && follower->next_index <= slot->last;
-        if (match) put_cell(area, y, slot->x, slot->width - grid->gap - 2 * next, MATCH, 0);
-        if (next) put_cell(area, y, slot->x + match, slot->width - grid->gap, NEXT, 0);
+        if (match) put_cell(area, y, slot->x, slot->width - grid->gap - 2 * next, MATCH, model, 0);
+        if (next) put_cell(area, y, slot->x + match, slot->width - grid->gap, NEXT, model, 0);
         grid->seen |= (uint32_t)match << MATCH | (uint32_t)next << NEXT;
     }
 }
@@ -514,7 +539,8 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
                 (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
     if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
     uint64_t term = model->cluster.peer[layout->top].page.last_term; /* for the sample's color */
-    return paint_legend(layout, area->x - layout->legend.x + 1, grid.seen, term);
+    return paint_legend(layout, area->x - layout->legend.x + 1, legend_items(&grid),
+                        ink_of_term(model, term));
 }
 
 /* Draw the grid at the top of the log pane. If not all peers fit, show those around the selected

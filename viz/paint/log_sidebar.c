@@ -103,12 +103,12 @@ static void paint_commands(const struct area *area, int y, int pitch, const stru
         while (count > 0 && found[count - 1].logs == 0) count--; /* deleted entries */
         if (count == 0) continue;
         if (found[0].text != NULL) put_text(area, y, 1, INK_TITLE, "command");
-        put_command(area, y, slot, count > 1 ? ink_of_term(found[0].term) : INK_QUIET,
+        put_command(area, y, slot, count > 1 ? ink_of_term(model, found[0].term) : INK_QUIET,
                     found[0].text);
         for (uint32_t other = 1; other < count && pitch > 1; other++) {
             int id = (int)model->cluster.peers;
             while (!peer_in(found[other].logs, (uint32_t)id)) id--;
-            put_command(area, 3 + pitch * (id - 1), slot, ink_of_term(found[other].term),
+            put_command(area, 3 + pitch * (id - 1), slot, ink_of_term(model, found[other].term),
                         found[other].text);
         }
     }
@@ -136,12 +136,12 @@ static void paint_values(const struct area *area, int y, const struct model *mod
 }
 
 /* Draw the legend on the lower edge of the box. */
-static void paint_edge_legend(const struct area *box, const struct grid *grid, uint64_t term)
+static void paint_edge_legend(const struct area *box, const struct grid *grid, enum ink sample)
 {
     struct area edge = area_part(box, box->rows - 1, 1, 1, box->columns - 2);
     struct area legend = area_part(&edge, 0, 1, 1, edge.columns - 2);
     put_fill(&edge, 0, 0, edge.columns, INK_PLAIN, L' ');
-    int end = grid_paint_legend(&legend, grid, term) + 2;
+    int end = grid_paint_legend(&legend, grid, sample) + 2;
     put_fill(&edge, 0, end, edge.columns - end, INK_FAINT, glyph_char(box->theme, GLYPH_RULE));
 }
 
@@ -197,8 +197,9 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     y = 2 + pitch * peers;
     struct area legend = area_part(&inside, y, 1, inside.rows - y, inside.columns - 1);
     if (cluster->log_end == 0) return;
+    enum ink sample = ink_of_term(model, cluster->peer[1].page.last_term);
     if (has_commands) paint_commands(&logs, y, pitch, &grid, model);
     if (is_wide) paint_values(&inside, y + 1, model);
-    if (is_wide) paint_edge_legend(box, &grid, cluster->peer[1].page.last_term);
-    else grid_paint_legend(&legend, &grid, cluster->peer[1].page.last_term);
+    if (is_wide) paint_edge_legend(box, &grid, sample);
+    else grid_paint_legend(&legend, &grid, sample);
 }

@@ -65,7 +65,15 @@
     X(COMMITTED_1, 16, 111, 16, 111, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(COMMITTED_2, 16, 211, 16, 211, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
     X(COMMITTED_3, 16, 80, 16, 80, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                       \
-    X(COMMITTED_4, 16, 177, 16, 177, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)
+    X(COMMITTED_4, 16, 177, 16, 177, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_5, 16, 250, 16, 250, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
+    X(PENDING_0, 216, 237, 58, 254, A_BOLD, -1, -1, 0, 0)                                          \
+    X(PENDING_1, 111, 237, 26, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
+    X(PENDING_2, 211, 237, 125, 254, A_BOLD, -1, -1, 0, 0)                                         \
+    X(PENDING_3, 80, 237, 23, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)                                   \
+    X(PENDING_4, 177, 237, 92, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
+    X(PENDING_5, 250, 237, 240, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)                                 \
+    X(TERM_5, 250, -1, 240, -1, 0, COLOR_CYAN, -1, 0, 0)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink {
     INK_LIST(INK_ENUM) INK_EDGE, /* the first of the inks that ink_of_edge returns */
@@ -117,8 +125,8 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(TIMELINE_ELECTION, L'◇', L'e', "timeline: an election started")                              \
     X(TIMELINE_KILL, L'†', L'x', "timeline: a peer was killed or died")                            \
     X(TIMELINE_PAUSE, L'‖', L'p', "timeline: a peer was paused")                                   \
-    X(TIMELINE_RESTART, L'+', L'+', "timeline: a peer was restarted or resumed")                   \
-    X(TIMELINE_LINKS, L'/', L'/', "timeline: links were cut, healed or given faults")              \
+    X(TIMELINE_RESTART, L'+', L'+', "timeline: a restart, a resumed peer or healed links")         \
+    X(TIMELINE_LINKS, L'/', L'/', "timeline: links were cut or given faults")                      \
     X(TIMELINE_PLAN_FAILED, L'F', L'F', "timeline: the plan failed")                               \
     X(TIMELINE_UNSAFE, L'!', L'!', "timeline: safety was violated")                                \
     X(LANE, L'│', L'|', "lanes: a follower's lane; time runs downwards")                           \
@@ -161,11 +169,13 @@ short ink_pair(const struct theme *theme, enum ink ink);
 /* Get the colors of an ink in the 256-color scheme. A color is -1 if it is the terminal's default,
  * or if the ink is invalid. */
 void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
-/* Return the color of a term: one of five, or of three if the terminal has 8 colors. These colors
+/* Return the color of a term: one of six, or of three if the terminal has 8 colors. These colors
  * have no other meaning. */
-enum ink ink_of_term(uint64_t term);
+enum ink ink_of_term(const struct model *model, uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */
-enum ink ink_of_committed(uint64_t term);
+enum ink ink_of_committed(const struct model *model, uint64_t term);
+/* Return the colors of an uncommitted entry: its term's color on a neutral fill. */
+enum ink ink_of_pending(const struct model *model, uint64_t term);
 /* Return the ink whose foreground is the background of `filled`. Half blocks in this ink extend a
  * filled area. Requires 256 colors. */
 enum ink ink_of_edge(enum ink filled);

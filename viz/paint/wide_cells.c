@@ -125,7 +125,7 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     bool is_wordy = cells->has_commands && cells->width >= WORDY_WIDTH;
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
     command = wide_cell_unquote(command, unquoted, sizeof(unquoted));
-    enum ink ink = is_filled ? ink_of_committed(term) : ink_of_term(term);
+    enum ink ink = is_filled ? ink_of_committed(model, term) : ink_of_term(model, term);
     if (paint_block_entry(cell, term, command, is_filled, ink)) return;
     out_add(&out, is_filled ? "%s%" PRIu64 : "[%s%" PRIu64 "]", is_wordy ? "term " : "", term);
     int gap = is_wordy && cells->width < WORDY_WIDTH + 8 ? 1 : 2;
@@ -164,4 +164,7 @@ void paint_wide_cells(const struct area *row, const struct cells *cells, const s
         if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
         if (is_named && found != ENTRY_MISSING && cell.columns > 0) highlight_entry(&cell);
     }
+    uint64_t last = model->cluster.peer[id].page.last_index;
+    if (last >= cells->first && wide_cell_of(row, cells, last).columns == 0)
+        put_glyph(row, row->rows / 2, row->columns - 1, INK_STRONG, GLYPH_MORE_RIGHT);
 }

@@ -92,16 +92,15 @@ static void paint_marks(const struct area *row, const struct cells *cells,
 /* Draw the newest messages between the leader and a follower in `row`, and the leader's open
  * probe in `marks`, below the entry that it is about. */
 static void paint_repair(const struct area *row, const struct area *marks,
-                         const struct cells *cells, const struct cluster_state *cluster,
-                         uint32_t id)
+                         const struct cells *cells, const struct model *model, uint32_t id)
 {
     char text[32];
-    struct repair repair = repair_describe(cluster, id);
+    struct repair repair = repair_describe(&model->cluster, id);
     struct area probed = wide_cell_of(marks, cells, repair.probed_index);
     int length = snprintf(text, sizeof(text), "term %" PRIu64 "?", repair.probed_term);
     if (probed.columns > 0 && length > probed.columns) /* extend it, away from the next mark */
         probed = area_part(&probed, 0, probed.columns - length, 1, length);
-    wide_cell_fill(&probed, ink_of_committed(repair.probed_term), text);
+    wide_cell_fill(&probed, ink_of_committed(model, repair.probed_term), text);
     for (uint32_t i = 0, x = 1; i < repair.count; i++) {
         const struct repair_line *line = &repair.line[i];
         int end = put_text(row, 0, (int)x, line->is_rejection ? INK_BADGE_DEAD : INK_CAPTION,
@@ -222,7 +221,7 @@ static void paint_state(const struct area *area, const struct model *model, uint
     int x = 0;
     put_text(area, 0, 0, peer_ink(model, id), "%s", summary_peer(&model->cluster, id));
     if (!peer->published) return;
-    put_text(area, 0, 15, ink_of_term(peer->page.term), "term %" PRIu64, peer->page.term);
+    put_text(area, 0, 15, ink_of_term(model, peer->page.term), "term %" PRIu64, peer->page.term);
     if (!peer->process.alive) return;
     if (peer->page.role != FOLLOWER && !peer->process.paused) {
         x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
@@ -345,7 +344,7 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     }
     if (watched == 0 || watched > cluster->peers || y >= area->rows) return;
     struct area last = area_part(area, y + (y + 1 < area->rows), 0, 1, area->columns);
-    paint_repair(&last, &marks[watched], &cells, cluster, watched);
+    paint_repair(&last, &marks[watched], &cells, model, watched);
 }
 
 /* Draw a peer's term in block digits over the small label on its card, if the card has room. */
