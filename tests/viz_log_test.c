@@ -340,7 +340,7 @@ static void uncommitted_entry_has_a_filled_cell(void **state)
         mvwin_wch(window, i / 120, i % 120, &cell);
         filled += PAIR_NUMBER(cell.attr) == ink_pair(&view->theme, ink);
     }
-    assert_int_equal(filled, 3);
+    assert_int_equal(filled, 7); /* the cells of a short log are wide */
     delwin(window);
     free(view);
     free(model);
