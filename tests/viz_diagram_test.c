@@ -210,7 +210,7 @@ static void long_faults_of_a_peer_are_named_once(void **state)
 static const struct {
     int rows, columns, badge_rows;
 } usual_areas[] = {
-    { 15, 54, 5 }, { 14, 58, 5 }, { 30, 58, 7 }, { 40, 90, 9 }, { 50, 110, 9 },
+    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 7 }, { 40, 90, 9 }, { 50, 110, 9 },
 };
 
 static void marks_stay_close_to_a_flat_wire(void **state)

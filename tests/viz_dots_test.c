@@ -1,4 +1,4 @@
-/* tests/viz_dots_test.c - lines, arcs and filled discs that are finer than the grid of cells. */
+/* tests/viz_dots_test.c - lines and arcs that are finer than the grid of cells. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -79,7 +79,6 @@ static void shapes_are_clipped_to_their_area(void **state)
     struct rectangle large = { -3, -7, 7, 14 };
     dots_put_line(&part, (struct spot){ -9, -9 }, (struct spot){ 9, 9 }, INK_PLAIN, STROKE_HEAVY);
     dots_put_arc(&part, large, (struct arc){ INK_PLAIN, 2, 1 });
-    dots_put_ellipse(&part, large, INK_BADGE);
     for (int i = 0; i < ROWS * COLUMNS; i++)
         assert_int_equal(mvwinch(all.window, i / COLUMNS, i % COLUMNS) == ' ', i != COLUMNS + 1);
     delwin(all.window);
@@ -98,25 +97,6 @@ static void arc_grows_clockwise_from_the_top(void **state)
         before = all;
         delwin(area.window);
     }
-}
-
-static void ellipse_has_a_rim_of_blocks(void **state)
-{
-    UNUSED(state);
-    struct area area = new_area(&unicode);
-    struct style top, bottom, inside;
-    int foreground, background;
-    ink_colors(INK_BADGE_LEADER, false, &foreground, &background);
-    dots_put_ellipse(&area, disc, INK_BADGE_LEADER);
-    assert_int_equal(cell_read(area.window, 5, 11, &inside), L' ');
-    assert_int_equal(inside.background, background);
-    /* the same part of a cell is filled at the top and at the bottom */
-    assert_int_equal(cell_read(area.window, 2, 7, &top) - L'▀',
-                     8 - (cell_read(area.window, 8, 7, &bottom) - L'▀'));
-    assert_true(!top.reversed && bottom.reversed);
-    assert_true(top.foreground == background && bottom.foreground == background);
-    assert_int_equal(mvwinch(area.window, 2, 4), ' ');
-    delwin(area.window);
 }
 
 static void svg_draws_blocks_and_dots_as_shapes(void **state)
@@ -171,7 +151,6 @@ int main(void)
         cmocka_unit_test(ascii_lines_show_their_direction),
         cmocka_unit_test(shapes_are_clipped_to_their_area),
         cmocka_unit_test(arc_grows_clockwise_from_the_top),
-        cmocka_unit_test(ellipse_has_a_rim_of_blocks),
         cmocka_unit_test(svg_draws_blocks_and_dots_as_shapes),
         cmocka_unit_test(isolated_peer_has_a_second_ring),
         cmocka_unit_test(rings_shrink_as_the_timers_run),

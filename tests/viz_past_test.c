@@ -91,6 +91,10 @@ static void web_page_is_saved_in_the_background(void **state)
     save_page(view, live, "missing/a.html");
     assert_true(view->message_is_error);
     assert_non_null(wcsstr(view->message, L"No such file"));
+    /* quitting right after the command does not lose the page */
+    snprintf(view->page_to_save, sizeof(view->page_to_save), "%s", sandbox_path("b.html"));
+    page_saver_finish(view, recording);
+    assert_int_equal(stat(sandbox_path("b.html"), &file), 0);
     free(view);
     model_free(live);
     recording_free(recording);

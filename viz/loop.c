@@ -364,6 +364,7 @@ static void run_scene(const struct viz_options *options)
     view->strip.what_if = options->what_if;
     if (options->big_type != NULL) view->big_type = *options->big_type;
     run_loop(options, &scene, view);
+    page_saver_finish(view, past_model(&scene, view)->recording);
     if (options->big_type != NULL) *options->big_type = view->big_type;
     if (options->end != NULL) {
         options->end->at = view->at;
@@ -443,7 +444,7 @@ static void dump_scene(const struct viz_options *options, const struct viz_dump 
     CHECK(view != NULL);
     open_scene(&scene, options);
     /* An SVG drawing reads the color numbers from the palette, so no color pairs are needed.
-     * Text also depends on the colors: a leader is a filled disc only if it has a color. */
+     * Text also depends on the colors: only 256 colors have half blocks and thin outlines. */
     bool has_colors = options->scheme == VIZ_DARK || options->scheme == VIZ_LIGHT;
     bool is_film = has_colors && !dump->svg && scene.live == NULL;
     if (dump->svg || is_film) theme = (struct theme){ .scheme = VIZ_256, .ascii = options->ascii };

@@ -67,3 +67,13 @@ void page_saver_step(struct view *view, struct recording *recording)
     else view_show_message(view, false, "another web page is still being written");
     view->page_to_save[0] = '\0';
 }
+
+void page_saver_finish(struct view *view, struct recording *recording)
+{
+    while (child != 0 || view->page_to_save[0] != '\0') {
+        siginfo_t info;
+        /* leave the child for page_saver_step to reap */
+        if (child != 0) waitid(P_PID, (id_t)child, &info, WEXITED | WNOWAIT);
+        page_saver_step(view, recording);
+    }
+}

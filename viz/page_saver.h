@@ -1,5 +1,5 @@
 /* viz/page_saver.h - executes `save FILE.html`. Painting a web page takes seconds, so a child
- * process does it while the dashboard keeps running. The child finishes even if the user quits.
+ * process does it while the dashboard keeps running.
  * Leaves the page to viz/export/web_page.h. */
 #ifndef VIZ_PAGE_SAVER_H
 #define VIZ_PAGE_SAVER_H
@@ -9,5 +9,7 @@
 /* Start to save the page that the view asks for, or report the result of the previous one. Call it
  * once per frame. It does not block. */
 void page_saver_step(struct view *view, struct recording *recording);
+/* Save the page that is still wanted or unfinished, and wait for it. Call this before quitting. */
+void page_saver_finish(struct view *view, struct recording *recording);
 
 #endif

@@ -58,17 +58,15 @@ static void paint_title(const struct area *badge, const struct model *model,
     if (peer_in(view->marked, id)) put_glyph(badge, 0, x + length, ink, GLYPH_MARKED);
 }
 
-/* Draw a candidate's timer on the lower edge of a small box, because its votes fill the inside. The
+/* Draw a candidate's timer as the lower edge of a small box, because its votes fill the inside. The
  * timers decide who ends a split vote. */
 static void paint_candidate_timer(const struct area *badge, const struct model *model, uint32_t id)
 {
-    struct area edge = area_part(badge, badge->rows - 1, 1, 1, badge->columns - 2);
     uint32_t left;
     if (peer_ink(model, id) != INK_CANDIDATE || !state_timer_left_ppm(&model->cluster, id, &left))
         return;
-    int x = put_text(&edge, 0, 0, INK_QUIET, " timer  ");
-    put_timer(&edge, 0, x, edge.columns - x - 1, left);
-    put_char(&edge, 0, edge.columns - 1, INK_PLAIN, L' ');
+    put_timer(badge, badge->rows - 1, 1, badge->columns - 2, left);
+    put_colors(badge, badge->rows - 1, 1, badge->columns - 2, INK_CANDIDATE);
 }
 
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,

@@ -169,8 +169,9 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
     x = paint_vote_legend(area, x, &diagram->model->cluster);
-    if (diagram->placement.has_discs)
-        put_symbol(area, y, x, INK_TIMER, GLYPH_RING, "election timer");
+    if (diagram->placement.badge[1].rows > 1)
+        put_symbol(area, y, x, INK_TIMER, diagram->placement.has_discs ? GLYPH_RING : GLYPH_TIMER,
+                   "election timer");
 }
 
 /* Return the part of the pane that is left for the diagram, without the margin and the legend. */

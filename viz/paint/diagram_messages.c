@@ -261,7 +261,7 @@ static void paint_tail(const struct diagram *diagram, const struct drawn_message
         is_heartbeat(sent) || is_acknowledgment(sent) || diagram->is_busy || message->is_stream;
     bool is_big = diagram->area->is_big;
     /* in a small diagram, the heavy tails of a broadcast would run together */
-    is_thin = is_thin || diagram->placement.badge[1].rows <= DISC_MIN_ROWS;
+    is_thin = is_thin || !diagram->placement.has_discs;
     wire_put_tail(diagram->area, &message->wire, message->step, TAIL_COLUMNS * (1 + is_big),
                   message_ink(diagram, message), is_thin && !is_big ? STROKE_THIN : STROKE_HEAVY);
 }

@@ -1,5 +1,5 @@
-/* viz/paint/disc.c - draws a peer as a disc that shows its number, role, term and votes. A
- * leader is filled. The outline of the others is their election timer. */
+/* viz/paint/disc.c - draws a peer as a disc that shows its number, role, term and votes. A leader
+ * has a thick outline. The outline of a follower or candidate is its election timer. */
 #include "viz/model/summary.h"
 #include "viz/paint/diagram.h"
 
@@ -23,17 +23,8 @@ static struct design design_of(const struct area *disc)
     return (struct design){ disc->rows, FONT_TEXT, disc->rows - 3, disc->rows / 2 };
 }
 
-/* Only leaders are filled, so that they stand out. */
-static bool is_filled(const struct diagram *diagram, uint32_t id)
-{
-    const struct theme *theme = diagram->area->theme;
-    const struct model_peer *peer = &diagram->model->cluster.peer[id];
-    return theme->scheme == VIZ_256 && !theme->ascii && peer->process.alive &&
-           peer->page.role == LEADER;
-}
-
 /* Return true if the step of an explanation is about other peers, and this one has no
- * visible message. It is then drawn in gray. */
+ * visible message. Its text is then gray. */
 static bool is_bystander(const struct diagram *diagram, uint32_t id)
 {
     for (uint32_t i = 0; i < diagram->messages; i++) {
@@ -51,31 +42,28 @@ static enum ink timer_ring_ink(const struct model *model, const struct model_pee
     return timer_ink(left_ppm) == INK_TIMER ? ink_of_term(model, peer->page.term) : INK_TIMER_LOW;
 }
 
-/* Return the width of an outline, in dots. Without colors, only its width sets a timer apart. */
-static int outline_width(const struct area *area, int rows)
+/* Return the width of an outline, in dots. A leader's is the thickest. Without colors, only its
+ * width sets a timer apart from the rest of the outline. */
+static int outline_width(const struct area *area, uint64_t role)
 {
-    enum { THICK_ROWS = 11 };
-    if (rows >= THICK_ROWS) return 3;
-    return rows > DISC_MIN_ROWS || area->is_big || area->theme->scheme != VIZ_256 ? 2 : 1;
+    int thin = area->theme->scheme == VIZ_256 && !area->is_big ? 1 : 2;
+    return role == LEADER ? thin + 2 : role == CANDIDATE ? 2 : thin;
 }
 
-/* Draw the outline of a disc that is not filled. It is also the election timer. */
 static void paint_outline(const struct diagram *diagram, uint32_t id)
 {
-    const struct model_peer *peer = &diagram->model->cluster.peer[id];
+    const struct model *model = diagram->model;
+    const struct model_peer *peer = &model->cluster.peer[id];
     struct rectangle box = diagram->placement.badge[id];
-    struct arc arc = { peer_ink(diagram->model, id), outline_width(diagram->area, box.rows), 1 };
+    struct arc arc = { peer_ink(model, id), outline_width(diagram->area, peer->page.role), 1 };
     uint32_t left_ppm;
     if (!peer->process.alive) arc = (struct arc){ INK_DEAD, 1, 1 };
     else if (!peer->published) arc = (struct arc){ INK_FAINT, 1, 1 };
-    else if (!peer->process.paused &&
-             state_timer_left_ppm(&diagram->model->cluster, id, &left_ppm)) {
+    else if (!peer->process.paused && state_timer_left_ppm(&model->cluster, id, &left_ppm)) {
         dots_put_arc(diagram->area, box, (struct arc){ INK_FAINT, 1, 1 });
-        arc.ink = timer_ring_ink(diagram->model, peer, left_ppm);
+        arc.ink = timer_ring_ink(model, peer, left_ppm);
         arc.fraction = (double)left_ppm / PPM;
     } else if (arc.ink == INK_PLAIN) arc = (struct arc){ INK_QUIET, 1, 1 };
-    if (is_bystander(diagram, id) && peer->page.role == FOLLOWER && peer->process.alive)
-        arc.ink = INK_FAINT;
     dots_put_arc(diagram->area, box, arc);
 }
 
@@ -95,9 +83,7 @@ static int centered(const struct area *disc, int width)
 
 static void put_centered(const struct area *disc, int y, enum ink ink, const char *text)
 {
-    /* "paused leader" is one column wider than the smallest disc */
-    struct area row = area_part(disc, y, 0, 1, disc->columns + 1);
-    put_text(&row, 0, centered(disc, (int)strlen(text)), ink, "%s", text);
+    put_text(disc, y, centered(disc, (int)strlen(text)), ink, "%s", text);
 }
 
 /* Draw the peer's number, and symbols next to it if it is selected or marked. */
@@ -134,24 +120,18 @@ void diagram_paint_disc(const struct diagram *diagram, uint32_t id)
     const struct model_peer *peer = &model->cluster.peer[id];
     struct rectangle box = diagram->placement.badge[id];
     struct area disc = area_part(diagram->area, box.y, box.x, box.rows, box.columns);
-    bool has_fill = is_filled(diagram, id),
-         is_quiet = !peer->process.alive || is_bystander(diagram, id);
-    enum ink ink = has_fill ? badge_ink(model, id) : is_quiet ? INK_QUIET : INK_STRONG;
+    bool is_quiet = !peer->process.alive || is_bystander(diagram, id);
     int y = design_of(&disc).role_y;
     char term[32];
-    if (has_fill) dots_put_ellipse(diagram->area, box, ink);
-    else paint_outline(diagram, id);
+    paint_outline(diagram, id);
     put_hit(&disc, 0, 0, disc.rows, disc.columns, (struct hit){ HIT_PEER, id, 0 });
-    paint_number(&disc, ink, diagram->view, id);
+    paint_number(&disc, is_quiet ? INK_QUIET : INK_STRONG, diagram->view, id);
     paint_role(&disc, y, model, id);
     if (!peer->published) return;
     snprintf(term, sizeof(term), "term %" PRIu64, peer->page.term);
-    put_centered(&disc, y + 1, has_fill || is_quiet ? ink : ink_of_term(model, peer->page.term),
-                 term);
+    put_centered(&disc, y + 1, is_quiet ? INK_QUIET : ink_of_term(model, peer->page.term), term);
     if (!badge_shows_votes(&model->cluster, id)) return;
     int room = disc.columns / 2 + 1, peers = (int)model->cluster.peers;
-    int width = peers <= room ? peers : (int)strlen("6/11"), x = centered(&disc, width);
-    put_fill(&disc, y + 2, x, width, ink, L' ');
-    put_votes(&disc, y + 2, x, room, model, id, 1);
-    if (has_fill) put_colors(&disc, y + 2, x, width, ink);
+    int width = peers <= room ? peers : (int)strlen("6/11");
+    put_votes(&disc, y + 2, centered(&disc, width), room, model, id, 1);
 }

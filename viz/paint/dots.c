@@ -1,9 +1,9 @@
-/* viz/paint/dots.c - lines, arcs and filled ellipses that are finer than the grid of cells. */
+/* viz/paint/dots.c - lines and arcs that are finer than the grid of cells. */
 #include "viz/paint/dots.h"
 
 #include <math.h>
 
-enum { EIGHTHS = 8, DOTTED_PERIOD = 3 };
+enum { DOTTED_PERIOD = 3 };
 static const double DOT_WIDTH = 1.0 / DOT_COLUMNS; /* in columns; a dot is as high as it is wide */
 
 struct spot rectangle_center(struct rectangle rectangle)
@@ -140,54 +140,12 @@ void dots_put_arc(const struct area *area, struct rectangle box, struct arc arc)
         }
 }
 
-/* ---- filled ellipses ---- */
-
-int dots_coverage(struct rectangle box, struct point cell)
+bool dots_ellipse_touches(struct rectangle box, struct point cell)
 {
     struct spot center = rectangle_center(box);
-    double inside = 0;
-    if (is_cell_inside(box, 0, cell)) return EIGHTHS;
-    for (int i = 0; i < EIGHTHS; i++) {
-        double y = (cell.y + (i + 0.5) / EIGHTHS - center.y) / (box.rows / 2.0);
-        double reach = box.columns / 2.0 * sqrt(MAX_OF(1 - y * y, 0));
-        double left = MAX_OF(center.x - reach, cell.x),
-               right = MIN_OF(center.x + reach, cell.x + 1);
-        inside += MAX_OF(right - left, 0);
-    }
-    return (int)lround(inside);
-}
-
-/* Draw a cell on the rim. Block elements grow only from the bottom and from the left, so the other
- * two sides use reverse video. */
-static void put_rim(const struct area *area, struct rectangle box, struct point cell, int eighths,
-                    enum ink ink)
-{
-    struct spot center = rectangle_center(box);
-    double down = (cell.y + 0.5 - center.y) / (box.rows * box.rows);
-    double right = (cell.x + 0.5 - center.x) / (box.columns * box.columns);
-    bool is_side = fabs(right) > fabs(down), is_reversed = is_side ? right < 0 : down > 0;
-    struct point outer = cell;
-    if (is_side) outer.x += is_reversed ? -1 : 1;
-    else outer.y += is_reversed ? 1 : -1;
-    /* a partial block would leave a slit if the rim continues in the next cell */
-    if (dots_coverage(box, outer) > 0) {
-        put_char(area, cell.y, cell.x, ink, L' ');
-        return;
-    }
-    enum ink edge = ink_of_edge(ink);
-    const wchar_t *blocks = is_side ? L" ▏▎▍▌▋▊▉" : L" ▁▂▃▄▅▆▇";
-    put_char(area, cell.y, cell.x, edge, blocks[is_reversed ? EIGHTHS - eighths : eighths]);
-    if (cell.y >= 0 && cell.y < area->rows && cell.x >= 0 && cell.x < area->columns)
-        mvwchgat(area->window, area->y + cell.y, area->x + cell.x, 1,
-                 is_reversed ? A_REVERSE : A_NORMAL, ink_pair(area->theme, edge), NULL);
-}
-
-void dots_put_ellipse(const struct area *area, struct rectangle box, enum ink ink)
-{
-    for (struct point cell = { box.y, 0 }; cell.y < box.y + box.rows; cell.y++)
-        for (cell.x = box.x; cell.x < box.x + box.columns; cell.x++) {
-            int eighths = dots_coverage(box, cell);
-            if (eighths == EIGHTHS) put_char(area, cell.y, cell.x, ink, L' ');
-            else if (eighths > 0) put_rim(area, box, cell, eighths, ink);
-        }
+    /* the dot of the cell that is closest to the center */
+    double y = 0.5 / DOT_ROWS, x = 0.5 / DOT_COLUMNS;
+    struct spot dot = { MIN_OF(MAX_OF(center.y, cell.y + y), cell.y + 1 - y),
+                        MIN_OF(MAX_OF(center.x, cell.x + x), cell.x + 1 - x) };
+    return is_inside(box, 0, dot);
 }

@@ -1,5 +1,5 @@
 /* viz/paint/dots.h - draws shapes that are finer than the grid of cells: lines and arcs of Braille
- * dots, and filled ellipses with a rim of block elements.
+ * dots.
  * Owns   the mapping from positions to characters, in Unicode and in ASCII.
  * Leaves the meaning of the shapes to the cluster diagram. */
 #ifndef VIZ_PAINT_DOTS_H
@@ -41,9 +41,7 @@ void dots_put_line(const struct area *area, struct spot from, struct spot to, en
                    enum stroke stroke);
 /* Draw an arc along the inside of the ellipse that fills `box`. */
 void dots_put_arc(const struct area *area, struct rectangle box, struct arc arc);
-/* Return how many eighths (0 to 8) of a cell are inside the ellipse that fills `box`. */
-int dots_coverage(struct rectangle box, struct point cell);
-/* Fill that ellipse with the background of `ink`. Requires Unicode and 256 colors. */
-void dots_put_ellipse(const struct area *area, struct rectangle box, enum ink ink);
+/* Return true if a dot of a cell is inside that ellipse. */
+bool dots_ellipse_touches(struct rectangle box, struct point cell);
 
 #endif

@@ -14,8 +14,7 @@ static const struct badge_size {
     { 13, 26, 0, 11 },
     { 11, 22, 0, 9 },
     { 9, 18, 13, 7 },
-    { 7, 14, 7, 5 },
-    { DISC_MIN_ROWS, 12, 3, 3 },
+    { DISC_MIN_ROWS, 16, 6, 4 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 2, 2 },
     { 1, BADGE_COLUMNS, 1, 1 },
 };
@@ -30,7 +29,7 @@ bool placement_covers(const struct placement *placement, uint32_t id, struct poi
     if (cell.y < box.y || cell.y >= box.y + box.rows || cell.x < box.x ||
         cell.x >= box.x + box.columns)
         return false;
-    return !placement->has_discs || dots_coverage(box, cell) > 0;
+    return !placement->has_discs || dots_ellipse_touches(box, cell);
 }
 
 /* Return the fraction of the way from one badge's center to another's that is inside the first. */

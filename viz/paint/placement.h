@@ -10,7 +10,7 @@
 #include "viz/paint/wires.h"
 
 enum { PLACED_MAX = 11 }; /* maximum number of peers in a diagram */
-enum { DISC_MIN_ROWS = 5 };
+enum { DISC_MIN_ROWS = 7 };
 enum { HALO_ROWS = 1, HALO_COLUMNS = 2 }; /* the room around a disc for a second ring */
 struct placement {
     struct rectangle badge[PLACED_MAX + 1]; /* indexed by peer */
