@@ -215,7 +215,7 @@ static void big_type_has_block_digits_only_if_they_fit(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     char *small = cluster_page(model, "b", 80, 24), *large = cluster_page(model, "b", 160, 50);
-    assert_non_null(strstr(small, "peer 4"));
+    assert_non_null(strstr(small, "4 follower"));
     assert_null(strstr(small, "█"));
     assert_non_null(strstr(large, " leader "));
     assert_non_null(strstr(large, "██  ██")); /* the top of the digit 4 */

@@ -53,7 +53,7 @@ static void assert_separate(const struct placement *placement, uint32_t peers, i
         for (int cell = 0; cell < a.rows * a.columns; cell++)
             peer_at(placement, peers,
                     (struct point){ a.y + cell / a.columns, a.x + cell % a.columns });
-        for (uint32_t to = 1; to < id; to++) {
+        for (uint32_t to = 1; to < id && placement->has_discs; to++) {
             struct wire wire = placement_wire(placement, id, to);
             for (int step = 1; step <= wire_length(&wire); step++) {
                 struct point p = wire_cell(&wire, step);
@@ -108,7 +108,7 @@ static void wires_connect_their_badges_and_avoid_all_others(void **state)
         for (int rows = 5; rows < 45; rows++)
             for (int columns = cluster_columns(peers); columns < 130; columns += 11) {
                 if (!place(model, rows, columns, false, &placement)) continue;
-                for (uint32_t i = 0; i < peers * peers && placement.badge[1].rows > 1; i++)
+                for (uint32_t i = 0; i < peers * peers && placement.has_discs; i++)
                     if (i / peers != i % peers)
                         assert_wire(&placement, peers, 1 + i / peers, 1 + i % peers);
             }
@@ -176,7 +176,7 @@ static void faults_on_all_links_of_a_peer_become_one_label(void **state)
     assert_shows(model, "%", false);
     model->cluster.link[2][3].rule.loss_ppm = PPM / 4;
     assert_shows(model, " in: ", false);
-    assert_shows(model, " delay 200ms..400ms │", true); /* below peer 2 */
+    assert_shows(model, "  delay 200ms..400ms  ", true);
     assert_shows(model, "2>3 drop 25%", true);
     free(model);
 }
@@ -216,7 +216,7 @@ static const struct {
 static void marks_stay_close_to_a_flat_wire(void **state)
 {
     UNUSED(state);
-    const struct wire wire = { { 0.5, 0 }, { 4.5, 20 } };
+    const struct wire wire = { .from = { 0.5, 0 }, .to = { 4.5, 20 } };
     for (int percent = 0, before = 1; percent <= 100; percent++) {
         int step = wire_step_at(&wire, percent / 100.0);
         struct point cell = wire_cell(&wire, step);
@@ -267,7 +267,8 @@ static void wall_separates_the_sides_and_moves_no_neighbors(void **state)
         assert_true(place(model, rows, columns, false, &after));
         assert_int_equal(after.sides, 2);
         assert_separate(&after, 5, rows, columns);
-        if (distance == 1) assert_memory_equal(before.badge, after.badge, sizeof(before.badge));
+        if (distance == 1 && after.has_discs)
+            assert_memory_equal(before.badge, after.badge, sizeof(before.badge));
         for (uint32_t id = 1; id <= 5; id++)
             assert_int_equal(is_left_of_wall(&after, id) == is_left_of_wall(&after, first),
                              peer_in(side, id));
@@ -300,6 +301,7 @@ static void wall_says_whether_a_majority_is_running(void **state)
     assert_shows(model, " minority ", false);
     partition(model, 2);
     assert_shows(model, " minority ", true);
+    assert_shows(model, "═ partition ═", true);
     assert_shows(model, "no side has a majority", false);
     model->cluster.peer[5].process.alive = 0;
     assert_shows(model, " minority ", false);
@@ -312,7 +314,7 @@ static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
     model->cluster.peer[4].process.alive = 0;
-    assert_shows(model, " dead  ", true);
+    assert_shows(model, " 4 dead ", true);
     assert_shows(model, "│ peer 4  1  1 ", true);
     assert_shows(model, "1-5 select  g leader", true);
     assert_shows(model, "voted for", false);

@@ -34,6 +34,7 @@ static void reserve_badges(const struct diagram *diagram)
     for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
         struct rectangle badge = diagram->placement.badge[id];
         struct point p;
+        if (diagram->router != NULL) router_avoid(diagram->router, badge);
         for (p.y = badge.y; p.y < badge.y + badge.rows; p.y++)
             for (p.x = badge.x; p.x < badge.x + badge.columns; p.x++)
                 if (placement_covers(&diagram->placement, id, p)) diagram_reserve(diagram, p, 1);
@@ -86,6 +87,14 @@ static void paint_badges(const struct diagram *diagram)
         put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, label->ink), "%s",
                  label->text);
     }
+}
+
+static void join_wires_to_boxes(const struct diagram *diagram)
+{
+    for (uint32_t a = 1; a <= PLACED_MAX; a++)
+        for (uint32_t b = a + 1; b <= PLACED_MAX; b++)
+            if (peer_in(diagram->wired[a], b))
+                router_put_ends(diagram->router, &diagram->wire[a][b].route);
 }
 
 /* Explain the votes that candidates and leaders show, from column `x` of the last row. Return the
@@ -192,6 +201,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram.occupied = calloc((size_t)inside.rows, (size_t)inside.columns);
     diagram.wire_count = calloc((size_t)inside.rows, (size_t)inside.columns);
     CHECK(diagram.occupied != NULL && diagram.wire_count != NULL);
+    if (!diagram.placement.has_discs) diagram.router = router_new(&inside);
     diagram.is_still =
         model->past ? !view->playback.on : model->cluster.clock.rate_ppm <= PPM / SLOW_CLOCK;
     diagram.is_busy = !diagram.is_still && model->commits_per_s >= 2;
@@ -213,7 +223,9 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     if (diagram.is_still) diagram_paint_link_faults(&diagram, true);
     diagram_paint_arrowheads(&diagram, false);
     paint_badges(&diagram);
+    if (diagram.router != NULL) join_wires_to_boxes(&diagram);
     paint_legend(&diagram, area);
+    router_free(diagram.router);
     free(diagram.wire_count);
     free(diagram.occupied);
 }

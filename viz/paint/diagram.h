@@ -29,6 +29,7 @@ struct diagram {
     const struct model *model;
     const struct view *view;
     struct placement placement;
+    struct router *router;                            /* NULL if the peers are discs */
     peer_set wired[PLACED_MAX + 1];                   /* the peers to which each peer has a wire */
     struct wire wire[PLACED_MAX + 1][PLACED_MAX + 1]; /* indexed by sender and receiver */
     uint8_t *wire_count; /* for each cell, the number of wires that pass through it */
@@ -95,8 +96,8 @@ void diagram_summarize(struct diagram *diagram);
 /* Add wires for the links that carry traffic or differ from the others. A wall or the label of a
  * peer replaces many links. */
 void diagram_add_links(struct diagram *diagram);
-/* Give a link a wire, unless it has one already. */
-void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b);
+/* Add the missing wires from peer `a` to the peers in `others`. */
+void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others);
 void diagram_paint_wires(const struct diagram *diagram);
 /* Draw either the marks or the labels of the faulty links. */
 void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels);

@@ -189,14 +189,42 @@ static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
            !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
 }
 
-void diagram_add_wire(struct diagram *diagram, uint32_t a, uint32_t b)
+/* Route the wires from `a` together, so that they don't cross. */
+static void route_wires(struct diagram *diagram, uint32_t a, peer_set others)
 {
-    if (a == b || peer_in(diagram->wired[a], b)) return;
-    diagram->wire[a][b] = placement_wire(&diagram->placement, a, b);
-    diagram->wire[b][a] = placement_wire(&diagram->placement, b, a);
-    diagram->wired[a] |= peer_bit(b);
-    diagram->wired[b] |= peer_bit(a);
-    diagram_count_wire(diagram, &diagram->wire[a][b]);
+    struct fan fan = { .from = diagram->placement.badge[a] };
+    for (uint32_t b = 1; b <= PLACED_MAX; b++) {
+        if (!peer_in(others, b)) continue;
+        /* on a shared trunk, a cut or a dead peer would seem to affect the other wires */
+        bool is_cut = diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut;
+        fan.target[fan.count].box = diagram->placement.badge[b];
+        fan.target[fan.count++].ends =
+            is_cut || !is_usable(diagram, a, b) ? 0 : peer_bit(a) | peer_bit(b);
+    }
+    router_add(diagram->router, &fan);
+    for (uint32_t b = 1, i = 0; b <= PLACED_MAX; b++) {
+        if (!peer_in(others, b)) continue;
+        const struct route *route = &fan.target[i++].route;
+        diagram->wire[a][b] = (struct wire){ .router = diagram->router, .route = *route };
+        diagram->wire[b][a] =
+            (struct wire){ .router = diagram->router, .route = route_reversed(route) };
+    }
+}
+
+void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
+{
+    others &= ~(peer_bit(a) | diagram->wired[a]);
+    if (diagram->router != NULL && others != 0) route_wires(diagram, a, others);
+    for (uint32_t b = 1; b <= PLACED_MAX; b++) {
+        if (!peer_in(others, b)) continue;
+        if (diagram->router == NULL) {
+            diagram->wire[a][b] = placement_wire(&diagram->placement, a, b);
+            diagram->wire[b][a] = placement_wire(&diagram->placement, b, a);
+        }
+        diagram->wired[a] |= peer_bit(b);
+        diagram->wired[b] |= peer_bit(a);
+        diagram_count_wire(diagram, &diagram->wire[a][b]);
+    }
 }
 
 /* If too many peers are active, return the one whose requests are shown: the candidate that the
@@ -223,11 +251,13 @@ static uint32_t find_focus(const struct diagram *diagram)
 /* Add the wires of an active peer. */
 static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
+    peer_set others = placement_side_of(&diagram->placement, id);
     if (diagram_is_isolated(diagram, id)) return;
+    /* the second ring around an isolated disc replaces its wires */
     for (uint32_t other = 1; other <= diagram->model->cluster.peers; other++)
-        if (!crosses_wall(diagram, id, other) &&
-            !(diagram->placement.has_discs && diagram_is_isolated(diagram, other)))
-            diagram_add_wire(diagram, id, other);
+        if (diagram->placement.has_discs && diagram_is_isolated(diagram, other))
+            others &= ~peer_bit(other);
+    diagram_add_wires(diagram, id, others);
 }
 
 /* Return the candidate that follower `id` has voted for in the current term, or 0. */
@@ -244,20 +274,22 @@ static uint32_t shown_vote(const struct diagram *diagram, uint32_t id)
 void diagram_add_links(struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
+    /* the leader comes first, so that its wires stay in place (WS2) */
+    if (cluster->leader != 0 && is_active(diagram, cluster->leader))
+        add_wires_of(diagram, cluster->leader);
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         bool has_focus = diagram->focus == id && cluster->in_flight.count > 0;
-        if (is_active(diagram, id) && (diagram->focus == 0 || has_focus || id == cluster->leader))
-            add_wires_of(diagram, id);
+        if (is_active(diagram, id) && (diagram->focus == 0 || has_focus)) add_wires_of(diagram, id);
         bool is_settled = diagram->focus != 0 && cluster->in_flight.count == 0;
         if (is_settled && shown_vote(diagram, id) != 0)
-            diagram_add_wire(diagram, id, shown_vote(diagram, id));
+            diagram_add_wires(diagram, id, peer_bit(shown_vote(diagram, id)));
     }
     for (uint32_t a = 1; a <= cluster->peers; a++)
         for (uint32_t b = 1; b <= cluster->peers; b++) {
             bool is_implied = crosses_wall(diagram, a, b) || is_labeled(diagram, a, b) ||
                               !cluster->peer[a].process.alive || !cluster->peer[b].process.alive;
             if (is_selected(diagram, a, b) || (diagram_is_faulty(diagram, a, b) && !is_implied))
-                diagram_add_wire(diagram, a, b);
+                diagram_add_wires(diagram, a, peer_bit(b));
         }
 }
 
@@ -277,8 +309,7 @@ static void paint_wires(const struct diagram *diagram, bool usable)
             const struct wire *wire = &diagram->wire[a][b];
             if (!peer_in(diagram->wired[a], b) || is_usable(diagram, a, b) != usable) continue;
             enum stroke stroke = diagram->area->is_big ? STROKE_HEAVY : STROKE_THIN;
-            dots_put_line(diagram->area, wire->from, wire->to, wire_ink(diagram, a, b),
-                          usable ? stroke : STROKE_DOTTED);
+            wire_put(diagram->area, wire, wire_ink(diagram, a, b), usable ? stroke : STROKE_DOTTED);
         }
 }
 

@@ -99,7 +99,7 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     bool is_stopped = transit->end == TRACE_LOST_CUT && !is_event;
     if (is_stopped && progress >= 0.5) return;
     if (is_cut && progress < 0.5) progress = MIN_OF(progress, CUT_PROGRESS);
-    diagram_add_wire(diagram, from, to);
+    diagram_add_wires(diagram, from, peer_bit(to));
     diagram->message[diagram->messages++] = (struct drawn_message){
         .transit = transit,
         .wire = diagram->wire[from][to],
@@ -183,7 +183,7 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
         put_glyph(diagram->area, p.y, p.x, message_ink(diagram, message),
                   message->is_lost ? GLYPH_LINK_CUT
                   : is_copy        ? GLYPH_COPY
-                                   : wire_arrow(&message->wire, is_held));
+                                   : wire_arrow(&message->wire, step, is_held));
     }
 }
 
@@ -260,8 +260,6 @@ static void paint_tail(const struct diagram *diagram, const struct drawn_message
     bool is_thin =
         is_heartbeat(sent) || is_acknowledgment(sent) || diagram->is_busy || message->is_stream;
     bool is_big = diagram->area->is_big;
-    /* in a small diagram, the heavy tails of a broadcast would run together */
-    is_thin = is_thin || !diagram->placement.has_discs;
     wire_put_tail(diagram->area, &message->wire, message->step, TAIL_COLUMNS * (1 + is_big),
                   message_ink(diagram, message), is_thin && !is_big ? STROKE_THIN : STROKE_HEAVY);
 }

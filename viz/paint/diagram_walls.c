@@ -4,6 +4,22 @@
 #include <math.h>
 #include <string.h>
 
+/* Draw the wall from the junction to `end`, and keep routed wires away from it. A level wall between
+ * boxes is a solid line, as they are. */
+static void paint_wall(const struct diagram *diagram, struct spot end)
+{
+    const struct area *area = diagram->area;
+    const struct wire wall = { .from = diagram->placement.junction, .to = end };
+    bool is_solid = diagram->router != NULL && fabs(end.y - wall.from.y) < 0.01;
+    if (!is_solid) dots_put_line(area, wall.from, end, INK_DEAD, STROKE_HEAVY);
+    for (int step = wire_length(&wall); step > 0 && diagram->router != NULL; step--) {
+        struct point p = wire_cell(&wall, step);
+        if (p.x < 1 || p.x >= area->columns - 1 || p.y < 0 || p.y >= area->rows) continue;
+        if (is_solid) put_glyph(area, p.y, p.x, INK_DEAD, GLYPH_WALL);
+        router_avoid(diagram->router, (struct rectangle){ p.y, p.x, 1, 1 });
+    }
+}
+
 void diagram_paint_walls(const struct diagram *diagram)
 {
     static const char label[] = " partition ";
@@ -14,7 +30,7 @@ void diagram_paint_walls(const struct diagram *diagram)
         double length = fmax(spot_distance(placement->junction, placement->gap[i]), 1);
         double diagonal = area->columns + CELL_ASPECT * area->rows; /* reaches beyond any edge */
         struct spot end = spot_between(placement->junction, placement->gap[i], diagonal / length);
-        dots_put_line(area, placement->junction, end, INK_DEAD, STROKE_HEAVY);
+        paint_wall(diagram, end);
     }
     struct point p = spot_cell(placement->junction);
     p.x -= (int)strlen(label) / 2;

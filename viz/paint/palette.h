@@ -102,7 +102,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(MESSAGE_DOWN, L'▼', L'v', NULL)                                                              \
     X(MESSAGE_LEFT, L'◀', L'<', NULL)                                                              \
     X(MESSAGE_UP, L'▲', L'^', NULL)                                                                \
-    X(WALL, L'═', L'=', "a partition; in the diagram, a thick red line")                           \
+    X(WALL, L'═', L'=', "a partition; no message crosses this line")                               \
     X(COPY, L'²', L'"', "cluster: the second copy of a duplicated message")                        \
     X(HELD, L'▷', L')', "cluster: a message that waits for manual delivery")                       \
     X(HELD_DOWN, L'▽', L'u', NULL)                                                                 \
@@ -147,6 +147,12 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(TOP_RIGHT, L'╮', L'+', NULL)                                                                 \
     X(BOTTOM_LEFT, L'╰', L'+', NULL)                                                               \
     X(BOTTOM_RIGHT, L'╯', L'+', NULL)                                                              \
+    X(BRANCH_DOWN, L'┬', L'+', NULL)                                                               \
+    X(BRANCH_UP, L'┴', L'+', NULL)                                                                 \
+    X(BRANCH_RIGHT, L'├', L'+', NULL)                                                              \
+    X(BRANCH_LEFT, L'┤', L'+', NULL)                                                               \
+    X(DASHED_RULE, L'╌', L'.', NULL)                                                               \
+    X(DASHED_DIVIDER, L'╎', L':', NULL)                                                            \
     X(HEAVY_RULE, L'━', L'=', NULL)                                                                \
     X(HEAVY_DIVIDER, L'┃', L'H', NULL)                                                             \
     X(FULL, L'█', L'#', NULL)                                                                      \

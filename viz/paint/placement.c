@@ -4,6 +4,7 @@
 #include "viz/model/summary.h"
 
 #include <math.h>
+#include <string.h>
 
 /* The sizes of a badge, largest first, and the least gap between two badges, in columns, in normal
  * and in big type. A size is not used if its gap is 0. */
@@ -60,7 +61,7 @@ struct wire placement_wire(const struct placement *placement, uint32_t from, uin
     struct wire wire;
     /* shorten the wire until a mark at either end is outside the badges */
     do {
-        wire = (struct wire){ spot_between(a, b, end), spot_between(b, a, end) };
+        wire = (struct wire){ .from = spot_between(a, b, end), .to = spot_between(b, a, end) };
         end += step;
     } while (end < 0.5 && (placement_covers(placement, from, wire_cell(&wire, 1)) ||
                            placement_covers(placement, to, wire_cell(&wire, wire_length(&wire)))));
@@ -113,6 +114,8 @@ static void place_circle(struct placement *placement, const uint32_t *order, uin
         double angle = 2 * M_PI * (i - (peers == 2 || peers == 4 ? 0.5 : 0)) / peers;
         angle -= skew * sin(2 * angle);
         seats[i] = (struct spot){ -cos(angle), sin(angle) };
+        /* wires between boxes need a free row between all levels */
+        if (!placement->has_discs && peers > 4) seats[i].y = MIN_OF(i, peers - i);
         top = fmin(top, seats[i].y);
         bottom = fmax(bottom, seats[i].y);
         widest = fmax(widest, seats[i].x);
@@ -133,7 +136,7 @@ static double place_evenly(struct placement *placement, const uint32_t *order, u
                            struct rectangle room, const struct badge_size *size)
 {
     static const double skews[] = { 0, 0.04, 0.08, 0.12, 0.16, 0.2, 0.25, 0.3, -0.05, -0.1 };
-    bool may_hide = peers > CLEAR_WIRES_MAX || size->rows == 1;
+    bool may_hide = peers > CLEAR_WIRES_MAX || !placement->has_discs;
     struct placement trial = *placement;
     double best = 0;
     if (room.rows < size->rows || room.columns < size->columns) return 0;
@@ -145,6 +148,32 @@ static double place_evenly(struct placement *placement, const uint32_t *order, u
         *placement = trial;
     }
     return best;
+}
+
+/* Place five boxes on a grid: the first at the top, and the others in two columns. The wires are
+ * straighter than in a circle, and they share the free middle. */
+static bool place_grid(struct placement *placement, const uint32_t *order, uint32_t peers,
+                       struct rectangle room, const struct badge_size *size)
+{
+    enum { MIDDLE_MIN = 12, GAPS_MIN = 3 };
+    int spare = room.rows - 3 * size->rows, gaps = MIN_OF(spare, 2 * (size->rows + 1));
+    /* two more columns keep the junctions on the upper edge clear of the title */
+    int columns = size->columns + 2;
+    int x = (room.columns - columns) / 2, margin = MAX_OF(x - columns - 2, 4) / 4;
+    int reach = MIN_OF(x - margin, columns + 2 * gaps);
+    if (peers != 5 || size->rows != BADGE_BOX_ROWS || gaps < GAPS_MIN ||
+        2 * reach - columns < MIDDLE_MIN)
+        return false;
+    int top = (spare - gaps) / 2, upper_gap = gaps > 4 ? gaps / 2 : 1;
+    const struct point middle = { top + size->rows + upper_gap, reach },
+                       lower = { top + 2 * size->rows + gaps, reach };
+    const struct point at[] = {
+        { top, 0 }, middle, lower, { lower.y, -reach }, { middle.y, -reach }
+    };
+    for (uint32_t i = 0; i < peers; i++)
+        placement->badge[order[i]] =
+            (struct rectangle){ at[i].y, x + at[i].x, size->rows, columns };
+    return true;
 }
 
 /* ---- partitions ---- */
@@ -187,6 +216,20 @@ static void find_order(const struct placement *placement, uint32_t peers, uint32
     }
 }
 
+/* A slanted wall would cut through the corners of boxes, so turn the circle until the smaller side
+ * is at the bottom, or at the top if its size is odd. */
+static void turn_order(const struct placement *placement, uint32_t peers, uint32_t *order)
+{
+    peer_set side = placement->side[1];
+    uint32_t size = peer_count(side),
+             seat = size % 2 == 0 ? (peers - size + 1) / 2 : peers - size / 2;
+    while (!peer_in(side, order[seat]) || peer_in(side, order[seat - 1])) {
+        uint32_t first = order[0];
+        memmove(order, order + 1, (peers - 1) * sizeof(*order));
+        order[peers - 1] = first;
+    }
+}
+
 static void place_walls(struct placement *placement, const uint32_t *order, uint32_t peers)
 {
     for (uint32_t seat = 0, walls = 0; seat < peers; seat++) {
@@ -210,7 +253,10 @@ static bool try_size(struct placement *placement, const uint32_t *order, uint32_
     placement->has_discs = size->rows >= DISC_MIN_ROWS;
     /* in ASCII, a box is easier to read than a circle */
     if (gap == 0 || (placement->has_discs && area->theme->ascii && !area->is_big)) return false;
-    return (placement->has_discs && place_evenly(placement, order, peers, less, size) >= gap + 2) ||
+    /* if possible, leave an empty row above the legend */
+    struct rectangle grid = { 0, 0, area->rows - (area->rows > 12), area->columns };
+    return place_grid(placement, order, peers, grid, size) ||
+           (placement->has_discs && place_evenly(placement, order, peers, less, size) >= gap + 2) ||
            place_evenly(placement, order, peers, all, size) >= gap;
 }
 
@@ -223,6 +269,8 @@ bool placement_choose(const struct cluster_state *cluster, const struct area *ar
     find_sides(cluster, placement);
     find_order(placement, peers, order);
     for (size_t i = 0; i < COUNT(sizes); i++) {
+        if (sizes[i].rows < DISC_MIN_ROWS && placement->sides == 2)
+            turn_order(placement, peers, order);
         if (!try_size(placement, order, peers, area, &sizes[i])) continue;
         place_walls(placement, order, peers);
         return true;

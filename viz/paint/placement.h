@@ -2,14 +2,13 @@
  * Owns   the size and order of the badges, the ends of the wires, and the walls of a partition.
  * Leaves drawing to viz/paint/diagram.h.
  * Always (PM1) badges are inside the area and don't touch each other
- *        (PM2) the peers on each side of a partition are neighbors. If they already are, no peer
- *              moves. */
+ *        (PM2) the peers on each side of a partition are neighbors. If they already are, no disc moves. */
 #ifndef VIZ_PAINT_PLACEMENT_H
 #define VIZ_PAINT_PLACEMENT_H
 
 #include "viz/paint/wires.h"
 
-enum { PLACED_MAX = 11 }; /* maximum number of peers in a diagram */
+enum { PLACED_MAX = FAN_MAX + 1 }; /* maximum number of peers in a diagram */
 enum { DISC_MIN_ROWS = 7 };
 enum { HALO_ROWS = 1, HALO_COLUMNS = 2 }; /* the room around a disc for a second ring */
 struct placement {
@@ -31,7 +30,7 @@ bool placement_choose(const struct cluster_state *cluster, const struct area *ar
 bool placement_covers(const struct placement *placement, uint32_t id, struct point cell);
 /* Return the side of the partition that contains peer `id`. */
 peer_set placement_side_of(const struct placement *placement, uint32_t id);
-/* Return the wire between two different peers. */
+/* Return the straight wire between two different discs. */
 struct wire placement_wire(const struct placement *placement, uint32_t from, uint32_t to);
 
 #endif

@@ -5,6 +5,7 @@
 
 int wire_length(const struct wire *wire)
 {
+    if (wire->router != NULL) return route_length(&wire->route);
     double cells = fmax(fabs(wire->to.y - wire->from.y), fabs(wire->to.x - wire->from.x));
     return MAX_OF((int)cells, 1);
 }
@@ -16,6 +17,7 @@ static double fraction_at(const struct wire *wire, int step)
 
 struct point wire_cell(const struct wire *wire, int step)
 {
+    if (wire->router != NULL) return route_cell(&wire->route, step);
     return spot_cell(spot_between(wire->from, wire->to, fraction_at(wire, step)));
 }
 
@@ -28,6 +30,7 @@ static bool is_centered(const struct wire *wire, int step)
 
 int wire_step_at(const struct wire *wire, double progress)
 {
+    if (wire->router != NULL) return route_step_at(&wire->route, progress);
     int length = wire_length(wire),
         step = 1 + (int)lround(fmin(fmax(progress, 0), 1) * (length - 1));
     bool is_flat = fabs(wire->to.x - wire->from.x) > CELL_ASPECT * fabs(wire->to.y - wire->from.y);
@@ -36,8 +39,9 @@ int wire_step_at(const struct wire *wire, double progress)
     return step < length && is_centered(wire, step + 1) ? step + 1 : step;
 }
 
-enum glyph wire_arrow(const struct wire *wire, bool is_hollow)
+enum glyph wire_arrow(const struct wire *wire, int step, bool is_hollow)
 {
+    if (wire->router != NULL) return route_arrow(&wire->route, step, is_hollow);
     double down = CELL_ASPECT * (wire->to.y - wire->from.y), right = wire->to.x - wire->from.x;
     if (fabs(down) > fabs(right)) {
         if (down > 0) return is_hollow ? GLYPH_HELD_DOWN : GLYPH_MESSAGE_DOWN;
@@ -47,9 +51,21 @@ enum glyph wire_arrow(const struct wire *wire, bool is_hollow)
     return is_hollow ? GLYPH_HELD : GLYPH_MESSAGE;
 }
 
+void wire_put(const struct area *area, const struct wire *wire, enum ink ink, enum stroke stroke)
+{
+    if (wire->router == NULL) dots_put_line(area, wire->from, wire->to, ink, stroke);
+    else router_put(wire->router, &wire->route, 1, wire_length(wire), ink, stroke);
+}
+
 void wire_put_tail(const struct area *area, const struct wire *wire, int step, int columns,
                    enum ink ink, enum stroke stroke)
 {
+    if (wire->router != NULL) {
+        bool is_vertical = route_cell(&wire->route, step - 1).x == route_cell(&wire->route, step).x;
+        router_put(wire->router, &wire->route,
+                   step - (columns - 1) / (is_vertical ? CELL_ASPECT : 1), step, ink, stroke);
+        return;
+    }
     double head = fraction_at(wire, step);
     double tail = fmax(head - columns / fmax(spot_distance(wire->from, wire->to), 1), 0);
     dots_put_line(area, spot_between(wire->from, wire->to, tail),
