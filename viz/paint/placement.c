@@ -263,7 +263,7 @@ static bool try_size(struct placement *placement, const uint32_t *order, uint32_
 bool placement_choose(const struct cluster_state *cluster, const struct area *area,
                       struct placement *placement)
 {
-    uint32_t order[PLACED_MAX], peers = cluster->peers;
+    uint32_t order[PLACED_MAX] = { 0 }, peers = cluster->peers;
     if (peers > PLACED_MAX) return false;
     *placement = (struct placement){ 0 };
     find_sides(cluster, placement);

@@ -2,7 +2,8 @@
  * Owns   the size and order of the badges, the ends of the wires, and the walls of a partition.
  * Leaves drawing to viz/paint/diagram.h.
  * Always (PM1) badges are inside the area and don't touch each other
- *        (PM2) the peers on each side of a partition are neighbors. If they already are, no disc moves. */
+ *        (PM2) the peers on each side of a partition are neighbors. If they already are, no disc
+ *              moves. */
 #ifndef VIZ_PAINT_PLACEMENT_H
 #define VIZ_PAINT_PLACEMENT_H
 

@@ -10,8 +10,8 @@
 #include "viz/paint/dots.h"
 
 struct router;
-/* A wire runs from the edge of one box, through two points at which it may bend, to the edge of
- * another box. */
+/* The path of a wire: from the edge of one box, through two points at which it may bend, to the
+ * edge of another box. */
 struct route {
     struct point point[4];
 };

@@ -1,8 +1,8 @@
 /* viz/paint/wires.h - wires: lines between two peers, along which messages move. Wires
  * between discs are straight and dotted. Wires between boxes are solid, and bend at right angles.
  * Owns   the division of a wire into steps, one for each cell that can hold a mark.
- * Leaves the ends of a wire to viz/paint/placement.h, its bends to viz/paint/router.h, and the choice of wires to
- *        viz/paint/diagram_links.c. */
+ * Leaves the ends of a wire to viz/paint/placement.h, its bends to viz/paint/router.h, and the
+ *        choice of wires to viz/paint/diagram_links.c. */
 #ifndef VIZ_PAINT_WIRES_H
 #define VIZ_PAINT_WIRES_H
 
