@@ -1,4 +1,5 @@
 /* ctl/learn.c - `ringside learn`: guided lessons in the dashboard, or as tests without it. */
+#include "cluster/control_socket.h"
 #include "ctl/lesson_run.h"
 #include "ctl/run_plan.h"
 #include "ctl/subcommands.h"
@@ -6,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 struct learn {
     struct dashboard_options dashboard;
@@ -169,6 +171,17 @@ static err_t save_lessons(const struct export_options *exports, const struct sho
     return err;
 }
 
+/* Write "learn" to `name`, or "learn-2", "learn-3" and so on if that cluster is running. */
+static const char *find_free_name(char *name, size_t size)
+{
+    snprintf(name, size, "learn");
+    for (int number = 2, fd; control_socket_connect(name, &fd) == ERR_OK; number++) {
+        close(fd);
+        snprintf(name, size, "learn-%d", number);
+    }
+    return name;
+}
+
 static int run_guided(struct learn *learn)
 {
     struct shown_parts shown = { 0 };
@@ -212,7 +225,8 @@ int learn_main(int argc, char **argv)
     };
     struct learn learn = { .dashboard = dashboard_defaults("learn") };
     bool list_only = false;
-    learn.dashboard.name = "learn";
+    char name[NAME_LENGTH_MAX + 1];
+    learn.dashboard.name = NULL;
     const struct option_rows display = dashboard_option_rows(&learn.dashboard),
                              live = dashboard_live_option_rows(&learn.dashboard);
     const struct option_row rows[] = {
@@ -221,7 +235,8 @@ int learn_main(int argc, char **argv)
           "skip the dashboard: record lesson N or all lessons with --html or --cast, or else run "
           "them as tests (TAP 14)",
           .flag = &learn.is_headless },
-        name_option_row("name of the cluster (default: learn)", &learn.dashboard.name),
+        name_option_row("name of the cluster (default: learn, or learn-N if that is running)",
+                        &learn.dashboard.name),
         html_option_row(&learn.exports),
         cast_option_row(&learn.exports),
         { .table = display.row },
@@ -234,6 +249,7 @@ int learn_main(int argc, char **argv)
         number_parse("lesson", argv[first], 1, lesson_count, &learn.number) != ERR_OK)
         return subcommand_fail("learn");
     if (list_only) return list_lessons();
+    if (learn.dashboard.name == NULL) learn.dashboard.name = find_free_name(name, sizeof(name));
     bool runs_tests = learn.is_headless && export_option_name(&learn.exports) == NULL;
     return runs_tests ? run_tests(&learn) : run_guided(&learn);
 }

@@ -510,6 +510,21 @@ static void lesson_cluster_ends_with_its_program(void **state)
     assert_int_equal(terminal_close(&terminal), -SIGKILL);
 }
 
+static void second_lesson_picks_a_free_name(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminals[] = { { .name = "learn" }, { .name = "learn-2" } };
+    for (size_t i = 0; i < COUNT(terminals); i++) {
+        terminal_open(&terminals[i], COLUMNS, 24, (const char *[]){ "learn", NULL });
+        WAIT_UNTIL(has_drawn(&terminals[i]));
+        await_page(&terminals[i], "waits", 1, "just started");
+    }
+    for (size_t i = 0; i < COUNT(terminals); i++) {
+        kill(terminals[i].pid, SIGKILL);
+        assert_int_equal(terminal_close(&terminals[i]), -SIGKILL);
+    }
+}
+
 /* If the terminal is too small for the dashboard, the command prints an error and exits with 1. */
 static void small_terminal_is_refused(void **state)
 {
@@ -535,6 +550,7 @@ int main(int argc, char **argv)
         IN_SANDBOX(a_reader_can_finish_a_lesson),
         IN_SANDBOX(dashboard_crash_is_reported),
         IN_SANDBOX(lesson_cluster_ends_with_its_program),
+        IN_SANDBOX(second_lesson_picks_a_free_name),
         IN_SANDBOX(small_terminal_is_refused),
     };
     for (uint32_t i = 0; i < lesson_count; i++) {
