@@ -226,7 +226,7 @@ static void put_verdict(FILE *file, const struct recording *recording)
                 is_unsafe ? "Safety violated" : "Plan failed");
     else if (recording_end_state(recording)->page.missed > 0)
         fputs("<b id=verdict class=unverified>Unverified</b>", file);
-    else fputs("<b id=verdict class=safe>No failure</b>", file);
+    else fputs("<b id=verdict class=safe>Safe</b>", file);
 }
 
 /* Write the statement that failed, if there is one, and the reason. */
