@@ -102,6 +102,29 @@ static void key_f_opens_the_details(void **state)
     free(model);
 }
 
+static void side_pane_leaves_out_the_rejections_of_a_split_vote(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_story();
+    struct view *view = new_view(model, true);
+    struct trace_event event = { .time_ns = 10 * NS_PER_S,
+                                 .kind = TRACE_VOTE_REJECTED_VOTED,
+                                 .self = 3,
+                                 .other = 4,
+                                 .term = 3,
+                                 .a = 3 };
+    view->pane = PANE_CLUSTER;
+    feed_add(&model->feed, &event);
+    assert_pane(model, view, "peer 3 rejects");
+    event.kind = TRACE_VOTE_REJECTION_RECEIVED;
+    feed_add_split_vote(&model->feed, &event, peer_bit(3) | peer_bit(4));
+    assert_pane(model, view, "restart 1\n 10.000  peers 3,4 split the vote");
+    view->pane = PANE_EVENTS;
+    assert_pane(model, view, "peer 3 rejects");
+    free(view);
+    free(model);
+}
+
 static void times_have_no_leading_zeros(void **state)
 {
     char text[32];
@@ -115,6 +138,7 @@ int main(void)
     GROUP_TEST(side_pane_shows_episodes_without_details);
     GROUP_TEST(forced_timeout_begins_an_episode);
     GROUP_TEST(key_f_opens_the_details);
+    GROUP_TEST(side_pane_leaves_out_the_rejections_of_a_split_vote);
     GROUP_TEST(times_have_no_leading_zeros);
     frames_open();
     int failed = group_run("events");

@@ -127,6 +127,15 @@ static bool is_detail(const struct feed_line *line)
            kind == TRACE_APPEND_REJECTED_TERM || kind == TRACE_APPEND_REJECTED_SHORT;
 }
 
+/* Return true if the line rejects a vote request, and the line about a split vote sums it up. */
+static bool is_part_of_split(const struct feed_line *line, const struct feed *feed)
+{
+    if (line->event.kind != TRACE_VOTE_REJECTED_VOTED) return false;
+    for (const struct feed_line *split = feed->lines; split < feed->lines + feed->count; split++)
+        if (split->is_split_vote && split->event.term == line->event.term) return true;
+    return false;
+}
+
 /* Return how many rows frequent events may use: the rows that other events leave free, but at least
  * a quarter of all rows. The other three quarters are enough for an election's events. If there is
  * a filter, frequent events may use all rows. */
@@ -337,7 +346,7 @@ static void collect_events(struct event_list *list, const struct area *area,
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
         uint32_t routine =
             filtered ? 0 : combine_routine(sentence, model->feed.lines, i, model->texts);
-        bool is_quiet = minor && is_detail(line),
+        bool is_quiet = minor && (is_detail(line) || is_part_of_split(line, &model->feed)),
              is_current = is_stepping && i == model->feed.count;
         combined = MAX_OF(routine, 1);
         /* of the lines that combine the events of a load, the newest one in a row says it all */
