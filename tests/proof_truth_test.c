@@ -62,13 +62,11 @@ static void check_peers(const struct claims *claims)
         EXPECT(claims, n[1] > now->peer[n[0]].page.term);
     }
     if (says(claims, "stale leader # ", n)) EXPECT(claims, summary_is_stale_leader(now, n[0]));
-    if (says(claims, "Leader # was cut off: ", n)) {
+    if (says(claims, "Leader # was cut off from", n))
         EXPECT(claims, summary_cut_off(now, n[0]) != NULL);
-        EXPECT(claims, says(claims, "off: cut ", n) || says(claims, "off: isolate ", n) ||
-                           says(claims, "off: partition ", n));
-    }
-    if (says(claims, "Leader # was stopped: pause", n)) EXPECT(claims, !is_running(now, n[0]));
-    if (says(claims, "Leader # was stopped", n) || says(claims, "Leader # stepped down", n))
+    if (says(claims, "Leader # was paused", n)) EXPECT(claims, !is_running(now, n[0]));
+    if (says(claims, "Leader # was killed", n) || says(claims, "Leader # has died", n) ||
+        says(claims, "Leader # stepped down", n))
         EXPECT(claims, !leads(now, n[0]));
     if (says(claims, "The heartbeats of leader # do not", n)) EXPECT(claims, leads(now, n[0]));
     if (says(claims, "Leader # is dead", n)) EXPECT(claims, !now->peer[n[0]].process.alive);
@@ -239,6 +237,18 @@ static void steps_name_the_index_at_which_the_logs_diverge(void **state)
     assert_null(strstr(strstr(steps, "Cause: "), "could commit too early"));
 }
 
+static void wrong_ack_is_the_cause_of_an_early_commit(void **state)
+{
+    UNUSED(state);
+    record("ack-own-last",
+           "cluster 3 seed 71 preset fast log-limit 3170\n"
+           "load put+get+cas 200/s keys 3 clients 8\nat 6.91s cut all > 2\nat 11.865s cut all > 3\n"
+           "at 14.523s kill random after-raft-commit\nat 18.625s heal\n");
+    const char *steps = check_steps(sandbox_path("a-harm.rec"));
+    assert_contains(steps, "Cause: peer 1 acknowledges index 2060");
+    assert_contains(steps, "Leader 3 was killed. Peer 1");
+}
+
 static void fault_of_every_gets_no_other_plan_line(void **state)
 {
     UNUSED(state);
@@ -285,6 +295,7 @@ int main(void)
         IN_SANDBOX_FAILED(steps_of_failing_seeds_are_true),
         IN_SANDBOX_FAILED(commit_of_a_stale_leader_names_the_conflict),
         IN_SANDBOX_FAILED(steps_name_the_index_at_which_the_logs_diverge),
+        IN_SANDBOX_FAILED(wrong_ack_is_the_cause_of_an_early_commit),
         IN_SANDBOX_FAILED(fault_of_every_gets_no_other_plan_line),
         IN_SANDBOX_FAILED(merged_commits_keep_their_range),
         cmocka_unit_test(events_with_different_numbers_are_no_repetitions),

@@ -220,13 +220,15 @@ static const char *check_ack(const struct suspect *now)
     struct message_event ack;
     uint64_t index = now->proof->index;
     if (!message_event_decode(now->event, &ack) || ack.kind != MESSAGE_APPEND_REPLY ||
-        !ack.granted || message_event_last_index(&ack) < index || !has_failed(now, "MI"))
+        !ack.granted || message_event_last_index(&ack) < index)
         return NULL;
+    /* if the leader commits at once, the checker reports the commit instead of the matchIndex */
+    if (!has_failed(now, "MI") && !has_failed(now, "CQ")) return NULL;
     uint64_t theirs = state_term_at(now->state, ack.from, index),
              own = state_term_at(now->state, ack.to, index);
     if (theirs == 0 || own == 0 || theirs == own || theirs > ack.term) return NULL;
     const char *rule = suspect_check_ack(now, &ack);
-    if (rule != NULL) return rule;
+    if (rule != NULL || !has_failed(now, "MI")) return rule;
     out_add(now->out,
             "peer %u acknowledges leader %u's entry %llu, but has one of term %llu, not %llu",
             ack.from, ack.to, U(index), U(theirs), U(own));

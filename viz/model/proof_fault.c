@@ -5,6 +5,7 @@
 #include "viz/model/feed.h"
 #include "viz/model/summary.h"
 
+#include <signal.h>
 #include <string.h>
 
 enum effect { DUPLICATED, OVERTAKEN, DELAYED, ON_TIME };
@@ -199,10 +200,11 @@ void proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint6
         proof_contains(walk->proof, &event, peer_bit(event.self)))
         return;
     out_add(out, "Leader %u ", old.self);
-    if (event.kind != TRACE_STEPPED_DOWN) {
-        out_add(out, "was %s: ", stops_peer(&event) ? "stopped" : "cut off");
-        name_fault(out, walk->recording, at);
-    } else if (event.term > event.old_term && event.other != 0)
+    if (event.kind == TRACE_LINKS_CHANGED) out_add(out, "was cut off from the majority");
+    else if (event.kind == TRACE_PAUSED) out_add(out, "was paused");
+    else if (event.kind == TRACE_DIED && event.signal_number != SIGKILL) out_add(out, "has died");
+    else if (stops_peer(&event)) out_add(out, "was killed");
+    else if (event.term > event.old_term && event.other != 0)
         out_add(out, "stepped down: peer %u had term %llu", event.other, U(event.term));
     else out_add(out, "stepped down");
     out_add(out, ". ");

@@ -442,13 +442,21 @@ static void add_failure(struct story *story)
     struct mistake own = { .rule = proof_violated_rule(story->violation) };
     struct out action = { own.action, sizeof(own.action), 0 };
     bool defines_noop = !mentions_noop(story->steps);
+    if (repeats_cause(story)) {
+        struct explanation_step *cause = &story->steps->step[story->steps->count - 1];
+        out_add(&(struct out){ cause->text, sizeof(cause->text), strlen(cause->text) },
+                " %s is broken.", failure_rule_name(kind));
+        struct trace_event unsafe = { 0 };
+        recording_event(recording, proof->end, &unsafe);
+        cause->position = proof->end;
+        cause->time_ns = MAX_OF(cause->time_ns, unsafe.time_ns);
+        return;
+    }
     struct explanation_step step = { .position = proof->end, .index = proof->index };
     struct out out = explanation_add_step(story->steps, recording, step);
     if (own.rule != NULL) add_violation(&action, story->violation, defines_noop);
     else own.rule = proof_check_stop(recording, proof, &action);
     if (story->cause.rule == NULL && own.rule != NULL) explain_mistake(story, &out, &own);
-    else if (repeats_cause(story))
-        out_add(&out, "%s is broken, so the checker stops the run.", failure_rule_name(kind));
     else explain_failure(&out, proof, story->violation, defines_noop);
     if (story->cause.rule == NULL)
         add_risk(&out, proof, story->violation); /* else the summary has it */
@@ -473,12 +481,11 @@ static uint64_t find_trigger(const struct story *story)
 
 static bool names_fault(const struct story *story)
 {
-    const struct explanation *steps = story->steps;
-    for (uint32_t i = 0; i < steps->count; i++)
-        if (strstr(steps->step[i].text, "Fault: ") != NULL ||
-            strstr(steps->step[i].text, " was cut off: ") != NULL ||
-            strstr(steps->step[i].text, " was stopped: ") != NULL)
-            return true;
+    static const char *const words[] = { "Fault: ", " was cut off from ", " was paused. ",
+                                         " was killed. ", " has died. " };
+    for (uint32_t i = 0; i < story->steps->count; i++)
+        for (size_t word = 0; word < COUNT(words); word++)
+            if (strstr(story->steps->step[i].text, words[word]) != NULL) return true;
     return false;
 }
 
