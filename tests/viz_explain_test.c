@@ -102,10 +102,13 @@ static void election_steps_give_reasons(void **state)
                                          "wins term 2", NULL });
     assert_explanation(
         "at 1s timeout all\nwait 1s\n",
-        (const char *[]){ "The vote in term 2 will split. Peer 1 leads term 1. The command",
-                          "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
-                          "Peer 1 steps down: a leader that sees a higher term (2)",
-                          "The vote is split: a peer has one vote per term", "wins term 3", NULL });
+        (const char *[]){
+            "The vote in term 2 will split. Peer 1 leads term 1. Election timers are now forced",
+            "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
+            "Peer 1 steps down: a leader that sees a higher term (2)",
+            "The vote is split: a peer has one vote per term",
+            "Peers 1 and 3 voted for 3; peers 2, 4 and 5 for themselves. The new timers",
+            "wins term 3", NULL });
     assert_explanation(
         "at 1s cut 2 > 3 4 5\ntimeout 2\nwait 15ms\ntimeout 3\nwait 1s\n",
         (const char *[]){
@@ -156,6 +159,16 @@ static void v_waits_for_the_next_election(void **state)
     }
 }
 
+static void few_lost_writes_are_all_named(void **state)
+{
+    UNUSED(state);
+    assert_explanation(
+        "at 1s isolate 1\npropose a on 1\npropose b on 1\nwait 1s\nheal\nwait 1s\n",
+        (const char *[]){ "Peer 1 deletes entry 2 and entry 3. ", "safe: entry 2 was", NULL });
+    assert_explanation("at 1s isolate 1\nrepeat 4\npropose a on 1\nend\nwait 1s\nheal\nwait 1s\n",
+                       (const char *[]){ "Peer 1 deletes entry 2 and all later entries. ", NULL });
+}
+
 static void split_vote_takes_six_steps_in_the_order_of_terms(void **state)
 {
     UNUSED(state);
@@ -192,7 +205,7 @@ static void candidacy_in_the_old_leaders_term_is_left_out(void **state)
     recording_free(recording);
 }
 
-static void old_election_is_dated_and_starts_at_the_kill(void **state)
+static void old_election_is_named_and_starts_at_the_kill(void **state)
 {
     UNUSED(state);
     struct recording *recording = record("at 1s timeout 2\nat 2s kill 2\nat 6s drop 1% on all\n");
@@ -203,7 +216,7 @@ static void old_election_is_dated_and_starts_at_the_kill(void **state)
     view->strip.lesson.state = LESSON_WAITS;
     assert_true(playback_explain(view, recording));
     playback_show(view, model);
-    assert_non_null(strstr(steps->step[0].text, "The last election, at 2.0 s: leader 2 is dead"));
+    assert_non_null(strstr(steps->step[0].text, "The last election: leader 2 is dead"));
     assert_int_equal(model->cluster.leaderless_ns, 0);
     assert_int_equal(steps->step[2].peers,
                      steps->step[1].peers); /* the candidate, not its voters */
@@ -271,14 +284,15 @@ static void lost_write_is_explained(void **state)
     assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\n"
         "delay 20ms on 3 4 5 > 2\nwait 1s\n",
-        (const char *[]){ "Peer 1 deletes entry 2", "Peer 2 also deletes it", NULL });
+        (const char *[]){ "Peer 1 deletes entry 2", "Peer 2 also deletes entry 2", NULL });
     assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
         (const char *[]){ "Leader 1 is cut off", "wins term 2. It appends a noop",
                           "Peer 1 has not heard", "Leader 1 appends entry 2",
                           "cut off from the majority", "All links work now", "steps down",
-                          "conflict at index 2", "Peer 1 deletes entry 2", "Peer 2 also deletes it",
-                          "takes its place", "only 2 of 5 peers and was never committed", NULL });
+                          "conflict at index 2", "Peer 1 deletes entry 2",
+                          "Peer 2 also deletes entry 2", "takes its place",
+                          "only 2 of 5 peers and was never committed", NULL });
     assert_explanation(
         "at 1s isolate 1\npropose 1\nwait 1s\nput a b\nkill 2 3 4 5\nrestart 2 3 4 5\nwait 1s\nput "
         "c d\nheal\nwait 1s\n",
@@ -496,10 +510,11 @@ int main(void)
         cmocka_unit_test(v_waits_for_the_next_election),
         cmocka_unit_test(split_vote_takes_six_steps_in_the_order_of_terms),
         cmocka_unit_test(candidacy_in_the_old_leaders_term_is_left_out),
-        cmocka_unit_test(old_election_is_dated_and_starts_at_the_kill),
+        cmocka_unit_test(old_election_is_named_and_starts_at_the_kill),
         cmocka_unit_test(header_says_when_the_mistake_is_made),
         cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
         cmocka_unit_test(lost_write_is_explained),
+        cmocka_unit_test(few_lost_writes_are_all_named),
         cmocka_unit_test(lost_write_ends_when_the_repair_is_complete),
         cmocka_unit_test(refusal_of_a_newer_log_is_a_mistake),
         cmocka_unit_test(long_step_loses_its_last_sentences),

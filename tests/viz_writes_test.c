@@ -67,7 +67,7 @@ static const struct writes_row {
       1,
       5,
       "waiting: entry 17 is on 1 of 5 peers, but needs 3",
-      "will be lost: the other side has committed a different entry 16",
+      "will be lost: entry 17 follows a conflict at committed entry 16",
       "lost: a new leader replaced its uncommitted entry 17" },
     { "another leader may get the write",
       "put a b",

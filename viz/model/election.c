@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "viz/model/summary.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -222,16 +223,48 @@ static void explain_race(struct out *out, const struct cluster_state *state, uin
     out_add(out, " Each timer has a random length, and peer %u's will run out first.", first);
 }
 
+static void put_voters(struct out *out, peer_set voters, bool *is_first)
+{
+    char names[EXPLANATION_TEXT] = "";
+    summary_name_peers(&(struct out){ names, sizeof(names), 0 }, voters);
+    if (*is_first) out_add(out, " %s voted for ", names);
+    else out_add(out, "; %c%s for ", tolower((unsigned char)names[0]), names + 1);
+    *is_first = false;
+}
+
+/* Write " Peers 1 and 2 voted for 2; peers 3 and 4 for themselves." */
+static void put_votes(struct out *out, const struct cluster_state *state, uint64_t term)
+{
+    peer_set voters[PEER_MAX + 1] = { 0 }, alone = 0;
+    bool is_first = true;
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        const struct status_page *page = &state->peer[id].page;
+        if (page->term == term && page->voted_for >= 1 && page->voted_for <= state->peers)
+            voters[page->voted_for] |= peer_bit(id);
+    }
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        if (voters[id] == peer_bit(id)) alone |= voters[id];
+        if (voters[id] == 0 || voters[id] == peer_bit(id)) continue;
+        put_voters(out, voters[id], &is_first);
+        out_add(out, "%u", id);
+    }
+    if (alone != 0) {
+        put_voters(out, alone, &is_first);
+        out_add(out, peer_count(alone) == 1 ? "itself" : "themselves");
+    }
+    if (!is_first) out_add(out, ".");
+}
+
 static void explain_outcome(struct out *out, const struct group *group,
                             const struct cluster_state *state)
 {
     uint32_t needed = state->peers / 2 + 1, first = (uint32_t)__builtin_ctzll(group->peers);
     if (is_split(group, state)) {
         out_add(out,
-                "The vote is split: a peer has one vote per term, and %u candidates share the "
-                "votes, so none gets the %u that it needs. "
-                "Their new timers are random, so one will probably be first next time.",
-                peer_count(group->peers), needed);
+                "The vote is split: a peer has one vote per term, and no candidate gets %u votes.",
+                needed);
+        put_votes(out, state, group->event.term);
+        out_add(out, " The new timers are random, so one will probably be first next time.");
         return;
     }
     put_subject(out, group->peers, "has", "each have");
@@ -397,7 +430,7 @@ static void add_command(struct explanation *steps, const struct recording *recor
     if (leader != 0)
         out_add(&out, "Peer %u leads term %llu. ", leader,
                 U(model->cluster.peer[leader].page.term));
-    out_add(&out, "The command \"timeout\" now makes election timers run out early.");
+    out_add(&out, "Election timers are now forced to run out early.");
 }
 
 /* Add the moment when the first candidate's timer was last reset, or the last fault or the old

@@ -92,18 +92,16 @@ peer_set explanation_peer(uint32_t id)
     return id >= 1 && id <= PEER_MAX ? peer_bit(id) : 0;
 }
 
-void explanation_add_time(struct explanation *steps, const struct recording *recording,
-                          const char *subject)
+void explanation_add_subject(struct explanation *steps, const struct recording *recording,
+                             const char *subject)
 {
     struct trace_event last = { 0 };
-    char date[64];
+    char opening[64];
     recording_event(recording, recording_end(recording) - 1, &last);
     uint64_t end_ns = steps->step[steps->count - 1].time_ns;
     if (last.time_ns < end_ns + NS_PER_S) return;
-    uint64_t tenths = steps->step[0].time_ns / (NS_PER_S / 10);
-    snprintf(date, sizeof(date), "The last %s, at %llu.%llu s: ", subject, U(tenths / 10),
-             U(tenths % 10));
+    snprintf(opening, sizeof(opening), "The last %s: ", subject);
     steps->step[0].text[0] = (char)tolower((unsigned char)steps->step[0].text[0]);
-    explanation_prepend(&steps->step[0], date);
+    explanation_prepend(&steps->step[0], opening);
     explanation_shorten(steps);
 }

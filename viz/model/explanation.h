@@ -30,9 +30,9 @@ struct out explanation_add_step(struct explanation *explanation, const struct re
                                 struct explanation_step step);
 /* Put `text` before the text of a step. */
 void explanation_prepend(struct explanation_step *step, const char *text);
-/* If the steps ended at least a second ago, begin with "The last SUBJECT, at 13.6 s". */
-void explanation_add_time(struct explanation *steps, const struct recording *recording,
-                          const char *subject);
+/* If the steps ended at least a second ago, begin with "The last SUBJECT: ". */
+void explanation_add_subject(struct explanation *steps, const struct recording *recording,
+                             const char *subject);
 /* Remove the last sentences of each step that would take more than three rows of 80 columns. */
 void explanation_shorten(struct explanation *explanation);
 /* Say where a value such as "c3-4;" comes from, in the first step that has one and has room

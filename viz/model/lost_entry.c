@@ -192,6 +192,24 @@ static void explain_rejection(struct loss *loss)
     out_add(&out, " The peer rejects it, so the leader retries with earlier entries.");
 }
 
+/* Name the entries that are deleted after the first one, if there are only one or two. */
+static void put_later_entries(struct out *out, const struct loss *loss)
+{
+    uint64_t count = loss->deletion.last_index - loss->index;
+    uint32_t self = loss->deletion.self;
+    if (loss->deletion.last_index <= loss->index) return;
+    if (count > 2) {
+        out_add(out, " and all later entries");
+        return;
+    }
+    recording_show(loss->recording, loss->last - 1, loss->model);
+    for (uint64_t i = 1; i <= count; i++) {
+        uint64_t index = loss->index + i;
+        out_add(out, i < count ? ", " : " and ");
+        put_entry(out, loss, self, index, state_term_at(&loss->model->cluster, self, index));
+    }
+}
+
 static void explain_deletion(struct loss *loss)
 {
     struct out out = begin_step(loss, loss->last,
@@ -202,12 +220,12 @@ static void explain_deletion(struct loss *loss)
                 loss->deletion.other, U(loss->index), U(loss->new_term));
     out_add(&out, "Peer %u deletes ", loss->deletion.self);
     put_entry(&out, loss, loss->deletion.self, loss->index, loss->term);
-    out_add(&out, "%s. In a conflict, the leader's log always wins.",
-            loss->deletion.last_index > loss->index ? " and all later entries" : "");
+    put_later_entries(&out, loss);
+    out_add(&out, ". In a conflict, the leader's log always wins.");
     if (others == 0) return;
     out_add(&out, " ");
     summary_name_peers(&out, others);
-    out_add(&out, " also delete%s it.", peer_count(others) == 1 ? "s" : "");
+    out_add(&out, " also delete%s entry %llu.", peer_count(others) == 1 ? "s" : "", U(loss->index));
 }
 
 /* Explain the entry that replaces the deleted one. Return the position of the last step. */
@@ -279,7 +297,8 @@ static void explain_safety(struct loss *loss, uint64_t position, uint32_t copies
                       "broken a safety rule.");
         return;
     }
-    out_add(&out, "The deletion is safe: the entry ");
+    if (loss->deletion.last_index <= loss->index) out_add(&out, "The deletion is safe: the entry ");
+    else out_add(&out, "The deletion is safe: entry %llu ", U(loss->index));
     if (copies > 0 && 2 * copies <= peers)
         out_add(&out, "was on only %u of %u peers and ", copies, peers);
     out_add(&out, "was never committed, so no client was told that it had succeeded.");

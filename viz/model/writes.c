@@ -139,6 +139,10 @@ static void describe_waiting(struct write *write, const struct model *model)
     }
     uint64_t conflict = write->state == WRITE_CONFLICTING ? find_conflict(model, write) : 0;
     if (conflict == 0) snprintf(write->status, sizeof(write->status), "%s", write->waiting);
+    else if (conflict < write->index)
+        snprintf(write->status, sizeof(write->status),
+                 "will be lost: entry %llu follows a conflict at committed entry %llu",
+                 U(write->index), U(conflict));
     else
         snprintf(write->status, sizeof(write->status),
                  "will be lost: the other side has committed a different entry %llu", U(conflict));

@@ -83,7 +83,7 @@ bool playback_explain(struct view *view, const struct recording *recording)
         bool has_loss = lost_entry_explain(recording, &explanation);
         if (!has_loss && !has_election) return false;
         if (!view->replay)
-            explanation_add_time(&explanation, recording, has_loss ? "lost write" : "election");
+            explanation_add_subject(&explanation, recording, has_loss ? "lost write" : "election");
     }
     past_show(view, recording, explanation.step[0].position);
     view->playback.explanation = explanation;
