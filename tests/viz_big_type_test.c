@@ -413,9 +413,9 @@ static void logs_have_a_card_for_each_peer_and_a_wall(void **state)
     char *frame = frame_text(model, view, 100, 28);
     const char *wall = strstr(frame, "═ partition ═");
     assert_non_null(wall);
-    assert_non_null(strstr(wall, "PEER 2"));
+    assert_non_null(strstr(wall, "peer ▀▀█"));
     assert_non_null(strstr(wall, "follower"));
-    assert_non_null(strstr(wall, "term ▀▀█ ▀▀█"));
+    assert_non_null(strstr(wall, "term 77"));
     assert_non_null(strstr(wall, "▀▀  ██")); /* only large digits have such strokes */
     free(frame);
     free(view);

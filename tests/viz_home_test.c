@@ -8,6 +8,8 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
 
+#include "viz/model/entries.h"
+
 static struct model *scene_with(uint64_t entries, double commits_per_s)
 {
     struct model *model = scene_steady();
@@ -60,6 +62,35 @@ static struct model *killed_follower(void)
     model->cluster.peer[3].process.alive = false;
     feed_add(&model->feed, &event);
     return model;
+}
+
+/* Peer 1 has "red" at the last index, and the other peers have "blue". */
+static struct model *conflict_at(uint64_t index)
+{
+    static struct entry_texts texts;
+    struct model *model = scene_with(index, 0);
+    model->texts = memset(&texts, 0, sizeof(texts));
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        struct preview_entry entry = { .index = index, .term = id == 1 ? 3 : 4 };
+        page->term_runs[0] = (struct term_run){ 1, 3 };
+        page->term_runs[1] = (struct term_run){ index, 4 };
+        page->term_run_count = id == 1 ? 1 : 2;
+        page->commit_index -= id == 1;
+        strcpy(entry.text, id == 1 ? "put color red" : "put color blue");
+        entries_add(&texts, id, &entry);
+    }
+    return model;
+}
+
+static struct model *short_conflict(void)
+{
+    return conflict_at(3);
+}
+
+static struct model *long_conflict(void)
+{
+    return conflict_at(6);
 }
 
 static const struct home_row {
@@ -122,6 +153,24 @@ static const struct home_row {
       40,
       "",
       { "index    1  2  3  4  5  6  7  8  9 10 11 12 13 " } },
+    { "wide cells contain their commands",
+      short_conflict,
+      120,
+      40,
+      "",
+      { "[3] red", " 4 blue ", "!| command " } },
+    { "a conflicting command has its own row",
+      long_conflict,
+      120,
+      40,
+      "",
+      { "| command ", "| other ", " red " } },
+    { "big type shows six entries with their commands",
+      long_conflict,
+      120,
+      40,
+      "b",
+      { " 1    2    3    4    5    6 ", " red ", "!| command " } },
     { "a new load has bars at once", new_load, 120, 40, "", { "=== [+0]" } },
     { "a light load keeps its cells", light_load, 120, 40, "", { " 499  500", "![+" } },
 };
@@ -161,10 +210,26 @@ static void recording_shows_its_current_event(void **state)
     recording_free(recording);
 }
 
+static void uncommitted_cells_without_gaps_are_separated(void **state)
+{
+    UNUSED(state);
+    struct model *model = six_entries();
+    model->cluster.peer[1].page.commit_index = 2;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    char *frame = frame_text(model, view, 80, 24);
+    assert_contains(frame, "[1] [2] [2] [2]");
+    assert_null(strstr(frame, "]["));
+    free(frame);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest others[] = { cmocka_unit_test(recording_shows_its_current_event) };
     GROUP_ROWS(home_rows, name, frame_has_its_parts);
+    GROUP_TEST(uncommitted_cells_without_gaps_are_separated);
     frames_open();
     GROUP_TESTS(others);
     int failed = group_run("home");

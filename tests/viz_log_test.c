@@ -280,18 +280,21 @@ static void small_grid_ends_at_the_commit_index_under_load(void **state)
     assert_small_screen_has(model, "=== [+20] |\n");
     assert_small_screen_has(model, "=== [+800]|\n");
     model->cluster.clock.rate_ppm = 0;
-    assert_small_screen_has(model, " 899 900   |\n");
+    assert_small_screen_has(model, " 899  900    |\n");
     free(model);
 }
 
-/* Return the length of the bar before `text`. Nothing else may follow the text. */
-static size_t bar_before(const char *frame, const char *text)
+/* Return the column at which the bar in the row of `text` ends. No tail may follow the bar. */
+static size_t bar_end(const char *frame, const char *text)
 {
     const char *end = strstr(frame, text);
     size_t length = 0;
     if (end == NULL) fail_msg("no '%s' in\n%s", text, frame);
-    assert_int_not_equal(end[strlen(text) + 1], '[');
-    for (; *end != '\n'; end--) length += *end == '=';
+    while (end[-1] != '\n') end--;
+    for (size_t i = 0; end[i] != '\n'; i++) {
+        if (strncmp(end + i, "[+", 2) == 0) fail_msg("a tail follows '%s'", text);
+        if (end[i] == '=') length = i;
+    }
     return length;
 }
 
@@ -307,7 +310,8 @@ static void bar_gets_shorter_with_the_lag(void **state)
     }
     state_derive(&model->cluster);
     char *frame = frame_text(model, view, 160, 40);
-    assert_true(bar_before(frame, "behind: 23") > bar_before(frame, "behind: 287"));
+    /* the bars have 39 columns; they lack the minimum of 2, and 287/900 of their length */
+    assert_int_equal(bar_end(frame, "behind: 23") - bar_end(frame, "behind: 287"), 12 - 2);
     assert_non_null(strstr(frame, "[+n] awaiting commit"));
     free(frame);
     free(view);

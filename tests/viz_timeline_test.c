@@ -4,6 +4,7 @@
 
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
 
 #include "base/trace_text.h"
@@ -26,6 +27,8 @@ static const struct bar_row {
       "         / partition    x kill 3       e election\n" },
     { "a heal differs from a cut", "4", "/           h         + ", 2,
       "\n       / partition + heal    + restart 3\n" },
+    { "a quick heal follows the label of its partition", "4", "/   h ", 2,
+      "\n       / partition + heal\n" },
     { "a write is labeled with its command", "4", "x    w         w ", 2,
       "\n       x kill 1       w put a 1\n" },
     { "of close marks, only the most important one is drawn", "4", "  /x+ ", 2,
@@ -136,6 +139,42 @@ static void end_time_does_not_depend_on_the_position(void **state)
     free(model);
 }
 
+static void cursor_does_not_cover_a_label(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct recording *recording = sample_recording(0, 0);
+    model->recording = recording;
+    view->past = true;
+    view_show_message(view, true, "this covers the second row");
+    model->timeline.count = COLUMNS;
+    for (uint64_t i = 0; i < COLUMNS; i++)
+        model->timeline.cells[i] = (struct timeline_cell){ .begin_ns = i };
+    model->timeline.cells[COLUMNS - 1].mark = TIMELINE_UNSAFE;
+    for (model->cluster.time_ns = 0; model->cluster.time_ns < COLUMNS; model->cluster.time_ns++)
+        assert_shown(model, view, "! unsafe");
+    recording_free(recording);
+    free(view);
+    free(model);
+}
+
+static void forced_timeouts_split_the_vote_unless_a_peer_wins(void **state)
+{
+    UNUSED(state);
+    for (int is_won = 0; is_won <= 1; is_won++) {
+        struct timeline timeline = { .count = 1 };
+        for (uint8_t id = 1; id <= 2; id++)
+            timeline_event(&timeline,
+                           &(struct trace_event){ .kind = TRACE_TIMEOUT_FORCED, .self = id });
+        timeline.count++;
+        if (is_won) timeline_event(&timeline, &(struct trace_event){ .kind = TRACE_BECAME_LEADER });
+        timeline_event(&timeline,
+                       &(struct trace_event){ .kind = TRACE_BECAME_CANDIDATE, .waited_ns = 1 });
+        assert_int_equal(timeline.cells[0].mark, is_won ? TIMELINE_TIMEOUT : TIMELINE_SPLIT_VOTE);
+    }
+}
+
 int main(void)
 {
     GROUP_ROWS(bar_rows, name, bar_is_labeled);
@@ -143,6 +182,8 @@ int main(void)
     GROUP_TEST(big_type_keeps_the_timeline_above_two_writes);
     GROUP_TEST(cell_of_a_win_has_a_leader);
     GROUP_TEST(end_time_does_not_depend_on_the_position);
+    GROUP_TEST(cursor_does_not_cover_a_label);
+    GROUP_TEST(forced_timeouts_split_the_vote_unless_a_peer_wins);
     frames_open();
     int failed = group_run("timeline");
     frames_close();

@@ -54,6 +54,20 @@ void timeline_merge_mark(struct timeline_cell *cell, const struct timeline_cell 
     cell->peers = later->peers;
 }
 
+/* If a command times out several peers and another timer expires before a peer wins, the command
+ * has split the vote. */
+static void track_split_vote(struct timeline *timeline, const struct trace_event *event)
+{
+    bool is_retry = event->kind == TRACE_BECAME_CANDIDATE && event->waited_ns > 0;
+    struct timeline_cell *cell = &timeline->cells[timeline->forced_cell % TIMELINE_CELLS];
+    if (is_retry && peer_count(timeline->forced) > 1 && cell->mark == TIMELINE_TIMEOUT)
+        cell->mark = TIMELINE_SPLIT_VOTE;
+    if (is_retry || event->kind == TRACE_BECAME_LEADER) timeline->forced = 0;
+    if (event->kind != TRACE_TIMEOUT_FORCED || event->self > PEER_MAX) return;
+    if (timeline->forced == 0) timeline->forced_cell = timeline->count - 1;
+    timeline->forced |= peer_bit(event->self);
+}
+
 void timeline_event(struct timeline *timeline, const struct trace_event *event)
 {
     if (timeline->count == 0 || trace_confirms_kill(event)) return;
@@ -65,5 +79,7 @@ void timeline_event(struct timeline *timeline, const struct trace_event *event)
         trace_event_text(event, command, sizeof(command));
         later.mark = strncmp(command, "heal", 4) == 0 ? TIMELINE_RESTART : TIMELINE_LINKS;
     }
+    if (event->kind == TRACE_TIMEOUT_FORCED) later.mark = TIMELINE_TIMEOUT;
     timeline_merge_mark(cell, &later);
+    track_split_vote(timeline, event);
 }

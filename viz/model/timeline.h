@@ -18,6 +18,8 @@ enum timeline_mark {
     TIMELINE_NO_MARK,
     TIMELINE_WRITE,
     TIMELINE_ELECTION,
+    TIMELINE_TIMEOUT,
+    TIMELINE_SPLIT_VOTE,
     TIMELINE_RESTART,
     TIMELINE_LINKS,
     TIMELINE_PAUSE,
@@ -41,6 +43,8 @@ struct timeline {
     uint64_t end_ns;  /* cluster time at which the newest cell ends */
     /* number of cells so far; the newest one is cells[(count - 1) % TIMELINE_CELLS] */
     uint64_t count;
+    peer_set forced;      /* peers that a command has timed out in the current election */
+    uint64_t forced_cell; /* the cell of the first such timeout */
     struct timeline_cell cells[TIMELINE_CELLS];
 };
 

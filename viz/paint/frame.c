@@ -431,10 +431,10 @@ static void paint_sidebar(const struct layout *layout, const struct model *model
 static void paint_big_cluster(const struct area *slide, const struct model *model,
                               const struct view *view)
 {
-    enum { LOGS_MIN = 36, PITCH_MAX = 3 };
+    enum { LOGS_MIN = 36 };
     uint32_t peers = model->cluster.peers;
-    int rows = MIN_OF(slide->rows, sidebar_rows(peers, PITCH_MAX)),
-        columns = slide->columns * 9 / 25;
+    int columns = slide->columns * 9 / 25;
+    int rows = MIN_OF(slide->rows, sidebar_big_rows(peers, columns));
     if (columns < LOGS_MIN || rows < sidebar_rows(peers, 2)) columns = 0;
     struct area diagram = area_part(slide, 0, 0, slide->rows, slide->columns - columns);
     struct area logs = area_part(slide, (slide->rows - rows) / 2, diagram.columns, rows, columns);

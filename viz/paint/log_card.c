@@ -13,7 +13,6 @@ static void put_term(const struct area *area, int y, enum ink ink, const struct 
     if (peer->published) put_text(area, y, MAX_OF(x, 0), ink, "%s", text);
 }
 
-/* Only the terms of entries have block digits, so that peers are not mistaken for terms. */
 void paint_log_card(const struct area *card, const struct model *model, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];

@@ -13,6 +13,7 @@ enum { NEWEST_MAX = 40 }; /* at most this many of the newest entries get their o
 struct slot {
     uint64_t first, last;
     int x, width;
+    int margin; /* empty columns before the cell */
 };
 /* What a cell of the grid shows. COMMITTED reflects the peer's own commit index: after a restart,
  * its entries appear as UNCOMMITTED until it learns the commit index again. */
@@ -36,6 +37,7 @@ struct grid {
     int older_width;             /* width of the column for the oldest entries; 0: as needed */
     bool has_edges;              /* half blocks separate cells that have no gap */
     bool is_tall;                /* half blocks extend cells into the rows above and below */
+    bool has_two_rows;           /* a tall cell has a second row, for its command */
     bool has_bands;              /* each column shows a whole term */
     bool is_mixed;               /* the column for the oldest entries spans several terms */
     uint32_t seen;               /* one bit for each value of enum content that has been drawn */

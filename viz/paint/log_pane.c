@@ -16,8 +16,8 @@ enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 /* The threshold is not a round number, because a load of exactly that rate would keep crossing
  * it. */
 enum { LOAD_PER_S = 13, LAG_MIN = 3 };
-/* Widths of the newest term's bar, and of the texts " behind: 1.2k" and " [+12k]". */
-enum { BAND_MIN = 14, BAND_MAX = 40, LAG_COLUMNS = 12, TAIL_COLUMNS = 7 };
+/* Widths of the newest term's bar, and of the text " [+12k]". */
+enum { BAND_MIN = 14, BAND_MAX = 40, TAIL_COLUMNS = 7 };
 
 /* ---- columns ---- */
 
@@ -103,6 +103,14 @@ static int older_width(const struct grid *grid, uint64_t last)
     return grid->older_width > 0 ? grid->older_width : width_of(grid, 1, last);
 }
 
+/* Return true if a log has uncommitted entries at `index` and before it, whose brackets touch. */
+static bool brackets_touch(const struct cluster_state *cluster, uint64_t index)
+{
+    for (const struct model_peer *p = cluster->peer + cluster->peers; p > cluster->peer; p--)
+        if (p->page.commit_index + 1 < index && index <= p->page.last_index) return true;
+    return false;
+}
+
 /* Add columns from right to left. The `newest` entries have their own columns. If there is not
  * enough room for all entries, the first column contains the oldest ones. Return the last entry in
  * that column, or 0. */
@@ -113,12 +121,14 @@ static uint64_t make_columns(struct grid *grid, const struct model *model, const
     for (uint64_t index = last_index; index > 0;) {
         uint64_t begin = last_index - index < newest ? index : run_begin(model, view, index);
         int older = begin > 1 ? older_width(grid, begin - 1) : 0;
+        int margin = grid->has_edges && brackets_touch(&model->cluster, begin);
         bool fits = width_of(grid, begin, index) + older <= room && grid->count < SLOTS_MAX - 1;
         int width = fits ? width_of(grid, begin, index) : older_width(grid, index);
-        struct slot slot = { fits ? begin : 1, index, 0, width };
+        struct slot slot = { fits ? begin : 1, index, 0, width, 0 };
+        if (fits && width + older + margin <= room) slot.margin = margin;
         grid->slot[grid->count++] = slot;
         if (!fits) return index;
-        room -= slot.width;
+        room -= slot.width + slot.margin;
         index = begin - 1;
     }
     return 0;
@@ -127,8 +137,8 @@ static uint64_t make_columns(struct grid *grid, const struct model *model, const
 static void place_columns(struct grid *grid, int x)
 {
     for (uint32_t i = grid->count; i > 0; i--) {
-        grid->slot[i - 1].x = x;
-        x += grid->slot[i - 1].width;
+        grid->slot[i - 1].x = x + grid->slot[i - 1].margin;
+        x = grid->slot[i - 1].x + grid->slot[i - 1].width;
     }
 }
 
@@ -163,14 +173,14 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
     grid->has_bands = true;
     grid->gap = 1;
     grid->count = 1;
-    grid->slot[0] = (struct slot){ 1, last_index, 0, 0 };
+    grid->slot[0] = (struct slot){ 1, last_index, 0, 0, 0 };
     for (uint64_t i = page->term_run_count; i > 1 && grid->count < SLOTS_MAX; i--) {
         uint64_t first = page->term_runs[i - 1].first_index;
         int width = MAX_OF(digits_of(first), digits_of(cluster->term) + 2) + grid->gap;
         if (first > last_index || first < 2) continue;
         grid->slot[grid->count - 1].first = first;
         if (width > room) break;
-        grid->slot[grid->count++] = (struct slot){ 1, first - 1, 0, width };
+        grid->slot[grid->count++] = (struct slot){ 1, first - 1, 0, width, 0 };
         room -= width;
     }
     grid->slot[0].width = MAX_OF(MIN_OF(BAND_MIN + room, BAND_MAX), 2);
@@ -326,11 +336,14 @@ void grid_paint_indexes(const struct area *area, const struct grid *grid, const 
 static void put_edges(const struct area *area, int y, int x, int width, const struct grid *grid,
                       enum content content, const struct model *model, uint64_t term)
 {
+    if (grid->has_two_rows)
+        put_fill(area, y + 1, x, width, ink_of_cell(content, model, term), L' ');
     if (area->theme->scheme != VIZ_256 || area->theme->ascii) return;
     enum ink ink = ink_of_edge(ink_of_cell(content, model, term)), text = ink_of_term(model, term);
     if (grid->is_tall) {
         put_fill(area, y - 1, x, width, ink, glyph_char(area->theme, GLYPH_LOWER_HALF));
-        put_fill(area, y + 1, x, width, ink, glyph_char(area->theme, GLYPH_UPPER_HALF));
+        put_fill(area, y + 1 + grid->has_two_rows, x, width, ink,
+                 glyph_char(area->theme, GLYPH_UPPER_HALF));
     } else if (!grid->has_edges || width < grid->entry_width) return;
     else if (content == UNCOMMITTED || content == VOLATILE) { /* the brackets are the edges */
         put_colors(area, y, x, 1, text);
@@ -375,15 +388,15 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
                   INK_STRONG, GLYPH_MORE_RIGHT);
 }
 
-static int lagging_width(int width, uint64_t lag)
+/* Shorten a bar by the share of the log that a peer lacks. Even a small lag leaves a gap. */
+static int lagging_width(const struct slot *slot, int gap, uint64_t lag)
 {
-    enum { BITS_MAX = 18, TERM_COLUMNS = 3 };
-    int room = width - LAG_COLUMNS, bits = 64 - __builtin_clzll(lag);
-    return MAX_OF(room - room * bits / BITS_MAX, MAX_OF(MIN_OF(room, TERM_COLUMNS), 1));
+    enum { GAP_MIN = 2, TERM_COLUMNS = 3 };
+    int width = slot->width - gap, missing = (int)(width * (double)lag / (double)slot->last);
+    return MAX_OF(width - MAX_OF(missing, GAP_MIN), MIN_OF(width, TERM_COLUMNS));
 }
 
-/* Draw a peer's part of each term, and the number of its uncommitted entries. If the peer is
- * behind, leave room to say so, and shorten the bar by the logarithm of the lag. */
+/* Draw a peer's part of each term, and the number of its uncommitted entries. */
 static void paint_bands(const struct area *area, int y, const struct grid *grid,
                         const struct model *model, uint32_t id)
 {
@@ -396,7 +409,7 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
         uint64_t term = 0;
         int width = slot->width - grid->gap;
         if (index < slot->first) continue;
-        if (i == 0 && lag > 0) width = lagging_width(width, lag);
+        if (i == 0 && lag > 0) width = lagging_width(slot, grid->gap, lag);
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
         enum content content = is_committed ? COMMITTED : UNCOMMITTED;
         if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
@@ -454,6 +467,10 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
     else if (x < grid->slot[grid->count - 1].x) { /* the bars are too short, so cover the row */
         x = grid->slot[grid->count - 1].x - 1;
         put_fill(area, y, x, area->columns - x, INK_PLAIN, L' ');
+    } else if (last_index >= grid->slot[0].first) { /* keep the end of a long bar visible */
+        int end = grid->slot[0].x + lagging_width(&grid->slot[0], grid->gap, lag_of(model, id));
+        if (end > x) x = MIN_OF(x, grid->slot[0].x + digits_of(model->cluster.term) + 2);
+        put_char(area, y, x + width, INK_PLAIN, L' ');
     }
     put_if_fits(area, y, x, INK_WARN, "%s", text);
 }

@@ -13,10 +13,19 @@ enum { WIDE_COLUMNS = 40 }; /* a narrower box has no gaps and no commit index */
 enum { OTHER_ROWS = 5 };    /* two edges, the indexes, an empty row, the legend or commands */
 /* The widths of a column with a command below it, including the gap. */
 enum { COMMAND_WIDTH_MIN = 5, COMMAND_WIDTH_MAX = 8 };
+enum { WORD_COLUMNS = 4 }; /* a cell with a command has room for "noop" or "blue" */
+/* The distances between logs that tall cells and cells with two rows need, and the largest one. */
+enum { TALL_PITCH = 3, TWO_ROW_PITCH = 4, BIG_PITCH = 6 };
 
 int sidebar_rows(uint32_t peers, int pitch)
 {
     return pitch * (int)peers + OTHER_ROWS;
+}
+
+int sidebar_big_rows(uint32_t peers, int columns)
+{
+    if (columns - 2 < WIDE_COLUMNS) return sidebar_rows(peers, TALL_PITCH);
+    return sidebar_rows(peers, BIG_PITCH) + SIDEBAR_STATE_ROWS;
 }
 
 /* Draw "peer 2" or "2" in the color of its role. */
@@ -44,15 +53,29 @@ static int choose_grid(struct grid *grid, const struct area *area, bool is_wide,
     uint64_t end = model->cluster.log_end;
     bool has_bands = grid_wants_bands(model, view);
     int x = NAME + is_wide, width = grid_cell_width(model, end, DIGITS_MAX);
+    int margins = 0; /* between uncommitted cells */
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        const struct status_page *page = &model->cluster.peer[id].page;
+        if (page->last_index > page->commit_index)
+            margins =
+                MAX_OF(margins, (int)MIN_OF(page->last_index - page->commit_index - 1, SLOTS_MAX));
+    }
     grid->gap = grid->is_tall || (is_wide && fits_all(area, x, width + 1, end));
     grid->has_edges = !grid->gap && !view->is_film; /* half blocks are too short in web fonts */
     grid->older_width = !is_wide;
     grid->entry_width = width + grid->gap;
     if (grid->is_tall && fits_all(area, x, grid->entry_width + 2, end)) grid->entry_width += 2;
-    if (!is_wide && (has_bands || !fits_all(area, x, grid->entry_width, end))) x = SHORT_NAME;
+    if (!is_wide && (has_bands || !fits_all(area, x + margins, grid->entry_width, end)))
+        x = SHORT_NAME;
     if (has_bands) grid_choose_bands(grid, area, &model->cluster, x);
     else grid_choose_columns(grid, area, model, view, x, end, NEWEST_MAX);
     return x;
+}
+
+/* Return the width of a column whose cells have room for "[8] blue". */
+static int inline_width(const struct model *model)
+{
+    return grid_cell_width(model, 1, 1) + 1 + WORD_COLUMNS + 1;
 }
 
 /* Choose cells that are wide enough for commands. Return false if there are no commands to show, or
@@ -64,6 +87,7 @@ static bool choose_command_grid(struct grid *grid, const struct area *area,
     bool has_user_nodes = model->output[1].path[0] != '\0'; /* they do not publish commands */
     if (model->texts == NULL || has_user_nodes || grid_wants_bands(model, view)) return false;
     int width = COMMAND_WIDTH_MAX;
+    if (fits_all(area, NAME + 1, inline_width(model), end)) width = inline_width(model);
     while (width > COMMAND_WIDTH_MIN && !fits_all(area, NAME + 1, width, end))
         width = MAX_OF(width - 2, COMMAND_WIDTH_MIN);
     grid->gap = 1;
@@ -72,44 +96,76 @@ static bool choose_command_grid(struct grid *grid, const struct area *area,
     return !grid->is_mixed || divergence == 0 || grid->slot[grid->count - 1].last < divergence;
 }
 
-/* Draw a command below a cell. Shorten "put color red" to "color=red" or "red", and other commands
- * to their first word. Omit the quotes of a proposed value. */
+/* Draw `prefix` and a command in the middle of a column. Shorten "put color red" to "color=red" or
+ * "red", and other commands to their first word. Omit the quotes of a proposed value. */
 static void put_command(const struct area *area, int y, const struct slot *slot, enum ink ink,
-                        const char *command)
+                        const char *prefix, const char *command)
 {
     char key[48], value[48], text[100];
-    int room = slot->width - 1;
+    int room = slot->width - 1 - (int)strlen(prefix);
     if (command == NULL) return;
     bool is_put = sscanf(command, "put %47s %47[^\n]", key, value) == 2;
     if (is_put) snprintf(text, sizeof(text), "%s=%s", key, value);
     else if (sscanf(command, "\"%47[^\"]", text) != 1) snprintf(text, sizeof(text), "%s", command);
     if ((int)strlen(text) > room && is_put) snprintf(text, sizeof(text), "%s", value);
     else if ((int)strlen(text) > room) text[strcspn(text, " ")] = '\0';
-    int length = MIN_OF((int)strlen(text), room);
-    int end = put_text(area, y, slot->x + (room - length + 1) / 2, ink, "%.*s", length, text);
+    int length = MIN_OF((int)strlen(text), room), x = slot->x + (room - length + 1) / 2;
+    put_fill(area, y, slot->x, slot->width - 1, ink, L' ');
+    int end = put_text(area, y, x, ink, "%s%.*s", prefix, length, text);
     if (text[length] != '\0' && !area->theme->ascii)
         put_glyph(area, y, end - 1, ink, GLYPH_MORE_RIGHT);
 }
 
-/* Draw the command of each index in row y. If entries conflict, that row has the leader's command,
- * and each other command is below the last log that has it. The color shows the term. */
-static void paint_commands(const struct area *area, int y, int pitch, const struct grid *grid,
-                           const struct model *model)
+/* Write the commands into the cells of a peer's log, after or below their terms. */
+static void paint_cell_commands(const struct area *area, int y, const struct grid *grid,
+                                const struct model *model, const struct view *view, uint32_t id)
 {
+    const struct status_page *page = &model->cluster.peer[id].page;
+    for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++) {
+        char prefix[32] = "";
+        uint64_t index = slot->last, term;
+        if (slot->first != index || state_entry(&model->cluster, id, index, &term) != ENTRY_PRESENT)
+            continue;
+        bool is_committed = index <= page->commit_index, is_durable = index <= page->durable_index;
+        if (!grid->has_two_rows)
+            snprintf(prefix, sizeof(prefix),
+                     is_committed ? "%llu "
+                     : is_durable ? "[%llu] "
+                                  : "(%llu) ",
+                     (unsigned long long)term);
+        put_command(area, y + grid->has_two_rows, slot,
+                    is_committed ? ink_of_committed(model, term) : ink_of_pending(model, term),
+                    prefix, entries_text(model->texts, id, index, term));
+        if (highlight_has_entry(view, model, id, index))
+            highlight_cell(area, y, slot->x, slot->width - grid->gap);
+    }
+}
+
+/* Find the entries that the logs have in a column. Return 0 if the column is collapsed. */
+static uint32_t entries_in(const struct model *model, const struct slot *slot,
+                           struct entry_copies found[ENTRIES_AT_MAX])
+{
+    uint32_t count = slot->first == slot->last ? entries_at(model, slot->last, found) : 0;
+    while (count > 0 && found[count - 1].logs == 0) count--; /* deleted entries */
+    return count;
+}
+
+/* Draw the command of each index in row y. If entries conflict, the leader's commands move up one
+ * row, and row y has the other commands. The color shows the term. */
+static void paint_command_rows(const struct area *area, int y, const struct grid *grid,
+                               const struct model *model)
+{
+    struct entry_copies found[ENTRIES_AT_MAX];
+    int top = y;
+    for (uint32_t i = 0; i < grid->count; i++)
+        if (entries_in(model, &grid->slot[i], found) > 1) top = y - 1;
     for (uint32_t i = 0; i < grid->count; i++) {
-        const struct slot *slot = &grid->slot[i];
-        struct entry_copies found[ENTRIES_AT_MAX];
-        uint32_t count = slot->first == slot->last ? entries_at(model, slot->last, found) : 0;
-        while (count > 0 && found[count - 1].logs == 0) count--; /* deleted entries */
-        if (count == 0) continue;
-        if (found[0].text != NULL) put_text(area, y, 1, INK_TITLE, "command");
-        put_command(area, y, slot, count > 1 ? ink_of_term(model, found[0].term) : INK_QUIET,
-                    found[0].text);
-        for (uint32_t other = 1; other < count && pitch > 1; other++) {
-            int id = (int)model->cluster.peers;
-            while (!peer_in(found[other].logs, (uint32_t)id)) id--;
-            put_command(area, 3 + pitch * (id - 1), slot, ink_of_term(model, found[other].term),
-                        found[other].text);
+        uint32_t count = entries_in(model, &grid->slot[i], found);
+        for (int row = 0; row < (int)MIN_OF(count, 2); row++) {
+            enum ink ink = count > 1 ? ink_of_term(model, found[row].term) : INK_QUIET;
+            if (found[row].text == NULL) continue;
+            put_text(area, top + row, 1, INK_TITLE, row == 0 ? "command" : "other");
+            put_command(area, top + row, &grid->slot[i], ink, "", found[row].text);
         }
     }
 }
@@ -153,6 +209,7 @@ static void paint_free_slots(const struct area *area, int y, int x, const struct
     int middle = (grid->entry_width - grid->gap) / 2;
     if (grid->has_bands || grid->is_mixed || grid->count != log_end) return;
     for (uint64_t index = 1; x + grid->entry_width <= area->columns; index++) {
+        if (index <= log_end) x = grid->slot[log_end - index].x;
         if (index > last && y == 0) put_number(area, 0, x, INK_FAINT, middle + 1, index);
         else if (index > last) put_glyph(area, y, x + middle, INK_FAINT, GLYPH_DOT);
         x += grid->entry_width;
@@ -175,30 +232,39 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     struct area inside = put_box(box, INK_FAINT);
     bool is_wide = inside.columns >= WIDE_COLUMNS;
     int peers = (int)cluster->peers;
-    int room = box->rows - OTHER_ROWS - (is_wide && !view->big_type ? SIDEBAR_STATE_ROWS : 0);
-    int pitch = MAX_OF(MIN_OF(room / peers, 2 + is_wide), 1);
+    int room = box->rows - OTHER_ROWS - (is_wide ? SIDEBAR_STATE_ROWS : 0);
+    int pitch_max = !is_wide ? 2 : view->big_type ? BIG_PITCH : TALL_PITCH;
+    int pitch = MAX_OF(MIN_OF(room / peers, pitch_max), 1);
+    bool has_commit = is_wide && !view->big_type;
     struct area logs =
-        area_part(&inside, 0, 0, inside.rows, inside.columns - (is_wide ? COMMIT_COLUMNS : 0));
-    struct grid grid = { .is_tall = pitch == 3 };
+        area_part(&inside, 0, 0, inside.rows, inside.columns - (has_commit ? COMMIT_COLUMNS : 0));
+    struct grid grid = { .is_tall = pitch >= TALL_PITCH };
     bool has_commands = is_wide && choose_command_grid(&grid, &logs, model, view);
+    grid.has_two_rows = has_commands && pitch >= TWO_ROW_PITCH;
+    bool are_inside =
+        grid.has_two_rows || (has_commands && grid.entry_width >= inline_width(model));
     int x = has_commands ? NAME + 1 : choose_grid(&grid, &logs, is_wide, model, view);
     int y = MIN_OF(pitch, 2);
-    put_title(box, 1, "logs", is_wide ? "the term of each entry" : "entry terms");
+    put_title(box, 1, "logs",
+              are_inside ? "each entry's term and command"
+              : is_wide  ? "the term of each entry"
+                         : "entry terms");
     put_text(&logs, 0, 1, INK_TITLE, x == SHORT_NAME ? "#" : "index");
     grid_paint_indexes(&logs, &grid, model, view);
     paint_free_slots(&logs, 0, x, &grid, cluster->log_end, cluster->log_end);
-    if (is_wide) put_text(&inside, 0, logs.columns + 1, INK_TITLE, "commit");
+    if (has_commit) put_text(&inside, 0, logs.columns + 1, INK_TITLE, "commit");
     for (uint32_t id = 1; id <= cluster->peers; id++, y += pitch) {
         paint_name(&inside, y, x == SHORT_NAME, model, view, id);
         paint_free_slots(&logs, y, x, &grid, cluster->log_end, cluster->peer[id].page.last_index);
         grid_paint_row(&logs, y, &grid, model, view, id);
-        if (is_wide) paint_commit_index(&inside, y, &cluster->peer[id]);
+        if (are_inside) paint_cell_commands(&logs, y, &grid, model, view, id);
+        if (has_commit) paint_commit_index(&inside, y, &cluster->peer[id]);
     }
     y = 2 + pitch * peers;
     struct area legend = area_part(&inside, y, 1, inside.rows - y, inside.columns - 1);
     if (cluster->log_end == 0) return;
     enum ink sample = ink_of_term(model, cluster->peer[1].page.last_term);
-    if (has_commands) paint_commands(&logs, y, pitch, &grid, model);
+    if (has_commands && !are_inside) paint_command_rows(&logs, y, &grid, model);
     if (is_wide) paint_values(&inside, y + 1, model);
     if (is_wide) paint_edge_legend(box, &grid, sample);
     else grid_paint_legend(&legend, &grid, sample);

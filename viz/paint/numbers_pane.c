@@ -110,7 +110,7 @@ static void paint_followers(const struct area *area, const struct cluster_state 
         uint64_t match = page->followers[id].match_index, next = page->followers[id].next_index;
         /* users' nodes do not report next_index */
         if (id == cluster->leader || next == 0) continue;
-        if (y == 0) put_text(area, y++, 3, INK_STRONG, "follower    match  in flight  behind");
+        if (y == 0) put_text(area, y++, 3, INK_STRONG, "follower    match  in flight unacked");
         put_text(area, y, 3, INK_TITLE, "peer %u", id);
         /* until the logs match somewhere, next_index is only a guess */
         if (match == 0 && page->last_index > 0)

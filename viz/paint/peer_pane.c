@@ -164,7 +164,7 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
         if (shown++ == 0) {
             rows->y += gap;
             row_begin(rows, "followers");
-            row_add(rows, INK_TITLE, "peer  matchIndex  nextIndex  in flight  behind by");
+            row_add(rows, INK_TITLE, "peer  matchIndex  nextIndex  in flight    unacked");
         }
         uint64_t sent = follower->next_index - 1, match = follower->match_index;
         row_begin(rows, "");

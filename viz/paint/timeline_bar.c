@@ -18,6 +18,8 @@ static const struct {
     [TIMELINE_NO_MARK] = { INK_PLAIN, GLYPH_TIMELINE_LED, "" },
     [TIMELINE_WRITE] = { INK_PLAIN, GLYPH_TIMELINE_WRITE, "write" },
     [TIMELINE_ELECTION] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "election" },
+    [TIMELINE_TIMEOUT] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "timeout" },
+    [TIMELINE_SPLIT_VOTE] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "split vote" },
     [TIMELINE_LINKS] = { INK_FAULT, GLYPH_TIMELINE_LINKS, "link change" },
     [TIMELINE_RESTART] = { INK_PLAIN, GLYPH_TIMELINE_RESTART, "restart" },
     [TIMELINE_PAUSE] = { INK_PAUSED, GLYPH_TIMELINE_PAUSE, "pause" },
@@ -238,6 +240,12 @@ static void paint_mark(struct columns *columns, int x)
         width = 2 + describe_mark(columns->model, cell, label);
     }
     x = MAX_OF(MIN_OF(x, room - width), 0);
+    int cursor = y == 0 ? columns->current : -1; /* a single row also has the cursor */
+    if (cursor >= x && cursor < x + width)
+        x = cursor + 2 + width <= room ? cursor + 2 : MAX_OF(cursor - 1 - width, 0);
+    /* without its heal, a partition would seem to last, so a heal moves past other labels */
+    bool is_heal = cell->mark == TIMELINE_RESTART && cell->event.kind == TRACE_LINKS_CHANGED;
+    while (is_heal && x + width < room && columns->is_used[x]) x++;
     int begin = MAX_OF(x - 1, 0), end = MIN_OF(x + width + 1, room);
     for (int i = x; i < MIN_OF(x + width, room); i++)
         if (columns->is_used[i]) return;

@@ -347,17 +347,19 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     paint_repair(&last, &marks[watched], &cells, model, watched);
 }
 
-/* Draw a peer's term in block digits over the small label on its card, if the card has room. */
-static void enlarge_term(const struct area *card, const struct model *model, uint32_t id)
+/* Redraw a card with the peer's number in block digits, as in lessons, if the card has room. */
+static void enlarge_name(const struct area *card, const struct model *model, uint32_t id)
 {
-    char digits[24];
+    enum { DIGIT_X = 6, WORDS_X = DIGIT_X + BLOCK_DIGIT_COLUMNS + 1 };
+    const struct model_peer *peer = &model->cluster.peer[id];
     enum ink ink = badge_ink(model, id);
-    int length = snprintf(digits, sizeof(digits), "%" PRIu64, model->cluster.peer[id].page.term);
-    int y = card->rows / 2 - 1, x = card->columns - 1 - length * BLOCK_DIGIT_COLUMNS;
-    if (!wide_cell_has_block_digits(card) || length > 2 || !model->cluster.peer[id].published)
-        return;
-    put_text(card, y, x - 5, ink, "%-*s", card->columns - x + 5, "term");
-    put_blocks(card, 2 * y, x, ink, FONT_SMALL, digits);
+    int y = card->rows / 2 - 1;
+    if (!wide_cell_has_block_digits(card) || id > 9) return;
+    wide_cell_fill(card, ink, "");
+    put_text(card, y, 1, ink, "peer");
+    put_blocks(card, 2 * y, DIGIT_X, ink, FONT_SMALL, (char[]){ (char)('0' + id), 0 });
+    put_text(card, y, WORDS_X, ink, "%s", summary_peer(&model->cluster, id));
+    if (peer->published) put_text(card, y + 1, WORDS_X, ink, "term %" PRIu64, peer->page.term);
 }
 
 /* Return true if the steps of an explanation are open, and one of them names an entry. */
@@ -396,7 +398,7 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
                                                  : id == view->selected)
             put_glyph(&row, rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
         paint_log_card(&card, model, id);
-        if (cut_off == NULL || rows > TALLEST_ROWS) enlarge_term(&card, model, id);
+        if (cut_off == NULL || rows > TALLEST_ROWS) enlarge_name(&card, model, id);
         paint_wide_cells(&row, &cells, model, view, id);
         if (cut_off != NULL)
             put_text(&row, rows - 1, CARD_COLUMNS - 1 - (int)strlen(cut_off), INK_BADGE_DEAD,
