@@ -52,8 +52,8 @@ static void logs_show_commands_and_conflicts(void **state)
 {
     UNUSED(state);
     struct model *model = scene_conflict();
-    assert_true(shows(model, "command   noop    a=1   turquo…   noop", 120, 40));
-    assert_true(shows(model, "│                                   red ", 120, 40));
+    assert_true(shows(model, "peer 2   1 noop    1 a=1  1 turqu…  2 noop", 120, 40));
+    assert_true(shows(model, "peer 1   1 noop    1 a=1  1 turqu…  [1] red", 120, 40));
     assert_false(shows(model, "a=1", 80, 24));
     free(model->texts);
     free(model);
