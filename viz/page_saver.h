@@ -9,7 +9,7 @@
 /* Start to save the page that the view asks for, or report the result of the previous one. Call it
  * once per frame. It does not block. */
 void page_saver_step(struct view *view, struct recording *recording);
-/* Save the page that is still wanted or unfinished, and wait for it. Call this before quitting. */
+/* Wait until all requested pages are saved. Call this before quitting. */
 void page_saver_finish(struct view *view, struct recording *recording);
 
 #endif

@@ -54,8 +54,8 @@ void timeline_merge_mark(struct timeline_cell *cell, const struct timeline_cell 
     cell->peers = later->peers;
 }
 
-/* If a command times out several peers and another timer expires before a peer wins, the command
- * has split the vote. */
+/* A command has split the vote if it forces several timeouts, and another timer expires before
+ * any peer wins. */
 static void track_split_vote(struct timeline *timeline, const struct trace_event *event)
 {
     bool is_retry = event->kind == TRACE_BECAME_CANDIDATE && event->waited_ns > 0;

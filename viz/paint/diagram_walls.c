@@ -4,8 +4,8 @@
 #include <math.h>
 #include <string.h>
 
-/* Draw the wall from the junction to `end`, and keep routed wires away from it. A level wall
- * between boxes is a solid line, to match their borders. */
+/* Draw the wall from the junction to `end`, and keep routed wires away from it. A horizontal
+ * wall between boxes is a solid line, to match their borders. */
 static void paint_wall(const struct diagram *diagram, struct spot end)
 {
     const struct area *area = diagram->area;

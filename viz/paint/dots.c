@@ -104,7 +104,7 @@ static bool is_inside(struct rectangle box, double inset, struct spot spot)
     return y * y + x * x <= 1;
 }
 
-/* Return true if a whole cell is inside that ellipse. Most cells are, and this test is fast. */
+/* Return true if a whole cell is inside that ellipse. This is a fast path for most cells. */
 static bool is_cell_inside(struct rectangle box, double inset, struct point cell)
 {
     struct spot center = rectangle_center(box);

@@ -30,7 +30,7 @@ struct arc {
 struct spot rectangle_center(struct rectangle rectangle);
 /* Return the position at `fraction` of the way from `a` to `b`. The fraction may exceed 1. */
 struct spot spot_between(struct spot a, struct spot b, double fraction);
-/* Return the distance on the screen, in widths of a cell. */
+/* Return the distance on the screen, in columns. */
 double spot_distance(struct spot a, struct spot b);
 struct point spot_cell(struct spot spot);
 

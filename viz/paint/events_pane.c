@@ -118,7 +118,7 @@ static bool is_summary(const struct view *view)
     return view->pane != PANE_EVENTS && view->filter[0] == L'\0';
 }
 
-/* Return true if a line only spells out a step of an election or of replication. */
+/* Return true if a line only describes a minor step of an election or of replication. */
 static bool is_detail(const struct feed_line *line)
 {
     uint32_t kind = line->event.kind;
@@ -349,7 +349,7 @@ static void collect_events(struct event_list *list, const struct area *area,
         bool is_quiet = minor && (is_detail(line) || is_part_of_split(line, &model->feed)),
              is_current = is_stepping && i == model->feed.count;
         combined = MAX_OF(routine, 1);
-        /* of the lines that combine the events of a load, the newest one in a row says it all */
+        /* under load, keep only the newest of several consecutive summary lines */
         bool is_minor_step = routine > 0 ? list->count > 0 && feed_is_routine(sentence[-1].kind)
                                          : is_quiet && !is_current;
         if (is_minor_step && is_summary(view)) continue;

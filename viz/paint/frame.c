@@ -207,7 +207,7 @@ static bool place_wide_sidebar(struct layout *layout, int screen_rows, uint32_t 
     if (max_columns < EVENTS_COLUMNS_MIN ||
         room.rows < MAX_OF(sidebar_rows(peers, 1) + LIST_ROWS, DIAGRAM_ROUND_ROWS))
         return false;
-    /* a round diagram is about twice as many columns wide as it is rows high */
+    /* a round diagram needs about two columns for each row */
     int round = MAX_OF((screen_rows - 6) * 21 / 10, DIAGRAM_COLUMNS + BORDERS);
     int columns = MIN_OF(MAX_OF(room.columns - round, pane_rows[PANE_EVENTS].columns), max_columns);
     if (screen_rows >= TALL_CELL_ROWS && 2 * sidebar_rows(peers, 3) < screen_rows) pitch = 3;
@@ -247,7 +247,7 @@ static bool place_sidebar(struct layout *layout, const struct area *all, const s
     uint32_t peers = model->cluster.peers;
     if (view->pane != PANE_CLUSTER || peers > PLACED_MAX) return false;
     if (all->rows >= STATUS_ROWS && place_wide_sidebar(layout, all->rows, peers)) return true;
-    /* films and lessons need a wider diagram for their labels */
+    /* exports and lessons need a wider diagram for their labels */
     return !view->is_film && !strip_is_active(view) && place_narrow_sidebar(layout, peers);
 }
 

@@ -104,7 +104,7 @@ static void place_circle(struct placement *placement, const uint32_t *order, uin
                          struct rectangle room, const struct badge_size *size, double skew)
 {
     int rows = room.rows - size->rows, columns = room.columns - size->columns;
-    /* the circle is not much higher than wide, or wider than high */
+    /* keep the circle roughly round */
     double height = fmin(rows, columns * 0.55);
     double width = fmin(columns, placement->has_discs ? 1.2 * rows + 44 : 5 * rows + 30);
     double top = 0, bottom = 1e-3, widest = 1e-3;
@@ -122,7 +122,7 @@ static void place_circle(struct placement *placement, const uint32_t *order, uin
     }
     for (uint32_t i = 0; i < peers; i++) {
         double down = peers > 2 ? (seats[i].y - top) / (bottom - top) - 0.5 : 0;
-        /* the small terms make both halves of the circle round the same way */
+        /* add an epsilon, so that mirrored peers are rounded the same way */
         int y = (int)floor(rows / 2.0 + height * down + 0.501);
         int x = columns / 2 + (int)(width / 2 * seats[i].x / widest * 1.0001);
         placement->badge[order[i]] =
