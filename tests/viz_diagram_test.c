@@ -1,6 +1,5 @@
 /* tests/viz_diagram_test.c - the geometry of the cluster diagram at every size: badges don't touch,
- * wires pass between them, and faults are drawn where they are. */
-#include <math.h>
+ * walls pass between them, and faults are drawn where they are. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -36,7 +35,10 @@ static uint32_t peer_at(const struct placement *placement, uint32_t peers, struc
 {
     uint32_t found = 0;
     for (uint32_t id = 1; id <= peers; id++) {
-        if (!placement_covers(placement, id, cell)) continue;
+        struct rectangle box = placement->badge[id];
+        if (cell.y < box.y || cell.y >= box.y + box.rows || cell.x < box.x ||
+            cell.x >= box.x + box.columns)
+            continue;
         assert_int_equal(found, 0);
         found = id;
     }
@@ -53,13 +55,6 @@ static void assert_separate(const struct placement *placement, uint32_t peers, i
         for (int cell = 0; cell < a.rows * a.columns; cell++)
             peer_at(placement, peers,
                     (struct point){ a.y + cell / a.columns, a.x + cell % a.columns });
-        for (uint32_t to = 1; to < id && placement->has_discs; to++) {
-            struct wire wire = placement_wire(placement, id, to);
-            for (int step = 1; step <= wire_length(&wire); step++) {
-                struct point p = wire_cell(&wire, step);
-                assert_true(p.y >= 0 && p.y < rows && p.x >= 0 && p.x < columns);
-            }
-        }
     }
 }
 
@@ -81,39 +76,6 @@ static void badges_are_separate_and_inside_the_area(void **state)
         free(model);
     }
     assert_true(placed > 10000);
-}
-
-static void assert_wire(const struct placement *placement, uint32_t peers, uint32_t from,
-                        uint32_t to)
-{
-    struct wire wire = placement_wire(placement, from, to);
-    struct spot sender = rectangle_center(placement->badge[from]);
-    struct spot receiver = rectangle_center(placement->badge[to]);
-    /* both ends are on the line between the centers, in the right order */
-    assert_true(fabs(spot_distance(sender, wire.from) + spot_distance(wire.from, wire.to) +
-                     spot_distance(wire.to, receiver) - spot_distance(sender, receiver)) < 0.001);
-    for (int step = 1; step <= wire_length(&wire); step++) {
-        uint32_t id = peer_at(placement, peers, wire_cell(&wire, step));
-        if (id != 0 && (wire_length(&wire) > 1 || (id != from && id != to)))
-            fail_msg("%u peers: wire %u > %u passes behind %u", peers, from, to, id);
-    }
-}
-
-static void wires_connect_their_badges_and_avoid_all_others(void **state)
-{
-    UNUSED(state);
-    for (uint32_t peers = 2; peers <= 7; peers++) {
-        struct model *model = scene_led_by(1, peers);
-        struct placement placement;
-        for (int rows = 5; rows < 45; rows++)
-            for (int columns = cluster_columns(peers); columns < 130; columns += 11) {
-                if (!place(model, rows, columns, false, &placement)) continue;
-                for (uint32_t i = 0; i < peers * peers && placement.has_discs; i++)
-                    if (i / peers != i % peers)
-                        assert_wire(&placement, peers, 1 + i / peers, 1 + i % peers);
-            }
-        free(model);
-    }
 }
 
 /* Assert that the frame contains `text` if and only if `is_expected` is true. */
@@ -210,20 +172,8 @@ static void long_faults_of_a_peer_are_named_once(void **state)
 static const struct {
     int rows, columns, badge_rows;
 } usual_areas[] = {
-    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 7 }, { 40, 90, 9 }, { 50, 110, 9 },
+    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 6 }, { 40, 90, 8 }, { 50, 110, 8 },
 };
-
-static void marks_stay_close_to_a_flat_wire(void **state)
-{
-    UNUSED(state);
-    const struct wire wire = { .from = { 0.5, 0 }, .to = { 4.5, 20 } };
-    for (int percent = 0, before = 1; percent <= 100; percent++) {
-        int step = wire_step_at(&wire, percent / 100.0);
-        struct point cell = wire_cell(&wire, step);
-        assert_true(fabs(cell.y - (cell.x + 0.5) / 5) <= 0.31 && step >= before);
-        before = step;
-    }
-}
 
 static void five_peers_form_a_symmetric_circle(void **state)
 {
@@ -244,12 +194,45 @@ static void five_peers_form_a_symmetric_circle(void **state)
     free(model);
 }
 
-/* Return true if a peer is on the left of the straight wall between two sides. */
-static bool is_left_of_wall(const struct placement *placement, uint32_t id)
+enum { ROWS_MAX = 50, COLUMNS_MAX = 110, WALL = 0xff };
+
+/* Give the number `side` to all cells that can be reached from `start` without crossing a wall. */
+static void flood(uint8_t cells[ROWS_MAX][COLUMNS_MAX], int rows, int columns, struct point start,
+                  uint8_t side)
 {
-    struct spot a = placement->gap[0], b = placement->gap[1];
-    struct spot peer = rectangle_center(placement->badge[id]);
-    return (b.x - a.x) * (peer.y - a.y) > (b.y - a.y) * (peer.x - a.x);
+    static struct point stack[4 * ROWS_MAX * COLUMNS_MAX];
+    size_t count = 0;
+    for (stack[count++] = start; count > 0;) {
+        struct point p = stack[--count];
+        if (p.y < 0 || p.y >= rows || p.x < 1 || p.x >= columns - 1 || cells[p.y][p.x] != 0)
+            continue;
+        cells[p.y][p.x] = side;
+        for (int i = -1; i <= 1; i += 2) {
+            stack[count++] = (struct point){ p.y + i, p.x };
+            stack[count++] = (struct point){ p.y, p.x + i };
+        }
+    }
+}
+
+/* Assert that the walls cross no badge, and enclose exactly the peers of each side. */
+static void assert_walls(const struct placement *placement, uint32_t peers, int rows, int columns)
+{
+    uint8_t cells[ROWS_MAX][COLUMNS_MAX] = { 0 };
+    for (const struct route *wall = placement->wall; wall < placement->wall + placement->sides;
+         wall++)
+        for (int step = 0; step <= route_length(wall) + 1; step++) {
+            struct point p = route_cell(wall, step);
+            if (peer_at(placement, peers, p) != 0)
+                fail_msg("%dx%d, %u peers: a wall crosses a badge", columns, rows, peers);
+            cells[p.y][p.x] = WALL;
+        }
+    for (uint32_t id = 1; id <= peers; id++) {
+        struct point p = { placement->badge[id].y, placement->badge[id].x + 1 };
+        int first = __builtin_ctzll(placement_side_of(placement, id));
+        if (first == (int)id) flood(cells, rows, columns, p, (uint8_t)id);
+        if (cells[p.y][p.x] != first)
+            fail_msg("%dx%d, %u peers: peer %u is on the wrong side", columns, rows, peers, id);
+    }
 }
 
 /* PM2 */
@@ -267,28 +250,82 @@ static void wall_separates_the_sides_and_moves_no_neighbors(void **state)
         assert_true(place(model, rows, columns, false, &after));
         assert_int_equal(after.sides, 2);
         assert_separate(&after, 5, rows, columns);
-        if (distance == 1 && after.has_discs)
-            assert_memory_equal(before.badge, after.badge, sizeof(before.badge));
-        for (uint32_t id = 1; id <= 5; id++)
-            assert_int_equal(is_left_of_wall(&after, id) == is_left_of_wall(&after, first),
-                             peer_in(side, id));
+        if (distance == 1) assert_memory_equal(before.badge, after.badge, sizeof(before.badge));
+        assert_walls(&after, 5, rows, columns);
         free(model);
     }
 }
 
-static void three_sides_have_three_walls(void **state)
+static void walls_separate_every_partition(void **state)
 {
     UNUSED(state);
-    struct model *model = scene_led_by(1, 7);
-    struct placement placement;
-    for (uint32_t a = 1; a <= 7; a++)
-        for (uint32_t b = 1; b <= 7; b++) model->cluster.link[a][b].rule.cut = a % 3 != b % 3;
-    assert_true(place(model, 40, 90, false, &placement));
-    assert_int_equal(placement.sides, 3);
-    for (uint32_t i = 0; i < 3 * 100; i++) {
-        struct spot spot = spot_between(placement.junction, placement.gap[i % 3], i / 100.0);
-        assert_int_equal(peer_at(&placement, 7, spot_cell(spot)), 0);
+    for (uint32_t peers = 4; peers <= 7; peers++) {
+        struct model *model = scene_led_by(1, peers);
+        /* in base 3, each digit of `sides` is the side of a peer */
+        for (uint32_t sides = 0; sides < 729; sides++) {
+            uint32_t side[PLACED_MAX + 1];
+            for (uint32_t id = 1, rest = sides; id <= peers; id++, rest /= 3) side[id] = rest % 3;
+            for (uint32_t a = 1; a <= peers; a++)
+                for (uint32_t b = 1; b <= peers; b++)
+                    model->cluster.link[a][b].rule.cut = side[a] != side[b];
+            for (size_t i = 0; i < 2 * COUNT(usual_areas); i++) {
+                int rows = usual_areas[i / 2].rows,
+                    columns = MAX_OF(usual_areas[i / 2].columns, cluster_columns(peers));
+                struct placement placement;
+                assert_true(place(model, rows, columns, i % 2, &placement));
+                if (placement.sides > 1) assert_walls(&placement, peers, rows, columns);
+            }
+        }
+        free(model);
     }
+}
+
+/* Return the row and column at which a frame of 120x40 shows `text` first. */
+static struct point find_in_frame(const struct model *model, const struct view *view,
+                                  const char *text)
+{
+    char *frame = frame_text(model, view, 120, 40);
+    const char *found = strstr(frame, text);
+    struct point at = { 0 };
+    if (found == NULL) fail_msg("no '%s' in:\n%s", text, frame);
+    for (const char *c = frame; c < found; c++)
+        at = *c == '\n' ? (struct point){ at.y + 1, 0 }
+                        : (struct point){ at.y, at.x + ((*c & 0xc0) != 0x80) };
+    free(frame);
+    return at;
+}
+
+static void diagram_stays_in_place_on_other_tabs(void **state)
+{
+    UNUSED(state);
+    static const enum pane panes[] = { PANE_EVENTS, PANE_LINKS, PANE_PENDING, PANE_FAULTS };
+    struct model *model = scene_led_by(2, 5);
+    model->cluster.peer[3].process.alive = 0;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    struct point home = find_in_frame(model, view, "  dead  ");
+    for (size_t i = 0; i < COUNT(panes); i++) {
+        view_show_pane(view, panes[i]);
+        struct point at = find_in_frame(model, view, "  dead  ");
+        assert_memory_equal(&at, &home, sizeof(at));
+    }
+    free(view);
+    free(model);
+}
+
+static void cards_mark_what_a_step_changed(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    for (uint32_t id = 1; id <= 5; id++) model->before[id] = model->cluster.peer[id].page;
+    model->highlights_changes = true;
+    model->cluster.peer[4].page.term = 7;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    assert_int_equal(find_in_frame(model, view, "*").y,
+                     find_in_frame(model, view, "  term 7    *").y);
+    find_in_frame(model, view, "* changed");
+    free(view);
     free(model);
 }
 
@@ -456,7 +493,7 @@ static void leader_shows_its_votes_for_a_while(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(2, 3);
     model->cluster.peer[2].page.votes = peer_bit(1) | peer_bit(2);
-    assert_shows(model, "●●○", true);
+    assert_shows(model, "● ● ○", true);
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;
     assert_shows(model, "●", false);
@@ -475,16 +512,33 @@ static void symbols_of_a_title_do_not_touch_the_border(void **state)
     free(model);
 }
 
+static void svg_draws_blocks_as_shapes(void **state)
+{
+    UNUSED(state);
+    struct area area = { newpad(1, 4), &unicode, .rows = 1, .columns = 4 };
+    char *svg;
+    size_t size;
+    FILE *file = open_memstream(&svg, &size);
+    put_wide(&area, 0, 0, INK_PLAIN, L"▂▎a");
+    frame_svg(area.window, file);
+    fclose(file);
+    assert_non_null(strstr(svg, "d=\"M8 20h8v4h-8zM16 8h2v16h-2z\""));
+    assert_non_null(strstr(svg, ">  a"));
+    free(svg);
+    delwin(area.window);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(badges_are_separate_and_inside_the_area),
-        cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
         cmocka_unit_test(faults_on_all_links_of_a_peer_become_one_label),
         cmocka_unit_test(long_faults_of_a_peer_are_named_once),
-        cmocka_unit_test(three_sides_have_three_walls),
-        cmocka_unit_test(marks_stay_close_to_a_flat_wire),
+        cmocka_unit_test(walls_separate_every_partition),
+        cmocka_unit_test(diagram_stays_in_place_on_other_tabs),
+        cmocka_unit_test(svg_draws_blocks_as_shapes),
+        cmocka_unit_test(cards_mark_what_a_step_changed),
         cmocka_unit_test(five_peers_form_a_symmetric_circle),
         cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),
         cmocka_unit_test(legend_names_lost_messages_and_cut_links),

@@ -124,7 +124,7 @@ static const struct home_row {
       40,
       "",
       { "+ cluster - 1-5 select", "+ peer 1:  K kill  I isolate  Z pause  T timeout" } },
-    { "other tabs keep the table", scene_steady, 120, 40, "\xf4", { "timeout or votes" } },
+    { "wide tabs keep the table", scene_steady, 120, 40, "\xf7", { "timeout or votes" } },
     { "large clusters keep the table", scene_many, 120, 40, "", { "voted for" } },
     { "a violation is shown with its rule",
       scene_unsafe,

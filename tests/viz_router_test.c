@@ -1,14 +1,12 @@
-/* tests/viz_router_test.c - the right-angled wires between the boxes of a small diagram. */
+/* tests/viz_router_test.c - the right-angled wires between the boxes of the diagram. */
 #include <stdlib.h>
 
 #include "tests/harness/cmocka.h"
 #include "tests/harness/scenes.h"
 #include "viz/paint/placement.h"
 
-/* In ASCII, the peers are boxes at every size. */
 static bool place(const struct model *model, struct area area, struct placement *placement)
 {
-    area.theme = &(struct theme){ .ascii = true };
     return placement_choose(&model->cluster, &area, placement);
 }
 
@@ -69,7 +67,7 @@ static void wires_connect_their_badges_and_avoid_all_others(void **state)
     }
 }
 
-/* The sizes of the diagram at 80x24, in a lesson, below the table of peers, and in ASCII. */
+/* The sizes of the diagram at 80x24, in a lesson, below the table of peers, and at 120x40. */
 static const struct area usual_areas[] = {
     { .rows = 15, .columns = 54 }, { .rows = 14, .columns = 58 },  { .rows = 9, .columns = 80 },
     { .rows = 30, .columns = 59 }, { .rows = 10, .columns = 118 },

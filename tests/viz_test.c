@@ -8,7 +8,6 @@
 #include "tests/harness/scenes.h"
 #include "viz/model/reader.h"
 #include "viz/model/recording.h"
-#include "viz/paint/dots.h"
 #include "viz/paint/panes.h"
 
 /* ---- screens ---- */
@@ -155,7 +154,7 @@ static void colors_match_the_saved_screens(void **state)
     free(model);
 }
 
-/* Replace block elements and Braille dots with spaces, and remove trailing spaces. Only 256 colors
+/* Replace block elements with spaces, and remove trailing spaces. Only 256 colors
  * can fill shapes. */
 static char *without_shapes(char *text)
 {
@@ -163,7 +162,7 @@ static char *without_shapes(char *text)
     for (const char *in = text; *in != '\0'; in++) {
         wchar_t c = 0;
         int length = mbtowc(&c, in, MB_CUR_MAX);
-        bool is_shape = (c >= L'▀' && c <= L'▐') || (c >= BRAILLE_FIRST && c <= BRAILLE_LAST);
+        bool is_shape = c >= L'▀' && c <= L'▐';
         while (*in == '\n' && out > text && out[-1] == ' ') out--;
         if (is_shape) in += length - 1;
         *out++ = is_shape ? ' ' : *in;

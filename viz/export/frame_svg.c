@@ -1,10 +1,10 @@
 /* viz/export/frame_svg.c - writes a dashboard frame as SVG, in 256 colors. */
 #include "viz/export/cells.h"
-#include "viz/paint/dots.h"
+#include "viz/paint/paint.h"
 
 #include <string.h>
 
-enum { CELL_WIDTH = 8, CELL_HEIGHT = 16, BASELINE = 12, MARGIN = 8, DOT_SIZE = 2 };
+enum { CELL_WIDTH = 8, CELL_HEIGHT = 16, BASELINE = 12, MARGIN = 8 };
 enum { FOREGROUND = 0xd0d0d0, BACKGROUND = 0x1c1c1c };
 
 struct colors {
@@ -46,28 +46,15 @@ static bool is_block(wchar_t character)
     return character >= L'▀' && character <= L'▐';
 }
 
-static bool is_braille(wchar_t character)
-{
-    return character >= BRAILLE_FIRST && character <= BRAILLE_LAST;
-}
-
 static void put_rectangle(FILE *file, int left, int top, int width, int height)
 {
     fprintf(file, "M%d %dh%dv%dh-%dz", left, top, width, height, width);
 }
 
-/* Add a block element or a Braille pattern to a path. Few fonts make these fill their cells. */
+/* Add a block element to a path. Few fonts make these fill their cells. */
 static void put_shape(FILE *file, int left, int top, wchar_t character)
 {
     int width = CELL_WIDTH, height = CELL_HEIGHT;
-    if (is_braille(character)) {
-        for (int y = 0; y < DOT_ROWS; y++)
-            for (int x = 0; x < DOT_COLUMNS; x++)
-                if ((character & dots_bit(y, x)) != 0)
-                    put_rectangle(file, left + x * width / DOT_COLUMNS + 1,
-                                  top + y * height / DOT_ROWS + 1, DOT_SIZE, DOT_SIZE);
-        return;
-    }
     if (character == L'▀') height /= 2;
     else if (character == L'▐') left += width /= 2;
     else if (character > L'█') width = width * (L'▐' - character) / 8;
@@ -81,7 +68,7 @@ static void put_shapes(FILE *file, WINDOW *window, int y, int x, int end, unsign
     for (; x < end; x++) {
         struct style ignored;
         wchar_t character = cell_read(window, y, x, &ignored);
-        if (!is_block(character) && !is_braille(character)) continue;
+        if (!is_block(character)) continue;
         if (!is_open) fprintf(file, "<path fill=\"#%06x\" d=\"", color);
         is_open = true;
         put_shape(file, MARGIN + x * CELL_WIDTH, MARGIN + y * CELL_HEIGHT, character);
@@ -94,7 +81,7 @@ static wchar_t text_at(WINDOW *window, int y, int x)
 {
     struct style ignored;
     wchar_t character = cell_read(window, y, x, &ignored);
-    return is_block(character) || is_braille(character) ? L' ' : character;
+    return is_block(character) ? L' ' : character;
 }
 
 /* Draw adjacent cells of the same style, from `x` up to but not including `end`: the background,

@@ -66,20 +66,12 @@ function fillQuadrants(box, number) {
     `linear-gradient(currentcolor 0 0) ${i % 2 * 100}% ${(i >> 1) * 100}% / 50% 50% no-repeat`).join();
 }
 
-/* Draw the dots of a Braille pattern on an even grid. Fonts leave gaps between cells, and some draw the missing dots as rings. */
-function fillDots(box, bits) {
-  box.className = "block";
-  box.style.background = [0, 2, 4, 1, 3, 5, 6, 7].flatMap((place, bit) => bits >> bit & 1 ?
-    `radial-gradient(circle closest-side, currentcolor 65%, transparent 95%) ${place % 2 * 100}% ${(place >> 1) * 100 / 3}% / 50% 25% no-repeat` : []).join();
-}
-
 function cell(character) {
   const box = document.createElement("i");
   box.textContent = character;
-  if ("│┃├┤┬┴┼╭╮╰╯".includes(character)) box.className = "line";
+  if ("│┃├┤┬┴┼╭╮╰╯║╔╗╚╝╠╣╦╩".includes(character)) box.className = "line";
   if (character >= "▀" && character <= "▐") fillBlock(box, character.charCodeAt(0) - "▀".charCodeAt(0));
   if (character >= "▖" && character <= "▟") fillQuadrants(box, character.charCodeAt(0) - "▖".charCodeAt(0));
-  if (character >= "⠀" && character <= "⣿") fillDots(box, character.charCodeAt(0) & 255);
   return box;
 }
 

@@ -1,4 +1,4 @@
-/* viz/paint/badge.c - draws a peer in a cluster pane that is too small for discs: a label in its
+/* viz/paint/badge.c - draws a peer in a cluster pane that is too small for cards: a label in its
  * role's color, with a box if there is room. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
@@ -31,7 +31,7 @@ static void paint_votes_or_timer(const struct area *area, int y, int x, int widt
     /* If the vote symbols don't fit, draw a count for a candidate, and nothing for a leader. */
     bool fits = (int)model->cluster.peers <= width;
     if (badge_shows_votes(&model->cluster, id) && (fits || peer->page.role == CANDIDATE))
-        put_votes(area, y, x, width, model, id, 1);
+        put_votes(area, y, x, width, model, id, 2 * (int)model->cluster.peers - 1 <= width ? 2 : 1);
 }
 
 /* Draw the peer's number and role in the middle of the first row. */
@@ -58,9 +58,7 @@ static void paint_title(const struct area *badge, const struct model *model,
     if (peer_in(view->marked, id)) put_glyph(badge, 0, x + length, ink, GLYPH_MARKED);
 }
 
-/* Draw a candidate's timer as the lower edge of a small box, because its votes fill the inside. The
- * timers decide who ends a split vote. */
-static void paint_candidate_timer(const struct area *badge, const struct model *model, uint32_t id)
+void badge_paint_candidate_timer(const struct area *badge, const struct model *model, uint32_t id)
 {
     uint32_t left;
     if (peer_ink(model, id) != INK_CANDIDATE || !state_timer_left_ppm(&model->cluster, id, &left))
@@ -69,14 +67,20 @@ static void paint_candidate_timer(const struct area *badge, const struct model *
     put_colors(badge, badge->rows - 1, 1, badge->columns - 2, INK_CANDIDATE);
 }
 
+void badge_paint_box(const struct area *box, const struct model *model, const struct view *view,
+                     uint32_t id)
+{
+    enum ink ink = peer_ink(model, id);
+    for (int y = 0; y < box->rows; y++) put_fill(box, y, 0, box->columns, INK_PLAIN, L' ');
+    if (highlight_has_peer(view, id)) highlight_box(box, ink);
+    else put_box(box, ink == INK_DEAD ? INK_FAINT : ink == INK_PLAIN ? INK_QUIET : ink);
+}
+
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    enum ink ink = peer_ink(model, id);
-    for (int y = 0; y < badge->rows; y++) put_fill(badge, y, 0, badge->columns, INK_PLAIN, L' ');
-    if (badge->rows > 1) put_box(badge, ink == INK_PLAIN ? INK_QUIET : ink);
-    if (badge->rows > 1 && highlight_has_peer(view, id)) highlight_box(badge, ink);
+    if (badge->rows > 1) badge_paint_box(badge, model, view, id);
     paint_title(badge, model, view, id);
     put_hit(badge, 0, 0, badge->rows, badge->columns, (struct hit){ HIT_PEER, id, 0 });
     if (badge->rows == 1 || !peer->published) return;
@@ -85,7 +89,7 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
                      peer->page.term) +
             1;
     if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
-    paint_candidate_timer(badge, model, id);
+    badge_paint_candidate_timer(badge, model, id);
 }
 
 /* Assign a place in a grid to each peer. Each side of a partition begins a new row. Return the

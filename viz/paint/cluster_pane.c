@@ -16,14 +16,16 @@ int cluster_columns(uint32_t peers)
     return 3 * BADGE_COLUMNS + spare;
 }
 
-/* Return the place of a peer's label: below its disc, on the lower edge of its box, or next to a
- * badge of one row. */
+/* Return the place of a peer's label: on the lower edge of its box, or next to a badge of one
+ * row. */
 static struct point place_label(const struct diagram *diagram, uint32_t id)
 {
     struct rectangle badge = diagram->placement.badge[id];
     int width = (int)strlen(diagram->label[id].text);
-    int x = MIN_OF(badge.x + (badge.columns - width + 1) / 2, diagram->area->columns - width);
-    int y = badge.y + badge.rows - !diagram->placement.has_discs;
+    int number = card_number_columns(diagram->area, badge.rows);
+    int x =
+        MIN_OF(badge.x + (number + badge.columns - width + 1) / 2, diagram->area->columns - width);
+    int y = badge.y + badge.rows - 1;
     if (badge.rows == 1) y = badge.y > 0 ? badge.y - 1 : 1;
     return (struct point){ MIN_OF(y, diagram->area->rows - 1), MAX_OF(x, 0) };
 }
@@ -34,10 +36,9 @@ static void reserve_badges(const struct diagram *diagram)
     for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
         struct rectangle badge = diagram->placement.badge[id];
         struct point p;
-        if (diagram->router != NULL) router_avoid(diagram->router, badge);
+        router_avoid(diagram->router, badge);
         for (p.y = badge.y; p.y < badge.y + badge.rows; p.y++)
-            for (p.x = badge.x; p.x < badge.x + badge.columns; p.x++)
-                if (placement_covers(&diagram->placement, id, p)) diagram_reserve(diagram, p, 1);
+            diagram_reserve(diagram, (struct point){ p.y, badge.x }, badge.columns);
         p = place_label(diagram, id);
         for (size_t i = 0; i < strlen(diagram->label[id].text); i++, p.x++)
             diagram_reserve(diagram, p, 1);
@@ -80,12 +81,11 @@ static void paint_badges(const struct diagram *diagram)
     for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
         struct rectangle at = diagram->placement.badge[id];
         struct area badge = area_part(diagram->area, at.y, at.x, at.rows, at.columns);
-        if (diagram->placement.has_discs) diagram_paint_disc(diagram, id);
+        if (at.rows > BADGE_BOX_ROWS) diagram_paint_card(diagram, &badge, id);
         else paint_badge(&badge, diagram->model, diagram->view, id);
         const struct peer_label *label = &diagram->label[id];
         struct point p = place_label(diagram, id);
-        put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, label->ink), "%s",
-                 label->text);
+        put_text(diagram->area, p.y, p.x, label->ink, "%s", label->text);
     }
 }
 
@@ -94,7 +94,7 @@ static void join_wires_to_boxes(const struct diagram *diagram)
     for (uint32_t a = 1; a <= PLACED_MAX; a++)
         for (uint32_t b = a + 1; b <= PLACED_MAX; b++)
             if (peer_in(diagram->wired[a], b))
-                router_put_ends(diagram->router, &diagram->wire[a][b].route);
+                router_put_ends(diagram->router, &diagram->wire[a][b]);
 }
 
 /* Explain the votes that candidates and leaders show, from column `x` of the last row. Return the
@@ -118,6 +118,14 @@ static int paint_vote_legend(const struct area *area, int x, const struct cluste
     if (open)
         x = put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, is_running ? "no reply" : "no vote");
     return x;
+}
+
+static bool marks_changes(const struct diagram *diagram)
+{
+    unsigned rows = 0;
+    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++)
+        rows |= card_changed_rows(diagram->model, id);
+    return rows != 0 && diagram->placement.badge[1].rows > BADGE_BOX_ROWS && !diagram->area->is_big;
 }
 
 /* Explain the visible marks in the last row of `area`, and name the faults that most links have. */
@@ -178,9 +186,9 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
     x = paint_vote_legend(area, x, &diagram->model->cluster);
+    if (marks_changes(diagram)) x = put_symbol(area, y, x, INK_WARN, GLYPH_CHANGED, "changed");
     if (diagram->placement.badge[1].rows > 1)
-        put_symbol(area, y, x, INK_TIMER, diagram->placement.has_discs ? GLYPH_RING : GLYPH_TIMER,
-                   "election timer");
+        put_symbol(area, y, x, INK_TIMER, GLYPH_TIMER, "election timer");
 }
 
 /* Return the part of the pane that is left for the diagram, without the margin and the legend. */
@@ -201,14 +209,12 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram.occupied = calloc((size_t)inside.rows, (size_t)inside.columns);
     diagram.wire_count = calloc((size_t)inside.rows, (size_t)inside.columns);
     CHECK(diagram.occupied != NULL && diagram.wire_count != NULL);
-    if (!diagram.placement.has_discs) diagram.router = router_new(&inside);
+    diagram.router = router_new(&inside);
     diagram.is_still =
         model->past ? !view->playback.on : model->cluster.clock.rate_ppm <= PPM / SLOW_CLOCK;
     diagram.is_busy = !diagram.is_still && model->commits_per_s >= 2;
     diagram_summarize(&diagram);
     reserve_badges(&diagram);
-    for (uint32_t id = 1; id <= model->cluster.peers && diagram.placement.has_discs; id++)
-        diagram_paint_halo(&diagram, id);
     diagram_paint_walls(&diagram);
     diagram_add_links(&diagram);
     paint_long_labels(&diagram);
@@ -223,7 +229,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     if (diagram.is_still) diagram_paint_link_faults(&diagram, true);
     diagram_paint_arrowheads(&diagram, false);
     paint_badges(&diagram);
-    if (diagram.router != NULL) join_wires_to_boxes(&diagram);
+    join_wires_to_boxes(&diagram);
     paint_legend(&diagram, area);
     router_free(diagram.router);
     free(diagram.wire_count);

@@ -30,10 +30,10 @@ static uint8_t *wires_at(const struct diagram *diagram, struct point p)
     return diagram->wire_count + p.y * diagram->area->columns + p.x;
 }
 
-void diagram_count_wire(const struct diagram *diagram, const struct wire *wire)
+void diagram_count_wire(const struct diagram *diagram, const struct route *wire)
 {
-    for (int step = wire_length(wire); step > 0; step--)
-        ++*wires_at(diagram, wire_cell(wire, step));
+    for (int step = route_length(wire); step > 0; step--)
+        ++*wires_at(diagram, route_cell(wire, step));
 }
 
 /* The cells must be inside the area. */
@@ -85,20 +85,21 @@ static int step_near(int step, int i)
     return step + (i % 2 == 0 ? i / 2 : -i / 2 - 1);
 }
 
-static bool is_own_step(const struct diagram *diagram, const struct wire *wire, int step)
+static bool is_own_step(const struct diagram *diagram, const struct route *wire, int step)
 {
-    return step >= 1 && step <= wire_length(wire) && *wires_at(diagram, wire_cell(wire, step)) == 1;
+    return step >= 1 && step <= route_length(wire) &&
+           *wires_at(diagram, route_cell(wire, step)) == 1;
 }
 
-struct point diagram_clear_cell(const struct diagram *diagram, const struct wire *wire, int step,
+struct point diagram_clear_cell(const struct diagram *diagram, const struct route *wire, int step,
                                 const char *text)
 {
-    for (int i = 0; i < 2 * wire_length(wire); i++) {
+    for (int i = 0; i < 2 * route_length(wire); i++) {
         if (!is_own_step(diagram, wire, step_near(step, i))) continue;
-        struct point cell = wire_cell(wire, step_near(step, i)), place;
+        struct point cell = route_cell(wire, step_near(step, i)), place;
         if (find_place(diagram, cell, (int)strlen(text) + 2, false, &place)) return cell;
     }
-    return wire_cell(wire, step);
+    return route_cell(wire, step);
 }
 
 enum ink diagram_label_ink(const struct diagram *diagram, enum ink ink)
@@ -169,10 +170,10 @@ bool diagram_reserve_at_box(const struct diagram *diagram, struct rectangle box,
            diagram_reserve(diagram, (struct point){ place->y + 1, place->x }, width);
 }
 
-int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, double progress)
+int diagram_own_step_at(const struct diagram *diagram, const struct route *wire, double progress)
 {
-    int wanted = wire_step_at(wire, progress);
-    for (int i = 0; i < 2 * wire_length(wire); i++)
+    int wanted = route_step_at(wire, progress);
+    for (int i = 0; i < 2 * route_length(wire); i++)
         if (is_own_step(diagram, wire, step_near(wanted, i))) return step_near(wanted, i);
     return wanted;
 }

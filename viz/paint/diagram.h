@@ -9,7 +9,7 @@
 /* A visible message. */
 struct drawn_message {
     const struct transit *transit;
-    struct wire wire;
+    struct route wire;
     int step; /* position of the message on its wire */
     /* draw the message as lost; false on a cut link, where the cut mark already shows the loss */
     bool is_lost;
@@ -29,9 +29,9 @@ struct diagram {
     const struct model *model;
     const struct view *view;
     struct placement placement;
-    struct router *router;                            /* NULL if the peers are discs */
-    peer_set wired[PLACED_MAX + 1];                   /* the peers to which each peer has a wire */
-    struct wire wire[PLACED_MAX + 1][PLACED_MAX + 1]; /* indexed by sender and receiver */
+    struct router *router;
+    peer_set wired[PLACED_MAX + 1];                    /* the peers to which each peer has a wire */
+    struct route wire[PLACED_MAX + 1][PLACED_MAX + 1]; /* indexed by sender and receiver */
     uint8_t *wire_count; /* for each cell, the number of wires that pass through it */
     bool *occupied;      /* for each cell, whether a badge or a label is already drawn there */
     bool is_still;       /* messages are stationary or slow enough for their labels to be read */
@@ -50,7 +50,7 @@ struct diagram {
 /* If `width` cells are free, reserve them and return true. */
 bool diagram_reserve(const struct diagram *diagram, struct point p, int width);
 /* Record the cells of a wire, so that labels can avoid them. */
-void diagram_count_wire(const struct diagram *diagram, const struct wire *wire);
+void diagram_count_wire(const struct diagram *diagram, const struct route *wire);
 /* Return the colors of a label. In big type, `ink` becomes the background. */
 enum ink diagram_label_ink(const struct diagram *diagram, enum ink ink);
 /* Draw `text` next to a cell of the link `from` > `to`. If there is not enough room, omit the last
@@ -59,7 +59,7 @@ void diagram_paint_label(const struct diagram *diagram, struct point at, enum in
                          uint32_t from, uint32_t to);
 /* Find a cell of `wire` that has room for the label `text` next to it, clear of all wires. Return
  * the one closest to `step`, or the cell at `step` if there is none. */
-struct point diagram_clear_cell(const struct diagram *diagram, const struct wire *wire, int step,
+struct point diagram_clear_cell(const struct diagram *diagram, const struct route *wire, int step,
                                 const char *text);
 /* Move `at` to the closest cell that has room for the label `text` next to it. */
 void diagram_find_room(const struct diagram *diagram, const char *text, struct point *at);
@@ -68,7 +68,7 @@ void diagram_find_room(const struct diagram *diagram, const char *text, struct p
 bool diagram_reserve_at_box(const struct diagram *diagram, struct rectangle box, int width,
                             struct point *place);
 /* Return the step closest to `progress` whose cell belongs to no other wire. */
-int diagram_own_step_at(const struct diagram *diagram, const struct wire *wire, double progress);
+int diagram_own_step_at(const struct diagram *diagram, const struct route *wire, double progress);
 
 /* ---- walls: diagram_walls.c ---- */
 
@@ -76,11 +76,15 @@ void diagram_paint_walls(const struct diagram *diagram);
 /* Return true if the running peers of a side can elect a leader. */
 bool diagram_has_majority(const struct diagram *diagram, peer_set side);
 
-/* ---- discs: disc.c ---- */
+/* ---- cards: card.c ---- */
 
-/* Draw a ring around a disc if its peer is isolated. */
-void diagram_paint_halo(const struct diagram *diagram, uint32_t id);
-void diagram_paint_disc(const struct diagram *diagram, uint32_t id);
+/* Draw a peer in an area that is higher than BADGE_BOX_ROWS. */
+void diagram_paint_card(const struct diagram *diagram, const struct area *card, uint32_t id);
+/* Return the width of the large number at the left end of a badge of `rows` rows, or 0. */
+int card_number_columns(const struct area *area, int rows);
+/* Return the rows of a card that the last step changed: bit 0 for the role, 1 for the term, and 2
+ * for the timer, the votes or the commit index. */
+unsigned card_changed_rows(const struct model *model, uint32_t id);
 
 /* ---- links: diagram_links.c ---- */
 

@@ -189,9 +189,11 @@ static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
            !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
 }
 
-/* Route the wires from `a` together, so that they don't cross. */
-static void route_wires(struct diagram *diagram, uint32_t a, peer_set others)
+/* Route the wires together, so that they don't cross. */
+void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
 {
+    others &= ~(peer_bit(a) | diagram->wired[a]);
+    if (others == 0) return;
     struct fan fan = { .from = diagram->placement.badge[a] };
     for (uint32_t b = 1; b <= PLACED_MAX; b++) {
         if (!peer_in(others, b)) continue;
@@ -204,23 +206,8 @@ static void route_wires(struct diagram *diagram, uint32_t a, peer_set others)
     router_add(diagram->router, &fan);
     for (uint32_t b = 1, i = 0; b <= PLACED_MAX; b++) {
         if (!peer_in(others, b)) continue;
-        const struct route *route = &fan.target[i++].route;
-        diagram->wire[a][b] = (struct wire){ .router = diagram->router, .route = *route };
-        diagram->wire[b][a] =
-            (struct wire){ .router = diagram->router, .route = route_reversed(route) };
-    }
-}
-
-void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
-{
-    others &= ~(peer_bit(a) | diagram->wired[a]);
-    if (diagram->router != NULL && others != 0) route_wires(diagram, a, others);
-    for (uint32_t b = 1; b <= PLACED_MAX; b++) {
-        if (!peer_in(others, b)) continue;
-        if (diagram->router == NULL) {
-            diagram->wire[a][b] = placement_wire(&diagram->placement, a, b);
-            diagram->wire[b][a] = placement_wire(&diagram->placement, b, a);
-        }
+        diagram->wire[a][b] = fan.target[i++].route;
+        diagram->wire[b][a] = route_reversed(&diagram->wire[a][b]);
         diagram->wired[a] |= peer_bit(b);
         diagram->wired[b] |= peer_bit(a);
         diagram_count_wire(diagram, &diagram->wire[a][b]);
@@ -253,10 +240,6 @@ static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
     peer_set others = placement_side_of(&diagram->placement, id);
     if (diagram_is_isolated(diagram, id)) return;
-    /* the second ring around an isolated disc replaces its wires */
-    for (uint32_t other = 1; other <= diagram->model->cluster.peers; other++)
-        if (diagram->placement.has_discs && diagram_is_isolated(diagram, other))
-            others &= ~peer_bit(other);
     diagram_add_wires(diagram, id, others);
 }
 
@@ -306,10 +289,10 @@ static void paint_wires(const struct diagram *diagram, bool usable)
 {
     for (uint32_t a = 1; a <= PLACED_MAX; a++)
         for (uint32_t b = a + 1; b <= PLACED_MAX; b++) {
-            const struct wire *wire = &diagram->wire[a][b];
+            const struct route *wire = &diagram->wire[a][b];
             if (!peer_in(diagram->wired[a], b) || is_usable(diagram, a, b) != usable) continue;
-            enum stroke stroke = diagram->area->is_big ? STROKE_HEAVY : STROKE_THIN;
-            wire_put(diagram->area, wire, wire_ink(diagram, a, b), usable ? stroke : STROKE_DOTTED);
+            router_put(diagram->router, wire, 1, route_length(wire), wire_ink(diagram, a, b),
+                       usable ? STROKE_THIN : STROKE_DOTTED);
         }
 }
 
@@ -320,10 +303,10 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
 {
     const struct link_rule *rule = diagram_rule(diagram, from, to),
                            *back = diagram_rule(diagram, to, from);
-    const struct wire *wire = &diagram->wire[from][to];
+    const struct route *wire = &diagram->wire[from][to];
     bool is_both = have_same_faults(rule, back);
     int step = diagram_own_step_at(diagram, wire, is_both ? 0.5 : 0.72);
-    struct point p = wire_cell(wire, step);
+    struct point p = route_cell(wire, step);
     enum ink ink = rule->cut ? INK_BAD : INK_FAULT;
     char faults[128] = "", text[sizeof(faults) + LABEL_MAX];
     if (!is_label) put_hit(diagram->area, p.y, p.x - 1, 1, 3, (struct hit){ HIT_LINK, from, to });

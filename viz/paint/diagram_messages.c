@@ -103,7 +103,7 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     diagram->message[diagram->messages++] = (struct drawn_message){
         .transit = transit,
         .wire = diagram->wire[from][to],
-        .step = wire_step_at(&diagram->wire[from][to], progress),
+        .step = route_step_at(&diagram->wire[from][to], progress),
         .is_lost = transit->end != 0 && transit->end != TRACE_RECEIVED && !is_stopped,
     };
 }
@@ -126,8 +126,8 @@ static void add_stream(struct diagram *diagram, struct drawn_message request, ui
     if (rule->cut || !diagram->model->cluster.peer[to].process.alive) return;
     request.is_stream = true;
     request.is_lost = false;
-    request.step = wire_step_at(&request.wire,
-                                (double)(diagram->model->view_ns % STREAM_NS) / (double)STREAM_NS);
+    request.step = route_step_at(&request.wire,
+                                 (double)(diagram->model->view_ns % STREAM_NS) / (double)STREAM_NS);
     diagram->message[diagram->messages++] = request;
     if (rule->loss_ppm == 0 || room < 2) return;
     if (diagram_is_faulty(diagram, from, to) || diagram_is_faulty(diagram, to, from)) return;
@@ -175,15 +175,15 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
         /* at normal speed, one mark stands for all losses at the same place */
         bool lines_up = diagram->is_still || is_held;
         int step = message->step, last = lines_up ? MAX_OF(step - QUEUE_MAX, 1) : step;
-        while (step >= last && !diagram_reserve(diagram, wire_cell(&message->wire, step), 1))
+        while (step >= last && !diagram_reserve(diagram, route_cell(&message->wire, step), 1))
             step--;
         if (step < last) continue;
-        struct point p = wire_cell(&message->wire, message->step = step);
+        struct point p = route_cell(&message->wire, message->step = step);
         bool is_copy = transit->is_copy && !is_held && !message->is_stream;
         put_glyph(diagram->area, p.y, p.x, message_ink(diagram, message),
                   message->is_lost ? GLYPH_LINK_CUT
                   : is_copy        ? GLYPH_COPY
-                                   : wire_arrow(&message->wire, step, is_held));
+                                   : route_arrow(&message->wire, step, is_held));
     }
 }
 
@@ -197,7 +197,7 @@ static void paint_message_label(const struct diagram *diagram, const struct draw
     transit_text(transit, several, text);
     if (is_crowded) text[strcspn(text, " ")] = '\0';
     struct point at = moves ? diagram_clear_cell(diagram, &message->wire, step, text)
-                            : wire_cell(&message->wire, step);
+                            : route_cell(&message->wire, step);
     diagram_paint_label(diagram, at, message_ink(diagram, message), text, transit->sent.from,
                         transit->sent.to);
 }
@@ -259,9 +259,11 @@ static void paint_tail(const struct diagram *diagram, const struct drawn_message
     if (message->is_stream && message->is_lost) return;
     bool is_thin =
         is_heartbeat(sent) || is_acknowledgment(sent) || diagram->is_busy || message->is_stream;
-    bool is_big = diagram->area->is_big;
-    wire_put_tail(diagram->area, &message->wire, message->step, TAIL_COLUMNS * (1 + is_big),
-                  message_ink(diagram, message), is_thin && !is_big ? STROKE_THIN : STROKE_HEAVY);
+    const struct route *wire = &message->wire;
+    int step = message->step, length = TAIL_COLUMNS * (1 + diagram->area->is_big) - 1;
+    if (route_cell(wire, step - 1).x == route_cell(wire, step).x) length /= CELL_ASPECT;
+    router_put(diagram->router, wire, step - length, step, message_ink(diagram, message),
+               is_thin && !diagram->area->is_big ? STROKE_THIN : STROKE_HEAVY);
 }
 
 void diagram_paint_tails(const struct diagram *diagram)

@@ -1,21 +1,29 @@
 /* viz/paint/diagram_walls.c - the walls between the sides of a partition in the cluster diagram. */
 #include "viz/paint/diagram.h"
 
-#include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
-/* Draw the wall from the junction to `end`, and keep routed wires away from it. A horizontal
- * wall between boxes is a solid line, to match their borders. */
-static void paint_wall(const struct diagram *diagram, struct spot end)
+/* Return the arms that all walls together have in a cell. */
+static unsigned arms_in(const struct placement *placement, struct point cell)
 {
-    const struct area *area = diagram->area;
-    const struct wire wall = { .from = diagram->placement.junction, .to = end };
-    bool is_solid = diagram->router != NULL && fabs(end.y - wall.from.y) < 0.01;
-    if (!is_solid) dots_put_line(area, wall.from, end, INK_DEAD, STROKE_HEAVY);
-    for (int step = wire_length(&wall); step > 0 && diagram->router != NULL; step--) {
-        struct point p = wire_cell(&wall, step);
-        if (p.x < 1 || p.x >= area->columns - 1 || p.y < 0 || p.y >= area->rows) continue;
-        if (is_solid) put_glyph(area, p.y, p.x, INK_DEAD, GLYPH_WALL);
+    unsigned arms = 0;
+    for (const struct route *wall = placement->wall; wall < placement->wall + placement->sides;
+         wall++)
+        for (int step = 0; step <= route_length(wall) + 1; step++) {
+            struct point p = route_cell(wall, step);
+            if (p.y == cell.y && p.x == cell.x) arms |= route_arms(wall, step);
+        }
+    return arms;
+}
+
+/* Draw a wall as a double line, and keep the wires away from it. */
+static void paint_wall(const struct diagram *diagram, const struct route *wall)
+{
+    const wchar_t *lines = diagram->area->theme->ascii ? L" HHH=###=###=###" : L" ║║║═╝╗╣═╚╔╠═╩╦╬";
+    for (int step = 0; step <= route_length(wall) + 1; step++) {
+        struct point p = route_cell(wall, step);
+        put_char(diagram->area, p.y, p.x, INK_DEAD, lines[arms_in(&diagram->placement, p)]);
         router_avoid(diagram->router, (struct rectangle){ p.y, p.x, 1, 1 });
     }
 }
@@ -24,18 +32,21 @@ void diagram_paint_walls(const struct diagram *diagram)
 {
     static const char label[] = " partition ";
     const struct placement *placement = &diagram->placement;
-    const struct area *area = diagram->area;
     if (placement->sides == 1) return;
-    for (uint32_t i = 0; i < placement->sides; i++) {
-        double length = fmax(spot_distance(placement->junction, placement->gap[i]), 1);
-        double diagonal = area->columns + CELL_ASPECT * area->rows; /* reaches beyond any edge */
-        struct spot end = spot_between(placement->junction, placement->gap[i], diagonal / length);
-        paint_wall(diagram, end);
+    /* the label stands on the longest level part of a wall, or else at the junction */
+    struct point at = placement->wall[0].point[0];
+    int longest = 0;
+    for (const struct route *wall = placement->wall; wall < placement->wall + placement->sides;
+         wall++) {
+        const struct point *p = wall->point;
+        paint_wall(diagram, wall);
+        if (abs(p[3].x - p[2].x) <= longest) continue;
+        longest = abs(p[3].x - p[2].x);
+        at = (struct point){ p[3].y, (p[2].x + p[3].x) / 2 };
     }
-    struct point p = spot_cell(placement->junction);
-    p.x -= (int)strlen(label) / 2;
-    if (diagram_reserve(diagram, p, (int)strlen(label)))
-        put_text(area, p.y, p.x, diagram_label_ink(diagram, INK_BAD), "%s", label);
+    at.x -= (int)strlen(label) / 2;
+    if (diagram_reserve(diagram, at, (int)strlen(label)))
+        put_text(diagram->area, at.y, at.x, diagram_label_ink(diagram, INK_BAD), "%s", label);
 }
 
 bool diagram_has_majority(const struct diagram *diagram, peer_set side)

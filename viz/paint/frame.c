@@ -209,11 +209,13 @@ static bool place_wide_sidebar(struct layout *layout, int screen_rows, uint32_t 
         return false;
     /* a round diagram needs about two columns for each row */
     int round = MAX_OF((screen_rows - 6) * 21 / 10, DIAGRAM_COLUMNS + BORDERS);
-    int columns = MIN_OF(MAX_OF(room.columns - round, pane_rows[PANE_EVENTS].columns), max_columns);
+    int columns =
+        MIN_OF(MAX_OF(room.columns - round, pane_rows[PANE_EVENTS].columns + BORDERS), max_columns);
     if (screen_rows >= TALL_CELL_ROWS && 2 * sidebar_rows(peers, 3) < screen_rows) pitch = 3;
     if (room.rows < sidebar_rows(peers, pitch) + LIST_ROWS) pitch = 1;
     int rows = sidebar_rows(peers, pitch) + SIDEBAR_STATE_ROWS;
     layout->pane.columns -= columns;
+    layout->diagram = layout->pane;
     layout->sidebar = area_part(&room, 0, layout->pane.columns, rows, columns);
     layout->events = area_part(&layout->sidebar, rows, 0, room.rows - rows, columns);
     return true;
@@ -239,13 +241,43 @@ static bool place_narrow_sidebar(struct layout *layout, uint32_t peers)
     return true;
 }
 
+/* Move the diagram to a side pane, and put the selected pane between the logs and the events. The
+ * logs shrink if the pane needs their rows. */
+static void insert_pane(struct layout *layout, const struct model *model, const struct view *view)
+{
+    enum { SHORT_LIST_ROWS = 6, PENDING_ROWS = 14 };
+    struct area *logs = &layout->sidebar, *events = &layout->events;
+    int total = logs->rows + events->rows,
+        needed = view->pane == PANE_PENDING ? PENDING_ROWS : rows_needed(model, view);
+    int current =
+        layout->explanation.rows == 0 ? current_event_rows(events->columns, model, view) : 0;
+    int below = MAX_OF(current, view->pane == PANE_PENDING ? SHORT_LIST_ROWS : 0);
+    if (needed == 0 || events->rows < needed + below)
+        logs->rows = sidebar_rows(model->cluster.peers, 1) + SIDEBAR_STATE_ROWS;
+    int rest = total - logs->rows;
+    if (view->pane != PANE_PENDING && needed > 0 && rest - needed >= SHORT_LIST_ROWS)
+        below = rest - needed;
+    below = MIN_OF(below, MAX_OF(rest - PANE_MIN, 0));
+    layout->side_panes[layout->side_pane_count++] =
+        (struct side_pane){ PANE_CLUSTER, layout->pane };
+    layout->pane = area_part(logs, logs->rows, 0, rest - below, logs->columns);
+    *events = area_part(logs, total - below, 0, below, logs->columns);
+}
+
 /* Divide layout->pane among the diagram on the left, the logs on the right, and the events. Return
  * false if the screen needs another layout. */
 static bool place_sidebar(struct layout *layout, const struct area *all, const struct model *model,
                           const struct view *view)
 {
     uint32_t peers = model->cluster.peers;
-    if (view->pane != PANE_CLUSTER || peers > PLACED_MAX) return false;
+    if (peers > PLACED_MAX) return false;
+    if (view->pane != PANE_CLUSTER) {
+        bool fits = pane_rows[view->pane].columns <= DIAGRAM_COLUMNS && all->rows >= ROOMY_ROWS &&
+                    all->columns >= 2 * DIAGRAM_COLUMNS + BORDERS && !view->help;
+        if (!fits || !place_wide_sidebar(layout, all->rows, peers)) return false;
+        insert_pane(layout, model, view);
+        return true;
+    }
     if (all->rows >= STATUS_ROWS && place_wide_sidebar(layout, all->rows, peers)) return true;
     /* exports and lessons need a wider diagram for their labels */
     return !view->is_film && !strip_is_active(view) && place_narrow_sidebar(layout, peers);
@@ -265,6 +297,7 @@ static void place_help(struct layout *layout, int columns)
     events->rows = end - events->y;
     layout->sidebar.rows = events->y - pane->y;
     pane->rows = events->x == pane->x ? layout->sidebar.rows : end - pane->y;
+    if (layout->diagram.rows > 0) layout->diagram = *pane;
 }
 
 /* Make room for the numbers that the first page of the help puts before these rows. */

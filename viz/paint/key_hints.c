@@ -193,9 +193,11 @@ static void paint_peer_keys(const struct area *box, int end, const struct model 
 static bool paint_edge_keys(const struct layout *layout, const struct model *model,
                             const struct view *view)
 {
-    const struct area *diagram = &layout->pane, *logs = &layout->sidebar;
+    const struct area *diagram = layout->diagram.rows > 0 ? &layout->diagram : &layout->pane,
+                      *logs = &layout->sidebar;
     const struct area *table = &layout->peers_box;
-    if (layout->events.rows > 0) { /* the keys replace the diagram's subtitle */
+    if (layout->diagram.rows > 0 ||
+        layout->events.rows > 0) { /* the keys replace the diagram's subtitle */
         int x = (int)strlen("- cluster ");
         put_fill(diagram, 0, x, diagram->columns - x - 1, INK_FAINT,
                  glyph_char(diagram->theme, GLYPH_RULE));

@@ -57,6 +57,7 @@ struct layout {
     struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
     struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
     struct area sidebar;   /* the box with the logs; on the cluster tab, it replaces the table */
+    struct area diagram;   /* the box with the diagram, if the sidebar is wide */
     struct area events;    /* the box that replaces the latest event if there is a sidebar */
     struct area help;      /* the text on the first page of the help, if there is a sidebar */
     struct area message;   /* the last row of the message */
@@ -187,10 +188,10 @@ enum ink badge_ink(const struct model *model, uint32_t peer);
 void put_peer(const struct area *area, int y, const struct model *model, const struct view *view,
               uint32_t peer);
 
-/* Draw the votes of a candidate or leader, with `marks` glyphs per peer. Draw nothing for a
+/* Draw the votes of a candidate or leader, `pitch` columns apart. Draw nothing for a
  * follower. */
 void put_votes(const struct area *area, int y, int x, int width, const struct model *model,
-               uint32_t peer, int marks);
+               uint32_t peer, int pitch);
 /* Return the color of a timer, which changes shortly before the timeout. */
 enum ink timer_ink(uint32_t left_ppm);
 /* Draw the remaining time of a timer as a bar. */
@@ -242,6 +243,12 @@ enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3 };
  * the peer's term and its timer or votes. */
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id);
+/* Draw an empty box in the color of a peer's role. That of a dead peer is faint. */
+void badge_paint_box(const struct area *box, const struct model *model, const struct view *view,
+                     uint32_t id);
+/* Draw a candidate's timer as the lower edge of its box, because its votes fill the inside. The
+ * timers decide who ends a split vote. */
+void badge_paint_candidate_timer(const struct area *badge, const struct model *model, uint32_t id);
 /* Return true if a peer is a candidate, or a leader that was elected a few seconds ago. */
 bool badge_shows_votes(const struct cluster_state *cluster, uint32_t id);
 /* Draw a peer's number, role and term on a card that is already filled, in front of its log. */

@@ -94,7 +94,6 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(VOTE_NO, L'✕', L'x', "votes: refused")                                                       \
     X(VOTE_OPEN, L'○', L'.', "votes: no reply")                                                    \
     X(TIMER, L'━', L'=', "time left until the election timeout")                                   \
-    X(RING, L'◔', L'*', "cluster: the ring around a peer is the time left until its timeout")      \
     X(TIMER_HALF, L'╾', L'-', NULL)                                                                \
     X(TIMER_GONE, L'─', L'.', NULL)                                                                \
     X(SLIDER, L'◆', L'O', "faults: the current value; ~ means that it differs between targets")    \

@@ -91,7 +91,7 @@ enum ink badge_ink(const struct model *model, uint32_t peer)
 }
 
 void put_votes(const struct area *area, int y, int x, int width, const struct model *model,
-               uint32_t id, int marks)
+               uint32_t id, int pitch)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
     bool leads = peer->page.role == LEADER;
@@ -108,8 +108,7 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
         bool yes = peer_in(votes, i), no = peer_in(rejections, i);
         enum ink ink = stale ? INK_QUIET : yes ? INK_GOOD : no ? INK_DEAD : INK_QUIET;
         enum glyph glyph = yes ? GLYPH_VOTE_YES : no ? GLYPH_VOTE_NO : GLYPH_VOTE_OPEN;
-        for (int mark = 0; mark < marks; mark++) x = put_glyph(area, y, x, ink, glyph);
-        x += marks > 1;
+        put_glyph(area, y, x + pitch * (int)(i - 1), ink, glyph);
     }
 }
 

@@ -8,7 +8,7 @@
 
 #include <inttypes.h>
 
-enum { PEERS = 2, WHEN = 11, BAR = 8, TEXT = 34 }; /* columns */
+enum { PEERS = 2, WHEN = 11, BAR = 8, TEXT = 31 }; /* columns */
 
 static void paint_progress(const struct area *area, int y, int x, uint32_t left_ppm)
 {
@@ -69,7 +69,7 @@ static void paint_due_time(const struct area *area, int y, const struct model *m
     else if (!pending->is_heartbeat)
         put_timer(area, y, WHEN, BAR, remaining_ppm(begin, pending->when_ns, now));
     bool is_far = left >= NS_PER_S;
-    put_text(area, y, WHEN + BAR + 1, INK_QUIET, "%9.*f %s", is_far ? 3 : 1,
+    put_text(area, y, WHEN + BAR + 1, INK_QUIET, "%6.*f %s", is_far ? 3 : 1,
              (double)left / (double)(is_far ? NS_PER_S : NS_PER_MS), is_far ? "s" : "ms");
 }
 
@@ -121,7 +121,7 @@ void paint_pending(const struct area *pane, const struct model *model, const str
     }
     int title = pane->rows >= TITLE_MIN_ROWS;
     if (title)
-        put_text(pane, 0, PEERS, INK_TITLE, "%-*s%s", TEXT - PEERS, "peer                 due in",
+        put_text(pane, 0, PEERS, INK_TITLE, "%-*s%s", TEXT - PEERS, "peer              due in",
                  "what happens");
     const struct area body = area_part(pane, title, 0, pane->rows - title, pane->columns),
                       *area = &body;

@@ -6,8 +6,7 @@
 #include <string.h>
 #include <xxhash.h>
 
-/* The sides of a cell through which wires leave it. */
-enum arm { UP = 1, DOWN = 2, LEFT = 4, RIGHT = 8, VERTICAL = UP | DOWN, HORIZONTAL = LEFT | RIGHT };
+enum { VERTICAL = ARM_UP | ARM_DOWN, HORIZONTAL = ARM_LEFT | ARM_RIGHT };
 
 /* The costs of a route. A row costs as much as two columns, because cells are twice as high as
  * they are wide. */
@@ -96,7 +95,7 @@ static struct point towards(struct point a, struct point b, int steps)
 
 static enum arm arm_towards(struct point from, struct point to)
 {
-    return to.y < from.y ? UP : to.y > from.y ? DOWN : to.x < from.x ? LEFT : RIGHT;
+    return to.y < from.y ? ARM_UP : to.y > from.y ? ARM_DOWN : to.x < from.x ? ARM_LEFT : ARM_RIGHT;
 }
 
 struct route route_reversed(const struct route *route)
@@ -120,7 +119,7 @@ struct point route_cell(const struct route *route, int step)
     return route->point[3];
 }
 
-static unsigned arms_at(const struct route *route, int step)
+unsigned route_arms(const struct route *route, int step)
 {
     struct point at = route_cell(route, step);
     return (step > 0 ? arm_towards(at, route_cell(route, step - 1)) : 0) |
@@ -129,7 +128,7 @@ static unsigned arms_at(const struct route *route, int step)
 
 static bool is_bend(const struct route *route, int step)
 {
-    return arms_at(route, step) != VERTICAL && arms_at(route, step) != HORIZONTAL;
+    return route_arms(route, step) != VERTICAL && route_arms(route, step) != HORIZONTAL;
 }
 
 int route_step_at(const struct route *route, double progress)
@@ -142,10 +141,10 @@ int route_step_at(const struct route *route, double progress)
 
 enum glyph route_arrow(const struct route *route, int step, bool is_hollow)
 {
-    static const enum glyph arrows[][2] = { [UP] = { GLYPH_MESSAGE_UP, GLYPH_HELD_UP },
-                                            [DOWN] = { GLYPH_MESSAGE_DOWN, GLYPH_HELD_DOWN },
-                                            [LEFT] = { GLYPH_MESSAGE_LEFT, GLYPH_HELD_LEFT },
-                                            [RIGHT] = { GLYPH_MESSAGE, GLYPH_HELD } };
+    static const enum glyph arrows[][2] = { [ARM_UP] = { GLYPH_MESSAGE_UP, GLYPH_HELD_UP },
+                                            [ARM_DOWN] = { GLYPH_MESSAGE_DOWN, GLYPH_HELD_DOWN },
+                                            [ARM_LEFT] = { GLYPH_MESSAGE_LEFT, GLYPH_HELD_LEFT },
+                                            [ARM_RIGHT] = { GLYPH_MESSAGE, GLYPH_HELD } };
     return arrows[arm_towards(route_cell(route, step), route_cell(route, step + 1))][is_hollow];
 }
 
@@ -259,7 +258,7 @@ static void connect_ports(const struct search *search, struct options *options, 
         return;
     }
     int first = is_vertical ? a.y : a.x, last = is_vertical ? b.y : b.x;
-    int forward = from.arm == UP || from.arm == LEFT ? -1 : 1, gap = is_vertical ? 1 : 3;
+    int forward = from.arm == ARM_UP || from.arm == ARM_LEFT ? -1 : 1, gap = is_vertical ? 1 : 3;
     int span = (last - first) * forward;
     /* a Z prefers to bend halfway, and a U a little beyond its ends */
     int best = from.arm == to.arm ? MAX_OF(span, 0) + gap + 1 : span / 2;
@@ -280,11 +279,11 @@ static struct port port_at(const struct search *search, struct rectangle box, st
 {
     struct point off = off_center(box, at);
     bool is_own = box.y == search->fan->from.y && box.x == search->fan->from.x;
-    int cost =
-        abs(off.x) / 2 * COST_OFF_CENTER * (!is_own && (arm == DOWN || box.rows == 1) ? 6 : 1);
+    bool has_title = arm == ARM_UP && box.rows == BADGE_BOX_ROWS;
+    int weight = is_own ? (box.rows > BADGE_BOX_ROWS ? 5 : 1) : has_title ? 1 : 6;
+    int cost = abs(off.x) / 2 * COST_OFF_CENTER * weight;
     if ((arm & HORIZONTAL) != 0) cost = abs(off.y) > 1 ? 2 * COST_ODD_PORT : 0;
-    if (arm == UP && box.rows > 1 && abs(off.x) < TITLE_COLUMNS - 2)
-        cost += is_own ? COST_TITLE / 4 : COST_TITLE;
+    if (has_title && abs(off.x) < TITLE_COLUMNS - 2) cost += is_own ? COST_TITLE / 4 : COST_TITLE;
     return (struct port){ at, arm, cost };
 }
 
@@ -299,12 +298,13 @@ static int list_ports(const struct search *search, struct rectangle box,
         for (int i = 0; i < (box.rows > BADGE_BOX_ROWS + 1 ? 3 : 1); i++) {
             int y = box.y + box.rows / 2 + (i == 2 ? -1 : i) * MAX_OF(box.rows / 4, 1);
             struct point at = { y, box.x + is_right * (box.columns - 1) };
-            ports[count++] = port_at(search, box, at, is_right ? RIGHT : LEFT);
+            ports[count++] = port_at(search, box, at, is_right ? ARM_RIGHT : ARM_LEFT);
         }
         for (size_t i = 0; i < COUNT(insets); i++) {
             int x = box.x + (is_right ? box.columns - 1 - insets[i] : insets[i]);
-            ports[count++] = port_at(search, box, (struct point){ box.y, x }, UP);
-            ports[count++] = port_at(search, box, (struct point){ box.y + box.rows - 1, x }, DOWN);
+            ports[count++] = port_at(search, box, (struct point){ box.y, x }, ARM_UP);
+            ports[count++] =
+                port_at(search, box, (struct point){ box.y + box.rows - 1, x }, ARM_DOWN);
         }
     }
     return count;
@@ -316,9 +316,10 @@ static bool find_opposite(const struct search *search, struct port port, struct 
 {
     bool is_below = box.y > port.at.y;
     struct point at = { is_below ? box.y : box.y + box.rows - 1, port.at.x };
-    *opposite = port_at(search, box, at, is_below ? UP : DOWN);
+    *opposite = port_at(search, box, at, is_below ? ARM_UP : ARM_DOWN);
     opposite->cost += COST_ODD_PORT;
-    return port.arm == (is_below ? DOWN : UP) && abs(off_center(box, at).x) < box.columns - 3;
+    return port.arm == (is_below ? ARM_DOWN : ARM_UP) &&
+           abs(off_center(box, at).x) < box.columns - 3;
 }
 
 static void list_options(const struct search *search, struct options *options)
@@ -367,16 +368,17 @@ static int conflict_cost(const struct route *one, const struct route *other, boo
  * box in the middle also needs equally many wires on its left and right. */
 static int uneven_cost(const struct search *search)
 {
-    int sum[RIGHT + 1] = { 0 }, lean = 0;
+    int sum[ARM_RIGHT + 1] = { 0 }, lean = 0;
     for (uint32_t i = 0; i < search->fan->count; i++) {
         const struct point *p = search->chosen[i]->point;
         struct point off = off_center(search->fan->from, p[0]);
         enum arm arm = arm_towards(p[0], p[1]);
         sum[arm] += (arm & VERTICAL) != 0 ? off.x / 2 : 2 * off.y;
-        lean += (arm == RIGHT) - (arm == LEFT);
+        lean += (arm == ARM_RIGHT) - (arm == ARM_LEFT);
     }
     return (search->is_middle && lean != 0 ? COST_BEND : 0) +
-           (abs(sum[UP]) + abs(sum[DOWN]) + abs(sum[LEFT]) + abs(sum[RIGHT])) * COST_UNEVEN;
+           (abs(sum[ARM_UP]) + abs(sum[ARM_DOWN]) + abs(sum[ARM_LEFT]) + abs(sum[ARM_RIGHT])) *
+               COST_UNEVEN;
 }
 
 /* Return the least that the targets after `depth` can cost together. */
@@ -478,7 +480,7 @@ static void occupy(struct router *router, const struct route *route, peer_set en
         struct point p = route_cell(route, step);
         struct router_cell *cell = &router->cell[index_of(router, p)];
         cell->common_ends = cell->count++ == 0 ? ends : cell->common_ends & ends;
-        cell->arms |= (uint8_t)arms_at(route, step);
+        cell->arms |= (uint8_t)route_arms(route, step);
         for (int x = p.x - 2; x <= p.x + 2 && (cell->arms & VERTICAL) != 0; x++)
             if (x != p.x && is_inside(router, (struct point){ p.y, x }))
                 cell[x - p.x].crowded |= VERTICAL;
@@ -515,14 +517,14 @@ static enum glyph glyph_of(unsigned arms, enum stroke style)
     static const enum glyph vertical[] = { GLYPH_DIVIDER, GLYPH_DASHED_DIVIDER,
                                            GLYPH_HEAVY_DIVIDER };
     switch (arms) {
-    case DOWN | RIGHT: return GLYPH_TOP_LEFT;
-    case DOWN | LEFT: return GLYPH_TOP_RIGHT;
-    case UP | RIGHT: return GLYPH_BOTTOM_LEFT;
-    case UP | LEFT: return GLYPH_BOTTOM_RIGHT;
-    case HORIZONTAL | DOWN: return GLYPH_BRANCH_DOWN;
-    case HORIZONTAL | UP: return GLYPH_BRANCH_UP;
-    case VERTICAL | RIGHT: return GLYPH_BRANCH_RIGHT;
-    case VERTICAL | LEFT: return GLYPH_BRANCH_LEFT;
+    case ARM_DOWN | ARM_RIGHT: return GLYPH_TOP_LEFT;
+    case ARM_DOWN | ARM_LEFT: return GLYPH_TOP_RIGHT;
+    case ARM_UP | ARM_RIGHT: return GLYPH_BOTTOM_LEFT;
+    case ARM_UP | ARM_LEFT: return GLYPH_BOTTOM_RIGHT;
+    case HORIZONTAL | ARM_DOWN: return GLYPH_BRANCH_DOWN;
+    case HORIZONTAL | ARM_UP: return GLYPH_BRANCH_UP;
+    case VERTICAL | ARM_RIGHT: return GLYPH_BRANCH_RIGHT;
+    case VERTICAL | ARM_LEFT: return GLYPH_BRANCH_LEFT;
     case VERTICAL | HORIZONTAL: return GLYPH_LANE_CROSS;
     default: return (arms & VERTICAL) != 0 ? vertical[style] : horizontal[style];
     }
@@ -535,7 +537,7 @@ void router_put(const struct router *router, const struct route *route, int firs
         struct point p = route_cell(route, step);
         const struct router_cell *cell = &router->cell[index_of(router, p)];
         /* if unrelated wires cross, one passes over the other */
-        unsigned arms = cell->common_ends != 0 ? cell->arms : arms_at(route, step);
+        unsigned arms = cell->common_ends != 0 ? cell->arms : route_arms(route, step);
         put_glyph(router->area, p.y, p.x, ink, glyph_of(arms, style));
     }
 }
@@ -553,7 +555,7 @@ static void put_junction(const struct area *area, struct point p, unsigned arm)
     if (text[0] == glyph_char(area->theme, glyph_of(edge, STROKE_THIN)))
         text[0] = glyph_char(area->theme, glyph_of(edge | arm, STROKE_THIN));
     else if (!area->theme->ascii && text[0] == (edge == HORIZONTAL ? L'━' : L'┃'))
-        text[0] = arm == UP ? L'┷' : arm == DOWN ? L'┯' : arm == LEFT ? L'┨' : L'┠';
+        text[0] = arm == ARM_UP ? L'┷' : arm == ARM_DOWN ? L'┯' : arm == ARM_LEFT ? L'┨' : L'┠';
     else return;
     setcchar(&cell, text, attributes, pair, NULL);
     wadd_wchnstr(area->window, &cell, 1);
@@ -561,6 +563,6 @@ static void put_junction(const struct area *area, struct point p, unsigned arm)
 
 void router_put_ends(const struct router *router, const struct route *route)
 {
-    put_junction(router->area, route->point[0], arms_at(route, 0));
-    put_junction(router->area, route->point[3], arms_at(route, route_length(route) + 1));
+    put_junction(router->area, route->point[0], route_arms(route, 0));
+    put_junction(router->area, route->point[3], route_arms(route, route_length(route) + 1));
 }

@@ -7,7 +7,18 @@
 #ifndef VIZ_PAINT_ROUTER_H
 #define VIZ_PAINT_ROUTER_H
 
-#include "viz/paint/dots.h"
+#include "viz/paint/paint.h"
+
+enum { CELL_ASPECT = 2 }; /* a cell is twice as high as it is wide */
+struct point {
+    int y, x;
+};
+struct rectangle {
+    int y, x, rows, columns;
+};
+/* The sides of a cell through which a line leaves it. */
+enum arm { ARM_UP = 1, ARM_DOWN = 2, ARM_LEFT = 4, ARM_RIGHT = 8 };
+enum stroke { STROKE_THIN, STROKE_DOTTED, STROKE_HEAVY };
 
 struct router;
 /* The path of a wire: from the edge of one box, through two points at which it may bend, to the
@@ -45,6 +56,8 @@ int route_length(const struct route *route);
 int route_step_at(const struct route *route, double progress);
 /* Return the cell that is `step` (0 to length + 1) cells from the first box. */
 struct point route_cell(const struct route *route, int step);
+/* Return the set of arms of that cell. */
+unsigned route_arms(const struct route *route, int step);
 /* Return the arrowhead that points from that cell (1 to length) towards the second box. */
 enum glyph route_arrow(const struct route *route, int step, bool is_hollow);
 
