@@ -129,8 +129,8 @@ static void advance_explanation(struct view *view, const struct recording *recor
 
 /* ---- time ---- */
 
-/* A peer reports its timer at the end of its turn. If a leader has just stepped down, apply that
- * event early, so that the new follower has a timer. */
+/* A peer reports its timer at the end of its turn. If a peer has just started or stepped down,
+ * apply that event early, so that the new follower has a timer. */
 static void show_new_timers(const struct view *view, struct model *past)
 {
     enum { TURN_EVENTS = 64 };
@@ -147,8 +147,11 @@ static void show_new_timers(const struct view *view, struct model *past)
 
 void playback_show(const struct view *view, struct model *past)
 {
+    struct trace_event event;
     recording_show(past->recording, view->at, past);
-    if (view->playback.explanation.count > 0) show_new_timers(view, past);
+    bool is_start =
+        recording_event(past->recording, view->at, &event) && event.kind == TRACE_STARTED;
+    if (is_start || view->playback.explanation.count > 0) show_new_timers(view, past);
     if (view->playback.time_ns != 0)
         recording_advance(past, view->playback.time_ns, playback_slow_rate(&view->playback));
 }
