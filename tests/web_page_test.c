@@ -339,7 +339,7 @@ static void violation_is_explained_once_and_has_a_proof(void **state)
                  "clients true");
     assert_value("operations.filter(row => row.matches('.conflict')).length >= 2", "true");
     browser_click(browser, "[data-do=picture]");
-    browser_click(browser, "#explanation li:nth-child(2) button");
+    browser_click(browser, "#numbers button:nth-of-type(2)");
     assert_value("current === explainedFrames()[1] && current > explainedFrames()[0]", "true");
     browser_press(browser, "v");
     assert_value("current === explainedFrames()[0]", "true");
@@ -435,11 +435,11 @@ static void assert_picture_matches_lesson(void)
     assert_value("document.querySelector('.log').children.length <= 5", "true");
     assert_value("document.querySelector('.logs .marks')", "null");
     /* page 11 has a newer entry, so the harmless overwrite is no longer labeled */
-    assert_value("show(marks('p')[10]) ?? /^2 followerterm 5(?!.*was pear).*kiwi/.test("
+    assert_value("show(marks('p')[10]) ?? /^peer 2followerterm 5(?!.*was pear).*kiwi/.test("
                  "document.querySelectorAll('.log')[1].textContent)",
                  "true");
     assert_value("document.querySelector('.badges').textContent", "correct rulesafe");
-    assert_value("marks('p').some(i => (show(i), /1 dead/.test(document.querySelector('.logs')"
+    assert_value("marks('p').some(i => (show(i), /peer 1dead/.test(document.querySelector('.logs')"
                  ".textContent)))",
                  "true");
     assert_value("[...byId('marks').children].every((mark, i, all) => i === 0 || mark.offsetLeft - "
@@ -469,7 +469,7 @@ static void assert_exercise_asks_first(void)
 static void assert_answer_is_revealed(void)
 {
     assert_value("go(firstFrame('#page=5')) ?? location.hash", "#page=5");
-    assert_value("document.querySelector('.wall').textContent", "partition");
+    assert_value("document.querySelector('.wall').textContent", "↑ majority ↓ minority");
     free(browser_evaluate(browser, "byId('choices').scrollIntoView({ block: 'center' })"));
     browser_click(browser, "#choices button");
     browser_click(browser, "[data-do=page]");

@@ -117,6 +117,50 @@ static void page_describes_a_lost_write_and_a_split_vote(void **state)
                     "true 11noop[1]red");
 }
 
+/* Two steps of this explanation share a frame. */
+static void each_step_is_a_large_caption_that_does_not_scroll(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    write_page(story, "caption.html");
+    assert_page_has("caption.html", "byId('sentences').innerText.trim()",
+                    "Peers 1-5 start in term 0");
+    browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
+    char *wrong = browser_evaluate(
+        browser, "explanationSteps().filter(step => (actions['explain-next'](), "
+                 "byId('sentences').innerText.trim() !== step.textContent || "
+                 "parseFloat(getComputedStyle(byId('story')).fontSize) < 20 || "
+                 "byId('stage').scrollHeight > byId('stage').clientHeight)).length + ' ' + "
+                 "(new Set(explainedFrames()).size < explanationSteps().length)");
+    assert_string_equal(wrong, "0 true");
+    free(wrong);
+}
+
+static void partition_has_regions_instead_of_cut_links(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    write_page(story, "sides.html");
+    assert_page_has("sides.html",
+                    "go(chapters[3]) ?? [...document.querySelectorAll("
+                    "'.side, .cut, .cross')].map(part => part.textContent).join()",
+                    "majority,minority");
+    assert_page_has("sides.html",
+                    "seatsOf([[1, 5], [2, 3, 4]], 5) + ' ' + seatsOf([[1, 3], [2, 4, 5]], 5)",
+                    "1,2,3,4,5 1,3,2,4,5");
+}
+
+static void every_peer_starts_with_a_name_and_a_timer(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    write_page(story, "start.html");
+    assert_page_has("start.html",
+                    "[...document.querySelectorAll('.ring .role:has(.timer) .name')]"
+                    ".map(name => name.textContent).join()",
+                    "peer 1,peer 2,peer 3,peer 4,peer 5");
+}
+
 static void terminal_ends_with_its_borders_and_draws_its_dots(void **state)
 {
     UNUSED(state);
@@ -147,6 +191,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(page_describes_a_lost_write_and_a_split_vote),
+        cmocka_unit_test(each_step_is_a_large_caption_that_does_not_scroll),
+        cmocka_unit_test(partition_has_regions_instead_of_cut_links),
+        cmocka_unit_test(every_peer_starts_with_a_name_and_a_timer),
         cmocka_unit_test(terminal_ends_with_its_borders_and_draws_its_dots),
         cmocka_unit_test(quiet_run_keeps_its_heartbeats_within_a_megabyte),
         cmocka_unit_test(prediction_fits_a_phone),

@@ -9,6 +9,7 @@ let chosenView = "picture"; /* or "clients", "terminal" or "messages" */
 const logColumns = new Map(); /* by lesson title */
 let ownLink; /* the newest address that go() has set */
 let chapters = []; /* the frames in the table of contents */
+let chosenStep; /* of the explanation */
 let zoom = 1; /* of the diagram */
 let stops = []; /* the frames at the slider's whole numbers */
 const button = action => document.querySelector(`[data-do=${action}]`);
@@ -129,7 +130,7 @@ function show(number) {
   moveSlider();
   slider.setAttribute("aria-valuetext", `${clock(frame.time)}, ${frame.caption}`);
   caption.children[0].textContent = clock(frame.time);
-  caption.children[1].textContent = frame.caption;
+  caption.children[1].textContent = byId("event").textContent = frame.caption;
   if (!before || before.part !== frame.part) drawDiagram(frame.part);
   followDiagram(frame);
   showLesson(frame.lesson);
@@ -219,7 +220,7 @@ function showLesson(lesson) {
 
 const explanationSteps = () => [...byId("explanation").querySelectorAll("button:enabled")];
 const explainedFrames = () => explanationSteps().map(step => +step.value);
-const causeFrame = () => explainedFrames()[explanationSteps().findIndex(step => step.matches(".cause"))];
+const causeStep = () => explanationSteps().findIndex(step => step.matches(".cause"));
 
 /* Link each step to the first frame that includes its event. --from and --to can leave a step without one. */
 function addExplanation() {
@@ -234,20 +235,39 @@ function addExplanation() {
   const isLoss = !byId("verdict").matches("button");
   document.body.classList.add(isLoss ? "loss" : "explained");
   if (isLoss) byId("explanation").firstElementChild.textContent = "Why the last deleted entry was lost";
-  byId("explanation").hidden = byId("plan").open = false;
+  byId("explanation").hidden = byId("numbers").hidden = byId("plan").open = false;
+  chosenStep = causeStep();
+  addCaptions();
   byId("keys").insertAdjacentHTML("beforeend", " &ensp;<kbd>↑</kbd> <kbd>↓</kbd> explain");
 }
 
+/* In the picture view, the current step is a large caption, and each step has a numbered button. */
+function addCaptions() {
+  byId("numbers").append(make("h2", {}, byId("explanation").firstElementChild.textContent));
+  explanationSteps().forEach((step, n) => {
+    Object.assign(step.dataset, { do: "explain", step: n });
+    byId("sentences").append(make("p", { class: step.className, "data-step": n }, step.textContent));
+    byId("numbers").append(make("button", { class: step.className, "data-do": "explain", "data-step": n }, n + 1));
+  });
+}
+
+/* Return the number of the step that explains the current frame, or -1. Several steps can share a frame. */
+const currentStep = () => explainedFrames()[chosenStep] === current ? chosenStep : explainedFrames().indexOf(current);
+
+function explain(step) {
+  if (explainedFrames()[step] === undefined) return;
+  go(explainedFrames()[chosenStep = step]);
+  followExplanation();
+}
+
 function followExplanation() {
-  const list = byId("explanation").lastElementChild;
-  for (const step of explanationSteps()) {
-    const isCurrent = +step.value === current;
-    if (isCurrent) { /* scroll by whole steps, so that the first visible one is complete */
-      const top = Math.min(step.offsetTop, Math.max(list.scrollTop, step.offsetTop + step.offsetHeight - list.clientHeight));
-      list.scrollTop = [...list.querySelectorAll("button")].find(other => other.offsetTop >= top - 1).offsetTop;
-    }
-    step.setAttribute("aria-current", isCurrent);
-  }
+  const list = byId("explanation").lastElementChild, number = currentStep();
+  for (const part of document.querySelectorAll("[data-step]")) part.setAttribute("aria-current", +part.dataset.step === number);
+  const step = explanationSteps()[number];
+  if (!step) return;
+  /* scroll by whole steps, so that the first visible one is complete */
+  const top = Math.min(step.offsetTop, Math.max(list.scrollTop, step.offsetTop + step.offsetHeight - list.clientHeight));
+  list.scrollTop = [...list.querySelectorAll("button")].find(other => other.offsetTop >= top - 1).offsetTop;
 }
 
 /* ---- client operations ---- */
@@ -421,6 +441,7 @@ function showView(view) {
     button(name).setAttribute("aria-pressed", name === view);
   }
   document.body.classList.toggle("slide", view === "picture" && marks("p").length > 0);
+  document.body.classList.toggle("captioned", view === "picture" && marks("p").length === 0);
   fit();
   drawScreen();
   byId("operations").scrollTop = byId("operations").scrollHeight; /* the wrong answer is near the end */
@@ -445,9 +466,9 @@ const actions = {
   fault: () => go(marks("fx").find(i => i > current)),
   "fault-back": () => go(marks("fx").findLast(i => i < current)),
   failure: () => go(marks("x")[0]),
-  explain: () => go(explainedFrames()[0]),
-  "explain-next": () => go(explainedFrames().find(i => i > current)),
-  "explain-back": () => go(explainedFrames().findLast(i => i < current)),
+  explain: pressed => explain(+(pressed?.dataset.step ?? 0)),
+  "explain-next": () => explain(currentStep() < 0 ? explainedFrames().findIndex(i => i > current) : currentStep() + 1),
+  "explain-back": () => explain(currentStep() < 0 ? explainedFrames().findLastIndex(i => i < current) : currentStep() - 1),
   page: turnPage,
   "page-back": () => go(marks("p").findLast(i => i < current)),
   first: () => go(0),
@@ -501,7 +522,7 @@ function fit() {
   const ratio = probe.getBoundingClientRect().width / 10000;
   probe.remove();
   const height = innerWidth < 900 ? Infinity : stage.clientHeight - PADDING;
-  const size = Math.min((stage.clientWidth - PADDING) / COLUMNS / ratio, height / ROWS / 1.25);
+  const size = Math.min((stage.clientWidth - PADDING) / (COLUMNS + 0.5) / ratio, height / ROWS / 1.25);
   screenBox.style.fontSize = Math.floor(size * 10) / 10 + "px";
 }
 
@@ -613,7 +634,7 @@ function drawHandout() {
 function firstFrame(hash) {
   if (/^#\d+$/.test(hash)) return +hash.slice(1);
   const link = new URLSearchParams(hash.slice(1)), pages = link.has("lesson") ? pagesOf(link.get("lesson")) : marks("p");
-  return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ?? causeFrame() ?? marks("x")[0] ?? (document.body.matches(".explained") ? explainedFrames().at(-1) : 0);
+  return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ?? explainedFrames()[causeStep()] ?? marks("x")[0] ?? (document.body.matches(".explained") ? explainedFrames().at(-1) : 0);
 }
 
 /* An open frame delays the load event. Otherwise, `chromium --print-to-pdf` could print before the page is ready. */

@@ -1,12 +1,11 @@
 "use strict";
 /* Draws a frame's state (web_state.c) as a picture: a headline, the peers in a ring, and their logs.
  * The ring and the logs are SVG drawings with the same unit, so they grow with the window. */
-const RING = { width: 480, height: 380, x: 180, y: 156, power: 1, peers: 9 }, CARD = { width: 116, height: 62 }, TIMER_STEPS = 20;
+const RING = { width: 480, height: 380, x: 180, y: 156, power: 1, peers: 9 }, CARD = { width: 124, height: 62 }, PADDING = 9, TIMER_STEPS = 20;
 /* Next to the logs on a slide, the ring is taller and has wider corners, so that both drawings can grow. */
 const TALL_RING = { width: 410, height: 480, x: 148, y: 204, power: 0.5 };
-const FLAT_RING = { width: 560, height: 236, x: 230, y: 80, power: 1 }; /* for a few peers above their logs */
-const PHONE_RING = { width: 480, height: 286, x: 180, y: 111, power: 0.7 }; /* leaves room for the text below it */
-const COLUMNS_MAX = 12;
+const FLAT_RING = { width: 480, height: 286, x: 180, y: 111, power: 0.7 }; /* leaves room for the text below it */
+const COLUMNS_MAX = 12, SIDE_NAME = 26; /* the room above and below the ring for the names of a partition's sides */
 
 function make(tag, attributes, ...children) {
   const isShape = /^(svg|g|rect|circle|path|text|tspan)$/.test(tag);
@@ -27,7 +26,7 @@ const roleClass = role => "role " + (role.match(/dead|disk|paused|stale|leader|c
 /* ---- ring ---- */
 
 function placeOf(id, count, ring) {
-  const angle = 2 * Math.PI * (id - 1) / count, lowest = -Math.cos(2 * Math.PI * Math.floor(count / 2) / count);
+  const angle = 2 * Math.PI * ring.seats.indexOf(id) / count, lowest = -Math.cos(2 * Math.PI * Math.floor(count / 2) / count);
   const down = count > 1 ? (1 - Math.cos(angle)) / (1 + lowest) : 0.5;
   const across = Math.sign(Math.sin(angle)) * Math.abs(Math.sin(angle)) ** ring.power;
   return [ring.width / 2 + ring.x * across, ring.height / 2 + ring.y * (2 * down ** 0.8 - 1)];
@@ -36,20 +35,49 @@ function placeOf(id, count, ring) {
 const cardScale = count => count > 6 ? 0.75 : 1;
 
 /* Draw one mark for each peer: a dot for a vote, a cross for a rejection, or else a circle. */
-const drawVotes = votes => at(0, 20, "votes", ...[...votes].map((vote, i) => at(12 * (i - (votes.length - 1) / 2), 0, vote === "y" ? "yes" : "",
+const drawVotes = votes => at(PADDING + 4 - CARD.width / 2, 20, "votes", ...[...votes].map((vote, i) => at(12 * i, 0, vote === "y" ? "yes" : "",
   vote === "n" ? make("path", { d: "M-3.5-3.5l7 7m0-7l-7 7" }) : make("circle", { r: 3.6 }))));
 
 function drawTimer(steps) {
-  const width = CARD.width - 24, bar = (style, width) => make("rect", { class: style, width, height: 5, rx: 2.5 });
+  const width = CARD.width - 2 * PADDING, bar = (style, width) => make("rect", { class: style, width, height: 4, rx: 2 });
   return at(-width / 2, 18, "timer", bar("gone", width), bar("", width * steps / TIMER_STEPS));
 }
 
 function drawPeer(peer, id, [x, y], count) {
-  const name = `${id} ${peer.role}`, hasVotes = peer.votes && /^(leader|candidate)/.test(peer.role);
-  const below = hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer), top = below ? -16 : -9;
+  const hasVotes = peer.votes && /^(leader|candidate)/.test(peer.role), left = PADDING - CARD.width / 2;
   return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${cardScale(count)})` },
-    box(CARD.width, CARD.height, 12), label(0, top, name.length > 11 ? "name long" : "name", name),
-    label(0, top + 19, "", `term ${peer.term}`), below);
+    box(CARD.width, CARD.height, 10), label(left, -17, "name start", `peer ${id}`),
+    label(-left, -16, "term end", `${peer.term > 99 ? "t" : "term "}${peer.term}`), label(left, 2, peer.role.length > 13 ? "start long" : "start", peer.role),
+    hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer));
+}
+
+const sideName = (group, count) => 2 * group.length > count ? "majority" : "minority";
+
+/* Return the peers in clockwise order. They keep their places unless the sides of a partition would overlap. */
+function seatsOf(groups, count) {
+  const isArc = group => group.filter(id => !group.includes(id % count + 1)).length === 1;
+  return groups.every(isArc) ? [...Array(count).keys()].map(i => i + 1) : groups.flat();
+}
+
+/* Return the corners of the convex hull of some points (Andrew's monotone chain). */
+function hullOf(points) {
+  const isLeftTurn = ([ax, ay], [bx, by], [x, y]) => (bx - ax) * (y - ay) > (by - ay) * (x - ax);
+  const half = sorted => sorted.reduce((hull, point) => {
+    while (hull.length > 1 && !isLeftTurn(hull.at(-2), hull.at(-1), point)) hull.pop();
+    return [...hull, point];
+  }, []).slice(1);
+  points.sort(([ax, ay], [bx, by]) => ax - bx || ay - by);
+  return [...half(points), ...half(points.reverse())];
+}
+
+/* Draw a tinted region around one side of a partition. Its name is on the outside of the ring. */
+function drawSide(group, count, ring) {
+  const places = group.map(id => placeOf(id, count, ring)).sort((a, b) => a[1] - b[1]), name = sideName(group, count);
+  const dx = cardScale(count) * CARD.width / 2 - 8, dy = cardScale(count) * CARD.height / 2 - 8;
+  const corners = places.flatMap(([x, y]) => [[x - dx, y - dy], [x + dx, y - dy], [x - dx, y + dy], [x + dx, y + dy]]);
+  const isAbove = places[0][1] + places.at(-1)[1] < ring.height - 1, [x, y] = places.at(isAbove ? 0 : -1);
+  const d = `M${hullOf(corners).join("L")}z`;
+  return make("g", { class: `side ${name}` }, make("path", { class: "gap", d }), make("path", { d }), label(x, y + (isAbove ? -1 : 1) * (dy + 28), "", name));
 }
 
 /* Return the two ends of the visible part of a link. `shift` moves it sideways, away from the opposite direction. */
@@ -63,9 +91,10 @@ function linkOf(from, to, count, ring, shift) {
 }
 
 /* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its newest message.
- * If a step of an explanation is about a message, only that message is shown. */
-function drawRing({ peers, messages, named }, ring) {
-  const count = peers.length, lines = [], marks = [];
+ * If a step of an explanation is about a message, only that message is shown. A partition has regions instead of cut links. */
+function drawRing({ peers, messages, named, groups }, shape, isNarrow) {
+  const count = peers.length, lines = [], marks = [], ring = { ...shape, seats: seatsOf(groups, count) };
+  const margin = shape === FLAT_RING && groups.length === 0 && isNarrow ? 0 : SIDE_NAME;
   const newest = new Map((named?.message ? [named.message] : messages).map(([from, to, text]) => [`${from} ${to}`, text]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
   const isFaulty = (from, to) => peers[from - 1].faulty?.includes(to);
@@ -73,7 +102,7 @@ function drawRing({ peers, messages, named }, ring) {
     if (from === to) continue;
     const isMutual = isCut(from, to) && isCut(to, from), isShared = isUsed(to, from) && !isMutual;
     const link = linkOf(from, to, count, ring, isShared && isUsed(from, to) ? 12 : 0), text = newest.get(`${from} ${to}`);
-    if (!text && isCut(from, to) && !(isMutual && to < from)) {
+    if (!text && isCut(from, to) && groups.length === 0 && !(isMutual && to < from)) {
       lines.push(link.line("cut"), isMutual ? "" : link.shape(1, "cross", "M-8-5l8 5-8 5"));
       marks.unshift(link.shape(0.5, "cross", "M-5-5l10 10m0-10l-10 10"));
     } else if (text) {
@@ -83,10 +112,11 @@ function drawRing({ peers, messages, named }, ring) {
     } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].role === "dead"))
       lines.unshift(link.line(isFaulty(from, to) || isFaulty(to, from) ? "idle faulty" : "idle"));
   }
+  const sides = [...groups].sort((a, b) => b.length - a.length).map(group => drawSide(group, count, ring));
   const outlines = peers.flatMap((_, i) => named?.peers.includes(i + 1) ?
     at(...placeOf(i + 1, count, ring), "named", box(cardScale(count) * CARD.width + 9, cardScale(count) * CARD.height + 9, 16)) : []);
-  return drawing("ring", "Peers and messages", ring.width, ring.height,
-    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), count)), ...outlines, ...marks);
+  return drawing("ring", "Peers and messages", ring.width, ring.height + 2 * margin, at(0, margin, "", ...sides,
+    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), count)), ...outlines, ...marks));
 }
 
 /* ---- logs ---- */
@@ -98,7 +128,7 @@ function logSizes({ peers, repair, onlyLogs, isTall }, count, isNarrow) {
   if (onlyLogs) return isNarrow ? { name: 236, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
   if (isTall && count <= 6) return { name: 46, column: Math.min(64, 270 / count), row: 60 };
   if (peers[0].commands && !isNarrow) return { name: 46, column: count > 6 ? 44 : 56, row: 54 };
-  return isNarrow ? { name: 46, column: 380 / count, row: peers[0].commands ? 40 : 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
+  return isNarrow ? { name: 46, column: 380 / count, row: peers[0].commands ? 42 : 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
 
 /* Name the command that an entry has overwritten, in a label that fits into the cell. */
@@ -122,7 +152,7 @@ function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
   const font = Math.min((command ? 0.36 : 0.45) * size.row, (isCommitted ? 1.6 : 1.25) * size.column / (String(term).length + 2));
-  const isSmall = size.column < 60, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? (command ? 7 : 8) : 0);
+  const isSmall = size.column < 60 || size.row < 50, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? (command ? 7 : 8) : 0);
   return at(x, 0, `entry t${colorOf(size.colors, term)} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
     command ? label(0, was ? -1 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : "command",
       fitCommand(command, Math.floor(size.column / (isSmall ? 8 : 9)))) : "",
@@ -152,8 +182,8 @@ function drawName(peer, id, size, peers) {
   const width = size.name - 10, left = 12 - width / 2, shape = box(width, size.row - 7, 9), vote = peer.was && size.row > 50 && voteText(peer, id, peers);
   if (size.name < 100) return at(width / 2, 0, roleClass(peer.role), shape,
     label(0, 0, "name", size.name > 50 ? `${id} ${peer.label}` : id + peer.label.slice(1, 2)));
-  return at(width / 2, 0, roleClass(peer.role), shape, label(left, vote ? -10 : 0, "name start", `${id} ${peer.role}`),
-    label(-left, vote ? -10 : 0, "end", `term ${peer.term}`), vote ? label(left, 12, 7.5 * vote.length > width - 24 ? "start long" : "start", vote) : "");
+  return at(width / 2, 0, roleClass(peer.role), shape, label(left, vote ? -10 : 0, "name start", `peer ${id}`),
+    label(left + (id > 9 ? 70 : 60), vote ? -10 : 0, peer.role.length > 10 ? "start long" : "start", peer.role), label(-left, vote ? -10 : 0, "term end", `term ${peer.term}`), vote ? label(left, 12, 7.5 * vote.length > width - 24 ? "start long" : "start", vote) : "");
 }
 
 /* Draw the leader's match_index and next_index below the log of the watched follower. */
@@ -194,7 +224,8 @@ function drawLogs(state, columnCount, isNarrow) {
       drawBallot(right + 22, peer, candidate), peer.deleted ? drawDeleted(peer.deleted, xOf, size) : "",
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
     ...walls.map(id => at(0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", { d: `M0 0H${right}` }),
-      pill(size.name / 2, 0, "rejection", "partition"))),
+      pill(size.name / 2, 0, "", walls.length > 1 ? "partition" :
+        `↑ ${sideName(peers.slice(0, id), peers.length)} ↓ ${sideName(peers.slice(id), peers.length)}`))),
     ...probed, ...outlines, repair ? at(0, yOf(repair.peer), "marks", ...drawMarks(repair, xOf, size)) : "");
 }
 
@@ -206,7 +237,7 @@ const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, 
 
 /* As in Figure 7, a log repair does not show which entries are committed. */
 const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") :
-  make("p", { class: "legend" }, make("span", { class: "intro" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `),
+  make("p", { class: "legend" }, make("span", { class: "intro" }, `Each cell shows its entry's term${commands ? " and command" : ""}:`), " ",
   make("span", {}, make("i", { class: "t1 committed" }, "1"), " committed"), " ",
   make("span", {}, make("i", { class: "t1" }, "[1]"), " not known to be committed"),
   ...hasFaultyLink ? [" ", make("span", {}, make("b", { class: "dashes" }, "– – –"), " link with faults")] : []);
@@ -216,14 +247,13 @@ const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p
 function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
-  const isStacked = hasRing && columns === undefined && !isNarrow && state.peers.length <= 3;
-  const ring = isStacked ? FLAT_RING : state.peers.length > 5 || !hasLogs ? RING : isNarrow ? PHONE_RING : state.isTall ? TALL_RING : RING;
+  const ring = state.peers.length > 5 || !hasLogs ? RING : isNarrow || columns === undefined ? FLAT_RING : state.isTall ? TALL_RING : RING;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     state.label ? make("b", { class: "safe" }, state.label) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),
     state.isFailure && !state.violation ? make("b", { class: "failed" }, "PLAN FAILED") : "");
   const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
   return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
-    make("div", { class: state.peers.length > RING.peers ? "figure tall" : isStacked ? "figure stacked" : "figure" }, hasRing ? drawRing(state, ring) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
+    make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, ring, isNarrow) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
     state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend(state.peers[0], state.repair, hasRing && state.peers.some(peer => peer.faulty)) : make("p", { class: "legend" }, "All logs are empty.")];
 }

@@ -173,6 +173,21 @@ static json_t *messages_json(const struct model *model)
     return messages;
 }
 
+/* Return the sides of a partition, each as a list of peers. Without a partition, there are none. */
+static json_t *groups_json(const struct cluster_state *cluster)
+{
+    peer_set groups[PEER_MAX];
+    uint32_t count = summary_partition(cluster, groups);
+    json_t *json = json_array();
+    for (uint32_t i = 0; count > 1 && i < count; i++) {
+        json_t *group = json_array();
+        for (uint32_t id = 1; id <= cluster->peers; id++)
+            if (peer_in(groups[i], id)) json_array_append_new(group, json_integer(id));
+        json_array_append_new(json, group);
+    }
+    return json;
+}
+
 /* Return a string with a digit for each term: the number of its class in web_page.css. */
 static json_t *colors_json(const struct cluster_state *cluster)
 {
@@ -205,6 +220,7 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
                               "onlyLogs", view->pane == PANE_LOG, "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));
     json_object_set_new(state, "colors", colors_json(cluster));
+    json_object_set_new(state, "groups", groups_json(cluster));
     if (strip_is_active(view) && strip_shown(&view->strip)->page.label[0] != '\0')
         json_object_set_new(state, "label", json_string(strip_shown(&view->strip)->page.label));
     if (strip_watched_peer(view) != 0)
