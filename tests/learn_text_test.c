@@ -5,6 +5,7 @@
 #include "ctl/lessons.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
+#include "tests/harness/sandbox.h"
 #include "tests/harness/scenes.h"
 #include "viz/input/keys.h"
 #include "viz/paint/paint.h"
@@ -112,6 +113,24 @@ static void next_page_reveals_the_answer(void **state)
     }
 }
 
+/* A block of inverted text is black on a light screen, and glares on a dark one. */
+static void big_type_does_not_invert_the_text(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    add_page(view, model, "Hi.");
+    type_keys(view, model, "b");
+    char *frame = frame_colors(model, view, COLUMNS, ROWS), legend[] = "\n?: ";
+    const char *row = frame;
+    for (int y = 0; y < ROWS - 3; y++) row = strchr(row, '\n') + 1;
+    legend[1] = row[0];
+    assert_null(strstr(value_after(frame, legend), "reversed"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
 static void first_enter_points_at_the_choices_and_the_second_continues(void **state)
 {
     UNUSED(state);
@@ -180,6 +199,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_lesson_fits_a_small_screen_and_has_a_prediction),
         cmocka_unit_test(next_page_reveals_the_answer),
+        cmocka_unit_test(big_type_does_not_invert_the_text),
         cmocka_unit_test(first_enter_points_at_the_choices_and_the_second_continues),
         cmocka_unit_test(key_row_does_not_offer_the_arrows_of_a_prediction),
         cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),

@@ -93,16 +93,14 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 {
     const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
-    const char *hint = is_reminding(view)   ? "Guess first! Arrows:"
-                       : shown->choice == 0 ? "Arrows: choose"
-                                            : "Arrows: change";
-    int x = put_text(area, y, left, INK_BADGE_CANDIDATE, " %s ", hint);
+    const char *hint = is_reminding(view) ? "Guess first! Arrows:" : "Left/Right: guess";
+    int x = put_text(area, y, left - 1, is_reminding(view) ? INK_BADGE_CANDIDATE : INK_WARN, " %s ",
+                     hint);
     put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
     for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {
         bool is_chosen = choice == shown->choice;
-        enum ink ink = is_chosen == view->big_type ? INK_STRONG : INK_CAPTION;
+        enum ink ink = is_chosen ? INK_TAB : INK_STRONG;
         int begin = x + 1;
-        if (is_reminding(view)) ink = INK_BADGE_CANDIDATE;
         x = put_text(area, y, begin, ink, " ");
         x = put_glyph(area, y, x, ink, is_chosen ? GLYPH_VOTE_YES : GLYPH_VOTE_OPEN);
         x = put_text(area, y, x, ink, " %s ", shown->page.choices[choice - 1]);
@@ -117,34 +115,30 @@ static void paint_answer(const struct area *area, const struct view *view)
     const char *answer = previous->page.choices[previous->page.right_choice - 1];
     int x = margin_of(view, area->columns);
     if (previous->choice == previous->page.right_choice)
-        x = put_text(area, 1, x, INK_BADGE_LEADER, " Right! ") + 1;
-    else if (previous->choice != 0)
-        x = put_text(area, 1, x, INK_BADGE_CANDIDATE, " Not quite. ") + 1;
-    enum ink ink = view->big_type ? INK_CAPTION : INK_STRONG;
-    x = put_text(area, 1, x, ink, "Answer: %s. ", answer);
+        x = put_text(area, 1, x, INK_GOOD, "Right!") + 2;
+    else if (previous->choice != 0) x = put_text(area, 1, x, INK_WARN, "Not quite.") + 2;
+    x = put_text(area, 1, x, INK_STRONG, "Answer: %s. ", answer);
     if (previous->choice != 0 && previous->choice != previous->page.right_choice)
-        put_if_fits(area, 1, x, view->big_type ? ink : INK_QUIET, "You chose: %s.",
+        put_if_fits(area, 1, x, INK_QUIET, "You chose: %s.",
                     previous->page.choices[previous->choice - 1]);
 }
 
-/* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. In big
- * type, the text is the caption of a slide: bold, on a solid background. */
+/* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. */
 static void paint_text(const struct area *area, const struct view *view)
 {
     const char *text = shown_text(view);
-    enum ink plain = view->big_type ? INK_CAPTION : INK_PLAIN;
-    enum ink marked = view->big_type ? INK_STRONG : INK_KEY, ink = plain;
+    enum ink ink = INK_PLAIN;
     int margin = margin_of(view, area->columns);
-    for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, plain, L' ');
+    for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
     if (strip_answered(view) != NULL) paint_answer(area, view);
     if (strip_choice_count(view) > 0) paint_choices(area, area->rows - 1, view);
     for (int y = 1 + (margin > 1 || strip_answered(view) != NULL), length; *text != '\0'; y++) {
         const char *row = text_wrap_next(&text, (size_t)(area->columns - 2 * margin), &length);
         for (int i = 0, x = margin; i < length; i++)
-            if (row[i] == '`') ink = ink == plain ? marked : plain;
+            if (row[i] == '`') ink = ink == INK_PLAIN ? INK_KEY : INK_PLAIN;
             else { /* a plural ending belongs to the marked word */
                 bool is_ending = i > 0 && row[i - 1] == '`' && row[i] == 's';
-                x = put_char(area, y, x, is_ending ? marked : ink, (wchar_t)row[i]);
+                x = put_char(area, y, x, is_ending ? INK_KEY : ink, (wchar_t)row[i]);
             }
     }
 }
