@@ -303,6 +303,19 @@ err_t control_socket_listen(const char *name, struct control_socket *control)
     return ERR_OK;
 }
 
+bool control_socket_reserve(const char *name)
+{
+    /* An abstract socket (unix(7)) has an atomic bind, and leaves no file behind. */
+    struct sockaddr_un address = { .sun_family = AF_UNIX };
+    if (socket_path(name, address.sun_path + 1, sizeof(address.sun_path) - 1) != ERR_OK)
+        return true;
+    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0 || bind(fd, (struct sockaddr *)&address, sizeof(address)) == 0) return true;
+    bool is_taken = errno == EADDRINUSE;
+    close(fd);
+    return !is_taken;
+}
+
 void control_socket_close(const char *name, struct control_socket *control)
 {
     close(control->listen_fd);

@@ -30,6 +30,9 @@ struct control_socket {
 /* Create the directory and listen on the socket. Return ERR_INPUT if a cluster with that name is
  * already running. This may wait a few seconds for the janitor of a cluster that has just died. */
 err_t control_socket_listen(const char *name, struct control_socket *control);
+/* Reserve a name until this process and its children have exited. Return false if another process
+ * has reserved it. A reservation is advisory: it does not affect control_socket_listen (CC3). */
+bool control_socket_reserve(const char *name);
 /* Remove the socket and the directory and stop the janitor. */
 void control_socket_close(const char *name, struct control_socket *control);
 /* Write the names of this user's running clusters to `text`, with a space before each name. */

@@ -171,14 +171,21 @@ static err_t save_lessons(const struct export_options *exports, const struct sho
     return err;
 }
 
-/* Write "learn" to `name`, or "learn-2", "learn-3" and so on if that cluster is running. */
+/* Return true if no cluster has this name, and no other lesson will use it. A lesson has no cluster
+ * while it starts or between its parts, so it must reserve the name. */
+static bool take_name(const char *name)
+{
+    int fd;
+    if (control_socket_connect(name, &fd) != ERR_OK) return control_socket_reserve(name);
+    close(fd);
+    return false;
+}
+
+/* Write "learn" to `name`, or "learn-2", "learn-3" and so on if that name is taken. */
 static const char *find_free_name(char *name, size_t size)
 {
     snprintf(name, size, "learn");
-    for (int number = 2, fd; control_socket_connect(name, &fd) == ERR_OK; number++) {
-        close(fd);
-        snprintf(name, size, "learn-%d", number);
-    }
+    for (int number = 2; !take_name(name); number++) snprintf(name, size, "learn-%d", number);
     return name;
 }
 

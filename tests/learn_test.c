@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cluster/control_socket.h"
 #include "ctl/lessons.h"
 #include "fault/plan/plan.h"
 #include "tests/harness/group.h"
@@ -525,6 +526,20 @@ static void second_lesson_picks_a_free_name(void **state)
     }
 }
 
+/* The test stands in for a lesson that has chosen its name, but has not started its cluster. */
+static void lesson_avoids_the_name_of_a_starting_lesson(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal = { .name = "learn-2" };
+    assert_true(control_socket_reserve("learn"));
+    terminal_open(&terminal, COLUMNS, 24, (const char *[]){ "learn", NULL });
+    WAIT_UNTIL(has_drawn(&terminal));
+    assert_false(control_socket_reserve("learn-2"));
+    await_page(&terminal, "waits", 1, "just started");
+    kill(terminal.pid, SIGKILL);
+    assert_int_equal(terminal_close(&terminal), -SIGKILL);
+}
+
 /* If the terminal is too small for the dashboard, the command prints an error and exits with 1. */
 static void small_terminal_is_refused(void **state)
 {
@@ -551,6 +566,7 @@ int main(int argc, char **argv)
         IN_SANDBOX(dashboard_crash_is_reported),
         IN_SANDBOX(lesson_cluster_ends_with_its_program),
         IN_SANDBOX(second_lesson_picks_a_free_name),
+        IN_SANDBOX(lesson_avoids_the_name_of_a_starting_lesson),
         IN_SANDBOX(small_terminal_is_refused),
     };
     for (uint32_t i = 0; i < lesson_count; i++) {
