@@ -48,6 +48,31 @@ const char *sandbox_path(const char *name)
     return path;
 }
 
+static int remove_file(const char *path, const struct stat *status, int type, struct FTW *at)
+{
+    UNUSED(status);
+    UNUSED(type);
+    UNUSED(at);
+    return remove(path);
+}
+
+/* Remove this user's sandboxes whose test has been killed. The name contains the test's PID. */
+static void remove_abandoned(const char *parent_directory)
+{
+    char pattern[sizeof(root)];
+    glob_t found;
+    struct stat status;
+    snprintf(pattern, sizeof(pattern), "%s/ringside-test-[1-9]*-??????", parent_directory);
+    if (glob(pattern, 0, NULL, &found) != 0) return;
+    for (char **path = found.gl_pathv; *path != NULL; path++) {
+        pid_t pid = (pid_t)strtol(strpbrk(*path, "123456789"), NULL, 10);
+        if (lstat(*path, &status) == 0 && status.st_uid == getuid() && kill(pid, 0) != 0 &&
+            errno == ESRCH)
+            nftw(*path, remove_file, 16, FTW_PHYS | FTW_DEPTH);
+    }
+    globfree(&found);
+}
+
 static const int termination_signals[] = { SIGINT, SIGTERM, SIGHUP };
 
 void sandbox_open(void)
@@ -58,7 +83,8 @@ void sandbox_open(void)
     /* Use a directory in memory if possible, because a busy disk may delay writes for seconds, even
      * without fsync. */
     const char *parent_directory = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp";
-    snprintf(root, sizeof(root), "%s/ringside-test-XXXXXX", parent_directory);
+    remove_abandoned(parent_directory);
+    snprintf(root, sizeof(root), "%s/ringside-test-%d-XXXXXX", parent_directory, (int)getpid());
     CHECK(mkdtemp(root) != NULL);
     CHECK(mkdir(sandbox_path("run"), 0700) == 0);
     CHECK(mkdir(sandbox_path("tmp"), 0700) == 0);
@@ -98,14 +124,6 @@ static int print_file(const char *path, const struct stat *status, int type, str
     print_error("left behind: %s\n", path);
     files_left++;
     return 0;
-}
-
-static int remove_file(const char *path, const struct stat *status, int type, struct FTW *at)
-{
-    UNUSED(status);
-    UNUSED(type);
-    UNUSED(at);
-    return remove(path);
 }
 
 /* ---- descendants ---- */

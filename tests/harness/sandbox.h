@@ -15,7 +15,8 @@
 
 #include <sys/types.h>
 
-/* Create the sandbox, or abort on failure. Only one sandbox can be open at a time. */
+/* Create the sandbox, or abort on failure. Only one sandbox can be open at a time. Also
+ * remove the sandboxes of tests that have been killed. */
 void sandbox_open(void);
 /* Close the sandbox. Print any leftover processes and files, and return the count. Processes get a
  * grace period to exit. Files outside XDG_RUNTIME_DIR and TMPDIR (sandbox_path) do not count. */
