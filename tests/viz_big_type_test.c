@@ -166,7 +166,7 @@ static void small_lesson_screen_has_the_diagram_and_logs_instead_of_the_table(vo
     char *small = frame_text(model, view, 80, 24), *large = frame_text(model, view, 120, 40);
     assert_null(strstr(small, "timeout or votes"));
     assert_non_null(strstr(small, " term 4"));
-    assert_non_null(strstr(small, " logs"));
+    assert_non_null(strstr(small, " log "));
     assert_non_null(strstr(small, " peer 5 "));
     assert_null(strstr(large, "timeout or votes"));
     assert_non_null(strstr(large, "╭ events "));
@@ -321,8 +321,8 @@ static void lesson_shows_the_logs_even_if_they_are_empty(void **state)
     UNUSED(state);
     struct model *three = scene_three(), *fresh = scene_fresh();
     char *filled = cluster_page(three, "", 80, 24), *empty = cluster_page(fresh, "", 80, 24);
-    assert_non_null(strstr(filled, " logs"));
-    assert_non_null(strstr(empty, " logs"));
+    assert_non_null(strstr(filled, " log "));
+    assert_non_null(strstr(empty, " log "));
     free(filled);
     free(empty);
     free(three);

@@ -52,14 +52,16 @@ static void logs_show_commands_and_conflicts(void **state)
 {
     UNUSED(state);
     struct model *model = scene_conflict();
-    assert_true(shows(model, "peer 2   1 noop    1 a=1  1 turqu…  2 noop", 120, 40));
-    assert_true(shows(model, "peer 1   1 noop    1 a=1  1 turqu…  [1] red", 120, 40));
-    assert_false(shows(model, "a=1", 80, 24));
+    assert_true(shows(model, "peer 2   1    1      1      2  ", 120, 40));
+    assert_true(shows(model, "noop  a=1  turquo…  noop", 120, 40));
+    assert_true(shows(model, "peer 1   1    1      1     [1] ", 120, 40));
+    assert_true(shows(model, "noop  a=1  turquo…  red ", 120, 40));
+    assert_true(shows(model, " a=1  turq…  red ", 80, 24));
     free(model->texts);
     free(model);
 }
 
-static void logs_show_the_newest_values_without_those_of_the_load(void **state)
+static void values_are_sorted_and_omit_those_of_the_load(void **state)
 {
     UNUSED(state);
     static const char *const items[] = { "color=blue", "k3=c3-4;", "a=1" };
@@ -67,7 +69,7 @@ static void logs_show_the_newest_values_without_those_of_the_load(void **state)
     strcpy(model->texts->state[1].items[0].text, "color=old");
     for (size_t i = 0; i < COUNT(items); i++)
         strcpy(model->texts->state[2].items[i].text, items[i]);
-    assert_true(shows(model, "values   color = blue, a = 1 ", 120, 40));
+    assert_true(shows(model, "values a=1  color=blue ", 120, 40));
     free(model->texts);
     free(model);
 }
@@ -92,7 +94,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(logs_show_commands_and_conflicts),
-        cmocka_unit_test(logs_show_the_newest_values_without_those_of_the_load),
+        cmocka_unit_test(values_are_sorted_and_omit_those_of_the_load),
         cmocka_unit_test(split_vote_is_offered_only_if_it_works),
     };
     frames_open();

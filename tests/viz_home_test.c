@@ -23,12 +23,16 @@ static struct model *scene_with(uint64_t entries, double commits_per_s)
 
 static struct model *six_entries(void)
 {
-    return scene_with(6, 0);
+    struct model *model = scene_with(6, 0);
+    model->texts = NULL;
+    return model;
 }
 
 static struct model *eight_entries(void)
 {
-    return scene_with(8, 0);
+    struct model *model = scene_with(8, 0);
+    model->texts = NULL;
+    return model;
 }
 
 static struct model *thirteen_entries(void)
@@ -93,6 +97,39 @@ static struct model *long_conflict(void)
     return conflict_at(6);
 }
 
+static struct model *old_conflict(void)
+{
+    struct model *model = conflict_at(6);
+    for (uint32_t id = 2; id <= model->cluster.peers; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        page->last_index = page->durable_index = page->commit_index = 30;
+        page->term_runs[page->term_run_count++] = (struct term_run){ 10, 5 };
+        page->term_runs[page->term_run_count++] = (struct term_run){ 20, 6 };
+    }
+    return model;
+}
+
+static struct model *lagging_peer(void)
+{
+    struct model *model = old_conflict();
+    struct status_page *page = &model->cluster.peer[1].page;
+    page->last_index = page->durable_index = page->commit_index = 2;
+    return model;
+}
+
+/* Each of the earlier terms has only a noop. */
+static struct model *load_after_many_terms(void)
+{
+    struct model *model = new_load();
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        page->term = page->term_run_count = 12;
+        for (uint64_t term = 1; term <= 12; term++)
+            page->term_runs[term - 1] = (struct term_run){ term, term };
+    }
+    return model;
+}
+
 static const struct home_row {
     const char *name;
     struct model *(*build)(void);
@@ -117,7 +154,7 @@ static const struct home_row {
       100,
       40,
       "",
-      { "\n+ events ", "!timeout or votes", " logs " } },
+      { "\n+ events ", "!timeout or votes", "+ log " } },
     { "the peer keys are on the diagram",
       scene_steady,
       120,
@@ -138,33 +175,57 @@ static const struct home_row {
       110,
       30,
       "?",
-      { "- 2 ++ logs", "- 3 +\n", " 4 +\n", "4  What happened" } },
-    { "six entries fit at 80x24", six_entries, 80, 24, "", { "#  1  2  3  4  5  6 " } },
+      { "- 2 ++ log ", "- 3 +\n", " 4 +\n", "4  What happened" } },
+    { "six entries without commands fit at 80x24",
+      six_entries,
+      80,
+      24,
+      "",
+      { "#  1  2  3  4  5  6 " } },
     { "a longer log scrolls at 80x24", eight_entries, 80, 24, "", { "#   3  4  5  6  7  8 " } },
-    { "cells stay wide enough for commands",
+    { "older entries share one column",
       thirteen_entries,
       120,
       40,
       "",
-      { "  11   12   13 ", " command  " } },
+      { "index  1..8   9   10    11     12      13 " } },
     { "cells without commands get narrower before they are collapsed",
       thirteen_entries_without_commands,
       120,
       40,
       "",
       { "index    1  2  3  4  5  6  7  8  9 10 11 12 13 " } },
-    { "wide cells contain their commands",
+    { "a short log has commands below terms",
       short_conflict,
       120,
       40,
       "",
-      { "[3] red", " 4 blue ", "!| command " } },
-    { "a conflicting command has its own row",
+      { " [3] ", " red ", " blue ", "![3] red" } },
+    { "a longer log has the same cells",
       long_conflict,
       120,
       40,
       "",
-      { "| command ", "| other ", " red " } },
+      { " red ", " blue ", "!| command ", "!| other " } },
+    { "a conflict has its commands at 80x24",
+      long_conflict,
+      80,
+      24,
+      "",
+      { " [3] ", " red ", " blue" } },
+    { "an old conflict stays visible at 80x24", old_conflict, 80, 24, "", { " red ", " blue" } },
+    { "a short log does not hide recent entries",
+      lagging_peer,
+      120,
+      40,
+      "",
+      { "  26   27   28   29   30 " } },
+    { "earlier terms leave most room to the newest",
+      load_after_many_terms,
+      120,
+      40,
+      "",
+      { " 12 ================" } },
     { "big type shows six entries with their commands",
       long_conflict,
       120,

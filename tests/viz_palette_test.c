@@ -66,6 +66,11 @@ static int background_color(enum ink ink, bool is_light)
     return background;
 }
 
+static int fill_of(uint64_t term, bool is_light)
+{
+    return background_color(ink_of_committed(&model, term), is_light);
+}
+
 /* Text is readable (PT3). Borders are visible but calm, and bars are close to the background. */
 static void contrast_suits_the_terminal(void **state)
 {
@@ -102,43 +107,52 @@ static void term_colors_differ_from_state_colors(void **state)
         }
 }
 
-/* Logs often contain entries of such terms next to each other. */
+/* Logs often contain entries of consecutive terms next to each other. */
 static void nearby_terms_have_different_hues(void **state)
 {
     UNUSED(state);
     for (int is_light = 0; is_light < 2; is_light++)
         for (uint64_t term = 1; term <= 5; term++)
-            for (uint64_t later = term + 1; later <= 5; later++)
+            for (uint64_t later = term + 1; later <= MIN_OF(term + 4, 7); later++) {
+                double least = later == term + 1 ? 55 : 25;
                 assert_true(hue_distance(text_color(ink_of_term(&model, term), is_light),
-                                         text_color(ink_of_term(&model, later), is_light)) > 35);
+                                         text_color(ink_of_term(&model, later), is_light)) > least);
+                assert_true(hue_distance(fill_of(term, is_light), fill_of(later, is_light)) >
+                            least);
+            }
 }
 
-/* No two fills look alike, none is much brighter than another, and none is grayish. */
-static void five_consecutive_terms_have_distinct_fills_of_equal_weight(void **state)
+/* The fills are muted but not gray, far from orange, and none is much brighter than another. */
+static void fills_are_calm_and_of_similar_weight(void **state)
 {
     UNUSED(state);
     for (int is_light = 0; is_light < 2; is_light++)
         for (uint64_t term = 1; term <= 5; term++) {
-            int fill = background_color(ink_of_committed(&model, term), is_light);
+            int fill = fill_of(term, is_light);
             unsigned rgb = color_rgb(fill, 0);
             int red = (int)(rgb >> 16), green = rgb >> 8 & 0xff, blue = rgb & 0xff;
-            assert_true(abs(red - green) + abs(green - blue) + abs(blue - red) >= 240);
-            for (uint64_t later = term + 1; later <= 5; later++) {
-                int other = background_color(ink_of_committed(&model, later), is_light);
-                assert_true(hue_distance(fill, other) > 35);
-                assert_true(contrast_of(rgb, color_rgb(other, 0)) < 1.5);
-            }
+            assert_in_range(abs(red - green) + abs(green - blue) + abs(blue - red), 80, 160);
+            assert_true(hue_distance(fill, text_color(INK_STALE_LEADER, is_light)) > 55);
+            for (uint64_t later = term + 1; later <= 5; later++)
+                assert_true(contrast_of(rgb, color_rgb(fill_of(later, is_light), 0)) < 1.8);
         }
+    assert_int_equal(ink_of_committed(&model, 6), ink_of_committed(&model, 1));
 }
 
-/* The sixth color has no hue, and is much lighter than the cell of a snapshot. */
-static void sixth_term_is_silver(void **state)
+/* A candidate of term 2 receives its last vote after term 3 has had a leader. */
+static void late_leader_does_not_change_other_colors(void **state)
 {
+    struct led_terms terms = { 0 };
     UNUSED(state);
-    unsigned rgb = color_rgb(background_color(ink_of_committed(&model, 6), false), 0);
-    assert_int_equal(rgb, (rgb & 0xff) * 0x010101);
-    assert_true(contrast_of(rgb, color_rgb(background_color(INK_BADGE, false), 0)) > 3);
-    assert_int_equal(ink_of_committed(&model, 7), ink_of_committed(&model, 1));
+    led_terms_add(&terms, 3);
+    led_terms_add(&terms, 1);
+    led_terms_freeze(&terms);
+    led_terms_add(&terms, 2);
+    led_terms_add(&terms, 4);
+    assert_int_equal(led_terms_color(&terms, 1), 0);
+    assert_int_equal(led_terms_color(&terms, 3), 1);
+    assert_int_equal(led_terms_color(&terms, 4), 2);
+    assert_int_equal(led_terms_color(&terms, 2), 3);
 }
 
 static void only_leaders_use_up_colors(void **state)
@@ -211,8 +225,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(term_colors_differ_from_state_colors),
         cmocka_unit_test(nearby_terms_have_different_hues),
-        cmocka_unit_test(five_consecutive_terms_have_distinct_fills_of_equal_weight),
-        cmocka_unit_test(sixth_term_is_silver),
+        cmocka_unit_test(fills_are_calm_and_of_similar_weight),
+        cmocka_unit_test(late_leader_does_not_change_other_colors),
         cmocka_unit_test(only_leaders_use_up_colors),
         cmocka_unit_test(logs_and_recordings_give_the_same_colors),
         cmocka_unit_test(edges_match_their_fills),

@@ -167,7 +167,9 @@ static struct model *current_model(struct scene *scene, struct view *view)
     if (!is_past) return model;
     playback_show(view, model);
     model->now_ns = real_now_ns();
-    if (scene->live != NULL && model == scene->past) model->timeline = scene->live->timeline;
+    if (scene->live == NULL || model != scene->past) return model;
+    model->timeline = scene->live->timeline;
+    model->cluster.led_terms = scene->live->cluster.led_terms;
     return model;
 }
 

@@ -115,8 +115,8 @@ function fitCommand(command, room) {
   return text.length > room ? `…${text.slice(1 - room)}` : text;
 }
 
-/* Return the color of a term. After the end of `colors`, its last six colors repeat. */
-const colorOf = (colors, term) => colors[term] ?? colors[colors.length - 6 + (term - colors.length) % 6];
+/* Return the color of a term. After the end of `colors`, its last five colors repeat. */
+const colorOf = (colors, term) => colors[term] ?? colors[colors.length - 5 + (term - colors.length) % 5];
 
 function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;
@@ -207,8 +207,8 @@ const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, 
 /* As in Figure 7, a log repair does not show which entries are committed. */
 const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") :
   make("p", { class: "legend" }, make("span", { class: "intro" }, `Each cell shows its entry's term${commands ? " and command" : ""}: `),
-  make("span", {}, make("i", { class: "t1 committed" }, "1"), " committed"), " ",
-  make("span", {}, make("i", { class: "t1" }, "[1]"), " not known to be committed"),
+  make("span", {}, make("i", { class: "t0 committed" }, "1"), " committed"), " ",
+  make("span", {}, make("i", { class: "t0" }, "[1]"), " not known to be committed"),
   ...hasFaultyLink ? [" ", make("span", {}, make("b", { class: "dashes" }, "– – –"), " link with faults")] : []);
 
 /* `state.named` has the peers, the index and the message that a step of an explanation names.

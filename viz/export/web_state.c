@@ -182,7 +182,7 @@ static json_t *colors_json(const struct cluster_state *cluster)
         last = MAX_OF(last, MAX_OF(cluster->peer[id].page.term, cluster->peer[id].page.last_term));
     last = MIN_OF(last, sizeof(digits) - 1);
     for (uint64_t term = 0; term <= last; term++)
-        digits[term] = "123405"[led_terms_color(&cluster->led_terms, term)];
+        digits[term] = (char)('0' + led_terms_color(&cluster->led_terms, term));
     return json_stringn(digits, last + 1);
 }
 

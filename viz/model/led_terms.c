@@ -1,9 +1,22 @@
 /* viz/model/led_terms.c - a bit for each term; a term's color is the number of bits below it. */
 #include "viz/model/led_terms.h"
 
+static bool has_term(const uint64_t *bits, uint64_t term)
+{
+    return term < LED_TERMS_MAX && (bits[term / 64] >> term % 64 & 1) != 0;
+}
+
 void led_terms_add(struct led_terms *terms, uint64_t term)
 {
-    if (term > 0 && term < LED_TERMS_MAX) terms->bits[term / 64] |= UINT64_C(1) << term % 64;
+    if (term == 0 || term >= LED_TERMS_MAX || has_term(terms->bits, term)) return;
+    uint64_t *bits = term < terms->frozen ? terms->late : terms->bits;
+    bits[term / 64] |= UINT64_C(1) << term % 64;
+    terms->newest = MAX_OF(terms->newest, term);
+}
+
+void led_terms_freeze(struct led_terms *terms)
+{
+    terms->frozen = terms->newest;
 }
 
 void led_terms_add_page(struct led_terms *terms, const struct status_page *page)
@@ -33,5 +46,7 @@ unsigned led_terms_color(const struct led_terms *terms, uint64_t term)
         uint64_t mask = known - first >= 64 ? UINT64_MAX : (UINT64_C(1) << (known - first)) - 1;
         rank += (uint64_t)__builtin_popcountll(terms->bits[first / 64] & mask);
     }
+    /* the leaders before and after a late term have the colors rank - 1 and rank */
+    if (has_term(terms->late, term)) rank += 2 + term % 2;
     return (unsigned)(rank % TERM_COLORS);
 }

@@ -261,6 +261,7 @@ void reader_read(struct reader *reader, uint64_t now_ns)
     /* Messages that were lost before the first read are too old to be animated. */
     model->view_ns = reader->read_ns == 0 ? 0 : now_ns;
     read_events(reader);
+    led_terms_freeze(&cluster->led_terms); /* the next frame shows their colors */
     if (model->recording != NULL) recording_add_page(model->recording, &model->lesson);
     model->view_ns = now_ns;
     model->commits_per_s = rate_of(&reader->commits, now_ns, cluster->commit_index);

@@ -142,6 +142,16 @@ uint64_t state_divergence(const struct cluster_state *state, uint64_t after)
     return found;
 }
 
+uint64_t state_conflict(const struct cluster_state *state)
+{
+    peer_set missing;
+    for (uint64_t index = 0; (index = state_divergence(state, index)) != 0;)
+        for (uint32_t id = 1; id <= state->peers; id++)
+            if (state_term_at(state, id, index) != 0 && common_term(state, index, &missing) == 0)
+                return index;
+    return 0;
+}
+
 /* Return the duration of a peer's running election timer, or 0 if none is running. */
 static uint64_t timer_length(const struct model_peer *peer)
 {

@@ -203,16 +203,16 @@ static bool is_slide(const struct area *above, const struct model *model, const 
 static bool place_wide_sidebar(struct layout *layout, int screen_rows, uint32_t peers)
 {
     struct area room = layout->pane;
-    int max_columns = room.columns - cluster_columns(peers) - BORDERS, pitch = 2;
+    int max_columns = room.columns - cluster_columns(peers) - BORDERS, pitch = 3;
     if (max_columns < EVENTS_COLUMNS_MIN ||
         room.rows < MAX_OF(sidebar_rows(peers, 1) + LIST_ROWS, DIAGRAM_ROUND_ROWS))
         return false;
     /* a round diagram needs about two columns for each row */
     int round = MAX_OF((screen_rows - 6) * 21 / 10, DIAGRAM_COLUMNS + BORDERS);
     int columns = MIN_OF(MAX_OF(room.columns - round, pane_rows[PANE_EVENTS].columns), max_columns);
-    if (screen_rows >= TALL_CELL_ROWS && 2 * sidebar_rows(peers, 3) < screen_rows) pitch = 3;
-    if (room.rows < sidebar_rows(peers, pitch) + LIST_ROWS) pitch = 1;
-    int rows = sidebar_rows(peers, pitch) + SIDEBAR_STATE_ROWS;
+    if (screen_rows >= TALL_CELL_ROWS && 2 * sidebar_rows(peers, 4) < screen_rows) pitch = 4;
+    while (room.rows < sidebar_rows(peers, pitch) + LIST_ROWS) pitch--;
+    int rows = sidebar_rows(peers, pitch);
     layout->pane.columns -= columns;
     layout->sidebar = area_part(&room, 0, layout->pane.columns, rows, columns);
     layout->events = area_part(&layout->sidebar, rows, 0, room.rows - rows, columns);
@@ -407,7 +407,7 @@ static void paint_peers_box(const struct layout *layout)
     }
     put_box(box, INK_FAINT);
     put_title(box, 1, "peers", NULL);
-    put_title(box, layout->log.x, "logs", "the term of each entry");
+    put_title(box, layout->log.x, pane_titles[PANE_LOG], "the term of each entry");
 }
 
 static void paint_sidebar(const struct layout *layout, const struct model *model,

@@ -45,7 +45,7 @@ static int explain_screen(const struct layout *layout, const struct area *area, 
           has_table ? "One row per peer. If a follower's timer runs out, it asks for votes."
                     : "The peers. If a follower's timer runs out, it asks for votes." },
         { logs, logs->columns - (has_table ? CALLOUT_COLUMNS : corner),
-          "Each peer's log. Each cell is an entry, and shows the entry's term." },
+          "Each peer's log. Each cell is an entry, with its term and its command." },
         { has_list ? &layout->events : &layout->latest,
           has_list ? layout->events.columns - corner : -CALLOUT_COLUMNS,
           has_list ? "What happened, newest last. The events tab lists earlier events."
@@ -224,8 +224,8 @@ static void paint_colors(struct page *page)
         describe(page, TEXT, INK_PLAIN, roles[i].text);
     }
     for (int term = 1; term <= 4; term++)
-        put_text(page->area, page->row, KEY + 3 * (term - 1), (enum ink)(INK_COMMITTED_0 + term),
-                 " %d ", term);
+        put_text(page->area, page->row, KEY + 3 * (term - 1),
+                 (enum ink)(INK_COMMITTED_0 + term - 1), " %d ", term);
     describe(page, TEXT, INK_PLAIN,
              "terms, in the logs and the timeline; each has at most one leader");
 }

@@ -1,5 +1,5 @@
 /* viz/paint/log_grid.h - the parts of a grid of logs: one row per peer, one column per index.
- * Owns   the choice of columns, and the look of a cell. viz/paint/log_pane.c implements both.
+ * Owns   the choice of columns (log_columns.c), and the look of a cell (log_pane.c).
  * Leaves the names of the peers and the position of rows and the legend to the caller. */
 #ifndef VIZ_PAINT_LOG_GRID_H
 #define VIZ_PAINT_LOG_GRID_H
@@ -35,14 +35,21 @@ struct grid {
     int gap;                     /* empty columns at the end of each cell */
     int entry_width;             /* width of a column that shows a single entry */
     int older_width;             /* width of the column for the oldest entries; 0: as needed */
-    bool has_edges;              /* half blocks separate cells that have no gap */
-    bool is_tall;                /* half blocks extend cells into the rows above and below */
-    bool has_two_rows;           /* a tall cell has a second row, for its command */
-    bool has_bands;              /* each column shows a whole term */
-    bool is_mixed;               /* the column for the oldest entries spans several terms */
-    uint32_t seen;               /* one bit for each value of enum content that has been drawn */
+    /* If set, this function returns the width for a single entry, which is at least entry_width. */
+    int (*width_at)(const struct grid *grid, const struct model *model, uint64_t index);
+    bool has_edges;    /* half blocks separate cells that have no gap */
+    bool is_tall;      /* half blocks extend cells into the rows above and below */
+    bool has_two_rows; /* a cell has a second row, for its command */
+    bool has_bands;    /* each column shows a whole term */
+    bool is_mixed;     /* the column for the oldest entries spans several terms */
+    uint32_t seen;     /* one bit for each value of enum content that has been drawn */
 };
 
+/* Return the number of decimal digits in a number. */
+int grid_digits(uint64_t number);
+/* Return the entry that must have its own column: the selected one, or else the one that an
+ * explanation or a safety violation names. Return 0 if there is none. */
+uint64_t grid_focus(const struct model *model, const struct view *view);
 /* Return the width of the narrowest cell that has room for any term, and for up to `digits_max`
  * digits of the index above it. */
 int grid_cell_width(const struct model *model, uint64_t last_index, int digits_max);

@@ -8,35 +8,12 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { LABEL = 4, ENTRIES_AFTER = 4, DIGITS_MAX = 4 };
+enum { LABEL = 4, DIGITS_MAX = 4 };
 enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
 /* How many entries of a long log get their own column, next to the table and above the list. */
 enum { NEWEST_WITH_TABLE = 6, NEWEST_WITH_LIST = 20 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
-/* The threshold is not a round number, because a load of exactly that rate would keep crossing
- * it. */
-enum { LOAD_PER_S = 13, LAG_MIN = 3 };
-/* Widths of the newest term's bar, and of the text " [+12k]". */
-enum { BAND_MIN = 14, BAND_MAX = 40, TAIL_COLUMNS = 7 };
-
-/* ---- columns ---- */
-
-static int digits_of(uint64_t number)
-{
-    int digits = 1;
-    for (; number >= 10; number /= 10) digits++;
-    return digits;
-}
-
-/* Return the entry that must have its own column: the selected one, or else the one that an
- * explanation or a safety violation names. Return 0 if there is none. */
-static uint64_t focus_index(const struct model *model, const struct view *view)
-{
-    uint64_t explained = highlight_index(view);
-    if (view->entry == 0 && explained != 0 && explained <= model->cluster.log_end) return explained;
-    if (view->entry != 0 || view->pane == PANE_LOG) return view->entry;
-    return model->proof.index <= model->cluster.log_end ? model->proof.index : 0;
-}
+enum { LAG_MIN = 3 };
 
 /* Return the number of committed entries that are not on a peer's disk. Return 0 if there are so
  * few that a healthy follower could lack them: the commits of a tenth of a second. */
@@ -47,147 +24,6 @@ static uint64_t lag_of(const struct model *model, uint32_t id)
     uint64_t lag = commit - MIN_OF(peer->page.durable_index, commit);
     return peer->published && (double)lag > MAX_OF(model->commits_per_s / 10, LAG_MIN) ? lag : 0;
 }
-
-/* Return true if entries arrive too fast to be followed. */
-bool log_is_under_load(const struct model *model, const struct view *view)
-{
-    bool is_moving = view->past ? view->playback.on && view->playback.rate_ppm >= PPM
-                                : model->cluster.clock.rate_ppm >= PPM;
-    return is_moving && model->commits_per_s >= LOAD_PER_S;
-}
-
-bool grid_wants_bands(const struct model *model, const struct view *view)
-{
-    return log_is_under_load(model, view) && focus_index(model, view) == 0 &&
-           model->cluster.commit_index > NEWEST_MAX;
-}
-
-int grid_cell_width(const struct model *model, uint64_t last_index, int digits_max)
-{
-    int index = MIN_OF(digits_of(last_index), digits_max) + 1;
-    return MAX_OF(digits_of(model->cluster.term) + 2, index);
-}
-
-/* Return `start` if it is between `begin` and `index`, otherwise `begin`. */
-static uint64_t later_start(uint64_t begin, uint64_t start, uint64_t index)
-{
-    return start > begin && start <= index ? start : begin;
-}
-
-/* Return the start of the longest collapsible run of entries that ends at `index`. Within a run, no
- * log begins, ends or changes term, no commit index falls between two entries, and no entry is
- * selected. */
-static uint64_t run_begin(const struct model *model, const struct view *view, uint64_t index)
-{
-    uint64_t focus = focus_index(model, view), begin = later_start(1, focus, index);
-    if (focus != 0) begin = later_start(begin, focus + 1, index);
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
-        const struct status_page *page = &model->cluster.peer[id].page;
-        begin = later_start(begin, page->first_index, index);
-        begin = later_start(begin, page->last_index + 1, index);
-        begin = later_start(begin, page->commit_index + 1, index);
-        for (uint64_t i = 0; i < page->term_run_count; i++)
-            begin = later_start(begin, page->term_runs[i].first_index, index);
-    }
-    return begin;
-}
-
-static int width_of(const struct grid *grid, uint64_t first, uint64_t last)
-{
-    int range = digits_of(first) + digits_of(last) + 3; /* "1..142 " */
-    return first == last ? grid->entry_width : MAX_OF(range, grid->entry_width);
-}
-
-static int older_width(const struct grid *grid, uint64_t last)
-{
-    return grid->older_width > 0 ? grid->older_width : width_of(grid, 1, last);
-}
-
-/* Return true if a log has uncommitted entries at `index` and before it, whose brackets touch. */
-static bool brackets_touch(const struct cluster_state *cluster, uint64_t index)
-{
-    for (const struct model_peer *p = cluster->peer + cluster->peers; p > cluster->peer; p--)
-        if (p->page.commit_index + 1 < index && index <= p->page.last_index) return true;
-    return false;
-}
-
-/* Add columns from right to left. The `newest` entries have their own columns. If there is not
- * enough room for all entries, the first column contains the oldest ones. Return the last entry in
- * that column, or 0. */
-static uint64_t make_columns(struct grid *grid, const struct model *model, const struct view *view,
-                             uint64_t last_index, int room, uint64_t newest)
-{
-    grid->count = 0;
-    for (uint64_t index = last_index; index > 0;) {
-        uint64_t begin = last_index - index < newest ? index : run_begin(model, view, index);
-        int older = begin > 1 ? older_width(grid, begin - 1) : 0;
-        int margin = grid->has_edges && brackets_touch(&model->cluster, begin);
-        bool fits = width_of(grid, begin, index) + older <= room && grid->count < SLOTS_MAX - 1;
-        int width = fits ? width_of(grid, begin, index) : older_width(grid, index);
-        struct slot slot = { fits ? begin : 1, index, 0, width, 0 };
-        if (fits && width + older + margin <= room) slot.margin = margin;
-        grid->slot[grid->count++] = slot;
-        if (!fits) return index;
-        room -= slot.width + slot.margin;
-        index = begin - 1;
-    }
-    return 0;
-}
-
-static void place_columns(struct grid *grid, int x)
-{
-    for (uint32_t i = grid->count; i > 0; i--) {
-        grid->slot[i - 1].x = x + grid->slot[i - 1].margin;
-        x = grid->slot[i - 1].x + grid->slot[i - 1].width;
-    }
-}
-
-/* The selected entry, and the first one at which logs differ, stay visible. */
-void grid_choose_columns(struct grid *grid, const struct area *area, const struct model *model,
-                         const struct view *view, int x, uint64_t end, uint64_t newest)
-{
-    uint64_t focus = focus_index(model, view), oldest;
-    uint64_t last_index = focus != 0 ? MIN_OF(MIN_OF(focus, end) + ENTRIES_AFTER, end) : end;
-    uint64_t divergence = state_divergence(&model->cluster, 0);
-    /* 0 means none; subtracting 1 wraps around to UINT64_MAX */
-    uint64_t needed = MIN_OF(divergence - 1, focus - 1);
-    uint64_t newest_min = grid->older_width > 0 ? 0 : 2; /* a narrow grid cannot spare any room */
-    do oldest = make_columns(grid, model, view, last_index, area->columns - x, newest);
-    while (oldest > needed && newest-- > newest_min);
-    while (focus != 0 && oldest >= focus && last_index > focus) /* give up the entries after it */
-        oldest = make_columns(grid, model, view, --last_index, area->columns - x, 1);
-    grid->is_mixed = oldest > 0 && (grid->older_width > 0 || run_begin(model, view, oldest) > 1);
-    place_columns(grid, x);
-}
-
-/* The widths depend only on the terms, so that no column moves while the log grows. */
-void grid_choose_bands(struct grid *grid, const struct area *area,
-                       const struct cluster_state *cluster, int x)
-{
-    uint64_t last_index = cluster->commit_index;
-    const struct status_page *page = &cluster->peer[1].page;
-    for (uint32_t id = 2; id <= cluster->peers; id++)
-        if (cluster->peer[id].page.commit_index > page->commit_index)
-            page = &cluster->peer[id].page;
-    int room = area->columns - x - BAND_MIN - TAIL_COLUMNS + 1;
-    grid->has_bands = true;
-    grid->gap = 1;
-    grid->count = 1;
-    grid->slot[0] = (struct slot){ 1, last_index, 0, 0, 0 };
-    for (uint64_t i = page->term_run_count; i > 1 && grid->count < SLOTS_MAX; i--) {
-        uint64_t first = page->term_runs[i - 1].first_index;
-        int width = MAX_OF(digits_of(first), digits_of(cluster->term) + 2) + grid->gap;
-        if (first > last_index || first < 2) continue;
-        grid->slot[grid->count - 1].first = first;
-        if (width > room) break;
-        grid->slot[grid->count++] = (struct slot){ 1, first - 1, 0, width, 0 };
-        room -= width;
-    }
-    grid->slot[0].width = MAX_OF(MIN_OF(BAND_MIN + room, BAND_MAX), 2);
-    place_columns(grid, x);
-}
-
-/* ---- drawing ---- */
 
 static const struct {
     /* the glyph that fills the cell; GLYPH_COUNT: the cell shows the entry's term */
@@ -220,7 +56,7 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
                      const struct model *model, uint64_t term)
 {
     bool has_term = contents[content].glyph == GLYPH_COUNT;
-    int length = has_term ? digits_of(term) : 1, at = x + (width - length + 1) / 2;
+    int length = has_term ? grid_digits(term) : 1, at = x + (width - length + 1) / 2;
     enum ink ink = ink_of_cell(content, model, term);
     if (content < MATCH) put_fill(area, y, x, width, ink, L' ');
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
@@ -315,7 +151,7 @@ void grid_paint_indexes(const struct area *area, const struct grid *grid, const 
                         const struct view *view)
 {
     uint64_t chosen = view->entry > 0 || view->pane == PANE_LOG ? log_selection(view, model)
-                                                                : focus_index(model, view);
+                                                                : grid_focus(model, view);
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         enum ink ink = slot->last == chosen ? INK_SELECTED : INK_TITLE;
@@ -326,7 +162,8 @@ void grid_paint_indexes(const struct area *area, const struct grid *grid, const 
         if (grid->has_bands) put_number(area, 0, slot->x, ink, slot->width - grid->gap, slot->last);
         else if (slot->width < grid->entry_width) continue; /* the oldest entries */
         else if (slot->first == slot->last) {               /* centered like the term in a cell */
-            int width = slot->width - grid->gap, digits = MIN_OF(digits_of(slot->last), width - 1);
+            int width = slot->width - grid->gap,
+                digits = MIN_OF(grid_digits(slot->last), width - !grid->has_two_rows);
             put_number(area, 0, slot->x, ink, MAX_OF(width / 2 + 1, digits), slot->last);
         } else put_text(area, 0, slot->x, ink, "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
     }
@@ -373,10 +210,10 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
             continue;
         }
         int width = slot->width - grid->gap;
-        if (content == OLDER && width < grid->entry_width - grid->gap)
-            put_glyph(area, y, slot->x, INK_QUIET, GLYPH_OLDER);
+        bool is_bare = content == OLDER && (grid->has_two_rows || slot->width < grid->entry_width);
+        if (is_bare) put_glyph(area, y, slot->x + MAX_OF(width, 0) / 2, INK_QUIET, GLYPH_OLDER);
         else put_cell(area, y, slot->x, width, content, model, term);
-        if (content <= VOLATILE || width > 1)
+        if (content <= VOLATILE || (width > 1 && !is_bare))
             put_edges(area, y, slot->x, width, grid, content, model, term);
         if (highlight_has_entry(view, model, id, slot->last))
             highlight_cell(area, y, slot->x, slot->width - grid->gap);
@@ -417,7 +254,7 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
         if (content == COMMITTED)
             put_fill(area, y, slot->x, width, ink_of_term(model, term),
                      glyph_char(area->theme, GLYPH_HEAVY_RULE));
-        put_cell(area, y, slot->x, MIN_OF(width, digits_of(term) + 2), content, model, term);
+        put_cell(area, y, slot->x, MIN_OF(width, grid_digits(term) + 2), content, model, term);
     }
     char count[32];
     uint64_t tail = page->last_index - MIN_OF(page->commit_index, page->last_index);
@@ -469,7 +306,7 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
         put_fill(area, y, x, area->columns - x, INK_PLAIN, L' ');
     } else if (last_index >= grid->slot[0].first) { /* keep the end of a long bar visible */
         int end = grid->slot[0].x + lagging_width(&grid->slot[0], grid->gap, lag_of(model, id));
-        if (end > x) x = MIN_OF(x, grid->slot[0].x + digits_of(model->cluster.term) + 2);
+        if (end > x) x = MIN_OF(x, grid->slot[0].x + grid_digits(model->cluster.term) + 2);
         put_char(area, y, x + width, INK_PLAIN, L' ');
     }
     put_if_fits(area, y, x, INK_WARN, "%s", text);

@@ -4,28 +4,28 @@
 #include "viz/model/entries.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* The widths of " peer 1 ", of " 1 ", and of the column for the commit index. */
 enum { NAME = 8, SHORT_NAME = 3, COMMIT_COLUMNS = 8 };
 enum { DIGITS_MAX = 5 };    /* longer indexes lose their first digits */
 enum { WIDE_COLUMNS = 40 }; /* a narrower box has no gaps and no commit index */
-enum { OTHER_ROWS = 5 };    /* two edges, the indexes, an empty row, the legend or commands */
-/* The widths of a column with a command below it, including the gap. */
-enum { COMMAND_WIDTH_MIN = 5, COMMAND_WIDTH_MAX = 8 };
-enum { WORD_COLUMNS = 4 }; /* a cell with a command has room for "noop" or "blue" */
-/* The distances between logs that tall cells and cells with two rows need, and the largest one. */
-enum { TALL_PITCH = 3, TWO_ROW_PITCH = 4, BIG_PITCH = 6 };
+/* The widths of a cell with a command. A noop has the narrowest one. */
+enum { NOOP_WIDTH = 4, COMMAND_WIDTH = 5, COMMAND_WIDTH_MAX = 7 };
+/* The distances between logs that leave an empty row below cells with two rows, that leave room for
+ * half blocks around such cells, and the largest one. */
+enum { ROOMY_PITCH = 3, TALL_PITCH = 4, BIG_PITCH = 6 };
 
 int sidebar_rows(uint32_t peers, int pitch)
 {
-    return pitch * (int)peers + OTHER_ROWS;
+    /* two edges, the indexes, and the values or the legend; close logs also need an empty row */
+    return pitch * (int)peers + 4 + (pitch < ROOMY_PITCH);
 }
 
 int sidebar_big_rows(uint32_t peers, int columns)
 {
-    if (columns - 2 < WIDE_COLUMNS) return sidebar_rows(peers, TALL_PITCH);
-    return sidebar_rows(peers, BIG_PITCH) + SIDEBAR_STATE_ROWS;
+    return sidebar_rows(peers, columns - 2 < WIDE_COLUMNS ? TALL_PITCH : BIG_PITCH);
 }
 
 /* Draw "peer 2" or "2" in the color of its role. */
@@ -72,106 +72,106 @@ static int choose_grid(struct grid *grid, const struct area *area, bool is_wide,
     return x;
 }
 
-/* Return the width of a column whose cells have room for "[8] blue". */
-static int inline_width(const struct model *model)
+/* Shorten "put color red" to "color=red", or to "red" if it is longer than `room`. Shorten other
+ * commands to their first word. Omit the quotes of a proposed value. Return the new length. */
+static int shorten_command(const char *command, int room, char text[static 100])
 {
-    return grid_cell_width(model, 1, 1) + 1 + WORD_COLUMNS + 1;
-}
-
-/* Choose cells that are wide enough for commands. Return false if there are no commands to show, or
- * if such cells would hide the index at which the logs diverge. */
-static bool choose_command_grid(struct grid *grid, const struct area *area,
-                                const struct model *model, const struct view *view)
-{
-    uint64_t end = model->cluster.log_end, divergence = state_divergence(&model->cluster, 0);
-    bool has_user_nodes = model->output[1].path[0] != '\0'; /* they do not publish commands */
-    if (model->texts == NULL || has_user_nodes || grid_wants_bands(model, view)) return false;
-    int width = COMMAND_WIDTH_MAX;
-    if (fits_all(area, NAME + 1, inline_width(model), end)) width = inline_width(model);
-    while (width > COMMAND_WIDTH_MIN && !fits_all(area, NAME + 1, width, end))
-        width = MAX_OF(width - 2, COMMAND_WIDTH_MIN);
-    grid->gap = 1;
-    grid->entry_width = MAX_OF(width, grid_cell_width(model, end, DIGITS_MAX) + 1);
-    grid_choose_columns(grid, area, model, view, NAME + 1, end, NEWEST_MAX);
-    return !grid->is_mixed || divergence == 0 || grid->slot[grid->count - 1].last < divergence;
-}
-
-/* Draw `prefix` and a command in the middle of a column. Shorten "put color red" to "color=red" or
- * "red", and other commands to their first word. Omit the quotes of a proposed value. */
-static void put_command(const struct area *area, int y, const struct slot *slot, enum ink ink,
-                        const char *prefix, const char *command)
-{
-    char key[48], value[48], text[100];
-    int room = slot->width - 1 - (int)strlen(prefix);
-    if (command == NULL) return;
+    char key[48], value[48];
     bool is_put = sscanf(command, "put %47s %47[^\n]", key, value) == 2;
-    if (is_put) snprintf(text, sizeof(text), "%s=%s", key, value);
-    else if (sscanf(command, "\"%47[^\"]", text) != 1) snprintf(text, sizeof(text), "%s", command);
-    if ((int)strlen(text) > room && is_put) snprintf(text, sizeof(text), "%s", value);
+    if (is_put) snprintf(text, 100, "%s=%s", key, value);
+    else if (sscanf(command, "\"%47[^\"]", text) != 1) snprintf(text, 100, "%s", command);
+    if ((int)strlen(text) > room && is_put) snprintf(text, 100, "%s", value);
     else if ((int)strlen(text) > room) text[strcspn(text, " ")] = '\0';
-    int length = MIN_OF((int)strlen(text), room), x = slot->x + (room - length + 1) / 2;
-    put_fill(area, y, slot->x, slot->width - 1, ink, L' ');
-    int end = put_text(area, y, x, ink, "%s%.*s", prefix, length, text);
-    if (text[length] != '\0' && !area->theme->ascii)
-        put_glyph(area, y, end - 1, ink, GLYPH_MORE_RIGHT);
+    return (int)strlen(text);
 }
 
-/* Write the commands into the cells of a peer's log, after or below their terms. */
-static void paint_cell_commands(const struct area *area, int y, const struct grid *grid,
-                                const struct model *model, const struct view *view, uint32_t id)
+/* Return the command of a peer's entry, or "" if the entry or its command is unknown. */
+static const char *command_of(const struct model *model, uint32_t id, uint64_t index)
 {
-    const struct status_page *page = &model->cluster.peer[id].page;
+    uint64_t term;
+    if (state_entry(&model->cluster, id, index, &term) != ENTRY_PRESENT) return "";
+    const char *command = entries_text(model->texts, id, index, term);
+    return command != NULL ? command : "";
+}
+
+/* Return the width of a column that has room for the commands of all peers at an index. */
+static int command_width(const struct grid *grid, const struct model *model, uint64_t index)
+{
+    char text[100];
+    int width = 0, width_max = grid->older_width > 0 ? COMMAND_WIDTH : COMMAND_WIDTH_MAX;
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        const char *command = command_of(model, id, index);
+        if (command[0] == '\0' || strcmp(command, entry_kind_name(ENTRY_NOOP)) == 0) continue;
+        int length = shorten_command(command, width_max, text) | 1; /* odd, to center the term */
+        width = MAX_OF(width, MAX_OF(MIN_OF(length, width_max), COMMAND_WIDTH));
+    }
+    return MAX_OF(width + grid->gap, grid->entry_width);
+}
+
+/* Return true if an index is in the column for the oldest entries. */
+static bool is_collapsed(const struct grid *grid, uint64_t index)
+{
+    return grid->is_mixed && index != 0 && index <= grid->slot[grid->count - 1].last;
+}
+
+/* Choose cells with the term above the command. Return the column of the first cell. */
+static int choose_command_grid(struct grid *grid, const struct area *area, bool is_wide,
+                               const struct model *model, const struct view *view)
+{
+    enum { AFTER_CONFLICT = 5 };
+    uint64_t end = model->cluster.log_end, conflict = state_conflict(&model->cluster);
+    grid->gap = 1;
+    grid->width_at = command_width;
+    grid->older_width = !is_wide;
+    grid->entry_width = MAX_OF(NOOP_WIDTH, grid_cell_width(model, 1, 1)) + grid->gap;
+    grid->entry_width = MAX_OF(grid->entry_width, grid_cell_width(model, end, DIGITS_MAX));
+    grid_choose_columns(grid, area, model, view, NAME, end, NEWEST_MAX);
+    int x = is_wide || (grid->count == end && !grid->is_mixed) ? NAME : SHORT_NAME;
+    if (x != NAME) grid_choose_columns(grid, area, model, view, x, end, NEWEST_MAX);
+    /* the first conflict matters more than the newest entries */
+    while (is_collapsed(grid, conflict) && end > conflict && grid_focus(model, view) == 0) {
+        end = MIN_OF(end - 1, conflict + AFTER_CONFLICT);
+        grid_choose_columns(grid, area, model, view, x, end, NEWEST_MAX);
+    }
+    return x;
+}
+
+/* Write the commands into the second row of a peer's cells. Row y has their terms. If the logs are
+ * close, that row loses its fill, so that the cells of different peers do not merge. */
+static void paint_commands(const struct area *area, int y, bool is_close, const struct grid *grid,
+                           const struct model *model, const struct view *view, uint32_t id)
+{
     for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++) {
-        char prefix[32] = "";
+        char text[100];
         uint64_t index = slot->last, term;
-        if (slot->first != index || state_entry(&model->cluster, id, index, &term) != ENTRY_PRESENT)
+        if (is_collapsed(grid, index) ||
+            state_entry(&model->cluster, id, index, &term) != ENTRY_PRESENT)
             continue;
-        bool is_committed = index <= page->commit_index, is_durable = index <= page->durable_index;
-        if (!grid->has_two_rows)
-            snprintf(prefix, sizeof(prefix),
-                     is_committed ? "%llu "
-                     : is_durable ? "[%llu] "
-                                  : "(%llu) ",
-                     (unsigned long long)term);
-        put_command(area, y + grid->has_two_rows, slot,
-                    is_committed ? ink_of_committed(model, term) : ink_of_pending(model, term),
-                    prefix, entries_text(model->texts, id, index, term));
-        if (highlight_has_entry(view, model, id, index))
-            highlight_cell(area, y, slot->x, slot->width - grid->gap);
+        enum ink ink = index <= model->cluster.peer[id].page.commit_index
+                           ? ink_of_committed(model, term)
+                           : ink_of_pending(model, term);
+        struct area row = area_part(area, y + 1, slot->x, 1, slot->width - grid->gap);
+        int length = shorten_command(command_of(model, id, index), row.columns, text);
+        if (slot->first != index) put_glyph(&row, 0, row.columns / 2, ink, GLYPH_OLDER);
+        else put_text(&row, 0, MAX_OF(row.columns - length + 1, 0) / 2, ink, "%s", text);
+        if (slot->first == index && length > row.columns && !area->theme->ascii)
+            put_glyph(&row, 0, row.columns - 1, ink, GLYPH_MORE_RIGHT);
+        if (is_close) put_colors(area, y, slot->x, row.columns, ink_of_term(model, term));
+        if (highlight_has_entry(view, model, id, index)) highlight_cell(&row, 0, 0, row.columns);
     }
 }
 
-/* Find the entries that the logs have in a column. Return 0 if the column is collapsed. */
-static uint32_t entries_in(const struct model *model, const struct slot *slot,
-                           struct entry_copies found[ENTRIES_AT_MAX])
+/* Compare two "key=value" texts by their keys. */
+static int compare_keys(const void *left, const void *right)
 {
-    uint32_t count = slot->first == slot->last ? entries_at(model, slot->last, found) : 0;
-    while (count > 0 && found[count - 1].logs == 0) count--; /* deleted entries */
-    return count;
+    const char *a = *(const char *const *)left, *b = *(const char *const *)right;
+    size_t a_length = strcspn(a, "="), b_length = strcspn(b, "=");
+    int order = strncmp(a, b, MIN_OF(a_length, b_length));
+    return order != 0 ? order : (int)a_length - (int)b_length;
 }
 
-/* Draw the command of each index in row y. If entries conflict, the leader's commands move up one
- * row, and row y has the other commands. The color shows the term. */
-static void paint_command_rows(const struct area *area, int y, const struct grid *grid,
-                               const struct model *model)
-{
-    struct entry_copies found[ENTRIES_AT_MAX];
-    int top = y;
-    for (uint32_t i = 0; i < grid->count; i++)
-        if (entries_in(model, &grid->slot[i], found) > 1) top = y - 1;
-    for (uint32_t i = 0; i < grid->count; i++) {
-        uint32_t count = entries_in(model, &grid->slot[i], found);
-        for (int row = 0; row < (int)MIN_OF(count, 2); row++) {
-            enum ink ink = count > 1 ? ink_of_term(model, found[row].term) : INK_QUIET;
-            if (found[row].text == NULL) continue;
-            put_text(area, top + row, 1, INK_TITLE, row == 0 ? "command" : "other");
-            put_command(area, top + row, &grid->slot[i], ink, "", found[row].text);
-        }
-    }
-}
-
-/* List the newest keys of the state machine that has applied the most entries. Omit the values of
- * the load, which contain a semicolon (fault/load_mix.h). */
+/* List the newest keys of the state machine that has applied the most entries, sorted by name.
+ * Omit the values of the load, which contain a semicolon (fault/load_mix.h). */
 static void paint_values(const struct area *area, int y, const struct model *model)
 {
     const struct model_peer *peers = model->cluster.peer;
@@ -181,14 +181,18 @@ static void paint_values(const struct area *area, int y, const struct model *mod
             (best == 0 || peers[id].page.last_applied > peers[best].page.last_applied))
             best = id;
     if (best == 0) return;
-    for (int i = 0, x = NAME + 2; i < (int)PREVIEW_ITEMS; i++) {
+    const char *shown[PREVIEW_ITEMS];
+    size_t count = 0;
+    for (int i = 0, room = area->columns - NAME; i < (int)PREVIEW_ITEMS; i++) {
         const char *item = model->texts->state[best].items[i].text, *value = strchr(item, '=');
-        if (value == NULL || strchr(value, ';') != NULL) continue;
-        if (x + (int)strlen(item) + 4 >= area->columns) continue;
-        if (x == NAME + 2) put_text(area, y, 1, INK_TITLE, "values");
-        else x = put_text(area, y, x, INK_PLAIN, ", ");
-        x = put_text(area, y, x, INK_PLAIN, "%.*s = %s", (int)(value - item), item, value + 1);
+        if (value == NULL || strchr(value, ';') != NULL || (int)strlen(item) + 2 > room) continue;
+        shown[count++] = item;
+        room -= (int)strlen(item) + 2;
     }
+    qsort(shown, count, sizeof(shown[0]), compare_keys);
+    if (count > 0) put_text(area, y, 1, INK_TITLE, "values");
+    for (int i = 0, x = NAME; i < (int)count; i++)
+        x = put_text(area, y, x, INK_PLAIN, "%s", shown[i]) + 2;
 }
 
 /* Draw the legend on the lower edge of the box. */
@@ -206,13 +210,18 @@ static void paint_edge_legend(const struct area *box, const struct grid *grid, e
 static void paint_free_slots(const struct area *area, int y, int x, const struct grid *grid,
                              uint64_t log_end, uint64_t last)
 {
-    int middle = (grid->entry_width - grid->gap) / 2;
     if (grid->has_bands || grid->is_mixed || grid->count != log_end) return;
-    for (uint64_t index = 1; x + grid->entry_width <= area->columns; index++) {
-        if (index <= log_end) x = grid->slot[log_end - index].x;
+    for (uint64_t index = 1;; index++) {
+        int width = grid->has_two_rows ? COMMAND_WIDTH + grid->gap : grid->entry_width;
+        if (index <= log_end) {
+            x = grid->slot[log_end - index].x;
+            width = grid->slot[log_end - index].width;
+        }
+        int middle = (width - grid->gap) / 2;
+        if (x + width > area->columns) return;
         if (index > last && y == 0) put_number(area, 0, x, INK_FAINT, middle + 1, index);
         else if (index > last) put_glyph(area, y, x + middle, INK_FAINT, GLYPH_DOT);
-        x += grid->entry_width;
+        x += width;
     }
 }
 
@@ -226,46 +235,56 @@ static void paint_commit_index(const struct area *area, int y, const struct mode
     put_text(area, y, area->columns - COMMIT_COLUMNS, INK_QUIET, "%*s", COMMIT_COLUMNS - 1, text);
 }
 
+/* Return the distance between two logs. In a narrow box, commands matter more than the legend. */
+static int choose_pitch(const struct area *box, bool is_wide, bool has_commands, uint32_t peers,
+                        const struct view *view)
+{
+    int pitch = view->big_type ? BIG_PITCH : is_wide ? TALL_PITCH : has_commands ? ROOMY_PITCH : 2;
+    int spare = !is_wide && has_commands ? 2 : 0;
+    while (pitch > 1 && sidebar_rows(peers, pitch) > box->rows + (pitch <= ROOMY_PITCH ? spare : 0))
+        pitch--;
+    return pitch;
+}
+
 void paint_log_sidebar(const struct area *box, const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
     struct area inside = put_box(box, INK_FAINT);
-    bool is_wide = inside.columns >= WIDE_COLUMNS;
-    int peers = (int)cluster->peers;
-    int room = box->rows - OTHER_ROWS - (is_wide ? SIDEBAR_STATE_ROWS : 0);
-    int pitch_max = !is_wide ? 2 : view->big_type ? BIG_PITCH : TALL_PITCH;
-    int pitch = MAX_OF(MIN_OF(room / peers, pitch_max), 1);
-    bool has_commit = is_wide && !view->big_type;
+    bool is_wide = inside.columns >= WIDE_COLUMNS, has_commit = is_wide && !view->big_type;
+    bool has_user_nodes = model->output[1].path[0] != '\0'; /* they do not publish commands */
+    bool has_commands = model->texts != NULL && !has_user_nodes && !grid_wants_bands(model, view);
+    int pitch = choose_pitch(box, is_wide, has_commands, cluster->peers, view);
     struct area logs =
-        area_part(&inside, 0, 0, inside.rows, inside.columns - (has_commit ? COMMIT_COLUMNS : 0));
-    struct grid grid = { .is_tall = pitch >= TALL_PITCH };
-    bool has_commands = is_wide && choose_command_grid(&grid, &logs, model, view);
-    grid.has_two_rows = has_commands && pitch >= TWO_ROW_PITCH;
-    bool are_inside =
-        grid.has_two_rows || (has_commands && grid.entry_width >= inline_width(model));
-    int x = has_commands ? NAME + 1 : choose_grid(&grid, &logs, is_wide, model, view);
-    int y = MIN_OF(pitch, 2);
-    put_title(box, 1, "logs",
-              are_inside ? "each entry's term and command"
-              : is_wide  ? "the term of each entry"
-                         : "entry terms");
+        area_part(&inside, 0, 0, inside.rows, inside.columns - has_commit * (COMMIT_COLUMNS - 1));
+    struct grid grid = { .is_tall = pitch >= TALL_PITCH,
+                         .has_two_rows = has_commands && pitch > 1 };
+    int x = grid.has_two_rows ? choose_command_grid(&grid, &logs, is_wide, model, view)
+                              : choose_grid(&grid, &logs, is_wide, model, view);
+    int y = grid.is_tall || (pitch > 1 && !grid.has_two_rows) ? 2 : 1;
+    put_title(box, 1, pane_titles[PANE_LOG],
+              !grid.has_two_rows ? (is_wide ? "the term of each entry" : "entry terms")
+              : is_wide          ? "each entry's term and command"
+                                 : "term, command");
     put_text(&logs, 0, 1, INK_TITLE, x == SHORT_NAME ? "#" : "index");
     grid_paint_indexes(&logs, &grid, model, view);
     paint_free_slots(&logs, 0, x, &grid, cluster->log_end, cluster->log_end);
-    if (has_commit) put_text(&inside, 0, logs.columns + 1, INK_TITLE, "commit");
+    if (has_commit) put_text(&inside, 0, logs.columns, INK_TITLE, "commit");
     for (uint32_t id = 1; id <= cluster->peers; id++, y += pitch) {
         paint_name(&inside, y, x == SHORT_NAME, model, view, id);
         paint_free_slots(&logs, y, x, &grid, cluster->log_end, cluster->peer[id].page.last_index);
         grid_paint_row(&logs, y, &grid, model, view, id);
-        if (are_inside) paint_cell_commands(&logs, y, &grid, model, view, id);
+        if (grid.has_two_rows)
+            paint_commands(&logs, y, pitch < ROOMY_PITCH, &grid, model, view, id);
         if (has_commit) paint_commit_index(&inside, y, &cluster->peer[id]);
     }
-    y = 2 + pitch * peers;
-    struct area legend = area_part(&inside, y, 1, inside.rows - y, inside.columns - 1);
     if (cluster->log_end == 0) return;
+    y = MIN_OF(sidebar_rows(cluster->peers, pitch) - 3, inside.rows - 1);
+    struct area legend = area_part(&inside, y, 1, inside.rows - y, inside.columns - 1);
     enum ink sample = ink_of_term(model, cluster->peer[1].page.last_term);
-    if (has_commands && !are_inside) paint_command_rows(&logs, y, &grid, model);
-    if (is_wide) paint_values(&inside, y + 1, model);
-    if (is_wide) paint_edge_legend(box, &grid, sample);
-    else grid_paint_legend(&legend, &grid, sample);
+    if (is_wide) {
+        paint_values(&inside, y, model);
+        paint_edge_legend(box, &grid, sample);
+    } else if (legend.rows > 1 || !grid.has_two_rows) grid_paint_legend(&legend, &grid, sample);
+    else if ((grid.seen & 1u << UNCOMMITTED) != 0 && y > pitch * (int)cluster->peers - (pitch > 2))
+        put_text(&legend, 0, 0, INK_TITLE, "[ ] awaiting commit");
 }

@@ -211,7 +211,6 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
 /* Draw a box with the logs. It needs sidebar_rows rows if the logs are `pitch` rows apart. */
 void paint_log_sidebar(const struct area *box, const struct model *model, const struct view *view);
 int sidebar_rows(uint32_t peers, int pitch);
-enum { SIDEBAR_STATE_ROWS = 1 }; /* a wide box also lists keys and values */
 /* Return the most rows that a box of this width can fill in big type. */
 int sidebar_big_rows(uint32_t peers, int columns);
 /* Draw the log pane: a list of entries, below a grid if there is room. */

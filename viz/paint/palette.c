@@ -8,14 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The inks of each color of viz/model/led_terms.h. Silver has no hue, so it comes last. */
-static const struct {
-    enum ink text, committed, pending;
-} term_inks[TERM_COLORS] = {
-    { INK_TERM_1, INK_COMMITTED_1, INK_PENDING_1 }, { INK_TERM_2, INK_COMMITTED_2, INK_PENDING_2 },
-    { INK_TERM_3, INK_COMMITTED_3, INK_PENDING_3 }, { INK_TERM_4, INK_COMMITTED_4, INK_PENDING_4 },
-    { INK_TERM_0, INK_COMMITTED_0, INK_PENDING_0 }, { INK_TERM_5, INK_COMMITTED_5, INK_PENDING_5 },
-};
+_Static_assert(INK_COMMITTED_0 - INK_TERM_0 == TERM_COLORS, "each term color needs its inks");
 
 static const struct {
     short dark_foreground, dark_background, light_foreground, light_background;
@@ -99,17 +92,17 @@ void ink_colors(enum ink ink, bool is_light, int *foreground, int *background)
 
 enum ink ink_of_term(const struct model *model, uint64_t term)
 {
-    return term_inks[led_terms_color(&model->cluster.led_terms, term)].text;
+    return (enum ink)(INK_TERM_0 + led_terms_color(&model->cluster.led_terms, term));
 }
 
 enum ink ink_of_committed(const struct model *model, uint64_t term)
 {
-    return term_inks[led_terms_color(&model->cluster.led_terms, term)].committed;
+    return (enum ink)(INK_COMMITTED_0 + led_terms_color(&model->cluster.led_terms, term));
 }
 
 enum ink ink_of_pending(const struct model *model, uint64_t term)
 {
-    return term_inks[led_terms_color(&model->cluster.led_terms, term)].pending;
+    return (enum ink)(INK_PENDING_0 + led_terms_color(&model->cluster.led_terms, term));
 }
 
 enum ink ink_of_edge(enum ink filled)

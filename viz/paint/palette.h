@@ -16,9 +16,8 @@
 /* The colors of each role. Each row has a name; with 256 colors, the foreground and background on a
  * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
- * States are green, yellow, orange, red and violet. Terms cycle through blue, pink, turquoise,
- * orchid and peach (olive on a light terminal), so any five consecutive terms have clearly
- * different hues. */
+ * States are green, yellow, orange, red and violet. Terms cycle through muted shades of blue, rose,
+ * teal, indigo and mauve. In this order, the hues of neighbors are far apart. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -56,24 +55,21 @@
     X(CURSOR, -1, -1, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                             \
     X(CAPTION, -1, -1, -1, -1, A_REVERSE | A_BOLD, -1, -1, A_REVERSE, A_REVERSE)                   \
     X(KEY, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                         \
-    X(TERM_0, 216, -1, 58, -1, 0, -1, -1, 0, 0)                                                    \
-    X(TERM_1, 111, -1, 27, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
-    X(TERM_2, 211, -1, 161, -1, 0, -1, -1, 0, 0)                                                   \
-    X(TERM_3, 80, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
-    X(TERM_4, 177, -1, 93, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
-    X(COMMITTED_0, 16, 216, 16, 142, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
-    X(COMMITTED_1, 16, 111, 16, 111, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_2, 16, 211, 16, 211, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
-    X(COMMITTED_3, 16, 80, 16, 80, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                       \
-    X(COMMITTED_4, 16, 177, 16, 177, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_5, 16, 250, 16, 250, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
-    X(PENDING_0, 216, 237, 58, 254, A_BOLD, -1, -1, 0, 0)                                          \
-    X(PENDING_1, 111, 237, 26, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
-    X(PENDING_2, 211, 237, 125, 254, A_BOLD, -1, -1, 0, 0)                                         \
-    X(PENDING_3, 80, 237, 23, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)                                   \
-    X(PENDING_4, 177, 237, 92, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
-    X(PENDING_5, 250, 237, 240, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)                                 \
-    X(TERM_5, 250, -1, 240, -1, 0, COLOR_CYAN, -1, 0, 0)
+    X(TERM_0, 110, -1, 25, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
+    X(TERM_1, 175, -1, 125, -1, 0, -1, -1, 0, 0)                                                   \
+    X(TERM_2, 73, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
+    X(TERM_3, 147, -1, 61, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
+    X(TERM_4, 182, -1, 90, -1, 0, -1, -1, 0, 0)                                                    \
+    X(COMMITTED_0, 16, 110, 16, 153, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_1, 16, 175, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_2, 16, 73, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                      \
+    X(COMMITTED_3, 16, 104, 16, 147, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_4, 16, 182, 16, 182, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(PENDING_0, 110, 236, 25, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
+    X(PENDING_1, 175, 236, 125, 254, A_BOLD, -1, -1, 0, 0)                                         \
+    X(PENDING_2, 73, 236, 23, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)                                   \
+    X(PENDING_3, 147, 236, 60, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
+    X(PENDING_4, 182, 236, 90, 254, A_BOLD, -1, -1, 0, 0)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink {
     INK_LIST(INK_ENUM) INK_EDGE, /* the first of the inks that ink_of_edge returns */
@@ -175,7 +171,7 @@ short ink_pair(const struct theme *theme, enum ink ink);
 /* Get the colors of an ink in the 256-color scheme. A color is -1 if it is the terminal's default,
  * or if the ink is invalid. */
 void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
-/* Return the color of a term: one of six, or of three if the terminal has 8 colors. These colors
+/* Return the color of a term: one of five, or of three if the terminal has 8 colors. These colors
  * have no other meaning. */
 enum ink ink_of_term(const struct model *model, uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */

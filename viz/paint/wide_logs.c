@@ -424,7 +424,7 @@ void paint_side_logs(const struct area *area, const struct model *model, const s
 {
     int peers = (int)model->cluster.peers, pitch = area->rows > 2 * peers ? 2 : 1;
     int y = MAX_OF(area->rows + 1 - pitch * peers, 0) / 2;
-    put_text(area, y - 1, 0, INK_STRONG, "logs");
+    put_text(area, y - 1, 0, INK_STRONG, "%s", pane_titles[PANE_LOG]);
     struct cells cells = { .left = LEFT, .width = narrow_width(model), .has_plain_names = true };
     paint_indexes(area, y++, &cells, model->cluster.log_end);
     for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {

@@ -1,0 +1,169 @@
+/* viz/paint/log_columns.c - chooses the entries that each column of a grid of logs shows. */
+#include "viz/paint/log_grid.h"
+
+enum { ENTRIES_AFTER = 4 }; /* the number of entries to show after the selected one */
+/* The threshold is not a round number, because a load of exactly that rate would keep crossing
+ * it. */
+enum { LOAD_PER_S = 13 };
+/* Widths of the newest term's bar, and of the text " [+12k]". */
+enum { BAND_MIN = 14, BAND_MAX = 40, TAIL_COLUMNS = 7 };
+
+int grid_digits(uint64_t number)
+{
+    int digits = 1;
+    for (; number >= 10; number /= 10) digits++;
+    return digits;
+}
+
+uint64_t grid_focus(const struct model *model, const struct view *view)
+{
+    uint64_t explained = highlight_index(view);
+    if (view->entry == 0 && explained != 0 && explained <= model->cluster.log_end) return explained;
+    if (view->entry != 0 || view->pane == PANE_LOG) return view->entry;
+    return model->proof.index <= model->cluster.log_end ? model->proof.index : 0;
+}
+
+/* Return true if entries arrive too fast to be followed. */
+bool log_is_under_load(const struct model *model, const struct view *view)
+{
+    bool is_moving = view->past ? view->playback.on && view->playback.rate_ppm >= PPM
+                                : model->cluster.clock.rate_ppm >= PPM;
+    return is_moving && model->commits_per_s >= LOAD_PER_S;
+}
+
+bool grid_wants_bands(const struct model *model, const struct view *view)
+{
+    return log_is_under_load(model, view) && grid_focus(model, view) == 0 &&
+           model->cluster.commit_index > NEWEST_MAX;
+}
+
+int grid_cell_width(const struct model *model, uint64_t last_index, int digits_max)
+{
+    int index = MIN_OF(grid_digits(last_index), digits_max) + 1;
+    return MAX_OF(grid_digits(model->cluster.term) + 2, index);
+}
+
+/* Return `start` if it is between `begin` and `index`, otherwise `begin`. */
+static uint64_t later_start(uint64_t begin, uint64_t start, uint64_t index)
+{
+    return start > begin && start <= index ? start : begin;
+}
+
+/* Return the start of the longest collapsible run of entries that ends at `index`. Within a run, no
+ * log begins, ends or changes term, no commit index falls between two entries, and no entry is
+ * selected or the first to conflict. */
+static uint64_t run_begin(const struct model *model, const struct view *view, uint64_t index)
+{
+    uint64_t focus = grid_focus(model, view), begin = later_start(1, focus, index);
+    begin = later_start(begin, focus + 1, index);
+    begin = later_start(begin, state_conflict(&model->cluster) + 1, index);
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        const struct status_page *page = &model->cluster.peer[id].page;
+        begin = later_start(begin, page->first_index, index);
+        begin = later_start(begin, page->last_index + 1, index);
+        begin = later_start(begin, page->commit_index + 1, index);
+        for (uint64_t i = 0; i < page->term_run_count; i++)
+            begin = later_start(begin, page->term_runs[i].first_index, index);
+    }
+    return begin;
+}
+
+static int width_of(const struct grid *grid, const struct model *model, uint64_t from, uint64_t to)
+{
+    if (from == to) return grid->width_at ? grid->width_at(grid, model, to) : grid->entry_width;
+    return MAX_OF(grid_digits(from) + grid_digits(to) + 3, grid->entry_width); /* "1..142 " */
+}
+
+static int older_width(const struct grid *grid, const struct model *model, uint64_t last)
+{
+    return grid->older_width > 0 ? grid->older_width : width_of(grid, model, 1, last);
+}
+
+/* Return true if a log has uncommitted entries at `index` and before it, whose brackets touch. */
+static bool brackets_touch(const struct cluster_state *cluster, uint64_t index)
+{
+    for (const struct model_peer *p = cluster->peer + cluster->peers; p > cluster->peer; p--)
+        if (p->page.commit_index + 1 < index && index <= p->page.last_index) return true;
+    return false;
+}
+
+/* Add columns from right to left. The `newest` entries have their own columns. If there is not
+ * enough room for all entries, the first column contains the oldest ones. Return the last entry in
+ * that column, or 0. */
+static uint64_t make_columns(struct grid *grid, const struct model *model, const struct view *view,
+                             uint64_t last_index, int room, uint64_t newest)
+{
+    grid->count = 0;
+    for (uint64_t index = last_index; index > 0;) {
+        uint64_t begin = last_index - index < newest ? index : run_begin(model, view, index);
+        int older = begin > 1 ? older_width(grid, model, begin - 1) : 0;
+        int width = width_of(grid, model, begin, index);
+        int margin = grid->has_edges && brackets_touch(&model->cluster, begin);
+        bool fits = width + older <= room && grid->count < SLOTS_MAX - 1;
+        if (!fits) width = older_width(grid, model, index);
+        struct slot slot = { fits ? begin : 1, index, 0, width, 0 };
+        if (fits && width + older + margin <= room) slot.margin = margin;
+        grid->slot[grid->count++] = slot;
+        if (!fits) return index;
+        room -= slot.width + slot.margin;
+        index = begin - 1;
+    }
+    return 0;
+}
+
+static void place_columns(struct grid *grid, int x)
+{
+    for (uint32_t i = grid->count; i > 0; i--) {
+        grid->slot[i - 1].x = x + grid->slot[i - 1].margin;
+        x = grid->slot[i - 1].x + grid->slot[i - 1].width;
+    }
+}
+
+/* The selected entry, and the first one at which logs differ, stay visible. Cells with commands are
+ * wide, so they do not give up recent entries for a log that is only shorter. */
+void grid_choose_columns(struct grid *grid, const struct area *area, const struct model *model,
+                         const struct view *view, int x, uint64_t end, uint64_t newest)
+{
+    uint64_t focus = grid_focus(model, view), oldest;
+    uint64_t last_index = focus != 0 ? MIN_OF(MIN_OF(focus, end) + ENTRIES_AFTER, end) : end;
+    const struct cluster_state *cluster = &model->cluster;
+    uint64_t first = grid->has_two_rows ? state_conflict(cluster) : state_divergence(cluster, 0);
+    /* 0 means none; subtracting 1 wraps around to UINT64_MAX */
+    uint64_t needed = MIN_OF(first - 1, focus - 1);
+    uint64_t newest_min = grid->older_width > 0 ? 0 : 2; /* a narrow grid cannot spare any room */
+    do oldest = make_columns(grid, model, view, last_index, area->columns - x, newest);
+    while (oldest > needed && newest-- > newest_min);
+    while (focus != 0 && oldest >= focus && last_index > focus) /* give up the entries after it */
+        oldest = make_columns(grid, model, view, --last_index, area->columns - x, 1);
+    grid->is_mixed = oldest > 0 && (grid->older_width > 0 || run_begin(model, view, oldest) > 1);
+    place_columns(grid, x);
+}
+
+/* The widths depend only on the terms, so that no column moves while the log grows. */
+void grid_choose_bands(struct grid *grid, const struct area *area,
+                       const struct cluster_state *cluster, int x)
+{
+    uint64_t last_index = cluster->commit_index;
+    const struct status_page *page = &cluster->peer[1].page;
+    for (uint32_t id = 2; id <= cluster->peers; id++)
+        if (cluster->peer[id].page.commit_index > page->commit_index)
+            page = &cluster->peer[id].page;
+    int all = area->columns - x - TAIL_COLUMNS + 1, newest = MAX_OF(all * 2 / 3, BAND_MIN);
+    int room = all - MIN_OF(newest, BAND_MAX); /* for earlier terms */
+    grid->has_bands = true;
+    grid->gap = 1;
+    grid->count = 1;
+    grid->slot[0] = (struct slot){ 1, last_index, 0, 0, 0 };
+    for (uint64_t i = page->term_run_count; i > 1 && grid->count < SLOTS_MAX; i--) {
+        uint64_t first = page->term_runs[i - 1].first_index;
+        int width = MAX_OF(grid_digits(first), grid_digits(cluster->term) + 2) + grid->gap;
+        if (first > last_index || first < 2) continue;
+        grid->slot[grid->count - 1].first = first;
+        if (width > room) break;
+        grid->slot[grid->count++] = (struct slot){ 1, first - 1, 0, width, 0 };
+        room -= width;
+        all -= width;
+    }
+    grid->slot[0].width = MAX_OF(MIN_OF(all, BAND_MAX), 2);
+    place_columns(grid, x);
+}
