@@ -192,6 +192,39 @@ static void write_can_be_committed_after_its_client_gives_up(void **state)
     free(model);
 }
 
+static void finished_writes_do_not_hide_a_coming_loss(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct writes *writes = &view->writes;
+    writes_add(writes, model, "put a b on 1", 1);
+    append(model, 1, 4, "put a b");
+    model->now_ns += NS_PER_S;
+    writes_update(writes, model);
+    for (int i = 0; i < 2; i++) {
+        model->now_ns += NS_PER_S;
+        writes_add(writes, model, i == 0 ? "put a c" : "put a d", 0);
+        assert_true(writes_reply(writes, model, i == 0 ? "put a c: ok" : "put a d: ok", true));
+    }
+    append(model, 3, 5, "noop");
+    model->cluster.peer[3].page.commit_index = 16;
+    model->now_ns += NS_PER_S;
+    writes_update(writes, model);
+    assert_int_equal(writes->write[0].changed_ns, model->now_ns); /* so it wins a single row */
+    for (int i = 0; i < 2; i++) {
+        model->now_ns += NS_PER_S;
+        writes_add(writes, model, "put a e", 0);
+        assert_true(writes_reply(writes, model, "put a e: ok", true));
+    }
+    char *frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, "put a b on 1: will be lost"));
+    assert_non_null(strstr(frame, "put a e: ok"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
 static void paused_leader_is_named(void **state)
 {
     UNUSED(state);
@@ -318,6 +351,7 @@ int main(void)
         cmocka_unit_test(follower_names_its_leader),
         cmocka_unit_test(fast_write_is_shown_next_to_a_waiting_one),
         cmocka_unit_test(paused_leader_is_named),
+        cmocka_unit_test(finished_writes_do_not_hide_a_coming_loss),
         cmocka_unit_test(fast_and_slow_writes_look_alike),
         cmocka_unit_test(settled_writes_are_dismissed_unless_one_waits),
         cmocka_unit_test(writes_that_changed_last_are_shown),

@@ -200,7 +200,8 @@ static void update(struct write *write, const struct model *model)
         snprintf(write->status, sizeof(write->status),
                  "lost: a new leader replaced its uncommitted entry %llu", U(index));
     } else {
-        write->state = conflict && has_one_peer ? WRITE_CONFLICTING : WRITE_WAITING;
+        enum write_state state = conflict && has_one_peer ? WRITE_CONFLICTING : WRITE_WAITING;
+        if (state != write->state) set_outcome(write, state, model->now_ns);
         describe_waiting(write, model);
     }
 }

@@ -26,7 +26,7 @@ struct write {
     /* the status of a conflicting write as if it were still open, which gives nothing away */
     char waiting[96];
     bool visible; /* false: the write was answered so quickly that it is not shown */
-    /* real time at which the write was sent, or at which it was committed or lost */
+    /* real time at which the write was sent, or at which its state last changed */
     uint64_t changed_ns;
     bool answered;                /* the client has received a reply, or has given up */
     peer_set peers;               /* peers to which the client may send the write */

@@ -1,5 +1,5 @@
 /* viz/paint/write_list.c - draws one row for each of the user's recent writes. If not all fit, it
- * draws the most recently changed ones. */
+ * draws the latest news and the writes that are still open. */
 #include "viz/paint/paint.h"
 
 #include "viz/view/lesson_strip.h"
@@ -46,13 +46,28 @@ static int count_newer(const struct writes *writes, const struct write *write)
     return count;
 }
 
+/* Return the priority of a write for a row; 0 is the highest. The latest change comes first. Open
+ * writes follow, so that finished ones cannot hide a coming loss until they expire. */
+static int rank_of(const struct writes *writes, const struct write *write)
+{
+    int newer = count_newer(writes, write);
+    return newer == 0 || write->state <= WRITE_CONFLICTING ? newer : WRITES + newer;
+}
+
+static bool has_row(const struct writes *writes, const struct write *write, int rows)
+{
+    for (const struct write *other = writes->write; other < writes->write + WRITES; other++)
+        rows -= other->visible && rank_of(writes, other) < rank_of(writes, write);
+    return write->visible && rows > 0;
+}
+
 void paint_writes(const struct area *area, const struct view *view)
 {
     const struct writes *writes = &view->writes;
     int y = area->rows; /* the newest write is in the last row */
     for (uint32_t i = 1; i <= WRITES && y > 0; i++) {
         const struct write *write = &writes->write[(writes->next + WRITES - i) % WRITES];
-        if (write->visible && count_newer(writes, write) < area->rows)
+        if (has_row(writes, write, area->rows))
             paint_write(area, --y, write, view->big_type || strip_is_active(view));
     }
 }
