@@ -152,8 +152,15 @@ static void cursor_does_not_cover_a_label(void **state)
     for (uint64_t i = 0; i < COLUMNS; i++)
         model->timeline.cells[i] = (struct timeline_cell){ .begin_ns = i };
     model->timeline.cells[COLUMNS - 1].mark = TIMELINE_UNSAFE;
-    for (model->cluster.time_ns = 0; model->cluster.time_ns < COLUMNS; model->cluster.time_ns++)
-        assert_shown(model, view, "! unsafe");
+    /* the mark stays in the last column, and its label gives way to the cursor */
+    for (uint64_t x = 0; x < COLUMNS; x++) {
+        model->cluster.time_ns = x;
+        bool is_in_label = x + strlen("unsafe !") >= COLUMNS;
+        assert_shown(model, view,
+                     x == COLUMNS - 1 ? "unsafe ^ 0"
+                     : is_in_label    ? "! 0"
+                                      : "unsafe ! 0");
+    }
     recording_free(recording);
     free(view);
     free(model);

@@ -178,8 +178,11 @@ static void paint_bands(const struct columns *columns)
                       columns->cell[x].has_leader ? GLYPH_TIMELINE_LED : GLYPH_TIMELINE_LEADERLESS);
     for (int x = 0; x < columns->count; x = period_end(columns, x))
         label_period(columns, x, period_end(columns, x));
-    if (columns->current >= 0)
-        put_glyph(area, 0, columns->current, INK_CURSOR, GLYPH_TIMELINE_HERE);
+    if (columns->current < 0) return;
+    bool hides_failure =
+        area->rows == 1 && columns->cell[columns->current].mark >= TIMELINE_PLAN_FAILED;
+    put_glyph(area, 0, columns->current, hides_failure ? INK_BAR_BAD : INK_CURSOR,
+              GLYPH_TIMELINE_HERE);
 }
 
 /* ---- marks ---- */
@@ -224,13 +227,35 @@ static int describe_mark(const struct model *model, const struct timeline_cell *
     return (int)strlen(label);
 }
 
+/* Draw a failure in its own column, because a moved mark would seem to come too early. The label
+ * goes on the side that has room. */
+static void paint_failure(struct columns *columns, int x)
+{
+    enum timeline_mark mark = columns->cell[x].mark;
+    int y = columns->area.rows - 1, room = y > 0 ? columns->area.columns : columns->count;
+    int length = (int)strlen(marks[mark].meaning);
+    int cursor = y == 0 ? columns->current : -1; /* a single row also has the cursor */
+    int end = x + 2 + length, begin = x;
+    if (end > room || (cursor > x && cursor < end)) {
+        end = x + 1;
+        begin = x - 1 - length;
+        if (begin < 0 || (cursor >= begin && cursor < x)) begin = x;
+    }
+    for (int i = begin; i < end; i++)
+        if (columns->is_used[i]) return;
+    for (int i = MAX_OF(begin - 1, 0); i < MIN_OF(end + 1, room); i++) columns->is_used[i] = true;
+    put_timeline_mark(&columns->area, y, x, mark);
+    if (end - begin > 1)
+        put_text(&columns->area, y, begin < x ? begin : x + 2, INK_BAD, "%s", marks[mark].meaning);
+}
+
 /* Draw the mark of column x with its label after it, unless another mark is in the way. At the
  * right edge, both move left. The label includes the peers of similar marks that it covers. */
 static void paint_mark(struct columns *columns, int x)
 {
     char label[LABEL_SIZE];
     struct timeline_cell *cell = &columns->cell[x];
-    int y = columns->area.rows - 1, room = y > 0 ? columns->area.columns : columns->count;
+    int room = columns->area.columns;
     int width = 2 + describe_mark(columns->model, cell, label);
     for (int i = x + 1; i <= x + width && i < columns->count; i++) {
         if (columns->cell[i].mark == TIMELINE_NO_MARK) continue;
@@ -240,9 +265,6 @@ static void paint_mark(struct columns *columns, int x)
         width = 2 + describe_mark(columns->model, cell, label);
     }
     x = MAX_OF(MIN_OF(x, room - width), 0);
-    int cursor = y == 0 ? columns->current : -1; /* a single row also has the cursor */
-    if (cursor >= x && cursor < x + width)
-        x = cursor + 2 + width <= room ? cursor + 2 : MAX_OF(cursor - 1 - width, 0);
     /* without its heal, a partition would seem to last, so a heal moves past other labels */
     bool is_heal = cell->mark == TIMELINE_RESTART && cell->event.kind == TRACE_LINKS_CHANGED;
     while (is_heal && x + width < room && columns->is_used[x]) x++;
@@ -250,9 +272,8 @@ static void paint_mark(struct columns *columns, int x)
     for (int i = x; i < MIN_OF(x + width, room); i++)
         if (columns->is_used[i]) return;
     for (int i = begin; i < end; i++) columns->is_used[i] = true;
-    put_timeline_mark(&columns->area, y, x, cell->mark);
-    put_text(&columns->area, y, x + 2, cell->mark >= TIMELINE_PLAN_FAILED ? INK_BAD : INK_TITLE,
-             "%s", label);
+    put_timeline_mark(&columns->area, 1, x, cell->mark);
+    put_text(&columns->area, 1, x + 2, INK_TITLE, "%s", label);
 }
 
 /* Draw the most important marks first, so that minor ones are omitted if the row is crowded. */
@@ -260,8 +281,11 @@ static void paint_marks(struct columns *columns)
 {
     enum timeline_mark least = columns->area.rows > 1 ? TIMELINE_WRITE : TIMELINE_PLAN_FAILED;
     for (enum timeline_mark mark = TIMELINE_UNSAFE; mark >= least; mark--)
-        for (int x = 0; x < columns->count; x++)
-            if (columns->cell[x].mark == mark) paint_mark(columns, x);
+        for (int x = 0; x < columns->count; x++) {
+            if (columns->cell[x].mark != mark) continue;
+            if (mark >= TIMELINE_PLAN_FAILED) paint_failure(columns, x);
+            else paint_mark(columns, x);
+        }
 }
 
 /* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
