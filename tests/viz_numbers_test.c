@@ -111,9 +111,10 @@ static void commit_times_are_measured(void **state)
     assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].commits, 4);
 }
 
-static void add_operation(uint64_t ms, enum trace_kind kind, uint32_t number, const char *text)
+static void add_operation(uint64_t ms, enum trace_kind kind, uint32_t number, uint8_t peer,
+                          const char *text)
 {
-    struct trace_event event = { .time_ns = ms * NS_PER_MS, .kind = kind, .extra = number };
+    struct trace_event event = { ms * NS_PER_MS, kind, .self = peer, .extra = number };
     trace_event_set_command(&event, text);
     numbers_event(&numbers, &event, &cluster);
 }
@@ -121,12 +122,12 @@ static void add_operation(uint64_t ms, enum trace_kind kind, uint32_t number, co
 static void client_latencies_and_errors_are_counted(void **state)
 {
     UNUSED(state);
-    add_operation(0, TRACE_CALLED, 1, "put a 1");
+    add_operation(0, TRACE_CALLED, 1, 0, "put a 1");
     for (uint32_t i = 2; i < 2 + NUMBER_CALLS; i++) { /* these must not displace the slow call */
-        add_operation(i, TRACE_CALLED, i, "get a");
-        add_operation(i + 1, TRACE_ANSWERED, i, "get a with an");
+        add_operation(i, TRACE_CALLED, i, 0, "get a");
+        add_operation(i + 1, TRACE_ANSWERED, i, 2, "get a with an egg");
     }
-    add_operation(700, TRACE_ANSWERED, 1, "put a 1 with an error");
+    add_operation(700, TRACE_ANSWERED, 1, 0, "put a 1 with an error");
     assert_int_equal(latencies_percentile(&numbers.call, 50), 1000);
     assert_int_equal(latencies_percentile(&numbers.call, 100), 700000);
     assert_int_equal(numbers.errors, 1);

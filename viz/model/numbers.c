@@ -270,10 +270,8 @@ static void add_call(struct numbers *numbers, const struct trace_event *event)
 
 static void add_answer(struct numbers *numbers, const struct trace_event *event)
 {
-    char text[128];
-    trace_event_text(event, text, sizeof(text));
     numbers->answers++;
-    numbers->errors += strstr(text, " with an e") != NULL; /* a long text loses its end */
+    numbers->errors += event->self == 0; /* only a successful answer names its peer */
     for (uint32_t i = numbers->open_calls; i-- > 0;) {
         const struct open_call *call = &numbers->open_call[i];
         if (call->operation != event->extra) continue;
