@@ -81,7 +81,7 @@ static void forced_timeout_begins_an_episode(void **state)
     struct view *view = new_view(model, true);
     feed_add(&model->feed, &(struct trace_event){
                                .kind = TRACE_TIMEOUT_FORCED, .self = 4, .time_ns = 5 * NS_PER_S });
-    assert_pane(model, view, "\n\n  5.000  peer 4 times out early");
+    assert_pane(model, view, "\n\n  5.000  peer 4 times out early, forced by \"timeout 4\"");
     free(view);
     free(model);
 }

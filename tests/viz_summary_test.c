@@ -32,6 +32,18 @@ static void one_lossy_link(struct cluster_state *state)
     state->link[2][3].rule.loss_ppm = PPM / 2;
 }
 
+static void lossy_peer(struct cluster_state *state)
+{
+    for (uint32_t id = 1; id <= 5; id++)
+        if (id != 3) state->link[id][3].rule.loss_ppm = state->link[3][id].rule.loss_ppm = 300000;
+}
+
+static void faulty_peer(struct cluster_state *state)
+{
+    lossy_peer(state);
+    one_lossy_link(state);
+}
+
 static void one_dead(struct cluster_state *state)
 {
     set_dead(state, 5);
@@ -193,7 +205,10 @@ static const struct summary_row {
 } summary_rows[] = {
     { "a leader and its term", nothing, "Peer 2 leads term 4.", 2, "leader" },
     { "a dead peer", one_dead, "Peer 2 leads term 4. Peer 5 is dead.", 5, "dead" },
-    { "a lossy link", one_lossy_link, "Peer 2 leads term 4. Link 2 > 3 is faulty.", 2, "leader" },
+    { "a lossy link", one_lossy_link, "Peer 2 leads term 4. 50% loss on link 2 > 3.", 2, "leader" },
+    { "a lossy peer", lossy_peer, "Peer 2 leads term 4. 30% loss on peer 3.", 2, "leader" },
+    { "different faults on one peer", faulty_peer,
+      "Peer 2 leads term 4. Peer 3's links are faulty.", 2, "leader" },
     { "two dead peers", two_dead, "Peer 2 leads term 4. Peers 1 and 5 are dead.", 3, "follower" },
     { "a leader without a majority", three_dead,
       "Peer 2 leads term 4, but has no majority. Peers 1, 4 and 5 are dead.", 2, "leader" },

@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 /* ---- states of peers ---- */
 
@@ -261,10 +262,35 @@ static void describe_cut_off(struct summary *summary, const struct cluster_state
         describe(summary, by_cut[cut], cut_texts[cut][0], cut_texts[cut][1]);
 }
 
+/* If a rule has exactly one fault and that is a rate, write it as in "30% loss" and return true. */
+static bool name_rate(struct out *out, const struct link_rule *rule)
+{
+    static const char *const names[] = { "loss", "duplication", "corruption", "reordering" };
+    const uint32_t ppm[] = { rule->loss_ppm, rule->dup_ppm, rule->corrupt_ppm, rule->reorder_ppm };
+    uint32_t sum = ppm[0] + ppm[1] + ppm[2] + ppm[3];
+    for (size_t i = 0; i < COUNT(ppm); i++) {
+        if (ppm[i] != sum || rule->delay_max_ns != 0 || rule->unreliable != 0) continue;
+        out_add(out, "%g%% %s", 100.0 * sum / PPM, names[i]);
+        return true;
+    }
+    return false;
+}
+
+/* Return the number of links from and to a peer that are not cut. */
+static uint32_t count_uncut(const struct cluster_state *state, uint32_t peer)
+{
+    uint32_t count = 0;
+    for (uint32_t id = 1; id <= state->peers; id++)
+        if (id != peer) count += !state->link[id][peer].rule.cut + !state->link[peer][id].rule.cut;
+    return count;
+}
+
 /* Describe the links that have faults other than a cut. */
 static void describe_faulty_links(struct summary *summary, const struct cluster_state *state)
 {
     uint32_t faulty = 0, uncut = 0, sender = 0, receiver = 0;
+    peer_set common = peers_up_to(state->peers); /* the peers that all faulty links have */
+    bool are_equal = true;
     const char *word = "slow";
     for (uint32_t from = 1; from <= state->peers; from++)
         for (uint32_t to = 1; to <= state->peers; to++) {
@@ -272,17 +298,27 @@ static void describe_faulty_links(struct summary *summary, const struct cluster_
             if (from == to || rule->cut) continue;
             uncut++;
             if (link_rule_is_faultless(rule)) continue;
-            faulty++;
+            if (faulty++ > 0)
+                are_equal &= memcmp(rule, &state->link[sender][receiver].rule, sizeof(*rule)) == 0;
             struct link_rule undelayed = *rule;
             undelayed.delay_min_ns = undelayed.delay_max_ns = 0;
             if (!link_rule_is_faultless(&undelayed)) word = "faulty";
+            common &= peer_bit(from) | peer_bit(to);
             sender = from;
             receiver = to;
         }
     if (faulty == 0) return;
     struct out out = begin_sentence(summary);
-    if (faulty == 1) out_add(&out, "Link %u > %u is %s.", sender, receiver, word);
+    uint32_t peer = peer_in(common, sender) ? sender : receiver;
+    bool is_one_peer = common != 0 && faulty == count_uncut(state, peer);
+    if (are_equal && name_rate(&out, &state->link[sender][receiver].rule)) {
+        if (faulty == 1) out_add(&out, " on link %u > %u.", sender, receiver);
+        else if (faulty == uncut) out_add(&out, " on all links.");
+        else if (is_one_peer) out_add(&out, " on peer %u.", peer);
+        else out_add(&out, " on %u links.", faulty);
+    } else if (faulty == 1) out_add(&out, "Link %u > %u is %s.", sender, receiver, word);
     else if (faulty == uncut) out_add(&out, "All links are %s.", word);
+    else if (is_one_peer) out_add(&out, "Peer %u's links are %s.", peer, word);
     else out_add(&out, "%u links are %s.", faulty, word);
 }
 

@@ -129,10 +129,14 @@ static void paint_clients(struct rows *rows, const struct model *model,
 {
     char a[32], b[32];
     row_begin(rows, "clients");
-    row_add(rows, INK_PLAIN, "%s command%s received", text_count(page->proposals, a),
-            page->proposals == 1 ? "" : "s");
-    if (!model->past) /* recordings do not contain the number of answers */
-        row_add(rows, INK_PLAIN, ", %s answered", text_count(page->answers, b));
+    /* a running node of the user counts every request; otherwise, only new entries count */
+    bool counts_requests = !model->past && model->output[1].path[0] != '\0';
+    row_add(rows, INK_PLAIN, "%s command%s %s", text_count(page->proposals, a),
+            page->proposals == 1 ? "" : "s", counts_requests ? "received" : "appended");
+    if (model->past) return; /* recordings do not contain the number of replies */
+    row_add(rows, INK_PLAIN, ", %s %s sent", text_count(page->answers, b),
+            page->answers == 1 ? "reply" : "replies");
+    if (page->answers > page->proposals) row_add(rows, INK_QUIET, " (including rejections)");
 }
 
 /* Draw the last events in which the peer rejected or lost something. */
