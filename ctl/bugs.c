@@ -95,8 +95,7 @@ static void print_bug(const struct bug *bug)
     print_broken_rules(bug->breaks);
     if (bug->plan != NULL) printf("\nSee it fail:    ringside bugs %s --play\n", bug->name);
     else printf("\nSee it fail:    " SEARCH_COMMAND "\n", bug->name);
-    printf("                (in the recording, v explains the failure step by step)\n"
-           "Run it live:    ringside up --bug %s\n"
+    printf("Run it live:    ringside up --bug %s\n"
            "Read the code:  ringside bugs %s --code\n",
            bug->name, bug->name);
     printf("\n%.*s\n", (int)story.bytes, story.text);
@@ -189,7 +188,6 @@ int bugs_main(int argc, char **argv)
     };
     bool is_json = false, prints_plan = false, plays = false, prints_code = false;
     struct dashboard_options dashboard = dashboard_defaults("bugs");
-    dashboard.explains = true;
     const struct option_rows display = dashboard_option_rows(&dashboard);
     const struct option_row rows[] = {
         { "json", 0, NULL, "print one JSON object per line", .flag = &is_json },

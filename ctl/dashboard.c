@@ -225,7 +225,6 @@ static int show(const struct dashboard_options *options)
     struct viz_options viz = { .scheme = options->scheme,
                                .ascii = options->ascii,
                                .ends_cluster = options->ends_cluster,
-                               .explains = options->explains,
                                .big_type = options->big_type,
                                .previous_part = options->previous_part,
                                .what_if = options->what_if,

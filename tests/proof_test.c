@@ -291,19 +291,20 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_steps(
         path,
         (const char *[]){
-            "A later leader could lack the entry",
+            "Peer 2 could still win and overwrite the entry.",
             "\nPeer 1 is cut off. Peers 2 and 3 are already in term 3. Peer 1, a stale leader,",
             " appends entry 1 from a client in term 2",
             "Leader 1 was cut off from the majority. Peer 2 becomes leader of term 3",
             "Noops are off in this run", "\nPeer 1 receives a reply to AppendEntries from peer 3",
             "this copy must not count", "Cause: leader 1 of term 4 commits entry 1 of term 2",
-            "Figure 8). The commit rule is broken.\nThis recording",
-            " ends at the first broken rule. To see the harm, play a-harm.rec", NULL });
-    assert_steps(harm, (const char *[]){ "This is Figure 8 of the Raft paper.",
-                                         "this copy must not count",
-                                         "(section 5.4.2, Figure 8). The commit rule is broken.",
-                                         "lacks the committed entry 1",
-                                         "\nHarm: ", "State Machine Safety is broken", NULL });
+            "Figure 8). The commit rule is broken.\nRisk: peer 2 could still win and overwrite",
+            "Peers 1 and 3 would vote for it", "term (3, not 2). To see the harm, play a-harm.rec",
+            NULL });
+    assert_steps(
+        harm, (const char *[]){ "This is Figure 8 of the Raft paper.", "this copy must not count",
+                                "(section 5.4.2, Figure 8). The commit rule is broken.",
+                                "lacks the committed entry 1 of term 2. Peer 1 voted for it",
+                                "\nHarm: ", "State Machine Safety is broken", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, "v explain");
     assert_contains(frame, "majority has stored");

@@ -175,6 +175,23 @@ static const char *check_steps(const char *path)
     return all;
 }
 
+static void lost_elections_are_one_step_and_no_leader_is_skipped(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--record", path,
+        sandbox_file("a.plan",
+                     "cluster 5 seed 11\nwait leader\nkill 1 2 5\nexpect leader within 3s\n"));
+    const char *steps = check_steps(path);
+    assert_contains(steps, "\nPeers 3 and 4 lose 15 elections in terms 2-16.");
+    assert_null(strstr(steps, "becomes candidate"));
+    RUN("sim", "--record", path,
+        sandbox_file(
+            "a.plan",
+            "cluster 5 seed 11\nwait leader\ncut rest > 2\nexpect elections < 4 for 5s\n"));
+    assert_contains(check_steps(path), "Later, peer 5 wins term 3, then peer 3 wins term 5, then");
+}
+
 static void steps_of_every_bug_plan_are_true(void **state)
 {
     UNUSED(state);
@@ -292,6 +309,7 @@ int main(void)
 {
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(steps_of_every_bug_plan_are_true),
+        IN_SANDBOX_FAILED(lost_elections_are_one_step_and_no_leader_is_skipped),
         IN_SANDBOX_FAILED(steps_of_failing_seeds_are_true),
         IN_SANDBOX_FAILED(commit_of_a_stale_leader_names_the_conflict),
         IN_SANDBOX_FAILED(steps_name_the_index_at_which_the_logs_diverge),

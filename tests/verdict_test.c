@@ -147,7 +147,7 @@ static const char *play(const char *path, const char *keys)
 {
     static struct terminal terminal;
     terminal_open(&terminal, 80, 24, (const char *const[]){ "play", path, NULL });
-    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "this is the failure") != NULL));
+    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "Step ") != NULL));
     assert_int_equal(write(terminal.master, keys, strlen(keys)), strlen(keys));
     assert_int_equal(terminal_close(&terminal), 0);
     return terminal.output;

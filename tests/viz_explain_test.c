@@ -121,8 +121,9 @@ static void election_steps_give_reasons(void **state)
     assert_explanation("at 1s isolate 1\npropose old on 1\ntimeout 2\nwait 100ms\ncut 2 > rest\n"
                        "propose new on 2\nwait 10ms\nheal\nwait 1s\n",
                        (const char *[]){ "peer 2, appends entry 3 in term 2. <", NULL });
-    assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
-                       (const char *[]){ "cut links block the votes", NULL });
+    assert_explanation(
+        "at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
+        (const char *[]){ " elections in terms ", "cut links block the votes", NULL });
     assert_explanation("at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
                        (const char *[]){ "Peer 5 was cut off when it asked", "Peer 1 steps down",
                                          "Peer 5's term is so high", NULL });
@@ -252,6 +253,34 @@ static void header_says_when_the_mistake_is_made(void **state)
         free(text);
         playback_turn_step(view, false);
     }
+    free(view);
+    model_free(model);
+    recording_free(recording);
+}
+
+static void y_shows_the_cause_in_the_lanes_and_returns(void **state)
+{
+    UNUSED(state);
+    char path[ARTIFACT_PATH_MAX];
+    struct recording *recording;
+    bool is_truncated;
+    assert_int_equal(sim_record_bug(bug_find("stale-vote-reply"), path), ERR_OK);
+    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    unlink(path);
+    struct model *model = recording_model(recording);
+    struct view *view = new_view(model, true);
+    model->recording = recording;
+    type_keys(view, model, "v");
+    playback_show(view, model);
+    char *text = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(text, "y cause in lanes"));
+    assert_null(strstr(text, "- events")); /* only the diagram and the logs are next to it */
+    type_keys(view, model, "y");
+    assert_int_equal(view->pane, PANE_LANES);
+    assert_true(view->playback.explanation.step[view->playback.step].is_cause);
+    type_keys(view, model, "y");
+    assert_int_equal(view->pane, PANE_CLUSTER);
+    free(text);
     free(view);
     model_free(model);
     recording_free(recording);
@@ -512,6 +541,7 @@ int main(void)
         cmocka_unit_test(candidacy_in_the_old_leaders_term_is_left_out),
         cmocka_unit_test(old_election_is_named_and_starts_at_the_kill),
         cmocka_unit_test(header_says_when_the_mistake_is_made),
+        cmocka_unit_test(y_shows_the_cause_in_the_lanes_and_returns),
         cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
         cmocka_unit_test(lost_write_is_explained),
         cmocka_unit_test(few_lost_writes_are_all_named),

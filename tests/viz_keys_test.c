@@ -169,7 +169,7 @@ static void moved_keys_name_the_new_key(void **state)
     } rows[] = { { "p", L"to pause, press Z" },
                  { "x", L"to cut, press X" },
                  { "h", L"to heal, press H" },
-                 { "y", L"y has no effect" },
+                 { "u", L"u has no effect" },
                  { "k", L"" } };
     UNUSED(state);
     struct model *model = scene_steady();

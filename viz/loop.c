@@ -184,6 +184,27 @@ static const char *failure_hint(const struct trace_event *event, const struct vi
     return "this is the failure; v explains it step by step";
 }
 
+/* Return true if the recording has a failure, and the user has not asked for another moment. */
+static bool is_at_failure(const struct recording *recording, const struct viz_options *options)
+{
+    struct trace_event event;
+    return options->at == past_initial_position(recording) && options->at_ns == 0 &&
+           recording_event(recording, options->at, &event) &&
+           (event.kind == TRACE_UNSAFE || event.kind == TRACE_PLAN_FAILED);
+}
+
+/* Show the summary of the failure next to the diagram. Without a summary, show the last step, which
+ * is the failure itself. */
+static void open_explanation(struct view *view, const struct recording *recording)
+{
+    const struct explanation *steps = &view->playback.explanation;
+    if (recording_get_header(recording)->violation[0] == '\0' || !playback_explain(view, recording))
+        return;
+    if (!steps->has_summary) playback_show_step(view, steps->count - 1);
+    view_show_pane(view, PANE_CLUSTER);
+    view->message[0] = L'\0';
+}
+
 /* Open a recording. If the first event shown is a failure, switch to the events pane and tell the
  * user how to find the cause. If it is the last step of a plan, report that no check has failed. */
 static void open_replay(struct view *view, const struct scene *scene,
@@ -197,8 +218,7 @@ static void open_replay(struct view *view, const struct scene *scene,
     if (event.kind == TRACE_PLAN_STEP && view->at == past_initial_position(scene->recording))
         view_show_message(view, true, "no check has failed; Home goes to the start, Space plays");
     if (event.kind != TRACE_UNSAFE && event.kind != TRACE_PLAN_FAILED) return;
-    if (view->at == past_initial_position(scene->recording) && options->at_ns == 0)
-        past_show_failure(view, scene->recording);
+    if (is_at_failure(scene->recording, options)) past_show_failure(view, scene->recording);
     view_show_pane(view, PANE_EVENTS);
     /* Hide routine events. A plan often polls with many reads before it fails, and replication
      * would push the operations of a non-linearizable history off the screen. */
@@ -357,8 +377,9 @@ static void run_scene(const struct viz_options *options)
     open_scene(&scene, options);
     view_init(view, scene.live != NULL ? scene.live : scene.past, open_theme(options));
     if (scene.live == NULL) open_replay(view, &scene, options);
-    if (scene.live == NULL && options->explains)
-        keys_handle(view, current_model(&scene, view), false, L'v');
+    if (scene.live == NULL && is_at_failure(scene.recording, options))
+        open_explanation(view, scene.recording);
+    uint64_t opened_at = view->at;
     view->ends_cluster = options->ends_cluster;
     view->strip.previous_part = options->previous_part;
     view->strip.what_if = options->what_if;
@@ -367,7 +388,7 @@ static void run_scene(const struct viz_options *options)
     page_saver_finish(view, past_model(&scene, view)->recording);
     if (options->big_type != NULL) *options->big_type = view->big_type;
     if (options->end != NULL) {
-        options->end->at = view->at;
+        options->end->at = view->at == opened_at ? options->at : view->at;
         memcpy(options->end->saved, view->saved, sizeof(view->saved));
     }
     close_scene(&scene);

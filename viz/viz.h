@@ -30,7 +30,6 @@ struct viz_options {
     uint64_t recording_minutes, recording_mib;
     enum viz_scheme scheme;
     bool ascii;
-    bool explains;     /* open `replay` with the explanation of its failure, as if v were pressed */
     bool ends_cluster; /* the caller stops the cluster when the user quits */
     bool *big_type;    /* whether big type is on: read at startup, updated on exit; may be NULL */
     struct recording *previous_part; /* the previous part of the lesson, or NULL */

@@ -84,6 +84,21 @@ static void explain(struct view *view, const struct recording *recording)
     else if (view->pane != PANE_LANES && view->pane != PANE_LOG) view_show_pane(view, PANE_CLUSTER);
 }
 
+/* Show the cause in the lanes. If the lanes already show it, return to the diagram. */
+static void show_cause(struct view *view, const struct model *model)
+{
+    struct playback *playback = &view->playback;
+    if (playback->explanation.count == 0 && model->proof.end != 0) explain(view, model->recording);
+    if (!playback->explanation.has_summary) {
+        view_show_message(view, true, "the recording does not show the cause of a failure");
+        return;
+    }
+    bool is_shown = view->pane == PANE_LANES && playback->explanation.step[playback->step].is_cause;
+    playback->on = view->big_type = false;
+    playback_show_step(view, explanation_find_cause(&playback->explanation));
+    view_show_pane(view, is_shown ? PANE_CLUSTER : PANE_LANES);
+}
+
 bool time_keys_handle(struct view *view, const struct model *model, enum view_key key)
 {
     if (handle_playback_key(view, model, key)) return true;
@@ -105,6 +120,7 @@ bool time_keys_handle(struct view *view, const struct model *model, enum view_ke
     case VIEW_ELECTION_BACK:
     case VIEW_ELECTION: go_to_event(view, model, key == VIEW_ELECTION_BACK, STOP_ELECTION); break;
     case VIEW_EXPLAIN: explain(view, model->recording); break;
+    case VIEW_CAUSE: show_cause(view, model); break;
     case VIEW_FAULT_BACK:
     case VIEW_FAULT: go_to_event(view, model, key == VIEW_FAULT_BACK, STOP_FAULT); break;
     case VIEW_FAILURE:

@@ -16,6 +16,9 @@ struct group {
     peer_set peers;           /* the peers that reported the events; OUTCOME: the candidates */
     peer_set refused;         /* the candidates that the first of these peers has answered */
     uint64_t position;        /* the last one */
+    /* an OUTCOME can stand for several terms, from this one to event.term */
+    uint64_t first_term;
+    uint32_t terms;
 };
 struct groups {
     uint32_t count;
@@ -200,6 +203,32 @@ static uint64_t condense(struct groups *groups, const struct recording *recordin
     return split_term;
 }
 
+/* If several terms have no winner, keep one outcome for all of them. Of their other groups, keep
+ * the step-downs, and the refusals in the last such term, which give the reason. */
+static void merge_failed_terms(struct groups *groups)
+{
+    struct group merged = { 0 };
+    uint32_t count = 0;
+    for (const struct group *group = groups->group; group < groups->group + groups->count;
+         group++) {
+        if (group->event.kind != OUTCOME) continue;
+        if (merged.terms++ == 0) merged.first_term = group->event.term;
+        merged.event = group->event;
+        merged.position = group->position;
+        merged.peers |= group->peers;
+    }
+    if (merged.terms < 2) return;
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct trace_event *event = &groups->group[i].event;
+        bool is_last = event->term == merged.event.term;
+        if (is_last && event->kind == OUTCOME) groups->group[count++] = merged;
+        else if (event->term > merged.event.term || event->kind == TRACE_STEPPED_DOWN ||
+                 (is_last && event->kind == TRACE_VOTE_REJECTED_LOG))
+            groups->group[count++] = groups->group[i];
+    }
+    groups->count = count;
+}
+
 /* ---- explanations ---- */
 
 /* Write "Peer 2 " and `one`, or "Peers 1, 2 and 4 " and `several`. */
@@ -259,17 +288,23 @@ static void explain_outcome(struct out *out, const struct group *group,
                             const struct cluster_state *state)
 {
     uint32_t needed = state->peers / 2 + 1, first = (uint32_t)__builtin_ctzll(group->peers);
-    if (is_split(group, state)) {
+    if (group->terms > 1) {
+        put_subject(out, group->peers, "loses", "lose");
+        out_add(out, " %u elections in terms %llu-%llu: no candidate gets the %u votes needed",
+                group->terms, U(group->first_term), U(group->event.term), needed);
+    } else if (is_split(group, state)) {
         out_add(out,
                 "The vote is split: a peer has one vote per term, and no candidate gets %u votes.",
                 needed);
         put_votes(out, state, group->event.term);
         out_add(out, " The new timers are random, so one will probably be first next time.");
         return;
+    } else {
+        put_subject(out, group->peers, "has", "each have");
+        out_add(out, " fewer than the %u votes needed to win term %llu", needed,
+                U(group->event.term));
     }
-    put_subject(out, group->peers, "has", "each have");
-    out_add(out, " fewer than the %u votes needed to win term %llu", needed, U(group->event.term));
-    if (summary_cut_off(state, first) != NULL) out_add(out, ": cut links block the votes");
+    if (summary_cut_off(state, first) != NULL) out_add(out, ", because cut links block the votes");
     out_add(out, ". A candidate that does not win tries again at its next timeout.");
 }
 
@@ -484,6 +519,7 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
             add_event(&groups, &event, at);
     qsort(groups.group, groups.count, sizeof(groups.group[0]), compare_groups);
     uint64_t split_term = condense(&groups, recording, model);
+    merge_failed_terms(&groups);
     add_race(steps, recording, extent, model);
     for (uint32_t i = 0; i < groups.count; i++) {
         const struct group *group = &groups.group[i];

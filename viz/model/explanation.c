@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 struct out explanation_add_step(struct explanation *explanation, const struct recording *recording,
@@ -20,6 +21,14 @@ struct out explanation_add_step(struct explanation *explanation, const struct re
     for (uint32_t i = 1; i < explanation->count; i++)
         steps[i].time_ns = MAX_OF(steps[i].time_ns, steps[i - 1].time_ns);
     return (struct out){ steps[at].text, sizeof(steps[at].text), 0 };
+}
+
+uint32_t explanation_find_cause(const struct explanation *explanation)
+{
+    uint32_t cause = 0;
+    while (cause < explanation->count && !explanation->step[cause].is_cause) cause++;
+    CHECK(cause < explanation->count);
+    return cause;
 }
 
 void explanation_prepend(struct explanation_step *step, const char *text)
@@ -41,6 +50,15 @@ static size_t fitting_bytes(const char *text)
         at = end + 1;
     }
     return at - 1;
+}
+
+bool explanation_append(struct explanation_step *step, const char *text)
+{
+    size_t length = strlen(step->text);
+    out_add(&(struct out){ step->text, sizeof(step->text), length }, " %s", text);
+    if (step->text[fitting_bytes(step->text)] == '\0') return true;
+    step->text[length] = '\0';
+    return false;
 }
 
 void explanation_shorten(struct explanation *explanation)
@@ -67,11 +85,10 @@ void explanation_define_value(struct explanation *explanation)
                (sscanf(at, "c%11[0-9]-%23[0-9]%c", client, request, &end) != 3 || end != ';'))
             at++;
         if (at == NULL) continue;
-        size_t length = strlen(text);
-        out_add(&(struct out){ text, EXPLANATION_TEXT, length },
-                " The load gives each write a unique value, such as \"c%s-%s;\".", client, request);
-        if (text[fitting_bytes(text)] == '\0') return;
-        text[length] = '\0';
+        char sentence[128];
+        snprintf(sentence, sizeof(sentence),
+                 "The load gives each write a unique value, such as \"c%s-%s;\".", client, request);
+        if (explanation_append(&explanation->step[i], sentence)) return;
     }
 }
 
@@ -90,6 +107,16 @@ void explanation_quote(struct out *out, const char *command)
 peer_set explanation_peer(uint32_t id)
 {
     return id >= 1 && id <= PEER_MAX ? peer_bit(id) : 0;
+}
+
+peer_set explanation_named_peers(const char *text)
+{
+    static const char *const words[] = { "peer ", "peers ", "leader " };
+    peer_set peers = 0;
+    for (size_t i = 0; i < COUNT(words); i++)
+        for (const char *at = text; (at = strcasestr(at, words[i])) != NULL; at++)
+            peers |= explanation_peer((uint32_t)strtoul(at + strlen(words[i]), NULL, 10));
+    return peers;
 }
 
 void explanation_add_subject(struct explanation *steps, const struct recording *recording,

@@ -15,6 +15,7 @@ struct explanation_step {
     uint32_t candidate;         /* the peer whose request this step is about, or 0 */
     peer_set peers;             /* the peers that the text names */
     uint64_t index;             /* the log index that the text names, or 0 */
+    uint64_t win_at;            /* the position of the election win that the step is about, or 0 */
     bool is_cause;              /* a peer makes the mistake that leads to the failure */
     char text[EXPLANATION_TEXT];
 };
@@ -28,6 +29,11 @@ struct explanation {
  * call. If the step's time is earlier than its event or the previous step, it is raised. */
 struct out explanation_add_step(struct explanation *explanation, const struct recording *recording,
                                 struct explanation_step step);
+/* Return the number of the step with the cause. The explanation must have one. */
+uint32_t explanation_find_cause(const struct explanation *explanation);
+/* Put `text` after the text of a step. Return false and change nothing if the step would take more
+ * than three rows of 80 columns. */
+bool explanation_append(struct explanation_step *step, const char *text);
 /* Put `text` before the text of a step. */
 void explanation_prepend(struct explanation_step *step, const char *text);
 /* If the steps ended at least a second ago, begin with "The last SUBJECT: ". */
@@ -42,5 +48,8 @@ void explanation_define_value(struct explanation *explanation);
 void explanation_quote(struct out *out, const char *command);
 /* Return the set that contains peer `id`, or the empty set if an untrusted ID is invalid. */
 peer_set explanation_peer(uint32_t id);
+/* Return the peers that a text names, as in "peer 2" or "Leader 3". A violation has no other record
+ * of its peers. */
+peer_set explanation_named_peers(const char *text);
 
 #endif

@@ -112,6 +112,20 @@ static void explain_watched_index(const struct moment *now)
                 U(first));
 }
 
+/* Say why the voters have accepted a winner that lacks a committed entry [R §5.4.1]. */
+static void explain_newer_log(const struct moment *now)
+{
+    peer_set voters = now->event->voters & peers_up_to(now->state->peers);
+    voters &= ~peer_bit(now->event->self);
+    out_add(now->out, " It lacks the committed entry %llu of term %llu. ", U(now->index),
+            U(now->walk->committed_term));
+    if (voters != 0) summary_name_peers(now->out, voters);
+    else out_add(now->out, "A majority");
+    out_add(now->out,
+            " voted for it, because peer %u's entry of term %llu makes its log look newer.",
+            now->event->self, U(now->old_term));
+}
+
 static void explain_win(const struct moment *now)
 {
     const struct trace_event *win = now->event, *rival = find_earlier(now, TRACE_BECAME_LEADER, 0);
@@ -121,11 +135,7 @@ static void explain_win(const struct moment *now)
     bool skips_noop = win->extra == 0 && now->state->peer[win->self].page.knows_disk;
     if (rival != NULL && rival->term == win->term && rival->self != win->self)
         out_add(now->out, " But peer %u has already won this term.", rival->self);
-    else if (committed != 0 && term > committed && term < win->term)
-        out_add(now->out,
-                " It lacks the committed entry %llu of term %llu, but its own of term %llu makes "
-                "its log look newer.",
-                U(now->index), U(committed), U(term));
+    else if (committed != 0 && term > committed && term < win->term) explain_newer_log(now);
     else if (committed != 0 && (is_missing || (term != 0 && term != committed)))
         out_add(now->out, " But its log lacks the committed entry %llu of term %llu.",
                 U(now->index), U(committed));

@@ -7,13 +7,13 @@
 #include "viz/model/entries.h"
 #include "viz/model/proof_cause.h"
 #include "viz/model/proof_fault.h"
+#include "viz/model/proof_leaders.h"
 #include "viz/model/proof_reasons.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/summary.h"
 
 #include <ctype.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* The number of steps after the summary, including the failure. */
@@ -262,18 +262,6 @@ static void add_harm(struct out *out, const struct proof *proof, const char *vio
     out_add(out, ".");
 }
 
-/* Return the peers that a text names, as in "peer 2" or "Leader 3". A violation has no other record
- * of its peers. */
-static peer_set find_named_peers(const char *text)
-{
-    static const char *const words[] = { "peer ", "peers ", "leader " };
-    peer_set peers = 0;
-    for (size_t i = 0; i < COUNT(words); i++)
-        for (const char *at = text; (at = strcasestr(at, words[i])) != NULL; at++)
-            peers |= explanation_peer((uint32_t)strtoul(at + strlen(words[i]), NULL, 10));
-    return peers;
-}
-
 /* ---- steps ---- */
 
 /* How much a step matters. A long story loses its lightest steps. */
@@ -376,24 +364,27 @@ static void add_row(struct story *story, uint32_t row)
         failure_find(story->violation) != failure_find(FAILURE_LV))
         return;
     bool is_mistake = proof_find_mistake(recording, proof, row, story->walk.model, &mistake);
-    if (merge(story, &proof->row[row], mistake.rule)) return;
+    char lost[EXPLANATION_TEXT] = "";
+    bool is_lost =
+        !is_mistake &&
+        proof_explain_lost_elections(&(struct out){ lost, sizeof(lost), 0 }, recording, proof, row);
+    if ((is_lost && lost[0] == '\0') || merge(story, &proof->row[row], mistake.rule)) return;
     story->last = event;
     story->last_rule = mistake.rule;
-    story->weight[story->steps->count] = weigh(story, row);
+    story->weight[story->steps->count] = is_lost ? MAIN : weigh(story, row);
     if (is_wrong && !story->has_wrong_reply) story->weight[story->steps->count] = KEY;
     story->has_wrong_reply |= is_wrong;
+    if (event->kind == TRACE_BECAME_LEADER) step.win_at = step.position;
     /* a restarted peer reports its vote as the other peer */
     if (event->kind != TRACE_STARTED) step.peers = explanation_peer(event->other);
     struct out out = explanation_add_step(story->steps, recording, step);
-    if (is_mistake) {
-        explain_mistake(story, &out, &mistake);
-        return;
-    }
-    if (ignored != NULL) explain_ignored_rule(&out, &story->walk, ignored);
+    if (is_mistake) explain_mistake(story, &out, &mistake);
+    else if (is_lost) out_add(&out, "%s", lost);
+    else if (ignored != NULL) explain_ignored_rule(&out, &story->walk, ignored);
     else if (event->kind == TRACE_BECAME_LEADER) explain_election(&out, &story->walk, row);
     else if (message_event_decode(event, &message)) explain_message(&out, &message);
     else explain_event(&out, &story->walk, row);
-    out_add(&out, "%s", reason);
+    if (!is_mistake && !is_lost) out_add(&out, "%s", reason);
 }
 
 /* Remove the lightest steps until at most `count` remain. Of equal steps, remove the last. */
@@ -517,30 +508,30 @@ static void add_fault(struct story *story)
     out_add(&out, "%s", text);
 }
 
-/* Point to the recording that continues to the harm. Its `name` ends at a newline. */
-static void add_harm_file(struct story *story, const char *name)
+/* Add the `risk`, which may be "", and point to the recording that continues to the harm. Its
+ * `name` ends at a newline, and is NULL if there is no such recording. */
+static void add_outlook(struct story *story, const char *risk, const char *name)
 {
     struct explanation_step step = { .position = story->walk.proof->end,
                                      .index = story->walk.proof->index };
     struct out out = explanation_add_step(story->steps, story->walk.recording, step);
-    out_add(&out,
-            "This recording ends at the first broken rule. To see the harm, play %.*s, which "
-            "was saved next to it.",
-            (int)strcspn(name, "\n"), name);
+    out_add(&out, "%s", risk[0] != '\0' ? risk : "This recording ends at the first broken rule.");
+    if (name == NULL) return;
+    out_add(&out, " To see the harm, play %.*s%s.", (int)strcspn(name, "\n"), name,
+            risk[0] != '\0' ? "" : ", which was saved next to it");
     text_make_printable(out.text);
 }
 
 /* Put the cause and the harm before all other steps, at the moment of the cause. */
-static void add_summary(struct story *story)
+static void add_summary(struct story *story, uint32_t rival)
 {
     struct explanation *steps = story->steps;
-    uint32_t cause = 0;
-    while (!steps->step[cause].is_cause) cause++;
-    struct explanation_step summary = steps->step[cause];
+    struct explanation_step summary = steps->step[explanation_find_cause(steps)];
     struct out out = { summary.text, sizeof(summary.text), 0 };
     summary.is_cause = false;
     out_add(&out, "In short: %s.", story->cause.action);
-    if (!add_risk(&out, story->walk.proof, story->violation))
+    if (rival != 0) out_add(&out, " Peer %u could still win and overwrite the entry.", rival);
+    else if (!add_risk(&out, story->walk.proof, story->violation))
         add_harm(&out, story->walk.proof, story->violation);
     if (strstr(story->cause.rule, "Figure 8") != NULL &&
         failure_find(story->violation) == failure_find("SM"))
@@ -550,28 +541,42 @@ static void add_summary(struct story *story)
     steps->step[0] = summary;
 }
 
-bool proof_explain(const struct recording *recording, struct explanation *steps)
+/* Fill `steps`, with at most `count_max` steps about the events of the proof and the failure. */
+static void describe_proof(const struct recording *recording, const struct proof *proof,
+                           struct explanation *steps, uint32_t count_max)
 {
-    struct proof proof;
-    proof_of_recording(recording, &proof);
-    if (proof.end == 0) return false;
-    struct story story = { .walk = { recording, &proof, recording_model(recording), 0 },
+    struct story story = { .walk = { recording, proof, recording_model(recording), 0 },
                            .violation = recording_get_header(recording)->violation,
                            .steps = steps };
     const char *harm = strstr(recording_reproducer(recording), "\n# " HARM_RECORDED_IN);
-    story.count_max = STORY_STEPS - (harm != NULL);
+    if (harm != NULL) harm += strlen("\n# " HARM_RECORDED_IN);
+    char risk[EXPLANATION_TEXT] = "";
+    uint32_t rival = proof_explain_rival(&(struct out){ risk, sizeof(risk), 0 }, recording, proof);
+    bool has_outlook = harm != NULL || rival != 0;
+    story.count_max = count_max - has_outlook;
     steps->count = 0;
-    for (uint32_t i = 0; i < proof.count; i++) add_row(&story, i);
+    for (uint32_t i = 0; i < proof->count; i++) add_row(&story, i);
     model_free(story.walk.model);
     remove_details(&story, story.count_max - 1);
     add_failure(&story);
     steps->has_summary = story.cause.rule != NULL;
     if (steps->has_summary) add_fault(&story);
-    if (harm != NULL) add_harm_file(&story, harm + strlen("\n# " HARM_RECORDED_IN));
-    if (steps->has_summary) add_summary(&story);
+    proof_add_leader_changes(steps, recording);
+    if (has_outlook) add_outlook(&story, risk, harm);
+    if (steps->has_summary) add_summary(&story, rival);
+}
+
+bool proof_explain(const struct recording *recording, struct explanation *steps)
+{
+    struct proof proof;
+    proof_of_recording(recording, &proof);
+    if (proof.end == 0) return false;
+    uint32_t count_max = STORY_STEPS; /* leader changes may need steps of their own */
+    do describe_proof(recording, &proof, steps, count_max--);
+    while (steps->count > STORY_STEPS + 1 && count_max > STORY_STEPS / 2);
     explanation_define_value(steps);
     explanation_shorten(steps);
     for (uint32_t i = 0; i < steps->count; i++)
-        steps->step[i].peers |= find_named_peers(steps->step[i].text);
+        steps->step[i].peers |= explanation_named_peers(steps->step[i].text);
     return true;
 }

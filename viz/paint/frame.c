@@ -213,6 +213,7 @@ static bool place_wide_sidebar(struct layout *layout, int screen_rows, uint32_t 
     if (screen_rows >= TALL_CELL_ROWS && 2 * sidebar_rows(peers, 3) < screen_rows) pitch = 3;
     if (room.rows < sidebar_rows(peers, pitch) + LIST_ROWS) pitch = 1;
     int rows = sidebar_rows(peers, pitch) + SIDEBAR_STATE_ROWS;
+    if (layout->explanation.rows > 0) rows = room.rows; /* the events would compete with it */
     layout->pane.columns -= columns;
     layout->sidebar = area_part(&room, 0, layout->pane.columns, rows, columns);
     layout->events = area_part(&layout->sidebar, rows, 0, room.rows - rows, columns);
@@ -227,11 +228,12 @@ static bool place_narrow_sidebar(struct layout *layout, uint32_t peers)
     int columns = MAX_OF(room.columns / 3 - BORDERS, GRID_MIN), rows = sidebar_rows(peers, 2);
     columns = MIN_OF(columns, room.columns - cluster_columns(peers));
     if (columns < GRID_MIN || room.rows < rows + 2) return false;
-    if (room.rows >= MAX_OF(rows, DIAGRAM_ROUND_ROWS) + LIST_ROWS) {
+    if (layout->explanation.rows > 0) rows = room.rows;
+    else if (room.rows >= MAX_OF(rows, DIAGRAM_ROUND_ROWS) + LIST_ROWS) {
         rows = MAX_OF(rows, MIN_OF(room.rows - LIST_ROWS, DIAGRAM_ROOMY_ROWS));
         layout->events = area_part(&room, rows, 0, room.rows - rows, room.columns);
     } else {
-        rows = room.rows - (layout->explanation.rows == 0);
+        rows = room.rows - 1;
         layout->latest = area_part(&room, rows, 0, room.rows - rows, room.columns);
     }
     layout->pane = area_part(&room, 0, 0, rows, room.columns - columns);
@@ -417,9 +419,7 @@ static void paint_sidebar(const struct layout *layout, const struct model *model
     paint_latest(&layout->latest, model, view);
     struct area list = layout->events;
     if (list.rows == 0) return;
-    /* an explanation says more than the current event */
-    bool has_current = layout->explanation.rows == 0 && !view->help;
-    int rows = has_current ? current_event_rows(list.columns, model, view) : 0;
+    int rows = view->help ? 0 : current_event_rows(list.columns, model, view);
     if (list.rows - rows < 1 + BORDERS) rows = rows > 0 ? list.rows : 0;
     list.rows -= rows;
     struct area current = area_part(&list, list.rows, 0, rows, list.columns);

@@ -260,8 +260,14 @@ static void add_long_list(struct key_bar *bar)
 static void add_playback_keys(struct key_bar *bar)
 {
     bool explains = bar->view->playback.explanation.count > 0;
-    const char *play = explains ? "play all steps" : "play";
-    if (explains) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "previous or next step");
+    const struct playback *playback = &bar->view->playback;
+    bool has_cause = playback->explanation.has_summary;
+    bool shows_cause =
+        bar->view->pane == PANE_LANES && playback->explanation.step[playback->step].is_cause;
+    const char *play = explains && !has_cause ? "play all steps" : "play";
+    if (explains)
+        add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, has_cause ? "steps" : "previous or next step");
+    if (has_cause) add_view_key(bar, VIEW_CAUSE, shows_cause ? "diagram" : "cause in lanes");
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : play);
     if (explains && bar->view->replay) add_view_key(bar, VIEW_CLEAR, "close");
     if (bar->view->replay) add_keys(bar, "q");

@@ -48,6 +48,8 @@ enum { SPLIT_VOTE_PEERS = 4 };
     X(ELECTION_BACK, "<", "<", NULL, NULL, "go back to the previous election")                     \
     X(ELECTION, ">", ">", NULL, NULL, "go to the next election")                                   \
     X(EXPLAIN, "v", "v", "explain", NULL, "explain a failure, the last election or a lost write")  \
+    X(CAUSE, "y", "y", NULL, NULL,                                                                 \
+      "show the cause of a failure in the lanes, or return to the diagram")                        \
     X(FAULT_BACK, "{", "{", NULL, NULL,                                                            \
       "go back to the previous fault, such as a kill or a cut link")                               \
     X(FAULT, "}", "}", NULL, NULL, "go to the next fault")                                         \

@@ -65,7 +65,7 @@ static uint64_t visible_until(const struct playback *playback, const struct trac
 
 /* ---- explanations (PY4) ---- */
 
-static void show_step(struct view *view, uint32_t number)
+void playback_show_step(struct view *view, uint32_t number)
 {
     struct playback *playback = &view->playback;
     view->at = playback->explanation.step[number].position;
@@ -87,7 +87,7 @@ bool playback_explain(struct view *view, const struct recording *recording)
     }
     past_show(view, recording, explanation.step[0].position);
     view->playback.explanation = explanation;
-    show_step(view, 0);
+    playback_show_step(view, 0);
     return true;
 }
 
@@ -96,8 +96,8 @@ bool playback_turn_step(struct view *view, bool back)
     struct playback *playback = &view->playback;
     if (playback->explanation.count == 0) return false;
     playback->on = false;
-    show_step(view, back ? playback->step - (playback->step > 0)
-                         : MIN_OF(playback->step + 1, playback->explanation.count - 1));
+    playback_show_step(view, back ? playback->step - (playback->step > 0)
+                                  : MIN_OF(playback->step + 1, playback->explanation.count - 1));
     return true;
 }
 
@@ -116,7 +116,7 @@ static void advance_explanation(struct view *view, const struct recording *recor
     playback->step_ns += passed_ns * playback->rate_ppm / speed_of_playback(recording);
     if (playback->step_ns <= rest_ns) return;
     if (playback->step_ns >= rest_ns + move_ns) {
-        show_step(view, playback->step + 1);
+        playback_show_step(view, playback->step + 1);
         return;
     }
     uint64_t rate_ppm = span_ns / (move_ns / PPM);

@@ -19,6 +19,8 @@ void playback_toggle(struct view *view, const struct model *past);
 /* Explain the failure, or else the last election or lost write (PY4). Return false if there is
  * none. */
 bool playback_explain(struct view *view, const struct recording *recording);
+/* Go to a step of the explanation, counted from 0. */
+void playback_show_step(struct view *view, uint32_t number);
 /* Pause at the next or previous step. Return false if no explanation is shown. */
 bool playback_turn_step(struct view *view, bool back);
 /* Advance playback. Call it once per frame. At the end, return to the live cluster, or stop if
