@@ -214,6 +214,7 @@ static bool place_wide_sidebar(struct layout *layout, int screen_rows, uint32_t 
     if (screen_rows >= TALL_CELL_ROWS && 2 * sidebar_rows(peers, 4) < screen_rows) pitch = 4;
     while (room.rows < sidebar_rows(peers, pitch) + LIST_ROWS) pitch--;
     int rows = sidebar_rows(peers, pitch);
+    if (layout->explanation.rows > 0) rows = room.rows; /* the events would compete with it */
     layout->pane.columns -= columns;
     layout->diagram = layout->pane;
     layout->sidebar = area_part(&room, 0, layout->pane.columns, rows, columns);
@@ -229,11 +230,12 @@ static bool place_narrow_sidebar(struct layout *layout, uint32_t peers)
     int columns = MAX_OF(room.columns / 3 - BORDERS, GRID_MIN), rows = sidebar_rows(peers, 2);
     columns = MIN_OF(columns, room.columns - cluster_columns(peers));
     if (columns < GRID_MIN || room.rows < rows + 2) return false;
-    if (room.rows >= MAX_OF(rows, DIAGRAM_ROUND_ROWS) + LIST_ROWS) {
+    if (layout->explanation.rows > 0) rows = room.rows;
+    else if (room.rows >= MAX_OF(rows, DIAGRAM_ROUND_ROWS) + LIST_ROWS) {
         rows = MAX_OF(rows, MIN_OF(room.rows - LIST_ROWS, DIAGRAM_ROOMY_ROWS));
         layout->events = area_part(&room, rows, 0, room.rows - rows, room.columns);
     } else {
-        rows = room.rows - (layout->explanation.rows == 0);
+        rows = room.rows - 1;
         layout->latest = area_part(&room, rows, 0, room.rows - rows, room.columns);
     }
     layout->pane = area_part(&room, 0, 0, rows, room.columns - columns);
@@ -245,18 +247,17 @@ static bool place_narrow_sidebar(struct layout *layout, uint32_t peers)
  * logs shrink if the pane needs their rows. */
 static void insert_pane(struct layout *layout, const struct model *model, const struct view *view)
 {
-    enum { SHORT_LIST_ROWS = 6, PENDING_ROWS = 14 };
+    enum { SHORT_LIST_ROWS = 6, PENDING_ROWS = 13, EVENTS_ROWS = 22 };
     struct area *logs = &layout->sidebar, *events = &layout->events;
-    int total = logs->rows + events->rows,
-        needed = view->pane == PANE_PENDING ? PENDING_ROWS : rows_needed(model, view);
-    int current =
-        layout->explanation.rows == 0 ? current_event_rows(events->columns, model, view) : 0;
-    int below = MAX_OF(current, view->pane == PANE_PENDING ? SHORT_LIST_ROWS : 0);
-    if (needed == 0 || events->rows < needed + below)
-        logs->rows = sidebar_rows(model->cluster.peers, 1);
+    int total = logs->rows + events->rows, needed = rows_needed(model, view), below = 0;
+    if (needed == 0) needed = view->pane == PANE_PENDING ? PENDING_ROWS : EVENTS_ROWS;
+    if (layout->explanation.rows == 0) below = current_event_rows(events->columns, model, view);
+    /* the events show the effect of a delivered message */
+    if (view->pane == PANE_PENDING) below = MAX_OF(below, SHORT_LIST_ROWS);
+    for (int pitch = 3; pitch > 0 && total - logs->rows < needed + below; pitch--)
+        logs->rows = sidebar_rows(model->cluster.peers, pitch);
     int rest = total - logs->rows;
-    if (view->pane != PANE_PENDING && needed > 0 && rest - needed >= SHORT_LIST_ROWS)
-        below = rest - needed;
+    if (rows_needed(model, view) > 0 && rest - needed >= SHORT_LIST_ROWS) below = rest - needed;
     below = MIN_OF(below, MAX_OF(rest - PANE_MIN, 0));
     layout->side_panes[layout->side_pane_count++] =
         (struct side_pane){ PANE_CLUSTER, layout->pane };
@@ -450,9 +451,7 @@ static void paint_sidebar(const struct layout *layout, const struct model *model
     paint_latest(&layout->latest, model, view);
     struct area list = layout->events;
     if (list.rows == 0) return;
-    /* an explanation says more than the current event */
-    bool has_current = layout->explanation.rows == 0 && !view->help;
-    int rows = has_current ? current_event_rows(list.columns, model, view) : 0;
+    int rows = view->help ? 0 : current_event_rows(list.columns, model, view);
     if (list.rows - rows < 1 + BORDERS) rows = rows > 0 ? list.rows : 0;
     list.rows -= rows;
     struct area current = area_part(&list, list.rows, 0, rows, list.columns);
