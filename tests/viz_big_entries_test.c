@@ -42,7 +42,7 @@ static void step_keeps_the_colors_and_has_bars_only_beside_its_entries(void **st
     view->playback.explanation.count = 1;
     view->playback.explanation.step[0].index = 3;
     view->playback.explanation.step[0].peers = peer_bit(1) | peer_bit(4);
-    WINDOW *window = newpad(30, 100);
+    WINDOW *window = newpad(32, 100);
     paint_frame(window, model, view, NULL);
     int bars = 0, filled = 0;
     for (int y = 1; y < 24; y++)

@@ -338,8 +338,7 @@ static void big_type_shows_two_writes(void **state)
     view->writes.write[1] = (struct write){ .line = "put a 2", .visible = true };
     view->big_type = true;
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, "\n put a 1:"));
-    assert_non_null(strstr(frame, "\n put a 2:"));
+    assert_non_null(strstr(frame, "\n put a 1:  │ put a 2:"));
     free(frame);
     free(view);
     free(model);

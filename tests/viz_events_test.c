@@ -115,12 +115,35 @@ static void side_pane_leaves_out_the_rejections_of_a_split_vote(void **state)
                                  .a = 3 };
     view->pane = PANE_CLUSTER;
     feed_add(&model->feed, &event);
-    assert_pane(model, view, "peer 3 rejects");
+    assert_pane(model, view, "peer 3 rejects candidate 4: voted for 3\n");
     event.kind = TRACE_VOTE_REJECTION_RECEIVED;
     feed_add_split_vote(&model->feed, &event, peer_bit(3) | peer_bit(4));
     assert_pane(model, view, "restart 1\n 10.000  peers 3,4 split the vote");
     view->pane = PANE_EVENTS;
     assert_pane(model, view, "peer 3 rejects");
+    free(view);
+    free(model);
+}
+
+static void only_the_key_word_has_a_color(void **state)
+{
+    static const char line[] = "         peer 2 becomes leader of term 2";
+    UNUSED(state);
+    struct model *model = scene_story();
+    struct view *view = new_view(model, true);
+    view->theme.scheme = VIZ_256;
+    struct area area = {
+        .window = newpad(16, 56), .theme = &view->theme, .rows = 16, .columns = 56
+    };
+    paint_events(&area, model, view);
+    int word = (int)(strstr(line, "leader") - line);
+    for (int x = (int)strspn(line, " "); line[x] != '\0'; x++) {
+        chtype cell = mvwinch(area.window, 2, x);
+        enum ink ink = x >= word && x < word + (int)strlen("leader") ? INK_GOOD : INK_PLAIN;
+        assert_int_equal(cell & (A_CHARTEXT | A_BOLD), line[x]);
+        assert_int_equal(PAIR_NUMBER(cell), ink_pair(&view->theme, ink));
+    }
+    delwin(area.window);
     free(view);
     free(model);
 }
@@ -139,6 +162,7 @@ int main(void)
     GROUP_TEST(forced_timeout_begins_an_episode);
     GROUP_TEST(key_f_opens_the_details);
     GROUP_TEST(side_pane_leaves_out_the_rejections_of_a_split_vote);
+    GROUP_TEST(only_the_key_word_has_a_color);
     GROUP_TEST(times_have_no_leading_zeros);
     frames_open();
     int failed = group_run("events");

@@ -391,13 +391,13 @@ static void win_outranks_a_late_candidacy(void **state)
     for (size_t i = 0; i < COUNT(events); i++) feed_add(&model->feed, &events[i]);
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "latest event 01:40.000 peer 1 becomes leader of term 30"));
+    assert_non_null(strstr(text, "\n 01:40.000 peer 1 becomes leader of term 30"));
     free(text);
     free(view);
     free(model);
 }
 
-/* At 80 columns, the latest event keeps its reason next to the key. */
+/* At 80 columns, the latest event keeps its reason, and the key is on the screen. */
 static void latest_event_offers_the_explanation(void **state)
 {
     UNUSED(state);

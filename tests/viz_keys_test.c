@@ -62,7 +62,7 @@ static const struct key_case {
     { "P puts the leader in the minority by default", "P\n", "partition 2 3 | 1 4 5", PPM },
     { "P respects the selection of peer 1", "1P\n", "partition 1 2 | 3 4 5", PPM },
     { "V splits the vote", "V", "timeout all", PPM },
-    { "Enter accepts the suggested partition", "3P\n", "partition 3 4 | 1 2 5", PPM },
+    { "Enter accepts the suggested partition", "3P\n", "partition 2 3 | 1 4 5", PPM },
     { "P asks for the groups if no peer is marked", "P1 | 2\n", "partition 1 | 2", PPM },
     { "g selects the leader", "4gK", "kill 2", PPM },
     { "D asks which messages to drop", "D5% on 2\n", "drop 5% on 2", PPM },
@@ -333,7 +333,7 @@ static void write_on_a_cut_off_leader_waits(void **state)
     assert_string_equal(view->outgoing, "put color red on 2");
     commands_send(view, model, &options);
     model->now_ns += NS_PER_S;
-    writes_update(&view->writes, model);
+    commands_track_writes(view, model);
     char *text = frame_text(model, view, 80, 24);
     assert_non_null(strstr(text, "\n put color red on 2: waiting"));
     free(text);
@@ -343,12 +343,13 @@ static void write_on_a_cut_off_leader_waits(void **state)
         model->cluster.link[1][id].rule.cut = model->cluster.link[id][1].rule.cut = 1;
     type_keys(view, model, "1wcolor red\n");
     assert_string_equal(view->outgoing, "put color red on 2");
-    /* peer 1 does not know a leader, so it cannot accept writes */
+    /* peer 1 does not know a leader, but its side has one */
     model->cluster.peer[1].page.leader = 0;
     type_keys(view, model, "1wcolor red\n");
-    assert_string_equal(view->outgoing, "put color red");
-    type_keys(view, model, "3wcolor red\n"); /* peer 3 can reach a majority */
-    assert_string_equal(view->outgoing, "put color red");
+    assert_string_equal(view->outgoing, "put color red on 2");
+    view->outgoing[0] = '\0';
+    type_keys(view, model, "3wcolor red\n"); /* peer 3's side must first elect a leader */
+    assert_true(view->prompt.open && view->outgoing[0] == '\0');
     free(view);
     free(model);
 }
@@ -509,8 +510,8 @@ static void election_names_the_peer_that_deposed_the_leader(void **state)
     feed_add(&model->feed, &event);
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(text, "term 4: returning peer "));
-    assert_non_null(strstr(text, " 5's inflated term deposed peer 1"));
+    assert_non_null(strstr(text, "wins term 4: returning peer 5's inflated"));
+    assert_non_null(strstr(text, " term deposed peer 1"));
     free(text);
     free(view);
     free(model);

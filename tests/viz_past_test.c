@@ -93,8 +93,16 @@ static void web_page_is_saved_in_the_background(void **state)
     assert_non_null(wcsstr(view->message, L"No such file"));
     /* quitting right after the command does not lose the page */
     snprintf(view->page_to_save, sizeof(view->page_to_save), "%s", sandbox_path("b.html"));
-    page_saver_finish(view, recording);
+    char errors[1024] = "";
+    FILE *stream = fmemopen(errors, sizeof(errors), "w");
+    page_saver_finish(view, recording, stream);
     assert_int_equal(stat(sandbox_path("b.html"), &file), 0);
+    assert_int_equal(ftell(stream), 0);
+    /* nor does it hide an error */
+    snprintf(view->page_to_save, sizeof(view->page_to_save), "%s", sandbox_path("missing/b.html"));
+    page_saver_finish(view, recording, stream);
+    fclose(stream);
+    assert_non_null(strstr(errors, "No such file"));
     free(view);
     model_free(live);
     recording_free(recording);

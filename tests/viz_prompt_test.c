@@ -16,8 +16,19 @@ static const struct prompt_case {
     { "the prompt shows the next argument", "wcolor", "", ":put color VALUE\n", CONNECTED },
     { "the prompt suggests nothing after a complete command", "wcolor red", "", ":put color red\n",
       CONNECTED },
-    { "P suggests a minority with the selected peer", "5P", "Enter splits the network",
-      ":partition 1 5 | 2 3 4\n", CONNECTED },
+    { "P suggests a minority with the selected peer and the leader", "5P",
+      "leader 2 loses its majority; the other side elects a new one  Enter splits\n",
+      ":partition 2 5 | 1 3 4\n", CONNECTED },
+    { "typed groups have a prediction", "P1 3 | rest", "leader 2 keeps its majority",
+      ":partition 1 3 | rest\n", CONNECTED },
+    { "three groups can leave no majority", "P1 2 | 3 4 | 5", "no side can commit", "", CONNECTED },
+    { "Tab switches to the other side", "1wa b\t", "goes to leader 4 in the majority (3 4 5)",
+      ":put a b on 4\n", TWO_LEADERS },
+    { "Tab switches back", "1wa b\t\t", "", ":put a b on 2\n", TWO_LEADERS },
+    { "Tab leaves a typed peer alone", "1wa b on 1\001\t", "", " on 1\n", TWO_LEADERS },
+    { "Tab also reaches a side without a leader", "1w\t",
+      "goes to the minority (1 2), which cannot elect a leader  Tab other side",
+      ":put KEY VALUE on 1\n", ONE_LEADER },
     { "load suggests a rate", ":load", "Enter starts puts and gets", ":load 50/s\n", CONNECTED },
     { "Tab completes the operations of a load", ":load put+ca\t9", "such as: 50/s",
       ":load put+cas 9\n", CONNECTED },
@@ -40,7 +51,8 @@ static const struct prompt_case {
     { "Esc dismisses an error before it clears the selection", "1o~\033D", "",
       ":drop PERCENT on 1 > 2\n", CONNECTED },
     { "w writes to the leader that the selected peer can reach", "1w",
-      "goes to stale leader 2; for peer 4, end with: on 4", ":put KEY VALUE on 2\n", TWO_LEADERS },
+      "goes to stale leader 2 in the minority (1 2)  Tab other side", ":put KEY VALUE on 2\n",
+      TWO_LEADERS },
     { "Enter does not use the suggested peer as a value", "1w\n", "", ":put KEY VALUE on 2\n",
       TWO_LEADERS },
     { "a typed peer replaces the suggested one", "1wcolor blue on 1", "", ":put color blue on 1\n",
@@ -50,8 +62,10 @@ static const struct prompt_case {
     { "the word 'on' is a valid value", "1wlight on", "", ":put light on on 2\n", TWO_LEADERS },
     { "w writes to the other leader if the selected peer is on its side", "3w", "",
       ":put KEY VALUE on 4\n", TWO_LEADERS },
-    { "a hint says that the selected peer cannot reach the leader", "1w",
+    { "a hint says that the selected peer cannot reach the leader", "1:put ",
       "goes to leader 4, which peer 1 cannot reach", ":put KEY VALUE\n", ONE_LEADER },
+    { "w avoids a side that cannot have a leader", "1w", "goes to leader 4 in the majority",
+      ":put KEY VALUE on 4\n", ONE_LEADER },
 };
 
 static void prompt_shows_the_expected_hint(void **state)
@@ -75,6 +89,36 @@ static void prompt_shows_the_expected_hint(void **state)
     assert_non_null(strstr(text, row->hint));
     assert_non_null(strstr(text, row->prompt));
     free(text);
+    free(view);
+    free(model);
+}
+
+/* The user writes twice right after the partition, while the majority still has no leader. */
+static void second_write_goes_to_the_other_side(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct cluster_state *cluster = &model->cluster;
+    for (uint32_t id = 1; id <= 2; id++)
+        for (uint32_t other = 3; other <= 5; other++)
+            cluster->link[id][other].rule.cut = cluster->link[other][id].rule.cut = 1;
+    state_derive(cluster);
+    struct view *view = new_view(model, true);
+    type_keys(view, model, "wa 1\n");
+    assert_string_equal(view->outgoing, "put a 1 on 2");
+    writes_add(&view->writes, model, view->outgoing, 2);
+    view->outgoing[0] = '\0';
+    type_keys(view, model, "wa 2\n");
+    assert_string_equal(view->outgoing, "");
+    assert_non_null(wcsstr(view->message, L"no leader yet"));
+    cluster->peer[5].page.role = LEADER;
+    cluster->peer[5].page.term = 5;
+    state_derive(cluster);
+    type_keys(view, model, "\n");
+    assert_string_equal(view->outgoing, "put a 2 on 5");
+    memset(cluster->link, 0, sizeof(cluster->link));
+    writes_update(&view->writes, model);
+    assert_int_equal(view->writes.written, 0); /* the next partition starts afresh */
     free(view);
     free(model);
 }
@@ -192,6 +236,7 @@ int main(void)
     GROUP_TEST(link_fault_applies_to_the_selected_link);
     GROUP_TEST(rejected_line_keeps_its_characters);
     GROUP_ROWS(prompt_cases, name, prompt_shows_the_expected_hint);
+    GROUP_TEST(second_write_goes_to_the_other_side);
     GROUP_TEST(help_scrolls_to_its_last_symbol);
     GROUP_TEST(help_in_a_recording_names_no_commands);
     GROUP_TEST(echo_is_replaced_with_the_effect);

@@ -300,7 +300,7 @@ static const char *row_from_bottom(const char *frame, int rows, int number)
 static void two_writes_do_not_cover_the_timeline(void **state)
 {
     static const struct {
-        int columns, rows, marks; /* `marks` is the row with the line, counted from the bottom */
+        int columns, rows, line; /* `line` is the row with the line, counted from the bottom */
     } sizes[] = { { 80, 24, 3 }, { 120, 40, 4 } };
     UNUSED(state);
     struct model *model = scene_timeline();
@@ -308,20 +308,16 @@ static void two_writes_do_not_cover_the_timeline(void **state)
         int columns = sizes[i].columns, rows = sizes[i].rows;
         struct view *view = new_view(model, true);
         char *before = frame_text(model, view, columns, rows);
-        const char *marks = row_from_bottom(before, rows, sizes[i].marks);
-        size_t length = strcspn(marks, "\n");
-        assert_non_null(memmem(marks, length, " term ", 6));
+        const char *line = row_from_bottom(before, rows, sizes[i].line);
+        assert_non_null(memmem(line, strcspn(line, "\n"), " term ", 6));
         view->writes.write[0] = (struct write){ .line = "put a b", .visible = true };
         view->writes.write[1] = (struct write){ .line = "put c d", .visible = true };
         char *after = frame_text(model, view, columns, rows);
-        assert_non_null(strstr(after, "\n put c d:"));
-        /* the marks move into the line, which stays three rows above the keys */
-        const char *line = row_from_bottom(after, rows, 4);
-        assert_int_equal(strcspn(line, "\n"), length);
-        assert_memory_equal(line, marks, 20);
-        assert_non_null(memmem(line, length, " term ", 6));
-        assert_non_null(strstr(after, "v explain"));
-        assert_non_null(strstr(after, "\n put a b:"));
+        /* only the status row changes */
+        size_t status = (size_t)(row_from_bottom(before, rows, 2) - before);
+        assert_memory_equal(after, before, status);
+        assert_ptr_equal(strstr(after, " put a b:  | put c d:\n"), after + status);
+        assert_string_equal(row_from_bottom(after, rows, 1), row_from_bottom(before, rows, 1));
         free(after);
         free(before);
         free(view);

@@ -18,8 +18,8 @@ static const struct bar_row {
     int rows;
     const char *shown;
 } bar_rows[] = {
-    { "a single row has no marks", "4", "  /   x   +    w         e ", 1,
-      " 00:00 - term 4 --------------------------------------------------------- 00:12\n" },
+    { "a single row has only the symbols of faults", "4", "           /   x   +    w         e ", 1,
+      " 00:00 - term 4 --/---x---+---------------------------------------------- 00:12\n" },
     { "a single row shows a failure", "4", "            ! ", 1, "- term 4 -- ! unsafe ---" },
     { "marks have labels, and an isolated peer's elections have one mark", "4",
       "  /              x              e", 2,
@@ -40,12 +40,15 @@ static const struct bar_row {
       "                                                                 /", 2, " / partition\n" },
     { "short terms have short labels", "1111111.22..3", " ", 2, " 00:00 - t1 --.t2..- term 3 --" },
     { "a gap stands for an election", "11111112", "       e ", 1, " 00:00 - t1 -.- term 2 --" },
-    { "a mark does not move a label", "11111.2", "  /  ", 1, " 00:00 - t1 .- term 2 --" },
+    { "a mark below the line does not move a label", "11111.2", "  /  ", 2,
+      " 00:00 - t1 .- term 2 --" },
 };
 
-static void assert_shown(const struct model *model, const struct view *view, const char *shown)
+/* The timeline has `rows` rows, which depends on the height of the screen. */
+static void assert_shown(const struct model *model, const struct view *view, int rows,
+                         const char *shown)
 {
-    char *frame = frame_text(model, view, 80, 24);
+    char *frame = frame_text(model, view, 80, rows == 1 ? 24 : 28);
     if (strstr(frame, shown) == NULL) fail_msg("no '%s' in\n%s", shown, frame);
     free(frame);
 }
@@ -85,8 +88,8 @@ static void bar_is_labeled(void **state)
             (struct timeline_cell){ .term = (uint64_t)term % 16, .has_leader = term != '.' };
         add_events(&model->timeline, row->marks[MIN_OF(i, strlen(row->marks) - 1)]);
     }
-    if (row->rows == 1) view_show_message(view, true, "this covers the second row");
-    assert_shown(model, view, row->shown);
+    view_show_message(view, true, "this does not cover the marks");
+    assert_shown(model, view, row->rows, row->shown);
     free(view);
     free(model);
 }
@@ -109,7 +112,7 @@ static void big_type_keeps_the_timeline_above_two_writes(void **state)
     struct model *model = scene_timeline();
     struct view *view = new_view(model, true);
     view->big_type = view->writes.write[0].visible = view->writes.write[1].visible = true;
-    assert_shown(model, view, "- term 3 -");
+    assert_shown(model, view, 1, "- term 3 -");
     free(view);
     free(model);
 }
@@ -134,7 +137,7 @@ static void end_time_does_not_depend_on_the_position(void **state)
                   &(struct timeline_cell){ .begin_ns = 27 * NS_PER_MS });
     for (model->cluster.time_ns = 0; model->cluster.time_ns <= 27 * NS_PER_MS;
          model->cluster.time_ns += 9 * NS_PER_MS)
-        assert_shown(model, view, ". 0.027\n");
+        assert_shown(model, view, 1, "___ 0.027\n");
     free(view);
     free(model);
 }
@@ -147,13 +150,12 @@ static void cursor_does_not_cover_a_label(void **state)
     struct recording *recording = sample_recording(0, 0);
     model->recording = recording;
     view->past = true;
-    view_show_message(view, true, "this covers the second row");
     model->timeline.count = COLUMNS;
     for (uint64_t i = 0; i < COLUMNS; i++)
         model->timeline.cells[i] = (struct timeline_cell){ .begin_ns = i };
     model->timeline.cells[COLUMNS - 1].mark = TIMELINE_UNSAFE;
     for (model->cluster.time_ns = 0; model->cluster.time_ns < COLUMNS; model->cluster.time_ns++)
-        assert_shown(model, view, "! unsafe");
+        assert_shown(model, view, 1, "! unsafe");
     recording_free(recording);
     free(view);
     free(model);

@@ -245,8 +245,7 @@ static void fast_write_is_shown_next_to_a_waiting_one(void **state)
     free(model);
 }
 
-/* There are two rows for writes. After a partition, the oldest write is lost last. A reply covers
- * neither the writes nor the keys. */
+/* The status row has room for two writes. After a partition, the oldest write is lost last. */
 static void writes_that_changed_last_are_shown(void **state)
 {
     UNUSED(state);
@@ -257,11 +256,55 @@ static void writes_that_changed_last_are_shown(void **state)
                          .write = { { .line = "put a lost", .visible = true, .changed_ns = 9 },
                                     { .line = "put a old", .visible = true, .changed_ns = 2 },
                                     { .line = "put a kept", .visible = true, .changed_ns = 5 } } };
-    view_show_message(view, true, "kill 4");
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "\n kill 4\n put a lost:\n put a kept:\n ? help"));
-    assert_non_null(strstr(text, "P partition  w write  : cmd"));
+    assert_non_null(strstr(text, "\n put a lost:  | put a kept:\n ? help"));
     free(text);
+    free(view);
+    free(model);
+}
+
+static void two_writes_are_shortened_and_a_loss_offers_v(void **state)
+{
+    static const struct {
+        const char *older, *newer, *shown;
+    } rows[] = {
+        { "waiting: entry 4 is on 2 of 5 peers, but needs 3", "committed (leader 3, entry 5)",
+          "\n put a 1 on 1: waiting: on 2 of 5 peers, but needs 3 | put a 2 on 3: committed\n" },
+        { "lost: a new leader replaced its uncommitted entry 4",
+          "no answer in time, but committed as entry 5",
+          "\n put a 1 on 1: lost | put a 2 on 3: committed                         v explain\n" },
+    };
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct write *write = view->writes.write;
+    write[0] = (struct write){ .line = "put a 1 on 1", .visible = true };
+    write[1] = (struct write){ .line = "put a 2 on 3", .visible = true, .state = WRITE_DONE };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        snprintf(write[0].status, sizeof(write->status), "%s", rows[i].older);
+        snprintf(write[1].status, sizeof(write->status), "%s", rows[i].newer);
+        char *text = frame_text(model, view, 80, 24);
+        if (strstr(text, rows[i].shown) == NULL) fail_msg("no '%s' in\n%s", rows[i].shown, text);
+        free(text);
+    }
+    free(view);
+    free(model);
+}
+
+static void outcome_of_a_write_replaces_the_message(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    writes_add(&view->writes, model, "put a b on 1", 1);
+    append(model, 1, 4, "put a b");
+    model->now_ns += NS_PER_S;
+    view_show_message(view, true, "All links work again.");
+    commands_track_writes(view, model);
+    assert_int_not_equal(view->message[0], L'\0');
+    model->cluster.peer[1].page.commit_index = 16;
+    commands_track_writes(view, model);
+    assert_int_equal(view->message[0], L'\0');
     free(view);
     free(model);
 }
@@ -317,6 +360,8 @@ int main(void)
         cmocka_unit_test(write_can_be_committed_after_its_client_gives_up),
         cmocka_unit_test(follower_names_its_leader),
         cmocka_unit_test(fast_write_is_shown_next_to_a_waiting_one),
+        cmocka_unit_test(two_writes_are_shortened_and_a_loss_offers_v),
+        cmocka_unit_test(outcome_of_a_write_replaces_the_message),
         cmocka_unit_test(paused_leader_is_named),
         cmocka_unit_test(fast_and_slow_writes_look_alike),
         cmocka_unit_test(settled_writes_are_dismissed_unless_one_waits),

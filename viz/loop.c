@@ -364,7 +364,7 @@ static void run_scene(const struct viz_options *options)
     view->strip.what_if = options->what_if;
     if (options->big_type != NULL) view->big_type = *options->big_type;
     run_loop(options, &scene, view);
-    page_saver_finish(view, past_model(&scene, view)->recording);
+    page_saver_finish(view, past_model(&scene, view)->recording, stderr);
     if (options->big_type != NULL) *options->big_type = view->big_type;
     if (options->end != NULL) {
         options->end->at = view->at;

@@ -68,12 +68,14 @@ void page_saver_step(struct view *view, struct recording *recording)
     view->page_to_save[0] = '\0';
 }
 
-void page_saver_finish(struct view *view, struct recording *recording)
+void page_saver_finish(struct view *view, struct recording *recording, FILE *errors)
 {
     while (child != 0 || view->page_to_save[0] != '\0') {
         siginfo_t info;
         /* leave the child for page_saver_step to reap */
         if (child != 0) waitid(P_PID, (id_t)child, &info, WEXITED | WNOWAIT);
+        view->message_is_error = false;
         page_saver_step(view, recording);
+        if (view->message_is_error) fprintf(errors, "ringside: %ls\n", view->message);
     }
 }

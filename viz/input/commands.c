@@ -94,11 +94,13 @@ void commands_send(struct view *view, const struct model *model, const struct vi
 void commands_track_writes(struct view *view, const struct model *model)
 {
     const struct write *newest = &view->writes.write[(view->writes.next + WRITES - 1) % WRITES];
-    bool was_visible = newest->visible;
-    writes_update(&view->writes, model);
-    /* the write now has its own status row, so remove the message that announced it */
-    if (newest->visible && !was_visible && strcmp(newest->line, view->last_command) == 0)
-        view->message[0] = L'\0';
+    bool has_news = writes_update(&view->writes, model);
+    size_t length = strlen(newest->line);
+    bool is_announced = newest->visible && strcmp(newest->line, view->last_command) == 0 &&
+                        wcslen(view->message) > length &&
+                        wcscmp(view->message + length, L" ...") == 0;
+    /* a message hides the writes, because they share the status row */
+    if (is_announced || (has_news && !view->message_is_error)) view->message[0] = L'\0';
 }
 
 /* If the supervisor refused `line` because its first word is not a verb, replace the reply with a

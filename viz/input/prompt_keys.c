@@ -5,6 +5,7 @@
 #include "viz/model/summary.h"
 #include "viz/view/log_selection.h"
 #include "viz/view/past.h"
+#include "viz/view/sides.h"
 #include "viz/view/verb_line.h"
 
 #include <ncursesw/curses.h>
@@ -15,7 +16,8 @@
 void prompt_keys_open(struct view *view, const struct model *model, enum verb verb)
 {
     char start[64];
-    uint32_t leader = summary_reachable_leader(&model->cluster, view->selected);
+    uint32_t side = verb_is_operation(verb) ? side_suggest(view, &model->cluster) : 0;
+    uint32_t leader = side != 0 ? side : summary_reachable_leader(&model->cluster, view->selected);
     snprintf(start, sizeof(start), "%s ", verb_rows[verb].word);
     size_t cursor = strlen(start);
     if (verb_is_operation(verb) && leader != 0)
@@ -25,6 +27,36 @@ void prompt_keys_open(struct view *view, const struct model *model, enum verb ve
                  view->link_to);
     prompt_open(&view->prompt, L':', start);
     view->prompt.cursor = cursor;
+    view->prompt.side = side;
+}
+
+/* Return the index at which the suggested " on N" begins. Return 0 if the line no longer ends with
+ * it, or if the cursor has moved into it. */
+static size_t find_side(const struct prompt *prompt)
+{
+    wchar_t suffix[16];
+    size_t length = (size_t)swprintf(suffix, COUNT(suffix), L" on %u", prompt->side);
+    if (prompt->side == 0 || prompt->cursor + length > prompt->length) return 0;
+    size_t at = prompt->length - length;
+    return wcscmp(prompt->text + at, suffix) == 0 ? at : 0;
+}
+
+/* Keep the suggested peer up to date, because its side may have elected a leader. Tab switches
+ * sides, and Enter has no effect during an election. Return true if the key is used up. */
+static bool steer_to_side(struct view *view, const struct cluster_state *cluster, bool is_tab,
+                          bool is_enter)
+{
+    struct prompt *prompt = &view->prompt;
+    size_t at = find_side(prompt);
+    if (at == 0 || at + 16 > PROMPT_MAX) {
+        prompt->side = 0;
+        return false;
+    }
+    prompt->side = is_tab ? side_next(cluster, prompt->side) : side_receiver(cluster, prompt->side);
+    prompt->length = at + (size_t)swprintf(prompt->text + at, 16, L" on %u", prompt->side);
+    if (!is_enter || !side_is_electing(cluster, prompt->side)) return is_tab;
+    view_show_message(view, false, "this side has no leader yet; press Enter when it has one");
+    return true;
 }
 
 /* If the user names a peer although the prompt already suggests one, remove the suggestion: change
@@ -175,6 +207,8 @@ void prompt_keys_handle(struct view *view, const struct model *model, bool is_fu
     struct prompt *prompt = &view->prompt;
     char arguments[MISSING_MAX];
     bool accepts = is_function_key ? key == KEY_ENTER : key == '\r' || key == '\n' || key == '\t';
+    bool is_tab = !is_function_key && key == '\t';
+    if (steer_to_side(view, &model->cluster, is_tab, accepts && !is_tab)) return;
     if (accepts && verb_line_suggest(view, model, arguments, sizeof(arguments))) {
         char line[MISSING_MAX + 16];
         snprintf(line, sizeof(line), "%.15ls%s", prompt->text, arguments);
@@ -195,4 +229,5 @@ void prompt_keys_handle(struct view *view, const struct model *model, bool is_fu
             view->outgoing[0] = '\0';
     } else if (result == PROMPT_EDITING && accepts && key != '\t') ask_for_arguments(view);
     else if (result == PROMPT_EDITING) remove_suggested_peer(prompt, model);
+    if (find_side(prompt) == 0) prompt->side = 0;
 }

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "viz/model/entries.h"
+#include "viz/model/summary.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -20,6 +21,12 @@ static bool has_open_write(const struct writes *writes)
     return false;
 }
 
+static bool is_partitioned(const struct cluster_state *cluster)
+{
+    peer_set groups[PEER_MAX];
+    return summary_partition(cluster, groups) > 1;
+}
+
 void writes_add(struct writes *writes, const struct model *model, const char *line, uint32_t peer)
 {
     struct write *write = &writes->write[writes->next];
@@ -30,8 +37,10 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
     for (uint32_t i = 0; i < WRITES; i++)
         if (writes->write[i].state == WRITE_UNANSWERED && strcmp(writes->write[i].line, line) == 0)
             writes->write[i] = (struct write){ 0 };
+    bool is_to_side = peer != 0 && is_partitioned(&model->cluster);
+    if (is_to_side) writes->written |= peer_bit(peer);
     *write = (struct write){ .peers = peer != 0 ? peer_bit(peer) : peers_up_to(PEER_MAX),
-                             .visible = has_open_write(writes),
+                             .visible = is_to_side || has_open_write(writes),
                              .changed_ns = model->now_ns };
     snprintf(write->line, sizeof(write->line), "%s", line);
     for (uint32_t id = 1; id <= model->cluster.peers; id++)
@@ -205,8 +214,10 @@ static void update(struct write *write, const struct model *model)
     }
 }
 
-void writes_update(struct writes *writes, const struct model *model)
+bool writes_update(struct writes *writes, const struct model *model)
 {
+    bool has_news = false;
+    if (writes->written != 0 && !is_partitioned(&model->cluster)) writes->written = 0;
     for (uint32_t i = 0; i < WRITES; i++) {
         struct write *write = &writes->write[i];
         if (write->line[0] == '\0') continue;
@@ -214,12 +225,14 @@ void writes_update(struct writes *writes, const struct model *model)
         if (write->state == WRITE_WAITING || write->state == WRITE_CONFLICTING) {
             write->visible = write->visible || age_ns >= SHOW_AFTER_NS;
             update(write, model);
+            has_news |= write->visible && write->state >= WRITE_DONE;
         } else if (!write->visible || age_ns >= KEEP_NS) *write = (struct write){ 0 };
         else if (write->state == WRITE_UNANSWERED) {
             find_entry(write, model);
             if (write->index != 0) update(write, model);
         }
     }
+    return has_news;
 }
 
 /* If a follower has rejected the write, tell the user which peer leads, just as the follower would

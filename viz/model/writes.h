@@ -38,14 +38,16 @@ struct write {
 struct writes {
     uint32_t next; /* index of the oldest write, which is overwritten next */
     struct write write[WRITES];
+    peer_set written; /* the peers that operations were sent to during the current partition */
 };
 
 /* Remember an operation that was sent to `peer`, or to the leader if `peer` is 0. */
 void writes_add(struct writes *writes, const struct model *model, const char *line, uint32_t peer);
 /* Remove the writes that are committed or lost, unless another write is still waiting. */
 void writes_dismiss(struct writes *writes);
-/* Update all writes. Call it once per frame. */
-void writes_update(struct writes *writes, const struct model *model);
+/* Update all writes. Call it once per frame. Return true if a visible write has just been
+ * committed or lost. */
+bool writes_update(struct writes *writes, const struct model *model);
 /* If `reply` is about one of the writes, return the offset of its status. Otherwise, return 0. */
 size_t writes_find_status(const struct writes *writes, const char *reply);
 /* Handle a reply in the form "put color red on 1: ok". Return true if the write is visible, so the

@@ -4,13 +4,7 @@
 
 #include <string.h>
 
-/* Return the number of empty or border columns on each side of the text. */
-static int margin_of(bool has_box)
-{
-    return has_box ? 2 : 1;
-}
-
-int explanation_rows(const struct view *view, int columns, bool has_box)
+int explanation_rows(const struct view *view, int columns)
 {
     const struct explanation *explanation = &view->playback.explanation;
     int most = 0;
@@ -18,10 +12,10 @@ int explanation_rows(const struct view *view, int columns, bool has_box)
     for (uint32_t i = 0; i < explanation->count; i++) {
         int rows = 0, length;
         for (const char *text = explanation->step[i].text; *text != '\0'; rows++)
-            text_wrap_next(&text, (size_t)(columns - 2 * margin_of(has_box)), &length);
+            text_wrap_next(&text, (size_t)(columns - 2), &length);
         most = MAX_OF(most, rows);
     }
-    return most == 0 ? 0 : most + 1 + has_box;
+    return most == 0 ? 0 : most + 1;
 }
 
 /* Draw a dot for each step at the right end of the first row. */
@@ -37,23 +31,22 @@ static void paint_progress(const struct area *area, const struct playback *playb
     }
 }
 
-void paint_explanation(const struct area *area, const struct view *view, bool has_box)
+void paint_explanation(const struct area *area, const struct view *view)
 {
     const struct playback *playback = &view->playback;
     if (area->rows == 0) return;
     const struct explanation_step *step = &playback->explanation.step[playback->step];
     enum ink edge = step->is_cause ? INK_DEAD : INK_TIMER;
-    if (has_box) put_box(area, edge);
-    else put_fill(area, 0, 0, area->columns, edge, glyph_char(area->theme, GLYPH_RULE));
+    for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
+    put_fill(area, 0, 0, area->columns, edge, glyph_char(area->theme, GLYPH_RULE));
     int x = put_text(area, 0, 2, step->is_cause ? INK_BADGE_DEAD : INK_STRONG, " Step %u of %u ",
                      playback->step + 1, playback->explanation.count);
     put_char(area, 0, 1, INK_PLAIN, L' ');
     put_char(area, 0, x, INK_PLAIN, L' ');
     paint_progress(area, playback);
     const char *text = step->text;
-    int margin = margin_of(has_box);
     for (int y = 1, length; *text != '\0'; y++) {
-        const char *row = text_wrap_next(&text, (size_t)(area->columns - 2 * margin), &length);
-        put_text(area, y, margin, view->big_type ? INK_STRONG : INK_PLAIN, "%.*s", length, row);
+        const char *row = text_wrap_next(&text, (size_t)(area->columns - 2), &length);
+        put_text(area, y, 1, view->big_type ? INK_STRONG : INK_PLAIN, "%.*s", length, row);
     }
 }

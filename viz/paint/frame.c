@@ -17,7 +17,7 @@ enum {
     LANES_ROWS = 18,         /* the lanes join the other panes only if they get this many rows */
     DIAGRAM_ROOMY_ROWS = 23, /* the diagram does not need more rows than this */
     DIAGRAM_ROUND_ROWS = 20, /* the events get a box only if the diagram keeps this many rows */
-    STATUS_ROWS = 28,        /* screens with this many rows have two status rows and a timeline */
+    STATUS_ROWS = 28,        /* screens with this many rows label the marks of the timeline */
     TALL_CELL_ROWS = 48,     /* screens with this many rows have tall cells in the sidebar */
     EVENTS_COLUMNS_MIN = 48, /* a narrower sidebar shows only the logs */
     SLIDE_ROWS = 24,         /* a lesson needs this many rows for both the table and the diagram */
@@ -147,48 +147,37 @@ static void place_more_panes(struct layout *layout, const struct model *model,
     if (view->pane != PANE_CLUSTER) swap_sides(layout, pane->columns + columns);
 }
 
-/* Place an explanation above the keys. Small screens have no room for the timeline as well. Return
- * the first row that is used. */
-static int place_explanation(struct layout *layout, const struct area *all, const struct view *view)
-{
-    bool roomy = all->rows >= ROOMY_ROWS;
-    int rows = explanation_rows(view, all->columns, roomy), y = all->rows - 1 - rows - roomy;
-    layout->explanation = area_part(all, y, 0, rows, all->columns);
-    layout->has_explanation_box = roomy;
-    layout->timeline = area_part(all, y + rows, 0, roomy, all->columns);
-    layout->message = area_part(all, all->rows - 2, 0, view->message[0] != L'\0', all->columns);
-    return y;
-}
-
-/* Place the keys, the user's writes, the message, the timeline and the lesson, from the last row
- * upwards. Return the first row that they use. */
+/* Place the keys, the status row, the timeline and the lesson, from the last row upwards. Their
+ * places do not depend on what they show. Return the first row that they use. */
 static int place_bottom(struct layout *layout, const struct area *all, const struct view *view)
 {
     int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
-    int roomy = all->rows >= (strip > 0 ? ROOMY_ROWS : STATUS_ROWS) && !view->big_type;
+    bool is_busy = view->message[0] != L'\0' || (has_writes(view) && !view->help);
+    bool is_tall = all->rows >= (strip > 0 || view->big_type ? ROOMY_ROWS : STATUS_ROWS);
+    /* lessons and the help need the room, so their timeline also uses the idle status row */
+    bool is_shared = strip > 0 || view->help;
+    int rows = 1 + is_tall + !is_shared;
+    if (strip > 0 && view->big_type) rows = is_busy; /* a slide has no timeline */
+    /* a long message must not cover the text of a lesson */
+    if (strip > 0 && (int)wcslen(view->message) > columns - 2) rows = 2;
     layout->bottom = area_part(all, y, 0, 1, columns);
-    if (view->playback.explanation.count > 0 && !view->help)
-        return place_explanation(layout, all, view);
-    /* Writes and the message cover the legend of the timeline, so that no pane moves when they
-     * appear. They must not cover the text of a lesson. */
-    int shared = roomy + (view->help || strip > 0 ? 1 : 2);
-    int writes = view->help ? 0 : MIN_OF(writes_rows(view), 2);
-    int message = view->message[0] != L'\0' && !view->prompt.open;
-    if (roomy && strip == 0) writes = MIN_OF(writes, shared - 1 - message); /* keep the timeline */
-    int covered = writes + message;
-    /* in big type, a lesson is a slide without a timeline */
-    int needed = covered + (message && (int)wcslen(view->message) > columns - 2);
-    if (strip > 0) shared = view->big_type ? needed : MAX_OF(shared, needed);
-    layout->writes = area_part(all, y - writes, 0, writes, columns);
-    layout->message = area_part(all, y - covered, 0, covered - writes, columns);
-    y -= shared;
-    layout->timeline = area_part(all, y, 0, MAX_OF(shared - covered, 0), columns);
-    /* On a short screen and in big type, two status rows cover the timeline. It then replaces the
-     * latest event. */
-    if (covered == 2 && shared == 2 && strip == 0 && (view->pane == PANE_CLUSTER || view->big_type))
-        layout->timeline = area_part(all, y - 1, 0, 1, columns);
-    layout->strip = area_part(all, y - strip, 0, strip, columns);
-    return y - strip;
+    layout->status = area_part(all, y - 1, 0, is_busy, columns);
+    layout->timeline = area_part(all, y - rows, 0, rows - (is_busy || !is_shared), columns);
+    layout->strip = area_part(all, y - rows - strip, 0, strip, columns);
+    return layout->strip.y;
+}
+
+/* Place an explanation over the rows from `end` to the keys, and over the latest event. Return the
+ * row at which the panes end. */
+static int place_explanation(struct layout *layout, const struct area *all, int end,
+                             const struct view *view)
+{
+    int rows = view->help ? 0 : explanation_rows(view, all->columns);
+    if (rows == 0) return end;
+    int y = MIN_OF(layout->bottom.y - rows, end - (all->rows < STATUS_ROWS || view->big_type));
+    layout->explanation = area_part(all, y, 0, layout->bottom.y - y, all->columns);
+    layout->timeline.rows = 0;
+    return y;
 }
 
 /* Return true if a lesson's diagram needs the rows that the table of peers would take. */
@@ -231,8 +220,8 @@ static bool place_narrow_sidebar(struct layout *layout, uint32_t peers)
         rows = MAX_OF(rows, MIN_OF(room.rows - LIST_ROWS, DIAGRAM_ROOMY_ROWS));
         layout->events = area_part(&room, rows, 0, room.rows - rows, room.columns);
     } else {
-        rows = room.rows - (layout->explanation.rows == 0);
-        layout->latest = area_part(&room, rows, 0, room.rows - rows, room.columns);
+        rows = room.rows - 1;
+        layout->latest = area_part(&room, rows, 0, layout->explanation.rows == 0, room.columns);
     }
     layout->pane = area_part(&room, 0, 0, rows, room.columns - columns);
     layout->sidebar = area_part(&room, 0, layout->pane.columns, rows, columns);
@@ -280,10 +269,13 @@ struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view)
 {
     struct layout layout = { .top = 1, .header = area_part(all, 0, 0, 1, all->columns) };
-    int end = place_bottom(&layout, all, view);
+    int bottom = place_bottom(&layout, all, view);
+    int end = place_explanation(&layout, all, bottom, view);
     struct area above = area_part(all, 0, 0, end, all->columns);
     bool has_peers = !view->zoom && !view->big_type;
-    layout.pane = area_part(all, 2, 0, end - 2, all->columns);
+    /* a long explanation also covers the lower edge of the boxes, so that no peer moves */
+    bottom = MIN_OF(bottom, end + 1 + (all->rows < STATUS_ROWS));
+    layout.pane = area_part(all, 2, 0, bottom - 2, all->columns);
     bool has_sidebar = has_peers && place_sidebar(&layout, all, model, view);
     bool has_side_logs = has_peers && !has_sidebar && is_slide(&above, model, view);
     has_peers = has_peers && !has_side_logs && !has_sidebar;
@@ -460,7 +452,7 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
         int rows = MIN_OF(latest_rows(slide.columns, model, view), slide.rows);
         slide.rows -= rows;
         struct area latest = area_part(&slide, slide.rows, 0, rows, slide.columns);
-        if (layout->timeline.y >= latest.y + rows) paint_latest(&latest, model, view);
+        paint_latest(&latest, model, view);
     }
     bool is_about_logs = view->pane == PANE_LOG || highlight_index(view) != 0;
     if (!is_about_logs || slide.rows <= 2 * (int)cluster->peers)
@@ -511,8 +503,7 @@ static void paint_parts(WINDOW *window, const struct model *model, const struct 
         if (layout.tabs.rows > 0) paint_panes(&layout, model, view);
         paint_timeline(&layout.timeline, model, view);
         paint_strip(&layout.strip, view);
-        paint_explanation(&layout.explanation, view, layout.has_explanation_box);
-        paint_writes(&layout.writes, view);
+        paint_explanation(&layout.explanation, view);
     }
     paint_keys(&layout, model, view);
     paint_prompt(&layout, model, view);

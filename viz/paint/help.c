@@ -104,7 +104,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     } tips[2][TIPS] = {
         {
             { "g K", "Kill the leader. The others elect a new one. r restarts the dead peer." },
-            { "w", "Write: type \"color red\". If there are two leaders, select one first." },
+            { "w", "Write: type \"color red\". In a partition, Tab chooses the side." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { "V", split },
             { "v", "Explain the last election, lost write or failure. End returns." },

@@ -1,6 +1,6 @@
-/* viz/paint/key_hints.c - the keys at the bottom of the screen. If there is room, the keys that
- * act on a peer are on the edge of the diagram or of the table of peers. */
-#include "viz/model/summary.h"
+/* viz/paint/key_hints.c - the keys on the screen. Each key has one place. The keys that select a
+ * peer are above the peers, those that act on it are below their box if they have one, and all
+ * others are in the last row. */
 #include "viz/paint/panes.h"
 #include "viz/view/key_table.h"
 #include "viz/view/lesson_strip.h"
@@ -12,6 +12,7 @@
 #include <string.h>
 
 enum { GAP = 2 };            /* spaces between two keys */
+enum { QUIT_COLUMNS = 9 };   /* the end of the last row is reserved for the key q */
 enum { WIDE_COLUMNS = 150 }; /* wider screens have room for all keys */
 
 /* A row that is filled from left to right. Keys that don't fit are omitted. */
@@ -117,9 +118,16 @@ static void add_keys(struct key_bar *bar, const char *keys)
     }
 }
 
+/* Leave room for the longest text of the slot that began at column x, so that later keys stay in
+ * place. */
+static void end_slot(struct key_bar *bar, int x, const char *longest)
+{
+    if (bar->x > x) bar->x = MAX_OF(bar->x, x + (int)strlen(longest) + GAP);
+}
+
 /* ---- groups of keys ---- */
 
-/* Add the keys that act on the selected peer, after its number and state: "▸3 leader  K kill". If
+/* Add the keys that act on the selected peer, after its number: "▸3 K kill". If
  * peers are marked, the keys act on them instead: "◆2 4 marked  K kill". */
 static void add_peer_keys(struct key_bar *bar)
 {
@@ -129,13 +137,13 @@ static void add_peer_keys(struct key_bar *bar)
     bool marked = view->marked != 0;
     enum ink ink = marked ? INK_BADGE_PAUSED : badge_ink(bar->model, view->selected);
     out_peers(&out, view_targets(view));
-    const char *state = marked ? "marked" : summary_peer(&bar->model->cluster, view->selected);
-    /* narrow screens omit the state to make room for more keys; the table also shows it */
-    if (bar->area->columns >= LONG_LABEL_COLUMNS || marked) out_add(&out, " %s ", state);
+    if (marked) out_add(&out, " marked ");
     if (bar->x + 1 + (int)(out.length + strlen(" K kill")) > bar->area->columns) return;
     bar->x = put_glyph(bar->area, 0, bar->x, ink, marked ? GLYPH_MARKED : GLYPH_SELECTED);
     bar->x = put_text(bar->area, 0, bar->x, ink, "%s", peers) + 1;
+    int x = bar->x;
     add_keys(bar, marked ? "PTKIrc" : "rKcI");
+    end_slot(bar, x, "K kill  I isolate");
 }
 
 /* Add the keys of the selected pane and of the selected link. */
@@ -148,17 +156,18 @@ static void add_pane_keys(struct key_bar *bar)
     if (view->link_to != 0) add_keys(bar, "X");
 }
 
-static void add_clock_key(struct key_bar *bar)
+/* Add the keys that work in every pane. */
+static void add_common_keys(struct key_bar *bar)
 {
-    add_view_key(bar, VIEW_CLOCK, bar->model->cluster.clock.rate_ppm == 0 ? "run" : "freeze");
-}
-
-/* Return true on the home screen of a healthy cluster in which one key can split the vote. */
-static bool offers_split_vote(const struct model *model, const struct view *view)
-{
-    return view->pane == PANE_CLUSTER && !strip_is_active(view) &&
-           model->cluster.peers >= SPLIT_VOTE_PEERS && model->output[1].path[0] == '\0' &&
-           state_is_faultless(&model->cluster);
+    const struct cluster_state *cluster = &bar->model->cluster;
+    add_keys(bar, "w");
+    int x = bar->x;
+    add_keys(bar, state_is_faultless(cluster) || bar->view->marked != 0 ? "P" : "H");
+    end_slot(bar, x, "P partition");
+    add_keys(bar, "v:");
+    x = bar->x;
+    add_view_key(bar, VIEW_CLOCK, cluster->clock.rate_ppm == 0 ? "run" : "freeze");
+    end_slot(bar, x, "space freeze");
 }
 
 /* ---- rows ---- */
@@ -173,6 +182,10 @@ static void paint_selection_keys(struct area edge, int x, const struct model *mo
     snprintf(digits, sizeof(digits), "1-%u", MIN_OF(model->cluster.peers, 9));
     add_hint(&bar, digits, "select", key_hit(VIEW_DIGITS));
     add_view_key(&bar, VIEW_LEADER, "leader");
+    /* Ringside cannot force a timeout on a user's node */
+    if (view->pane == PANE_CLUSTER && !strip_is_active(view) &&
+        model->cluster.peers >= SPLIT_VOTE_PEERS && model->output[1].path[0] == '\0')
+        add_keys(&bar, "V");
 }
 
 /* Draw the keys that act on the selected peer on the lower edge of a box, up to column `end`. */
@@ -193,9 +206,8 @@ static void paint_peer_keys(const struct area *box, int end, const struct model 
 static bool paint_edge_keys(const struct layout *layout, const struct model *model,
                             const struct view *view)
 {
-    const struct area *diagram = &layout->pane, *logs = &layout->sidebar;
-    const struct area *table = &layout->peers_box;
-    if (layout->events.rows > 0) { /* the keys replace the diagram's subtitle */
+    const struct area *diagram = &layout->pane, *table = &layout->peers_box;
+    if (layout->sidebar.rows > 0) { /* the keys replace the diagram's subtitle */
         int x = (int)strlen("- cluster ");
         put_fill(diagram, 0, x, diagram->columns - x - 1, INK_FAINT,
                  glyph_char(diagram->theme, GLYPH_RULE));
@@ -209,51 +221,11 @@ static bool paint_edge_keys(const struct layout *layout, const struct model *mod
         paint_peer_keys(table, layout->rule_end, model, view);
         return true;
     }
-    if (logs->rows > 0 && offers_split_vote(model, view)) { /* the last row has no room for it */
-        struct area edge = area_part(diagram, diagram->rows - 1, 0, 1, diagram->columns - 1);
-        add_keys(&(struct key_bar){ &edge, model, view, 2, INK_KEY, INK_TITLE, { 0 } }, "V");
-    }
-    if (logs->rows > 0)
-        paint_selection_keys(area_part(logs, logs->rows - 1, 0, 1, logs->columns - 1), 2, model,
-                             view);
-    else if (layout->peers.rows > 0)
+    /* the legend does not always leave room for the selected peer's keys */
+    if (layout->peers.rows > 0)
         paint_selection_keys(area_part(&layout->legend, 0, 0, 1, layout->rule_end - 1), 2, model,
                              view);
     return false;
-}
-
-/* Add the most important keys, including those for the selected peer. */
-static void add_short_list(struct key_bar *bar, const struct layout *layout)
-{
-    bool is_latest_covered = layout->timeline.rows > 0 && layout->timeline.y == layout->latest.y;
-    add_pane_keys(bar);
-    add_peer_keys(bar);
-    /* 80 columns have room for only one of H and P. The key v is next to the latest event,
-     * unless the timeline covers that row. */
-    if (!state_is_faultless(&bar->model->cluster)) add_keys(bar, "H");
-    else if (!is_latest_covered) add_keys(bar, "P");
-    add_keys(bar, is_latest_covered ? "vw" : "w");
-    add_view_key(bar, VIEW_PROMPT, bar->area->columns < LONG_LABEL_COLUMNS ? "cmd" : "command");
-    add_clock_key(bar);
-    add_keys(bar, bar->area->columns < LONG_LABEL_COLUMNS && !bar->view->big_type ? "qPZTSf/zDL"
-                                                                                  : "vqPZTSf/zDL");
-}
-
-/* Add the keys for a screen that shows the selected peer's keys elsewhere. */
-static void add_long_list(struct key_bar *bar)
-{
-    bool is_wide = bar->area->columns >= WIDE_COLUMNS;
-    add_keys(bar, "q");
-    add_pane_keys(bar);
-    add_keys(bar, is_wide || state_is_faultless(&bar->model->cluster) ? "wPH" : "wH");
-    if (offers_split_vote(bar->model, bar->view)) add_keys(bar, "V");
-    add_keys(bar, ":");
-    add_clock_key(bar);
-    if (is_wide) add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
-    if (!strip_uses_arrows(bar->view)) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
-    add_keys(bar, offers_split_vote(bar->model, bar->view) ? "vS" : "vSf");
-    add_view_key(bar, VIEW_BIG_TYPE, is_wide ? "big type" : "big");
-    add_keys(bar, "fPR");
 }
 
 /* Add the keys that navigate a recording. */
@@ -262,36 +234,51 @@ static void add_playback_keys(struct key_bar *bar)
     bool explains = bar->view->playback.explanation.count > 0;
     const char *play = explains ? "play all steps" : "play";
     if (explains) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "previous or next step");
+    int x = bar->x;
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : play);
+    end_slot(bar, x, explains ? "space play all steps" : "space play");
     if (explains && bar->view->replay) add_view_key(bar, VIEW_CLEAR, "close");
-    if (bar->view->replay) add_keys(bar, "q");
-    else add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
-    if (explains) {
-        add_keys(bar, "q");
-        return;
-    }
-    if (bar->model->proof.end != 0) add_keys(bar, "v");
+    if (!bar->view->replay) add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
+    if (explains) return;
+    add_keys(bar, "v");
     if (!strip_uses_arrows(bar->view)) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
     add_pair(bar, VIEW_ELECTION_BACK, VIEW_ELECTION, "election");
     add_pair(bar, VIEW_FAULT_BACK, VIEW_FAULT, "fault");
     add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
-    add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "message");
     if (bar->view->replay) add_view_key(bar, VIEW_FAILURE, "failure");
-    add_keys(bar, bar->model->proof.end != 0 ? "qfbz/" : "qvfbz/");
+    if (bar->area->columns + QUIT_COLUMNS < WIDE_COLUMNS) return;
+    add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "message");
+    add_keys(bar, "fbz/");
 }
 
 void paint_keys(const struct layout *layout, const struct model *model, const struct view *view)
 {
     struct key_bar bar = { .model = model, .view = view };
+    bool is_playback = view->past && model->recording != NULL;
+    bool has_boxes = !view->help || view->help_top == 0;
+    bool has_peer_keys = !is_playback && has_boxes && paint_edge_keys(layout, model, view);
     if (view->prompt.open) return;
-    begin_row(&bar, &layout->bottom);
-    if (view->big_type) add_view_key(&bar, VIEW_BIG_TYPE, "small type");
+    struct area row = layout->bottom;
+    begin_row(&bar, &row);
+    bar.x = row.columns - QUIT_COLUMNS + GAP;
+    add_keys(&bar, "q");
+    row.columns -= QUIT_COLUMNS;
+    bar.x = 1;
     add_keys(&bar, "?");
-    if (view->past && model->recording != NULL) {
+    if (view->big_type) add_view_key(&bar, VIEW_BIG_TYPE, "small type");
+    if (is_playback) {
         add_playback_keys(&bar);
         return;
     }
-    bool has_boxes = !view->help || view->help_top == 0;
-    if (has_boxes && paint_edge_keys(layout, model, view)) add_long_list(&bar);
-    else add_short_list(&bar, layout);
+    /* the pane's keys follow the common ones, unless they might not fit there */
+    bool is_wide = layout->bottom.columns >= LONG_LABEL_COLUMNS;
+    if (!is_wide || !has_peer_keys || view->pane == PANE_PENDING) add_pane_keys(&bar);
+    if (!has_peer_keys) add_peer_keys(&bar);
+    add_common_keys(&bar);
+    add_pane_keys(&bar);
+    if (is_wide && !strip_uses_arrows(view))
+        add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
+    if (layout->bottom.columns < WIDE_COLUMNS) return;
+    add_pair(&bar, VIEW_SLOWER, VIEW_FASTER, "speed");
+    add_keys(&bar, view->big_type ? "SR" : "SbR");
 }

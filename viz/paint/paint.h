@@ -54,17 +54,16 @@ enum { SIDE_PANES = 4 };
 enum { CALLOUT_COLUMNS = 3 }; /* the width of a number with which the help marks an area */
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
-    struct area header, timeline, legend, peers, log, latest, tabs, pane, writes, strip, bottom;
+    struct area header, timeline, legend, peers, log, latest, tabs, pane, strip, bottom;
     struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
     struct area sidebar;   /* the box with the logs; on the cluster tab, it replaces the table */
     struct area events;    /* the box that replaces the latest event if there is a sidebar */
     struct area help;      /* the text on the first page of the help, if there is a sidebar */
-    struct area message;   /* the last row of the message */
+    struct area status;    /* the message or the user's writes; it has no rows if it is idle */
     struct area explanation;
-    bool has_explanation_box; /* otherwise, the explanation has only a top edge */
-    struct area peers_box;    /* around the peers and their logs; only on tall screens */
-    bool has_boxes;           /* the area of each pane includes a box around it */
-    struct side_pane {        /* panes shown next to the selected one, if there is room */
+    struct area peers_box; /* around the peers and their logs; only on tall screens */
+    bool has_boxes;        /* the area of each pane includes a box around it */
+    struct side_pane {     /* panes shown next to the selected one, if there is room */
         enum pane pane;
         struct area area;
     } side_panes[SIDE_PANES];
@@ -230,9 +229,9 @@ void paint_current_event(const struct area *box, const struct model *model,
                          const struct view *view);
 /* Return the height of that box, or 0 if there is nothing to show. */
 int current_event_rows(int columns, const struct model *model, const struct view *view);
-/* Return the number of rows needed for the user's writes: one for each write that is outstanding,
- * or has just been committed or lost. */
-int writes_rows(const struct view *view);
+/* Return true if one of the user's writes is outstanding, or has just been committed or lost. */
+bool has_writes(const struct view *view);
+/* Draw the two writes that changed last, side by side. */
 void paint_writes(const struct area *area, const struct view *view);
 /* Return true if entries are committed so quickly that single cells would flicker. */
 bool log_is_under_load(const struct model *model, const struct view *view);
@@ -281,13 +280,13 @@ int help_overview_rows(int spare_rows);
 void paint_help(const struct area *area, const struct view *view);
 /* Draw the keys that are useful at the moment. */
 void paint_keys(const struct layout *layout, const struct model *model, const struct view *view);
-/* Return the height of the explanation, including its box or top edge; 0 if none is shown. */
-int explanation_rows(const struct view *view, int columns, bool has_box);
-void paint_explanation(const struct area *area, const struct view *view, bool has_box);
+/* Return the height of the explanation, including its top edge; 0 if none is shown. */
+int explanation_rows(const struct view *view, int columns);
+void paint_explanation(const struct area *area, const struct view *view);
 /* Return the height of the strip that shows a lesson; 0 without a lesson. */
 int strip_rows(const struct view *view, int columns);
 void paint_strip(const struct area *area, const struct view *view);
-/* Draw the prompt in place of the keys, or a message above them. */
+/* Draw the prompt in place of the keys, or the status row above them. */
 void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view);
 
 /* Erase `window` and draw a whole frame. `hits` receives the mouse targets, or is NULL. */

@@ -1,6 +1,7 @@
 /* viz/paint/prompt_line.c - the command that the user types, a hint above it, and the reply. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
+#include "viz/view/sides.h"
 #include "viz/view/verb_line.h"
 
 #include "base/text.h"
@@ -35,6 +36,29 @@ static void write_example(struct out *out, enum verb verb, const struct cluster_
     partition_example(out, cluster->peers);
 }
 
+/* If the line is an operation for one side of a partition, or a partition, say what it will do.
+ * Return false for other lines. */
+static bool paint_side_hint(const struct area *row, const struct model *model,
+                            const struct view *view)
+{
+    char line[LINE_MAX_BYTES], text[256];
+    struct out out = { text, sizeof(text), 0 };
+    const char *key = "Enter", *label = "splits";
+    if (view->prompt.side != 0) {
+        side_describe(&out, &model->cluster, view->prompt.side);
+        key = "Tab";
+        label = "other side";
+    } else {
+        prompt_line(&view->prompt, line, sizeof(line));
+        verb_line_suggest(view, model, line + strlen(line), sizeof(line) - strlen(line));
+        if (view->prompt.sign != L':' || !side_predict(&out, &model->cluster, line)) return false;
+    }
+    int x = put_text(row, 0, 1, INK_BAR, "%s", text);
+    put_text(row, 0, put_text(row, 0, x + 2, INK_BAR_STRONG, "%s ", key), INK_BAR_QUIET, "%s",
+             label);
+    return true;
+}
+
 /* Draw a hint above the prompt that explains what the user can type. */
 static void paint_prompt_hint(const struct layout *layout, const struct model *model,
                               const struct view *view)
@@ -45,6 +69,7 @@ static void paint_prompt_hint(const struct layout *layout, const struct model *m
     char words[256] = "";
     row.y--;
     put_fill(&row, 0, 0, row.columns, INK_BAR, L' ');
+    if (paint_side_hint(&row, model, view)) return;
     if (prompt->sign != L':') {
         put_text(&row, 0, 1, INK_BAR_QUIET,
                  "show events that contain this text; Enter keeps the filter, Esc clears it");
@@ -118,12 +143,12 @@ static size_t message_row(const wchar_t *text, size_t width)
     return width;
 }
 
-/* Return the color of a character. The reply to a write looks like a row of the list of writes. */
+/* Return the color of a character. The reply to a write looks like a write in the status row. */
 static enum ink message_ink(const struct view *view, size_t at)
 {
     if (at < view->message_status) return INK_PLAIN;
     if (view->message_is_error) return INK_BAD;
-    return view->message_status > 0 ? INK_GOOD : INK_STRONG;
+    return view->message_status > 0 ? INK_GOOD : INK_PLAIN;
 }
 
 /* Draw a message. A long one also covers the rows above its area. */
@@ -154,7 +179,7 @@ void paint_prompt(const struct layout *layout, const struct model *model, const 
     struct area hint = layout->bottom;
     hint.y--;
     if (view->prompt.open) paint_input(layout, model, view);
-    else if (layout->message.rows > 0) paint_message(&layout->message, view);
-    if (view->prompt.open && view->message_is_error && view->message[0] != L'\0')
+    if (view->message[0] != L'\0' && (!view->prompt.open || view->message_is_error))
         paint_message(&hint, view);
+    else if (!view->prompt.open && layout->status.rows > 0) paint_writes(&layout->status, view);
 }

@@ -1,8 +1,9 @@
-/* viz/paint/sentence.c - describes events, and shortens the descriptions. */
+/* viz/paint/sentence.c - describes events, and shortens and draws the descriptions. */
 #include "viz/paint/sentence.h"
 
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
+#include "viz/model/summary.h"
 
 #include <signal.h>
 #include <string.h>
@@ -219,6 +220,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     if (!count_messages(&out, line) && line->count > reports && !feed_is_routine(event->kind))
         out_add(&out, line->has_variations ? " (last of %llu)" : ", %llu times", U(line->count));
     sentence_add_commands(&out, event, model);
+    sentence->subject_length = 0;
     sentence->is_proof = sentence_is_proof(line, model);
     sentence->time_ns = event->time_ns;
     sentence->kind = event->kind;
@@ -284,6 +286,41 @@ void sentence_shorten_text(char *text, uint32_t kind, size_t width)
     if (kind == TRACE_BECAME_CANDIDATE && strlen(text) > width) shorten_timeout(text);
 }
 
+bool sentence_has_rare_reason(const struct sentence *sentence)
+{
+    return sentence->kind == TRACE_BECAME_LEADER && strstr(sentence->text, " deposed ") != NULL;
+}
+
+void sentence_abbreviate(struct sentence *sentence, size_t width)
+{
+    static const struct {
+        const char *words, *brief;
+        bool is_end; /* the rest of the text is also replaced */
+    } rows[] = { { "becomes leader of", "wins", false },
+                 { "vote request from", "candidate", false },
+                 { "vote requests from", "candidates", false },
+                 { "already voted for", "voted for", false },
+                 { ": conflict with leader", ": conflict", true },
+                 { ": conflict", "", true },
+                 { ": none of them can get", ": no majority", true } };
+    /* the first row is only for a win whose reason is worth keeping */
+    for (size_t i = !sentence_has_rare_reason(sentence);
+         i < COUNT(rows) && strlen(sentence->text) > width; i++) {
+        char *at = strstr(sentence->text, rows[i].words);
+        if (at == NULL) continue;
+        const char *rest = rows[i].is_end ? "" : at + strlen(rows[i].words);
+        memmove(mempcpy(at, rows[i].brief, strlen(rows[i].brief)), rest, strlen(rest) + 1);
+    }
+}
+
+void sentence_add_subject(struct sentence *sentence, const struct model *model)
+{
+    char subject[SUBJECT_MAX], text[SENTENCE_MAX];
+    sentence->subject_length = (int)strlen(sentence_subject(sentence, model, subject));
+    snprintf(text, sizeof(text), "%s", sentence->text);
+    out_add(&(struct out){ sentence->text, sizeof(sentence->text), 0 }, "%s%s", subject, text);
+}
+
 void sentence_shorten(struct sentence *sentence, uint32_t kind, size_t width)
 {
     char full[SENTENCE_MAX];
@@ -325,4 +362,89 @@ void sentence_split_failure(struct sentence *sentence, const struct model *model
     else
         snprintf(text, sizeof(sentence->text), "%s is broken%s %s", failure_rule_name(kind),
                  kind->is_rule ? ". It requires that" : ":", kind->text);
+}
+
+bool sentence_is_major(uint32_t kind)
+{
+    return feed_is_milestone(kind) || kind == TRACE_BECAME_CANDIDATE ||
+           kind == TRACE_VOTE_REJECTION_RECEIVED || kind == TRACE_TRUNCATED;
+}
+
+/* Return true if the line is a candidacy in a term that another peer has already won. */
+static bool is_late_candidacy(const struct feed_line *line, const struct feed *feed)
+{
+    if (line->event.kind != TRACE_BECAME_CANDIDATE) return false;
+    for (const struct feed_line *earlier = feed->lines; earlier < line; earlier++)
+        if (earlier->event.kind == TRACE_BECAME_LEADER && earlier->event.term == line->event.term)
+            return true;
+    return false;
+}
+
+const struct feed_line *sentence_latest_line(const struct feed *feed)
+{
+    const struct feed_line *found = NULL;
+    for (uint32_t i = feed->count; i > 0; i--) {
+        uint32_t kind = feed->lines[i - 1].event.kind;
+        bool minor = kind == TRACE_LEADER_KNOWN || kind == TRACE_CLOCK_RATE ||
+                     (kind == TRACE_PLAN_STEP && !feed->lines[i - 1].is_fault_step);
+        if (kind == TRACE_UNSAFE) return &feed->lines[i - 1];
+        if (found == NULL && sentence_is_major(kind) && !minor &&
+            !is_late_candidacy(&feed->lines[i - 1], feed))
+            found = &feed->lines[i - 1];
+    }
+    return found != NULL || feed->count == 0 ? found : &feed->lines[feed->count - 1];
+}
+
+void sentence_add_survivors(struct sentence *sentence, const struct cluster_state *cluster)
+{
+    struct out out = { sentence->text, sizeof(sentence->text), strlen(sentence->text) };
+    uint32_t alive = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++) alive += cluster->peer[id].process.alive != 0;
+    if (alive == cluster->peers) return;
+    out_add(&out, ": %u of %u left", alive, cluster->peers);
+    peer_set groups[PEER_MAX];
+    if (2 * alive <= cluster->peers) out_add(&out, ", not a majority");
+    else if (summary_partition(cluster, groups) == 1) out_add(&out, ", still a majority");
+}
+
+int sentence_rows(const char *text, size_t width)
+{
+    int rows = 0, length;
+    do {
+        text_wrap_next(&text, width, &length);
+        rows++;
+    } while (*text != '\0');
+    return rows;
+}
+
+/* Return the key word of a sentence, and set its length. By default, it is the verb. */
+static const char *find_key_word(const struct sentence *sentence, int *length)
+{
+    static const char *const verbs[] = { "split the vote", "steps down", "step down" };
+    const char *verb = sentence->text + sentence->subject_length, *word = NULL;
+    if (sentence->kind == TRACE_BECAME_LEADER) word = strstr(verb, "leader");
+    if (sentence->kind == TRACE_BECAME_CANDIDATE) word = strstr(verb, "candidate");
+    if (sentence->kind == TRACE_PLAN_STEP && (word = strstr(verb, ": ")) != NULL) word += 2;
+    if (word == NULL) word = verb;
+    *length = (int)strcspn(word, " :,");
+    for (size_t i = 0; i < COUNT(verbs); i++)
+        if (text_begins_with_word(word, verbs[i])) *length = (int)strlen(verbs[i]);
+    return word;
+}
+
+int put_sentence(const struct area *area, int y, int x, const struct sentence *sentence,
+                 const char *part, int length)
+{
+    enum ink ink = sentence->ink;
+    int word_length;
+    if (ink == INK_BAD || ink == INK_QUIET)
+        return put_text(area, y, x, ink == INK_BAD ? INK_DEAD : ink, "%.*s", length, part);
+    if (ink == INK_LEADER) ink = INK_GOOD; /* the same colors, but not bold */
+    if (ink == INK_CANDIDATE) ink = INK_WARN;
+    if (sentence->kind == TRACE_KILLED || sentence->kind == TRACE_DIED) ink = INK_DEAD;
+    int offset = (int)(find_key_word(sentence, &word_length) - part);
+    int begin = MAX_OF(offset, 0), end = MIN_OF(offset + word_length, length);
+    int after = put_text(area, y, x, INK_PLAIN, "%.*s", length, part);
+    if (begin < end) put_text(area, y, x + begin, ink, "%.*s", end - begin, part + begin);
+    return after;
 }

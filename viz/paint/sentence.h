@@ -1,6 +1,7 @@
 /* viz/paint/sentence.h - the description of an event on the screen.
  * Owns   the details that the model adds to an event, and the order in which they are omitted.
- * Leaves choosing and drawing events to viz/paint/events_pane.c and viz/paint/lanes_pane.c. */
+ * Leaves placing events to viz/paint/events_pane.c, viz/paint/latest_event.c and
+ *        viz/paint/lanes_pane.c. */
 #ifndef VIZ_PAINT_SENTENCE_H
 #define VIZ_PAINT_SENTENCE_H
 
@@ -15,6 +16,7 @@ struct sentence {
     enum ink ink;
     bool is_proof;
     char text[SENTENCE_MAX];
+    int subject_length; /* 0 until the subject is added to the text */
     int rows;
     bool ends_episode; /* the last of its rows is empty */
 };
@@ -40,5 +42,26 @@ void sentence_shorten_text(char *text, uint32_t kind, size_t width);
 /* Add the commands of the entries that an event proposes or deletes to its description. */
 void sentence_add_commands(struct out *out, const struct trace_event *event,
                            const struct model *model);
+/* Add what a kill means for the cluster. If a follower dies, no later event tells the user. */
+void sentence_add_survivors(struct sentence *sentence, const struct cluster_state *cluster);
+/* Put the subject in front of the text. Shorten the text first. */
+void sentence_add_subject(struct sentence *sentence, const struct model *model);
+/* Return true if a peer has won because a returning peer deposed the previous leader. */
+bool sentence_has_rare_reason(const struct sentence *sentence);
+/* If the text is wider than `width`, replace common phrases with shorter ones. The reason for a
+ * rejection stays. */
+void sentence_abbreviate(struct sentence *sentence, size_t width);
+/* Return the number of rows that a wrapped text needs. */
+int sentence_rows(const char *text, size_t width);
+/* Draw a part of the sentence's text. Only the key word has a color, unless the event is routine
+ * or a failure. Return the column after the part. */
+int put_sentence(const struct area *area, int y, int x, const struct sentence *sentence,
+                 const char *part, int length);
+
+/* Return true if this kind of event can change the state of the whole cluster. */
+bool sentence_is_major(uint32_t kind);
+/* Return the newest fault, candidate, split vote, leader change or deleted entry. If there is none,
+ * return the newest event, or NULL. But if safety was violated, return the violation. */
+const struct feed_line *sentence_latest_line(const struct feed *feed);
 
 #endif

@@ -1,5 +1,5 @@
 /* viz/paint/timeline_bar.c - draws the timeline: a labeled line for each leader's term, and
- * labeled marks for faults and writes below it. A single row has marks only for failures. */
+ * labeled marks for faults and writes below it. A single row labels only failures. */
 #include "viz/paint/paint.h"
 
 #include "base/trace_text.h"
@@ -262,6 +262,11 @@ static void paint_marks(struct columns *columns)
     for (enum timeline_mark mark = TIMELINE_UNSAFE; mark >= least; mark--)
         for (int x = 0; x < columns->count; x++)
             if (columns->cell[x].mark == mark) paint_mark(columns, x);
+    for (int x = 0; x < columns->count && columns->area.rows == 1; x++) {
+        if (columns->cell[x].mark < TIMELINE_LINKS || columns->is_used[x]) continue;
+        put_timeline_mark(&columns->area, 0, x, columns->cell[x].mark);
+        columns->is_used[x] = true;
+    }
 }
 
 /* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
@@ -301,5 +306,7 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     paint_bands(&columns);
     uint64_t end_ns = MAX_OF(model->timeline.end_ns, model->cluster.time_ns);
     put_time(area, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
-    put_time(area, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);
+    put_fill(area, 0, left + columns.count, room - columns.count, INK_FAINT,
+             glyph_char(area->theme, GLYPH_TIMELINE_FUTURE));
+    put_time(area, left + room + 1, end_ns, end_ns < 2 * NS_PER_S);
 }

@@ -1,40 +1,23 @@
-/* viz/paint/write_list.c - draws one row for each of the user's recent writes. If not all fit, it
- * draws the most recently changed ones. */
+/* viz/paint/write_list.c - draws the outcome of the user's recent writes in the status row. */
 #include "viz/paint/paint.h"
 
 #include "viz/view/lesson_strip.h"
 
 #include <string.h>
 
-int writes_rows(const struct view *view)
-{
-    int rows = 0;
-    for (uint32_t i = 0; i < WRITES && !view->past; i++) rows += view->writes.write[i].visible;
-    return rows;
-}
+enum { SHOWN = 2, GAP = 3 };
 
-/* Draw the command and its status. If they don't fit, first drop the details of the status
- * (after the semicolon), then the end of the command. If `is_quiz` is true, do not foretell a
- * loss, so that a class or the reader of a lesson can predict it. */
-static void paint_write(const struct area *area, int y, const struct write *write, bool is_quiz)
+struct shown_write {
+    const struct write *write;
+    enum write_state state;
+    char status[sizeof(((struct write *)NULL)->status)];
+};
+
+bool has_writes(const struct view *view)
 {
-    static const enum ink inks[] = { [WRITE_WAITING] = INK_WARN,
-                                     [WRITE_CONFLICTING] = INK_BAD,
-                                     [WRITE_UNANSWERED] = INK_WARN,
-                                     [WRITE_DONE] = INK_GOOD,
-                                     [WRITE_FAILED] = INK_BAD };
-    bool hides_loss = is_quiz && write->state == WRITE_CONFLICTING;
-    const char *text = hides_loss ? write->waiting : write->status;
-    int length = (int)strlen(write->line), status = (int)strlen(text);
-    put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
-    int x = 1;
-    for (int i = status; i > 0 && x + length + 2 + status > area->columns; i--)
-        if (text[i] == ';') status = i;
-    int room = MAX_OF(area->columns - x - status - 2, 0);
-    x = put_text(area, y, x, INK_PLAIN, "%.*s", room, write->line);
-    if (length > room && room > 0) put_glyph(area, y, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
-    x = put_text(area, y, x, INK_PLAIN, ": ");
-    put_text(area, y, x, inks[hides_loss ? WRITE_WAITING : write->state], "%.*s", status, text);
+    for (uint32_t i = 0; i < WRITES && !view->past; i++)
+        if (view->writes.write[i].visible) return true;
+    return false;
 }
 
 /* Return how many visible writes have changed more recently than `write`. */
@@ -46,13 +29,97 @@ static int count_newer(const struct writes *writes, const struct write *write)
     return count;
 }
 
-void paint_writes(const struct area *area, const struct view *view)
+/* List the writes that changed last, newest first, and return their number. In big type and in a
+ * lesson, do not foretell a loss, so that a class or the reader can predict it. */
+static int choose_writes(struct shown_write shown[SHOWN], const struct view *view)
 {
     const struct writes *writes = &view->writes;
-    int y = area->rows; /* the newest write is in the last row */
-    for (uint32_t i = 1; i <= WRITES && y > 0; i++) {
+    int count = 0;
+    for (uint32_t i = 1; i <= WRITES && count < SHOWN; i++) {
         const struct write *write = &writes->write[(writes->next + WRITES - i) % WRITES];
-        if (write->visible && count_newer(writes, write) < area->rows)
-            paint_write(area, --y, write, view->big_type || strip_is_active(view));
+        if (!write->visible || count_newer(writes, write) >= SHOWN) continue;
+        bool hides_loss =
+            write->state == WRITE_CONFLICTING && (view->big_type || strip_is_active(view));
+        shown[count].write = write;
+        shown[count].state = hides_loss ? WRITE_WAITING : write->state;
+        snprintf(shown[count++].status, sizeof(shown->status), "%s",
+                 hides_loss ? write->waiting : write->status);
     }
+    return count;
+}
+
+static int width_of(const struct shown_write *shown)
+{
+    return (int)(strlen(shown->write->line) + 2 + strlen(shown->status));
+}
+
+/* Delete the text from `first` up to `next`, if both occur in this order. */
+static void delete_between(char *text, const char *first, const char *next)
+{
+    char *begin = strstr(text, first), *end = begin != NULL ? strstr(begin, next) : NULL;
+    if (end != NULL) memmove(begin, end, strlen(end) + 1);
+}
+
+/* Omit details of the status until the write fits in `width` columns, if possible. */
+static void shorten(struct shown_write *shown, int width)
+{
+    size_t room = (size_t)MAX_OF(width - (int)strlen(shown->write->line) - 2, 0);
+    if (strlen(shown->status) <= room) return;
+    delete_between(shown->status, "no answer in time, but", "committed");
+    char *entry = strstr(shown->status, " as entry");
+    if (strlen(shown->status) > room && entry != NULL) *entry = '\0';
+    if (strlen(shown->status) > room) delete_between(shown->status, " entry ", " on ");
+    text_shorten(shown->status, room);
+}
+
+/* Draw the command and its status. If they don't fit, omit the end of the command. */
+static void paint_write(const struct area *area, const struct shown_write *shown)
+{
+    static const enum ink inks[] = { [WRITE_WAITING] = INK_WARN,
+                                     [WRITE_CONFLICTING] = INK_DEAD,
+                                     [WRITE_UNANSWERED] = INK_WARN,
+                                     [WRITE_DONE] = INK_GOOD,
+                                     [WRITE_FAILED] = INK_DEAD };
+    int room = MAX_OF(area->columns - (int)strlen(shown->status) - 2, area->columns / 3);
+    int x = put_text(area, 0, 0, INK_PLAIN, "%.*s", room, shown->write->line);
+    if ((int)strlen(shown->write->line) > room)
+        put_glyph(area, 0, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+    x = put_text(area, 0, x, INK_PLAIN, ": ");
+    put_text(area, 0, x, inks[shown->state], "%s", shown->status);
+}
+
+/* Draw the key `v` at the end of the row. Return the columns that it needs. */
+static int offer_explanation(const struct area *area)
+{
+    int width = (int)strlen("v explain "), x = area->columns - width;
+    put_hit(area, 0, x, 1, width, key_hit(VIEW_EXPLAIN));
+    put_text(area, 0, put_text(area, 0, x, INK_KEY, "v"), INK_PLAIN, " explain");
+    return width + 1;
+}
+
+void paint_writes(const struct area *area, const struct view *view)
+{
+    struct shown_write shown[SHOWN];
+    int count = choose_writes(shown, view), room = area->columns - 2, x = 1;
+    bool has_loss = false;
+    put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
+    for (int i = 0; i < count; i++) has_loss |= strncmp(shown[i].status, "lost", 4) == 0;
+    if (has_loss && !strip_is_active(view)) room -= offer_explanation(area);
+    if (count == SHOWN) {
+        /* the details of a success matter least */
+        int minor = shown[0].state == WRITE_DONE ? 0 : 1;
+        room -= GAP;
+        shorten(&shown[minor], room - width_of(&shown[!minor]));
+        shorten(&shown[!minor], room - width_of(&shown[minor]));
+        int width = MIN_OF(width_of(&shown[1]), MAX_OF(room - width_of(&shown[0]), room / 2));
+        struct area older = area_part(area, 0, x, 1, width);
+        paint_write(&older, &shown[1]);
+        put_glyph(area, 0, x + width + 1, INK_FAINT, GLYPH_DIVIDER);
+        x += width + GAP;
+        room -= width;
+    }
+    if (count == 0) return;
+    struct area newer = area_part(area, 0, x, 1, room);
+    shorten(&shown[0], room);
+    paint_write(&newer, &shown[0]);
 }

@@ -21,6 +21,7 @@ static void set_text(struct prompt *prompt, const wchar_t *text)
 
 void prompt_open(struct prompt *prompt, wchar_t sign, const char *text)
 {
+    prompt->side = 0;
     wchar_t wide[PROMPT_MAX];
     size_t length = strlen(text);
     CHECK(length < PROMPT_MAX);

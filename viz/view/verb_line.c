@@ -57,7 +57,9 @@ bool verb_line_suggest(const struct view *view, const struct model *model, char 
         return true;
     }
     if (peers < 2 || wcscmp(typed, L"partition ") != 0) return false;
-    for (uint32_t i = 1; i < (peers - 1) / 2; i++)
+    /* with the leader in the minority, both sides will accept writes */
+    if (leader != 0 && (peers - 1) / 2 > 1) minority |= peer_bit(leader);
+    for (uint32_t i = 1; peer_count(minority) < (peers - 1) / 2; i++)
         minority |= peer_bit((first - 1 + i) % peers + 1);
     struct out out = { text, size, 0 };
     out_peers(&out, minority);

@@ -1,0 +1,76 @@
+/* tests/viz_bottom_test.c - the rows and keys at the bottom of the screen stay in place. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/scenes.h"
+
+static const struct size_row {
+    const char *name;
+    int columns, rows;
+} size_rows[] = { { "80x24", 80, 24 }, { "100x30", 100, 30 }, { "120x40", 120, 40 } };
+
+/* Return the position of a text as 1000 * row + column. */
+static int position_of(const char *frame, const char *text)
+{
+    const char *found = strstr(frame, text);
+    int position = 0;
+    assert_non_null(found);
+    for (; frame < found; frame++) position += *frame == '\n' ? 1000 - position % 1000 : 1;
+    return position;
+}
+
+static void keys_stay_in_place(const struct size_row *size)
+{
+    static const char *const keys[] = { "? help", "w write", "v explain", ": command",
+                                        "space ", "q quit",  "K kill",    "V split vote" };
+    struct model *model = scene_steady();
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, true);
+    char *before = frame_text(model, view, size->columns, size->rows);
+    model->cluster.link[1][3].rule.cut = 1;
+    model->cluster.clock.rate_ppm = 0;
+    char *after = frame_text(model, view, size->columns, size->rows);
+    for (size_t i = 0; i < COUNT(keys); i++)
+        assert_int_equal(position_of(after, keys[i]), position_of(before, keys[i]));
+    assert_int_equal(position_of(after, "H heal"), position_of(before, "P partition"));
+    free(after);
+    free(before);
+    free(view);
+    free(model);
+}
+
+static void explanation_does_not_move_the_diagram(const struct size_row *size)
+{
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct area all = { .rows = size->rows, .columns = size->columns };
+    struct layout before = layout_compute(&all, model, view);
+    view->playback.explanation.count = 1;
+    for (int rows = 1; rows <= 3; rows++) {
+        char *text = view->playback.explanation.step[0].text;
+        size_t length = (size_t)((rows - 1) * size->columns + 10);
+        for (size_t i = 0; i < length; i++) text[i] = i % 5 == 4 ? ' ' : 'a';
+        struct layout after = layout_compute(&all, model, view);
+        assert_true(after.explanation.rows > rows);
+        assert_memory_equal(&after.pane, &before.pane, sizeof(after.pane));
+    }
+    free(view);
+    free(model);
+}
+
+static void nothing_moves(void **state)
+{
+    keys_stay_in_place(*state);
+    explanation_does_not_move_the_diagram(*state);
+}
+
+int main(void)
+{
+    GROUP_ROWS(size_rows, name, nothing_moves);
+    frames_open();
+    int failed = group_run("bottom");
+    frames_close();
+    return failed;
+}

@@ -1,0 +1,166 @@
+/* viz/paint/latest_event.c - the row or the box with the last important event, or with the current
+ * event of a recording. */
+#include "viz/model/recording.h"
+#include "viz/paint/sentence.h"
+#include "viz/view/lesson_strip.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { TIME_WIDTH = 10 };
+
+/* Return the newest write, its commit or a snapshot, if it is newer than `line`. Otherwise, return
+ * `line`. Without a load, these events are rare enough to be important. */
+static const struct feed_line *latest_write(const struct feed *feed, const struct feed_line *line)
+{
+    if (line == NULL || line->event.kind == TRACE_UNSAFE) return line;
+    for (const struct feed_line *later = line; later < feed->lines + feed->count; later++) {
+        uint32_t kind = later->event.kind;
+        if (kind == TRACE_PROPOSED || kind == TRACE_SNAPSHOT_TAKEN ||
+            kind == TRACE_SNAPSHOT_INSTALLED ||
+            (kind == TRACE_COMMITTED && line->event.kind == TRACE_PROPOSED))
+            line = later;
+    }
+    return line;
+}
+
+/* Return true if an event's description needs a subject. Commands and failures do not. */
+static bool has_subject(const struct trace_event *event)
+{
+    return event->self != 0 ? event->kind != TRACE_HELD : event->kind == TRACE_PLAN_STEP;
+}
+
+/* Draw a failure across the whole area. If it does not fit, omit the rule. */
+static void paint_failure(const struct area *area, char *text)
+{
+    size_t width = (size_t)area->columns - 2;
+    char *rule = strstr(text, ". Rule ");
+    if (rule != NULL && sentence_rows(text, width) > area->rows) *rule = '\0';
+    const char *rest = text;
+    for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
+        const char *row = text_wrap_next(&rest, width, &length);
+        if (y + 1 == area->rows && *rest != '\0') length = (int)width; /* fill the last row */
+        put_text(area, y, 1, INK_DEAD, "%.*s", length, row);
+    }
+    if (*rest != '\0')
+        put_glyph(area, area->rows - 1, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+}
+
+/* Return true if the selected pane is the event list, and a failure is among its last lines. */
+static bool is_failure_listed(const struct model *model, const struct view *view)
+{
+    enum { LAST_LINES = 3 };
+    const struct feed *feed = &model->feed;
+    if (view->pane != PANE_EVENTS || view->help || view->big_type || view->scroll_offset > 0 ||
+        view->filter[0] != L'\0')
+        return false;
+    for (uint32_t i = feed->count; i > 0 && i + LAST_LINES > feed->count; i--)
+        if (ink_of_event(feed->lines[i - 1].event.kind) == INK_BAD) return true;
+    return false;
+}
+
+/* Return the line that paint_latest shows, or NULL. A recorded event is copied to `recorded`. */
+static const struct feed_line *shown_line(const struct model *model, const struct view *view,
+                                          struct feed_line *recorded)
+{
+    const struct feed_line *line = sentence_latest_line(&model->feed);
+    *recorded = (struct feed_line){ .others = peer_bit(0), .count = 1 };
+    if (strip_is_active(view) || (!view->past && model->commits_per_s < 2))
+        line = latest_write(&model->feed, line);
+    /* During playback and between two events, keep showing the last important event. */
+    if (view->past && !view->playback.on && view->playback.time_ns == 0 &&
+        recording_event(model->recording, view->at, &recorded->event)) {
+        if (recorded->event.self <= PEER_MAX) recorded->peers = peer_bit(recorded->event.self);
+        if (recorded->event.other <= PEER_MAX) recorded->others = peer_bit(recorded->event.other);
+        line = recorded;
+    }
+    return line;
+}
+
+int latest_rows(int columns, const struct model *model, const struct view *view)
+{
+    struct feed_line recorded;
+    const struct feed_line *line = shown_line(model, view, &recorded);
+    struct sentence sentence;
+    if (line == NULL) return 1;
+    sentence_make(&sentence, line, model);
+    char *rule = strstr(sentence.text, ". Rule ");
+    if (rule != NULL) *rule = '\0';
+    return sentence.ink == INK_BAD
+               ? sentence_rows(sentence.text, (size_t)(columns - TIME_WIDTH - 3))
+               : 1;
+}
+
+void paint_latest(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct feed_line recorded;
+    const struct feed_line *line = shown_line(model, view, &recorded);
+    struct sentence sentence;
+    char text[32];
+    if (line == NULL || area->rows == 0) return;
+    sentence_make(&sentence, line, model);
+    if (sentence.ink == INK_BAD) {
+        if (is_failure_listed(model, view)) sentence_split_failure(&sentence, model, PART_RULE);
+        /* in a single row, the text needs all columns */
+        int x = area->rows == 1
+                    ? 0
+                    : put_text(area, 0, 1, INK_QUIET, "%s", text_time(sentence.time_ns, text));
+        struct area rest = area_part(area, 0, x, area->rows, area->columns - x);
+        paint_failure(&rest, sentence.text);
+        return;
+    }
+    int x = 1;
+    if (line == &recorded)
+        x = put_text(area, 0, x, INK_TITLE, "event %" PRIu64 " of %" PRIu64 " ", view->at,
+                     recording_end(model->recording) - 1);
+    x = put_text(area, 0, x, INK_QUIET, "%s ", text_time(sentence.time_ns, text));
+    if (line->event.kind == TRACE_KILLED && line != &recorded)
+        sentence_add_survivors(&sentence, &model->cluster);
+    int room = area->columns - x;
+    if (has_subject(&line->event)) room -= (int)strlen(sentence_subject(&sentence, model, text));
+    sentence_abbreviate(&sentence, (size_t)MAX_OF(room, 1));
+    sentence_shorten_text(sentence.text, line->event.kind, (size_t)MAX_OF(room, 1));
+    if (has_subject(&line->event)) sentence_add_subject(&sentence, model);
+    if (put_sentence(area, 0, x, &sentence, sentence.text, (int)strlen(sentence.text)) >
+        area->columns)
+        put_glyph(area, 0, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+}
+
+int current_event_rows(int columns, const struct model *model, const struct view *view)
+{
+    struct feed_line recorded;
+    const struct feed_line *line = shown_line(model, view, &recorded);
+    struct sentence sentence;
+    if (line != NULL) sentence_make(&sentence, line, model);
+    if (line != NULL && sentence.ink == INK_BAD)
+        return 2 + MAX_OF(sentence_rows(sentence.text, (size_t)columns - 4), 2);
+    return view->past ? 4 : 0; /* a constant height keeps the list above it steady */
+}
+
+void paint_current_event(const struct area *box, const struct model *model, const struct view *view)
+{
+    struct feed_line recorded;
+    const struct feed_line *line = shown_line(model, view, &recorded);
+    struct area inside = put_box(box, INK_FAINT);
+    struct sentence sentence;
+    char title[64] = "latest event", time[32];
+    if (line == NULL) return;
+    sentence_make(&sentence, line, model);
+    if (line == &recorded)
+        snprintf(title, sizeof(title), "event %" PRIu64 " of %" PRIu64, view->at,
+                 recording_end(model->recording) - 1);
+    else if (sentence.ink == INK_BAD) snprintf(title, sizeof(title), "failure");
+    put_title(box, 1, title, text_time(sentence.time_ns, time));
+    if (sentence.ink == INK_BAD) {
+        paint_failure(&inside, sentence.text);
+        return;
+    }
+    if (has_subject(&line->event)) sentence_add_subject(&sentence, model);
+    const char *rest = sentence.text;
+    for (int y = 0, length; y < inside.rows && *rest != '\0'; y++) {
+        const char *part = text_wrap_next(&rest, (size_t)inside.columns - 2, &length);
+        put_sentence(&inside, y, 1, &sentence, part, length);
+    }
+    if (*rest != '\0')
+        put_glyph(&inside, inside.rows - 1, inside.columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+}

@@ -1,0 +1,112 @@
+/* viz/view/sides.c - chooses and describes the sides of a partition. */
+#include "viz/view/sides.h"
+
+#include "viz/model/summary.h"
+
+#include <string.h>
+
+/* Return the peers on the side of `peer`. Without a partition, return all peers. */
+static peer_set side_of(const struct cluster_state *cluster, uint32_t peer)
+{
+    peer_set groups[PEER_MAX];
+    uint32_t count = summary_partition(cluster, groups);
+    for (uint32_t i = 0; i < count; i++)
+        if (peer_in(groups[i], peer)) return groups[i];
+    return peers_up_to(cluster->peers);
+}
+
+static bool has_running_majority(const struct cluster_state *cluster, peer_set side)
+{
+    uint32_t alive = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        alive += peer_in(side, id) && cluster->peer[id].process.alive;
+    return 2 * alive > cluster->peers;
+}
+
+static bool has_leader(const struct cluster_state *cluster, uint32_t peer)
+{
+    return (summary_leaders(cluster) & side_of(cluster, peer)) != 0;
+}
+
+uint32_t side_receiver(const struct cluster_state *cluster, uint32_t peer)
+{
+    peer_set leaders = summary_leaders(cluster) & side_of(cluster, peer);
+    if (peer_in(leaders, cluster->leader)) return cluster->leader;
+    return leaders != 0 ? (uint32_t)__builtin_ctzll(leaders) : peer;
+}
+
+uint32_t side_next(const struct cluster_state *cluster, uint32_t peer)
+{
+    peer_set groups[PEER_MAX];
+    uint32_t count = summary_partition(cluster, groups);
+    for (uint32_t i = 0; i < count; i++)
+        if (peer_in(groups[i], peer))
+            return side_receiver(cluster, (uint32_t)__builtin_ctzll(groups[(i + 1) % count]));
+    return peer;
+}
+
+bool side_is_electing(const struct cluster_state *cluster, uint32_t peer)
+{
+    return !has_leader(cluster, peer) && has_running_majority(cluster, side_of(cluster, peer));
+}
+
+uint32_t side_suggest(const struct view *view, const struct cluster_state *cluster)
+{
+    peer_set groups[PEER_MAX];
+    uint32_t count = summary_partition(cluster, groups), fallback = 0;
+    uint32_t peer = side_receiver(cluster, view->selected);
+    if (count < 2) return 0;
+    for (uint32_t i = 0; i < count; i++, peer = side_next(cluster, peer)) {
+        if (!has_leader(cluster, peer) && !side_is_electing(cluster, peer)) continue;
+        if ((side_of(cluster, peer) & view->writes.written) == 0) return peer;
+        if (fallback == 0) fallback = peer;
+    }
+    return fallback != 0 ? fallback : peer;
+}
+
+void side_describe(struct out *out, const struct cluster_state *cluster, uint32_t peer)
+{
+    peer_set side = side_of(cluster, peer);
+    uint32_t receiver = side_receiver(cluster, peer);
+    if (has_leader(cluster, peer))
+        out_add(out, "goes to %sleader %u in the ",
+                summary_is_stale_leader(cluster, receiver) ? "stale " : "", receiver);
+    else out_add(out, "goes to the ");
+    out_add(out, "%s (", 2 * peer_count(side) > cluster->peers ? "majority" : "minority");
+    out_peers(out, side);
+    out_add(out, ")");
+    if (has_leader(cluster, peer)) return;
+    out_add(out, side_is_electing(cluster, peer) ? ", which has no leader yet"
+                                                 : ", which cannot elect a leader");
+}
+
+bool side_predict(struct out *out, const struct cluster_state *cluster, const char *line)
+{
+    struct command command;
+    struct parse_error error;
+    char copy[LINE_MAX_BYTES];
+    snprintf(copy, sizeof(copy), "%s", line);
+    if (cluster->leader == 0 ||
+        command_parse_line(copy, cluster->peers, &command, &error) != ERR_OK ||
+        command.verb != VERB_PARTITION)
+        return false;
+    peer_set rest = peers_up_to(cluster->peers), own = 0;
+    bool has_majority = false;
+    for (uint32_t i = 0; i < command.groups; i++) rest &= ~command.group[i].peers;
+    for (uint32_t i = 0; i < command.groups; i++) {
+        peer_set side = command.group[i].peers;
+        if (side == 0 && (i == 0 || i + 1 < command.groups || strstr(line, "| rest") == NULL))
+            return false; /* only the supervisor resolves names such as "follower" */
+        if (side == 0) side = rest;
+        if (peer_in(side, cluster->leader)) own = side;
+        has_majority |= has_running_majority(cluster, side);
+    }
+    if (own == 0) return false;
+    if (has_running_majority(cluster, own))
+        out_add(out, "leader %u keeps its majority; the other side cannot elect one",
+                cluster->leader);
+    else
+        out_add(out, "leader %u loses its majority; %s", cluster->leader,
+                has_majority ? "the other side elects a new one" : "no side can commit");
+    return true;
+}

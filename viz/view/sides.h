@@ -1,0 +1,26 @@
+/* viz/view/sides.h - the sides of a partition, as the prompts for `partition` and for operations
+ * offer them. A side is named by the peer that would receive its operations.
+ * Leaves editing the prompt to viz/input/prompt_keys.h, and drawing it to
+ *        viz/paint/prompt_line.c. */
+#ifndef VIZ_VIEW_SIDES_H
+#define VIZ_VIEW_SIDES_H
+
+#include "base/text.h"
+#include "viz/view/view.h"
+
+/* Return the leader on the side of `peer`. If there is none, return `peer`. */
+uint32_t side_receiver(const struct cluster_state *cluster, uint32_t peer);
+/* Return the receiver on the side that follows the side of `peer`. */
+uint32_t side_next(const struct cluster_state *cluster, uint32_t peer);
+/* Return true if the side of `peer` has no leader, but has enough running peers to elect one. */
+bool side_is_electing(const struct cluster_state *cluster, uint32_t peer);
+/* Return the receiver of the user's next operation, or 0 if there is no partition. Prefer a side
+ * that has not been written to, and then the side of the selected peer. */
+uint32_t side_suggest(const struct view *view, const struct cluster_state *cluster);
+/* Say which peer and side receive an operation that is sent to the side of `peer`. */
+void side_describe(struct out *out, const struct cluster_state *cluster, uint32_t peer);
+/* Say what the command in `line` would mean for the leader. Return false if it is not a complete
+ * partition, or if there is no leader. */
+bool side_predict(struct out *out, const struct cluster_state *cluster, const char *line);
+
+#endif
