@@ -112,7 +112,7 @@ static void big_type_keeps_the_timeline_above_two_writes(void **state)
     struct model *model = scene_timeline();
     struct view *view = new_view(model, true);
     view->big_type = view->writes.write[0].visible = view->writes.write[1].visible = true;
-    assert_shown(model, view, 1, "- term 3 -");
+    assert_shown(model, view, 1, "-p term 3 -");
     free(view);
     free(model);
 }

@@ -263,7 +263,7 @@ static void paint_marks(struct columns *columns)
         for (int x = 0; x < columns->count; x++)
             if (columns->cell[x].mark == mark) paint_mark(columns, x);
     for (int x = 0; x < columns->count && columns->area.rows == 1; x++) {
-        if (columns->cell[x].mark < TIMELINE_LINKS || columns->is_used[x]) continue;
+        if (columns->cell[x].mark < TIMELINE_RESTART || columns->is_used[x]) continue;
         put_timeline_mark(&columns->area, 0, x, columns->cell[x].mark);
         columns->is_used[x] = true;
     }
