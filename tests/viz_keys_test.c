@@ -476,7 +476,7 @@ static void overlong_text_is_truncated(void **state)
     free(model);
 }
 
-/* Peer 3 timed out before peer 2, but was not elected. The events pane must not say that peer 2 was
+/* Peer 3 timed out before peer 2, but was not elected. The latest event must not say that peer 2 was
  * the first to time out. */
 static void winner_after_a_failed_election_was_not_the_first(void **state)
 {
@@ -489,10 +489,10 @@ static void winner_after_a_failed_election_was_not_the_first(void **state)
         if (rivals > 0) feed_add(&model->feed, &rival);
         state_derive(&model->cluster);
         struct view *view = new_view(model, true);
-        type_keys(view, model, "\xf3");
+        type_keys(view, model, "\xf7");
         char *text = frame_text(model, view, 120, 40);
         assert_non_null(strstr(text, "becomes leader of term 4"));
-        assert_int_equal(strstr(text, "first to time") != NULL, rivals == 0);
+        assert_int_equal(strstr(text, "first to time out") != NULL, rivals == 0);
         free(text);
         free(view);
         free(model);

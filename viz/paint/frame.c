@@ -219,8 +219,8 @@ static bool place_narrow_sidebar(struct layout *layout, uint32_t peers)
     int columns = MAX_OF(room.columns / 3 - BORDERS, GRID_MIN), rows = sidebar_rows(peers, 2);
     columns = MIN_OF(columns, room.columns - cluster_columns(peers));
     if (columns < GRID_MIN || room.rows < rows + 2) return false;
-    if (layout->explanation.rows > 0) rows = room.rows;
-    else if (room.rows >= MAX_OF(rows, DIAGRAM_ROUND_ROWS) + LIST_ROWS) {
+    if (layout->explanation.rows == 0 &&
+        room.rows >= MAX_OF(rows, DIAGRAM_ROUND_ROWS) + LIST_ROWS) {
         rows = MAX_OF(rows, MIN_OF(room.rows - LIST_ROWS, DIAGRAM_ROOMY_ROWS));
         layout->events = area_part(&room, rows, 0, room.rows - rows, room.columns);
     } else {
