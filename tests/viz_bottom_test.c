@@ -53,7 +53,7 @@ static void explanation_does_not_move_the_diagram(const struct size_row *size)
         size_t length = (size_t)((rows - 1) * size->columns + 10);
         for (size_t i = 0; i < length; i++) text[i] = i % 5 == 4 ? ' ' : 'a';
         struct layout after = layout_compute(&all, model, view);
-        assert_true(after.explanation.rows > rows);
+        assert_true(after.explanation.rows + after.steps.rows > rows);
         assert_memory_equal(&after.pane, &before.pane, sizeof(after.pane));
     }
     free(view);

@@ -512,6 +512,38 @@ static void symbols_of_a_title_do_not_touch_the_border(void **state)
     free(model);
 }
 
+static void large_screen_lists_the_steps_so_far(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    struct point leader = find_in_frame(model, view, "  leader  ");
+    view->playback.explanation = (struct explanation){
+        .count = 3, .step = { { .text = "First." }, { .text = "Second." }, { .text = "Third." } }
+    };
+    view->playback.step = 1;
+    assert_int_equal(find_in_frame(model, view, "▌ 2  Second.").y,
+                     find_in_frame(model, view, " 1  First.").y + 2);
+    assert_int_equal(find_in_frame(model, view, "  leader  ").y, leader.y);
+    char *frame = frame_text(model, view, 120, 40);
+    assert_null(strstr(frame, "Third."));
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void legend_says_when_peers_have_moved(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    separate(model, peer_bit(5) | peer_bit(1));
+    assert_shows(model, "peers moved", false);
+    separate(model, peer_bit(1) | peer_bit(3));
+    assert_shows(model, "peers moved", true);
+    free(model);
+}
+
 static void svg_draws_blocks_as_shapes(void **state)
 {
     UNUSED(state);
@@ -538,6 +570,8 @@ int main(void)
         cmocka_unit_test(walls_separate_every_partition),
         cmocka_unit_test(diagram_stays_in_place_on_other_tabs),
         cmocka_unit_test(svg_draws_blocks_as_shapes),
+        cmocka_unit_test(large_screen_lists_the_steps_so_far),
+        cmocka_unit_test(legend_says_when_peers_have_moved),
         cmocka_unit_test(cards_mark_what_a_step_changed),
         cmocka_unit_test(five_peers_form_a_symmetric_circle),
         cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),

@@ -151,7 +151,10 @@ void diagram_paint_card(const struct diagram *diagram, const struct area *card, 
     for (int row = 0; row < STATE_ROWS && !card->is_big; row++)
         if ((card_changed_rows(diagram->model, id) >> row & 1) != 0)
             put_glyph(card, y + row, x + STATE_COLUMNS, INK_WARN, GLYPH_CHANGED);
-    struct area rest = area_part(card, 0, block, card->rows, card->columns - block);
-    badge_paint_candidate_timer(&rest, diagram->model, id);
+    /* a candidate's timer goes below its votes, or onto the border if there is no free row */
+    struct area timer = area_part(card, 0, block, card->rows, card->columns - block);
+    if (y + STATE_ROWS < card->rows - 1)
+        timer = area_part(card, y + STATE_ROWS, x, 1, STATE_COLUMNS);
+    badge_paint_candidate_timer(&timer, diagram->model, id);
     put_hit(card, 0, 0, card->rows, card->columns, (struct hit){ HIT_PEER, id, 0 });
 }

@@ -174,6 +174,8 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
                  text_rule(diagram->common_rule, faults, sizeof(faults)));
     if (diagram->placement.sides > 1 && !diagram_has_majority(diagram, diagram->placement.side[0]))
         x = put_text(area, y, x, INK_BAD, "no side has a majority  ");
+    if (diagram->placement.is_regrouped)
+        x = put_text(area, y, x, INK_QUIET, "peers moved to their sides  ");
     for (uint32_t id = 1; id <= PLACED_MAX && text[0] == '\0'; id++)
         if (diagram->label[id].long_text[0] != '\0')
             snprintf(text, sizeof(text), "%s", diagram->label[id].long_text);

@@ -263,8 +263,7 @@ void diagram_add_links(struct diagram *diagram)
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         bool has_focus = diagram->focus == id && cluster->in_flight.count > 0;
         if (is_active(diagram, id) && (diagram->focus == 0 || has_focus)) add_wires_of(diagram, id);
-        bool is_settled = diagram->focus != 0 && cluster->in_flight.count == 0;
-        if (is_settled && shown_vote(diagram, id) != 0)
+        if (diagram->focus != 0 && shown_vote(diagram, id) != 0)
             diagram_add_wires(diagram, id, peer_bit(shown_vote(diagram, id)));
     }
     for (uint32_t a = 1; a <= cluster->peers; a++)
@@ -281,7 +280,8 @@ static enum ink wire_ink(const struct diagram *diagram, uint32_t a, uint32_t b)
     if (is_selected(diagram, a, b)) return INK_SELECTED;
     if (diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut) return INK_DEAD;
     if (diagram_is_faulty(diagram, a, b) || diagram_is_faulty(diagram, b, a)) return INK_FAULT;
-    return is_usable(diagram, a, b) ? INK_QUIET : INK_FAINT;
+    if (!is_usable(diagram, a, b)) return INK_FAINT;
+    return shown_vote(diagram, a) == b || shown_vote(diagram, b) == a ? INK_GOOD : INK_QUIET;
 }
 
 /* Draw the wires of either the usable links or the others, which are dotted. */

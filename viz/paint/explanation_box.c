@@ -2,27 +2,45 @@
  * through its steps. */
 #include "viz/paint/paint.h"
 
-#include <string.h>
+enum { LIST_INDENT = 5 }; /* in a list of steps, the room for a bar and the step's number */
 
-int explanation_rows(const struct view *view, int columns)
+static int rows_of(const char *text, int width)
+{
+    int rows = 0, length;
+    for (; *text != '\0'; rows++) text_wrap_next(&text, (size_t)width, &length);
+    return rows;
+}
+
+/* All steps get the same height, so that the rest of the screen does not move. */
+static int most_rows(const struct view *view, int width)
 {
     const struct explanation *explanation = &view->playback.explanation;
     int most = 0;
-    /* all steps get the same height, so that the rest of the screen does not move */
-    for (uint32_t i = 0; i < explanation->count; i++) {
-        int rows = 0, length;
-        for (const char *text = explanation->step[i].text; *text != '\0'; rows++)
-            text_wrap_next(&text, (size_t)(columns - 2), &length);
-        most = MAX_OF(most, rows);
-    }
-    return most == 0 ? 0 : most + 1;
+    for (uint32_t i = 0; i < explanation->count; i++)
+        most = MAX_OF(most, rows_of(explanation->step[i].text, width));
+    return most;
 }
 
-/* Draw a dot for each step at the right end of the first row. */
+int explanation_rows(const struct view *view, int columns)
+{
+    return view->playback.explanation.count == 0 ? 0 : most_rows(view, columns - 2) + 1;
+}
+
+bool explanation_fits_list(const struct view *view, const struct area *box)
+{
+    return most_rows(view, box->columns - LIST_INDENT - 3) + 2 <= box->rows;
+}
+
+/* Draw the number of the step in the first row, and a dot for each step at its right end. */
 static void paint_progress(const struct area *area, const struct playback *playback)
 {
     const struct explanation *explanation = &playback->explanation;
-    int x = put_text(area, 0, area->columns - 2 * (int)explanation->count - 3, INK_PLAIN, " ");
+    int x = put_char(area, 0, 1, INK_PLAIN, L' ');
+    x = put_text(area, 0, x,
+                 explanation->step[playback->step].is_cause ? INK_BADGE_DEAD : INK_STRONG,
+                 " Step %u of %u ", playback->step + 1, explanation->count);
+    put_char(area, 0, x, INK_PLAIN, L' ');
+    x = put_text(area, 0, area->columns - 2 * (int)explanation->count - 3, INK_PLAIN, " ");
     for (uint32_t i = 0; i < explanation->count; i++) {
         bool is_seen = i <= playback->step;
         enum ink ink = explanation->step[i].is_cause ? INK_BAD : is_seen ? INK_PLAIN : INK_QUIET;
@@ -31,22 +49,54 @@ static void paint_progress(const struct area *area, const struct playback *playb
     }
 }
 
+/* Draw wrapped text from row `y` on. */
+static void paint_text(const struct area *area, int y, enum ink ink, const char *text)
+{
+    for (int length; *text != '\0'; y++) {
+        const char *row = text_wrap_next(&text, (size_t)area->columns, &length);
+        put_text(area, y, 0, ink, "%.*s", length, row);
+    }
+}
+
 void paint_explanation(const struct area *area, const struct view *view)
 {
     const struct playback *playback = &view->playback;
     if (area->rows == 0) return;
     const struct explanation_step *step = &playback->explanation.step[playback->step];
-    enum ink edge = step->is_cause ? INK_DEAD : INK_TIMER;
-    for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
-    put_fill(area, 0, 0, area->columns, edge, glyph_char(area->theme, GLYPH_RULE));
-    int x = put_text(area, 0, 2, step->is_cause ? INK_BADGE_DEAD : INK_STRONG, " Step %u of %u ",
-                     playback->step + 1, playback->explanation.count);
-    put_char(area, 0, 1, INK_PLAIN, L' ');
-    put_char(area, 0, x, INK_PLAIN, L' ');
+    enum ink ink = view->big_type ? INK_BAR_STRONG : INK_PLAIN;
+    for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, ink, L' ');
+    put_fill(area, 0, 0, area->columns, step->is_cause ? INK_DEAD : INK_TIMER,
+             glyph_char(area->theme, GLYPH_RULE));
     paint_progress(area, playback);
-    const char *text = step->text;
-    for (int y = 1, length; *text != '\0'; y++) {
-        const char *row = text_wrap_next(&text, (size_t)(area->columns - 2), &length);
-        put_text(area, y, 1, view->big_type ? INK_STRONG : INK_PLAIN, "%.*s", length, row);
+    struct area text = area_part(area, 1, 1, area->rows - 1, area->columns - 2);
+    paint_text(&text, 0, ink, step->text);
+}
+
+void paint_explanation_list(const struct area *box, const struct view *view)
+{
+    const struct playback *playback = &view->playback;
+    const struct explanation_step *steps = playback->explanation.step;
+    enum ink accent = steps[playback->step].is_cause ? INK_DEAD : INK_TIMER;
+    struct area inside = put_box(box, accent);
+    struct area text =
+        area_part(&inside, 0, LIST_INDENT, inside.rows, inside.columns - LIST_INDENT - 1);
+    paint_progress(box, playback);
+    /* add earlier steps while they fit, with an empty row above each step */
+    uint32_t first = playback->step;
+    int spare = inside.rows - rows_of(steps[first].text, text.columns), y = spare > 0;
+    for (spare -= y; first > 0 && rows_of(steps[first - 1].text, text.columns) < spare; first--)
+        spare -= rows_of(steps[first - 1].text, text.columns) + 1;
+    for (uint32_t i = first; i <= playback->step; i++) {
+        bool is_current = i == playback->step;
+        int rows = rows_of(steps[i].text, text.columns);
+        put_text(&inside, y, 2,
+                 steps[i].is_cause ? INK_BAD
+                 : is_current      ? INK_STRONG
+                                   : INK_QUIET,
+                 "%u", i + 1);
+        paint_text(&text, y, is_current ? INK_STRONG : INK_QUIET, steps[i].text);
+        for (int row = 0; row < rows && is_current; row++)
+            put_glyph(&inside, y + row, 0, accent, GLYPH_PROOF);
+        y += rows + 1;
     }
 }

@@ -172,7 +172,7 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
 static int place_explanation(struct layout *layout, const struct area *all, int end,
                              const struct view *view)
 {
-    int rows = view->help ? 0 : explanation_rows(view, all->columns);
+    int rows = view->help || layout->steps.rows > 0 ? 0 : explanation_rows(view, all->columns);
     if (rows == 0) return end;
     int y = MIN_OF(layout->bottom.y - rows, end - (all->rows < STATUS_ROWS || view->big_type));
     layout->explanation = area_part(all, y, 0, layout->bottom.y - y, all->columns);
@@ -196,8 +196,8 @@ static bool place_wide_sidebar(struct layout *layout, int screen_rows, uint32_t 
     if (max_columns < EVENTS_COLUMNS_MIN ||
         room.rows < MAX_OF(sidebar_rows(peers, 1) + LIST_ROWS, DIAGRAM_ROUND_ROWS))
         return false;
-    /* a round diagram needs about two columns for each row */
-    int round = MAX_OF((screen_rows - 6) * 21 / 10, DIAGRAM_COLUMNS + BORDERS);
+    /* the diagram needs about two columns for each row; five cards are a little narrower */
+    int round = MAX_OF((screen_rows - 6) * (peers > 5 ? 21 : 18) / 10, DIAGRAM_COLUMNS);
     int columns =
         MIN_OF(MAX_OF(room.columns - round, pane_rows[PANE_EVENTS].columns + BORDERS), max_columns);
     if (screen_rows >= TALL_CELL_ROWS && 2 * sidebar_rows(peers, 4) < screen_rows) pitch = 4;
@@ -300,11 +300,24 @@ static void indent_for_callouts(struct layout *layout)
                              rows[i]->columns - CALLOUT_COLUMNS);
 }
 
+/* Return the box of the events if an explanation fits in it, or else an empty area. */
+static struct area place_steps(const struct area *all, int end, const struct model *model,
+                               const struct view *view)
+{
+    struct layout trial = { .pane = area_part(all, 2, 0, end - 2, all->columns) };
+    bool is_home = view->pane == PANE_CLUSTER && !view->zoom && !view->big_type && !view->help;
+    bool fits = view->playback.explanation.count > 0 && is_home &&
+                place_sidebar(&trial, all, model, view) && trial.events.x > 0 &&
+                explanation_fits_list(view, &trial.events);
+    return fits ? trial.events : area_part(all, 0, 0, 0, 0);
+}
+
 struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view)
 {
     struct layout layout = { .top = 1, .header = area_part(all, 0, 0, 1, all->columns) };
     int bottom = place_bottom(&layout, all, view);
+    layout.steps = place_steps(all, bottom, model, view);
     int end = place_explanation(&layout, all, bottom, view);
     struct area above = area_part(all, 0, 0, end, all->columns);
     bool has_peers = !view->zoom && !view->big_type;
@@ -443,7 +456,8 @@ static void paint_sidebar(const struct layout *layout, const struct model *model
     paint_log_sidebar(&layout->sidebar, model, view);
     paint_latest(&layout->latest, model, view);
     struct area list = layout->events;
-    if (list.rows == 0) return;
+    if (layout->steps.rows > 0) paint_explanation_list(&layout->steps, view);
+    if (list.rows == 0 || layout->steps.rows > 0) return;
     int rows = view->help ? 0 : current_event_rows(list.columns, model, view);
     if (list.rows - rows < 1 + BORDERS) rows = rows > 0 ? list.rows : 0;
     list.rows -= rows;

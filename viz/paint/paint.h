@@ -55,16 +55,17 @@ enum { CALLOUT_COLUMNS = 3 }; /* the width of a number with which the help marks
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */
     struct area header, timeline, legend, peers, log, latest, tabs, pane, strip, bottom;
-    struct area side_logs; /* in a lesson on a small screen, these replace the table of peers */
-    struct area sidebar;   /* the box with the logs; on the cluster tab, it replaces the table */
-    struct area diagram;   /* the box with the diagram, if there is a sidebar */
-    struct area events;    /* the box that replaces the latest event if there is a sidebar */
-    struct area help;      /* the text on the first page of the help, if there is a sidebar */
-    struct area status;    /* the message or the user's writes; it has no rows if it is idle */
-    struct area explanation;
-    struct area peers_box; /* around the peers and their logs; only on tall screens */
-    bool has_boxes;        /* the area of each pane includes a box around it */
-    struct side_pane {     /* panes shown next to the selected one, if there is room */
+    struct area side_logs;   /* in a lesson on a small screen, these replace the table of peers */
+    struct area sidebar;     /* the box with the logs; on the cluster tab, it replaces the table */
+    struct area diagram;     /* the box with the diagram, if there is a sidebar */
+    struct area events;      /* the box that replaces the latest event if there is a sidebar */
+    struct area help;        /* the text on the first page of the help, if there is a sidebar */
+    struct area status;      /* the message or the user's writes; it has no rows if it is idle */
+    struct area explanation; /* one step, above the keys */
+    struct area steps;       /* on a large screen, a list of steps replaces the events instead */
+    struct area peers_box;   /* around the peers and their logs; only on tall screens */
+    bool has_boxes;          /* the area of each pane includes a box around it */
+    struct side_pane {       /* panes shown next to the selected one, if there is room */
         enum pane pane;
         struct area area;
     } side_panes[SIDE_PANES];
@@ -244,7 +245,7 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
 /* Draw an empty box in the color of a peer's role. That of a dead peer is faint. */
 void badge_paint_box(const struct area *box, const struct model *model, const struct view *view,
                      uint32_t id);
-/* Draw a candidate's timer as the lower edge of its box, because its votes fill the inside. The
+/* Draw a candidate's timer in the last row of an area, without its first and last column. The
  * timers decide who ends a split vote. */
 void badge_paint_candidate_timer(const struct area *badge, const struct model *model, uint32_t id);
 /* Return true if a peer is a candidate, or a leader that was elected a few seconds ago. */
@@ -289,6 +290,10 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
 /* Return the height of the explanation, including its top edge; 0 if none is shown. */
 int explanation_rows(const struct view *view, int columns);
 void paint_explanation(const struct area *area, const struct view *view);
+/* Return true if every step of the explanation fits in `box`. */
+bool explanation_fits_list(const struct view *view, const struct area *box);
+/* Draw a box with the current step, and with as many earlier steps as fit. */
+void paint_explanation_list(const struct area *box, const struct view *view);
 /* Return the height of the strip that shows a lesson; 0 without a lesson. */
 int strip_rows(const struct view *view, int columns);
 void paint_strip(const struct area *area, const struct view *view);

@@ -227,6 +227,7 @@ bool placement_choose(const struct cluster_state *cluster, const struct area *ar
     *placement = (struct placement){ 0 };
     find_sides(cluster, placement);
     find_order(placement, peers, order);
+    for (uint32_t i = 0; i < peers; i++) placement->is_regrouped |= order[i] != i + 1;
     for (size_t i = 0; i < COUNT(sizes); i++) {
         if (!try_size(placement, order, peers, area, &sizes[i])) continue;
         place_walls(placement, order, peers, area);

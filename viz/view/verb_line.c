@@ -48,8 +48,6 @@ bool verb_line_suggest(const struct view *view, const struct model *model, char 
 {
     uint32_t peers = model->cluster.peers;
     uint32_t leader = model->cluster.leader;
-    uint32_t first = view->has_selected || leader == 0 ? view->selected : leader;
-    peer_set minority = peer_bit(first);
     const wchar_t *typed = view->prompt.sign == L':' ? view->prompt.text : L"";
     if (wcscmp(typed, L"load") == 0 || wcscmp(typed, L"load ") == 0) {
         snprintf(text, size, "%s%s", typed[4] == L' ' ? "" : " ",
@@ -57,8 +55,12 @@ bool verb_line_suggest(const struct view *view, const struct model *model, char 
         return true;
     }
     if (peers < 2 || wcscmp(typed, L"partition ") != 0) return false;
-    /* with the leader in the minority, both sides will accept writes */
-    if (leader != 0 && (peers - 1) / 2 > 1) minority |= peer_bit(leader);
+    /* With the leader in the minority, both sides will accept writes. Its neighbors join it, so that
+     * no peer moves in the diagram. */
+    bool is_selected_first =
+        leader == 0 || (view->has_selected && (peers < 5 || view->selected % peers + 1 == leader));
+    uint32_t first = is_selected_first ? view->selected : leader;
+    peer_set minority = peer_bit(first);
     for (uint32_t i = 1; peer_count(minority) < (peers - 1) / 2; i++)
         minority |= peer_bit((first - 1 + i) % peers + 1);
     struct out out = { text, size, 0 };
