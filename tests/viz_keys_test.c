@@ -476,8 +476,8 @@ static void overlong_text_is_truncated(void **state)
     free(model);
 }
 
-/* Peer 3 timed out before peer 2, but was not elected. The latest event must not say that peer 2 was
- * the first to time out. */
+/* Peer 3 timed out before peer 2, but was not elected. The latest event must not say that peer 2
+ * was the first to time out. */
 static void winner_after_a_failed_election_was_not_the_first(void **state)
 {
     UNUSED(state);

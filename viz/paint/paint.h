@@ -51,6 +51,7 @@ struct area {
     bool is_big; /* big type: text is bold, wires are heavy, and labels are filled */
 };
 enum { SIDE_PANES = 4 };
+enum { BORDERS = 2 };         /* rows or columns that a box takes up */
 enum { CALLOUT_COLUMNS = 3 }; /* the width of a number with which the help marks an area */
 struct layout {
     /* the legend explains the symbols in the table of peers and in the log next to it */

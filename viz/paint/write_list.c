@@ -45,8 +45,8 @@ static bool is_shown(const struct writes *writes, const struct write *write)
     return write->visible && places > 0;
 }
 
-/* List the writes with the highest priority, newest first, and return their number. In big type and in a
- * lesson, do not foretell a loss, so that a class or the reader can predict it. */
+/* List the writes with the highest priority, newest first, and return their number. In big type and
+ * in a lesson, do not foretell a loss, so that a class or the reader can predict it. */
 static int choose_writes(struct shown_write shown[SHOWN], const struct view *view)
 {
     const struct writes *writes = &view->writes;

@@ -55,8 +55,8 @@ bool verb_line_suggest(const struct view *view, const struct model *model, char 
         return true;
     }
     if (peers < 2 || wcscmp(typed, L"partition ") != 0) return false;
-    /* With the leader in the minority, both sides will accept writes. Its neighbors join it, so that
-     * no peer moves in the diagram. */
+    /* With the leader in the minority, both sides will accept writes. Its neighbors join it, so
+     * that no peer moves in the diagram. */
     bool is_selected_first =
         leader == 0 || (view->has_selected && (peers < 5 || view->selected % peers + 1 == leader));
     uint32_t first = is_selected_first ? view->selected : leader;
