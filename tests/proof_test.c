@@ -92,7 +92,6 @@ static void assert_steps(const char *path, const char *const *phrases)
     assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
     assert_true(proof_explain(recording, &steps));
     recording_free(recording);
-    assert_in_range(steps.count, 1, 9);
     for (uint32_t i = 0; i < steps.count; i++) {
         if (steps.step[i].is_cause)
             assert_int_equal(steps.step[0].position, steps.step[i].position);
@@ -101,6 +100,7 @@ static void assert_steps(const char *path, const char *const *phrases)
         assert_in_range(strlen(step), 1, 3 * 78 + 2);
         out_add(&out, "%s\n", step);
     }
+    assert_in_range(steps.count, 1, 9 + (strstr(text, "this copy is now lost") != NULL));
     for (const char *at = text; *phrases != NULL; phrases++)
         if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
 }
@@ -291,11 +291,10 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_steps(
         path,
         (const char *[]){
-            "Peer 2 could still win and overwrite the entry.",
-            "\nPeer 1 is cut off. Peers 2 and 3 are already in term 3. Peer 1, a stale leader,",
-            " appends entry 1 from a client in term 2",
+            "Peer 2 could still win and overwrite the entry.", "\nPeer 1 becomes leader of term 2.",
+            "\nPeer 1 appends entry 1 from a client in term 2", "but leader 1 is cut off.",
             "Leader 1 was cut off from the majority. Peer 2 becomes leader of term 3",
-            "Noops are off in this run", "\nPeer 1 receives a reply to AppendEntries from peer 3",
+            "followers that lack it.", "\nPeer 1 receives a reply to AppendEntries from peer 3",
             "this copy must not count", "Cause: leader 1 of term 4 commits entry 1 of term 2",
             "Figure 8). The commit rule is broken.\nRisk: peer 2 could still win and overwrite",
             "Peers 1 and 3 would vote for it", "term (3, not 2). To see the harm, play a-harm.rec",
@@ -303,7 +302,9 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_steps(
         harm, (const char *[]){ "This is Figure 8 of the Raft paper.", "this copy must not count",
                                 "(section 5.4.2, Figure 8). The commit rule is broken.",
-                                "lacks the committed entry 1 of term 2. Peer 1 voted for it",
+                                "lacks the committed entry 1 of term 2. Peer 3 voted for it",
+                                "\nPeer 3 deletes entry 1",
+                                "Entry 1 (\"apple\") was committed, and this copy is now lost.",
                                 "\nHarm: ", "State Machine Safety is broken", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, "v explain");

@@ -61,8 +61,10 @@ static void check_peers(const struct claims *claims)
         EXPECT(claims, says(claims, " already in term #.", n + 1));
         EXPECT(claims, n[1] > now->peer[n[0]].page.term);
     }
+    if (says(claims, "Peer # won term #, but is now cut off", n))
+        EXPECT(claims, now->peer[n[0]].page.term == n[1] && summary_cut_off(now, n[0]) != NULL);
     if (says(claims, "stale leader # ", n)) EXPECT(claims, summary_is_stale_leader(now, n[0]));
-    if (says(claims, "Leader # was cut off from", n))
+    if (says(claims, "Leader # was cut off from", n) || says(claims, "leader # is cut off.", n))
         EXPECT(claims, summary_cut_off(now, n[0]) != NULL);
     if (says(claims, "Leader # was paused", n)) EXPECT(claims, !is_running(now, n[0]));
     if (says(claims, "Leader # was killed", n) || says(claims, "Leader # has died", n) ||
@@ -102,8 +104,6 @@ static void check_logs(const struct claims *claims)
         if (says(claims, "Request: prevLogIndex #, # entr", fields))
             EXPECT(claims, fields[0] + fields[1] == n[2]);
     }
-    if (says(claims, "Noops are off", n) && says(claims, "eer # becomes leader of term #", n))
-        EXPECT(claims, now->peer[n[0]].page.last_term < n[1]);
     if (says(claims, "lacks entry #. That is allowed", n)) EXPECT(claims, now->commit_index < n[0]);
     if (says(claims, "Entry # is now committed", n)) EXPECT(claims, now->commit_index >= n[0]);
 }
@@ -121,6 +121,27 @@ static void check_faults(const struct claims *claims)
         says(claims, "Fault: peer # has died", n))
         EXPECT(claims, !is_running(claims->at_cause, n[0]));
     else EXPECT(claims, lasting_cuts > 0);
+}
+
+/* Each peer that a step names as a voter has granted that vote before the step. */
+static void check_voters(const struct claims *claims, const struct recording *recording,
+                         uint64_t position)
+{
+    uint32_t n[3]; /* the voter, the candidate and the term */
+    peer_set named = 0, granted = 0;
+    struct trace_event event;
+    const char *end = strstr(claims->text, " voted for it,");
+    if (end != NULL && says(claims, "eer # becomes leader of term #", n + 1)) {
+        for (const char *at = end; *at != '.'; at--)
+            if (at[-1] == ' ') named |= explanation_peer((uint32_t)strtoul(at, NULL, 10));
+        EXPECT(claims, named != 0);
+    } else if (says(claims, "eer # votes for peer # in term #", n)) named = peer_bit(n[0]);
+    else return;
+    for (uint64_t at = recording_first(recording);
+         at <= position && recording_event(recording, at, &event); at++)
+        if (event.kind == TRACE_VOTE_GRANTED && event.other == n[1] && event.term == n[2])
+            granted |= peer_bit(event.self);
+    EXPECT(claims, (named & ~granted) == 0);
 }
 
 /* The events pane marks the plan line of each fault in the proof. */
@@ -161,6 +182,7 @@ static const char *check_steps(const char *path)
         check_peers(&claims);
         check_logs(&claims);
         check_faults(&claims);
+        check_voters(&claims, recording, steps.step[i].position);
         out_add(&out, "%s\n", claims.text);
     }
     election_explain(recording, &steps);
@@ -222,6 +244,30 @@ static void steps_of_failing_seeds_are_true(void **state)
                 "--record", path);
             check_steps(path);
         }
+}
+
+/* Vary the seed of each plan, and with it the voters. With some seeds, a plan does not fail. */
+static void steps_of_bug_plans_are_true_with_other_seeds(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec"), *harm = sandbox_path("a-harm.rec");
+    static const char *const seeds[] = { "2", "3", "4" };
+    char bug[64];
+    glob_t plans;
+    size_t failures = 0;
+    assert_int_equal(glob("plans/bugs/*.plan", 0, NULL, &plans), 0);
+    for (size_t i = 0; i < plans.gl_pathc * COUNT(seeds); i++) {
+        const char *plan = plans.gl_pathv[i / COUNT(seeds)];
+        assert_int_equal(sscanf(plan, "plans/bugs/%63[^.]", bug), 1);
+        if (RUN("sim", "--bug", bug, "--seed", seeds[i % COUNT(seeds)], "--record", path, plan)
+                .code == 0)
+            continue;
+        failures++;
+        check_steps(path);
+        if (access(harm, F_OK) == 0) check_steps(harm);
+    }
+    assert_true(failures > plans.gl_pathc);
+    globfree(&plans);
 }
 
 static const char *record(const char *bug, const char *plan)
@@ -309,6 +355,7 @@ int main(void)
 {
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(steps_of_every_bug_plan_are_true),
+        IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds),
         IN_SANDBOX_FAILED(lost_elections_are_one_step_and_no_leader_is_skipped),
         IN_SANDBOX_FAILED(steps_of_failing_seeds_are_true),
         IN_SANDBOX_FAILED(commit_of_a_stale_leader_names_the_conflict),

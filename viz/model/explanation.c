@@ -78,7 +78,7 @@ void explanation_shorten(struct explanation *explanation)
 
 void explanation_define_value(struct explanation *explanation)
 {
-    for (uint32_t i = 0; i < explanation->count; i++) {
+    for (uint32_t i = explanation->has_summary; i < explanation->count; i++) {
         char *text = explanation->step[i].text, client[12], request[24], end = '\0';
         const char *at = text;
         while ((at = strchr(at, 'c')) != NULL &&

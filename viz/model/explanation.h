@@ -41,8 +41,8 @@ void explanation_add_subject(struct explanation *steps, const struct recording *
                              const char *subject);
 /* Remove the last sentences of each step that would take more than three rows of 80 columns. */
 void explanation_shorten(struct explanation *explanation);
-/* Say where a value such as "c3-4;" comes from, in the first step that has one and has room
- * for another sentence. */
+/* Say where a value such as "c3-4;" comes from, in the first step after the summary that has
+ * one and has room for another sentence. */
 void explanation_define_value(struct explanation *explanation);
 /* Write a command in quotes, and shorten a long one. */
 void explanation_quote(struct out *out, const char *command);

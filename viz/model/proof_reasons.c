@@ -3,6 +3,8 @@
 #include "viz/model/proof_reasons.h"
 
 #include "base/trace_text.h"
+#include "viz/model/entries.h"
+#include "viz/model/explanation.h"
 #include "viz/model/summary.h"
 
 #include <string.h>
@@ -112,15 +114,28 @@ static void explain_watched_index(const struct moment *now)
                 U(first));
 }
 
+/* Return the peers that have granted their votes to the winner, before its win. */
+static peer_set find_voters(const struct moment *now)
+{
+    struct trace_event vote;
+    peer_set voters = 0;
+    for (uint64_t at = now->walk->proof->row[now->row].position;
+         at > 0 && recording_event(now->walk->recording, --at, &vote);)
+        if (vote.kind == TRACE_VOTE_GRANTED && vote.other == now->event->self &&
+            vote.term == now->event->term && vote.self != vote.other)
+            voters |= explanation_peer(vote.self);
+    return voters;
+}
+
 /* Say why the voters have accepted a winner that lacks a committed entry [R §5.4.1]. */
 static void explain_newer_log(const struct moment *now)
 {
-    peer_set voters = now->event->voters & peers_up_to(now->state->peers);
-    voters &= ~peer_bit(now->event->self);
-    out_add(now->out, " It lacks the committed entry %llu of term %llu. ", U(now->index),
+    peer_set voters = find_voters(now);
+    out_add(now->out, " It lacks the committed entry %llu of term %llu.", U(now->index),
             U(now->walk->committed_term));
-    if (voters != 0) summary_name_peers(now->out, voters);
-    else out_add(now->out, "A majority");
+    if (voters == 0) return;
+    out_add(now->out, " ");
+    summary_name_peers(now->out, voters);
     out_add(now->out,
             " voted for it, because peer %u's entry of term %llu makes its log look newer.",
             now->event->self, U(now->old_term));
@@ -131,8 +146,6 @@ static void explain_win(const struct moment *now)
     const struct trace_event *win = now->event, *rival = find_earlier(now, TRACE_BECAME_LEADER, 0);
     uint64_t committed = now->walk->committed_term, term = now->old_term;
     bool is_missing = ends_before(now->state, win->self, now->index + (win->extra != 0));
-    /* a user's node does not report its noops */
-    bool skips_noop = win->extra == 0 && now->state->peer[win->self].page.knows_disk;
     if (rival != NULL && rival->term == win->term && rival->self != win->self)
         out_add(now->out, " But peer %u has already won this term.", rival->self);
     else if (committed != 0 && term > committed && term < win->term) explain_newer_log(now);
@@ -141,9 +154,8 @@ static void explain_win(const struct moment *now)
                 U(now->index), U(committed));
     else if (term != 0)
         out_add(now->out,
-                " It has entry %llu of term %llu, and sends it to followers that lack it.%s",
-                U(now->index), U(term),
-                skips_noop ? " Noops are off in this run, so it appends no entry of its own." : "");
+                " It has entry %llu of term %llu, and sends it to followers that lack it.",
+                U(now->index), U(term));
     else if (win->extra == 1 && state_term_at(now->state, win->self, now->index) == win->term)
         out_add(now->out, " It appends a noop, an entry without a command, as entry %llu.",
                 U(now->index));
@@ -185,6 +197,11 @@ static void explain_append(const struct moment *now)
                 " Peer %u has a different entry %llu, of term %llu. Only one of them may ever be "
                 "committed.",
                 rival, U(index), U(state_term_at(state, rival, index)));
+    else if (summary_cut_off(state, now->event->self) != NULL &&
+             !now->walk->proof->by_stale_leader[now->row])
+        out_add(now->out,
+                " To commit entry %llu, a majority must store it, but leader %u is cut off.",
+                U(index), now->event->self);
     else out_add(now->out, " To commit entry %llu, a majority must store it.", U(index));
 }
 
@@ -306,11 +323,21 @@ static void explain_commit(const struct moment *now)
 
 static void explain_deletion(const struct moment *now)
 {
-    if (now->old_term == 0) return;
-    if (now->old_term == now->walk->committed_term)
-        out_add(now->out, " Entry %llu was committed, and this copy is now lost.", U(now->index));
-    else if (now->walk->committed_term != 0)
+    if (now->old_term == 0 || now->walk->committed_term == 0) return;
+    if (now->old_term != now->walk->committed_term) {
         out_add(now->out, " This is allowed, because a different entry is committed there.");
+        return;
+    }
+    const char *command = entries_text(recording_texts(now->walk->recording), now->event->self,
+                                       now->index, now->old_term);
+    out_add(now->out, " Entry %llu", U(now->index));
+    if (command != NULL && strcmp(command, "noop") != 0) {
+        out_add(now->out, " (");
+        explanation_quote(now->out, command);
+        out_add(now->out, ")");
+    }
+    out_add(now->out, " was committed, and this copy is now lost.");
+    if (now->walk->loss == NULL) now->walk->loss = now->event;
 }
 
 /* ---- clients and faults ---- */

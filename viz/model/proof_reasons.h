@@ -13,6 +13,7 @@ struct proof_walk {
     const struct proof *proof;
     struct model *model;     /* a model of the recording, which each call moves to its event */
     uint64_t committed_term; /* the term of the first entry committed at proof->index, or 0 */
+    const struct trace_event *loss; /* the first deletion of that entry, or NULL */
 };
 
 /* Append a space and the reason for a row of the proof, or nothing if there is no reason. Call it

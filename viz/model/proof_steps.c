@@ -93,7 +93,9 @@ static void put_stale_leader(struct out *out, const struct cluster_state *state,
         term = MAX_OF(term, state->peer[id].page.term);
         if (state->peer[id].page.term == term) newest |= peer_bit(id);
     }
-    if (summary_cut_off(state, leader) != NULL) out_add(out, "Peer %u is cut off. ", leader);
+    if (summary_cut_off(state, leader) != NULL)
+        out_add(out, "Peer %u won term %llu, but is now cut off. ", leader,
+                U(state->peer[leader].page.term));
     summary_name_peers(out, newest);
     out_add(out, " %s already in term %llu. Peer %u, a stale leader, ",
             peer_count(newest) == 1 ? "is" : "are", U(term), leader);
@@ -374,6 +376,10 @@ static void add_row(struct story *story, uint32_t row)
     story->weight[story->steps->count] = is_lost ? MAIN : weigh(story, row);
     if (is_wrong && !story->has_wrong_reply) story->weight[story->steps->count] = KEY;
     story->has_wrong_reply |= is_wrong;
+    if (event == story->walk.loss && !is_mistake) { /* the loss must not displace its reasons */
+        story->weight[story->steps->count] = KEY;
+        story->count_max++;
+    }
     if (event->kind == TRACE_BECAME_LEADER) step.win_at = step.position;
     /* a restarted peer reports its vote as the other peer */
     if (event->kind != TRACE_STARTED) step.peers = explanation_peer(event->other);
@@ -536,16 +542,17 @@ static void add_summary(struct story *story, uint32_t rival)
     if (strstr(story->cause.rule, "Figure 8") != NULL &&
         failure_find(story->violation) == failure_find("SM"))
         out_add(&out, " This is Figure 8 of the Raft paper.");
-    out_add(&out, " The next steps start from the beginning.");
+    out_add(&out, " The next steps show how.");
     memmove(steps->step + 1, steps->step, steps->count++ * sizeof(summary));
     steps->step[0] = summary;
 }
 
-/* Fill `steps`, with at most `count_max` steps about the events of the proof and the failure. */
-static void describe_proof(const struct recording *recording, const struct proof *proof,
+/* Fill `steps`, with at most `count_max` steps about the events of the proof and the failure, and
+ * one for the loss of a committed entry. Return false if the whole story is too long. */
+static bool describe_proof(const struct recording *recording, const struct proof *proof,
                            struct explanation *steps, uint32_t count_max)
 {
-    struct story story = { .walk = { recording, proof, recording_model(recording), 0 },
+    struct story story = { .walk = { recording, proof, recording_model(recording), 0, NULL },
                            .violation = recording_get_header(recording)->violation,
                            .steps = steps };
     const char *harm = strstr(recording_reproducer(recording), "\n# " HARM_RECORDED_IN);
@@ -557,13 +564,15 @@ static void describe_proof(const struct recording *recording, const struct proof
     steps->count = 0;
     for (uint32_t i = 0; i < proof->count; i++) add_row(&story, i);
     model_free(story.walk.model);
-    remove_details(&story, story.count_max - 1);
+    uint32_t loss_steps = story.count_max + has_outlook - count_max;
+    remove_details(&story, story.count_max - !repeats_cause(&story));
     add_failure(&story);
     steps->has_summary = story.cause.rule != NULL;
     if (steps->has_summary) add_fault(&story);
     proof_add_leader_changes(steps, recording);
     if (has_outlook) add_outlook(&story, risk, harm);
     if (steps->has_summary) add_summary(&story, rival);
+    return steps->count <= STORY_STEPS + 1 + loss_steps;
 }
 
 bool proof_explain(const struct recording *recording, struct explanation *steps)
@@ -572,8 +581,8 @@ bool proof_explain(const struct recording *recording, struct explanation *steps)
     proof_of_recording(recording, &proof);
     if (proof.end == 0) return false;
     uint32_t count_max = STORY_STEPS; /* leader changes may need steps of their own */
-    do describe_proof(recording, &proof, steps, count_max--);
-    while (steps->count > STORY_STEPS + 1 && count_max > STORY_STEPS / 2);
+    while (!describe_proof(recording, &proof, steps, count_max) && count_max > STORY_STEPS / 2 + 1)
+        count_max--;
     explanation_define_value(steps);
     explanation_shorten(steps);
     for (uint32_t i = 0; i < steps->count; i++)
