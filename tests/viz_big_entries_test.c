@@ -122,21 +122,18 @@ static void peers_of_figure_7_have_names_of_the_same_size(void **state)
     free(model);
 }
 
-static void big_type_and_lessons_do_not_foretell_a_loss(void **state)
+static void waiting_write_looks_the_same_in_big_type_and_lessons(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
-    view->writes.write[0] = (struct write){ .line = "put a 1",
-                                            .state = WRITE_CONFLICTING,
-                                            .status = "will be lost",
-                                            .waiting = "waiting: entry 2",
-                                            .visible = true };
+    view->writes.write[0] =
+        (struct write){ .line = "put a 1", .status = "waiting: entry 2", .visible = true };
     for (int mode = 0; mode < 3; mode++) {
         view->big_type = mode == 1;
         view->strip.count = mode == 2;
         char *frame = frame_text(model, view, 100, 30);
-        assert_non_null(strstr(frame, mode > 0 ? "a 1: waiting: entry 2" : "a 1: will be lost"));
+        assert_non_null(strstr(frame, "a 1: waiting: entry 2"));
         free(frame);
     }
     free(view);
@@ -168,7 +165,7 @@ int main(void)
         cmocka_unit_test(small_seven_has_a_slanted_stem),
         cmocka_unit_test(peers_of_figure_7_have_names_of_the_same_size),
         cmocka_unit_test(big_type_returns_after_the_help),
-        cmocka_unit_test(big_type_and_lessons_do_not_foretell_a_loss),
+        cmocka_unit_test(waiting_write_looks_the_same_in_big_type_and_lessons),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -124,9 +124,11 @@ static void election_steps_give_reasons(void **state)
     assert_explanation(
         "at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
         (const char *[]){ " elections in terms ", "cut links block the votes", NULL });
-    assert_explanation("at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
-                       (const char *[]){ "Peer 5 was cut off when it asked", "Peer 1 steps down",
-                                         "Peer 5's term is so high", NULL });
+    assert_explanation(
+        "at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
+        (const char *[]){ "Peer 5 was cut off when it asked",
+                          "All links work now. Peer 5's failed elections have raised its term",
+                          "reaches leader 1. Peer 1 steps down", NULL });
     assert_explanation("at 1s isolate 5\nkill 1\nwait 2s\n",
                        (const char *[]){ "Leader 1 is dead", "wins term 2", NULL });
     assert_explanation(
@@ -152,6 +154,10 @@ static void v_waits_for_the_next_election(void **state)
         type_keys(view, model, "v");
         assert_int_equal(view->playback.explanation.count > 0, is_over);
         assert_int_equal(wcsstr(view->message, L"has not begun") == NULL, is_over);
+        char *frame = frame_text(model, view, 80, 24);
+        assert_int_equal(strstr(frame, "esc close") != NULL, is_over);
+        assert_null(strstr(frame, "end live"));
+        free(frame);
         type_keys(view, model, "\033"); /* Esc closes the explanation */
         assert_false(view->past || view->playback.explanation.count > 0);
         free(view);
@@ -446,10 +452,15 @@ static void latest_event_offers_the_explanation(void **state)
     for (size_t i = 0; i < COUNT(events); i++) feed_add(&model->feed, &events[i]);
     feed_add(&model->feed, &win);
     model->recording = recording;
+    model->cluster.time_ns = 4 * NS_PER_S;
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "term 14: returning peer 5's inflated term deposed peer 1"));
-    assert_non_null(strstr(text, " v explain"));
+    assert_non_null(strstr(text, "term 14: peer 5's higher term made leader 1 step down"));
+    assert_non_null(strstr(text, " v explain why leader 1 stepped down"));
+    free(text);
+    model->cluster.time_ns = 20 * NS_PER_S;
+    text = frame_text(model, view, 80, 24);
+    assert_null(strstr(text, " v explain why"));
     free(text);
     free(view);
     free(model);

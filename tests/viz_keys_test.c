@@ -476,7 +476,7 @@ static void overlong_text_is_truncated(void **state)
     free(model);
 }
 
-/* Peer 3 timed out before peer 2, but was not elected. The latest event must not say that peer 2 was
+/* Peer 3 timed out before peer 2, but did not win. The latest event must not say that peer 2 was
  * the first to time out. */
 static void winner_after_a_failed_election_was_not_the_first(void **state)
 {
@@ -510,8 +510,8 @@ static void election_names_the_peer_that_deposed_the_leader(void **state)
     feed_add(&model->feed, &event);
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(text, "wins term 4: returning peer 5's inflated"));
-    assert_non_null(strstr(text, " term deposed peer 1"));
+    assert_non_null(strstr(text, "wins term 4: peer 5's higher term made"));
+    assert_non_null(strstr(text, " 1 step down"));
     free(text);
     free(view);
     free(model);

@@ -354,12 +354,16 @@ static void explain_step_down(struct out *out, const struct group *group,
                               const struct cluster_state *state)
 {
     const struct trace_event *event = &group->event;
+    if (event->term > event->old_term + 1 && event->other <= state->peers &&
+        state->peer[event->other].page.role == CANDIDATE) {
+        if (state_is_faultless(state)) out_add(out, "All links work now. ");
+        out_add(
+            out,
+            "Peer %u's failed elections have raised its term, and its message reaches leader %u. ",
+            event->other, event->self);
+    }
     put_subject(out, group->peers, "steps down", "step down");
     out_add(out, ": a leader that sees a higher term (%llu) becomes a follower.", U(event->term));
-    if (event->term > event->old_term + 1 && event->other <= state->peers &&
-        state->peer[event->other].page.role == CANDIDATE)
-        out_add(out, " Peer %u's term is so high because each of its failed elections raised it.",
-                event->other);
 }
 
 /* Name the stale leaders that are not in `*named` yet, and add them. */

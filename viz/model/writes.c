@@ -17,7 +17,7 @@ static const uint64_t KEEP_NS = 15 * NS_PER_S; /* how long the outcome of a writ
 static bool has_open_write(const struct writes *writes)
 {
     for (uint32_t i = 0; i < WRITES; i++)
-        if (writes->write[i].visible && writes->write[i].state <= WRITE_CONFLICTING) return true;
+        if (writes->write[i].visible && writes->write[i].state == WRITE_WAITING) return true;
     return false;
 }
 
@@ -94,10 +94,9 @@ static bool is_committed(const struct cluster_state *cluster, const struct write
     return false;
 }
 
-/* Look for a committed entry that conflicts with the write. It has the same index, or a lower
- * index and a later term, because the terms in a log never decrease. Return its index, or 0 if
- * there is no conflict. */
-static uint64_t find_conflict(const struct model *model, const struct write *write)
+/* Return true if a committed entry conflicts with the write. It has the same index, or a lower
+ * index and a later term, because the terms in a log never decrease. */
+static bool has_conflict(const struct model *model, const struct write *write)
 {
     const struct cluster_state *cluster = &model->cluster;
     uint64_t term;
@@ -105,9 +104,9 @@ static uint64_t find_conflict(const struct model *model, const struct write *wri
         uint64_t index = MIN_OF(cluster->peer[id].page.commit_index, write->index);
         if (state_entry(cluster, id, index, &term) != ENTRY_PRESENT) continue;
         if (term == write->term || (term < write->term && index != write->index)) continue;
-        return index;
+        return true;
     }
-    return 0;
+    return false;
 }
 
 /* Return true if the peer has deleted the entry (WR2). */
@@ -136,7 +135,7 @@ static void describe_unstored(struct out *out, const struct write *write,
 static void describe_waiting(struct write *write, const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
-    struct out out = { write->waiting, sizeof(write->waiting), 0 };
+    struct out out = { write->status, sizeof(write->status), 0 };
     uint32_t copies = count_copies(cluster, write), needed = cluster->peers / 2 + 1;
     const char *reason = "";
     if (copies >= needed) reason = cluster->leader == 0 ? " for a leader" : " for replies";
@@ -146,15 +145,6 @@ static void describe_waiting(struct write *write, const struct model *model)
                 cluster->peers);
         if (copies < needed) out_add(&out, ", but needs %u", needed);
     }
-    uint64_t conflict = write->state == WRITE_CONFLICTING ? find_conflict(model, write) : 0;
-    if (conflict == 0) snprintf(write->status, sizeof(write->status), "%s", write->waiting);
-    else if (conflict < write->index)
-        snprintf(write->status, sizeof(write->status),
-                 "will be lost: entry %llu follows a conflict at committed entry %llu",
-                 U(write->index), U(conflict));
-    else
-        snprintf(write->status, sizeof(write->status),
-                 "will be lost: the other side has committed a different entry %llu", U(conflict));
 }
 
 static void set_outcome(struct write *write, enum write_state state, uint64_t now_ns)
@@ -170,7 +160,7 @@ static void find_entry(struct write *write, const struct model *model)
     write->index = 0;
     for (uint32_t id = 1; id <= model->cluster.peers; id++)
         if (peer_in(write->peers, id) && find_in_log(write, model, id) &&
-            find_conflict(model, write) == 0)
+            !has_conflict(model, write))
             return;
 }
 
@@ -195,10 +185,10 @@ static void update(struct write *write, const struct model *model)
     const struct cluster_state *cluster = &model->cluster;
     bool has_one_peer = peer_count(write->peers) == 1;
     uint64_t index = write->index;
-    bool conflict = index != 0 && find_conflict(model, write) != 0;
+    bool conflict = index != 0 && has_conflict(model, write);
     if (index == 0 || (conflict && (!has_one_peer || is_deleted(cluster, write))))
         find_entry(write, model);
-    if (write->index != 0) conflict = find_conflict(model, write) != 0;
+    if (write->index != 0) conflict = has_conflict(model, write);
     if (write->index != 0 && is_committed(cluster, write)) {
         set_outcome(write, WRITE_DONE, model->now_ns);
         describe_commit(write);
@@ -209,8 +199,7 @@ static void update(struct write *write, const struct model *model)
         snprintf(write->status, sizeof(write->status),
                  "lost: a new leader replaced its uncommitted entry %llu", U(index));
     } else {
-        enum write_state state = conflict && has_one_peer ? WRITE_CONFLICTING : WRITE_WAITING;
-        if (state != write->state) set_outcome(write, state, model->now_ns);
+        if (write->state != WRITE_WAITING) set_outcome(write, WRITE_WAITING, model->now_ns);
         describe_waiting(write, model);
     }
 }
@@ -223,7 +212,7 @@ bool writes_update(struct writes *writes, const struct model *model)
         struct write *write = &writes->write[i];
         if (write->line[0] == '\0') continue;
         uint64_t age_ns = model->now_ns - MIN_OF(write->changed_ns, model->now_ns);
-        if (write->state == WRITE_WAITING || write->state == WRITE_CONFLICTING) {
+        if (write->state == WRITE_WAITING) {
             write->visible = write->visible || age_ns >= SHOW_AFTER_NS;
             update(write, model);
             has_news |= write->visible && write->state >= WRITE_DONE;

@@ -7,24 +7,21 @@
  *              "put color red on 1", and a conflicting entry has been committed [R §5.4.3]. Other
  *              operations may have reached several leaders
  *        (WR2) a loss is reported when the peer has deleted the entry, so that the status agrees
- *              with the logs on the screen. */
+ *              with the logs on the screen, and the user can predict it. */
 #ifndef VIZ_MODEL_WRITES_H
 #define VIZ_MODEL_WRITES_H
 
 #include "viz/model/model.h"
 
 enum { WRITES = 8 };
-enum write_state { WRITE_WAITING, WRITE_CONFLICTING, WRITE_UNANSWERED, WRITE_DONE, WRITE_FAILED };
+enum write_state { WRITE_WAITING, WRITE_UNANSWERED, WRITE_DONE, WRITE_FAILED };
 struct write {
     char line[48]; /* the command, such as "put color red on 1"; "" if the slot is free */
-    /* WRITE_CONFLICTING: the write will be lost when the peers can communicate again
-     * WRITE_UNANSWERED: the client has given up, but a peer may still store the write */
+    /* WRITE_UNANSWERED: the client has given up, but a peer may still store the write */
     enum write_state state;
     /* what has happened to the write so far, such as "waiting: entry 4 is on 2 of 5 peers, but
      * needs 3". A reply can be long, because it lists the peers that do not answer. */
     char status[512];
-    /* the status of a conflicting write as if it were still open, which gives nothing away */
-    char waiting[96];
     bool visible; /* false: the write was answered so quickly that it is not shown */
     /* real time at which the write was sent, or at which its state last changed */
     uint64_t changed_ns;

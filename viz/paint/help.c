@@ -107,7 +107,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "w", "Write: type \"color red\". In a partition, Tab chooses the side." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { "V", split },
-            { "v", "Explain the last election, lost write or failure. End returns." },
+            { "v", "Explain the last election, lost write or failure. Esc returns." },
         },
         {
             { "space", "Play the recording, or pause it. + and - change the speed." },

@@ -236,16 +236,18 @@ static void add_playback_keys(struct key_bar *bar)
     bool has_cause = playback->explanation.has_summary;
     bool shows_cause =
         bar->view->pane == PANE_LANES && playback->explanation.step[playback->step].is_cause;
-    const char *play = explains && !has_cause ? "play all steps" : "play";
+    const char *play = explains && !has_cause ? "play all" : "play";
     if (explains)
         add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, has_cause ? "steps" : "previous or next step");
     if (has_cause) add_view_key(bar, VIEW_CAUSE, shows_cause ? "diagram" : "cause in lanes");
     int x = bar->x;
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : play);
-    end_slot(bar, x, explains && !has_cause ? "space play all steps" : "space play");
-    if (explains && bar->view->replay) add_view_key(bar, VIEW_CLEAR, "close");
+    end_slot(bar, x, explains && !has_cause ? "space play all" : "space play");
+    if (explains) {
+        add_view_key(bar, VIEW_CLEAR, "close");
+        return;
+    }
     if (!bar->view->replay) add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
-    if (explains) return;
     add_keys(bar, "v");
     if (!strip_uses_arrows(bar->view)) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
     add_pair(bar, VIEW_ELECTION_BACK, VIEW_ELECTION, "election");

@@ -233,6 +233,9 @@ int current_event_rows(int columns, const struct model *model, const struct view
 bool has_writes(const struct view *view);
 /* Draw the two writes that changed last, side by side. */
 void paint_writes(const struct area *area, const struct view *view);
+/* If a returning peer has just made the leader step down, offer `v` in the status row. */
+void paint_step_down_offer(const struct area *area, const struct model *model,
+                           const struct view *view);
 /* Return true if entries are committed so quickly that single cells would flicker. */
 bool log_is_under_load(const struct model *model, const struct view *view);
 

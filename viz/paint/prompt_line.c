@@ -182,4 +182,5 @@ void paint_prompt(const struct layout *layout, const struct model *model, const 
     if (view->message[0] != L'\0' && (!view->prompt.open || view->message_is_error))
         paint_message(&hint, view);
     else if (!view->prompt.open && layout->status.rows > 0) paint_writes(&layout->status, view);
+    if (!view->prompt.open) paint_step_down_offer(&hint, model, view);
 }

@@ -152,9 +152,11 @@ static void explain_election(struct out *out, const struct feed *feed,
     snprintf(votes, sizeof(votes), "%s", end + 2);
     out->length = (size_t)(end + 2 - out->text);
     if (deposed == NULL) out_add(out, "first to time out; %s", votes);
+    else if (deposed->other == event->self)
+        out_add(out, "its higher term made leader %u step down", deposed->self);
     else
-        out_add(out, "returning peer %u's inflated term deposed peer %u; %s", deposed->other,
-                deposed->self, votes);
+        out_add(out, "peer %u's higher term made leader %u step down", deposed->other,
+                deposed->self);
 }
 
 /* Name the peers that a command affected, unless the command already ends with their numbers:
@@ -288,7 +290,7 @@ void sentence_shorten_text(char *text, uint32_t kind, size_t width)
 
 bool sentence_has_rare_reason(const struct sentence *sentence)
 {
-    return sentence->kind == TRACE_BECAME_LEADER && strstr(sentence->text, " deposed ") != NULL;
+    return sentence->kind == TRACE_BECAME_LEADER && strstr(sentence->text, " higher term ") != NULL;
 }
 
 void sentence_abbreviate(struct sentence *sentence, size_t width)
@@ -395,6 +397,13 @@ const struct feed_line *sentence_latest_line(const struct feed *feed)
     return found != NULL || feed->count == 0 ? found : &feed->lines[feed->count - 1];
 }
 
+const struct trace_event *sentence_latest_deposition(const struct feed *feed)
+{
+    const struct feed_line *line = sentence_latest_line(feed);
+    if (line == NULL || line->event.kind != TRACE_BECAME_LEADER) return NULL;
+    return find_deposition(feed, &line->event);
+}
+
 void sentence_add_survivors(struct sentence *sentence, const struct cluster_state *cluster)
 {
     struct out out = { sentence->text, sizeof(sentence->text), strlen(sentence->text) };
@@ -422,7 +431,7 @@ static const char *find_key_word(const struct sentence *sentence, int *length)
 {
     static const char *const verbs[] = { "split the vote", "steps down", "step down" };
     const char *verb = sentence->text + sentence->subject_length, *word = NULL;
-    if (sentence->kind == TRACE_BECAME_LEADER) word = strstr(verb, "leader");
+    if (sentence->kind == TRACE_BECAME_LEADER) word = strstr(verb, "leader of");
     if (sentence->kind == TRACE_BECAME_CANDIDATE) word = strstr(verb, "candidate");
     if (sentence->kind == TRACE_PLAN_STEP && (word = strstr(verb, ": ")) != NULL) word += 2;
     if (word == NULL) word = verb;

@@ -48,6 +48,8 @@ void sentence_add_survivors(struct sentence *sentence, const struct cluster_stat
 void sentence_add_subject(struct sentence *sentence, const struct model *model);
 /* Return true if a peer has won because a returning peer deposed the previous leader. */
 bool sentence_has_rare_reason(const struct sentence *sentence);
+/* If the last important event is such a win, return the step-down. Otherwise, return NULL. */
+const struct trace_event *sentence_latest_deposition(const struct feed *feed);
 /* If the text is wider than `width`, replace common phrases with shorter ones. The reason for a
  * rejection stays. */
 void sentence_abbreviate(struct sentence *sentence, size_t width);

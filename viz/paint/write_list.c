@@ -1,6 +1,8 @@
-/* viz/paint/write_list.c - draws the outcome of the user's recent writes in the status row. */
+/* viz/paint/write_list.c - draws the outcome of the user's recent writes in the status row, and
+ * offers to explain a surprise. */
 #include "viz/paint/paint.h"
 
+#include "viz/paint/sentence.h"
 #include "viz/view/lesson_strip.h"
 
 #include <string.h>
@@ -9,7 +11,6 @@ enum { SHOWN = 2, GAP = 3 };
 
 struct shown_write {
     const struct write *write;
-    enum write_state state;
     char status[sizeof(((struct write *)NULL)->status)];
 };
 
@@ -30,11 +31,11 @@ static int count_newer(const struct writes *writes, const struct write *write)
 }
 
 /* Return the priority of a write; 0 is the highest. The latest change comes first. Open
- * writes follow, so that finished ones cannot hide a coming loss until they expire. */
+ * writes follow, so that finished ones cannot hide them until they expire. */
 static int rank_of(const struct writes *writes, const struct write *write)
 {
     int newer = count_newer(writes, write);
-    return newer == 0 || write->state <= WRITE_CONFLICTING ? newer : WRITES + newer;
+    return newer == 0 || write->state == WRITE_WAITING ? newer : WRITES + newer;
 }
 
 static bool is_shown(const struct writes *writes, const struct write *write)
@@ -45,8 +46,7 @@ static bool is_shown(const struct writes *writes, const struct write *write)
     return write->visible && places > 0;
 }
 
-/* List the writes with the highest priority, newest first, and return their number. In big type and in a
- * lesson, do not foretell a loss, so that a class or the reader can predict it. */
+/* List the writes with the highest priority, newest first, and return their number. */
 static int choose_writes(struct shown_write shown[SHOWN], const struct view *view)
 {
     const struct writes *writes = &view->writes;
@@ -54,12 +54,8 @@ static int choose_writes(struct shown_write shown[SHOWN], const struct view *vie
     for (uint32_t i = 1; i <= WRITES && count < SHOWN; i++) {
         const struct write *write = &writes->write[(writes->next + WRITES - i) % WRITES];
         if (!is_shown(writes, write)) continue;
-        bool hides_loss =
-            write->state == WRITE_CONFLICTING && (view->big_type || strip_is_active(view));
         shown[count].write = write;
-        shown[count].state = hides_loss ? WRITE_WAITING : write->state;
-        snprintf(shown[count++].status, sizeof(shown->status), "%s",
-                 hides_loss ? write->waiting : write->status);
+        snprintf(shown[count++].status, sizeof(shown->status), "%s", write->status);
     }
     return count;
 }
@@ -92,7 +88,6 @@ static void shorten(struct shown_write *shown, int width)
 static void paint_write(const struct area *area, const struct shown_write *shown)
 {
     static const enum ink inks[] = { [WRITE_WAITING] = INK_WARN,
-                                     [WRITE_CONFLICTING] = INK_DEAD,
                                      [WRITE_UNANSWERED] = INK_WARN,
                                      [WRITE_DONE] = INK_GOOD,
                                      [WRITE_FAILED] = INK_DEAD };
@@ -101,16 +96,30 @@ static void paint_write(const struct area *area, const struct shown_write *shown
     if ((int)strlen(shown->write->line) > room)
         put_glyph(area, 0, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
     x = put_text(area, 0, x, INK_PLAIN, ": ");
-    put_text(area, 0, x, inks[shown->state], "%s", shown->status);
+    put_text(area, 0, x, inks[shown->write->state], "%s", shown->status);
 }
 
 /* Draw the key `v` at the end of the row. Return the columns that it needs. */
-static int offer_explanation(const struct area *area)
+static int offer_explanation(const struct area *area, const char *label)
 {
-    int width = (int)strlen("v explain "), x = area->columns - width;
+    int width = (int)(strlen("v  ") + strlen(label)), x = area->columns - width;
     put_hit(area, 0, x, 1, width, key_hit(VIEW_EXPLAIN));
-    put_text(area, 0, put_text(area, 0, x, INK_KEY, "v"), INK_PLAIN, " explain");
+    put_text(area, 0, put_text(area, 0, x, INK_KEY, "v"), INK_PLAIN, " %s", label);
     return width + 1;
+}
+
+void paint_step_down_offer(const struct area *area, const struct model *model,
+                           const struct view *view)
+{
+    const uint64_t keep_ns = 15 * NS_PER_S;
+    const struct trace_event *event = sentence_latest_deposition(&model->feed);
+    char label[64];
+    if (event == NULL || model->cluster.time_ns > event->time_ns + keep_ns || view->past ||
+        view->help || strip_is_active(view) || has_writes(view))
+        return;
+    int length = snprintf(label, sizeof(label), "explain why leader %u stepped down", event->self);
+    if ((int)wcslen(view->message) + length + 2 * GAP <= area->columns)
+        offer_explanation(area, label);
 }
 
 void paint_writes(const struct area *area, const struct view *view)
@@ -120,10 +129,10 @@ void paint_writes(const struct area *area, const struct view *view)
     bool has_loss = false;
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
     for (int i = 0; i < count; i++) has_loss |= strncmp(shown[i].status, "lost", 4) == 0;
-    if (has_loss && !strip_is_active(view)) room -= offer_explanation(area);
+    if (has_loss && !strip_is_active(view)) room -= offer_explanation(area, "explain");
     if (count == SHOWN) {
         /* the details of a success matter least */
-        int minor = shown[0].state == WRITE_DONE ? 0 : 1;
+        int minor = shown[0].write->state == WRITE_DONE ? 0 : 1;
         room -= GAP;
         shorten(&shown[minor], room - width_of(&shown[!minor]));
         shorten(&shown[!minor], room - width_of(&shown[minor]));
