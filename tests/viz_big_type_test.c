@@ -255,7 +255,7 @@ static void step_about_an_index_shows_that_index_of_all_logs(void **state)
     view->playback.explanation.count = 1;
     view->playback.explanation.step[0].index = 4;
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, " index      3         4         5 "));
+    assert_non_null(strstr(frame, " index        3            4            5 "));
     free(frame);
     free(view);
     free(model);
@@ -362,8 +362,8 @@ static void live_logs_show_commands_and_a_stale_leader(void **state)
     view->big_type = true;
     view->pane = PANE_LOG;
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, "─[4]─"));
-    assert_non_null(strstr(frame, "│  red  │"));
+    assert_non_null(strstr(frame, " [term 4] "));
+    assert_non_null(strstr(frame, "   red\n"));
     assert_non_null(strstr(frame, "1 stale leader   term 4"));
     assert_non_null(strstr(frame, "[ ] awaiting commit"));
     assert_null(strstr(frame, "^"));
@@ -390,8 +390,8 @@ static void narrow_uncommitted_cell_shows_its_command(void **state)
     view->big_type = true;
     view->pane = PANE_LOG;
     char *frame = frame_text(model, view, 92, 24);
-    assert_non_null(strstr(frame, "─[5]─"));
-    assert_non_null(strstr(frame, "│ x old │"));
+    assert_non_null(strstr(frame, " [term 5] "));
+    assert_non_null(strstr(frame, "  x=old\n"));
     free(frame);
     free(model->texts);
     free(view);
@@ -415,7 +415,7 @@ static void logs_have_a_card_for_each_peer_and_a_wall(void **state)
     assert_non_null(strstr(wall, "peer ▀▀█"));
     assert_non_null(strstr(wall, "follower"));
     assert_non_null(strstr(wall, "term 77"));
-    assert_non_null(strstr(wall, "▀▀  ██")); /* only large digits have such strokes */
+    assert_null(strstr(wall, "██")); /* only the peer's number has block digits */
     free(frame);
     free(view);
     free(model);

@@ -86,7 +86,12 @@ static void assert_explanation(const char *faults, const char *const *phrases)
     for (uint32_t i = 0; i < explanation.count; i++) {
         out_add(&out, "%s <", explanation.step[i].text);
         out_peers(&out, explanation.step[i].peers);
-        out_add(&out, " @%llu>\n", U(explanation.step[i].index));
+        out_add(&out, " @%llu>", U(explanation.step[i].index));
+        if (explanation.step[i].deleters != 0) {
+            out_add(&out, " term %llu is deleted on ", U(explanation.step[i].deleted_term));
+            out_peers(&out, explanation.step[i].deleters);
+        }
+        out_add(&out, "\n");
     }
     for (const char *at = text; *phrases != NULL; phrases++)
         if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
@@ -310,10 +315,10 @@ static void long_headline_keeps_the_label_and_the_time(void **state)
 static void lost_write_is_explained(void **state)
 {
     UNUSED(state);
-    assert_explanation(
-        "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\n"
-        "delay 20ms on 3 4 5 > 2\nwait 1s\n",
-        (const char *[]){ "Peer 1 deletes entry 2", "Peer 2 also deletes entry 2", NULL });
+    assert_explanation("at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\n"
+                       "delay 20ms on 3 4 5 > 2\nwait 1s\n",
+                       (const char *[]){ "Peer 1 deletes entry 2", "Peer 2 also deletes entry 2",
+                                         "@2> term 1 is deleted on 1 2\n", NULL });
     assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
         (const char *[]){ "Leader 1 is cut off", "wins term 2. It appends a noop",

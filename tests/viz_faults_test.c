@@ -123,7 +123,7 @@ static const struct fault_row {
     const char *keys, *shown[2];
 } fault_rows[] = {
     { "a follower that lags under load says how far", lag_behind, "", { " behind: 56", "1000" } },
-    { "conflicting entries count as missing", diverge, "", { " behind: 100", "" } },
+    { "conflicting entries are counted", diverge, "", { " 44 conflicting", "" } },
     { "a dead leader has lost its volatile state",
       kill_leader,
       "2\xf6",

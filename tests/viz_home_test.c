@@ -117,6 +117,17 @@ static struct model *lagging_peer(void)
     return model;
 }
 
+static struct model *conflict_under_load(void)
+{
+    struct model *model = old_conflict();
+    for (uint32_t id = 2; id <= model->cluster.peers; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        page->last_index = page->durable_index = page->commit_index = 105;
+    }
+    model->commits_per_s = 100;
+    return model;
+}
+
 /* Each of the earlier terms has only a noop. */
 static struct model *load_after_many_terms(void)
 {
@@ -183,12 +194,12 @@ static const struct home_row {
       "",
       { "#  1  2  3  4  5  6 " } },
     { "a longer log scrolls at 80x24", eight_entries, 80, 24, "", { "#   3  4  5  6  7  8 " } },
-    { "older entries share one column",
+    { "all cells have one width, and older entries have a mark",
       thirteen_entries,
       120,
       40,
       "",
-      { "index  1..8   9   10    11     12      13 " } },
+      { "index       9       10      11      12      13 ", "peer 1 :    4 ", "  noop    red  " } },
     { "cells without commands get narrower before they are collapsed",
       thirteen_entries_without_commands,
       120,
@@ -219,21 +230,46 @@ static const struct home_row {
       120,
       40,
       "",
-      { "  26   27   28   29   30 " } },
+      { " 26      27      28      29      30 ", "peer 1 ends at 2, 28 behind " } },
     { "earlier terms leave most room to the newest",
       load_after_many_terms,
       120,
       40,
       "",
-      { " 12 ================" } },
-    { "big type shows six entries with their commands",
+      { " 12 ================", "peer 1  :  ", " 11   12   " } },
+    { "big type shows four entries with their commands",
       long_conflict,
       120,
       40,
       "b",
-      { " 1    2    3    4    5    6 ", " red ", "!| command " } },
+      { " 3       4       5       6 ", " red ", "!| command " } },
+    { "a short log says where it ends at 80x24", lagging_peer, 80, 24, "", { ">1 ends at 2 " } },
+    { "a short log says where it ends in big type",
+      lagging_peer,
+      120,
+      40,
+      "b\xf9",
+      { " : ends at 2 " } },
+    { "a short log has the columns of a long one",
+      short_conflict,
+      120,
+      40,
+      "",
+      { "index       1       2 " } },
+    { "under load, the newest term has its first index",
+      new_load,
+      80,
+      24,
+      "",
+      { "#    9     500 ", ">1 :  4 ==" } },
+    { "conflicting entries count as missing",
+      conflict_under_load,
+      160,
+      50,
+      "",
+      { " 1 conflicting, 100 behind", "![+1]" } },
     { "a new load has bars at once", new_load, 120, 40, "", { "=== [+0]" } },
-    { "a light load keeps its cells", light_load, 120, 40, "", { " 499  500", "![+" } },
+    { "a light load keeps its cells", light_load, 120, 40, "", { " 499     500", "![+" } },
 };
 
 static void frame_has_its_parts(void **state)
@@ -286,11 +322,38 @@ static void uncommitted_cells_without_gaps_are_separated(void **state)
     free(model);
 }
 
+/* Peer 1 still has the deleted entry, and peer 2 has already replaced it. */
+static void step_crosses_out_the_entry_on_each_peer_that_deletes_it(void **state)
+{
+    UNUSED(state);
+    struct model *model = long_conflict();
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    view->playback.explanation.count = 1;
+    view->playback.explanation.step[0] = (struct explanation_step){
+        .peers = peers_up_to(3), .index = 6, .deleters = peers_up_to(2), .deleted_term = 3
+    };
+    char *frame = frame_text(model, view, 120, 40);
+    const char *first = strstr(frame, "┃ ✕ 3   ┃");
+    assert_non_null(first);
+    assert_contains(first + 1, "┃ ✕ 3   ┃       5 ");
+    assert_contains(strstr(frame, "┃  red  ┃") + 1, "┃  red  ┃");
+    assert_contains(frame, "┃  blue ┃");
+    free(frame);
+    view->big_type = true;
+    frame = frame_text(model, view, 120, 40);
+    assert_contains(frame, "✕ term 3");
+    free(frame);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest others[] = { cmocka_unit_test(recording_shows_its_current_event) };
     GROUP_ROWS(home_rows, name, frame_has_its_parts);
     GROUP_TEST(uncommitted_cells_without_gaps_are_separated);
+    GROUP_TEST(step_crosses_out_the_entry_on_each_peer_that_deletes_it);
     frames_open();
     GROUP_TESTS(others);
     int failed = group_run("home");

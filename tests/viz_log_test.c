@@ -265,7 +265,7 @@ static void small_grid_shows_the_entry_of_a_violation(void **state)
     model->cluster.peer[1].page.commit_index = 11501; /* each of these needs a column */
     model->cluster.peer[3].page.commit_index = 11502;
     model->proof.index = 11500;
-    assert_small_screen_has(model, " 11500 11501 11502");
+    assert_small_screen_has(model, " 11500   11501 ");
     free(model);
 }
 
@@ -280,7 +280,7 @@ static void small_grid_ends_at_the_commit_index_under_load(void **state)
     assert_small_screen_has(model, "=== [+20] |\n");
     assert_small_screen_has(model, "=== [+800]|\n");
     model->cluster.clock.rate_ppm = 0;
-    assert_small_screen_has(model, " 899  900     |\n");
+    assert_small_screen_has(model, " 899     900    |\n");
     free(model);
 }
 
@@ -323,7 +323,7 @@ static void entries_after_the_last_column_have_a_mark(void **state)
     UNUSED(state);
     struct model *model = scene_with_long_logs(900);
     model->proof.index = 500;
-    assert_small_screen_has(model, " 4   >    |\n");
+    assert_small_screen_has(model, " 4   >|\n");
     free(model);
 }
 
@@ -344,7 +344,7 @@ static void uncommitted_entry_has_a_filled_cell(void **state)
         mvwin_wch(window, i / 120, i % 120, &cell);
         filled += PAIR_NUMBER(cell.attr) == ink_pair(&view->theme, ink);
     }
-    assert_int_equal(filled, 2 * 5); /* a row for the term, and one for the command */
+    assert_int_equal(filled, 2 * 7); /* a row for the term, and one for the command */
     delwin(window);
     free(view);
     free(model);

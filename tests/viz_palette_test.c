@@ -94,7 +94,7 @@ static void term_colors_differ_from_state_colors(void **state)
                                        INK_WARN,   INK_BAD,          INK_FAULT };
     UNUSED(state);
     for (int is_light = 0; is_light < 2; is_light++)
-        for (uint64_t term = 1; term <= 5; term++) {
+        for (uint64_t term = 1; term <= 6; term++) {
             int color = text_color(ink_of_term(&model, term), is_light);
             int background = background_color(ink_of_committed(&model, term), is_light);
             assert_true(hue_distance(color, background) < 20);
@@ -107,36 +107,43 @@ static void term_colors_differ_from_state_colors(void **state)
         }
 }
 
-/* Logs often contain entries of consecutive terms next to each other. */
-static void nearby_terms_have_different_hues(void **state)
+/* Return true if two colors have hues that are `degrees` apart, or differ clearly in lightness. */
+static bool are_distinct(int color, int other, double degrees)
+{
+    return hue_distance(color, other) > degrees ||
+           contrast_of(color_rgb(color, 0), color_rgb(other, 0)) > 1.7;
+}
+
+/* Logs often contain entries of consecutive terms next to each other, so their hues must differ. */
+static void all_terms_have_different_colors(void **state)
 {
     UNUSED(state);
     for (int is_light = 0; is_light < 2; is_light++)
-        for (uint64_t term = 1; term <= 5; term++)
-            for (uint64_t later = term + 1; later <= MIN_OF(term + 4, 7); later++) {
-                double least = later == term + 1 ? 55 : 25;
+        for (uint64_t term = 1; term <= 6; term++)
+            for (uint64_t later = term + 1; later <= MIN_OF(term + 5, 7); later++) {
+                int fill = fill_of(term, is_light), other = fill_of(later, is_light);
                 assert_true(hue_distance(text_color(ink_of_term(&model, term), is_light),
-                                         text_color(ink_of_term(&model, later), is_light)) > least);
-                assert_true(hue_distance(fill_of(term, is_light), fill_of(later, is_light)) >
-                            least);
+                                         text_color(ink_of_term(&model, later), is_light)) >
+                            (later == term + 1 ? 55 : 25));
+                assert_true(are_distinct(fill, other, 55));
+                if (later == term + 1) assert_true(hue_distance(fill, other) > 55);
             }
 }
 
-/* The fills are muted but not gray, far from orange, and none is much brighter than another. */
-static void fills_are_calm_and_of_similar_weight(void **state)
+/* The fills are muted but not gray. A fill with a hue near orange or yellow is almost gray. */
+static void fills_are_calm(void **state)
 {
     UNUSED(state);
     for (int is_light = 0; is_light < 2; is_light++)
-        for (uint64_t term = 1; term <= 5; term++) {
+        for (uint64_t term = 1; term <= 6; term++) {
             int fill = fill_of(term, is_light);
             unsigned rgb = color_rgb(fill, 0);
             int red = (int)(rgb >> 16), green = rgb >> 8 & 0xff, blue = rgb & 0xff;
-            assert_in_range(abs(red - green) + abs(green - blue) + abs(blue - red), 80, 160);
-            assert_true(hue_distance(fill, text_color(INK_STALE_LEADER, is_light)) > 55);
-            for (uint64_t later = term + 1; later <= 5; later++)
-                assert_true(contrast_of(rgb, color_rgb(fill_of(later, is_light), 0)) < 1.8);
+            bool is_warm = hue_distance(fill, text_color(INK_STALE_LEADER, is_light)) <= 55;
+            assert_in_range(abs(red - green) + abs(green - blue) + abs(blue - red), 80,
+                            is_warm ? 80 : 160);
         }
-    assert_int_equal(ink_of_committed(&model, 6), ink_of_committed(&model, 1));
+    assert_int_equal(ink_of_committed(&model, 7), ink_of_committed(&model, 1));
 }
 
 /* A candidate of term 2 receives its last vote after term 3 has had a leader. */
@@ -224,8 +231,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(term_colors_differ_from_state_colors),
-        cmocka_unit_test(nearby_terms_have_different_hues),
-        cmocka_unit_test(fills_are_calm_and_of_similar_weight),
+        cmocka_unit_test(all_terms_have_different_colors),
+        cmocka_unit_test(fills_are_calm),
         cmocka_unit_test(late_leader_does_not_change_other_colors),
         cmocka_unit_test(only_leaders_use_up_colors),
         cmocka_unit_test(logs_and_recordings_give_the_same_colors),

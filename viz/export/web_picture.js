@@ -145,8 +145,8 @@ function fitCommand(command, room) {
   return text.length > room ? `…${text.slice(1 - room)}` : text;
 }
 
-/* Return the color of a term. After the end of `colors`, its last five colors repeat. */
-const colorOf = (colors, term) => colors[term] ?? colors[colors.length - 5 + (term - colors.length) % 5];
+/* Return the color of a term. After the end of `colors`, its last six colors repeat. */
+const colorOf = (colors, term) => colors[term] ?? colors[colors.length - 6 + (term - colors.length) % 6];
 
 function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;

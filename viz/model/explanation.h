@@ -15,6 +15,8 @@ struct explanation_step {
     uint32_t candidate;         /* the peer whose request this step is about, or 0 */
     peer_set peers;             /* the peers that the text names */
     uint64_t index;             /* the log index that the text names, or 0 */
+    peer_set deleters;          /* the peers that delete their entry at `index` */
+    uint64_t deleted_term;      /* the term of that entry */
     uint64_t win_at;            /* the position of the election win that the step is about, or 0 */
     bool is_cause;              /* a peer makes the mistake that leads to the failure */
     char text[EXPLANATION_TEXT];

@@ -8,7 +8,7 @@
 #include "base/trace_event.h"
 #include "shm/status_page.h"
 
-enum { TERM_COLORS = 5 };
+enum { TERM_COLORS = 6 };
 enum { LED_TERMS_MAX = 4096 }; /* all later terms are assumed to have had a leader */
 
 struct led_terms {

@@ -210,10 +210,15 @@ static void put_later_entries(struct out *out, const struct loss *loss)
     }
 }
 
+/* Show the moment just before the deletion, so that the deleted entries are still visible. */
 static void explain_deletion(struct loss *loss)
 {
-    struct out out = begin_step(loss, loss->last,
-                                loss->peers | explanation_peer(loss->deletion.other), loss->index);
+    struct explanation_step step = { .position = loss->last - 1,
+                                     .peers = loss->peers | explanation_peer(loss->deletion.other),
+                                     .index = loss->index,
+                                     .deleters = loss->peers,
+                                     .deleted_term = loss->term };
+    struct out out = explanation_add_step(loss->steps, loss->recording, step);
     peer_set others = loss->peers & ~peer_bit(loss->deletion.self);
     if (loss->new_term != 0 && loss->new_term != loss->term)
         out_add(&out, "Leader %u sends a different entry for index %llu, from term %llu. ",

@@ -36,28 +36,25 @@ void highlight_box(const struct area *box, enum ink ink)
     }
 }
 
-void highlight_cell(const struct area *area, int y, int x, int columns)
-{
-    if (y >= area->rows || x + columns > area->columns) return;
-    for (x += area->x; columns-- > 0; x++) {
-        cchar_t cell;
-        wchar_t text[CCHARW_MAX + 1];
-        attr_t attributes;
-        short pair;
-        if (mvwin_wch(area->window, area->y + y, x, &cell) == ERR) return;
-        getcchar(&cell, text, &attributes, &pair, NULL);
-        mvwchgat(area->window, area->y + y, x, 1, attributes | A_BOLD | A_UNDERLINE, pair, NULL);
-    }
-}
-
 void highlight_entry(const struct area *cell)
 {
     struct area around = area_part(cell, 0, -1, cell->rows, cell->columns + 2);
-    if (cell->rows == 1) highlight_cell(cell, 0, 0, cell->columns);
-    for (int y = 0; y < cell->rows && cell->rows > 1; y++) {
-        put_glyph(&around, y, 0, INK_STRONG, GLYPH_HEAVY_DIVIDER);
-        put_glyph(&around, y, around.columns - 1, INK_STRONG, GLYPH_HEAVY_DIVIDER);
+    enum glyph bar = cell->theme->ascii ? GLYPH_DIVIDER : GLYPH_HEAVY_DIVIDER;
+    for (int y = 0; y < cell->rows; y++) {
+        put_glyph(&around, y, 0, INK_STRONG, bar);
+        put_glyph(&around, y, around.columns - 1, INK_STRONG, bar);
     }
+}
+
+uint64_t highlight_doomed_term(const struct view *view, const struct model *model, uint32_t id,
+                               uint64_t index)
+{
+    const struct explanation_step *step = current_step(view);
+    if (!peer_in(step->deleters, id) || index < step->index) return 0;
+    if (index == step->index) return step->deleted_term;
+    /* a peer that still has the entry also loses all later ones [R §5.3] */
+    bool has_entry = state_term_at(&model->cluster, id, step->index) == step->deleted_term;
+    return has_entry ? state_term_at(&model->cluster, id, index) : 0;
 }
 
 bool highlight_has_entry(const struct view *view, const struct model *model, uint32_t id,

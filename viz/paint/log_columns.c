@@ -68,15 +68,15 @@ static uint64_t run_begin(const struct model *model, const struct view *view, ui
     return begin;
 }
 
-static int width_of(const struct grid *grid, const struct model *model, uint64_t from, uint64_t to)
+static int width_of(const struct grid *grid, uint64_t from, uint64_t to)
 {
-    if (from == to) return grid->width_at ? grid->width_at(grid, model, to) : grid->entry_width;
+    if (from == to) return grid->entry_width;
     return MAX_OF(grid_digits(from) + grid_digits(to) + 3, grid->entry_width); /* "1..142 " */
 }
 
-static int older_width(const struct grid *grid, const struct model *model, uint64_t last)
+static int older_width(const struct grid *grid, uint64_t last)
 {
-    return grid->older_width > 0 ? grid->older_width : width_of(grid, model, 1, last);
+    return grid->older_width > 0 ? grid->older_width : width_of(grid, 1, last);
 }
 
 /* Return true if a log has uncommitted entries at `index` and before it, whose brackets touch. */
@@ -96,11 +96,11 @@ static uint64_t make_columns(struct grid *grid, const struct model *model, const
     grid->count = 0;
     for (uint64_t index = last_index; index > 0;) {
         uint64_t begin = last_index - index < newest ? index : run_begin(model, view, index);
-        int older = begin > 1 ? older_width(grid, model, begin - 1) : 0;
-        int width = width_of(grid, model, begin, index);
+        int older = begin > 1 ? older_width(grid, begin - 1) : 0;
+        int width = width_of(grid, begin, index);
         int margin = grid->has_edges && brackets_touch(&model->cluster, begin);
         bool fits = width + older <= room && grid->count < SLOTS_MAX - 1;
-        if (!fits) width = older_width(grid, model, index);
+        if (!fits) width = older_width(grid, index);
         struct slot slot = { fits ? begin : 1, index, 0, width, 0 };
         if (fits && width + older + margin <= room) slot.margin = margin;
         grid->slot[grid->count++] = slot;
@@ -164,6 +164,7 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
         room -= width;
         all -= width;
     }
-    grid->slot[0].width = MAX_OF(MIN_OF(all, BAND_MAX), 2);
-    place_columns(grid, x);
+    int mark = grid->slot[grid->count - 1].first > 1 ? OLDER_MARK_COLUMNS : 0;
+    grid->slot[0].width = MAX_OF(MIN_OF(all - mark, BAND_MAX), 2);
+    place_columns(grid, x + mark);
 }

@@ -7,7 +7,8 @@
 #include "viz/paint/paint.h"
 
 enum { SLOTS_MAX = 128 };
-enum { NEWEST_MAX = 40 }; /* at most this many of the newest entries get their own column */
+enum { OLDER_MARK_COLUMNS = 2 }; /* the mark for terms that have no band, and a gap */
+enum { NEWEST_MAX = 40 };        /* at most this many of the newest entries get their own column */
 
 /* A column of the grid. It shows one entry, or several that are collapsed. */
 struct slot {
@@ -21,6 +22,7 @@ enum content {
     COMMITTED,
     UNCOMMITTED,
     VOLATILE,
+    DOOMED, /* the current step of an explanation deletes the entry */
     COMPACTED,
     OLDER,
     UNKNOWN,
@@ -35,14 +37,12 @@ struct grid {
     int gap;                     /* empty columns at the end of each cell */
     int entry_width;             /* width of a column that shows a single entry */
     int older_width;             /* width of the column for the oldest entries; 0: as needed */
-    /* If set, this function returns the width for a single entry, which is at least entry_width. */
-    int (*width_at)(const struct grid *grid, const struct model *model, uint64_t index);
-    bool has_edges;    /* half blocks separate cells that have no gap */
-    bool is_tall;      /* half blocks extend cells into the rows above and below */
-    bool has_two_rows; /* a cell has a second row, for its command */
-    bool has_bands;    /* each column shows a whole term */
-    bool is_mixed;     /* the column for the oldest entries spans several terms */
-    uint32_t seen;     /* one bit for each value of enum content that has been drawn */
+    bool has_edges;              /* half blocks separate cells that have no gap */
+    bool is_tall;                /* half blocks extend cells into the rows above and below */
+    bool has_two_rows;           /* a cell has a second row, for its command */
+    bool has_bands;              /* each column shows a whole term */
+    bool is_mixed;               /* the column for the oldest entries spans several terms */
+    uint32_t seen;               /* one bit for each value of enum content that has been drawn */
 };
 
 /* Return the number of decimal digits in a number. */
@@ -62,6 +62,8 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
  * column. The caller sets the widths in `grid`. */
 void grid_choose_columns(struct grid *grid, const struct area *area, const struct model *model,
                          const struct view *view, int x, uint64_t end, uint64_t newest);
+/* Return the number of columns from the left edge of a cell to the end of the index above it. */
+int grid_index_end(const struct grid *grid, uint64_t index);
 /* Draw the index of each column in the first row. */
 void grid_paint_indexes(const struct area *area, const struct grid *grid, const struct model *model,
                         const struct view *view);

@@ -34,7 +34,7 @@ static const struct {
     [VOLATILE] = { GLYPH_COUNT, "not on disk" }, [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
     [OLDER] = { GLYPH_OLDER, "older" },          [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
     [MATCH] = { GLYPH_MATCH, "match_index" },    [NEXT] = { GLYPH_NEXT, "next_index" },
-    [TAIL] = { GLYPH_COUNT, "awaiting commit" },
+    [TAIL] = { GLYPH_COUNT, "awaiting commit" }, [DOOMED] = { GLYPH_DELETED, "deleted" },
 };
 
 static enum content content_of_entry(const struct status_page *page, uint64_t index)
@@ -47,6 +47,7 @@ static enum ink ink_of_cell(enum content content, const struct model *model, uin
 {
     if (content == COMMITTED) return ink_of_committed(model, term);
     if (content <= VOLATILE) return ink_of_pending(model, term);
+    if (content == DOOMED) return INK_BADGE_DEAD;
     return content < MATCH ? INK_BADGE : INK_STRONG;
 }
 
@@ -55,12 +56,13 @@ static enum ink ink_of_cell(enum content content, const struct model *model, uin
 static void put_cell(const struct area *area, int y, int x, int width, enum content content,
                      const struct model *model, uint64_t term)
 {
-    bool has_term = contents[content].glyph == GLYPH_COUNT;
+    bool has_term = contents[content].glyph == GLYPH_COUNT || content == DOOMED;
     int length = has_term ? grid_digits(term) : 1, at = x + (width - length + 1) / 2;
     enum ink ink = ink_of_cell(content, model, term);
     if (content < MATCH) put_fill(area, y, x, width, ink, L' ');
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
     else put_text(area, y, at, ink, "%" PRIu64, term);
+    if (content == DOOMED) put_glyph(area, y, MAX_OF(at - 2, x), ink, GLYPH_DELETED);
     if (content == UNCOMMITTED || content == VOLATILE) {
         put_char(area, y, at - 1, ink, content == UNCOMMITTED ? L'[' : L'(');
         put_char(area, y, at + length, ink, content == UNCOMMITTED ? L']' : L')');
@@ -147,25 +149,44 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum 
     return begin;
 }
 
+int grid_index_end(const struct grid *grid, uint64_t index)
+{
+    int width = grid->entry_width - grid->gap, digits = grid_digits(index);
+    if (grid->has_two_rows) return MIN_OF((width + digits + 1) / 2, width);
+    return MAX_OF(width / 2 + 1, MIN_OF(digits, width - 1));
+}
+
+/* Draw the first index of each term, and the last index of the newest term. */
+static void paint_band_indexes(const struct area *area, const struct grid *grid)
+{
+    const struct slot *newest = &grid->slot[0];
+    int end = 0;
+    for (uint32_t i = grid->count; i > 0; i--) {
+        const struct slot *slot = &grid->slot[i - 1];
+        int x = slot->x + (grid_digits(slot->first) < slot->width - grid->gap);
+        end = put_text(area, 0, x, INK_TITLE, "%" PRIu64, slot->first);
+    }
+    int x = newest->x + newest->width - grid->gap - grid_digits(newest->last);
+    put_if_fits(area, 0, MAX_OF(x, end + 1), INK_TITLE, "%" PRIu64, newest->last);
+}
+
 void grid_paint_indexes(const struct area *area, const struct grid *grid, const struct model *model,
                         const struct view *view)
 {
     uint64_t chosen = view->entry > 0 || view->pane == PANE_LOG ? log_selection(view, model)
                                                                 : grid_focus(model, view);
-    for (uint32_t i = 0; i < grid->count; i++) {
+    if (grid->has_bands) paint_band_indexes(area, grid);
+    for (uint32_t i = 0; i < grid->count && !grid->has_bands; i++) {
         const struct slot *slot = &grid->slot[i];
         enum ink ink = slot->last == chosen ? INK_SELECTED : INK_TITLE;
         if (slot->last == highlight_index(view)) {
             ink = INK_CAPTION;
             put_fill(area, 0, slot->x, slot->width - grid->gap, ink, L' ');
         }
-        if (grid->has_bands) put_number(area, 0, slot->x, ink, slot->width - grid->gap, slot->last);
-        else if (slot->width < grid->entry_width) continue; /* the oldest entries */
-        else if (slot->first == slot->last) {               /* centered like the term in a cell */
-            int width = slot->width - grid->gap,
-                digits = MIN_OF(grid_digits(slot->last), width - !grid->has_two_rows);
-            put_number(area, 0, slot->x, ink, MAX_OF(width / 2 + 1, digits), slot->last);
-        } else put_text(area, 0, slot->x, ink, "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
+        if (slot->width < grid->entry_width) continue; /* the oldest entries */
+        if (slot->first == slot->last)
+            put_number(area, 0, slot->x, ink, grid_index_end(grid, slot->last), slot->last);
+        else put_text(area, 0, slot->x, ink, "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
     }
 }
 
@@ -181,7 +202,7 @@ static void put_edges(const struct area *area, int y, int x, int width, const st
         put_fill(area, y - 1, x, width, ink, glyph_char(area->theme, GLYPH_LOWER_HALF));
         put_fill(area, y + 1 + grid->has_two_rows, x, width, ink,
                  glyph_char(area->theme, GLYPH_UPPER_HALF));
-    } else if (!grid->has_edges || width < grid->entry_width) return;
+    } else if (!grid->has_edges || width < grid->entry_width || content == DOOMED) return;
     else if (content == UNCOMMITTED || content == VOLATILE) { /* the brackets are the edges */
         put_colors(area, y, x, 1, text);
         put_colors(area, y, x + width - 1, 1, text);
@@ -191,38 +212,46 @@ static void put_edges(const struct area *area, int y, int x, int width, const st
     }
 }
 
+/* Return true if a log ends within the column for the oldest entries, so that it has no cells. */
+static bool ends_early(const struct grid *grid, const struct status_page *page)
+{
+    return grid->is_mixed && page->last_index > 0 &&
+           page->last_index < grid->slot[grid->count - 1].last;
+}
+
 static void paint_cells(const struct area *area, int y, struct grid *grid,
                         const struct model *model, const struct view *view, uint32_t id)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
+    struct area named = area_part(area, 0, 0, 0, 0);
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
-        uint64_t term = 0;
+        uint64_t term = 0, doomed = highlight_doomed_term(view, model, id, slot->last);
         enum content content = OLDER;
         enum entry_state found = state_entry(&model->cluster, id, slot->last, &term);
         bool is_mixed = grid->is_mixed && i + 1 == grid->count && page->last_index > 0;
-        if (found == ENTRY_COMPACTED) content = COMPACTED;
+        if (doomed != 0 && !is_mixed) {
+            content = DOOMED;
+            term = doomed;
+        } else if (found == ENTRY_COMPACTED) content = COMPACTED;
         else if (found == ENTRY_UNKNOWN) content = UNKNOWN;
         else if (found == ENTRY_PRESENT && !is_mixed) content = content_of_entry(page, slot->last);
         else if (!is_mixed) continue; /* this log ends before the column's entries */
-        if (is_mixed && page->last_index < slot->last) { /* show how far the peer is behind */
-            put_text(area, y, slot->x, INK_PLAIN, "to %" PRIu64, page->last_index);
-            continue;
-        }
         int width = slot->width - grid->gap;
         bool is_bare = content == OLDER && (grid->has_two_rows || slot->width < grid->entry_width);
         if (is_bare) put_glyph(area, y, slot->x + MAX_OF(width, 0) / 2, INK_QUIET, GLYPH_OLDER);
         else put_cell(area, y, slot->x, width, content, model, term);
         if (content <= VOLATILE || (width > 1 && !is_bare))
             put_edges(area, y, slot->x, width, grid, content, model, term);
-        if (highlight_has_entry(view, model, id, slot->last))
-            highlight_cell(area, y, slot->x, slot->width - grid->gap);
+        if (highlight_has_entry(view, model, id, slot->last) && !is_bare)
+            named = area_part(area, y, slot->x, 1 + grid->has_two_rows, width);
         grid->seen |= 1u << content;
     }
     const struct slot *newest = &grid->slot[0];
     if (grid->count > 0 && page->last_index > newest->last)
         put_glyph(area, y, MIN_OF(newest->x + newest->width - grid->gap, area->columns - 1),
                   INK_STRONG, GLYPH_MORE_RIGHT);
+    highlight_entry(&named);
 }
 
 /* Shorten a bar by the share of the log that a peer lacks. Even a small lag leaves a gap. */
@@ -238,7 +267,10 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
                         const struct model *model, uint32_t id)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
+    const struct slot *oldest = &grid->slot[grid->count - 1];
     uint64_t lag = lag_of(model, id);
+    if (oldest->first > 1 && page->last_index > 0)
+        put_glyph(area, y, oldest->x - OLDER_MARK_COLUMNS, INK_QUIET, GLYPH_OLDER);
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         bool is_committed = page->commit_index >= slot->first;
@@ -284,6 +316,17 @@ static uint64_t count_missing(const struct cluster_state *cluster, uint32_t id)
         else low = middle;
     }
     return cluster->commit_index - high;
+}
+
+/* Draw a note from column x to the end of the row. If there is room, add how many committed entries
+ * the peer lacks. */
+static void put_note(const struct area *area, int y, int x, const char *note, uint64_t missing)
+{
+    char text[48], count[32];
+    int length = snprintf(text, sizeof(text), ", %s behind", text_short(missing, count));
+    put_fill(area, y, x, area->columns - x, INK_PLAIN, L' ');
+    x = put_text(area, y, x, missing > 0 ? INK_WARN : INK_PLAIN, "%s", note);
+    if (missing > 0 && x + length < area->columns) put_text(area, y, x, INK_WARN, "%s", text);
 }
 
 /* Say how far a peer is behind, at the end of its row. Under load, the text may cover cells. */
@@ -332,9 +375,24 @@ static void paint_progress_marks(const struct area *area, int y, struct grid *gr
 void grid_paint_row(const struct area *area, int y, struct grid *grid, const struct model *model,
                     const struct view *view, uint32_t id)
 {
+    char note[48], count[32];
+    const struct status_page *page = &model->cluster.peer[id].page;
+    uint64_t missing = count_missing(&model->cluster, id);
+    uint64_t matching = model->cluster.commit_index - missing;
+    if (ends_early(grid, page)) {
+        snprintf(note, sizeof(note), "ends at %" PRIu64, page->last_index);
+        put_note(area, y, grid->slot[grid->count - 1].x, note, missing);
+        return;
+    }
     if (grid->has_bands) paint_bands(area, y, grid, model, id);
     else paint_cells(area, y, grid, model, view, id);
-    paint_lag(area, y, grid, model, view, id);
+    if (grid->has_bands && missing > 0 && page->last_index > matching) {
+        int length = snprintf(note, sizeof(note), " %s conflicting",
+                              text_short(page->last_index - matching, count));
+        int x = grid->slot[0].x; /* the note follows the term, or covers it if the row is short */
+        int after = x + grid_digits(page->last_term) + 2;
+        put_note(area, y, after + length <= area->columns ? after : x - 1, note, missing);
+    } else paint_lag(area, y, grid, model, view, id);
 }
 
 static void choose_columns(struct grid *grid, const struct layout *layout,

@@ -2,6 +2,7 @@
 #include "viz/paint/log_grid.h"
 
 #include "viz/model/entries.h"
+#include "viz/paint/wide_cells.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -9,10 +10,9 @@
 
 /* The widths of " peer 1 ", of " 1 ", and of the column for the commit index. */
 enum { NAME = 8, SHORT_NAME = 3, COMMIT_COLUMNS = 8 };
-enum { DIGITS_MAX = 5 };    /* longer indexes lose their first digits */
-enum { WIDE_COLUMNS = 40 }; /* a narrower box has no gaps and no commit index */
-/* The widths of a cell with a command. A noop has the narrowest one. */
-enum { NOOP_WIDTH = 4, COMMAND_WIDTH = 5, COMMAND_WIDTH_MAX = 7 };
+enum { DIGITS_MAX = 5 };                     /* longer indexes lose their first digits */
+enum { WIDE_COLUMNS = 40 };                  /* a narrower box has no gaps and no commit index */
+enum { COMMAND_WIDTH = COMMAND_LENGTH + 2 }; /* the width of every cell with a command */
 /* The distances between logs that leave an empty row below cells with two rows, that leave room for
  * half blocks around such cells, and the largest one. */
 enum { ROOMY_PITCH = 3, TALL_PITCH = 4, BIG_PITCH = 6 };
@@ -72,42 +72,6 @@ static int choose_grid(struct grid *grid, const struct area *area, bool is_wide,
     return x;
 }
 
-/* Shorten "put color red" to "color=red", or to "red" if it is longer than `room`. Shorten other
- * commands to their first word. Omit the quotes of a proposed value. Return the new length. */
-static int shorten_command(const char *command, int room, char text[static 100])
-{
-    char key[48], value[48];
-    bool is_put = sscanf(command, "put %47s %47[^\n]", key, value) == 2;
-    if (is_put) snprintf(text, 100, "%s=%s", key, value);
-    else if (sscanf(command, "\"%47[^\"]", text) != 1) snprintf(text, 100, "%s", command);
-    if ((int)strlen(text) > room && is_put) snprintf(text, 100, "%s", value);
-    else if ((int)strlen(text) > room) text[strcspn(text, " ")] = '\0';
-    return (int)strlen(text);
-}
-
-/* Return the command of a peer's entry, or "" if the entry or its command is unknown. */
-static const char *command_of(const struct model *model, uint32_t id, uint64_t index)
-{
-    uint64_t term;
-    if (state_entry(&model->cluster, id, index, &term) != ENTRY_PRESENT) return "";
-    const char *command = entries_text(model->texts, id, index, term);
-    return command != NULL ? command : "";
-}
-
-/* Return the width of a column that has room for the commands of all peers at an index. */
-static int command_width(const struct grid *grid, const struct model *model, uint64_t index)
-{
-    char text[100];
-    int width = 0, width_max = grid->older_width > 0 ? COMMAND_WIDTH : COMMAND_WIDTH_MAX;
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
-        const char *command = command_of(model, id, index);
-        if (command[0] == '\0' || strcmp(command, entry_kind_name(ENTRY_NOOP)) == 0) continue;
-        int length = shorten_command(command, width_max, text) | 1; /* odd, to center the term */
-        width = MAX_OF(width, MAX_OF(MIN_OF(length, width_max), COMMAND_WIDTH));
-    }
-    return MAX_OF(width + grid->gap, grid->entry_width);
-}
-
 /* Return true if an index is in the column for the oldest entries. */
 static bool is_collapsed(const struct grid *grid, uint64_t index)
 {
@@ -121,13 +85,13 @@ static int choose_command_grid(struct grid *grid, const struct area *area, bool 
     enum { AFTER_CONFLICT = 5 };
     uint64_t end = model->cluster.log_end, conflict = state_conflict(&model->cluster);
     grid->gap = 1;
-    grid->width_at = command_width;
-    grid->older_width = !is_wide;
-    grid->entry_width = MAX_OF(NOOP_WIDTH, grid_cell_width(model, 1, 1)) + grid->gap;
-    grid->entry_width = MAX_OF(grid->entry_width, grid_cell_width(model, end, DIGITS_MAX));
-    grid_choose_columns(grid, area, model, view, NAME, end, NEWEST_MAX);
-    int x = is_wide || (grid->count == end && !grid->is_mixed) ? NAME : SHORT_NAME;
-    if (x != NAME) grid_choose_columns(grid, area, model, view, x, end, NEWEST_MAX);
+    grid->entry_width = MAX_OF(COMMAND_WIDTH, grid_cell_width(model, 1, 1)) + grid->gap;
+    int x = is_wide ? NAME : SHORT_NAME;
+    /* the mark for older entries takes the columns that are too few for a cell */
+    grid->older_width = (area->columns - x) % grid->entry_width == 1 ? 1 : 2;
+    /* keep them free, so that the cells stay in place when the log begins to scroll */
+    if (fits_all(area, x + grid->older_width, grid->entry_width, end)) x += grid->older_width;
+    grid_choose_columns(grid, area, model, view, x, end, NEWEST_MAX);
     /* the first conflict matters more than the newest entries */
     while (is_collapsed(grid, conflict) && end > conflict && grid_focus(model, view) == 0) {
         end = MIN_OF(end - 1, conflict + AFTER_CONFLICT);
@@ -142,22 +106,21 @@ static void paint_commands(const struct area *area, int y, bool is_close, const 
                            const struct model *model, const struct view *view, uint32_t id)
 {
     for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++) {
-        char text[100];
-        uint64_t index = slot->last, term;
+        uint64_t index = slot->last, doomed = highlight_doomed_term(view, model, id, index);
+        uint64_t term = doomed;
         if (is_collapsed(grid, index) ||
-            state_entry(&model->cluster, id, index, &term) != ENTRY_PRESENT)
+            (doomed == 0 && state_entry(&model->cluster, id, index, &term) != ENTRY_PRESENT))
             continue;
-        enum ink ink = index <= model->cluster.peer[id].page.commit_index
+        enum ink ink = doomed != 0 ? INK_BADGE_DEAD
+                       : index <= model->cluster.peer[id].page.commit_index
                            ? ink_of_committed(model, term)
                            : ink_of_pending(model, term);
         struct area row = area_part(area, y + 1, slot->x, 1, slot->width - grid->gap);
-        int length = shorten_command(command_of(model, id, index), row.columns, text);
         if (slot->first != index) put_glyph(&row, 0, row.columns / 2, ink, GLYPH_OLDER);
-        else put_text(&row, 0, MAX_OF(row.columns - length + 1, 0) / 2, ink, "%s", text);
-        if (slot->first == index && length > row.columns && !area->theme->ascii)
-            put_glyph(&row, 0, row.columns - 1, ink, GLYPH_MORE_RIGHT);
-        if (is_close) put_colors(area, y, slot->x, row.columns, ink_of_term(model, term));
-        if (highlight_has_entry(view, model, id, index)) highlight_cell(&row, 0, 0, row.columns);
+        else wide_cell_put_command(&row, ink, entries_text(model->texts, id, index, term));
+        if (is_close)
+            put_colors(area, y, slot->x, row.columns,
+                       doomed != 0 ? INK_BAD : ink_of_term(model, term));
     }
 }
 
@@ -212,24 +175,25 @@ static void paint_free_slots(const struct area *area, int y, int x, const struct
 {
     if (grid->has_bands || grid->is_mixed || grid->count != log_end) return;
     for (uint64_t index = 1;; index++) {
-        int width = grid->has_two_rows ? COMMAND_WIDTH + grid->gap : grid->entry_width;
-        if (index <= log_end) {
-            x = grid->slot[log_end - index].x;
-            width = grid->slot[log_end - index].width;
-        }
+        int width = grid->entry_width;
+        if (index <= log_end) x = grid->slot[log_end - index].x;
         int middle = (width - grid->gap) / 2;
         if (x + width > area->columns) return;
-        if (index > last && y == 0) put_number(area, 0, x, INK_FAINT, middle + 1, index);
+        if (index > last && y == 0)
+            put_number(area, 0, x, INK_FAINT, grid_index_end(grid, index), index);
         else if (index > last) put_glyph(area, y, x + middle, INK_FAINT, GLYPH_DOT);
         x += width;
     }
 }
 
-static void paint_commit_index(const struct area *area, int y, const struct model_peer *peer)
+static void paint_commit_index(const struct area *area, int y, const struct model *model,
+                               const struct view *view, uint32_t id)
 {
     char text[32];
-    uint64_t index = peer->page.commit_index;
-    if (!peer->published) return;
+    uint64_t index = model->cluster.peer[id].page.commit_index, named = highlight_index(view);
+    if (!model->cluster.peer[id].published) return;
+    /* the peer may have committed the replacement, but its row shows the deleted entry */
+    if (highlight_doomed_term(view, model, id, named) != 0) index = MIN_OF(index, named - 1);
     if (index >= 10000000) text_short(index, text);
     else snprintf(text, sizeof(text), "%" PRIu64, index);
     put_text(area, y, area->columns - COMMIT_COLUMNS, INK_QUIET, "%*s", COMMIT_COLUMNS - 1, text);
@@ -260,22 +224,23 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
                          .has_two_rows = has_commands && pitch > 1 };
     int x = grid.has_two_rows ? choose_command_grid(&grid, &logs, is_wide, model, view)
                               : choose_grid(&grid, &logs, is_wide, model, view);
+    bool is_short = x < NAME;
     int y = grid.is_tall || (pitch > 1 && !grid.has_two_rows) ? 2 : 1;
     put_title(box, 1, pane_titles[PANE_LOG],
               !grid.has_two_rows ? (is_wide ? "the term of each entry" : "entry terms")
               : is_wide          ? "each entry's term and command"
                                  : "term, command");
-    put_text(&logs, 0, 1, INK_TITLE, x == SHORT_NAME ? "#" : "index");
+    put_text(&logs, 0, 1, INK_TITLE, is_short ? "#" : "index");
     grid_paint_indexes(&logs, &grid, model, view);
     paint_free_slots(&logs, 0, x, &grid, cluster->log_end, cluster->log_end);
     if (has_commit) put_text(&inside, 0, logs.columns, INK_TITLE, "commit");
     for (uint32_t id = 1; id <= cluster->peers; id++, y += pitch) {
-        paint_name(&inside, y, x == SHORT_NAME, model, view, id);
+        paint_name(&inside, y, is_short, model, view, id);
         paint_free_slots(&logs, y, x, &grid, cluster->log_end, cluster->peer[id].page.last_index);
         grid_paint_row(&logs, y, &grid, model, view, id);
         if (grid.has_two_rows)
             paint_commands(&logs, y, pitch < ROOMY_PITCH, &grid, model, view, id);
-        if (has_commit) paint_commit_index(&inside, y, &cluster->peer[id]);
+        if (has_commit) paint_commit_index(&inside, y, model, view, id);
     }
     if (cluster->log_end == 0) return;
     y = MIN_OF(sidebar_rows(cluster->peers, pitch) - 3, inside.rows - 1);

@@ -122,9 +122,10 @@ bool highlight_has_entry(const struct view *view, const struct model *model, uin
                          uint64_t index);
 /* Draw a box with heavy lines. */
 void highlight_box(const struct area *box, enum ink ink);
-/* Underline text that is already drawn. Its colors stay, because they show a term or a commit. */
-void highlight_cell(const struct area *area, int y, int x, int columns);
-/* Point at a wide cell of a log: underline it or, if it is tall, draw a bar on each side. */
+/* Return the term of a peer's entry if the step says that the peer deletes it, otherwise 0. */
+uint64_t highlight_doomed_term(const struct view *view, const struct model *model, uint32_t id,
+                               uint64_t index);
+/* Point at a cell of a log with a bar on each side. */
 void highlight_entry(const struct area *cell);
 
 /* Scroll a list with rows 1 .. all so that `chosen` is centered among the `visible` rows, if

@@ -17,7 +17,8 @@
  * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
  * States are green, yellow, orange, red and violet. Terms cycle through muted shades of blue, rose,
- * teal, indigo and mauve. In this order, the hues of neighbors are far apart. */
+ * teal, indigo, sand and plum. The hues of neighbors are far apart, and any two fills differ in
+ * hue or in lightness. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -55,21 +56,25 @@
     X(CURSOR, -1, -1, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                             \
     X(CAPTION, -1, -1, -1, -1, A_REVERSE | A_BOLD, -1, -1, A_REVERSE, A_REVERSE)                   \
     X(KEY, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                         \
+    X(LABEL, 231, 16, 16, 231, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                     \
     X(TERM_0, 110, -1, 25, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
     X(TERM_1, 175, -1, 125, -1, 0, -1, -1, 0, 0)                                                   \
     X(TERM_2, 73, -1, 23, -1, 0, COLOR_CYAN, -1, 0, 0)                                             \
     X(TERM_3, 147, -1, 61, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
-    X(TERM_4, 182, -1, 90, -1, 0, -1, -1, 0, 0)                                                    \
-    X(COMMITTED_0, 16, 110, 16, 153, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(TERM_4, 187, -1, 58, -1, 0, -1, -1, 0, 0)                                                    \
+    X(TERM_5, 176, -1, 90, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
+    X(COMMITTED_0, 16, 110, 16, 110, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(COMMITTED_1, 16, 175, 16, 218, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
-    X(COMMITTED_2, 16, 73, 16, 116, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                      \
-    X(COMMITTED_3, 16, 104, 16, 147, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
-    X(COMMITTED_4, 16, 182, 16, 182, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_2, 16, 66, 16, 66, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                       \
+    X(COMMITTED_3, 231, 61, 231, 61, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
+    X(COMMITTED_4, 16, 187, 16, 187, 0, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                    \
+    X(COMMITTED_5, 231, 96, 231, 96, 0, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                     \
     X(PENDING_0, 110, 236, 25, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
     X(PENDING_1, 175, 236, 125, 254, A_BOLD, -1, -1, 0, 0)                                         \
     X(PENDING_2, 73, 236, 23, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)                                   \
     X(PENDING_3, 147, 236, 60, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
-    X(PENDING_4, 182, 236, 90, 254, A_BOLD, -1, -1, 0, 0)
+    X(PENDING_4, 187, 236, 58, 254, A_BOLD, -1, -1, 0, 0)                                          \
+    X(PENDING_5, 176, 236, 90, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)
 #define INK_ENUM(name, ...) INK_##name,
 enum ink {
     INK_LIST(INK_ENUM) INK_EDGE, /* the first of the inks that ink_of_edge returns */
@@ -104,6 +109,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(HELD_LEFT, L'◁', L'(', NULL)                                                                 \
     X(HELD_UP, L'△', L'n', NULL)                                                                   \
     X(COMMITTED, L'■', L'#', "log: a filled cell is a committed entry")                            \
+    X(DELETED, L'✕', L'x', NULL)                                                                   \
     X(OLDER, L'…', L':', "log: older entries")                                                     \
     X(UNKNOWN, L'·', L'.', "log: an entry that is too old to be known")                            \
     X(COMPACTED, L'≡', L'=', "log: a snapshot contains these entries")                             \

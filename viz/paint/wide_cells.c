@@ -63,6 +63,20 @@ const char *wide_cell_fit_command(const char *command, int columns)
     return command;
 }
 
+void wide_cell_put_command(const struct area *row, enum ink ink, const char *command)
+{
+    char key[48], value[48], text[100];
+    if (command == NULL) return;
+    bool is_put = sscanf(command, "put %47s %47[^\n]", key, value) == 2;
+    if (is_put) snprintf(text, sizeof(text), "%s=%s", key, value);
+    else if (sscanf(command, "\"%47[^\"]", text) != 1) snprintf(text, sizeof(text), "%s", command);
+    if (strlen(text) > COMMAND_LENGTH && is_put) snprintf(text, sizeof(text), "%s", value);
+    else if ((int)strlen(text) > row->columns - 2) text[strcspn(text, " ")] = '\0';
+    wide_cell_center(row, ink, text);
+    if ((int)strlen(text) > row->columns && !row->theme->ascii)
+        put_glyph(row, 0, row->columns - 1, ink, GLYPH_MORE_RIGHT);
+}
+
 /* Draw the brackets around an uncommitted entry with block digits. */
 static void put_tall_brackets(const struct area *cell, enum ink ink)
 {
@@ -147,6 +161,36 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     } else put_hollow(cell, ink, text);
 }
 
+/* Draw an entry with its term above its command. A cell with one row has them side by side. */
+static void paint_labeled_entry(const struct area *cell, const struct model *model, uint32_t id,
+                                uint64_t index, uint64_t term, bool is_doomed)
+{
+    char text[48];
+    bool is_committed = index <= model->cluster.peer[id].page.commit_index;
+    enum ink ink = is_doomed      ? INK_BADGE_DEAD
+                   : is_committed ? ink_of_committed(model, term)
+                                  : ink_of_pending(model, term);
+    const char *command = entries_text(model->texts, id, index, term);
+    int length =
+        snprintf(text, sizeof(text), is_committed || is_doomed ? "%s%" PRIu64 : "[%s%" PRIu64 "]",
+                 cell->rows > 1 && cell->columns > 9 ? "term " : "", term);
+    int padding = cell->rows >= LARGE_CELL_ROWS; /* above and below the command */
+    struct area top = area_part(cell, cell->rows / 2 - 1 - padding, 0, 1, cell->columns);
+    struct area band = area_part(cell, cell->rows / 2, 1, 1, cell->columns - 2);
+    if (cell->rows == 1) {
+        top = area_part(cell, 0, 0, 1, MIN_OF(length + 2, cell->columns));
+        band = area_part(cell, 0, top.columns, 1, cell->columns - top.columns);
+    }
+    wide_cell_fill(cell, ink, "");
+    wide_cell_fill(&top, ink, text);
+    if (is_doomed)
+        put_glyph(&top, 0, MAX_OF((top.columns - length + 1) / 2 - 2, 0), ink, GLYPH_DELETED);
+    if (command == NULL) return;
+    for (int y = cell->rows / 2 - padding; y <= cell->rows / 2 + padding; y++)
+        put_fill(cell, y, band.x - cell->x, band.columns, INK_LABEL, L' ');
+    wide_cell_put_command(&band, INK_LABEL, command);
+}
+
 void paint_wide_cells(const struct area *row, const struct cells *cells, const struct model *model,
                       const struct view *view, uint32_t id)
 {
@@ -155,13 +199,20 @@ void paint_wide_cells(const struct area *row, const struct cells *cells, const s
         struct area cell = wide_cell_of(row, cells, index);
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
         bool is_named = highlight_has_entry(view, model, id, index);
+        uint64_t doomed = highlight_doomed_term(view, model, id, index);
+        if (doomed != 0) {
+            found = ENTRY_PRESENT;
+            term = doomed;
+        }
         if (found == ENTRY_COMPACTED) {
             wide_cell_fill(&cell, INK_BADGE, "");
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_BADGE, GLYPH_COMPACTED);
         }
         if (found == ENTRY_MISSING)
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_FAINT, GLYPH_DOT);
-        if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
+        if (found == ENTRY_PRESENT && (doomed != 0 || (cells->has_labels && cell.rows > 1)))
+            paint_labeled_entry(&cell, model, id, index, term, doomed != 0);
+        else if (found == ENTRY_PRESENT) paint_entry(&cell, cells, model, id, index, term);
         if (is_named && found != ENTRY_MISSING && cell.columns > 0) highlight_entry(&cell);
     }
     uint64_t last = model->cluster.peer[id].page.last_index;

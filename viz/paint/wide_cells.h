@@ -6,6 +6,7 @@
 #include "viz/paint/paint.h"
 
 enum { BLOCK_CELL_ROWS = BLOCK_ROWS + 1, LARGE_CELL_ROWS = 6 };
+enum { COMMAND_LENGTH = 5 }; /* wide_cell_put_command shortens longer commands if it can */
 
 struct cells {
     uint64_t first;       /* the first visible index */
@@ -13,6 +14,7 @@ struct cells {
     int width;            /* width of a cell, including the gap after it */
     bool has_plain_names; /* the names of the peers have no background */
     bool has_commands;
+    bool has_labels;    /* in a tall cell, the command has its own band below a small term */
     bool hides_commits; /* as in Figure 7, all entries look alike except for their terms */
     uint64_t named;     /* an index that must be visible, or 0 */
 };
@@ -26,6 +28,9 @@ void wide_cell_center(const struct area *cell, enum ink ink, const char *text);
 void wide_cell_fill(const struct area *cell, enum ink ink, const char *text);
 /* Shorten "put color red" to "color red" or "red". Return NULL if not even that fits. */
 const char *wide_cell_fit_command(const char *command, int columns);
+/* Center a short form of a command in a row: "put a 1" becomes "a=1", "put color red" becomes
+ * "red", and other long commands keep their first word. The command may be NULL. */
+void wide_cell_put_command(const struct area *row, enum ink ink, const char *command);
 /* Return the command of an entry without its quotes, or NULL if it is unknown. */
 const char *wide_cell_unquote(const char *command, char *text, size_t size);
 /* Return true if a cell is tall enough for block digits, and big type is on. */

@@ -14,7 +14,7 @@
 enum { LEFT = 8 /* width of a peer's name */, CELLS_MIN = 12, WIDTH_MIN = 6 };
 enum { CELLS_SHORT = 5, STATE_COLUMNS = 27 /* width of a peer's role, term and vote */ };
 enum { CELLS_SHORT_MIN = 3, TALL_ROWS = 3, TALLEST_ROWS = 5 };
-enum { CARD_COLUMNS = 25, PITCH_MAX = 9, COMMAND_WIDTH_MIN = 9 };
+enum { CARD_COLUMNS = 25, PITCH_MAX = 9, LABELED_WIDTH = 13 };
 enum { BALLOT_LEFT = LEFT + 12 /* width of a name and "votes for 1" */ };
 
 /* Draw a peer's number in block digits. Return false if the cell is too small. */
@@ -140,6 +140,7 @@ static void paint_overwritten(const struct area *row, const struct cells *cells,
     for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
         struct area cell = wide_cell_of(row, cells, index);
         uint64_t term = entries_overwritten_term(model, id, index);
+        if (highlight_doomed_term(view, model, id, index) != 0) continue;
         if (term == 0 || (is_safe && strip_is_active(view) && index < model->cluster.log_end))
             continue;
         const char *command = entries_text(model->texts, id, index, term);
@@ -362,26 +363,24 @@ static void enlarge_name(const struct area *card, const struct model *model, uin
     if (peer->published) put_text(card, y + 1, WORDS_X, ink, "term %" PRIu64, peer->page.term);
 }
 
-/* Return true if the steps of an explanation are open, and one of them names an entry. */
-static bool is_about_entries(const struct view *view)
+/* If a log has entries before the first visible one, mark them. If it has no others, say so. */
+static void paint_older(const struct area *row, const struct cells *cells, uint64_t last_index)
 {
-    const struct explanation *steps = &view->playback.explanation;
-    for (uint32_t i = 0; i < steps->count; i++)
-        if (steps->step[i].index != 0) return true;
-    return false;
+    if (cells->first == 1 || last_index == 0) return;
+    put_glyph(row, row->rows / 2, cells->left - 2, INK_QUIET, GLYPH_OLDER);
+    if (last_index < cells->first)
+        put_text(row, row->rows / 2, cells->left, INK_WARN, "ends at %" PRIu64, last_index);
 }
 
 void paint_big_logs(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
-    struct cells cells = { .left = CARD_COLUMNS + 3, .named = highlight_index(view) };
-    int room = area->columns - cells.left, peers = (int)cluster->peers;
-    int count = (int)MIN_OF(MAX_OF(cluster->log_end, 2), CELLS_MIN);
-    /* an explanation shows fewer entries, to make room for their commands */
-    if (is_about_entries(view)) count = MIN_OF(count, MAX_OF(room / COMMAND_WIDTH_MIN, 2));
-    cells.has_commands =
-        is_about_entries(view) || cluster->log_end <= (uint64_t)(room / COMMAND_WIDTH_MIN);
-    cells.width = MAX_OF(room / count, WIDTH_MIN);
+    struct cells cells = { .left = CARD_COLUMNS + 3,
+                           .width = LABELED_WIDTH,
+                           .has_commands = true,
+                           .has_labels = true,
+                           .named = highlight_index(view) };
+    int peers = (int)cluster->peers;
     peer_set walls = find_walls(cluster);
     /* the indexes, the legend and each wall need a row */
     int spare = area->rows - 2 - (int)peer_count(walls), pitch = MIN_OF(spare / peers, PITCH_MAX);
@@ -400,16 +399,17 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
         paint_log_card(&card, model, id);
         if (cut_off == NULL || rows > TALLEST_ROWS) enlarge_name(&card, model, id);
         paint_wide_cells(&row, &cells, model, view, id);
+        paint_older(&row, &cells, cluster->peer[id].page.last_index);
         if (cut_off != NULL)
             put_text(&row, rows - 1, CARD_COLUMNS - 1 - (int)strlen(cut_off), INK_BADGE_DEAD,
                      " %s ", cut_off);
         y += pitch;
         if (peer_in(walls, id)) paint_wall(area, y++);
     }
-    put_text(area, area->rows - 1, 1, INK_QUIET, "cells show the term%s   [ ] awaiting commit",
-             cells.has_commands ? " and the command" : "");
+    put_text(area, area->rows - 1, 1, INK_QUIET,
+             "cells show the term and the command   [ ] awaiting commit");
     /* these labels come last, because they may cover the upper edge of the next log */
-    for (uint32_t id = 1; id <= cluster->peers && cells.has_commands && pitch > 1; id++) {
+    for (uint32_t id = 1; id <= cluster->peers && pitch > 1; id++) {
         struct area marks = area_part(area, below[id], 0, 1, area->columns);
         paint_overwritten(&marks, &cells, model, view, id);
     }
