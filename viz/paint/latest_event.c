@@ -59,6 +59,15 @@ static bool is_failure_listed(const struct model *model, const struct view *view
     return false;
 }
 
+/* Describe an event. If the event list has the details of a failure, state only the rule. */
+static void make_sentence(struct sentence *sentence, const struct feed_line *line,
+                          const struct model *model, const struct view *view)
+{
+    sentence_make(sentence, line, model);
+    if (sentence->ink == INK_BAD && is_failure_listed(model, view))
+        sentence_split_failure(sentence, model, PART_RULE);
+}
+
 /* Return the line that paint_latest shows, or NULL. A recorded event is copied to `recorded`. */
 static const struct feed_line *shown_line(const struct model *model, const struct view *view,
                                           struct feed_line *recorded)
@@ -98,9 +107,8 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     struct sentence sentence;
     char text[32];
     if (line == NULL || area->rows == 0) return;
-    sentence_make(&sentence, line, model);
+    make_sentence(&sentence, line, model, view);
     if (sentence.ink == INK_BAD) {
-        if (is_failure_listed(model, view)) sentence_split_failure(&sentence, model, PART_RULE);
         /* in a single row, the text needs all columns */
         int x = area->rows == 1
                     ? 0
@@ -131,7 +139,7 @@ int current_event_rows(int columns, const struct model *model, const struct view
     struct feed_line recorded;
     const struct feed_line *line = shown_line(model, view, &recorded);
     struct sentence sentence;
-    if (line != NULL) sentence_make(&sentence, line, model);
+    if (line != NULL) make_sentence(&sentence, line, model, view);
     if (line != NULL && sentence.ink == INK_BAD)
         return 2 + MAX_OF(sentence_rows(sentence.text, (size_t)columns - 4), 2);
     return view->past ? 4 : 0; /* a constant height keeps the list above it steady */
@@ -145,7 +153,7 @@ void paint_current_event(const struct area *box, const struct model *model, cons
     struct sentence sentence;
     char title[64] = "latest event", time[32];
     if (line == NULL) return;
-    sentence_make(&sentence, line, model);
+    make_sentence(&sentence, line, model, view);
     if (line == &recorded)
         snprintf(title, sizeof(title), "event %" PRIu64 " of %" PRIu64, view->at,
                  recording_end(model->recording) - 1);
