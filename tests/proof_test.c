@@ -310,7 +310,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_contains(frame, "majority has stored");
     assert_null(strstr(RUN("play", harm, "--lanes", "-").out, "▌1 > 2 heartbeat"));
     const char *page = RUN("play", harm, "--html", "-").out;
-    assert_contains(page, "<title>commit-by-counting.plan");
+    assert_contains(page, "<title>Bug commit-by-counting: peers diverge ");
     assert_contains(page, "first reports an earlier failure: early commit");
 }
 
@@ -511,7 +511,7 @@ static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
     recording_free(recording);
     assert_null(strstr(steps.step[0].text, "drop"));
     const char *page = RUN("play", path, "--html", "-").out;
-    assert_contains(page, "<title>smallest.plan");
+    assert_contains(page, "<title>Bug read-without-quorum: not linearizable ");
     assert_contains(page, "<h2>not linearizable</h2><p>key k");
 }
 

@@ -300,7 +300,8 @@ static void visit_failure(const char *name, const char *text, const char *bug, i
     snprintf(url, sizeof(url), "file://%s.html", path);
     assert_int_equal(RUN("play", recording, "--html", url + strlen("file://")).code, 0);
     snprintf(ready, sizeof(ready),
-             "document.title.startsWith('%s') && typeof current == 'number' && current >= 0", name);
+             "location.href.endsWith('%s.html') && typeof current == 'number' && current >= 0",
+             name);
     browser_set_screen(browser, &looks[2]);
     browser_visit(browser, url, ready);
 }
@@ -335,8 +336,7 @@ static void violation_is_explained_once_and_has_a_proof(void **state)
         "cluster 3\nwait leader\nload put+get 200/s keys 2 clients 32\nrepeat 4\nwait 300ms\n"
         "isolate leader\nwait 1s\nheal\nend\nload off\nexpect linearizable\n",
         "--bug=read-without-quorum", 3);
-    assert_value("chosenView + ' ' + document.querySelector('.cause').getAttribute('aria-current')",
-                 "clients true");
+    assert_value("chosenView + ' ' + currentStep()", "clients 0");
     assert_value("operations.filter(row => row.matches('.conflict')).length >= 2", "true");
     browser_click(browser, "[data-do=picture]");
     browser_click(browser, "#numbers button:nth-of-type(2)");

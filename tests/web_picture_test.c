@@ -48,7 +48,7 @@ static void prediction_fits_a_phone(void **state)
                     "!byId('choices').hidden && document.documentElement.scrollHeight", "800");
 }
 
-/* The page opens at the cause: peer 1 counts a vote that has just arrived. */
+/* The page opens at step 1. At the cause, peer 1 counts a vote that has just arrived. */
 static void explanation_draws_the_message_of_its_step(void **state)
 {
     UNUSED(state);
@@ -57,10 +57,27 @@ static void explanation_draws_the_message_of_its_step(void **state)
         RUN("sim", "--seed", "1", "--bug", "stale-vote-reply", "plans/bugs/stale-vote-reply.plan",
             "--html", sandbox_path("bug.html"));
     assert_int_equal(output.code, 3);
+    assert_page_has("bug.html", "document.title + ' ' + currentStep()",
+                    "Bug stale-vote-reply: invalid leader · Ringside 0");
     assert_page_has("bug.html",
+                    "document.querySelector('#numbers .cause').click() ?? "
                     "frames[current].named.message + ' ' + "
                     "[...document.querySelectorAll('.ring .pill')].map(pill => pill.textContent)",
                     "2,1,yes yes");
+}
+
+static void peers_fill_a_slide_without_logs(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "1", "--headless", "--html", sandbox_path("1.html")).code, 0);
+    assert_page_has("1.html", "byId('number').textContent", "page 1 of 7");
+    browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
+    char *fills = browser_evaluate(
+        browser, "showView('picture') ?? document.querySelector('.ring > g')"
+                 ".getBoundingClientRect().width > 0.8 * byId('stage').clientWidth");
+    assert_string_equal(fills, "true");
+    free(fills);
 }
 
 /* Page 4 of lesson 6 answers what happens to the two entries of the old leader. */
@@ -161,19 +178,23 @@ static void every_peer_starts_with_a_name_and_a_timer(void **state)
                     "peer 1,peer 2,peer 3,peer 4,peer 5");
 }
 
-static void terminal_ends_with_its_borders_and_draws_its_dots(void **state)
+static void terminal_ends_with_its_borders_and_fills_its_blocks(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip();
     write_page(story, "terminal.html");
-    assert_page_has("terminal.html", "cell('⢁').style.backgroundPosition", "0% 0%, 100% 100%");
-    assert_page_has("terminal.html", "cell('▞').style.backgroundPosition", "100% 0%, 0% 100%");
+    assert_page_has("terminal.html", "[...'▀▄█║╬═'].map(c => cell(c).className).join()",
+                    "block,block,block,line,line,");
     browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
     char *corner = browser_evaluate(
         browser, "showView('terminal') ?? "
                  "[...screenBox.children].findLast(row => row.offsetHeight).textContent[0]");
     assert_string_equal(corner, "╰");
     free(corner);
+    char *is_whole = browser_evaluate(
+        browser, "Number.isInteger(screenBox.firstChild.getBoundingClientRect().height)");
+    assert_string_equal(is_whole, "true");
+    free(is_whole);
 }
 
 static void quiet_run_keeps_its_heartbeats_within_a_megabyte(void **state)
@@ -194,9 +215,10 @@ int main(void)
         cmocka_unit_test(each_step_is_a_large_caption_that_does_not_scroll),
         cmocka_unit_test(partition_has_regions_instead_of_cut_links),
         cmocka_unit_test(every_peer_starts_with_a_name_and_a_timer),
-        cmocka_unit_test(terminal_ends_with_its_borders_and_draws_its_dots),
+        cmocka_unit_test(terminal_ends_with_its_borders_and_fills_its_blocks),
         cmocka_unit_test(quiet_run_keeps_its_heartbeats_within_a_megabyte),
         cmocka_unit_test(prediction_fits_a_phone),
+        cmocka_unit_test(peers_fill_a_slide_without_logs),
         cmocka_unit_test(answer_has_its_context_and_the_deleted_entries),
         cmocka_unit_test(explanation_draws_the_message_of_its_step),
     };

@@ -182,25 +182,35 @@ static const char *origin_of(const struct recording *recording)
     return comment != NULL ? comment + strlen("\n# ") : NULL;
 }
 
-/* The title is the name of the plan's file, or else the name of the cluster. A plan that was
- * shrunk has no name of its own, so its bug and the seed that found it name it. */
-static void put_title(FILE *file, const struct recording *recording)
+/* Write the name of the plan's file, or else the name of the cluster. */
+static void put_source(FILE *file, const struct recording *recording)
 {
     const char *reproducer = recording_reproducer(recording),
                *name = recording_get_header(recording)->name;
     const char *end = strchrnul(reproducer, '\n'),
                *space = memrchr(reproducer, ' ', (size_t)(end - reproducer));
-    char title[128];
+    char text[128];
+    if (space != NULL) snprintf(text, sizeof(text), "%.*s", (int)(end - space - 1), space + 1);
+    else if (strcmp(name, SIMULATED_NAME) == 0) snprintf(text, sizeof(text), "Simulated run");
+    else snprintf(text, sizeof(text), "Cluster %s", name);
+    put_escaped(file, text);
+}
+
+/* The title names the bug, or else the source, and then the failure. A plan that was shrunk has no
+ * name of its own, so its bug and the seed that found it name it. */
+static void put_title(FILE *file, const struct recording *recording)
+{
     const struct recording_header *header = recording_get_header(recording);
     const char *origin = origin_of(recording);
-    if (origin != NULL)
-        snprintf(title, sizeof(title), "%s%s, %.*s", header->bug[0] != '\0' ? "Bug " : "Failure",
-                 header->bug, (int)strcspn(origin, "\n"), origin);
-    else if (space != NULL)
-        snprintf(title, sizeof(title), "%.*s", (int)(end - space - 1), space + 1);
-    else if (strcmp(name, SIMULATED_NAME) == 0) snprintf(title, sizeof(title), "Simulated run");
-    else snprintf(title, sizeof(title), "Cluster %s", name);
-    put_escaped(file, title);
+    char end[128] = "";
+    if (header->bug[0] != '\0') fputs("Bug ", file);
+    else if (origin != NULL) fputs("Failure", file);
+    else put_source(file, recording);
+    put_escaped(file, header->bug);
+    if (origin != NULL) snprintf(end, sizeof(end), ", %.*s", (int)strcspn(origin, "\n"), origin);
+    else if (header->violation[0] != '\0')
+        snprintf(end, sizeof(end), ": %s", failure_find(header->violation)->title);
+    put_escaped(file, end);
 }
 
 static void put_summary(FILE *file, const struct recording *recording)
@@ -209,10 +219,7 @@ static void put_summary(FILE *file, const struct recording *recording)
     fprintf(file, "%s · %u peer%s",
             strcmp(header->name, SIMULATED_NAME) == 0 ? "simulated" : "real processes",
             header->peers, header->peers == 1 ? "" : "s");
-    if (origin_of(recording) != NULL) return; /* the title has the bug and the seed */
-    fprintf(file, " · seed %llu", U(header->seed));
-    if (header->bug[0] != '\0') fputs(" · bug ", file);
-    put_escaped(file, header->bug);
+    if (origin_of(recording) == NULL) fprintf(file, " · seed %llu", U(header->seed));
 }
 
 /* Write the verdict on the whole recording. The verdict of a failed run leads to the failure. */
@@ -261,7 +268,7 @@ static void put_explanation(FILE *file, const struct recording *recording)
     bool has_failed = recording_get_header(recording)->violation[0] != '\0';
     if (!proof_explain(recording, &steps) && (has_failed || !lost_entry_explain(recording, &steps)))
         return;
-    /* the page shows all steps at once and opens at the cause, so it needs no summary */
+    /* the page tells the story from its beginning, so it leaves out the summary */
     for (const struct explanation_step *step = steps.step + steps.has_summary;
          step < steps.step + steps.count; step++) {
         fprintf(file, "<li><button%s data-event=%llu data-index=%llu data-peers='",

@@ -59,20 +59,11 @@ function fillBlock(box, block) {
   box.style.background = `linear-gradient(to ${side}, currentcolor ${12.5 * eighths}%, transparent 0)`;
 }
 
-/* Draw the quadrants U+2596 to U+259F. The bits stand for upper left, upper right, lower left and lower right. */
-function fillQuadrants(box, number) {
-  const bits = [4, 8, 1, 13, 9, 7, 11, 2, 6, 14][number];
-  box.className = "block";
-  box.style.background = [0, 1, 2, 3].filter(i => bits >> i & 1).map(i =>
-    `linear-gradient(currentcolor 0 0) ${i % 2 * 100}% ${(i >> 1) * 100}% / 50% 50% no-repeat`).join();
-}
-
 function cell(character) {
   const box = document.createElement("i");
   box.textContent = character;
-  if ("│┃├┤┬┴┼╭╮╰╯║╔╗╚╝╠╣╦╩".includes(character)) box.className = "line";
+  if ("│┃├┤┬┴┼╭╮╰╯║╔╗╚╝╠╣╦╩╬".includes(character)) box.className = "line";
   if (character >= "▀" && character <= "▐") fillBlock(box, character.charCodeAt(0) - "▀".charCodeAt(0));
-  if (character >= "▖" && character <= "▟") fillQuadrants(box, character.charCodeAt(0) - "▖".charCodeAt(0));
   return box;
 }
 
@@ -212,7 +203,6 @@ function showLesson(lesson) {
 
 const explanationSteps = () => [...byId("explanation").querySelectorAll("button:enabled")];
 const explainedFrames = () => explanationSteps().map(step => +step.value);
-const causeStep = () => explanationSteps().findIndex(step => step.matches(".cause"));
 
 /* Link each step to the first frame that includes its event. --from and --to can leave a step without one. */
 function addExplanation() {
@@ -228,7 +218,6 @@ function addExplanation() {
   document.body.classList.add(isLoss ? "loss" : "explained");
   if (isLoss) byId("explanation").firstElementChild.textContent = "Why the last deleted entry was lost";
   byId("explanation").hidden = byId("numbers").hidden = byId("plan").open = false;
-  chosenStep = causeStep();
   addCaptions();
   byId("keys").insertAdjacentHTML("beforeend", " &ensp;<kbd>↑</kbd> <kbd>↓</kbd> explain");
 }
@@ -515,7 +504,7 @@ function fit() {
   probe.remove();
   const height = innerWidth < 900 ? Infinity : stage.clientHeight - PADDING;
   const size = Math.min((stage.clientWidth - PADDING) / (COLUMNS + 0.5) / ratio, height / ROWS / 1.25);
-  screenBox.style.fontSize = Math.floor(size * 10) / 10 + "px";
+  screenBox.style.fontSize = Math.floor(size * 1.25) / 1.25 + "px"; /* rows of whole pixels leave no gaps in lines */
 }
 
 const firstSentence = ({ text }) => (text || "Exercise").replaceAll("`", "").match(/^.*?[.?!](?= |$)|^.*/)[0];
@@ -622,11 +611,11 @@ function drawHandout() {
   }));
 }
 
-/* Return the frame that a link from linkTo() names. Without one, start at the lesson, the cause or the failure. */
+/* Return the frame that a link from linkTo() names. Without one, start at the lesson, the first step or the failure. */
 function firstFrame(hash) {
   if (/^#\d+$/.test(hash)) return +hash.slice(1);
   const link = new URLSearchParams(hash.slice(1)), pages = link.has("lesson") ? pagesOf(link.get("lesson")) : marks("p");
-  return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ?? explainedFrames()[causeStep()] ?? marks("x")[0] ?? (document.body.matches(".explained") ? explainedFrames().at(-1) : 0);
+  return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ?? (document.body.matches(".explained") ? explainedFrames()[0] : marks("x")[0] ?? 0);
 }
 
 /* An open frame delays the load event. Otherwise, `chromium --print-to-pdf` could print before the page is ready. */

@@ -3,7 +3,8 @@
  * The ring and the logs are SVG drawings with the same unit, so they grow with the window. */
 const RING = { width: 480, height: 380, x: 180, y: 156, power: 1, peers: 9 }, CARD = { width: 124, height: 62 }, PADDING = 9, TIMER_STEPS = 20;
 /* Next to the logs on a slide, the ring is taller and has wider corners, so that both drawings can grow. */
-const TALL_RING = { width: 410, height: 480, x: 148, y: 204, power: 0.5 };
+const TALL_RING = { width: 430, height: 480, x: 143, y: 200, power: 0.5, card: 1.18 };
+const WIDE_RING = { width: 700, height: 380, x: 268, y: 150, power: 0.8, card: 1.3 }; /* fills a slide without logs */
 const FLAT_RING = { width: 480, height: 286, x: 180, y: 111, power: 0.7 }; /* leaves room for the text below it */
 const COLUMNS_MAX = 12, SIDE_NAME = 26; /* the room above and below the ring for the names of a partition's sides */
 
@@ -32,8 +33,6 @@ function placeOf(id, count, ring) {
   return [ring.width / 2 + ring.x * across, ring.height / 2 + ring.y * (2 * down ** 0.8 - 1)];
 }
 
-const cardScale = count => count > 6 ? 0.75 : 1;
-
 /* Draw one mark for each peer: a dot for a vote, a cross for a rejection, or else a circle. */
 const drawVotes = votes => at(PADDING + 4 - CARD.width / 2, 20, "votes", ...[...votes].map((vote, i) => at(12 * i, 0, vote === "y" ? "yes" : "",
   vote === "n" ? make("path", { d: "M-3.5-3.5l7 7m0-7l-7 7" }) : make("circle", { r: 3.6 }))));
@@ -43,9 +42,9 @@ function drawTimer(steps) {
   return at(-width / 2, 18, "timer", bar("gone", width), bar("", width * steps / TIMER_STEPS));
 }
 
-function drawPeer(peer, id, [x, y], count) {
+function drawPeer(peer, id, [x, y], scale) {
   const hasVotes = peer.votes && /^(leader|candidate)/.test(peer.role), left = PADDING - CARD.width / 2;
-  return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${cardScale(count)})` },
+  return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${scale})` },
     box(CARD.width, CARD.height, 10), label(left, -17, "name start", `peer ${id}`),
     label(-left, -16, "term end", `${peer.term > 99 ? "t" : "term "}${peer.term}`), label(left, 2, peer.role.length > 13 ? "start long" : "start", peer.role),
     hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer));
@@ -73,7 +72,7 @@ function hullOf(points) {
 /* Draw a tinted region around one side of a partition. Its name is on the outside of the ring. */
 function drawSide(group, count, ring) {
   const places = group.map(id => placeOf(id, count, ring)).sort((a, b) => a[1] - b[1]), name = sideName(group, count);
-  const dx = cardScale(count) * CARD.width / 2 - 8, dy = cardScale(count) * CARD.height / 2 - 8;
+  const dx = ring.card * CARD.width / 2 - 8, dy = ring.card * CARD.height / 2 - 8;
   const corners = places.flatMap(([x, y]) => [[x - dx, y - dy], [x + dx, y - dy], [x - dx, y + dy], [x + dx, y + dy]]);
   const isAbove = places[0][1] + places.at(-1)[1] < ring.height - 1, [x, y] = places.at(isAbove ? 0 : -1);
   const d = `M${hullOf(corners).join("L")}z`;
@@ -84,7 +83,7 @@ function drawSide(group, count, ring) {
 function linkOf(from, to, count, ring, shift) {
   const [x, y] = placeOf(from, count, ring), [toX, toY] = placeOf(to, count, ring), length = Math.hypot(toX - x, toY - y);
   const dx = (toX - x) / length, dy = (toY - y) / length;
-  const edge = cardScale(count) * Math.min(CARD.width / 2 / Math.abs(dx), CARD.height / 2 / Math.abs(dy)) + 5 + shift / 2;
+  const edge = ring.card * Math.min(CARD.width / 2 / Math.abs(dx), CARD.height / 2 / Math.abs(dy)) + 5 + shift / 2;
   const point = part => [x + dx * (edge + part * (length - 2 * edge)) - dy * shift, y + dy * (edge + part * (length - 2 * edge)) + dx * shift];
   const shape = (part, style, d) => make("path", { class: style, d, transform: `translate(${point(part)}) rotate(${Math.atan2(dy, dx) * 180 / Math.PI})` });
   return { point, shape, line: style => make("path", { class: style, d: `M${point(0)}L${point(1)}` }) };
@@ -93,7 +92,7 @@ function linkOf(from, to, count, ring, shift) {
 /* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its newest message.
  * If a step of an explanation is about a message, only that message is shown. A partition has regions instead of cut links. */
 function drawRing({ peers, messages, named, groups }, shape, isNarrow) {
-  const count = peers.length, lines = [], marks = [], ring = { ...shape, seats: seatsOf(groups, count) };
+  const count = peers.length, lines = [], marks = [], ring = { card: count > 6 ? 0.75 : 1, ...shape, seats: seatsOf(groups, count) };
   const margin = shape === FLAT_RING && groups.length === 0 && isNarrow ? 0 : SIDE_NAME;
   const newest = new Map((named?.message ? [named.message] : messages).map(([from, to, text]) => [`${from} ${to}`, text]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
@@ -114,9 +113,9 @@ function drawRing({ peers, messages, named, groups }, shape, isNarrow) {
   }
   const sides = [...groups].sort((a, b) => b.length - a.length).map(group => drawSide(group, count, ring));
   const outlines = peers.flatMap((_, i) => named?.peers.includes(i + 1) ?
-    at(...placeOf(i + 1, count, ring), "named", box(cardScale(count) * CARD.width + 9, cardScale(count) * CARD.height + 9, 16)) : []);
+    at(...placeOf(i + 1, count, ring), "named", box(ring.card * CARD.width + 9, ring.card * CARD.height + 9, 16)) : []);
   return drawing("ring", "Peers and messages", ring.width, ring.height + 2 * margin, at(0, margin, "", ...sides,
-    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), count)), ...outlines, ...marks));
+    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), ring.card)), ...outlines, ...marks));
 }
 
 /* ---- logs ---- */
@@ -247,7 +246,8 @@ const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p
 function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
-  const ring = state.peers.length > 5 || !hasLogs ? RING : isNarrow || columns === undefined ? FLAT_RING : state.isTall ? TALL_RING : RING;
+  const ring = state.peers.length > 5 ? RING : !hasLogs ? (state.isTall ? WIDE_RING : RING) :
+    isNarrow || columns === undefined ? FLAT_RING : state.isTall ? TALL_RING : RING;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     state.label ? make("b", { class: "safe" }, state.label) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),

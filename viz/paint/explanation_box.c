@@ -22,8 +22,10 @@ int explanation_rows(const struct view *view, int columns)
 static void paint_progress(const struct area *area, const struct playback *playback)
 {
     const struct explanation *explanation = &playback->explanation;
-    int x = put_text(area, 0, area->columns - 2 * (int)explanation->count - 3, INK_PLAIN, " ");
-    for (uint32_t i = 0; i < explanation->count; i++) {
+    uint32_t first = explanation->has_summary;
+    int x = area->columns - 2 * (int)(explanation->count - first) - 3;
+    x = put_text(area, 0, x, INK_PLAIN, " ");
+    for (uint32_t i = first; i < explanation->count; i++) {
         bool is_seen = i <= playback->step;
         enum ink ink = explanation->step[i].is_cause ? INK_BAD : is_seen ? INK_PLAIN : INK_QUIET;
         x = put_glyph(area, 0, x, ink, is_seen ? GLYPH_VOTE_YES : GLYPH_VOTE_OPEN);
@@ -39,8 +41,13 @@ void paint_explanation(const struct area *area, const struct view *view)
     enum ink edge = step->is_cause ? INK_DEAD : INK_TIMER;
     for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
     put_fill(area, 0, 0, area->columns, edge, glyph_char(area->theme, GLYPH_RULE));
-    int x = put_text(area, 0, 2, step->is_cause ? INK_BADGE_DEAD : INK_STRONG, " Step %u of %u ",
-                     playback->step + 1, playback->explanation.count);
+    /* the summary has no number, so the steps have the same numbers as on a web page */
+    uint32_t first = playback->explanation.has_summary;
+    int x =
+        playback->step < first
+            ? put_text(area, 0, 2, INK_STRONG, " Summary ")
+            : put_text(area, 0, 2, step->is_cause ? INK_BADGE_DEAD : INK_STRONG, " Step %u of %u ",
+                       playback->step + 1 - first, playback->explanation.count - first);
     put_char(area, 0, 1, INK_PLAIN, L' ');
     put_char(area, 0, x, INK_PLAIN, L' ');
     paint_progress(area, playback);
