@@ -166,6 +166,19 @@ static void key_row_does_not_offer_the_arrows_of_a_prediction(void **state)
     }
 }
 
+static void prediction_does_not_offer_the_arrows_in_another_pane(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    add_page(view, model, "How many? | one | *two");
+    assert_true(shows(model, view, "Left/Right: guess"));
+    keys_handle(view, model, true, KEY_F(7));
+    assert_true(shows(model, view, "Key a: guess"));
+    free(view);
+    free(model);
+}
+
 static void arrows_choose_and_a_replay_keeps_the_choice(void **state)
 {
     UNUSED(state);
@@ -202,6 +215,7 @@ int main(void)
         cmocka_unit_test(big_type_does_not_invert_the_text),
         cmocka_unit_test(first_enter_points_at_the_choices_and_the_second_continues),
         cmocka_unit_test(key_row_does_not_offer_the_arrows_of_a_prediction),
+        cmocka_unit_test(prediction_does_not_offer_the_arrows_in_another_pane),
         cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),
         cmocka_unit_test(citation_stays_in_one_row),
     };
