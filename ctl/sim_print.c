@@ -1,6 +1,7 @@
 /* ctl/sim_print.c - prints the outcome of one simulated run. */
 #include "ctl/sim_print.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -84,6 +85,26 @@ static void print_fields(const struct bug *bug, const struct plan *plan,
         if (run_summary_shows(i, outcome->counts[i]))
             tap_yaml_number(tap, count_label(i), outcome->counts[i]);
     tap_yaml_end(tap);
+}
+
+void sim_print_run(const struct runner_config *config, const char *title, const struct plan *plan,
+                   bool is_streamed, struct sim_outcome *outcome, struct tap *tap)
+{
+    char *text = NULL;
+    size_t size;
+    bool is_held = !is_streamed && tap_is_terminal(tap);
+    struct tap subtest = { .file = is_held ? open_memstream(&text, &size) : tap->file,
+                           .indent = tap->indent };
+    CHECK(subtest.file != NULL);
+    tap_comment(&subtest, "Subtest: %s", title);
+    subtest.indent += 4;
+    runner_run(config, plan, &subtest, outcome);
+    tap_plan(&subtest);
+    if (!is_held) return;
+    fclose(subtest.file);
+    if (outcome->end == PLAN_DONE) fputs(text, tap->file);
+    else tap_comment(tap, "to see all steps and counters, pipe the output, for example to less");
+    free(text);
 }
 
 void sim_print_outcome(const struct bug *bug, const struct plan *plan,

@@ -10,6 +10,10 @@
 #include "ctl/sim_result.h"
 #include "sim/runner.h"
 
+/* Run a plan, and print its steps as a subtest. Unless `is_streamed` is set, a terminal gets them
+ * at the end, and only if the plan has passed. */
+void sim_print_run(const struct runner_config *config, const char *title, const struct plan *plan,
+                   bool is_streamed, struct sim_outcome *outcome, struct tap *tap);
 /* Print everything that follows the test point of a plan. */
 void sim_print_outcome(const struct bug *bug, const struct plan *plan,
                        const struct sim_outcome *outcome, const struct artifacts *artifacts,

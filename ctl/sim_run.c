@@ -380,7 +380,6 @@ static void finish_recorder(struct output *output, const struct sim_options *opt
 bool sim_run_plan(const struct sim_options *options, const char *title, const struct plan *plan,
                   struct tap *tap, int *code)
 {
-    struct tap subtest = { .file = tap->file, .indent = tap->indent + 4 };
     struct output output = { .lines = { .peers = plan->peers },
                              .log = options->shared.log,
                              .topics = options->shared.topics,
@@ -408,8 +407,9 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
         recorder_open(&output.recorder, &head, &options->shared.exports) != ERR_OK)
         return false;
     if (output.is_recording) recorder_add_plan(&output.recorder, plan, title, options->shared.node);
-    tap_comment(tap, "Subtest: %s", title);
-    runner_run(&config, plan, &subtest, &outcome);
+    /* your own nodes are slow, and the lines of a log can appear between the steps */
+    bool is_streamed = options->shared.node != NULL || options->shared.log != NULL;
+    sim_print_run(&config, title, plan, is_streamed, &outcome, tap);
     struct harm harm = { 0 };
     struct sim_options with_harm = *options;
     with_harm.harm_path = harm.files.recording;
@@ -417,7 +417,6 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
         record_harm(options, plan, title, &outcome, &harm);
     if (output.is_recording) finish_recorder(&output, &with_harm, &outcome);
     snprintf(error, sizeof(error), "%s", err_context());
-    tap_plan(&subtest);
     struct sim_outcome rerun;
     if (outcome.end != PLAN_DONE) save_artifacts(&with_harm, plan, title, NULL, &artifacts, &rerun);
     tap_point(tap, outcome.end == PLAN_DONE, "%s", title);

@@ -1,0 +1,44 @@
+/* tests/failed_run_test.c - what a person sees first after a simulated plan has failed. */
+#include <string.h>
+
+#include "tests/harness/cmocka.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/terminal.h"
+
+/* The web page of this run also has seven steps. */
+static void summary_is_not_counted_as_a_step(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+        "plans/bugs/commit-by-counting.plan");
+    assert_contains(RUN("play", path, "--dump", "--keys", "v").out, " Summary ");
+    assert_contains(RUN("play", path, "--dump", "--keys", "vy").out, " Step 6 of 7 ");
+}
+
+static void terminal_gets_the_steps_only_if_the_plan_passes(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal;
+    static const char *const plans[] = { "cluster 3\nwait leader\n",
+                                         "cluster 3\nwait leader\nexpect value a c\n" };
+    for (int fails = 0; fails < 2; fails++) {
+        const char *plan = sandbox_file("a.plan", plans[fails]);
+        terminal_open(&terminal, 80, 24, (const char *const[]){ "sim", plan, NULL });
+        WAIT_UNTIL((terminal_read(&terminal),
+                    strstr(terminal.output, fails ? "ringside play " : "  ...") != NULL));
+        assert_int_equal(terminal_close(&terminal), 2 * fails);
+        assert_int_equal(strstr(terminal.output, "ok 1 - line 2: wait leader") == NULL, fails);
+        assert_int_equal(strstr(terminal.output, "# failed: ") != NULL, fails);
+        assert_contains(RUN("sim", plan).out, "ok 1 - line 2: wait leader");
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX_FAILED(summary_is_not_counted_as_a_step),
+        IN_SANDBOX_FAILED(terminal_gets_the_steps_only_if_the_plan_passes),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
