@@ -286,9 +286,27 @@ static void uncommitted_cells_without_gaps_are_separated(void **state)
     free(model);
 }
 
+static void short_help_keeps_the_tabs_and_the_hidden_keys(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    view_show_pane(view, PANE_LINKS);
+    type_keys(view, model, "?");
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, "lanes: messages over time  pending: what happens next"));
+    assert_non_null(strstr(frame, "b big type  R save recording  S manual mode"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
-    const struct CMUnitTest others[] = { cmocka_unit_test(recording_shows_its_current_event) };
+    const struct CMUnitTest others[] = {
+        cmocka_unit_test(recording_shows_its_current_event),
+        cmocka_unit_test(short_help_keeps_the_tabs_and_the_hidden_keys),
+    };
     GROUP_ROWS(home_rows, name, frame_has_its_parts);
     GROUP_TEST(uncommitted_cells_without_gaps_are_separated);
     frames_open();

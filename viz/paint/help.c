@@ -45,7 +45,7 @@ static int explain_screen(const struct layout *layout, const struct area *area, 
           has_table ? "One row per peer. If a follower's timer runs out, it asks for votes."
                     : "The peers. If a follower's timer runs out, it asks for votes." },
         { logs, logs->columns - (has_table ? CALLOUT_COLUMNS : corner),
-          "Each peer's log. Each cell is an entry, with its term and its command." },
+          "Each peer's log. Each cell is an entry. The number in it is its term." },
         { has_list ? &layout->events : &layout->latest,
           has_list ? layout->events.columns - corner : -CALLOUT_COLUMNS,
           has_list ? "What happened, newest last. The events tab lists earlier events."
@@ -56,7 +56,7 @@ static int explain_screen(const struct layout *layout, const struct area *area, 
                  : "The last few minutes. Click anywhere to return to that moment." },
         { &layout->bottom, -CALLOUT_COLUMNS,
           replay ? "Keys. They control playback and move through the recording."
-                 : "Keys. They act on the selected peer. Capital letters cause faults." },
+                 : "Keys. Capital letters cause faults. K and I act on the selected peer." },
     };
     for (int i = 0; i < (int)COUNT(parts); i++, y++) {
         put_callout(parts[i].area, parts[i].x, i + 1);
@@ -66,11 +66,11 @@ static int explain_screen(const struct layout *layout, const struct area *area, 
     return y;
 }
 
-enum { TIPS = 5, ROOMY_ROWS = 19, OVERVIEW_ROWS = 14 };
+enum { TIPS = 5, ROOMY_ROWS = 19, OVERVIEW_ROWS = 15 };
 
 int help_overview_rows(int spare_rows)
 {
-    return spare_rows >= ROOMY_ROWS ? ROOMY_ROWS : OVERVIEW_ROWS + (spare_rows > OVERVIEW_ROWS);
+    return spare_rows >= ROOMY_ROWS ? ROOMY_ROWS : OVERVIEW_ROWS;
 }
 
 /* Return the area for the text, after drawing its box or its title. */
@@ -88,6 +88,46 @@ static struct area make_room(const struct layout *layout, int *roomy)
     put_fill(&room, 0, 0, room.columns, INK_FAINT, glyph_char(room.theme, GLYPH_RULE));
     put_title(&room, 1, "The screen", NULL);
     return area_part(&room, 1, 0, room.rows - 1, room.columns);
+}
+
+struct term {
+    const char *word, *meaning;
+};
+
+/* Draw as many words with their meanings as fit into row y, from column x on. */
+static void put_terms(const struct area *area, int y, int x, enum ink ink, const struct term *terms,
+                      size_t count)
+{
+    for (const struct term *term = terms; term < terms + count; term++) {
+        if (x + (int)(strlen(term->word) + 1 + strlen(term->meaning)) > area->columns) return;
+        x = put_text(area, y, x, ink, "%s", term->word);
+        x = put_text(area, y, x + 1, INK_QUIET, "%s", term->meaning) + 2;
+    }
+}
+
+/* Explain the other tabs, and name the keys for which the key bar has no room. */
+static void explain_the_rest(const struct area *area, int y, bool replay)
+{
+    static const struct term tabs[] = {
+        { "lanes:", "messages over time" },
+        { "pending:", "what happens next" },
+        { "numbers:", "graphs" },
+        { "links:", "network faults" },
+        { "peer:", "details" },
+    };
+    static const struct term keys[] = {
+        { "esc", "close" },
+        { "b", "big type" },
+        { "R", "save recording" },
+        { "S", "manual mode" },
+        { ":load 50/s", "start clients" },
+    };
+    enum { REPLAY_KEYS = 3 };
+    put_text(area, y, KEY, INK_KEY, "tab");
+    put_terms(area, y, KEY + 6, INK_PLAIN, tabs, COUNT(tabs));
+    put_text(area, y + 1, KEY, INK_KEY, "down");
+    int x = put_text(area, y + 1, KEY + 6, INK_QUIET, "all keys") + 2;
+    put_terms(area, y + 1, x, INK_KEY, keys, replay ? REPLAY_KEYS : COUNT(keys));
 }
 
 void paint_help_overview(const struct layout *layout, const struct model *model,
@@ -122,20 +162,15 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     int y = explain_screen(layout, &area, roomy, view->replay) + roomy;
     struct area rule = area_part(&area, y++, 0, 1, area.columns);
     put_fill(&rule, 0, 0, rule.columns, INK_FAINT, glyph_char(area.theme, GLYPH_RULE));
-    put_title(&rule, 1, "Five things to try",
+    int count = MIN_OF(TIPS, area.rows - y - roomy - 2); /* the last two rows matter more */
+    put_title(&rule, 1, count == TIPS ? "Five things to try" : "Things to try",
               strip_is_active(view) ? "PgDn and PgUp turn pages; :page N and :lesson N jump"
                                     : "for more, run \"ringside learn\" or \"ringside bugs\"");
-    for (size_t i = 0; i < TIPS; i++, y++) {
+    for (int i = 0; i < count; i++, y++) {
         put_text(&area, y, KEY, INK_KEY, "%s", tips[view->replay][i].key);
         explain(&area, y, KEY + 6, tips[view->replay][i].text);
     }
-    put_text(&area, y + roomy, KEY, INK_KEY, "down");
-    explain(&area, y + roomy, KEY + 6,
-            "All keys and symbols. b shows big type for projectors. Esc closes this.");
-    if (view->replay) return;
-    put_text(&area, y + roomy + 1, KEY, INK_KEY, "F8");
-    explain(&area, y + roomy + 1, KEY + 6,
-            "Graphs. Start clients with :load 50/s, and stop them with :load off.");
+    explain_the_rest(&area, y + roomy, view->replay);
 }
 
 /* ---- the other pages are generated from the tables ---- */
