@@ -35,13 +35,15 @@ bool explanation_fits_list(const struct view *view, const struct area *box)
 static void paint_progress(const struct area *area, const struct playback *playback)
 {
     const struct explanation *explanation = &playback->explanation;
+    /* the summary has no number, so the steps have the same numbers as on a web page */
+    uint32_t first = explanation->has_summary, count = explanation->count - first;
+    enum ink title = explanation->step[playback->step].is_cause ? INK_BADGE_DEAD : INK_STRONG;
     int x = put_char(area, 0, 1, INK_PLAIN, L' ');
-    x = put_text(area, 0, x,
-                 explanation->step[playback->step].is_cause ? INK_BADGE_DEAD : INK_STRONG,
-                 " Step %u of %u ", playback->step + 1, explanation->count);
+    if (playback->step < first) x = put_text(area, 0, x, title, " Summary ");
+    else x = put_text(area, 0, x, title, " Step %u of %u ", playback->step + 1 - first, count);
     put_char(area, 0, x, INK_PLAIN, L' ');
-    x = put_text(area, 0, area->columns - 2 * (int)explanation->count - 3, INK_PLAIN, " ");
-    for (uint32_t i = 0; i < explanation->count; i++) {
+    x = put_text(area, 0, area->columns - 2 * (int)count - 3, INK_PLAIN, " ");
+    for (uint32_t i = first; i < explanation->count; i++) {
         bool is_seen = i <= playback->step;
         enum ink ink = explanation->step[i].is_cause ? INK_BAD : is_seen ? INK_PLAIN : INK_QUIET;
         x = put_glyph(area, 0, x, ink, is_seen ? GLYPH_VOTE_YES : GLYPH_VOTE_OPEN);
@@ -89,12 +91,10 @@ void paint_explanation_list(const struct area *box, const struct view *view)
     for (uint32_t i = first; i <= playback->step; i++) {
         bool is_current = i == playback->step;
         int rows = rows_of(steps[i].text, text.columns);
-        put_text(&inside, y, 2,
-                 steps[i].is_cause ? INK_BAD
-                 : is_current      ? INK_STRONG
-                                   : INK_QUIET,
-                 "%u", i + 1);
-        paint_text(&text, y, is_current ? INK_STRONG : INK_QUIET, steps[i].text);
+        uint32_t number = i + 1 - playback->explanation.has_summary;
+        enum ink ink = is_current ? INK_STRONG : INK_QUIET;
+        if (number > 0) put_text(&inside, y, 2, steps[i].is_cause ? INK_BAD : ink, "%u", number);
+        paint_text(&text, y, ink, steps[i].text);
         for (int row = 0; row < rows && is_current; row++)
             put_glyph(&inside, y + row, 0, accent, GLYPH_PROOF);
         y += rows + 1;

@@ -10,9 +10,8 @@
 
 /* The widths of " peer 1 ", of " 1 ", and of the column for the commit index. */
 enum { NAME = 8, SHORT_NAME = 3, COMMIT_COLUMNS = 8 };
-enum { DIGITS_MAX = 5 };                     /* longer indexes lose their first digits */
-enum { WIDE_COLUMNS = 40 };                  /* a narrower box has no gaps and no commit index */
-enum { COMMAND_WIDTH = COMMAND_LENGTH + 2 }; /* the width of every cell with a command */
+enum { DIGITS_MAX = 5 };    /* longer indexes lose their first digits */
+enum { WIDE_COLUMNS = 40 }; /* a narrower box has no gaps and no commit index */
 /* The distances between logs that leave an empty row below cells with two rows, that leave room for
  * half blocks around such cells, and the largest one. */
 enum { ROOMY_PITCH = 3, TALL_PITCH = 4, BIG_PITCH = 6 };
@@ -85,7 +84,9 @@ static int choose_command_grid(struct grid *grid, const struct area *area, bool 
     enum { AFTER_CONFLICT = 5 };
     uint64_t end = model->cluster.log_end, conflict = state_conflict(&model->cluster);
     grid->gap = 1;
-    grid->entry_width = MAX_OF(COMMAND_WIDTH, grid_cell_width(model, 1, 1)) + grid->gap;
+    /* a narrow box has room for only three cells, and none for their margins */
+    grid->entry_width =
+        MAX_OF(COMMAND_LENGTH + 2 * is_wide, grid_cell_width(model, 1, 1)) + grid->gap;
     int x = is_wide ? NAME : SHORT_NAME;
     /* the mark for older entries takes the columns that are too few for a cell */
     grid->older_width = (area->columns - x) % grid->entry_width == 1 ? 1 : 2;
