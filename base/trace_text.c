@@ -186,6 +186,13 @@ size_t trace_event_text(const struct trace_event *event, char *text, size_t size
     return MIN_OF(out.length, size - 1);
 }
 
+const char *trace_event_command(const struct trace_event *event, char text[TRACE_COMMAND_MAX + 1])
+{
+    text[0] = '\0';
+    out_text_placeholder(&(struct out){ text, TRACE_COMMAND_MAX + 1, 0 }, event, "command");
+    return text;
+}
+
 #define IGNORED_RULE "ignore broken rule "
 
 struct trace_event ignored_rule_event(const char *rule, uint64_t time_ns)

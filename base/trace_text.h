@@ -19,6 +19,8 @@ void trace_event_set_characters(struct trace_event *event, const char *text);
 /* the command is stored in the fields term, a, b, c and d */
 #define TRACE_COMMAND_MAX (5 * sizeof(uint64_t))
 void trace_event_set_command(struct trace_event *event, const char *command);
+/* Write the command that is stored in an event to `text`, and return `text`. */
+const char *trace_event_command(const struct trace_event *event, char text[TRACE_COMMAND_MAX + 1]);
 
 /* Return the reason for a plan's failure: "no leader" for "line 4: expect leader: no leader". */
 const char *plan_failure_reason(const char *failure);

@@ -6,6 +6,9 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 
+#include "viz/model/entries.h"
+#include "viz/paint/sentence.h"
+
 /* Peer 1 is killed, and peer 2 wins the election. Then peer 1 is restarted. */
 static struct model *scene_story(void)
 {
@@ -156,6 +159,44 @@ static void times_have_no_leading_zeros(void **state)
     assert_string_equal(text_brief_time(60 * NS_PER_S, text), "1:00.000");
 }
 
+static void summary_of_a_load_ignores_old_commits(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_story();
+    struct view *view = new_view(model, true);
+    struct trace_event event = { 10 * NS_PER_S, TRACE_COMMIT_LEARNED, 3, .term = 2, .index = 6 };
+    feed_add(&model->feed, &event);
+    event = (struct trace_event){ 20 * NS_PER_S, TRACE_COMMITTED, 2, .term = 2, .index = 2800 };
+    for (; event.index <= 2935; event.index++) feed_add(&model->feed, &event);
+    char *text = pane_text(model, view);
+    assert_non_null(strstr(text, "peer 2 commits entries up to 2935\n"));
+    free(text);
+    free(view);
+    free(model);
+}
+
+static void deletion_lists_only_the_commands_of_the_user(void **state)
+{
+    UNUSED(state);
+    static struct entry_texts texts;
+    static const struct preview_entry entries[] = {
+        { 1, 1, "put k8 c3-32;" }, { 2, 1, "get k10" }, { 3, 1, "get k1" }, { 4, 1, "put a 1" }
+    };
+    struct model *model = scene_steady();
+    struct feed_line line = { .event = { .kind = TRACE_TRUNCATED, .self = 1, .other = 2 } };
+    struct sentence sentence;
+    model->texts = &texts;
+    for (size_t i = 0; i < COUNT(entries); i++) entries_add(&texts, 1, &entries[i]);
+    line.event.first_index = line.event.entry_term = 1;
+    line.event.last_index = 4;
+    sentence_make(&sentence, &line, model);
+    assert_non_null(strstr(sentence.text, "1..4 (put a 1, ...): "));
+    line.event.last_index = 3;
+    sentence_make(&sentence, &line, model);
+    assert_non_null(strstr(sentence.text, "1..3: "));
+    free(model);
+}
+
 int main(void)
 {
     GROUP_TEST(side_pane_shows_episodes_without_details);
@@ -164,6 +205,8 @@ int main(void)
     GROUP_TEST(side_pane_leaves_out_the_rejections_of_a_split_vote);
     GROUP_TEST(only_the_key_word_has_a_color);
     GROUP_TEST(times_have_no_leading_zeros);
+    GROUP_TEST(summary_of_a_load_ignores_old_commits);
+    GROUP_TEST(deletion_lists_only_the_commands_of_the_user);
     frames_open();
     int failed = group_run("events");
     frames_close();

@@ -152,7 +152,7 @@ static const struct fault_row {
       commit_steadily,
       "\xf8",
       { "slowest commit    21.0 ms  ####", "  peak 21.0 ms" } },
-    { "follower lag has a graph", commit_steadily, "\xf8", { "follower lag  ", "  peak 30" } },
+    { "follower lag has a graph", commit_steadily, "\xf8", { "log behind commit  ", "  peak 30" } },
     { "the graphs explain their marks", mark_pause, "\xf8", { " p  ", "p pause" } },
     { "the lanes count repeated losses",
       lose_replies,
@@ -191,9 +191,44 @@ static void fault_is_shown_at_every_size(void **state)
     free(model);
 }
 
+static void active_links_come_first_and_the_rest_are_counted(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    for (uint32_t from = 1; from <= 5; from++)
+        for (uint32_t to = 1; to <= 5; to++)
+            model->cluster.link[from][to] = (struct model_link){ .sent = 9, .dropped = 1 };
+    model->cluster.link[5][4].held = 1;
+    type_keys(view, model, "\xf4");
+    char *text = frame_text(model, view, 160, 50);
+    const char *active = strstr(text, " 5 > 4 "), *idle = strstr(text, " 1 > 2 ");
+    assert_true(active != NULL && idle != NULL && active < idle);
+    assert_non_null(strstr(idle, " 11 more  "));
+    free(text);
+    free(view);
+    free(model);
+}
+
+static void numbers_name_the_longest_election(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    model->numbers.max_rounds = 3;
+    type_keys(view, model, "\xf8");
+    char *text = frame_text(model, view, 160, 50);
+    assert_non_null(strstr(text, "one took 3 terms"));
+    free(text);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     GROUP_ROWS(fault_rows, name, fault_is_shown_at_every_size);
+    GROUP_TEST(active_links_come_first_and_the_rest_are_counted);
+    GROUP_TEST(numbers_name_the_longest_election);
     frames_open();
     int failed = group_run("faults");
     frames_close();

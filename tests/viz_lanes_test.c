@@ -5,6 +5,8 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
+
+#include "base/trace_text.h"
 #include "viz/paint/space_time_cells.h"
 
 /* An event of an append request from leader 2. The request that is sent after n ms has entry n. */
@@ -138,6 +140,38 @@ static void loss_that_causes_a_rejection_outlasts_routine_rows(void **state)
     free(model);
 }
 
+static void lost_write_and_its_causes_outlast_a_load(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    struct view *view = new_view(model, true);
+    struct trace_event call = { .kind = TRACE_CALLED };
+    for (int i = 0; i < 20; i++) {
+        trace_event_set_command(&call, i < 19 ? "put k1 \"c1-1;\"" : "put a 1");
+        model_event(model, &call, &model->cluster, 0);
+    }
+    for (uint32_t ms = 1; ms < 10 + SPACE_TIME_ROWS; ms++) {
+        struct trace_event effect = { ms * NS_PER_MS, TRACE_STEPPED_DOWN, 1, 2, .term = 4 };
+        add_step(model, (struct step)ARRIVED(1, ms, ms));
+        if (ms != 5) continue;
+        model_event(model, &effect, &model->cluster, 0);
+        effect.kind = TRACE_TRUNCATED;
+        effect.first_index = effect.last_index = 4;
+        model_event(model, &effect, &model->cluster, 0);
+    }
+    model->commits_per_s = 200;
+    type_keys(view, model, "\xf7");
+    char *frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, "calls put a 1"));
+    assert_null(strstr(frame, "calls put k1"));
+    assert_non_null(strstr(frame, "2 > 1 append 1,"));
+    assert_null(strstr(frame, "2 > 1 append 5,"));
+    assert_non_null(strstr(frame, "2 > 1 append 4,"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
 static void routine_loss_has_the_colors_of_an_arrival(void **state)
 {
     UNUSED(state);
@@ -179,6 +213,7 @@ int main(void)
     GROUP_TEST(routine_loss_has_the_colors_of_an_arrival);
     GROUP_TEST(loss_that_causes_a_rejection_outlasts_routine_rows);
     GROUP_TEST(stale_leader_has_its_own_color);
+    GROUP_TEST(lost_write_and_its_causes_outlast_a_load);
     frames_open();
     int failed = group_run("lanes");
     frames_close();

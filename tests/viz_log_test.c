@@ -215,6 +215,12 @@ static const struct proposed_row {
       1,
       "..., put d 4" },
     { "the summary does not contain earlier entries", { "put x 1", "put x 2" }, 2, "put x 2" },
+    { "the commands of a load are omitted",
+      { "put a 1", "put k8 c3-32;", "get k10" },
+      1,
+      "..., put a 1" },
+    { "a single command of a load is shown", { "put k8 c3-32;" }, 1, "put k8 c3-32;" },
+    { "a user may write the keys of a load", { "put k1 a", "put k2 5" }, 1, "put k1 a, put k2 5" },
     { "unknown texts", { NULL }, 1, "..." },
 };
 

@@ -74,8 +74,8 @@ static void election_times_are_measured(void **state)
     assert_int_equal(numbers.elections, 2);
     assert_int_equal(numbers.rounds, 3);
     assert_int_equal(numbers.max_rounds, 2);
-    assert_int_equal(latencies_percentile(&numbers.election, 100), 310000);
-    assert_int_equal(latencies_percentile(&numbers.election, 0), 50000);
+    assert_int_equal(latencies_percentile(&numbers.election, 100), 50000);
+    assert_int_equal(latencies_percentile(&numbers.election, 0), 10000);
     /* the statistics do not include the time before the first leader */
     assert_int_equal(numbers.leader_gaps.total_ns, 150 * NS_PER_MS);
     add_event(5100, 0, TRACE_PAUSED, 1, 0, 0, 0);
@@ -89,6 +89,22 @@ static void election_times_are_measured(void **state)
     uint64_t cells = 0; /* the plot, however, shows the time before the first leader */
     for (int i = 0; i < NUMBER_CELLS; i++) cells += numbers.cells[i].leaderless_ms;
     assert_int_equal(cells, 510 + 150 + 300);
+}
+
+static void elections_of_an_isolated_peer_are_not_measured(void **state)
+{
+    UNUSED(state);
+    cluster.peers = 3;
+    for (uint32_t id = 1; id <= 3; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
+    add_event(1090, 2, TRACE_BECAME_CANDIDATE, 0, 1, 0, 0);
+    add_event(1100, 2, TRACE_BECAME_LEADER, 0, 1, 0, 0);
+    follow(1100, 1, 2, 1);
+    cluster.link[2][3].rule.cut = cluster.link[3][2].rule.cut = true;
+    for (uint64_t term = 2; term <= 8; term++)
+        add_event(term * 1000, 3, TRACE_BECAME_CANDIDATE, 0, term, 0, 0);
+    add_event(8020, 3, TRACE_BECAME_LEADER, 0, 8, 0, 0);
+    assert_int_equal(latencies_percentile(&numbers.election, 100), 20000);
+    assert_int_equal(numbers.max_rounds, 1);
 }
 
 static void commit_times_are_measured(void **state)
@@ -292,17 +308,18 @@ static void effect_of_a_link_fault_is_measured(void **state)
 static void effect_is_not_measured_across_a_change_of_load(void **state)
 {
     UNUSED(state);
-    static const char none[] = "no steady load to compare with";
     send(0, TRACE_SENT, 0);
     run_load(3000, 4000, 5, 2);
     change_links(4000, "drop 40% on 4 > 2");
     run_load(4000, 20000, 5, 2);
-    assert_effect("since drop 40% on 4 > 2:", none, false);
+    assert_effect("", "", false);
+    /* a live cluster knows when its load has changed, so a pause in the commits is no new load */
+    assert_string_equal(numbers_effect(&numbers, 1).cause, "since drop 40% on 4 > 2:");
     change_links(20000, "drop 50% on 4 > 2");
     run_load(20000, 24000, 20, 2);
     assert_string_equal(numbers_effect(&numbers, 3 * NS_PER_S).changes, "commits 200/s -> 50/s");
-    assert_string_equal(numbers_effect(&numbers, 19 * NS_PER_S).changes, none);
-    assert_string_equal(numbers_effect(&numbers, 21 * NS_PER_S).changes, none);
+    assert_string_equal(numbers_effect(&numbers, 19 * NS_PER_S).cause, "");
+    assert_string_equal(numbers_effect(&numbers, 21 * NS_PER_S).cause, "");
 }
 
 static void effect_names_only_what_changed(void **state)
@@ -314,7 +331,7 @@ static void effect_names_only_what_changed(void **state)
     assert_effect("since drop 30% on 1 > 2:", "no clear effect", false);
     add_event(8000, 2, TRACE_APPEND_REJECTED_SHORT, 1, 1, 9, 8);
     numbers.cells[numbers.cell - 1].lag = 25;
-    assert_effect("since drop 30% on 1 > 2:", "lag 0 -> 25, 1 rejection", false);
+    assert_effect("since drop 30% on 1 > 2:", "log behind commit 0 -> 25, 1 rejection", false);
     add_event(8000, 1, TRACE_PROPOSED, 0, 1, 999, 999); /* this entry is never committed */
     send(14000, TRACE_SENT, 0);
     assert_effect("since drop 30% on 1 > 2:",
@@ -457,6 +474,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(election_times_are_measured, begin),
+        cmocka_unit_test_setup(elections_of_an_isolated_peer_are_not_measured, begin),
         cmocka_unit_test_setup(commit_times_are_measured, begin),
         cmocka_unit_test_setup(client_latencies_and_errors_are_counted, begin),
         cmocka_unit_test_setup(messages_and_their_latency_are_counted, begin),

@@ -18,8 +18,8 @@ static const struct bar_row {
     int rows;
     const char *shown;
 } bar_rows[] = {
-    { "a single row has only the symbols of faults", "4", "           /   x   +    w         e ", 1,
-      " 00:00 - term 4 --/---x---+---------------------------------------------- 00:12\n" },
+    { "a single row has no marks for faults", "4", "           /   x   +    w         e ", 1,
+      " 00:00 - term 4 --------------------------------------------------------- 00:12\n" },
     { "a single row shows a failure", "4", "            ! ", 1, "- term 4 -- ! unsafe ---" },
     { "marks have labels, and an isolated peer's elections have one mark", "4",
       "  /              x              e", 2,
@@ -27,17 +27,18 @@ static const struct bar_row {
       "         / partition    x kill 3       e election\n" },
     { "a heal differs from a cut", "4", "/           h         + ", 2,
       "\n       / partition + heal    + restart 3\n" },
-    { "a quick heal follows the label of its partition", "4", "/   h ", 2,
-      "\n       / partition + heal\n" },
+    { "a label gives way to the next mark", "4", "/   h ", 2, "\n       /   + heal\n" },
+    { "marks keep their order", "4", "/   h   /   h       t ", 2,
+      "\n       /   +   /   + heal  e timeout\n" },
     { "a write is labeled with its command", "4", "x    w         w ", 2,
       "\n       x kill 1       w put a 1\n" },
-    { "of close marks, only the most important one is drawn", "4", "  /x+ ", 2,
-      " 00:12\n          x kill 4\n" },
-    { "a partition matters more than a restart", "4", "+   / ", 2,
-      " 00:12\n           / partition\n" },
+    { "of close marks, only the last one has a label", "4", "  /x+ ", 2,
+      " 00:12\n         /x+ restart 5\n" },
+    { "a restart keeps its mark before a partition", "4", "+   / ", 2,
+      " 00:12\n       +   / partition\n" },
     { "close kills share a label", "4", "x x ", 2, " 00:12\n       x kill 1 3\n" },
     { "the newest mark has a whole label", "4",
-      "                                                                 /", 2, " / partition\n" },
+      "                                                                 /", 2, " partition /\n" },
     { "short terms have short labels", "1111111.22..3", " ", 2, " 00:00 - t1 --.t2..- term 3 --" },
     { "a gap stands for an election", "11111112", "       e ", 1, " 00:00 - t1 -.- term 2 --" },
     { "a mark below the line does not move a label", "11111.2", "  /  ", 2,
@@ -56,10 +57,10 @@ static void assert_shown(const struct model *model, const struct view *view, int
 /* Add the events that a character of `marks` stands for. The peer depends on the column. */
 static void add_events(struct timeline *timeline, char symbol)
 {
-    static const char symbols[] = "we/h+x!";
+    static const char symbols[] = "we/h+x!t";
     static const uint16_t kinds[] = { TRACE_PROPOSED, TRACE_BECAME_CANDIDATE, TRACE_RULE,
                                       TRACE_RULE,     TRACE_RESTARTED,        TRACE_KILLED,
-                                      TRACE_UNSAFE };
+                                      TRACE_UNSAFE,   TRACE_TIMEOUT_FORCED };
     if (symbol == ' ') return;
     struct trace_event event = { .kind = kinds[strchr(symbols, symbol) - symbols],
                                  .self = 1,
@@ -112,7 +113,7 @@ static void big_type_keeps_the_timeline_above_two_writes(void **state)
     struct model *model = scene_timeline();
     struct view *view = new_view(model, true);
     view->big_type = view->writes.write[0].visible = view->writes.write[1].visible = true;
-    assert_shown(model, view, 1, "-p term 3 -");
+    assert_shown(model, view, 1, "- term 3 -");
     free(view);
     free(model);
 }
@@ -137,7 +138,7 @@ static void end_time_does_not_depend_on_the_position(void **state)
                   &(struct timeline_cell){ .begin_ns = 27 * NS_PER_MS });
     for (model->cluster.time_ns = 0; model->cluster.time_ns <= 27 * NS_PER_MS;
          model->cluster.time_ns += 9 * NS_PER_MS)
-        assert_shown(model, view, 1, "___ 0.027\n");
+        assert_shown(model, view, 1, " 0.000 .... 0.027\n");
     free(view);
     free(model);
 }
@@ -184,6 +185,28 @@ static void forced_timeouts_split_the_vote_unless_a_peer_wins(void **state)
     }
 }
 
+static void only_the_user_marks_writes_under_load(void **state)
+{
+    UNUSED(state);
+    static struct entry_texts texts;
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct trace_event load = { .kind = TRACE_PROPOSED, .self = 1, .term = 4, .a = 1, .b = 1 };
+    struct trace_event call = { .kind = TRACE_CALLED };
+    trace_event_set_command(&call, "put a 1");
+    model->texts = &texts;
+    entries_add(&texts, 1, &(struct preview_entry){ .index = 1, .term = 4, .text = "get k14" });
+    model->timeline = (struct timeline){ .count = 1 };
+    model_event(model, &load, &model->cluster, 0);
+    model->cluster.page.load_on = 1;
+    model->timeline.count = 5;
+    model_event(model, &load, &model->cluster, 0);
+    model_event(model, &call, &model->cluster, 0);
+    assert_shown(model, view, 2, "\n                       w put a 1\n");
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     GROUP_ROWS(bar_rows, name, bar_is_labeled);
@@ -193,6 +216,7 @@ int main(void)
     GROUP_TEST(end_time_does_not_depend_on_the_position);
     GROUP_TEST(cursor_does_not_cover_a_label);
     GROUP_TEST(forced_timeouts_split_the_vote_unless_a_peer_wins);
+    GROUP_TEST(only_the_user_marks_writes_under_load);
     frames_open();
     int failed = group_run("timeline");
     frames_close();

@@ -99,10 +99,13 @@ static struct proposed find_proposed(const struct entry_texts *texts,
 {
     struct proposed found = { 0 };
     uint64_t index = event->last_index;
+    bool has_load = false;
     for (; index >= event->first_index && index > 0; index--) {
         const char *command = entries_text(texts, event->self, index, event->term);
         if (command == NULL) break;
-        if (is_read(command)) {
+        if (event->first_index < event->last_index && feed_is_load(command)) {
+            has_load = true;
+        } else if (is_read(command)) {
             found.has_other_reads |= found.read != NULL && strcmp(found.read, command) != 0;
             found.read = command;
             found.read_count++;
@@ -111,7 +114,7 @@ static struct proposed find_proposed(const struct entry_texts *texts,
             found.writes[found.write_count++] = command;
         }
     }
-    found.is_complete = index < event->first_index || index == 0;
+    found.is_complete = !has_load && (index < event->first_index || index == 0);
     return found;
 }
 

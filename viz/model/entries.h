@@ -41,7 +41,8 @@ const char *entries_text(const struct entry_texts *texts, uint32_t peer, uint64_
 
 /* Write the commands of the entries in a PROPOSED event: the writes, and then the reads as one
  * command, as in "put x 1, put y 2, get x x20". If there are too many writes or some commands are
- * unknown, write only the newest one, as in "..., put x 1", and return false. */
+ * unknown, write only the newest one, as in "..., put x 1", and return false. In an event with
+ * several entries, the commands of the load count as unknown. */
 bool entries_list_proposed(const struct entry_texts *texts, const struct trace_event *event,
                            char *text, size_t size);
 /* Return true if a PROPOSED event contains only reads. */

@@ -3,6 +3,7 @@
 
 #include "base/trace_text.h"
 
+#include <stdio.h>
 #include <string.h>
 
 static const uint64_t MERGE_WINDOW_NS = 200 * NS_PER_MS;
@@ -34,6 +35,16 @@ bool feed_is_milestone(uint32_t kind)
 {
     enum topic topic = trace_topic(kind);
     return topic == TOPIC_LEAD || topic == TOPIC_FAULT || topic == TOPIC_PLAN;
+}
+
+bool feed_is_load(const char *command)
+{
+    enum { NUMBER_DIGITS = 4 }; /* the least that load_mix_value usually writes */
+    int length = 0;
+    if (sscanf(command, "%*s k%*[0-9]%n", &length) != 0 || length == 0) return false;
+    const char *value = command + length;
+    return *value == '\0' || strpbrk(value, ";~") != NULL ||
+           strspn(value + 1, "0123456789") >= NUMBER_DIGITS;
 }
 
 static bool has_equal_values(const struct trace_event *x, const struct trace_event *y)

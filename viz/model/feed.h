@@ -56,6 +56,8 @@ bool feed_is_milestone(uint32_t kind);
 /* Return true if this kind of event is a rejection, a lost message, a deletion of conflicting
  * entries, or a disk error. */
 bool feed_is_problem(uint32_t kind);
+/* Return true if a command looks like one of a load's, such as "get k3" or "put k3 c1-7;". */
+bool feed_is_load(const char *command);
 
 /* Describe an event that `peers` have reported, without the details that matter only in a trace.
  * Commands appear as a user would type them. */

@@ -112,18 +112,18 @@ static void count_election(struct numbers *numbers, const struct trace_event *ev
     numbers->elections++;
     numbers->rounds += MAX_OF(numbers->election_rounds, 1);
     numbers->max_rounds = MAX_OF(numbers->max_rounds, MAX_OF(numbers->election_rounds, 1));
-    if (numbers->election_rounds > 0)
-        add_sample(&numbers->election,
-                   event->time_ns - MIN_OF(numbers->election_start_ns, event->time_ns));
+    uint64_t start_ns = numbers->candidate_ns[event->self];
+    if (numbers->election_rounds > 0 && start_ns != 0)
+        add_sample(&numbers->election, event->time_ns - MIN_OF(start_ns, event->time_ns));
     numbers->election_rounds = 0;
 }
 
 static void start_election(struct numbers *numbers, const struct trace_event *event)
 {
-    if (numbers->election_rounds == 0) {
-        numbers->election_start_ns = event->time_ns;
-        numbers->election_term = 0;
-    }
+    /* the failed elections of an isolated peer are not part of the next real one */
+    if (numbers->leader_gaps.has_leader) numbers->election_rounds = 0;
+    if (numbers->election_rounds == 0) numbers->election_term = 0;
+    numbers->candidate_ns[event->self] = event->time_ns;
     numbers->election_rounds += event->term > numbers->election_term;
     numbers->election_term = MAX_OF(numbers->election_term, event->term);
 }
@@ -462,7 +462,7 @@ static bool out_comparison(struct out *out, const struct numbers *numbers, uint6
         out_us(out, p99_us);
     }
     if (far_exceeds(lag, before->lag, NOISE_LAG) || far_exceeds(before->lag, lag, NOISE_LAG))
-        out_add(next_item(out), "lag %u -> %u", before->lag, lag);
+        out_add(next_item(out), "log behind commit %u -> %u", before->lag, lag);
     return is_rarer || is_slower;
 }
 
@@ -481,13 +481,14 @@ struct link_effect numbers_effect(const struct numbers *numbers, uint64_t load_c
     out_add(&cause, "since ");
     out_commands(&cause, before);
     out_add(&cause, ":");
-    bool is_comparable =
-        !before->was_idle && load_changed_ns <= before->first_cell * NUMBER_CELL_NS;
+    bool is_comparable = load_changed_ns == 0
+                             ? !before->was_idle
+                             : load_changed_ns <= before->first_cell * NUMBER_CELL_NS;
     if (is_comparable) effect.is_harmful = out_comparison(&out, numbers, cells);
     out_count(&out, before->rejections, "rejection");
     out_count(&out, numbers->elections - before->elections, "new leader");
-    if (out.length == 0)
-        out_add(&out, is_comparable ? "no clear effect" : "no steady load to compare with");
+    if (out.length == 0 && !is_comparable) return (struct link_effect){ 0 };
+    if (out.length == 0) out_add(&out, "no clear effect");
     return effect;
 }
 

@@ -48,9 +48,10 @@ struct numbers {
     uint64_t cell;    /* number of the newest cell, which is cells[cell % NUMBER_CELLS] */
     struct number_cell cells[NUMBER_CELLS];
     struct leader_gaps leader_gaps;
-    /* When the current election started, its latest term, and how many terms it has taken so far (0
-     * if no election is in progress). */
-    uint64_t election_start_ns, election_term, election_rounds;
+    /* The latest term of the current election, and how many terms it has taken so far (0 if no
+     * election is in progress). */
+    uint64_t election_term, election_rounds;
+    uint64_t candidate_ns[PEER_MAX + 1]; /* when each peer last became a candidate */
     /* number of proposals that their leader has not committed yet */
     uint32_t proposals;
     struct proposal {
@@ -106,7 +107,7 @@ struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32
 uint32_t latencies_percentile(const struct latencies *times, uint32_t percent);
 
 struct link_effect {
-    char cause[160];   /* "since drop 30% on 2:", or "" if there is no such command or no load */
+    char cause[160];   /* "since drop 30% on 2:", or "" if there is nothing to report */
     char changes[160]; /* "commits 100/s -> 12/s, 1 new leader" */
     bool is_harmful;   /* commits have become much rarer or slower */
 };

@@ -61,7 +61,7 @@ static void keep_row(struct space_time *diagram, const struct space_time_row *ro
 {
     enum { BURST_MAX = 16, BURST_GAP_MS = 500 };
     if (space_time_is_replication(row)) return;
-    if (space_time_is_routine(row)) {
+    if (space_time_is_routine(row) && !space_time_is_user_write(row)) {
         bool is_quick = row->first_ns - diagram->client_ns < BURST_GAP_MS * NS_PER_MS;
         diagram->burst = is_quick ? diagram->burst + 1 : 0;
         diagram->client_ns = row->first_ns;
@@ -83,7 +83,27 @@ static void mark_gap(struct space_time *diagram, const struct trace_event *rejec
             lost.prev_index > rejection->last_index ||
             message_event_last_index(&lost) <= rejection->last_index)
             continue;
-        row->leaves_gap = true;
+        row->is_cause = true;
+        return;
+    }
+}
+
+/* Mark the message that has made a peer step down or delete entries. A peer handles several
+ * messages at once, so the cause is the first one of the new term, or the one with the entry. */
+static void mark_cause(struct space_time *diagram, const struct trace_event *effect)
+{
+    struct message_event message;
+    for (uint64_t age = MIN_OF(diagram->rows, (uint64_t)SPACE_TIME_ROWS); age > 0; age--) {
+        struct space_time_row *row = &diagram->row[(diagram->rows - age) % SPACE_TIME_ROWS];
+        if (row->event.kind != TRACE_RECEIVED || !message_event_decode(&row->event, &message) ||
+            message.to != effect->self || message.from != effect->other ||
+            message.term != effect->term)
+            continue;
+        if (effect->kind == TRACE_TRUNCATED &&
+            (message.kind != MESSAGE_APPEND_REQUEST || message.prev_index >= effect->first_index ||
+             message_event_last_index(&message) < effect->first_index))
+            continue;
+        row->is_cause = true;
         return;
     }
 }
@@ -96,6 +116,8 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     if (!space_time_has_row(event->kind)) return false;
     if (trace_is_message(event->kind) && !message_event_decode(event, &message)) return false;
     if (event->kind == TRACE_APPEND_REJECTED_SHORT) mark_gap(diagram, event);
+    if (event->kind == TRACE_TRUNCATED || event->kind == TRACE_STEPPED_DOWN)
+        mark_cause(diagram, event);
     uint32_t self = event->kind == TRACE_SENT ? event->other : event->self;
     struct space_time_row *row =
         &diagram->row[(diagram->rows + SPACE_TIME_ROWS - 1) % SPACE_TIME_ROWS];
@@ -157,6 +179,7 @@ peer_set space_time_receivers(const struct space_time_row *row)
 bool space_time_is_routine(const struct space_time_row *row)
 {
     struct message_event message;
+    if (row->is_cause) return false;
     if (row->event.kind == TRACE_CALLED || row->event.kind == TRACE_ANSWERED) return true;
     if (!message_event_decode(&row->event, &message)) return feed_is_routine(row->event.kind);
     if (row->event.kind != TRACE_SENT && row->event.kind != TRACE_RECEIVED) return false;
@@ -167,10 +190,20 @@ bool space_time_is_routine(const struct space_time_row *row)
 bool space_time_is_replication(const struct space_time_row *row)
 {
     struct message_event message;
-    if (trace_is_operation(row->event.kind) || row->event.kind == TRACE_PROPOSED || row->leaves_gap)
+    if (trace_is_operation(row->event.kind) || row->event.kind == TRACE_PROPOSED || row->is_cause)
         return false;
     return space_time_is_routine(row) ||
            (message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST);
+}
+
+bool space_time_is_user_write(const struct space_time_row *row)
+{
+    char command[TRACE_COMMAND_MAX + 1];
+    if (!trace_is_operation(row->event.kind)) return false;
+    trace_event_command(&row->event, command);
+    char *result = strstr(command, " with ");
+    if (result != NULL) *result = '\0';
+    return !text_begins_with_word(command, "get") && !feed_is_load(command);
 }
 
 /* ---- text ---- */

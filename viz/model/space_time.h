@@ -17,10 +17,11 @@ struct space_time_row {
     struct trace_event event; /* the newest event of the row */
     uint64_t first_ns;        /* time of the first event in the row */
     uint64_t position;        /* number of the newest event in the recording */
-    peer_set peers;  /* the peers that report the event, or the receivers of a sent message */
-    peer_set stale;  /* the stale leaders after the event */
-    bool is_copy;    /* the second copy of a duplicated message has arrived */
-    bool leaves_gap; /* a lost append request that has caused a rejection */
+    peer_set peers; /* the peers that report the event, or the receivers of a sent message */
+    peer_set stale; /* the stale leaders after the event */
+    bool is_copy;   /* the second copy of a duplicated message has arrived */
+    /* the message has caused a deletion or a step-down, or its loss has caused a rejection */
+    bool is_cause;
     uint8_t lanes[PEER_MAX + 1]; /* the state of each peer's lane after the event (enum lane) */
 };
 struct space_time {
@@ -57,6 +58,8 @@ bool space_time_is_routine(const struct space_time_row *row);
 /* Return true if the row shows a heartbeat or an append request, even a lost one, or the routine
  * work that follows. Client operations and the entries that leaders append for them don't count. */
 bool space_time_is_replication(const struct space_time_row *row);
+/* Return true if the row shows the call or the answer of a write that is not part of a load. */
+bool space_time_is_user_write(const struct space_time_row *row);
 /* Return the receivers of the row's message. */
 peer_set space_time_receivers(const struct space_time_row *row);
 /* Describe the row's event, for example "3 becomes leader of term 4 ...". */

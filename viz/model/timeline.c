@@ -37,6 +37,7 @@ enum timeline_mark timeline_mark_of(uint32_t kind)
     case TRACE_RESUMED: return TIMELINE_RESTART;
     case TRACE_RULE: return TIMELINE_LINKS;
     case TRACE_BECAME_CANDIDATE: return TIMELINE_ELECTION;
+    case TRACE_CALLED:
     case TRACE_PROPOSED: return TIMELINE_WRITE;
     default: return TIMELINE_NO_MARK;
     }

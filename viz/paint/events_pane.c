@@ -22,22 +22,16 @@ static int indent_of(const struct feed *feed)
     return (int)strlen(text_brief_time(MAX_OF(newest_ns, 10 * NS_PER_S), text)) + 3;
 }
 
-/* Write how far the peers have got: "up to 23", or "up to at least 21" if they differ. `reached`
- * has an index for each peer, or 0. Return the peers that have one, and set *highest. */
-static peer_set put_progress(struct out *out, const uint64_t *reached, uint64_t *highest)
+/* The highest index in some lines, and the peers that have reached it. */
+struct progress {
+    uint64_t index;
+    peer_set peers;
+};
+
+static void add_progress(struct progress *progress, uint64_t index, peer_set peers)
 {
-    peer_set peers = 0;
-    uint64_t lowest = UINT64_MAX;
-    *highest = 0;
-    for (uint32_t id = 1; id <= PEER_MAX; id++) {
-        if (reached[id] == 0) continue;
-        peers |= peer_bit(id);
-        lowest = MIN_OF(lowest, reached[id]);
-        *highest = MAX_OF(*highest, reached[id]);
-    }
-    out_add(out, " entries up to %s%" PRIu64, lowest < *highest ? "at least " : "",
-            MIN_OF(lowest, *highest));
-    return peers;
+    if (index > progress->index) *progress = (struct progress){ index, 0 };
+    if (index == progress->index) progress->peers |= peers;
 }
 
 /* Combine the routine events of a busy cluster into one sentence. They are at the end of `lines`.
@@ -48,24 +42,25 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     struct out out = { sentence->text, sizeof(sentence->text), 0 };
     struct trace_event proposed = { 0 };
     char commands[SENTENCE_MAX / 2];
-    uint64_t events = 0, highest, appended[PEER_MAX + 1] = { 0 }, committed[PEER_MAX + 1] = { 0 };
+    struct progress appended = { 0 }, committed = { 0 };
+    uint64_t events = 0;
     uint32_t combined = 0;
-    bool has_commit = false;
     for (; combined < count && feed_is_routine(lines[count - 1 - combined].event.kind);
          combined++) {
         const struct feed_line *line = &lines[count - 1 - combined];
-        bool is_commit = trace_topic(line->event.kind) == TOPIC_COMMIT;
-        uint64_t *reached = is_commit ? committed : appended;
-        uint64_t index = is_commit ? line->event.index : line->event.last_index;
-        for (uint32_t id = 1; id <= PEER_MAX; id++)
-            if (peer_in(line->peers, id)) reached[id] = MAX_OF(reached[id], index);
         if (line->event.kind == TRACE_PROPOSED) proposed = line->event;
-        has_commit |= is_commit;
         events += line->count;
+        /* the sentence has the time of the newest line, so an old index would be misleading */
+        if (line->event.time_ns + NS_PER_S < lines[count - 1].event.time_ns) continue;
+        if (trace_topic(line->event.kind) == TOPIC_COMMIT)
+            add_progress(&committed, line->event.index, line->peers);
+        else add_progress(&appended, line->event.last_index, line->peers);
     }
     if (events < BUSY_EVENTS) return 0;
-    out_add(&out, has_commit ? "commits" : "appends");
-    sentence->peers = put_progress(&out, has_commit ? committed : appended, &highest);
+    uint64_t highest = committed.peers != 0 ? committed.index : appended.index;
+    sentence->peers = committed.peers != 0 ? committed.peers : appended.peers;
+    out_add(&out, "%s entries up to %" PRIu64, committed.peers != 0 ? "commits" : "appends",
+            highest);
     proposed.last_index = MIN_OF(proposed.last_index, highest); /* omit uncommitted commands */
     if (proposed.self != 0 && proposed.first_index <= highest &&
         entries_list_proposed(texts, &proposed, commands, sizeof(commands)))

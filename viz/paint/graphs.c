@@ -19,7 +19,7 @@ static const struct {
 } series_rows[SERIES_COUNT] = {
     [COMMITS] = { "commits", "/s", INK_GOOD, 4 },
     [LATENCY] = { "slowest commit", "", INK_TIMER, 1000 },
-    [LAG] = { "follower lag", "", INK_WARN, 10 },
+    [LAG] = { "log behind commit", "", INK_WARN, 10 },
     [LOST] = { "lost messages", "/s", INK_DEAD, 4 },
     [SENT] = { "messages", "/s", INK_QUIET, 4 },
     [LEADERLESS] = { "no leader", "%", INK_WARN, 100 },

@@ -83,7 +83,7 @@ static bool limits_routine(const struct model *model, const struct view *view)
 }
 
 /* Return true if the filter or the f key hides a row. The f key never hides the proof of a
- * violation, and it hides client operations only if there are many, or if there is a proof. */
+ * violation. It hides client operations only if they belong to a load, or if there is a proof. */
 static bool is_hidden(const struct space_time_row *row, const struct model *model,
                       const struct view *view, bool is_old)
 {
@@ -93,7 +93,8 @@ static bool is_hidden(const struct space_time_row *row, const struct model *mode
         return !text_matches(text, view->filter);
     }
     if (proof_contains(&model->proof, &row->event, row->peers)) return false;
-    bool hides_clients = model->commits_per_s >= LOAD_PER_S || model->proof.count > 0;
+    bool hides_clients = model->proof.count > 0 ||
+                         (model->commits_per_s >= LOAD_PER_S && !space_time_is_user_write(row));
     return (hides_routine(view) || is_old) &&
            (space_time_is_replication(row) || (hides_clients && space_time_is_routine(row)));
 }
@@ -209,7 +210,7 @@ static bool decode_loss(const struct space_time_row *row, struct message_event *
 static bool is_routine_loss(const struct space_time_row *row)
 {
     struct message_event message;
-    return decode_loss(row, &message) && !row->leaves_gap &&
+    return decode_loss(row, &message) && !row->is_cause &&
            (message.kind == MESSAGE_APPEND_REQUEST || message.kind == MESSAGE_APPEND_REPLY);
 }
 
@@ -260,7 +261,7 @@ static bool is_similar_loss(const struct space_time_row *older, const struct spa
     if (a.event != b.event || a.from != b.from || a.kind != b.kind || a.term != b.term ||
         a.granted != b.granted)
         return false;
-    if (older->leaves_gap || newer->leaves_gap) return false;
+    if (older->is_cause || newer->is_cause) return false;
     if (a.to != b.to && a.event != TRACE_LOST_CUT) return false;
     return is_routine_loss(older) ? (a.count > 0) == (b.count > 0) || a.kind == MESSAGE_APPEND_REPLY
                                   : a.count == b.count && a.prev_index == b.prev_index;
@@ -298,7 +299,7 @@ static bool is_similar_rejection(const struct trace_event *older, const struct t
  * is like a newer rejection with no such loss between them, add it to that row and return true. */
 static bool fold_rejection(struct shown_rows *shown, const struct space_time_row *row)
 {
-    for (int i = shown->count - 1; i >= 0 && !shown->at[i].row.leaves_gap; i--) {
+    for (int i = shown->count - 1; i >= 0 && !shown->at[i].row.is_cause; i--) {
         if (!is_similar_rejection(&row->event, &shown->at[i].row.event)) continue;
         shown->at[i].times++;
         return true;

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 4 };
+enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 5 };
 enum { DETAILS_ROWS = 8 }; /* the selected link needs these rows for its counters and a few bars */
 
 /* Add a delay in at most `width` columns: "+20ms", "10-20ms", "<20ms" or else "slow". */
@@ -92,7 +92,8 @@ static int link_rank(const struct model *model, uint32_t from, uint32_t to)
     if (link->sent == 0) return RANKS;
     bool is_idle = recent_rate(model, from, to) == 0 && link->held == 0;
     if (receiver->paused || !receiver->alive) return is_idle && link->queued_bytes == 0 ? RANKS : 2;
-    return is_idle && link->dropped == 0 ? RANKS : 3;
+    if (!is_idle) return 3;
+    return link->dropped > 0 ? 4 : RANKS;
 }
 
 /* Write the share of the recent messages that were lost, or "-" if there were none. Return the ink
@@ -132,27 +133,30 @@ static void paint_table_row(const struct area *area, int y, const struct model *
     put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_LINK, from, to });
 }
 
-/* List the links from row `y` on, the faulty ones first. Omit idle links without faults. */
+/* List the links from row `y` on: faulty ones, active ones, and idle ones that have lost messages.
+ * If they don't fit, the last row counts the rest. */
 static void paint_table(const struct area *area, int y, const struct model *model)
 {
-    uint32_t peers = model->cluster.peers, omitted = 0;
-    int title_y = y++;
-    bool omits_faults = false;
+    uint32_t peers = model->cluster.peers;
+    int count = 0, omitted = 0, faulty = 0;
+    put_text(area, y++, 1, INK_TITLE, " link    sent  lost   last %d s  in flight  faults",
+             RECENT_S);
+    for (uint32_t from = 1; from <= peers; from++)
+        for (uint32_t to = 1; to <= peers; to++) count += link_rank(model, from, to) < RANKS;
+    int end = area->rows - (y + count > area->rows);
     for (int rank = 0; rank < RANKS; rank++)
         for (uint32_t from = 1; from <= peers; from++)
             for (uint32_t to = 1; to <= peers; to++) {
                 if (link_rank(model, from, to) != rank) continue;
-                if (y < area->rows) paint_table_row(area, y++, model, from, to);
+                if (y < end) paint_table_row(area, y++, model, from, to);
                 else {
                     omitted++;
-                    omits_faults |= !link_rule_is_faultless(&model->cluster.link[from][to].rule);
+                    faulty += !link_rule_is_faultless(&model->cluster.link[from][to].rule);
                 }
             }
-    int x = put_text(area, title_y, 1, INK_TITLE,
-                     " link    sent  lost   last %d s  in flight  faults", RECENT_S);
     if (omitted == 0) return;
-    put_if_fits(area, title_y, x + 2, INK_QUIET, "(%u %slink%s hidden)", omitted,
-                omits_faults ? "" : "healthy ", omitted > 1 ? "s" : "");
+    int x = put_text(area, y, 2, INK_QUIET, "%d more", omitted);
+    if (faulty > 0) put_text(area, y, x, INK_QUIET, ", %d with faults", faulty);
 }
 
 /* Draw a link as one glyph, for clusters with many peers. */

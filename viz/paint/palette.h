@@ -115,7 +115,6 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(LINK_BUSY, L'≥', L'q', "links: messages are waiting")                                        \
     X(TIMELINE_LED, L'━', L'-', "timeline: time with a leader, in the color of its term")          \
     X(TIMELINE_LEADERLESS, L'╌', L'.', "timeline: time without a leader")                          \
-    X(TIMELINE_FUTURE, L'─', L'_', NULL)                                                           \
     X(TIMELINE_HERE, L'▲', L'^', "timeline: the current position")                                 \
     X(TIMELINE_WRITE, L'•', L'w', "timeline: a client sent a command")                             \
     X(TIMELINE_ELECTION, L'◇', L'e', "timeline: an election started")                              \

@@ -142,7 +142,8 @@ static void paint_term(const struct cell *cell)
     put_number(cell->area, cell->y, cell->x, ink_of_term(cell->model, term), cell->width, term);
 }
 
-/* Draw the votes. If `room` columns are available, also write the count, such as "3 yes". */
+/* Draw the votes. If `room` columns are available, also write the count, such as "3 yes". Space
+ * the dots if the count still fits, because they overlap in some fonts. */
 static void paint_votes(const struct cell *cell, int room)
 {
     const struct model_peer *peer = cell->peer;
@@ -150,18 +151,19 @@ static void paint_votes(const struct cell *cell, int room)
     uint32_t no = peer_count(state_rejections(peer));
     char words[32];
     if (yes == 0) return; /* users' nodes do not report their votes */
-    put_votes(cell->area, cell->y, cell->x, cell->width, cell->model, cell->id, 1);
     int length = snprintf(words, sizeof(words), "%u yes", yes);
-    if (no > 0) length += snprintf(words + length, sizeof(words) - (size_t)length, " %u no", no);
+    if (no > 0 && 2 * (int)peers + length + (int)strlen(" 1 no") <= room)
+        length += snprintf(words + length, sizeof(words) - (size_t)length, " %u no", no);
     if (peer->page.role == LEADER)
         length =
             snprintf(words, sizeof(words), "%u of %u vote%s", yes, peers, peers > 1 ? "s" : "");
-    if (peer->page.role == LEADER && (int)peers + 1 + length > room)
+    if (peer->page.role == LEADER && 2 * (int)peers + length > room)
         length = snprintf(words, sizeof(words), "%u of %u", yes, peers);
     if (summary_is_stale_leader(&cell->model->cluster, cell->id))
         length = snprintf(words, sizeof(words), "won term %" PRIu64, peer->page.term);
-    if ((int)peers + 1 + length <= room)
-        put_text(cell->area, cell->y, cell->x + (int)peers + 1, INK_QUIET, "%s", words);
+    int pitch = 2 * (int)peers + length <= room ? 2 : 1, x = pitch * ((int)peers - 1) + 2;
+    put_votes(cell->area, cell->y, cell->x, cell->width, cell->model, cell->id, pitch);
+    if (x + length <= room) put_text(cell->area, cell->y, cell->x + x, INK_QUIET, "%s", words);
 }
 
 /* Draw the remaining time of a timer. If timeouts take seconds, milliseconds would change too fast

@@ -8,25 +8,25 @@
 #include <signal.h>
 #include <string.h>
 
-/* Write the deleted commands after the indexes of their entries, and before the reason. */
+/* Write the deleted commands after the indexes of their entries, and before the reason. If there
+ * are several, omit those of the load. */
 static void insert_deleted(struct out *out, const struct trace_event *event,
                            const struct entry_texts *texts)
 {
     enum { SHOWN = 3 };
     char reason[SENTENCE_MAX];
     char *end = strstr(out->text, ": ");
-    if (end == NULL ||
-        entries_text(texts, event->self, event->first_index, event->entry_term) == NULL)
-        return;
+    uint64_t count = event->last_index - event->first_index + 1, listed = 0;
+    if (end == NULL) return;
     snprintf(reason, sizeof(reason), "%s", end);
     out->length = (size_t)(end - out->text);
-    for (uint64_t index = event->first_index;
-         index <= event->last_index && index <= event->first_index + SHOWN; index++) {
-        const char *command = entries_text(texts, event->self, index, event->entry_term);
-        out_add(out, "%s%s", index == event->first_index ? " (" : ", ",
-                command == NULL || index == event->first_index + SHOWN ? "..." : command);
+    for (uint64_t i = 0; i < MIN_OF(count, (uint64_t)TEXT_INDEXES) && listed < SHOWN; i++) {
+        const char *command =
+            entries_text(texts, event->self, event->first_index + i, event->entry_term);
+        if (command == NULL || (count > 1 && feed_is_load(command))) continue;
+        out_add(out, "%s%s", listed++ == 0 ? " (" : ", ", command);
     }
-    out_add(out, ")%s", reason);
+    out_add(out, "%s%s", listed == 0 ? "" : listed < count ? ", ...)" : ")", reason);
 }
 
 void sentence_add_commands(struct out *out, const struct trace_event *event,

@@ -1,5 +1,5 @@
 /* viz/paint/timeline_bar.c - draws the timeline: a labeled line for each leader's term, and
- * labeled marks for faults and writes below it. A single row labels only failures. */
+ * labeled marks for faults and writes below it. A single row marks only failures. */
 #include "viz/paint/paint.h"
 
 #include "base/trace_text.h"
@@ -44,7 +44,7 @@ struct columns {
     const struct model *model;
     int count, current; /* `current` is the column of the current position, or -1 */
     struct timeline_cell cell[TIMELINE_CELLS];
-    bool is_used[TIMELINE_CELLS + TIME + 2]; /* a mark or its label is in this column */
+    bool is_used[TIMELINE_CELLS + LABEL_SIZE + 2]; /* a mark or its label is in this column */
 };
 
 /* ---- columns ---- */
@@ -79,16 +79,30 @@ static void fit(struct columns *columns, const struct timeline *timeline, bool i
     columns->count = (int)room;
 }
 
-/* Omit the marks for writes if a load would fill the row with them. */
+/* Return the command of a write's mark, or "" if it is unknown. */
+static const char *command_of(const struct model *model, const struct trace_event *event,
+                              char text[TRACE_COMMAND_MAX + 1])
+{
+    if (event->kind == TRACE_CALLED) return trace_event_command(event, text);
+    const char *command = entries_text(model->texts, event->self, event->last_index, event->term);
+    return command != NULL ? command : "";
+}
+
+/* Omit the marks for the writes of a load, and for all writes if they would fill the row. */
 static void omit_writes(struct columns *columns, const struct timeline *timeline)
 {
     enum { WRITES_MAX = 10 };
     int writes = 0;
     for (uint64_t i = 0; i < MIN_OF(timeline->count, TIMELINE_CELLS); i++)
         writes += timeline->cells[i].mark == TIMELINE_WRITE;
-    if (writes <= WRITES_MAX) return;
-    for (int x = 0; x < columns->count; x++)
-        if (columns->cell[x].mark == TIMELINE_WRITE) columns->cell[x].mark = TIMELINE_NO_MARK;
+    for (int x = 0; x < columns->count; x++) {
+        struct timeline_cell *cell = &columns->cell[x];
+        char text[TRACE_COMMAND_MAX + 1];
+        if (cell->mark != TIMELINE_WRITE) continue;
+        bool is_load = cell->event.kind == TRACE_PROPOSED &&
+                       feed_is_load(command_of(columns->model, &cell->event, text));
+        if (is_load || writes > WRITES_MAX) cell->mark = TIMELINE_NO_MARK;
+    }
 }
 
 /* Separate consecutive terms, even if the election took less than a column. */
@@ -216,10 +230,9 @@ static int describe_mark(const struct model *model, const struct timeline_cell *
             text[out.length = strcspn(text, " ")] = '\0';
             if (event->other != 0) out_add(&out, " %u", event->other);
         }
-    } else if (event->kind == TRACE_PROPOSED) {
-        const char *command =
-            entries_text(model->texts, event->self, event->last_index, event->term);
-        if (command != NULL) out_add(&out, "%s", command);
+    } else if (cell->mark == TIMELINE_WRITE) {
+        char command[TRACE_COMMAND_MAX + 1];
+        out_add(&out, "%s", command_of(model, event, command));
     }
     if (strlen(text) >= LABEL_SIZE) text[strcspn(text, " ")] = '\0';
     snprintf(label, LABEL_SIZE, "%.*s", LABEL_SIZE - 1,
@@ -249,48 +262,70 @@ static void paint_failure(struct columns *columns, int x)
         put_text(&columns->area, y, begin < x ? begin : x + 2, INK_BAD, "%s", marks[mark].meaning);
 }
 
-/* Draw the mark of column x with its label after it, unless another mark is in the way. At the
- * right edge, both move left. The label includes the peers of similar marks that it covers. */
-static void paint_mark(struct columns *columns, int x)
+/* Return true if these columns exist and have no mark or label. The column after the last one
+ * counts as free, because a label needs no gap there. */
+static bool is_unused(const struct columns *columns, int begin, int end)
+{
+    if (begin < 0 || end > columns->area.columns + 1) return false;
+    for (int x = begin; x < end; x++)
+        if (columns->is_used[x]) return false;
+    return true;
+}
+
+/* Merge similar marks into the one in column x, if its label would cover them: "kill 1 3". */
+static void merge_similar(struct columns *columns, int x)
 {
     char label[LABEL_SIZE];
     struct timeline_cell *cell = &columns->cell[x];
-    int room = columns->area.columns;
-    int width = 2 + describe_mark(columns->model, cell, label);
-    for (int i = x + 1; i <= x + width && i < columns->count; i++) {
-        if (columns->cell[i].mark == TIMELINE_NO_MARK) continue;
-        if (verb_of(cell->event.kind) == NULL || columns->cell[i].event.kind != cell->event.kind)
-            continue;
-        cell->peers |= columns->cell[i].peers;
-        width = 2 + describe_mark(columns->model, cell, label);
+    if (verb_of(cell->event.kind) == NULL) return;
+    for (int i = x + 1;
+         i < columns->count && i <= x + 2 + describe_mark(columns->model, cell, label); i++) {
+        struct timeline_cell *later = &columns->cell[i];
+        if (later->mark < TIMELINE_TIMEOUT) continue;
+        if (later->event.kind != cell->event.kind) return;
+        cell->peers |= later->peers;
+        later->mark = TIMELINE_NO_MARK;
     }
-    x = MAX_OF(MIN_OF(x, room - width), 0);
-    /* without its heal, a partition would seem to last, so a heal moves past other labels */
-    bool is_heal = cell->mark == TIMELINE_RESTART && cell->event.kind == TRACE_LINKS_CHANGED;
-    while (is_heal && x + width < room && columns->is_used[x]) x++;
-    int begin = MAX_OF(x - 1, 0), end = MIN_OF(x + width + 1, room);
-    for (int i = x; i < MIN_OF(x + width, room); i++)
-        if (columns->is_used[i]) return;
-    for (int i = begin; i < end; i++) columns->is_used[i] = true;
-    put_timeline_mark(&columns->area, 1, x, cell->mark);
-    put_text(&columns->area, 1, x + 2, INK_TITLE, "%s", label);
 }
 
-/* Draw the most important marks first, so that minor ones are omitted if the row is crowded. */
+/* Draw the label of column x after its mark, or before it at the right edge. Return false if other
+ * marks or labels leave no room. */
+static bool label_mark(struct columns *columns, int x)
+{
+    char label[LABEL_SIZE];
+    int length = describe_mark(columns->model, &columns->cell[x], label);
+    bool is_before = x + 2 + length > columns->area.columns;
+    int begin = is_before ? x - 2 - length : x + 1, end = begin + length + 2;
+    if (!is_unused(columns, begin, end)) return false;
+    for (int i = begin; i < end; i++) columns->is_used[i] = true;
+    put_text(&columns->area, 1, begin + 1, INK_TITLE, "%s", label);
+    return true;
+}
+
+/* Marks never leave their columns, so they stay in order. Faults and commands get their marks
+ * first, and then the labels that fit. Elections and writes appear only with their labels. */
 static void paint_marks(struct columns *columns)
 {
-    enum timeline_mark least = columns->area.rows > 1 ? TIMELINE_WRITE : TIMELINE_PLAN_FAILED;
-    for (enum timeline_mark mark = TIMELINE_UNSAFE; mark >= least; mark--)
-        for (int x = 0; x < columns->count; x++) {
-            if (columns->cell[x].mark != mark) continue;
-            if (mark >= TIMELINE_PLAN_FAILED) paint_failure(columns, x);
-            else paint_mark(columns, x);
-        }
-    for (int x = 0; x < columns->count && columns->area.rows == 1; x++) {
-        if (columns->cell[x].mark < TIMELINE_RESTART || columns->is_used[x]) continue;
-        put_timeline_mark(&columns->area, 0, x, columns->cell[x].mark);
-        columns->is_used[x] = true;
+    const struct timeline_cell *cell = columns->cell;
+    bool is_drawn[TIMELINE_CELLS] = { false };
+    for (enum timeline_mark mark = TIMELINE_UNSAFE; mark >= TIMELINE_PLAN_FAILED; mark--)
+        for (int x = 0; x < columns->count; x++)
+            if (cell[x].mark == mark) paint_failure(columns, x);
+    if (columns->area.rows == 1) return;
+    for (int x = 0; x < columns->count; x++) {
+        if (cell[x].mark < TIMELINE_TIMEOUT || columns->is_used[x]) continue;
+        merge_similar(columns, x);
+        is_drawn[x] = columns->is_used[x] = true;
     }
+    for (int x = 0; x < columns->count; x++)
+        if (is_drawn[x]) label_mark(columns, x);
+    for (enum timeline_mark mark = TIMELINE_ELECTION; mark >= TIMELINE_WRITE; mark--)
+        for (int x = 0; x < columns->count; x++)
+            if (cell[x].mark == mark && is_unused(columns, MAX_OF(x - 1, 0), x + 1) &&
+                label_mark(columns, x))
+                is_drawn[x] = columns->is_used[x] = true;
+    for (int x = 0; x < columns->count; x++)
+        if (is_drawn[x]) put_timeline_mark(&columns->area, 1, x, cell[x].mark);
 }
 
 /* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
@@ -330,7 +365,5 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     paint_bands(&columns);
     uint64_t end_ns = MAX_OF(model->timeline.end_ns, model->cluster.time_ns);
     put_time(area, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
-    put_fill(area, 0, left + columns.count, room - columns.count, INK_FAINT,
-             glyph_char(area->theme, GLYPH_TIMELINE_FUTURE));
-    put_time(area, left + room + 1, end_ns, end_ns < 2 * NS_PER_S);
+    put_time(area, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);
 }
