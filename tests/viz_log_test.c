@@ -215,6 +215,12 @@ static const struct proposed_row {
       1,
       "..., put d 4" },
     { "the summary does not contain earlier entries", { "put x 1", "put x 2" }, 2, "put x 2" },
+    { "the commands of a load are omitted",
+      { "put a 1", "put k8 c3-32;", "get k10" },
+      1,
+      "..., put a 1" },
+    { "a single command of a load is shown", { "put k8 c3-32;" }, 1, "put k8 c3-32;" },
+    { "a user may write the keys of a load", { "put k1 a", "put k2 5" }, 1, "put k1 a, put k2 5" },
     { "unknown texts", { NULL }, 1, "..." },
 };
 
@@ -265,7 +271,7 @@ static void small_grid_shows_the_entry_of_a_violation(void **state)
     model->cluster.peer[1].page.commit_index = 11501; /* each of these needs a column */
     model->cluster.peer[3].page.commit_index = 11502;
     model->proof.index = 11500;
-    assert_small_screen_has(model, " 11500   11501 ");
+    assert_small_screen_has(model, " 11500 11501 ");
     free(model);
 }
 
@@ -280,7 +286,7 @@ static void small_grid_ends_at_the_commit_index_under_load(void **state)
     assert_small_screen_has(model, "=== [+20] |\n");
     assert_small_screen_has(model, "=== [+800]|\n");
     model->cluster.clock.rate_ppm = 0;
-    assert_small_screen_has(model, " 899     900    |\n");
+    assert_small_screen_has(model, " 899   900  |\n");
     free(model);
 }
 
@@ -323,7 +329,7 @@ static void entries_after_the_last_column_have_a_mark(void **state)
     UNUSED(state);
     struct model *model = scene_with_long_logs(900);
     model->proof.index = 500;
-    assert_small_screen_has(model, " 4   >|\n");
+    assert_small_screen_has(model, " 4   >   |\n");
     free(model);
 }
 
