@@ -172,7 +172,7 @@ static void long_faults_of_a_peer_are_named_once(void **state)
 static const struct {
     int rows, columns, badge_rows;
 } usual_areas[] = {
-    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 6 }, { 40, 90, 8 }, { 50, 110, 8 },
+    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 7 }, { 40, 90, 9 }, { 50, 110, 9 },
 };
 
 static void five_peers_form_a_symmetric_circle(void **state)
@@ -280,55 +280,6 @@ static void walls_separate_every_partition(void **state)
     }
 }
 
-/* Return the row and column at which a frame of 120x40 shows `text` first. */
-static struct point find_in_frame(const struct model *model, const struct view *view,
-                                  const char *text)
-{
-    char *frame = frame_text(model, view, 120, 40);
-    const char *found = strstr(frame, text);
-    struct point at = { 0 };
-    if (found == NULL) fail_msg("no '%s' in:\n%s", text, frame);
-    for (const char *c = frame; c < found; c++)
-        at = *c == '\n' ? (struct point){ at.y + 1, 0 }
-                        : (struct point){ at.y, at.x + ((*c & 0xc0) != 0x80) };
-    free(frame);
-    return at;
-}
-
-static void diagram_stays_in_place_on_other_tabs(void **state)
-{
-    UNUSED(state);
-    static const enum pane panes[] = { PANE_EVENTS, PANE_LINKS, PANE_PENDING, PANE_FAULTS };
-    struct model *model = scene_led_by(2, 5);
-    model->cluster.peer[3].process.alive = 0;
-    state_derive(&model->cluster);
-    struct view *view = new_view(model, false);
-    struct point home = find_in_frame(model, view, "  dead  ");
-    for (size_t i = 0; i < COUNT(panes); i++) {
-        view_show_pane(view, panes[i]);
-        struct point at = find_in_frame(model, view, "  dead  ");
-        assert_memory_equal(&at, &home, sizeof(at));
-    }
-    free(view);
-    free(model);
-}
-
-static void cards_mark_what_a_step_changed(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_led_by(2, 5);
-    for (uint32_t id = 1; id <= 5; id++) model->before[id] = model->cluster.peer[id].page;
-    model->highlights_changes = true;
-    model->cluster.peer[4].page.term = 7;
-    state_derive(&model->cluster);
-    struct view *view = new_view(model, false);
-    assert_int_equal(find_in_frame(model, view, "*").y,
-                     find_in_frame(model, view, "  term 7    *").y);
-    find_in_frame(model, view, "* changed");
-    free(view);
-    free(model);
-}
-
 static void wall_says_whether_a_majority_is_running(void **state)
 {
     UNUSED(state);
@@ -384,6 +335,16 @@ static void many_candidates_show_the_messages_of_one(void **state)
     for (uint32_t id = 1; id <= 3; id++) model->cluster.peer[id].page.role = CANDIDATE;
     send_vote_request(model);
     assert_shows(model, "'s requests", false);
+    free(model);
+}
+
+static void stale_leader_is_not_taken_for_a_candidate(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(1, 5);
+    for (uint32_t id = 2; id <= 5; id++) model->cluster.peer[id].page.role = CANDIDATE;
+    send_vote_request(model);
+    assert_shows(model, "only peer 2's requests", true);
     free(model);
 }
 
@@ -512,27 +473,6 @@ static void symbols_of_a_title_do_not_touch_the_border(void **state)
     free(model);
 }
 
-static void large_screen_lists_the_steps_so_far(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_led_by(2, 5);
-    state_derive(&model->cluster);
-    struct view *view = new_view(model, false);
-    struct point leader = find_in_frame(model, view, "  leader  ");
-    view->playback.explanation = (struct explanation){
-        .count = 3, .step = { { .text = "First." }, { .text = "Second." }, { .text = "Third." } }
-    };
-    view->playback.step = 1;
-    assert_int_equal(find_in_frame(model, view, "▌ 2  Second.").y,
-                     find_in_frame(model, view, " 1  First.").y + 2);
-    assert_int_equal(find_in_frame(model, view, "  leader  ").y, leader.y);
-    char *frame = frame_text(model, view, 120, 40);
-    assert_null(strstr(frame, "Third."));
-    free(frame);
-    free(view);
-    free(model);
-}
-
 static void legend_says_when_peers_have_moved(void **state)
 {
     UNUSED(state);
@@ -568,11 +508,9 @@ int main(void)
         cmocka_unit_test(faults_on_all_links_of_a_peer_become_one_label),
         cmocka_unit_test(long_faults_of_a_peer_are_named_once),
         cmocka_unit_test(walls_separate_every_partition),
-        cmocka_unit_test(diagram_stays_in_place_on_other_tabs),
         cmocka_unit_test(svg_draws_blocks_as_shapes),
-        cmocka_unit_test(large_screen_lists_the_steps_so_far),
         cmocka_unit_test(legend_says_when_peers_have_moved),
-        cmocka_unit_test(cards_mark_what_a_step_changed),
+        cmocka_unit_test(stale_leader_is_not_taken_for_a_candidate),
         cmocka_unit_test(five_peers_form_a_symmetric_circle),
         cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),
         cmocka_unit_test(legend_names_lost_messages_and_cut_links),

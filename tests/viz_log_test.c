@@ -350,7 +350,8 @@ static void uncommitted_entry_has_a_filled_cell(void **state)
         mvwin_wch(window, i / 120, i % 120, &cell);
         filled += PAIR_NUMBER(cell.attr) == ink_pair(&view->theme, ink);
     }
-    assert_int_equal(filled, 2 * 7); /* a row for the term, and one for the command */
+    /* the term of that entry, and the commands of all ten entries of its term */
+    assert_int_equal(filled, (1 + 10) * 7);
     delwin(window);
     free(view);
     free(model);

@@ -27,7 +27,7 @@ static void paint_votes_or_timer(const struct area *area, int y, int x, int widt
     uint32_t left;
     if (!peer->published || !peer->process.alive || peer->process.paused) return;
     if (peer->page.role == FOLLOWER && state_timer_left_ppm(&model->cluster, id, &left))
-        put_timer(area, y, x, width, left);
+        put_timer(area, y, x, width, ink_of_term(model, peer->page.term), left);
     /* If the vote symbols don't fit, draw a count for a candidate, and nothing for a leader. */
     bool fits = (int)model->cluster.peers <= width;
     if (badge_shows_votes(&model->cluster, id) && (fits || peer->page.role == CANDIDATE))
@@ -58,13 +58,15 @@ static void paint_title(const struct area *badge, const struct model *model,
     if (peer_in(view->marked, id)) put_glyph(badge, 0, x + length, ink, GLYPH_MARKED);
 }
 
-void badge_paint_candidate_timer(const struct area *badge, const struct model *model, uint32_t id)
+void badge_paint_candidate_timer(const struct area *edge, const struct model *model, uint32_t id)
 {
+    enum { WIDTH = 8 };
     uint32_t left;
     if (peer_ink(model, id) != INK_CANDIDATE || !state_timer_left_ppm(&model->cluster, id, &left))
         return;
-    put_timer(badge, badge->rows - 1, 1, badge->columns - 2, left);
-    put_colors(badge, badge->rows - 1, 1, badge->columns - 2, INK_CANDIDATE);
+    int x = (edge->columns - WIDTH) / 2;
+    put_fill(edge, 0, x - 1, WIDTH + 2, INK_PLAIN, L' ');
+    put_timer(edge, 0, x, WIDTH, INK_CANDIDATE, left);
 }
 
 void badge_paint_box(const struct area *box, const struct model *model, const struct view *view,
@@ -89,7 +91,6 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
                      peer->page.term) +
             1;
     if (x < inside.columns) paint_votes_or_timer(&inside, 0, x, inside.columns - x, model, id);
-    badge_paint_candidate_timer(badge, model, id);
 }
 
 /* Assign a place in a grid to each peer. Each side of a partition begins a new row. Return the

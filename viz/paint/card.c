@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { STATE_ROWS = 3 };     /* the role, the term, and the timer or votes */
 enum { STATE_COLUMNS = 14 }; /* the longest role and its margins */
 
 /* Return true if the step of an explanation is about other peers, and this one has no
@@ -74,18 +73,19 @@ static void paint_large_number(const struct area *block, const struct diagram *d
     paint_symbols(&text, ink, diagram->view, id);
 }
 
-/* Draw the votes of a candidate or a new leader, or a follower's timer. Other leaders show their
- * commit index, and dead or paused peers the length of their log. */
+static void paint_votes(const struct area *row, const struct model *model, uint32_t id)
+{
+    int peers = (int)model->cluster.peers, pitch = 2 * peers - 1 <= row->columns ? 2 : 1;
+    put_votes(row, 0, centered(row, pitch * (peers - 1) + 1), row->columns, model, id, pitch);
+}
+
+/* Draw the election timer, a leader's commit index, or the length of a stopped peer's log. */
 static void paint_progress(const struct area *row, const struct model *model, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    int peers = (int)model->cluster.peers;
     char text[64], number[32];
     uint32_t left_ppm;
-    if (badge_shows_votes(&model->cluster, id)) {
-        int pitch = 2 * peers - 1 <= row->columns ? 2 : 1;
-        put_votes(row, 0, centered(row, pitch * (peers - 1) + 1), row->columns, model, id, pitch);
-    } else if (!peer->process.alive || peer->process.paused) {
+    if (!peer->process.alive || peer->process.paused) {
         snprintf(text, sizeof(text), "%s %s", text_short(peer->page.last_index, number),
                  peer->page.last_index == 1 ? "entry" : "entries");
         put_centered(row, 0, INK_QUIET, text);
@@ -93,9 +93,14 @@ static void paint_progress(const struct area *row, const struct model *model, ui
         snprintf(text, sizeof(text), "commit %s", text_short(peer->page.commit_index, number));
         put_centered(row, 0, INK_QUIET, text);
     } else if (state_timer_left_ppm(&model->cluster, id, &left_ppm))
-        put_timer(row, 0, 1, row->columns - 2, left_ppm);
+        put_timer(row, 0, 1, row->columns - 2,
+                  peer->page.role == CANDIDATE ? INK_CANDIDATE
+                                               : ink_of_term(model, peer->page.term),
+                  left_ppm);
 }
 
+/* Draw the role, the term, the votes and the progress. With only three rows, the votes replace the
+ * progress. */
 static void paint_state(const struct area *area, const struct model *model, uint32_t id,
                         bool is_quiet)
 {
@@ -111,8 +116,11 @@ static void paint_state(const struct area *area, const struct model *model, uint
     char term[32];
     snprintf(term, sizeof(term), "term %" PRIu64, peer->page.term);
     put_centered(area, 1, is_quiet ? INK_QUIET : ink_of_term(model, peer->page.term), term);
-    struct area row = area_part(area, 2, 0, 1, area->columns);
-    paint_progress(&row, model, id);
+    struct area votes = area_part(area, 2, 0, 1, area->columns);
+    struct area progress = area_part(area, area->rows - 1, 0, 1, area->columns);
+    bool has_votes = badge_shows_votes(&model->cluster, id);
+    if (has_votes) paint_votes(&votes, model, id);
+    if (!has_votes || progress.y > votes.y) paint_progress(&progress, model, id);
 }
 
 unsigned card_changed_rows(const struct model *model, uint32_t id)
@@ -135,7 +143,8 @@ int card_number_columns(const struct area *area, int rows)
 void diagram_paint_card(const struct diagram *diagram, const struct area *card, uint32_t id)
 {
     bool is_quiet = !diagram->model->cluster.peer[id].process.alive || is_bystander(diagram, id);
-    int y = (card->rows - STATE_ROWS + 1) / 2, x = centered(card, STATE_COLUMNS);
+    int rows = card->rows >= ROOMY_CARD_ROWS ? 4 : 3, y = (card->rows - rows + 1) / 2,
+        x = centered(card, STATE_COLUMNS);
     int block = card_number_columns(card, card->rows);
     badge_paint_box(card, diagram->model, diagram->view, id);
     if (card->is_big) {
@@ -146,15 +155,12 @@ void diagram_paint_card(const struct diagram *diagram, const struct area *card, 
         struct area name = area_part(card, y - 1, x, 1, STATE_COLUMNS);
         paint_name(&name, is_quiet ? INK_QUIET : INK_STRONG, diagram->view, id);
     }
-    struct area state = area_part(card, y, x, STATE_ROWS, STATE_COLUMNS);
+    struct area state = area_part(card, y, x, rows, STATE_COLUMNS);
     paint_state(&state, diagram->model, id, is_quiet);
-    for (int row = 0; row < STATE_ROWS && !card->is_big; row++)
-        if ((card_changed_rows(diagram->model, id) >> row & 1) != 0)
-            put_glyph(card, y + row, x + STATE_COLUMNS, INK_WARN, GLYPH_CHANGED);
-    /* a candidate's timer goes below its votes, or onto the border if there is no free row */
-    struct area timer = area_part(card, 0, block, card->rows, card->columns - block);
-    if (y + STATE_ROWS < card->rows - 1)
-        timer = area_part(card, y + STATE_ROWS, x, 1, STATE_COLUMNS);
-    badge_paint_candidate_timer(&timer, diagram->model, id);
+    bool is_candidate = peer_ink(diagram->model, id) == INK_CANDIDATE;
+    const int marked_rows[] = { 0, 1, is_candidate ? 2 : rows - 1 };
+    for (size_t i = 0; i < COUNT(marked_rows) && !card->is_big; i++)
+        if ((card_changed_rows(diagram->model, id) >> i & 1) != 0)
+            put_glyph(card, y + marked_rows[i], x + STATE_COLUMNS, INK_WARN, GLYPH_CHANGED);
     put_hit(card, 0, 0, card->rows, card->columns, (struct hit){ HIT_PEER, id, 0 });
 }

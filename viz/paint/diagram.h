@@ -78,6 +78,7 @@ bool diagram_has_majority(const struct diagram *diagram, peer_set side);
 
 /* ---- cards: card.c ---- */
 
+enum { ROOMY_CARD_ROWS = 7 }; /* such a card has room for both the votes and the timer */
 /* Draw a peer in an area that is higher than BADGE_BOX_ROWS. */
 void diagram_paint_card(const struct diagram *diagram, const struct area *card, uint32_t id);
 /* Return the width of the large number at the left end of a badge of `rows` rows, or 0. */

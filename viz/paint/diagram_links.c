@@ -215,7 +215,7 @@ void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
 }
 
 /* If too many peers are active, return the one whose requests are shown: the candidate that the
- * current step explains, or the selected peer, or else the first active peer. Return 0 to
+ * current step explains, or the selected peer, or else the first candidate. Return 0 to
  * show all requests. All are shown if there are few wires (three peers, or a partition), and at a
  * recorded event, which may concern any peer. */
 static uint32_t find_focus(const struct diagram *diagram)
@@ -229,7 +229,9 @@ static uint32_t find_focus(const struct diagram *diagram)
     if (candidate == 0 && peer_count(named) == 1) wanted = (uint32_t)__builtin_ctzll(named);
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {
         if (!is_active(diagram, id) || diagram_is_isolated(diagram, id)) continue;
-        if (active++ == 0 || id == wanted) focus = id;
+        active++;
+        if (model->cluster.peer[id].page.role == CANDIDATE && (focus == 0 || id == wanted))
+            focus = id;
     }
     if (active <= ACTIVE_MAX || model->cluster.peers <= 3 || diagram->placement.sides > 1) return 0;
     return model->past && model->play_ppm == 0 && focus != candidate ? 0 : focus;
@@ -281,7 +283,11 @@ static enum ink wire_ink(const struct diagram *diagram, uint32_t a, uint32_t b)
     if (diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut) return INK_DEAD;
     if (diagram_is_faulty(diagram, a, b) || diagram_is_faulty(diagram, b, a)) return INK_FAULT;
     if (!is_usable(diagram, a, b)) return INK_FAINT;
-    return shown_vote(diagram, a) == b || shown_vote(diagram, b) == a ? INK_GOOD : INK_QUIET;
+    /* green wires show whom a leader reaches, and who has voted for a candidate */
+    bool is_led =
+        peer_ink(diagram->model, a) == INK_LEADER || peer_ink(diagram->model, b) == INK_LEADER;
+    return is_led || shown_vote(diagram, a) == b || shown_vote(diagram, b) == a ? INK_GOOD
+                                                                                : INK_QUIET;
 }
 
 /* Draw the wires of either the usable links or the others, which are dotted. */

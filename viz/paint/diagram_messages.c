@@ -240,11 +240,20 @@ void diagram_paint_message_labels(const struct diagram *diagram)
         link->message = message;
         link->count = now > before ? 1 : link->count + 1;
     }
+    const struct message_event *previous = NULL;
     bool is_crowded = used > 2 * diagram->model->cluster.peers;
     uint32_t left = diagram->is_still ? UINT32_MAX : diagram->model->cluster.peers - 1;
     for (size_t i = 0; i < COUNT(links) * COUNT(links[0]) && left > 0; i++) {
         link = &links[i / COUNT(links)][i % COUNT(links)];
         if (link->count == 0 || !needs_label(diagram, link->message)) continue;
+        /* one label is enough for a broadcast that has only just left its sender */
+        const struct message_event *sent = &link->message->transit->sent;
+        if (diagram->is_still && link->message->step <= QUEUE_MAX) {
+            if (previous != NULL && previous->from == sent->from && previous->kind == sent->kind &&
+                !transit_is_reply(link->message->transit))
+                continue;
+            previous = sent;
+        }
         paint_message_label(diagram, link->message, link->count > 1, is_crowded);
         left--;
     }

@@ -117,6 +117,11 @@ static void paint_commands(const struct area *area, int y, bool is_close, const 
                            ? ink_of_committed(model, term)
                            : ink_of_pending(model, term);
         struct area row = area_part(area, y + 1, slot->x, 1, slot->width - grid->gap);
+        /* a neutral fill keeps the logs from outshining the diagram */
+        if (doomed == 0 && !is_close && area->theme->scheme == VIZ_256) {
+            ink = ink_of_pending(model, term);
+            put_fill(&row, 0, 0, row.columns, ink, L' ');
+        }
         if (slot->first != index) put_glyph(&row, 0, row.columns / 2, ink, GLYPH_OLDER);
         else wide_cell_put_command(&row, ink, entries_text(model->texts, id, index, term));
         if (is_close)

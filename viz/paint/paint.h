@@ -48,7 +48,7 @@ struct area {
     /* list to which drawing functions add mouse targets; NULL: no targets are needed */
     struct hits *hits;
     int y, x, rows, columns;
-    bool is_big; /* big type: text is bold, wires are heavy, and labels are filled */
+    bool is_big; /* big type: text is bold, messages are heavy, and labels are filled */
 };
 enum { SIDE_PANES = 4 };
 enum { BORDERS = 2 };         /* rows or columns that a box takes up */
@@ -194,10 +194,8 @@ void put_peer(const struct area *area, int y, const struct model *model, const s
  * follower. */
 void put_votes(const struct area *area, int y, int x, int width, const struct model *model,
                uint32_t peer, int pitch);
-/* Return the color of a timer, which changes shortly before the timeout. */
-enum ink timer_ink(uint32_t left_ppm);
-/* Draw the remaining time of a timer as a bar. */
-void put_timer(const struct area *area, int y, int x, int width, uint32_t left_ppm);
+/* Draw the remaining time of a timer as a bar. It turns yellow shortly before the timeout. */
+void put_timer(const struct area *area, int y, int x, int width, enum ink ink, uint32_t left_ppm);
 
 struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view);
@@ -250,9 +248,9 @@ void paint_badge(const struct area *badge, const struct model *model, const stru
 /* Draw an empty box in the color of a peer's role. That of a dead peer is faint. */
 void badge_paint_box(const struct area *box, const struct model *model, const struct view *view,
                      uint32_t id);
-/* Draw a candidate's timer in the last row of an area, without its first and last column. The
- * timers decide who ends a split vote. */
-void badge_paint_candidate_timer(const struct area *badge, const struct model *model, uint32_t id);
+/* Draw a candidate's timer in the middle of a box's edge. The timers decide who ends a split
+ * vote. */
+void badge_paint_candidate_timer(const struct area *edge, const struct model *model, uint32_t id);
 /* Return true if a peer is a candidate, or a leader that was elected a few seconds ago. */
 bool badge_shows_votes(const struct cluster_state *cluster, uint32_t id);
 /* Draw a peer's number, role and term on a card that is already filled, in front of its log. */

@@ -112,14 +112,9 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
     }
 }
 
-enum ink timer_ink(uint32_t left_ppm)
+void put_timer(const struct area *area, int y, int x, int width, enum ink ink, uint32_t left_ppm)
 {
-    return left_ppm < PPM / 100 * LOW_PERCENT ? INK_TIMER_LOW : INK_TIMER;
-}
-
-void put_timer(const struct area *area, int y, int x, int width, uint32_t left_ppm)
-{
-    enum ink ink = timer_ink(left_ppm);
+    if (left_ppm < PPM / 100 * LOW_PERCENT) ink = INK_TIMER_LOW;
     int halves = (int)((2ull * (unsigned)width * left_ppm + PPM - 1) / PPM);
     for (int i = 0; i < width; i++) {
         if (halves >= 2 * i + 2) put_glyph(area, y, x + i, ink, GLYPH_TIMER);
@@ -191,7 +186,7 @@ static void paint_timer(const struct cell *cell)
          follows = cell->peer->page.role == FOLLOWER;
     int room = cell->width - (runs ? TIME_WIDTH : 0);
     if (!follows) paint_votes(cell, room);
-    else if (runs) put_timer(cell->area, cell->y, cell->x, room, left);
+    else if (runs) put_timer(cell->area, cell->y, cell->x, room, INK_TIMER, left);
     if (runs && (follows || (int)cluster->peers <= room)) paint_time_left(cell, cell->x + room + 1);
 }
 

@@ -67,7 +67,7 @@ static void paint_due_time(const struct area *area, int y, const struct model *m
     uint64_t begin = message != NULL ? message->sent_at_ns : page->timer_started_ns;
     if (message != NULL) paint_progress(area, y, WHEN, remaining_ppm(begin, pending->when_ns, now));
     else if (!pending->is_heartbeat)
-        put_timer(area, y, WHEN, BAR, remaining_ppm(begin, pending->when_ns, now));
+        put_timer(area, y, WHEN, BAR, INK_TIMER, remaining_ppm(begin, pending->when_ns, now));
     bool is_far = left >= NS_PER_S;
     put_text(area, y, WHEN + BAR + 1, INK_QUIET, "%6.*f %s", is_far ? 3 : 1,
              (double)left / (double)(is_far ? NS_PER_S : NS_PER_MS), is_far ? "s" : "ms");

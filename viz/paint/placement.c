@@ -13,7 +13,8 @@ static const struct badge_size {
 } sizes[] = {
     { 11, 36, 0, 10 },
     { 7, 27, 0, 6 },
-    { 8, 24, 14, 0 },
+    { 9, 24, 12, 0 },
+    { 7, 18, 6, 0 },
     { 6, 18, 6, 0 },
     { 5, 22, 0, 2 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 2, 2 },

@@ -61,6 +61,9 @@ bool verb_line_suggest(const struct view *view, const struct model *model, char 
         leader == 0 || (view->has_selected && (peers < 5 || view->selected % peers + 1 == leader));
     uint32_t first = is_selected_first ? view->selected : leader;
     peer_set minority = peer_bit(first);
+    /* dead peers come first, so that the other side keeps a running majority */
+    for (uint32_t id = 1; id <= peers && peer_count(minority) < (peers - 1) / 2; id++)
+        if (!model->cluster.peer[id].process.alive) minority |= peer_bit(id);
     for (uint32_t i = 1; peer_count(minority) < (peers - 1) / 2; i++)
         minority |= peer_bit((first - 1 + i) % peers + 1);
     struct out out = { text, size, 0 };

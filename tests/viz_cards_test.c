@@ -1,0 +1,120 @@
+/* tests/viz_cards_test.c - the screen at 120x40, where the peers are cards. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/cmocka.h"
+#include "tests/harness/frames.h"
+#include "tests/harness/scenes.h"
+#include "viz/paint/router.h"
+
+/* Return the row and column at which a frame of 120x40 shows `text` first. */
+static struct point find_in_frame(const struct model *model, const struct view *view,
+                                  const char *text)
+{
+    char *frame = frame_text(model, view, 120, 40);
+    const char *found = strstr(frame, text);
+    struct point at = { 0 };
+    if (found == NULL) fail_msg("no '%s' in:\n%s", text, frame);
+    for (const char *c = frame; c < found; c++)
+        at = *c == '\n' ? (struct point){ at.y + 1, 0 }
+                        : (struct point){ at.y, at.x + ((*c & 0xc0) != 0x80) };
+    free(frame);
+    return at;
+}
+
+static void diagram_stays_in_place_on_other_tabs(void **state)
+{
+    UNUSED(state);
+    static const enum pane panes[] = { PANE_EVENTS, PANE_LINKS, PANE_PENDING, PANE_FAULTS };
+    struct model *model = scene_led_by(2, 5);
+    model->cluster.peer[3].process.alive = 0;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    struct point home = find_in_frame(model, view, "  dead  ");
+    for (size_t i = 0; i < COUNT(panes); i++) {
+        view_show_pane(view, panes[i]);
+        struct point at = find_in_frame(model, view, "  dead  ");
+        assert_memory_equal(&at, &home, sizeof(at));
+    }
+    free(view);
+    free(model);
+}
+
+static void cards_mark_what_a_step_changed(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    for (uint32_t id = 1; id <= 5; id++) model->before[id] = model->cluster.peer[id].page;
+    model->highlights_changes = true;
+    model->cluster.peer[4].page.term = 7;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    assert_int_equal(find_in_frame(model, view, "*").y,
+                     find_in_frame(model, view, "  term 7    *").y);
+    find_in_frame(model, view, "* changed");
+    free(view);
+    free(model);
+}
+
+static void large_screen_lists_the_steps_so_far(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    struct point leader = find_in_frame(model, view, "  leader  ");
+    view->playback.explanation = (struct explanation){
+        .count = 3, .step = { { .text = "First." }, { .text = "Second." }, { .text = "Third." } }
+    };
+    view->playback.step = 1;
+    assert_int_equal(find_in_frame(model, view, "▌ 2  Second.").y,
+                     find_in_frame(model, view, " 1  First.").y + 2);
+    assert_int_equal(find_in_frame(model, view, "  leader  ").y, leader.y);
+    char *frame = frame_text(model, view, 120, 40);
+    assert_null(strstr(frame, "Third."));
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void partition_key_leaves_a_running_majority(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    model->cluster.peer[5].process.alive = 0;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    type_keys(view, model, "P");
+    find_in_frame(model, view, "partition 2 5 | 1 3 4");
+    free(view);
+    free(model);
+}
+
+static void candidate_shows_its_votes_above_its_timer(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    model->cluster.peer[1].page.role = CANDIDATE;
+    model->cluster.peer[1].page.votes = peer_bit(1);
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    assert_int_equal(find_in_frame(model, view, "│  ━").y,
+                     find_in_frame(model, view, "● ○ ○ ○ ○").y + 1);
+    free(view);
+    free(model);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(diagram_stays_in_place_on_other_tabs),
+        cmocka_unit_test(cards_mark_what_a_step_changed),
+        cmocka_unit_test(large_screen_lists_the_steps_so_far),
+        cmocka_unit_test(partition_key_leaves_a_running_majority),
+        cmocka_unit_test(candidate_shows_its_votes_above_its_timer),
+    };
+    frames_open();
+    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    frames_close();
+    return failed;
+}
