@@ -206,6 +206,79 @@ static void stale_leader_has_its_own_color(void **state)
     free(model);
 }
 
+static void add_message(struct model *model, struct message_event message)
+{
+    struct trace_event event;
+    message.term = 4;
+    message_event_encode(&message, &event);
+    model_event(model, &event, &model->cluster, 0);
+}
+
+/* Return the number of acks in the lanes. Each one must follow its request. */
+static int count_round_trips(const struct model *model)
+{
+    struct view *view = new_view(model, true);
+    type_keys(view, model, "\xf7");
+    char *frame = frame_text(model, view, 120, 40), request[32];
+    int count = 0;
+    for (const char *ack = frame; (ack = strstr(ack + 1, "ack up to ")) != NULL; count++) {
+        snprintf(request, sizeof(request), "append %d,", atoi(ack + strlen("ack up to ")));
+        assert_non_null(memmem(frame, (size_t)(ack - frame), request, strlen(request)));
+    }
+    assert_null(strstr(frame, "applies"));
+    free(frame);
+    free(view);
+    return count;
+}
+
+static void round_trips_get_half_of_a_stopped_or_old_pane(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    struct trace_event event = { .kind = TRACE_BECAME_LEADER, .self = 2, .term = 4 };
+    model_event(model, &event, &model->cluster, 0);
+    event.kind = TRACE_APPLIED;
+    for (uint32_t ms = 1; ms < 50; ms++) {
+        add_step(model, (struct step)ARRIVED(1, ms, ms));
+        add_message(model, (struct message_event){ ms * NS_PER_MS, TRACE_RECEIVED, 1, 2,
+                                                   MESSAGE_APPEND_REPLY, true, .count = 1,
+                                                   .prev_index = ms - 1, .detail = ms });
+        for (int i = 0; i < 3; i++) model_event(model, &event, &model->cluster, 0);
+    }
+    add_step(model, (struct step)ARRIVED(1, 50, 50));
+    model->commits_per_s = 200;
+    model->cluster.time_ns = NS_PER_S;
+    assert_int_equal(count_round_trips(model), 3);
+    model->cluster.time_ns = 20 * NS_PER_S;
+    assert_int_equal(count_round_trips(model), 6);
+    model->cluster.time_ns = NS_PER_S;
+    model->commits_per_s = 0;
+    model->cluster.clock.rate_ppm = 0;
+    model->cluster.page.load_on = 1;
+    assert_int_equal(count_round_trips(model), 6);
+    free(model);
+}
+
+static void probe_is_not_called_a_heartbeat(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    struct trace_event event = { 5, TRACE_BACKED_OFF, 2, 1, .term = 4 };
+    event.old_index = 9;
+    event.new_index = 4;
+    model_event(model, &event, &model->cluster, 0);
+    struct message_event empty = {
+        6, TRACE_RECEIVED, 2, 1, MESSAGE_APPEND_REQUEST, .prev_index = 3
+    };
+    for (empty.detail = 4; empty.detail <= 5; empty.detail++) add_message(model, empty);
+    empty.prev_index = 8;
+    add_message(model, empty);
+    assert_rows(model, (const char *[]){ "|   *", "<---o   |   |   |  2 > 1 heartbeat",
+                                         "<---o   |   |   |  2 > 1 probe, term 4",
+                                         "<---o   |   |   |  2 > 1 heartbeat", NULL });
+    free(model);
+}
+
 int main(void)
 {
     GROUP_ROWS(message_rows, name, messages_have_their_rows);
@@ -214,6 +287,8 @@ int main(void)
     GROUP_TEST(loss_that_causes_a_rejection_outlasts_routine_rows);
     GROUP_TEST(stale_leader_has_its_own_color);
     GROUP_TEST(lost_write_and_its_causes_outlast_a_load);
+    GROUP_TEST(round_trips_get_half_of_a_stopped_or_old_pane);
+    GROUP_TEST(probe_is_not_called_a_heartbeat);
     frames_open();
     int failed = group_run("lanes");
     frames_close();

@@ -6,6 +6,7 @@
 #include "viz/model/feed.h"
 #include "viz/model/summary.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /* ---- rows ---- */
@@ -108,11 +109,22 @@ static void mark_cause(struct space_time *diagram, const struct trace_event *eff
     }
 }
 
+bool space_time_is_probe(const struct space_time *diagram, const struct message_event *message)
+{
+    if (message->kind != MESSAGE_APPEND_REQUEST || message->count > 0) return false;
+    const struct trace_event *last = &diagram->backed_off[message->to];
+    bool has_ended = message->event != TRACE_SENT && message->event != TRACE_HELD;
+    return last->self == message->from && last->term == message->term &&
+           last->new_index == message->prev_index + 1 &&
+           last->time_ns <= (has_ended ? message->detail : message->time_ns);
+}
+
 bool space_time_event(struct space_time *diagram, const struct cluster_state *state,
                       const struct trace_event *event, uint64_t position)
 {
     struct message_event message = { 0 };
     if (event->self > PEER_MAX || event->other > PEER_MAX) return false;
+    if (event->kind == TRACE_BACKED_OFF) diagram->backed_off[event->other] = *event;
     if (!space_time_has_row(event->kind)) return false;
     if (trace_is_message(event->kind) && !message_event_decode(event, &message)) return false;
     if (event->kind == TRACE_APPEND_REJECTED_SHORT) mark_gap(diagram, event);
@@ -129,6 +141,7 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     }
     row->event = *event;
     row->is_copy = event->kind == TRACE_RECEIVED && received_before(diagram, &message);
+    row->is_probe = space_time_is_probe(diagram, &message);
     row->position = position;
     row->peers |= peer_bit(self);
     for (uint32_t id = 1; id <= state->peers; id++) {
@@ -171,6 +184,39 @@ uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age)
     return 0;
 }
 
+/* Return true if the row at `age` shows the arrival of entries, or of the reply to them. */
+static bool decode_arrival(const struct space_time *diagram, uint64_t age, uint8_t kind,
+                           struct message_event *message)
+{
+    const struct space_time_row *row = space_time_row_at(diagram, age);
+    return row != NULL && row->event.kind == TRACE_RECEIVED &&
+           message_event_decode(&row->event, message) && message->kind == kind &&
+           message->count > 0;
+}
+
+uint64_t space_time_round_trips(const struct space_time *diagram, int count,
+                                bool is_chosen[SPACE_TIME_ROWS])
+{
+    struct message_event ack, append;
+    uint64_t end = 0, chosen_ns[PEER_MAX + 1] = { 0 };
+    for (uint64_t age = 0; age < SPACE_TIME_ROWS && count > 0; age++) {
+        if (!decode_arrival(diagram, age, MESSAGE_APPEND_REPLY, &ack) || !ack.granted) continue;
+        if (chosen_ns[ack.from] == ack.detail) continue; /* leave room for other followers */
+        for (uint64_t older = age + 1; older < SPACE_TIME_ROWS; older++) {
+            if (!decode_arrival(diagram, older, MESSAGE_APPEND_REQUEST, &append) ||
+                append.to != ack.from || append.term != ack.term ||
+                message_event_last_index(&append) != message_event_last_index(&ack))
+                continue;
+            is_chosen[age] = is_chosen[older] = true;
+            chosen_ns[ack.from] = ack.detail;
+            end = MAX_OF(end, older + 1);
+            count--;
+            break;
+        }
+    }
+    return end;
+}
+
 peer_set space_time_receivers(const struct space_time_row *row)
 {
     return row->event.kind == TRACE_LOST_FULL ? peer_bit(row->event.other) : row->peers;
@@ -208,6 +254,13 @@ bool space_time_is_user_write(const struct space_time_row *row)
 
 /* ---- text ---- */
 
+void space_time_message_text(const struct message_event *message, bool is_probe, char *text,
+                             size_t size)
+{
+    if (is_probe) snprintf(text, size, "probe, term %llu", U(message->term));
+    else message_event_text(message, text, size);
+}
+
 void space_time_text(const struct space_time_row *row, char *text, size_t size)
 {
     struct out out = { .text = text, .size = size };
@@ -223,7 +276,7 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
             out_add(&out, " (peer %u)", row->event.other);
         return;
     }
-    message_event_text(&message, description, sizeof(description));
+    space_time_message_text(&message, row->is_probe, description, sizeof(description));
     out_add(&out, "%u > ", message.from);
     if (message.event == TRACE_SENT || peer_count(row->peers) > 1)
         feed_list_peers(&out, row->peers);

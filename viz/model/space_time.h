@@ -22,6 +22,7 @@ struct space_time_row {
     bool is_copy;   /* the second copy of a duplicated message has arrived */
     /* the message has caused a deletion or a step-down, or its loss has caused a rejection */
     bool is_cause;
+    bool is_probe;               /* see space_time_is_probe */
     uint8_t lanes[PEER_MAX + 1]; /* the state of each peer's lane after the event (enum lane) */
 };
 struct space_time {
@@ -37,6 +38,7 @@ struct space_time {
         uint32_t from, to;
     } received
         [SPACE_TIME_ROWS]; /* hash table of recently received messages, to detect duplicates */
+    struct trace_event backed_off[PEER_MAX + 1]; /* the last such event about each follower */
 };
 
 /* Return true if this kind of event gets a row. Events that only checkers need, or that duplicate
@@ -53,6 +55,17 @@ const struct space_time_row *space_time_row_at(const struct space_time *diagram,
  * that sent it. Return 0 if the moment of sending matters: the message was delayed or overtaken, or
  * one of its peers changed its role in the meantime. */
 uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age);
+/* Find up to `count` of the newest round trips: the arrival of entries, and of their
+ * acknowledgment. Mark their rows in `is_chosen`, which is indexed by age. Return the age after the
+ * oldest such row, or 0 if there is none. */
+uint64_t space_time_round_trips(const struct space_time *diagram, int count,
+                                bool is_chosen[SPACE_TIME_ROWS]);
+/* Return true if a message has no entries because its leader is searching for the index at which
+ * the logs match. Only the leader's earlier events tell such a probe from a heartbeat. */
+bool space_time_is_probe(const struct space_time *diagram, const struct message_event *message);
+/* Describe a message as message_event_text does, unless it is a probe. */
+void space_time_message_text(const struct message_event *message, bool is_probe, char *text,
+                             size_t size);
 /* Return true if the row shows a normal heartbeat, append, commit or client operation. */
 bool space_time_is_routine(const struct space_time_row *row);
 /* Return true if the row shows a heartbeat or an append request, even a lost one, or the routine

@@ -195,6 +195,8 @@ static void paint_message_label(const struct diagram *diagram, const struct draw
     int step = moves ? diagram_own_step_at(diagram, &message->wire, LABEL_PROGRESS) : message->step;
     char text[LABEL_MAX];
     transit_text(transit, several, text);
+    if (space_time_is_probe(&diagram->model->space_time, &transit->sent))
+        snprintf(text, sizeof(text), "probe");
     if (is_crowded) text[strcspn(text, " ")] = '\0';
     struct point at = moves ? diagram_clear_cell(diagram, &message->wire, step, text)
                             : route_cell(&message->wire, step);

@@ -8,7 +8,7 @@
 #include <string.h>
 
 enum { TIME_WIDTH = 11, SENTENCE = 34, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_MAX_WIDTH = 10 };
-enum { LOAD_PER_S = 10, WRAP_INDENT = 2 };
+enum { LOAD_PER_S = 10, WRAP_INDENT = 2, OLD_STORY_S = 10 };
 
 /* A row of the diagram as the pane shows it. */
 struct shown_row {
@@ -82,6 +82,13 @@ static bool limits_routine(const struct model *model, const struct view *view)
            view->filter[0] == L'\0' && model->proof.count == 0;
 }
 
+/* The commit rate falls to zero while the clock is stopped. */
+static bool is_under_load(const struct model *model)
+{
+    return model->commits_per_s >= LOAD_PER_S ||
+           (!model->past && model->cluster.page.load_on && model->cluster.clock.rate_ppm == 0);
+}
+
 /* Return true if the filter or the f key hides a row. The f key never hides the proof of a
  * violation. It hides client operations only if they belong to a load, or if there is a proof. */
 static bool is_hidden(const struct space_time_row *row, const struct model *model,
@@ -93,8 +100,8 @@ static bool is_hidden(const struct space_time_row *row, const struct model *mode
         return !text_matches(text, view->filter);
     }
     if (proof_contains(&model->proof, &row->event, row->peers)) return false;
-    bool hides_clients = model->proof.count > 0 ||
-                         (model->commits_per_s >= LOAD_PER_S && !space_time_is_user_write(row));
+    bool hides_clients =
+        model->proof.count > 0 || (is_under_load(model) && !space_time_is_user_write(row));
     return (hides_routine(view) || is_old) &&
            (space_time_is_replication(row) || (hides_clients && space_time_is_routine(row)));
 }
@@ -250,6 +257,7 @@ struct shown_rows {
     int count;
     int fresh;  /* if older rows omit routine events, the number of newest rows that don't; or 0 */
     int recent; /* number of consecutive rows; the others are older proof */
+    bool is_sample; /* the newest rows omit routine events too, except for some round trips */
 };
 
 /* Return true if the losses can share a row. Append requests and replies may differ in their
@@ -361,6 +369,18 @@ static void add_proof(struct shown_rows *shown, const struct proof *proof, int c
             shown->at[shown->count++] = (struct shown_row){ .row = proof->row[count], .times = 1 };
 }
 
+/* Return how many of `rows` may be routine: a quarter, or half if the user has stopped the clock or
+ * nothing else has happened for a while. */
+static int routine_share(const struct model *model, const struct view *view, int rows)
+{
+    const struct space_time_row *row;
+    uint64_t age = 0;
+    do row = space_time_row_at(&model->space_time, age++);
+    while (row != NULL && is_hidden(row, model, view, true));
+    bool is_old = row == NULL || row->first_ns + OLD_STORY_S * NS_PER_S < model->cluster.time_ns;
+    return is_old || model->cluster.clock.rate_ppm == 0 ? (rows + 1) / 2 : rows / 4;
+}
+
 /* Choose the newest rows, but leave room for older proof and a line below it. */
 static void choose_rows(struct shown_rows *shown, const struct model *model,
                         const struct view *view, int rows)
@@ -373,17 +393,22 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
     bool is_filtered = is_limited || hides_routine(view) || view->filter[0] != L'\0';
     uint64_t ages = is_filtered ? AGES : SPACE_TIME_ROWS;
     uint32_t skip = view->pane == PANE_LANES ? view->scroll_offset : 0;
-    bool folds_rejections = is_limited && model->commits_per_s >= LOAD_PER_S;
+    bool folds_rejections = is_limited && is_under_load(model);
+    bool is_sampled[AGES] = { false };
     int older = 0;
     shown->count = 0;
-    shown->fresh = is_limited && skip == 0 ? rows / 4 : 0;
-    rows -= shown->fresh > 0; /* for the line between the two parts */
+    shown->fresh = is_limited && skip == 0 ? routine_share(model, view, rows) : 0;
+    uint64_t sample_end =
+        folds_rejections ? space_time_round_trips(diagram, (shown->fresh + 1) / 2, is_sampled) : 0;
+    shown->is_sample = sample_end > 0;
+    is_sampled[0] |= model->cluster.clock.rate_ppm == 0; /* the result of a single step */
+    rows -= shown->fresh > 0;                            /* for the line between the two parts */
     for (uint64_t age = 0; age < ages && space_time_row_at(diagram, age) != NULL; age++) {
         if (!take_row(&next, model, age, drawn) || is_hidden(row, model, view, false)) continue;
         if (!proof_contains(&model->proof, &row->event, row->peers) && fold_loss(shown, row))
             continue;
-        if (is_limited && shown->count >= shown->fresh && is_hidden(row, model, view, true))
-            continue;
+        bool is_fresh = shown->is_sample ? is_sampled[age] : shown->count < shown->fresh;
+        if (is_limited && !is_fresh && is_hidden(row, model, view, true)) continue;
         if (folds_rejections && fold_rejection(shown, row)) continue;
         if (skip > 0 && skip-- > 0) continue;
         if (shown->count >= rows) break;
@@ -394,6 +419,7 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
             (ink_of_event(shown->at[0].row.event.kind) != INK_BAD && shown->count < rows / 3);
         if (!is_needed && before > 0 && shown->count + before + 2 > rows) break;
         shown->at[shown->count++] = next;
+        if (age < sample_end) shown->fresh = shown->count;
         older = before;
     }
     shown->recent = shown->count;
@@ -437,6 +463,7 @@ void paint_space_time(const struct area *area, const struct model *model, const 
         put_fill(area, y, 1, area->columns - 2, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
         put_text(area, y++, TIME_WIDTH, INK_QUIET,
                  i == shown.recent ? " only the proof is shown above this line "
+                 : shown.is_sample ? " the latest round trips; f shows all events "
                                    : " routine events are hidden above this line; f shows all ");
     }
     if (shown.count == 0)

@@ -46,7 +46,9 @@ static void paint_message(const struct area *area, int y, const struct model *mo
     int x = put_text(area, y, PEERS, peer_ink(model, message->from), "%2u", message->from);
     x = put_text(area, y, x, INK_QUIET, " > ");
     put_text(area, y, x, peer_ink(model, message->to), "%u", message->to);
-    if (sent != NULL) message_event_text(sent, text, sizeof(text));
+    if (sent != NULL)
+        space_time_message_text(sent, space_time_is_probe(&model->space_time, sent), text,
+                                sizeof(text));
     else snprintf(text, sizeof(text), "%s", message_kind_name(message->kind));
     x = put_text(area, y, TEXT, INK_PLAIN, "%s", text);
     if ((message->flags & HELD_COPY) != 0) x = put_text(area, y, x, INK_FAULT, ", copy");
