@@ -282,7 +282,7 @@ static void small_grid_ends_at_the_commit_index_under_load(void **state)
     model->commits_per_s = 200;
     model->cluster.peer[1].page.commit_index = 880;
     model->cluster.peer[3].page.commit_index = 100; /* this peer doesn't keep up */
-    assert_small_screen_has(model, " 900       |\n");
+    assert_small_screen_has(model, " 9..900           |\n");
     assert_small_screen_has(model, "=== [+20] |\n");
     assert_small_screen_has(model, "=== [+800]|\n");
     model->cluster.clock.rate_ppm = 0;
@@ -319,6 +319,28 @@ static void bar_gets_shorter_with_the_lag(void **state)
     /* the bars have 39 columns; they lack the minimum of 2, and 287/900 of their length */
     assert_int_equal(bar_end(frame, "behind: 23") - bar_end(frame, "behind: 287"), 12 - 2);
     assert_non_null(strstr(frame, "[+n] awaiting commit"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void each_bar_has_its_range(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_with_long_logs(900);
+    struct view *view = new_view(model, true);
+    model->commits_per_s = 200;
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        page->term_run_count = 2;
+        page->term_runs[0].first_index = page->term_runs[0].term = 1;
+        page->term_runs[1].first_index = 710;
+        page->term_runs[1].term = 4;
+    }
+    state_derive(&model->cluster);
+    char *frame = frame_text(model, view, 120, 40);
+    if (strstr(frame, " 1..709 710..900 ") == NULL) fail_msg("no ranges in\n%s", frame);
+    assert_non_null(strstr(frame, " 1 ===  4 ==="));
     free(frame);
     free(view);
     free(model);
@@ -552,6 +574,7 @@ int main(void)
         cmocka_unit_test(deleted_entry_is_shown_with_its_command),
         cmocka_unit_test(small_grid_shows_the_entry_of_a_violation),
         cmocka_unit_test(small_grid_ends_at_the_commit_index_under_load),
+        cmocka_unit_test(each_bar_has_its_range),
         cmocka_unit_test(bar_gets_shorter_with_the_lag),
         cmocka_unit_test(entries_after_the_last_column_have_a_mark),
         cmocka_unit_test(uncommitted_entry_has_a_filled_cell),

@@ -139,7 +139,8 @@ void grid_choose_columns(struct grid *grid, const struct area *area, const struc
     place_columns(grid, x);
 }
 
-/* The widths depend only on the terms, so that no column moves while the log grows. */
+/* The widths depend only on the terms, so that no column moves while the log grows. The bars are
+ * not to scale, so each one is wide enough for its range of indexes. */
 void grid_choose_bands(struct grid *grid, const struct area *area,
                        const struct cluster_state *cluster, int x)
 {
@@ -148,16 +149,18 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
     for (uint32_t id = 2; id <= cluster->peers; id++)
         if (cluster->peer[id].page.commit_index > page->commit_index)
             page = &cluster->peer[id].page;
-    int all = area->columns - x - TAIL_COLUMNS + 1, newest = MAX_OF(all * 2 / 3, BAND_MIN);
-    int room = all - MIN_OF(newest, BAND_MAX); /* for earlier terms */
+    int all = area->columns - x - TAIL_COLUMNS + 1;
+    int room = all - BAND_MIN; /* for earlier terms */
     grid->has_bands = true;
     grid->gap = 1;
     grid->count = 1;
     grid->slot[0] = (struct slot){ 1, last_index, 0, 0, 0 };
     for (uint64_t i = page->term_run_count; i > 1 && grid->count < SLOTS_MAX; i--) {
         uint64_t first = page->term_runs[i - 1].first_index;
-        int width = MAX_OF(grid_digits(first), grid_digits(cluster->term) + 2) + grid->gap;
         if (first > last_index || first < 2) continue;
+        uint64_t begin = i > 2 ? page->term_runs[i - 2].first_index : 1;
+        int range = grid_digits(begin) + (begin + 1 < first ? 2 + grid_digits(first - 1) : 0);
+        int width = MAX_OF(range, grid_digits(cluster->term) + 2) + grid->gap;
         grid->slot[grid->count - 1].first = first;
         if (width > room) break;
         grid->slot[grid->count++] = (struct slot){ 1, first - 1, 0, width, 0 };

@@ -156,18 +156,17 @@ int grid_index_end(const struct grid *grid, uint64_t index)
     return MAX_OF(width / 2 + 1, MIN_OF(digits, width - 1));
 }
 
-/* Draw the first index of each term, and the last index of the newest term. */
+/* Draw the range of each term, such as "1..709". If it is too long, omit its first index. */
 static void paint_band_indexes(const struct area *area, const struct grid *grid)
 {
-    const struct slot *newest = &grid->slot[0];
-    int end = 0;
-    for (uint32_t i = grid->count; i > 0; i--) {
-        const struct slot *slot = &grid->slot[i - 1];
-        int x = slot->x + (grid_digits(slot->first) < slot->width - grid->gap);
-        end = put_text(area, 0, x, INK_TITLE, "%" PRIu64, slot->first);
+    for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++) {
+        char text[48];
+        int length = snprintf(text, sizeof(text), "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
+        bool fits = slot->x + length <= area->columns;
+        if (slot->first == slot->last)
+            put_text(area, 0, slot->x, INK_TITLE, "%" PRIu64, slot->last);
+        else put_if_fits(area, 0, slot->x, INK_TITLE, "%s", fits ? text : strchr(text, '.'));
     }
-    int x = newest->x + newest->width - grid->gap - grid_digits(newest->last);
-    put_if_fits(area, 0, MAX_OF(x, end + 1), INK_TITLE, "%" PRIu64, newest->last);
 }
 
 void grid_paint_indexes(const struct area *area, const struct grid *grid, const struct model *model,
