@@ -24,21 +24,20 @@ static const struct bar_row {
     { "marks have labels, and an isolated peer's elections have one mark", "4",
       "  /              x              e", 2,
       " 00:00 - term 4 --------------------------------------------------------- 00:12\n"
-      "         / partition    x kill 3       e election\n" },
+      "         | partition    | kill 3       | election\n" },
     { "a heal differs from a cut", "4", "/           h         + ", 2,
-      "\n       / partition + heal    + restart 3\n" },
-    { "a label gives way to the next mark", "4", "/   h ", 2, "\n       /   + heal\n" },
+      "\n       | partition | heal    | restart 3\n" },
+    { "a label gives way to the next mark", "4", "/   h ", 2, "\n       |   | heal\n" },
     { "marks keep their order", "4", "/   h   /   h       t ", 2,
-      "\n       /   +   /   + heal  e timeout\n" },
-    { "a write is labeled with its command", "4", "x    w         w ", 2,
-      "\n       x kill 1       w put a 1\n" },
+      "\n       |   |   |   | heal  | timeout\n" },
+    { "a write has only a tick", "4", "x    w         w ", 2, "\n       | kill 1       |\n" },
     { "of close marks, only the last one has a label", "4", "  /x+ ", 2,
-      " 00:12\n         /x+ restart 5\n" },
+      " 00:12\n         ||| restart 5\n" },
     { "a restart keeps its mark before a partition", "4", "+   / ", 2,
-      " 00:12\n       +   / partition\n" },
-    { "close kills share a label", "4", "x x ", 2, " 00:12\n       x kill 1 3\n" },
+      " 00:12\n       |   | partition\n" },
+    { "close kills share a label", "4", "x x ", 2, " 00:12\n       | kill 1 3\n" },
     { "the newest mark has a whole label", "4",
-      "                                                                 /", 2, " partition /\n" },
+      "                                                                 /", 2, " partition |\n" },
     { "short terms have short labels", "1111111.22..3", " ", 2, " 00:00 - t1 --.t2..- term 3 --" },
     { "a gap stands for an election", "11111112", "       e ", 1, " 00:00 - t1 -.- term 2 --" },
     { "a mark below the line does not move a label", "11111.2", "  /  ", 2,
@@ -128,6 +127,25 @@ static void cell_of_a_win_has_a_leader(void **state)
     assert_true(timeline.cells[0].has_leader);
 }
 
+static void every_leader_is_visible(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct trace_event win = { .kind = TRACE_BECAME_LEADER };
+    for (uint64_t i = 0; i < COLUMNS; i++) { /* two leaders in cell 3, and two in the last one */
+        uint64_t term = i < 3 ? 0 : i < COLUMNS - 1 ? 2 : 5;
+        model->timeline.count = i + 1;
+        model->timeline.cells[i] = (struct timeline_cell){ .term = term, .has_leader = term > 0 };
+        for (win.term = term - 1; (i == 3 || term == 5) && win.term <= term; win.term++)
+            timeline_event(&model->timeline, &win);
+    }
+    assert_shown(model, view, 1, " 00:00 ...t1- term 2 -");
+    assert_shown(model, view, 1, "--.t4t5 00:12");
+    free(view);
+    free(model);
+}
+
 static void end_time_does_not_depend_on_the_position(void **state)
 {
     UNUSED(state);
@@ -202,7 +220,7 @@ static void only_the_user_marks_writes_under_load(void **state)
     model->timeline.count = 5;
     model_event(model, &load, &model->cluster, 0);
     model_event(model, &call, &model->cluster, 0);
-    assert_shown(model, view, 2, "\n                       w put a 1\n");
+    assert_shown(model, view, 2, "\n                       |\n");
     free(view);
     free(model);
 }
@@ -213,6 +231,7 @@ int main(void)
     GROUP_TEST(tall_screen_has_a_line_instead_of_filled_bands);
     GROUP_TEST(big_type_keeps_the_timeline_above_two_writes);
     GROUP_TEST(cell_of_a_win_has_a_leader);
+    GROUP_TEST(every_leader_is_visible);
     GROUP_TEST(end_time_does_not_depend_on_the_position);
     GROUP_TEST(cursor_does_not_cover_a_label);
     GROUP_TEST(forced_timeouts_split_the_vote_unless_a_peer_wins);

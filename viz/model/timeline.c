@@ -45,6 +45,7 @@ enum timeline_mark timeline_mark_of(uint32_t kind)
 
 void timeline_merge_mark(struct timeline_cell *cell, const struct timeline_cell *later)
 {
+    cell->won |= later->won;
     if (later->mark == cell->mark && later->event.kind == cell->event.kind)
         cell->peers |= later->peers;
     /* the command that has changed links follows their new rules */
@@ -81,6 +82,9 @@ void timeline_event(struct timeline *timeline, const struct trace_event *event)
         later.mark = strncmp(command, "heal", 4) == 0 ? TIMELINE_RESTART : TIMELINE_LINKS;
     }
     if (event->kind == TRACE_TIMEOUT_FORCED) later.mark = TIMELINE_TIMEOUT;
+    /* a dashboard that attaches later reads old events into its first cell */
+    bool is_old = timeline->count == 1 && event->time_ns < cell->begin_ns;
+    if (event->kind == TRACE_BECAME_LEADER && !is_old) later.won = 1ULL << event->term % 64;
     timeline_merge_mark(cell, &later);
     track_split_vote(timeline, event);
 }

@@ -33,6 +33,7 @@ struct timeline_cell {
      * number of the cell's first event in the recording */
     uint64_t term, position;
     bool has_leader; /* there was a leader at the end of the cell */
+    uint64_t won;    /* bit (term % 64) for each election that a peer has won in this cell */
     enum timeline_mark mark;
     struct trace_event event; /* the event that the mark stands for */
     peer_set peers;           /* the `other` peers of all such events in this cell */
@@ -54,7 +55,7 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
 enum timeline_mark timeline_mark_of(uint32_t kind);
 /* Mark the newest cell if the event has a mark. */
 void timeline_event(struct timeline *timeline, const struct trace_event *event);
-/* Add the mark of a later cell to `cell` (TL2). */
+/* Add the mark and the wins of a later cell to `cell` (TL2). */
 void timeline_merge_mark(struct timeline_cell *cell, const struct timeline_cell *later);
 
 #endif

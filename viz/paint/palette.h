@@ -122,12 +122,12 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(TIMELINE_LED, L'━', L'-', "timeline: time with a leader, in the color of its term")          \
     X(TIMELINE_LEADERLESS, L'╌', L'.', "timeline: time without a leader")                          \
     X(TIMELINE_HERE, L'▲', L'^', "timeline: the current position")                                 \
-    X(TIMELINE_WRITE, L'•', L'w', "timeline: a client sent a command")                             \
-    X(TIMELINE_ELECTION, L'◇', L'e', "timeline: an election started")                              \
-    X(TIMELINE_KILL, L'†', L'x', "timeline: a peer was killed or died")                            \
-    X(TIMELINE_PAUSE, L'‖', L'p', "timeline: a peer was paused")                                   \
-    X(TIMELINE_RESTART, L'+', L'+', "timeline: a restart, a resumed peer or healed links")         \
-    X(TIMELINE_LINKS, L'/', L'/', "timeline: links were cut or given faults")                      \
+    X(TIMELINE_TICK, L'╵', L'|', "timeline: a fault, an election or a write")                      \
+    X(TIMELINE_ELECTION, L'◇', L'e', "graphs: an election started")                                \
+    X(TIMELINE_KILL, L'†', L'x', "graphs: a peer was killed or died")                              \
+    X(TIMELINE_PAUSE, L'‖', L'p', "graphs: a peer was paused")                                     \
+    X(TIMELINE_RESTART, L'+', L'+', "graphs: a restart, a resumed peer or healed links")           \
+    X(TIMELINE_LINKS, L'/', L'/', "graphs: links were cut or given faults")                        \
     X(TIMELINE_PLAN_FAILED, L'F', L'F', "timeline: the plan failed")                               \
     X(TIMELINE_UNSAFE, L'!', L'!', "timeline: safety was violated")                                \
     X(LANE, L'│', L'|', "lanes: a follower's lane; time runs downwards")                           \

@@ -1,5 +1,5 @@
 /* viz/paint/timeline_bar.c - draws the timeline: a labeled line for each leader's term, and
- * labeled marks for faults and writes below it. A single row marks only failures. */
+ * ticks for faults and writes below it. A single row marks only failures. */
 #include "viz/paint/paint.h"
 
 #include "base/trace_text.h"
@@ -16,12 +16,12 @@ static const struct {
     const char *meaning;
 } marks[] = {
     [TIMELINE_NO_MARK] = { INK_PLAIN, GLYPH_TIMELINE_LED, "" },
-    [TIMELINE_WRITE] = { INK_PLAIN, GLYPH_TIMELINE_WRITE, "write" },
+    [TIMELINE_WRITE] = { INK_QUIET, GLYPH_TIMELINE_TICK, "write" },
     [TIMELINE_ELECTION] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "election" },
     [TIMELINE_TIMEOUT] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "timeout" },
     [TIMELINE_SPLIT_VOTE] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "split vote" },
     [TIMELINE_LINKS] = { INK_FAULT, GLYPH_TIMELINE_LINKS, "link change" },
-    [TIMELINE_RESTART] = { INK_PLAIN, GLYPH_TIMELINE_RESTART, "restart" },
+    [TIMELINE_RESTART] = { INK_GOOD, GLYPH_TIMELINE_RESTART, "restart" },
     [TIMELINE_PAUSE] = { INK_PAUSED, GLYPH_TIMELINE_PAUSE, "pause" },
     [TIMELINE_KILL] = { INK_DEAD, GLYPH_TIMELINE_KILL, "death" },
     [TIMELINE_PLAN_FAILED] = { INK_BAR_BAD, GLYPH_TIMELINE_PLAN_FAILED, "failed plan" },
@@ -74,18 +74,11 @@ static void fit(struct columns *columns, const struct timeline *timeline, bool i
     for (uint64_t x = 0; x < room; x++) {
         uint64_t first = x * count / room;
         columns->cell[x] = combine(timeline, begin + first, begin + (x + 1) * count / room);
-        if (x > 0 && first == (x - 1) * count / room) columns->cell[x].mark = TIMELINE_NO_MARK;
+        if (x == 0 || first != (x - 1) * count / room) continue;
+        columns->cell[x].mark = TIMELINE_NO_MARK;
+        columns->cell[x].won = 0;
     }
     columns->count = (int)room;
-}
-
-/* Return the command of a write's mark, or "" if it is unknown. */
-static const char *command_of(const struct model *model, const struct trace_event *event,
-                              char text[TRACE_COMMAND_MAX + 1])
-{
-    if (event->kind == TRACE_CALLED) return trace_event_command(event, text);
-    const char *command = entries_text(model->texts, event->self, event->last_index, event->term);
-    return command != NULL ? command : "";
 }
 
 /* Omit the marks for the writes of a load, and for all writes if they would fill the row. */
@@ -97,20 +90,50 @@ static void omit_writes(struct columns *columns, const struct timeline *timeline
         writes += timeline->cells[i].mark == TIMELINE_WRITE;
     for (int x = 0; x < columns->count; x++) {
         struct timeline_cell *cell = &columns->cell[x];
-        char text[TRACE_COMMAND_MAX + 1];
+        const struct trace_event *event = &cell->event;
         if (cell->mark != TIMELINE_WRITE) continue;
-        bool is_load = cell->event.kind == TRACE_PROPOSED &&
-                       feed_is_load(command_of(columns->model, &cell->event, text));
+        const char *command =
+            entries_text(columns->model->texts, event->self, event->last_index, event->term);
+        bool is_load = event->kind == TRACE_PROPOSED && command != NULL && feed_is_load(command);
         if (is_load || writes > WRITES_MAX) cell->mark = TIMELINE_NO_MARK;
     }
 }
 
-/* Separate consecutive terms, even if the election took less than a column. */
+/* Give each leader two columns for a label like "t1", or one if there are many leaders, even if it
+ * led for a shorter time. Later terms move to the right. */
+static void widen_short_terms(struct columns *columns)
+{
+    int left = 0, next = 0; /* wins without a column, and the first column that they may take */
+    uint64_t terms[TIMELINE_CELLS];
+    for (int x = 0; x < columns->count; x++) {
+        left += __builtin_popcountll(columns->cell[x].won);
+        terms[x] = columns->cell[x].term;
+    }
+    if (left > columns->count) return;
+    int width = 4 * left <= columns->count ? 2 : 1;
+    for (int x = 0; x < columns->count; x++) {
+        uint64_t oldest = terms[x] - MIN_OF(terms[x], 32); /* `won` has room for 64 terms */
+        for (uint64_t term = oldest; term - oldest < 64; term++) {
+            if ((columns->cell[x].won >> term % 64 & 1) == 0) continue;
+            next = MIN_OF(MAX_OF(next, x), columns->count - width * left);
+            for (int end = next + width; next < end; next++) {
+                columns->cell[next].term = term;
+                columns->cell[next].has_leader = true;
+            }
+            left--;
+        }
+    }
+}
+
+/* Separate consecutive terms, even if the election took less than a column. A short term keeps all
+ * its columns. */
 static void separate_terms(struct columns *columns)
 {
-    for (struct timeline_cell *cell = columns->cell; cell + 1 < columns->cell + columns->count;
-         cell++)
-        if (cell[1].has_leader && cell[1].term != cell->term) cell->has_leader = false;
+    for (int x = 2; x + 1 < columns->count; x++) {
+        struct timeline_cell *cell = &columns->cell[x];
+        bool is_long = cell[-2].has_leader && cell[-2].term == cell->term;
+        if (is_long && cell[1].has_leader && cell[1].term != cell->term) cell->has_leader = false;
+    }
 }
 
 /* The gap before a term already shows its election. Mark only the first election that starts while
@@ -214,9 +237,8 @@ static const char *verb_of(uint32_t kind)
     }
 }
 
-/* Say what has happened, as in "kill 4", "partition" or "put a 1". Return the label's length. */
-static int describe_mark(const struct model *model, const struct timeline_cell *cell,
-                         char label[LABEL_SIZE])
+/* Say what has happened, as in "kill 4" or "partition". Return the label's length. */
+static int describe_mark(const struct timeline_cell *cell, char label[LABEL_SIZE])
 {
     enum { COMMAND_MAX = 10 }; /* of a longer command, only the verb is shown */
     char text[128] = "";
@@ -230,9 +252,6 @@ static int describe_mark(const struct model *model, const struct timeline_cell *
             text[out.length = strcspn(text, " ")] = '\0';
             if (event->other != 0) out_add(&out, " %u", event->other);
         }
-    } else if (cell->mark == TIMELINE_WRITE) {
-        char command[TRACE_COMMAND_MAX + 1];
-        out_add(&out, "%s", command_of(model, event, command));
     }
     if (strlen(text) >= LABEL_SIZE) text[strcspn(text, " ")] = '\0';
     snprintf(label, LABEL_SIZE, "%.*s", LABEL_SIZE - 1,
@@ -278,8 +297,7 @@ static void merge_similar(struct columns *columns, int x)
     char label[LABEL_SIZE];
     struct timeline_cell *cell = &columns->cell[x];
     if (verb_of(cell->event.kind) == NULL) return;
-    for (int i = x + 1;
-         i < columns->count && i <= x + 2 + describe_mark(columns->model, cell, label); i++) {
+    for (int i = x + 1; i < columns->count && i <= x + 2 + describe_mark(cell, label); i++) {
         struct timeline_cell *later = &columns->cell[i];
         if (later->mark < TIMELINE_TIMEOUT) continue;
         if (later->event.kind != cell->event.kind) return;
@@ -288,22 +306,28 @@ static void merge_similar(struct columns *columns, int x)
     }
 }
 
-/* Draw the label of column x after its mark, or before it at the right edge. Return false if other
- * marks or labels leave no room. */
-static bool label_mark(struct columns *columns, int x)
+static void put_tick(struct columns *columns, int x, enum ink ink)
 {
-    char label[LABEL_SIZE];
-    int length = describe_mark(columns->model, &columns->cell[x], label);
-    bool is_before = x + 2 + length > columns->area.columns;
-    int begin = is_before ? x - 2 - length : x + 1, end = begin + length + 2;
-    if (!is_unused(columns, begin, end)) return false;
-    for (int i = begin; i < end; i++) columns->is_used[i] = true;
-    put_text(&columns->area, 1, begin + 1, INK_TITLE, "%s", label);
-    return true;
+    put_glyph(&columns->area, 1, x, ink, GLYPH_TIMELINE_TICK);
+    columns->is_used[x] = true;
 }
 
-/* Marks never leave their columns, so they stay in order. Faults and commands get their marks
- * first, and then the labels that fit. Elections and writes appear only with their labels. */
+/* Draw the tick of column x with its label, unless other ticks or labels leave no room. At the
+ * right edge, the label comes first. */
+static void label_mark(struct columns *columns, int x)
+{
+    char label[LABEL_SIZE];
+    int length = describe_mark(&columns->cell[x], label);
+    bool is_before = x + 2 + length > columns->area.columns;
+    int begin = is_before ? x - 2 - length : x + 1, end = begin + length + 2;
+    if (!is_unused(columns, begin, end)) return;
+    for (int i = begin; i < end; i++) columns->is_used[i] = true;
+    put_text(&columns->area, 1, begin + 1, marks[columns->cell[x].mark].ink, "%s", label);
+    put_tick(columns, x, INK_PLAIN);
+}
+
+/* Ticks never leave their columns, so they stay in order. Faults and commands get dim ticks first,
+ * and then the labels that fit. Elections appear only with their labels, and writes have none. */
 static void paint_marks(struct columns *columns)
 {
     const struct timeline_cell *cell = columns->cell;
@@ -315,17 +339,16 @@ static void paint_marks(struct columns *columns)
     for (int x = 0; x < columns->count; x++) {
         if (cell[x].mark < TIMELINE_TIMEOUT || columns->is_used[x]) continue;
         merge_similar(columns, x);
-        is_drawn[x] = columns->is_used[x] = true;
+        put_tick(columns, x, INK_QUIET);
+        is_drawn[x] = true;
     }
     for (int x = 0; x < columns->count; x++)
         if (is_drawn[x]) label_mark(columns, x);
-    for (enum timeline_mark mark = TIMELINE_ELECTION; mark >= TIMELINE_WRITE; mark--)
-        for (int x = 0; x < columns->count; x++)
-            if (cell[x].mark == mark && is_unused(columns, MAX_OF(x - 1, 0), x + 1) &&
-                label_mark(columns, x))
-                is_drawn[x] = columns->is_used[x] = true;
     for (int x = 0; x < columns->count; x++)
-        if (is_drawn[x]) put_timeline_mark(&columns->area, 1, x, cell[x].mark);
+        if (cell[x].mark == TIMELINE_ELECTION && is_unused(columns, MAX_OF(x - 1, 0), x + 1))
+            label_mark(columns, x);
+    for (int x = 0; x < columns->count; x++)
+        if (cell[x].mark == TIMELINE_WRITE && !columns->is_used[x]) put_tick(columns, x, INK_QUIET);
 }
 
 /* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
@@ -359,6 +382,7 @@ void paint_timeline(const struct area *area, const struct model *model, const st
         bool is_new = x == 0 || cell->begin_ns != cell[-1].begin_ns;
         if (view->past && is_new && cell->begin_ns <= model->cluster.time_ns) columns.current = x;
     }
+    widen_short_terms(&columns);
     separate_terms(&columns);
     omit_elections(&columns);
     paint_marks(&columns);
