@@ -82,11 +82,22 @@ static void range_of_seeds_records_its_smallest_plan(void **state)
     assert_contains(RUN("play", path, "--lanes", "-").out, "skew");
 }
 
+static void commit_that_breaks_a_rule_is_counted(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--no-shrink", "--bug", "commit-by-counting",
+                               "plans/bugs/commit-by-counting.plan");
+    assert_contains(output.out, "but commits index 1 ");
+    assert_contains(output.out, "\n  commits: 1\n");
+    assert_contains(output.out, " line 7: timeout 1\n"); /* the result would repeat the command */
+}
+
 int main(void)
 {
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
         IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
+        IN_SANDBOX_FAILED(commit_that_breaks_a_rule_is_counted),
         IN_SANDBOX_FAILED(early_stop_is_reported),
         IN_SANDBOX_FAILED(harm_gets_a_small_plan_of_its_own),
         IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),

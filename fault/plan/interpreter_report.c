@@ -147,11 +147,13 @@ void interpreter_list_ineffective(struct interpreter *run)
 
 void interpreter_comment_step(struct interpreter *run, const struct step *step, const char *outcome)
 {
-    char name[640];
+    char name[640], statement[512];
     if (run->tap == NULL) return;
     interpreter_name_step(run, step, name, sizeof(name));
-    uint64_t now_ns = run->backend->cluster_now(run->backend->state);
-    tap_comment(run->tap, "%8.3f %s: %s", seconds(now_ns), name, outcome);
+    step_print(step, statement, sizeof(statement));
+    double now_s = seconds(run->backend->cluster_now(run->backend->state));
+    if (strcmp(outcome, statement) == 0) tap_comment(run->tap, "%8.3f %s", now_s, name);
+    else tap_comment(run->tap, "%8.3f %s: %s", now_s, name, outcome);
 }
 
 void interpreter_answer_text(const struct command *command, const struct answer *answer, char *text,
