@@ -41,7 +41,7 @@ struct load {
     /* Real time at which the clients will be killed, or TIME_NEVER if load_finish was not
      * called. */
     uint64_t kill_at_ns;
-    uint64_t published_count; /* the operation count last published in cluster->page */
+    uint64_t samples_read[CLIENT_MAX]; /* number of each process's samples already published */
 };
 
 /* ---- starting ---- */
@@ -86,6 +86,7 @@ static err_t start_process(struct load *load, uint32_t index, uint32_t process_c
         xreallocarray(load->sections, load->section_count + 1, sizeof(*load->sections));
     load->sections[load->section_count++] = section;
     load->client_count += client_count;
+    load->counts[index].oldest_call_ns = 0; /* an earlier process may have left a call pending */
     struct load_process_config config = {
         .region = load->cluster->region,
         .endpoint = cluster_client_endpoint(load->cluster, index),
@@ -171,16 +172,32 @@ uint64_t load_success_count(const struct load *load)
     return sum;
 }
 
+/* Add the measurements of one process to the report. At high rates, keep only the newest. */
+static void report_process(struct load *load, uint32_t index, struct load_report *report)
+{
+    const struct load_counts *counts = &load->counts[index];
+    uint64_t end = atomic_load_explicit(&counts->samples, memory_order_acquire);
+    uint64_t call_ns = counter_read(&counts->oldest_call_ns);
+    for (uint64_t i = end - MIN_OF(end - load->samples_read[index], LOAD_SAMPLES); i < end; i++)
+        report->latency_us[report->samples++ % LOAD_SAMPLES] =
+            atomic_load_explicit(&counts->latency_us[i % LOAD_SAMPLES], memory_order_relaxed);
+    load->samples_read[index] = end;
+    report->failures += counter_read(&counts->failures);
+    if (load->cluster->clients[index].pid == 0 || call_ns == 0) return;
+    if (report->oldest_call_ns == 0 || call_ns < report->oldest_call_ns)
+        report->oldest_call_ns = call_ns;
+}
+
 void load_poll(struct load *load)
 {
-    struct cluster_page *page = &load->cluster->page;
-    uint64_t operations = load_success_count(load), is_running = load_is_running(load);
+    struct cluster_page *page = &load->cluster->page, before = *page;
+    page->operations = load_success_count(load);
+    page->load_on = load_is_running(load);
+    page->load.failures = page->load.oldest_call_ns = 0;
+    for (uint32_t i = 0; i < load->cluster->config.clients; i++)
+        report_process(load, i, &page->load);
     if (real_now_ns() >= load->kill_at_ns) kill_processes(load);
-    if (operations == load->published_count && is_running == page->load_on) return;
-    page->operations += operations - load->published_count;
-    page->load_on = is_running;
-    load->published_count = operations;
-    cluster_publish_page(load->cluster);
+    if (memcmp(page, &before, sizeof(before)) != 0) cluster_publish_page(load->cluster);
 }
 
 /* ---- the history ---- */

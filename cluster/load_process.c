@@ -20,6 +20,7 @@ struct load_client { /* one of the clients that this process simulates */
     bool is_pending;
     struct rng rng;
     uint64_t operations;
+    uint64_t call_ns; /* cluster time at which the pending operation was called */
     enum operation_kind op;
     uint32_t key;
     char *value; /* the value that the pending operation writes */
@@ -105,10 +106,21 @@ static bool start_operation(struct load_process *process, struct load_client *cl
     bool sent = live_client_submit(process->connection, &command, 0, client);
     CHECK(sent); /* a live client's capacity exceeds LOAD_CLIENTS_MAX */
     client->is_pending = true;
+    client->call_ns = clock_now(&process->clock, record.time_ns);
     return true;
 }
 
 /* ---- finishing operations ---- */
+
+static void count_operation(struct load_counts *counts, bool is_ok, uint64_t latency_ns)
+{
+    uint64_t samples = counter_read(&counts->samples);
+    counter_add(is_ok ? &counts->ok : &counts->failures, 1);
+    atomic_store_explicit(&counts->latency_us[samples % LOAD_SAMPLES],
+                          (uint32_t)MIN_OF(latency_ns / NS_PER_US, UINT32_MAX),
+                          memory_order_relaxed);
+    atomic_store_explicit(&counts->samples, samples + 1, memory_order_release);
+}
 
 static bool finish_operation(struct load_process *process, struct load_client *client,
                              const struct client_result *result)
@@ -138,7 +150,9 @@ static bool finish_operation(struct load_process *process, struct load_client *c
     if (!write_record(process, &record, text, "")) return false;
     /* count the operation only after it is recorded, because this process can be killed at any
      * moment */
-    process->config->counts->ok += result->status == RESULT_OK;
+    uint64_t now_ns = clock_now(&process->clock, record.time_ns);
+    count_operation(process->config->counts, result->status == RESULT_OK,
+                    now_ns - MIN_OF(client->call_ns, now_ns));
     return true;
 }
 
@@ -165,6 +179,18 @@ static bool start_due_operations(struct load_process *process, uint64_t now_ns, 
     return true;
 }
 
+static void publish_oldest_call(const struct load_process *process)
+{
+    uint64_t oldest_ns = 0;
+    for (uint32_t i = 0; i < process->config->client_count; i++) {
+        const struct load_client *client = &process->clients[i];
+        if (client->is_pending && (oldest_ns == 0 || client->call_ns < oldest_ns))
+            oldest_ns = client->call_ns;
+    }
+    atomic_store_explicit(&process->config->counts->oldest_call_ns, oldest_ns,
+                          memory_order_relaxed);
+}
+
 static int run_until_stopped(struct load_process *process)
 {
     uint64_t drain_ns = TIME_NEVER;
@@ -177,6 +203,7 @@ static int run_until_stopped(struct load_process *process)
         if (now_ns >= drain_ns) return 0;
         if (stopping && live_client_outstanding(process->connection) == 0) return 0;
         if (!stopping && !start_due_operations(process, now_ns, &wake_ns)) return 1;
+        publish_oldest_call(process);
         live_client_sleep(process->connection, MIN_OF(wake_ns, drain_ns));
     }
 }

@@ -37,7 +37,10 @@ struct load_counts {
     _Atomic uint64_t ok; /* successful operations */
     /* errno of a failed write to the record file, or 0 if there is none */
     _Atomic uint64_t record_errno;
-    uint64_t unused[6];
+    /* see struct load_report */
+    _Atomic uint64_t failures, oldest_call_ns, samples;
+    uint64_t unused[3];
+    _Atomic uint32_t latency_us[LOAD_SAMPLES];
 };
 
 struct load_process_config {

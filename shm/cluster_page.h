@@ -5,16 +5,26 @@
 
 #include "base/base.h"
 
+enum { LOAD_SAMPLES = 128 };
+/* What the clients of all loads have measured, in cluster time. */
+struct load_report {
+    uint64_t failures;       /* number of operations that failed or timed out */
+    uint64_t oldest_call_ns; /* when the oldest pending operation was called, or 0 if none is */
+    uint64_t samples;        /* sample n is latency_us[n % LOAD_SAMPLES] */
+    uint32_t latency_us[LOAD_SAMPLES];
+};
+
 #define VIOLATION_TEXT 1056 /* the name of a rule, and the 1024 bytes of a failure */
 struct cluster_page {
     uint64_t violations; /* number of safety violations so far */
     uint64_t checked;    /* number of trace events that the safety checker has read */
     /* Number of trace events overwritten before the checker could read them. */
     uint64_t missed;
-    uint64_t operations; /* number of completed client operations, from the load and from users */
-    uint64_t load_on;    /* 1 if the load is running, otherwise 0 */
+    uint64_t operations;      /* number of successful operations of all loads */
+    uint64_t load_on;         /* 1 if the load is running, otherwise 0 */
     uint64_t load_changed_ns; /* cluster time of the last command that changed the load, or 0 */
     uint64_t holding;         /* 1 if the user delivers messages manually, otherwise 0 */
+    struct load_report load;
     /* the first violation: "CQ: peer 1 commits ...", null-terminated */
     char first_violation[VIOLATION_TEXT];
 };

@@ -84,6 +84,9 @@ static void history_contains_every_operation(void **state)
     assert_int_equal(supervisor.cluster->page.load_on, 0);
     assert_int_equal(count_status(HISTORY_OK), load_success_count(supervisor.load));
     assert_int_equal(supervisor.cluster->page.operations, load_success_count(supervisor.load));
+    assert_true(supervisor.cluster->page.load.samples >= LOAD_SAMPLES);
+    assert_true(supervisor.cluster->page.load.latency_us[0] > 0);
+    assert_int_equal(supervisor.cluster->page.load.oldest_call_ns, 0);
     size_t ops[5] = { 0 }, replaced = 0;
     for (size_t i = 0; i < history.count; i++) {
         const struct operation *operation = &history.operations[i];
@@ -339,6 +342,17 @@ static void new_sessions_have_higher_numbers(void **state)
     }
 }
 
+static void waiting_and_failed_calls_are_published(void **state)
+{
+    UNUSED(state);
+    const struct load_report *report = &supervisor.cluster->page.load;
+    execute_line(&supervisor, "kill all");
+    execute_line(&supervisor, "load put");
+    POLL_UNTIL(report->oldest_call_ns != 0);
+    POLL_UNTIL(report->failures > 0);
+    assert_true(report->latency_us[0] >= 4000000);
+}
+
 #define IN_CLUSTER(test) cmocka_unit_test_setup_teardown(test, open_cluster, close_cluster)
 
 int main(void)
@@ -353,6 +367,7 @@ int main(void)
         IN_CLUSTER(killed_clients_lose_nothing),
         IN_CLUSTER(crashed_client_is_reported),
         IN_CLUSTER(operations_stay_open_without_a_majority),
+        IN_CLUSTER(waiting_and_failed_calls_are_published),
         IN_CLUSTER(timeouts_use_cluster_time),
         IN_CLUSTER(load_starts_the_requested_number_of_clients),
         IN_CLUSTER(history_does_not_wait_for_other_clients),

@@ -46,7 +46,18 @@ static void commit_steadily(struct model *model)
 {
     model->numbers.cell = NUMBER_CELLS;
     for (int i = 0; i < NUMBER_CELLS; i++)
-        model->numbers.cells[i] = (struct number_cell){ .commit_us = 21000, .lag = 30 };
+        model->numbers.cells[i] = (struct number_cell){ .wait_us = 21000, .lag = 30 };
+}
+
+static void wait_for_a_leader(struct model *model)
+{
+    model->cluster.time_ns = 10 * NS_PER_S;
+    model->cluster.page.load = (struct load_report){ .samples = 1, .latency_us = { 2300000 } };
+    numbers_clear(&model->numbers);
+    numbers_add_load(&model->numbers, &model->cluster);
+    model->cluster.time_ns += NS_PER_S / 2;
+    model->cluster.page.load.oldest_call_ns = model->cluster.time_ns;
+    numbers_add_load(&model->numbers, &model->cluster);
 }
 
 static void mark_pause(struct model *model)
@@ -128,11 +139,11 @@ static const struct fault_row {
       kill_leader,
       "2\xf6",
       { "dead, was leader", "lost; was commitIndex" } },
-    { "messages to a dead peer are unread",
+    { "messages to a dead peer are lost",
       send_to_dead_peer,
       "\xf4"
       "2ooo",
-      { "last 2 s: unread", "" } },
+      { "last 2 s: 100% lost", "" } },
     { "the slowest bucket begins where the one before ends",
       deliver_slowly,
       "\xf4"
@@ -146,13 +157,17 @@ static const struct fault_row {
     { "the sliders say which links the keys change",
       delay_one_link,
       "\xfa",
-      { "the keys change loss on all links", "" } },
+      { "keys ( and ) change loss on all links", "" } },
     { "the matrix shows a range of delays", delay_by_a_range, "\xf4", { " 100-200ms", "" } },
     { "graphs show the current value and a scale",
       commit_steadily,
       "\xf8",
       { "slowest commit    21.0 ms  ####", "  peak 21.0 ms" } },
-    { "follower lag has a graph", commit_steadily, "\xf8", { "log behind commit  ", "  peak 30" } },
+    { "a graph shows how long clients wait",
+      wait_for_a_leader,
+      "\xf8",
+      { "client wait         2.3 s", "call to answer" } },
+    { "follower lag has a graph", commit_steadily, "\xf8", { "entries behind  ", "  peak 30" } },
     { "the graphs explain their marks", mark_pause, "\xf8", { " p  ", "p pause" } },
     { "the lanes count repeated losses",
       lose_replies,
@@ -224,11 +239,48 @@ static void numbers_name_the_longest_election(void **state)
     free(model);
 }
 
+static void header_shows_no_rate_while_the_clock_is_stopped(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    model->cluster.page.load_on = 1;
+    for (uint32_t is_running = 0; is_running <= 1; is_running++) {
+        model->cluster.clock.rate_ppm = is_running * PPM;
+        char *text = frame_text(model, view, 200, 60);
+        assert_int_equal(strstr(text, " commits/s") != NULL, is_running);
+        free(text);
+    }
+    free(view);
+    free(model);
+}
+
+static void numbers_add_up_the_counters_of_links_and_clients(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    wait_for_a_leader(model);
+    model->cluster.page.load.failures = 7;
+    memset(model->cluster.link, 0, sizeof(model->cluster.link));
+    model->cluster.link[2][1].dropped = 80;
+    model->cluster.link[3][1].dropped = 9;
+    type_keys(view, model, "\xf8");
+    char *text = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(text, "messages lost           89"));
+    assert_non_null(strstr(text, "calls that failed        7"));
+    free(text);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     GROUP_ROWS(fault_rows, name, fault_is_shown_at_every_size);
     GROUP_TEST(active_links_come_first_and_the_rest_are_counted);
     GROUP_TEST(numbers_name_the_longest_election);
+    GROUP_TEST(header_shows_no_rate_while_the_clock_is_stopped);
+    GROUP_TEST(numbers_add_up_the_counters_of_links_and_clients);
     frames_open();
     int failed = group_run("faults");
     frames_close();

@@ -42,7 +42,16 @@ static void send(uint64_t ms, uint32_t what, uint64_t sent_ms)
                                            .detail = sent_ms * NS_PER_MS };
     struct trace_event event;
     message_event_encode(&message_event, &event);
+    apply_event(&cluster, &event, 0);
     numbers_event(&numbers, &event, &cluster);
+}
+
+static uint64_t lost(enum loss_cause cause)
+{
+    uint64_t sum = 0;
+    for (uint32_t from = 1; from <= cluster.peers; from++)
+        for (uint32_t to = 1; to <= cluster.peers; to++) sum += cluster.link[from][to].lost[cause];
+    return sum;
 }
 
 /* Make `follower` follow `leader`. In a cluster of three peers, the leader then has a majority. */
@@ -150,6 +159,23 @@ static void client_latencies_and_errors_are_counted(void **state)
     assert_int_equal(numbers.answers, numbers.calls);
 }
 
+static void waiting_clients_of_a_live_load_are_measured(void **state)
+{
+    UNUSED(state);
+    struct load_report *load = &cluster.page.load;
+    send(1000, TRACE_SENT, 0);
+    load->oldest_call_ns = 1200 * NS_PER_MS;
+    cluster.time_ns = 3100 * NS_PER_MS; /* there are no events during the outage */
+    numbers_add_load(&numbers, &cluster);
+    assert_int_equal(numbers.cells[2].wait_us, 300000);
+    assert_int_equal(numbers_last_cell(&numbers)->wait_us, 1800000);
+    *load = (struct load_report){ .samples = 2, .latency_us = { 1900000, 5000 } };
+    for (int i = 0; i < 2; i++) numbers_add_load(&numbers, &cluster);
+    assert_int_equal(numbers.call.count, 2);
+    assert_int_equal(latencies_percentile(&numbers.call, 100), 1900000);
+    assert_int_equal(numbers.cells[1].wait_us, 0);
+}
+
 static void messages_and_their_latency_are_counted(void **state)
 {
     UNUSED(state);
@@ -158,7 +184,7 @@ static void messages_and_their_latency_are_counted(void **state)
         send(i, i % 4 == 0 ? TRACE_LOST_LOSS : TRACE_RECEIVED, i - i % 3);
     }
     assert_int_equal(numbers.sent[MESSAGE_APPEND_REQUEST], 100);
-    assert_int_equal(numbers.lost[LOSS_DROP], 25);
+    assert_int_equal(lost(LOSS_DROP), 25);
     assert_int_equal(numbers.delivery.count, 75);
     assert_int_equal(latencies_percentile(&numbers.delivery, 99), 2000);
     uint64_t all = 0;
@@ -195,12 +221,14 @@ static void messages_to_a_dead_peer_are_counted_as_lost(void **state)
     send(2, TRACE_SENT, 0);
     add_event(3, 0, TRACE_DIED, 2, 0, 9, 1);
     send(4, TRACE_SENT, 0);
-    assert_int_equal(numbers.lost[LOSS_DOWN], 1);
+    assert_int_equal(lost(LOSS_DOWN), 1);
+    assert_int_equal(cluster.link[1][2].dropped, 1);
+    assert_int_equal(numbers.cells[0].lost, 1);
     /* the simulator reports the loss itself */
     strcpy(cluster.name, SIMULATED_NAME);
     send(5, TRACE_SENT, 0);
     send(6, TRACE_LOST_DEAD, 5);
-    assert_int_equal(numbers.lost[LOSS_DOWN], 2);
+    assert_int_equal(lost(LOSS_DOWN), 2);
 }
 
 static void recommended_timeouts_are_shown(void **state)
@@ -254,7 +282,7 @@ static void cells_keep_the_worst_latency_and_lag(void **state)
     add_event(1070, 1, TRACE_COMMITTED, 0, 1, 7, 0);
     add_event(1100, 1, TRACE_PROPOSED, 0, 1, 8, 8);
     add_event(1110, 1, TRACE_COMMITTED, 0, 1, 8, 0);
-    assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].commit_us, 70000);
+    assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].wait_us, 70000);
     send(1600, TRACE_SENT, 0); /* peer 2 is still behind, although nothing is committed */
     assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].lag, 8);
 }
@@ -331,7 +359,7 @@ static void effect_names_only_what_changed(void **state)
     assert_effect("since drop 30% on 1 > 2:", "no clear effect", false);
     add_event(8000, 2, TRACE_APPEND_REJECTED_SHORT, 1, 1, 9, 8);
     numbers.cells[numbers.cell - 1].lag = 25;
-    assert_effect("since drop 30% on 1 > 2:", "log behind commit 0 -> 25, 1 rejection", false);
+    assert_effect("since drop 30% on 1 > 2:", "entries behind 0 -> 25, 1 rejection", false);
     add_event(8000, 1, TRACE_PROPOSED, 0, 1, 999, 999); /* this entry is never committed */
     send(14000, TRACE_SENT, 0);
     assert_effect("since drop 30% on 1 > 2:",
@@ -379,11 +407,12 @@ static void only_a_timeout_under_a_working_leader_is_early(void **state)
     assert_false(numbers_show_early_timeouts(&numbers));
 }
 
-static void cells_mark_faults_and_count_the_lag_of_dead_peers(void **state)
+static void cells_mark_faults_and_count_the_lag_of_running_peers(void **state)
 {
     UNUSED(state);
     for (uint32_t id = 1; id <= 2; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
     add_event(1000, 1, TRACE_BECAME_LEADER, 0, 1, 0, 0);
+    add_event(1000, 3, TRACE_STARTED, 0, 0, 1, 0);
     add_event(1500, 0, TRACE_KILLED, 2, 0, 0, 0);
     add_event(2000, 1, TRACE_PROPOSED, 0, 1, 1, 7);
     add_event(2000, 1, TRACE_COMMITTED, 0, 1, 7, 0);
@@ -392,6 +421,8 @@ static void cells_mark_faults_and_count_the_lag_of_dead_peers(void **state)
     assert_int_equal(numbers.cells[3].mark, TIMELINE_KILL);
     assert_int_equal(numbers.cells[4].mark, TIMELINE_NO_MARK);
     assert_int_equal(numbers_last_cell(&numbers)->lag, 7); /* a cell without events */
+    add_event(4000, 0, TRACE_PAUSED, 3, 0, 0, 0);
+    assert_int_equal(numbers_lag(&cluster, 7), 0);
 }
 
 /* ---- a whole run ---- */
@@ -425,9 +456,9 @@ static void numbers_match_the_simulator_counters(void **state)
     assert_int_equal(numbers.elections, outcome.counts[COUNT_ELECTIONS]);
     assert_in_range(commits, numbers.committed - 2, numbers.committed);
     assert_in_range(numbers.commit.count, 50, 150); /* only those between heal and load off */
-    assert_true(numbers.lost[LOSS_DROP] > 0 && numbers.lost[LOSS_DOWN] > 0);
-    assert_int_equal(numbers.lost[LOSS_DROP], outcome.counts[COUNT_LOST]);
-    assert_int_equal(numbers.lost[LOSS_CUT], outcome.counts[COUNT_CUT]);
+    assert_true(lost(LOSS_DROP) > 0 && lost(LOSS_DOWN) > 0);
+    assert_int_equal(lost(LOSS_DROP), outcome.counts[COUNT_LOST]);
+    assert_int_equal(lost(LOSS_CUT), outcome.counts[COUNT_CUT]);
     /* the results may differ, because the run summary is only sampled every 10 ms */
     assert_in_range(numbers.leader_gaps.longest_ns + 20 * NS_PER_MS, outcome.summary.leaderless_ns,
                     outcome.summary.leaderless_ns + 40 * NS_PER_MS);
@@ -477,6 +508,7 @@ int main(void)
         cmocka_unit_test_setup(elections_of_an_isolated_peer_are_not_measured, begin),
         cmocka_unit_test_setup(commit_times_are_measured, begin),
         cmocka_unit_test_setup(client_latencies_and_errors_are_counted, begin),
+        cmocka_unit_test_setup(waiting_clients_of_a_live_load_are_measured, begin),
         cmocka_unit_test_setup(messages_and_their_latency_are_counted, begin),
         cmocka_unit_test_setup(recent_traffic_forgets_old_losses, begin),
         cmocka_unit_test_setup(messages_to_a_dead_peer_are_counted_as_lost, begin),
@@ -489,7 +521,7 @@ int main(void)
         cmocka_unit_test_setup(effect_names_only_what_changed, begin),
         cmocka_unit_test_setup(faults_in_quick_succession_share_one_comparison, begin),
         cmocka_unit_test_setup(only_a_timeout_under_a_working_leader_is_early, begin),
-        cmocka_unit_test_setup(cells_mark_faults_and_count_the_lag_of_dead_peers, begin),
+        cmocka_unit_test_setup(cells_mark_faults_and_count_the_lag_of_running_peers, begin),
         cmocka_unit_test_setup(numbers_match_the_simulator_counters, begin),
         IN_SANDBOX(pane_shows_clients_and_followers_if_it_has_room),
         cmocka_unit_test_setup(random_events_cause_no_crash, begin),

@@ -410,6 +410,9 @@ static void frame_shows_the_content_of_a_region(void **state)
     latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);
     reader_read(reader, page.published_ns + 2 * NS_PER_S + NS_PER_S / 2);
     assert_float_equal(model->commits_per_s, 20, 0.001);
+    clock_start(region_clock(region), page.published_ns, 0); /* the rate must not decay slowly */
+    reader_read(reader, page.published_ns + 2 * NS_PER_S + NS_PER_S * 3 / 4);
+    assert_float_equal(model->commits_per_s, 0, 0.001);
     uint64_t term;
     assert_int_equal(state_entry(&model->cluster, 1, 1, &term), ENTRY_PRESENT);
     assert_int_equal(term, 6);

@@ -85,8 +85,13 @@ static void set_role(struct model *model, uint32_t id, enum role role, uint64_t 
 
 static void add_trace_event(struct model *model, const struct trace_event *event)
 {
+    struct message_event message;
     model_event(model, event, &model->cluster, 0);
     numbers_event(&model->numbers, event, &model->cluster);
+    if (!message_event_decode(event, &message)) return;
+    model->cluster.link[message.from][message.to].sent += message.event == TRACE_SENT;
+    if (message.event >= TRACE_LOST_LOSS && message.event <= TRACE_LOST_DEAD)
+        state_count_loss(&model->cluster, &message, message.event - TRACE_LOST_LOSS);
 }
 
 static void add_event(struct model *model, uint64_t ms, uint32_t self, enum trace_kind kind,

@@ -164,13 +164,15 @@ static void send_entries(struct cluster_state *state, const struct message_event
 
 /* ---- messages ---- */
 
-static void count(struct model_link *link, const struct message_event *message)
+static void count(struct cluster_state *state, const struct message_event *message)
 {
+    struct model_link *link = &state->link[message->from][message->to];
+    if (state_is_lost_silently(state, message)) state_count_loss(state, message, LOSS_DOWN);
     switch (message->event) {
     case TRACE_SENT: link->sent++; break;
     case TRACE_HELD: link->duplicated += message->is_copy; break;
     case TRACE_RECEIVED: link->delivered++; break;
-    default: link->dropped++; link->lost[message->event - TRACE_LOST_LOSS]++;
+    default: state_count_loss(state, message, message->event - TRACE_LOST_LOSS);
     }
 }
 
@@ -181,7 +183,7 @@ static void apply_message(struct cluster_state *state, const struct trace_event 
     struct message_event message;
     in_flight_event(&state->in_flight, event, seen_ns, &ended);
     if (!message_event_decode(event, &message)) return;
-    count(&state->link[message.from][message.to], &message);
+    count(state, &message);
     if (message.event == TRACE_RECEIVED &&
         (message.kind == MESSAGE_APPEND_REPLY || message.kind == MESSAGE_SNAPSHOT_REPLY))
         acknowledge(state, &message);

@@ -10,6 +10,11 @@ void model_free(struct model *model)
     free(model);
 }
 
+bool model_is_stopped(const struct model *model)
+{
+    return !model->past && model->cluster.clock.rate_ppm == 0;
+}
+
 void model_set_baseline(struct model *model)
 {
     for (uint32_t id = 1; id <= model->cluster.peers; id++)

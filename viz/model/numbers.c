@@ -78,6 +78,24 @@ static void advance_time(struct numbers *numbers, uint64_t time_ns)
     numbers->last_ns = time_ns;
 }
 
+/* Record a wait that has lasted `ns` until now, in each cell that it covers. */
+static void add_wait(struct numbers *numbers, uint64_t ns)
+{
+    uint64_t begin_ns = numbers->last_ns - MIN_OF(ns, numbers->last_ns);
+    for (uint64_t i = 0; i < NUMBER_CELLS && ns > 0; i++) {
+        struct number_cell *cell = &numbers->cells[(numbers->cell - i) % NUMBER_CELLS];
+        uint64_t cell_ns = (numbers->cell - i) * NUMBER_CELL_NS;
+        cell->wait_us = (uint32_t)MAX_OF(cell->wait_us, MIN_OF(ns / 1000, UINT32_MAX));
+        ns = cell_ns - MIN_OF(begin_ns, cell_ns);
+    }
+}
+
+static void add_latency(struct numbers *numbers, struct latencies *times, uint64_t ns)
+{
+    add_sample(times, ns);
+    add_wait(numbers, ns);
+}
+
 /* ---- leaders ---- */
 
 /* Return true if an event can change which peer leads, or which peers can reach it. */
@@ -154,18 +172,14 @@ static void add_proposal(struct numbers *numbers, const struct trace_event *even
     numbers->proposals = count + 1;
 }
 
-static void add_commit_latency(struct numbers *numbers, uint64_t ns)
-{
-    struct number_cell *cell = cell_now(numbers);
-    add_sample(&numbers->commit, ns);
-    cell->commit_us = (uint32_t)MAX_OF(cell->commit_us, MIN_OF(ns / 1000, UINT32_MAX));
-}
-
 uint64_t numbers_lag(const struct cluster_state *state, uint64_t committed)
 {
     uint64_t shortest = committed;
-    for (uint32_t id = 1; id <= state->peers; id++)
-        if (state->peer[id].published) shortest = MIN_OF(shortest, state->peer[id].page.last_index);
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        const struct model_peer *peer = &state->peer[id];
+        if (peer->published && peer->process.alive && !peer->process.paused)
+            shortest = MIN_OF(shortest, peer->page.last_index);
+    }
     return committed - shortest;
 }
 
@@ -185,7 +199,8 @@ static void commit(struct numbers *numbers, const struct trace_event *event)
         struct proposal proposal = numbers->proposal[i];
         bool own = proposal.self == event->self && proposal.term == event->term;
         if (own && proposal.last <= event->index)
-            add_commit_latency(numbers, event->time_ns - MIN_OF(proposal.time_ns, event->time_ns));
+            add_latency(numbers, &numbers->commit,
+                        event->time_ns - MIN_OF(proposal.time_ns, event->time_ns));
         else if (proposal.term >= event->term) numbers->proposal[kept++] = proposal;
     }
     numbers->proposals = kept;
@@ -275,10 +290,26 @@ static void add_answer(struct numbers *numbers, const struct trace_event *event)
     for (uint32_t i = numbers->open_calls; i-- > 0;) {
         const struct open_call *call = &numbers->open_call[i];
         if (call->operation != event->extra) continue;
-        add_sample(&numbers->call, event->time_ns - MIN_OF(call->time_ns, event->time_ns));
+        add_latency(numbers, &numbers->call,
+                    event->time_ns - MIN_OF(call->time_ns, event->time_ns));
         remove_call(numbers, i);
         return;
     }
+}
+
+void numbers_add_load(struct numbers *numbers, const struct cluster_state *state)
+{
+    const struct load_report *load = &state->page.load;
+    uint64_t count = MIN_OF(load->samples - numbers->load_samples, LOAD_SAMPLES);
+    numbers->load_samples = load->samples;
+    if (count == 0 && load->oldest_call_ns == 0) return;
+    /* a cluster without a leader has no events, but its clients keep waiting */
+    advance_time(numbers, state->time_ns);
+    measure_lag(numbers, state);
+    for (uint64_t i = load->samples - count; i != load->samples; i++)
+        add_latency(numbers, &numbers->call, load->latency_us[i % LOAD_SAMPLES] * NS_PER_US);
+    if (load->oldest_call_ns != 0)
+        add_wait(numbers, state->time_ns - MIN_OF(load->oldest_call_ns, state->time_ns));
 }
 
 /* ---- messages ---- */
@@ -317,10 +348,8 @@ static void count_message(struct numbers *numbers, const struct message_event *m
         numbers->delivery_buckets[message->from][message->to][bucket_of(latency_ns)]++;
         return;
     case TRACE_HELD: return;
-    default: numbers->lost[message->event - TRACE_LOST_LOSS]++;
+    default: cell->lost++; traffic_now(numbers, message)->lost++;
     }
-    cell->lost++;
-    traffic_now(numbers, message)->lost++;
 }
 
 void numbers_clear(struct numbers *numbers)
@@ -377,11 +406,6 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
 }
 
 /* ---- results ---- */
-
-const struct number_cell *numbers_last_cell(const struct numbers *numbers)
-{
-    return &numbers->cells[(numbers->cell + NUMBER_CELLS - 1) % NUMBER_CELLS];
-}
 
 uint64_t numbers_commits_per_s(const struct numbers *numbers)
 {
@@ -462,7 +486,7 @@ static bool out_comparison(struct out *out, const struct numbers *numbers, uint6
         out_us(out, p99_us);
     }
     if (far_exceeds(lag, before->lag, NOISE_LAG) || far_exceeds(before->lag, lag, NOISE_LAG))
-        out_add(next_item(out), "log behind commit %u -> %u", before->lag, lag);
+        out_add(next_item(out), "entries behind %u -> %u", before->lag, lag);
     return is_rarer || is_slower;
 }
 

@@ -1,5 +1,5 @@
 /* viz/model/numbers.h - statistics of a live or recorded cluster, computed from its trace events.
- * Owns   the newest samples of each latency, and a time series of commits, commit latency,
+ * Owns   the newest samples of each latency, and a time series of commits, waiting times,
  *        follower lag, messages and time without a leader.
  * Leaves drawing to viz/paint/numbers_pane.c and viz/paint/graphs.c.
  * Always (NM1) memory is bounded
@@ -24,8 +24,8 @@ struct latencies { /* the most recent samples of one kind of latency */
 struct number_cell {
     uint32_t commits, sent, lost;
     uint32_t leaderless_ms;
-    uint32_t commit_us;      /* the longest commit latency */
-    uint32_t lag;            /* the most committed entries that a peer lacked */
+    uint32_t wait_us;        /* the longest time that an entry or a client has waited */
+    uint32_t lag;            /* the most committed entries that a running peer lacked */
     enum timeline_mark mark; /* the most important fault or election */
 };
 enum { RECENT_S = 2, RECENT_CELLS = RECENT_S * NUMBER_CELLS_PER_S };
@@ -43,9 +43,8 @@ struct numbers {
     /* Number of elections won, total terms they took, and the most terms any one election took. */
     uint64_t elections, rounds, max_rounds;
     uint64_t sent[MESSAGE_NODE + 1]; /* number of messages of each kind */
-    uint64_t lost[LOSS_CAUSES];
-    uint64_t skipped; /* number of skipped messages, which are not counted above */
-    uint64_t cell;    /* number of the newest cell, which is cells[cell % NUMBER_CELLS] */
+    uint64_t skipped;                /* number of skipped messages, which the cells do not count */
+    uint64_t cell; /* number of the newest cell, which is cells[cell % NUMBER_CELLS] */
     struct number_cell cells[NUMBER_CELLS];
     struct leader_gaps leader_gaps;
     /* The latest term of the current election, and how many terms it has taken so far (0 if no
@@ -61,7 +60,8 @@ struct numbers {
     /* Client operations. Only the recording of a plan has those of the load. `errors` are also
      * counted as answers. */
     uint64_t calls, answers, errors;
-    uint32_t open_calls; /* the newest calls without an answer, oldest first */
+    uint64_t load_samples; /* number of samples that a live load had published at the last read */
+    uint32_t open_calls;   /* the newest calls without an answer, oldest first */
     struct open_call {
         uint64_t time_ns;
         uint32_t operation;
@@ -93,10 +93,20 @@ struct numbers {
 /* Add an event. `after` is the state of the cluster after the event. */
 void numbers_event(struct numbers *numbers, const struct trace_event *event,
                    const struct cluster_state *after);
+/* Add what the clients of a live load have measured since the last call. They trace no events. */
+void numbers_add_load(struct numbers *numbers, const struct cluster_state *state);
+/* Return true if clients have reported how long they wait. */
+static inline bool numbers_know_clients(const struct numbers *numbers)
+{
+    return numbers->calls > 0 || numbers->load_samples > 0;
+}
 void numbers_clear(struct numbers *numbers);
 /* Return the newest cell that is complete. */
-const struct number_cell *numbers_last_cell(const struct numbers *numbers);
-/* Return the most entries up to `committed` that one peer lacks, whether it is dead or alive. */
+static inline const struct number_cell *numbers_last_cell(const struct numbers *numbers)
+{
+    return &numbers->cells[(numbers->cell + NUMBER_CELLS - 1) % NUMBER_CELLS];
+}
+/* Return the most entries up to `committed` that one running peer lacks. */
 uint64_t numbers_lag(const struct cluster_state *state, uint64_t committed);
 /* Return the commits per second of cluster time, in the last complete cell. */
 uint64_t numbers_commits_per_s(const struct numbers *numbers);

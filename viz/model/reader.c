@@ -81,8 +81,9 @@ static void read_link(struct reader *reader, uint32_t from, uint32_t to)
     link->lost[LOSS_CUT] = counter_read(&counts->cut);
     link->lost[LOSS_CORRUPT] = counter_read(&counts->corrupted);
     link->lost[LOSS_FULL] = counter_read(&ring.producer->refused);
-    link->dropped = 0;
-    for (enum loss_cause cause = 0; cause < LOSS_DOWN; cause++) link->dropped += link->lost[cause];
+    link->dropped = 0; /* the region has no counter for LOSS_DOWN; count_event() counts it */
+    for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++)
+        link->dropped += link->lost[cause];
     link->duplicated = counter_read(&counts->duplicated);
     link->held = counter_read(&counts->held);
 }
@@ -98,9 +99,10 @@ static void read_peers(struct reader *reader, uint64_t now_ns)
         for (uint32_t from = 1; from <= cluster->peers; from++) {
             if (from == to) continue;
             read_link(reader, from, to);
-            /* If the receiver has died, the messages held for it are lost. */
-            if (!peer->process.alive) cluster->link[from][to].held = 0;
-            peer->inbox_bytes += cluster->link[from][to].queued_bytes;
+            struct model_link *link = &cluster->link[from][to];
+            /* If the receiver has died, the messages that wait for it are lost. */
+            if (!peer->process.alive) link->held = link->queued_bytes = 0;
+            peer->inbox_bytes += link->queued_bytes;
         }
     }
 }
@@ -159,6 +161,16 @@ static void skip_messages(struct reader *reader)
     if (model->recording != NULL) recording_skip_messages(model->recording, &model->cluster);
 }
 
+static void count_event(struct model *model, const struct trace_event *event)
+{
+    struct message_event message;
+    const struct cluster_state *after =
+        model->recording != NULL ? recording_end_state(model->recording) : &model->cluster;
+    numbers_event(&model->numbers, event, after);
+    if (message_event_decode(event, &message) && state_is_lost_silently(after, &message))
+        state_count_loss(&model->cluster, &message, LOSS_DOWN);
+}
+
 static void show_event(struct model *model, const struct trace_event *event)
 {
     const struct recording *recording = model->recording;
@@ -186,9 +198,7 @@ static void read_events(struct reader *reader)
         if (model->recording != NULL) recording_add(model->recording, &event, model->now_ns);
         /* under load, show only the newest routine events (RD3) */
         bool skip = feed_is_routine(event.kind) && waiting > taken + ROUTINE_PER_READ;
-        numbers_event(&model->numbers, &event,
-                      model->recording != NULL ? recording_end_state(model->recording)
-                                               : &model->cluster);
+        count_event(model, &event);
         model->skipped += skip;
         if (!skip && !reader->record_only) show_event(model, &event);
     }
@@ -264,5 +274,8 @@ void reader_read(struct reader *reader, uint64_t now_ns)
     led_terms_freeze(&cluster->led_terms); /* the next frame shows their colors */
     if (model->recording != NULL) recording_add_page(model->recording, &model->lesson);
     model->view_ns = now_ns;
+    numbers_add_load(&model->numbers, cluster);
+    /* start again after a stop, so that the rate neither decays nor includes the stopped time */
+    if (cluster->clock.rate_ppm == 0) reader->commits.count = 0;
     model->commits_per_s = rate_of(&reader->commits, now_ns, cluster->commit_index);
 }

@@ -13,6 +13,14 @@ bool state_is_lost_silently(const struct cluster_state *state, const struct mess
            strcmp(state->name, SIMULATED_NAME) != 0;
 }
 
+void state_count_loss(struct cluster_state *state, const struct message_event *message,
+                      enum loss_cause cause)
+{
+    struct model_link *link = &state->link[message->from][message->to];
+    link->dropped++;
+    link->lost[cause]++;
+}
+
 void state_count_vote(struct cluster_state *state, const struct trace_event *event)
 {
     struct model_peer *peer = &state->peer[event->self];

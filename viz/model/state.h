@@ -68,6 +68,9 @@ bool state_is_faultless(const struct cluster_state *state);
 /* Return true if a real peer sends this message to a dead one. No event reports its loss, because
  * the message stays in its ring until the receiver restarts. The simulator reports such losses. */
 bool state_is_lost_silently(const struct cluster_state *state, const struct message_event *message);
+/* Add a lost message to the counters of its link. */
+void state_count_loss(struct cluster_state *state, const struct message_event *message,
+                      enum loss_cause cause);
 /* Remember a rejection or a late vote. Ignore all other events. */
 void state_count_vote(struct cluster_state *state, const struct trace_event *event);
 

@@ -49,7 +49,7 @@ void paint_faults(const struct area *area, const struct model *model, const stru
 {
     char target[128];
     slider_target((enum slider)view->slider, view, target, sizeof(target));
-    int x = put_text(area, SLIDER_COUNT, TITLE, INK_QUIET, "the keys change %s on ",
+    int x = put_text(area, SLIDER_COUNT, TITLE, INK_QUIET, "keys ( and ) change %s on ",
                      slider_title((enum slider)view->slider));
     put_text(area, SLIDER_COUNT, x, INK_STRONG, "%s", target);
     for (unsigned i = 0; i < SLIDER_COUNT; i++)

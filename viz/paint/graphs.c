@@ -18,8 +18,8 @@ static const struct {
     uint64_t least_top; /* smaller peaks don't fill the graph, because they are only noise */
 } series_rows[SERIES_COUNT] = {
     [COMMITS] = { "commits", "/s", INK_GOOD, 4 },
-    [LATENCY] = { "slowest commit", "", INK_TIMER, 1000 },
-    [LAG] = { "log behind commit", "", INK_WARN, 10 },
+    [LATENCY] = { "client wait", "", INK_TIMER, 1000 },
+    [LAG] = { "entries behind", "", INK_WARN, 10 },
     [LOST] = { "lost messages", "/s", INK_DEAD, 4 },
     [SENT] = { "messages", "/s", INK_QUIET, 4 },
     [LEADERLESS] = { "no leader", "%", INK_WARN, 100 },
@@ -37,7 +37,7 @@ struct graph {
 static uint64_t value_of(const struct number_cell *cell, enum series series)
 {
     switch (series) {
-    case LATENCY: return cell->commit_us;
+    case LATENCY: return cell->wait_us;
     case LAG: return cell->lag;
     case COMMITS: return (uint64_t)cell->commits * NUMBER_CELLS_PER_S;
     case LOST: return (uint64_t)cell->lost * NUMBER_CELLS_PER_S;
@@ -61,11 +61,12 @@ static uint64_t current_value(const struct model *model, enum series series)
 {
     const struct numbers *numbers = &model->numbers;
     /* these two numbers must equal those in the header and next to the logs */
-    if (series == COMMITS) return (uint64_t)(model->commits_per_s + 0.5);
+    if (series == COMMITS && !model_is_stopped(model))
+        return (uint64_t)(model->commits_per_s + 0.5);
     if (series == LAG) return numbers_lag(&model->cluster, model->cluster.commit_index);
     uint64_t now = value_of(numbers_last_cell(numbers), series);
     for (uint64_t i = 2; series == LATENCY && now == 0 && i <= RECENT_CELLS; i++)
-        now = numbers->cells[(numbers->cell - i) % NUMBER_CELLS].commit_us;
+        now = numbers->cells[(numbers->cell - i) % NUMBER_CELLS].wait_us;
     return now;
 }
 
@@ -105,7 +106,9 @@ static void paint_graph(const struct area *area, const struct graph *graph,
     uint64_t now = current_value(model, series), peak = MAX_OF(largest(graph, 0, 1), now);
     char text[32];
     int y = area->rows - 1;
-    put_text(area, y, 0, INK_STRONG, "%s", series_rows[series].title);
+    bool has_only_commits = series == LATENCY && !numbers_know_clients(graph->numbers);
+    put_text(area, y, 0, INK_STRONG, "%s",
+             has_only_commits ? "slowest commit" : series_rows[series].title);
     const char *value = text_value(series, now, text);
     put_text(area, y, LEFT - 2 - (int)strlen(value), now > 0 ? series_rows[series].ink : INK_QUIET,
              "%s", value);
@@ -185,10 +188,11 @@ int paint_graphs(const struct area *area, const struct model *model, const struc
     /* the first election alone does not deserve the graph "no leader" */
     bool was_leaderless = model->numbers.leader_gaps.longest_ns > 0 && largest(&graph, 0, 1) > 0;
     int count = was_leaderless && area->rows - 2 >= SERIES_COUNT * ROOMY_ROWS ? SERIES_COUNT : SENT;
-    int rows = MIN_OF(MAX_OF((area->rows - 2) / count, 1), MAX_ROWS), y = count * rows;
+    /* an empty row separates the graphs if each still gets two rows */
+    int gap = (area->rows - 1) / count > 2;
+    int rows = MIN_OF(MAX_OF((area->rows - 2 + gap) / count, 1), MAX_ROWS), y = count * rows - gap;
     for (int i = 0; i < count; i++) {
-        int gap = rows > ROOMY_ROWS;
-        struct area part = area_part(area, i * rows + gap, 0, rows - gap, area->columns);
+        struct area part = area_part(area, i * rows, 0, rows - gap, area->columns);
         graph.series = (enum series)i;
         paint_graph(&part, &graph, model, view);
     }

@@ -72,7 +72,7 @@ static void add_load(struct header *header, const struct model *model)
     char text[32];
     bool is_on = model->cluster.page.load_on != 0;
     if (is_on) add(header, 3, INK_BAR, "load on");
-    if (is_on || model->commits_per_s >= 2)
+    if (!model_is_stopped(model) && (is_on || model->commits_per_s >= 2))
         add(header, 11, INK_BAR_QUIET, "%s commits/s",
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
 }

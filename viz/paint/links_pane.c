@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 5 };
+enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 5, TABLE_COLUMNS = 59 };
 enum { DETAILS_ROWS = 8 }; /* the selected link needs these rows for its counters and a few bars */
 
 /* Add a delay in at most `width` columns: "+20ms", "10-20ms", "<20ms" or else "slow". */
@@ -69,17 +69,21 @@ static bool fit_rule(const struct link_rule *rule, int width, char text[128])
     return (int)strlen(text) <= width;
 }
 
-/* Draw a link's message rate and its faults. If both don't fit, omit the rate. */
-static void paint_cell(const struct area *area, int y, int x, int width,
-                       const struct link_rule *rule, uint64_t rate)
+/* Draw a link's faults and its message rate, aligned right. If both don't fit, omit the rate.
+ * Return the first column of the text. */
+static int paint_cell(const struct area *area, int y, int x, int width,
+                      const struct link_rule *rule, uint64_t rate)
 {
     char text[128], count[32];
-    int rest = width - 1 - (int)(strlen(text_short(rate, count)) + strlen("/s "));
-    if (rate > 0 && !rule->cut && fit_rule(rule, MAX_OF(rest, 0), text))
-        x = put_text(area, y, x, INK_QUIET, "%s/s", count) + 1;
-    else if (fit_rule(rule, width - 1, text) && text[0] == '\0')
-        put_glyph(area, y, x, INK_QUIET, GLYPH_LINK_FINE);
-    put_text(area, y, x, rule->cut ? INK_DEAD : INK_FAULT, "%.*s", width - 1, text);
+    int end = x + width - 1, length = (int)(strlen(text_short(rate, count)) + strlen("/s"));
+    if (rate > 0 && !rule->cut && fit_rule(rule, MAX_OF(width - 3 - length, 0), text)) {
+        put_text(area, y, end - length, INK_QUIET, "%s/s", count);
+        end -= length + (text[0] != '\0');
+    } else if (fit_rule(rule, width - 1, text) && text[0] == '\0')
+        put_glyph(area, y, --end, INK_QUIET, GLYPH_LINK_FINE);
+    x = MAX_OF(x, end - (int)strlen(text));
+    put_text(area, y, x, rule->cut ? INK_DEAD : INK_FAULT, "%.*s", end - x, text);
+    return x;
 }
 
 /* Return the position of a link in the table: 0 is first, and RANKS means that it is not listed. */
@@ -91,7 +95,7 @@ static int link_rank(const struct model *model, uint32_t from, uint32_t to)
     if (!link_rule_is_faultless(&link->rule)) return link->dropped > 0 ? 0 : 1;
     if (link->sent == 0) return RANKS;
     bool is_idle = recent_rate(model, from, to) == 0 && link->held == 0;
-    if (receiver->paused || !receiver->alive) return is_idle && link->queued_bytes == 0 ? RANKS : 2;
+    if ((receiver->paused || !receiver->alive) && (!is_idle || link->queued_bytes > 0)) return 2;
     if (!is_idle) return 3;
     return link->dropped > 0 ? 4 : RANKS;
 }
@@ -103,11 +107,7 @@ static enum ink recent_loss(const struct model *model, uint32_t from, uint32_t t
     struct link_traffic recent =
         numbers_recent_traffic(&model->numbers, from, to, model->cluster.time_ns);
     uint64_t total = MAX_OF(recent.sent, recent.lost);
-    /* messages to a dead process stay in their ring, so the counters do not call them lost */
-    bool is_unread =
-        !model->cluster.peer[to].process.alive && model->cluster.link[from][to].dropped == 0;
     if (total == 0) snprintf(text, 32, "-");
-    else if (is_unread) snprintf(text, 32, "unread");
     else snprintf(text, 32, "%llu%% lost", U((100ull * recent.lost + total - 1) / total));
     return recent.lost > 0 ? INK_FAULT : INK_QUIET;
 }
@@ -134,8 +134,8 @@ static void paint_table_row(const struct area *area, int y, const struct model *
 }
 
 /* List the links from row `y` on: faulty ones, active ones, and idle ones that have lost messages.
- * If they don't fit, the last row counts the rest. */
-static void paint_table(const struct area *area, int y, const struct model *model)
+ * If they don't fit, the last row counts the rest. Return the row after the last link. */
+static int paint_table(const struct area *area, int y, const struct model *model)
 {
     uint32_t peers = model->cluster.peers;
     int count = 0, omitted = 0, faulty = 0;
@@ -154,9 +154,10 @@ static void paint_table(const struct area *area, int y, const struct model *mode
                     faulty += !link_rule_is_faultless(&model->cluster.link[from][to].rule);
                 }
             }
-    if (omitted == 0) return;
+    if (omitted == 0) return y;
     int x = put_text(area, y, 2, INK_QUIET, "%d more", omitted);
     if (faulty > 0) put_text(area, y, x, INK_QUIET, ", %d with faults", faulty);
+    return y;
 }
 
 /* Draw a link as one glyph, for clusters with many peers. */
@@ -176,7 +177,7 @@ static void paint_titles(const struct area *area, const struct model *model, int
     for (uint32_t to = 1; to <= model->cluster.peers; to++) {
         int x = LABEL + (int)(to - 1) * width;
         if (width <= 3) put_text(area, 0, x, INK_TITLE, "%u", width < 3 ? to % 10 : to);
-        else put_text(area, 0, x, peer_ink(model, to), "to %u", to);
+        else put_text(area, 0, x + width - 5 - (to > 9), peer_ink(model, to), "to %u", to);
     }
 }
 
@@ -316,13 +317,13 @@ void paint_links(const struct area *area, const struct model *model, const struc
             int x = LABEL + (int)(to - 1) * width;
             if (to == from) continue;
             put_hit(area, row + 1, x - 1, 1, width, (struct hit){ HIT_LINK, from, to });
-            if (from == view->selected && to == view->link_to)
-                put_glyph(area, row + 1, x - 1, INK_SELECTED, GLYPH_SELECTED);
             if (width < CELL_DETAILED)
                 paint_link_glyph(area, row + 1, x, &model->cluster.link[from][to]);
             else
-                paint_cell(area, row + 1, x, width, &model->cluster.link[from][to].rule,
-                           recent_rate(model, from, to));
+                x = paint_cell(area, row + 1, x, width, &model->cluster.link[from][to].rule,
+                               recent_rate(model, from, to));
+            if (from == view->selected && to == view->link_to)
+                put_glyph(area, row + 1, x - 1, INK_SELECTED, GLYPH_SELECTED);
         }
     }
     if (chosen) {
@@ -331,10 +332,8 @@ void paint_links(const struct area *area, const struct model *model, const struc
     }
     if (room <= peers + 1) return;
     int y = paint_warning(area, peers + 1, model);
-    bool has_legend = area->rows - y > 6, has_gap = area->rows - y > 12;
-    if (has_legend)
-        put_symbol(area, y++, LABEL, INK_QUIET, GLYPH_LINK_FINE,
-                   width < CELL_DETAILED ? "no faults"
-                                         : "idle   rates are messages sent per second");
-    paint_table(area, y + has_gap, model);
+    const char *legend = width < CELL_DETAILED ? "no faults" : "idle  /s messages sent";
+    int legend_x = MIN_OF(area->columns, TABLE_COLUMNS) - 3 - (int)strlen(legend);
+    if (paint_table(area, y + (area->rows - y > 4), model) < area->rows)
+        put_symbol(area, area->rows - 1, legend_x, INK_QUIET, GLYPH_LINK_FINE, legend);
 }

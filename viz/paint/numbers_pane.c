@@ -33,18 +33,12 @@ static void paint_time(struct rows *rows, const char *name, const struct latenci
                     text_us(latencies_percentile(times, percentiles[i]), text));
 }
 
-/* Return true if the events include all client operations. A live load only counts its own. */
-static bool knows_clients(const struct model *model)
-{
-    return model->numbers.calls > 0 && model->cluster.page.operations <= model->numbers.calls;
-}
-
 static void paint_times(struct rows *rows, const struct model *model)
 {
     const struct numbers *numbers = &model->numbers;
     put_text(rows->area, ++rows->y, 1, INK_STRONG, "%-*s%*s%*s%*s", TIME_LABEL - 1,
              "recent time from", VALUE, "median", VALUE, "p99", VALUE, "longest");
-    if (knows_clients(model)) paint_time(rows, "call to answer", &numbers->call);
+    if (numbers_know_clients(&model->numbers)) paint_time(rows, "call to answer", &numbers->call);
     paint_time(rows, "append to commit", &numbers->commit);
     paint_time(rows, "candidate to leader", &numbers->election);
     paint_time(rows, "write to disk sync", &numbers->disk);
@@ -68,22 +62,36 @@ static void paint_part(struct rows *rows, const char *name, uint64_t count)
                               text_short(count, text));
 }
 
+/* Add up the counters that the links pane and the peer pane show, so that all panes agree. */
+static struct model_link sum_of_links(const struct cluster_state *cluster)
+{
+    struct model_link sum = { 0 };
+    for (uint32_t from = 1; from <= cluster->peers; from++)
+        for (uint32_t to = 1; to <= cluster->peers; to++) {
+            const struct model_link *link = &cluster->link[from][to];
+            sum.sent += link->sent;
+            sum.dropped += link->dropped;
+            for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++)
+                sum.lost[cause] += link->lost[cause];
+        }
+    return sum;
+}
+
 static void paint_totals(struct rows *rows, const struct model *model)
 {
     const struct numbers *numbers = &model->numbers;
     const struct leader_gaps *gaps = &numbers->leader_gaps;
     double total_ns = (double)MAX_OF(numbers->last_ns - numbers->first_ns, 1);
     uint32_t gap_us = (uint32_t)MIN_OF(gaps->longest_ns / NS_PER_US, UINT32_MAX);
-    uint64_t sent = 0, lost = 0;
+    struct model_link all = sum_of_links(&model->cluster);
     char text[32];
-    for (uint32_t kind = 0; kind <= MESSAGE_NODE; kind++) sent += numbers->sent[kind];
-    for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++) lost += numbers->lost[cause];
     put_text(rows->area, ++rows->y, 1, INK_STRONG, "whole run");
-    if (knows_clients(model)) {
-        uint64_t open = numbers->calls - MIN_OF(numbers->answers, numbers->calls);
-        paint_total(rows, "calls that failed", text_short(numbers->errors, text));
-        paint_total(rows, "calls not answered", text_short(open, text));
-    }
+    if (numbers_know_clients(numbers))
+        paint_total(rows, "calls that failed",
+                    text_short(numbers->errors + model->cluster.page.load.failures, text));
+    if (numbers->calls > 0 && numbers->load_samples == 0)
+        paint_total(rows, "calls not answered",
+                    text_short(numbers->calls - MIN_OF(numbers->answers, numbers->calls), text));
     paint_total(rows, "elections won", text_short(numbers->elections, text));
     if (numbers->max_rounds > 1)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "one took %" PRIu64 " terms",
@@ -92,13 +100,14 @@ static void paint_totals(struct rows *rows, const struct model *model)
     if (gap_us > 0)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%.1f%% of the run had no leader",
                     100 * (double)gaps->total_ns / total_ns);
-    paint_total(rows, "messages sent", text_short(sent, text));
+    paint_total(rows, "messages sent", text_short(all.sent, text));
     for (uint32_t kind = 0; kind <= MESSAGE_NODE; kind++)
         paint_part(rows, message_kind_name(kind), numbers->sent[kind]);
-    paint_total(rows, "messages lost", text_short(lost, text));
+    paint_total(rows, "messages lost", text_short(all.dropped, text));
     for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++)
-        paint_part(rows, loss_cause_name(cause), numbers->lost[cause]);
-    if (numbers->skipped > 0) paint_total(rows, "not counted", text_short(numbers->skipped, text));
+        paint_part(rows, loss_cause_name(cause), all.lost[cause]);
+    if (numbers->skipped > 0)
+        paint_total(rows, "not in the graphs", text_short(numbers->skipped, text));
 }
 
 /* Draw what the leader knows about each follower, in entries. */
@@ -145,7 +154,7 @@ static void paint_tables(const struct area *area, uint32_t scroll_offset, const 
 /* Draw the most important latency in one row, instead of the tables. */
 static void paint_latency(const struct area *area, int y, const struct model *model)
 {
-    bool is_call = knows_clients(model);
+    bool is_call = numbers_know_clients(&model->numbers);
     const struct latencies *times = is_call ? &model->numbers.call : &model->numbers.commit;
     char median[32], p99[32];
     if (times->count == 0) return;

@@ -187,7 +187,7 @@ static void paint_link(struct rows *rows, const struct model *model, uint32_t fr
     row_add(rows, INK_QUIET, " %6s %6s %10llu", text_short(link->sent, sent),
             text_short(link->dropped, lost), U(link->held));
     if (!model->past) /* recordings do not contain the rings */
-        row_add(rows, INK_QUIET, " %7s", text_short(link->queued_bytes, queued));
+        row_add(rows, INK_QUIET, " %13s", text_short(link->queued_bytes, queued));
     row_add(rows, link->rule.cut ? INK_DEAD : INK_FAULT, "  %s",
             text_rule(&link->rule, rule, sizeof(rule)));
 }
@@ -196,7 +196,8 @@ static void paint_peer_links(struct rows *rows, const struct model *model, uint3
 {
     if (model->cluster.peers == 1) return;
     row_begin(rows, "links");
-    row_add(rows, INK_TITLE, "from > to   sent   lost  in flight%s", model->past ? "" : "  unread");
+    row_add(rows, INK_TITLE, "from > to   sent   lost  in flight%s",
+            model->past ? "" : "  unread bytes");
     for (uint32_t i = 1; i <= model->cluster.peers; i++) {
         if (i == id) continue;
         paint_link(rows, model, id, i);
