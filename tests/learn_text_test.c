@@ -144,7 +144,7 @@ static void first_enter_points_at_the_choices_and_the_second_continues(void **st
         for (const char *key = rows[i][0]; *key != '\0'; key++)
             keys_handle(view, model, false, (wint_t)*key);
         assert_string_equal(view->outgoing, rows[i][1]);
-        assert_int_equal(shows(model, view, "Guess first!"), rows[i][0][0] == '\r');
+        assert_int_equal(shows(model, view, "Press Right to guess:"), rows[i][0][0] == '\r');
         assert_int_equal(shows(model, view, "Enter after a guess"), rows[i][0][0] == 'n');
         free(view);
         free(model);

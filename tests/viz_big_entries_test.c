@@ -157,9 +157,124 @@ static void big_type_returns_after_the_help(void **state)
     free(model);
 }
 
+/* Peer 2 has already replaced entries 2 and 3 of term 4 with four entries of term 5. */
+static void deleting_peer_has_its_old_log_without_newer_entries(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    struct view *view = new_view(model, false);
+    model->cluster.peers = 2;
+    model->cluster.peer[2].page.commit_index = 5;
+    view->playback.explanation.count = 1;
+    view->playback.explanation.also_deleted[2] = 1;
+    view->playback.explanation.step[0] =
+        (struct explanation_step){ .index = 2, .deleters = peer_bit(2), .deleted_term = 4 };
+    struct model *before = highlight_undo_deletions(view, model);
+    assert_int_equal(before->cluster.peer[2].page.last_index, 3);
+    assert_int_equal(before->cluster.peer[2].page.commit_index, 1);
+    assert_int_equal(highlight_doomed_term(view, before, 2, 3), 4);
+    for (int is_big = 0; is_big < 2; is_big++) {
+        view->big_type = is_big;
+        char *frame = frame_text(model, view, 160, 40), *get = strstr(frame, "get");
+        assert_non_null(get); /* in peer 1's log */
+        assert_null(strstr(get + 1, "get"));
+        free(frame);
+    }
+    free(before);
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
+static void isolated_peer_has_the_same_card_and_offers_heal(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    struct view *view = new_view(model, false);
+    view->selected = 2;
+    for (uint32_t id = 1; id <= 5; id++)
+        model->cluster.link[2][id].rule.cut = model->cluster.link[id][2].rule.cut = id != 2;
+    char *frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, "K kill  H heal"));
+    assert_null(strstr(frame, "I isolate"));
+    free(frame);
+    view->big_type = true;
+    view->pane = PANE_LOG;
+    frame = frame_text(model, view, 100, 34);
+    assert_non_null(strstr(frame, " isolated "));
+    int cards = 0;
+    for (const char *at = frame; (at = strstr(at, "follower       │")) != NULL; at++) cards++;
+    assert_int_equal(cards, 5);
+    free(frame);
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
+static void visible_noop_is_defined(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    struct view *view = new_view(model, false);
+    for (int has_noop = 1; has_noop >= 0; has_noop--) {
+        char *frame = frame_text(model, view, 120, 40);
+        assert_int_equal(strstr(frame, "noop: a new leader's empty entry") != NULL, has_noop);
+        free(frame);
+        memset(model->texts, 0, sizeof(*model->texts));
+    }
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
+static void recording_says_if_leaders_append_no_noops(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    view->replay = true;
+    for (int kind = 0; kind < 3; kind++) { /* no noops, noops, and a user's node */
+        struct trace_event win = { .kind = TRACE_BECAME_LEADER, .self = 1, .term = 1 };
+        win.extra = kind == 1;
+        win.votes = kind == 2 ? 0 : 3;
+        model->recording = recording_new(&(struct recording_header){ .peers = 5 }, 0, 0);
+        recording_add(model->recording, &win, 0);
+        char *frame = frame_text(model, view, 120, 40);
+        assert_int_equal(strstr(frame, "no noops in this run") != NULL, kind == 0);
+        free(frame);
+        recording_free(model->recording);
+    }
+    free(view);
+    free(model);
+}
+
+static void big_lesson_hides_empty_logs(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    model->lesson =
+        (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = PANE_CLUSTER };
+    strip_update(view, model);
+    view->big_type = true;
+    for (uint64_t end = 0; end < 2; end++) {
+        model->cluster.log_end = end;
+        char *frame = frame_text(model, view, 120, 40);
+        assert_int_equal(strstr(frame, "╭ log ") != NULL, end);
+        free(frame);
+    }
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(deleting_peer_has_its_old_log_without_newer_entries),
+        cmocka_unit_test(isolated_peer_has_the_same_card_and_offers_heal),
+        cmocka_unit_test(visible_noop_is_defined),
+        cmocka_unit_test(recording_says_if_leaders_append_no_noops),
+        cmocka_unit_test(big_lesson_hides_empty_logs),
         cmocka_unit_test(step_keeps_the_colors_and_has_bars_only_beside_its_entries),
         cmocka_unit_test(step_shows_the_command_of_an_uncommitted_entry_at_every_width),
         cmocka_unit_test(small_seven_has_a_slanted_stem),

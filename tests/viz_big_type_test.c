@@ -364,7 +364,7 @@ static void live_logs_show_commands_and_a_stale_leader(void **state)
     char *frame = frame_text(model, view, 80, 24);
     assert_non_null(strstr(frame, " [term 4] "));
     assert_non_null(strstr(frame, "   red\n"));
-    assert_non_null(strstr(frame, "1 stale leader   term 4"));
+    assert_non_null(strstr(frame, " 1  stale leader  term 4"));
     assert_non_null(strstr(frame, "[ ] awaiting commit"));
     assert_null(strstr(frame, "^"));
     free(frame);
@@ -412,7 +412,7 @@ static void logs_have_a_card_for_each_peer_and_a_wall(void **state)
     char *frame = frame_text(model, view, 100, 28);
     const char *wall = strstr(frame, "═ partition ═");
     assert_non_null(wall);
-    assert_non_null(strstr(wall, "peer ▀▀█"));
+    assert_non_null(strstr(wall, "   ▀▀█  "));
     assert_non_null(strstr(wall, "follower"));
     assert_non_null(strstr(wall, "term 77"));
     assert_null(strstr(wall, "██")); /* only the peer's number has block digits */

@@ -34,7 +34,11 @@ static void keys_stay_in_place(const struct size_row *size)
     char *after = frame_text(model, view, size->columns, size->rows);
     for (size_t i = 0; i < COUNT(keys); i++)
         assert_int_equal(position_of(after, keys[i]), position_of(before, keys[i]));
-    assert_int_equal(position_of(after, "H heal"), position_of(before, "P partition"));
+    if (size->columns < 120)
+        assert_int_equal(position_of(after, "H heal"), position_of(before, "P partition"));
+    static const char *const wide_keys[] = { "P partition  H heal", "b big  q quit" };
+    for (size_t i = 0; i < COUNT(wide_keys) && size->columns >= 120; i++)
+        assert_int_equal(position_of(after, wide_keys[i]), position_of(before, wide_keys[i]));
     free(after);
     free(before);
     free(view);

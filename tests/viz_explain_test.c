@@ -321,6 +321,13 @@ static void long_headline_keeps_the_label_and_the_time(void **state)
 static void lost_write_is_explained(void **state)
 {
     UNUSED(state);
+    struct recording *recording =
+        record("at 1s partition 1 2 | rest\nwait 1s\npropose 1\npropose 1\npropose 1\n"
+               "wait 100ms\nheal\ndelay 20ms on 3 4 5 > 1\nwait 1s\n");
+    struct explanation steps = { 0 };
+    assert_true(lost_entry_explain(recording, &steps));
+    assert_int_equal(steps.also_deleted[2], 2);
+    recording_free(recording);
     assert_explanation("at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\n"
                        "delay 20ms on 3 4 5 > 2\nwait 1s\n",
                        (const char *[]){ "Peer 1 deletes entry 2", "Peer 2 also deletes entry 2",

@@ -249,7 +249,7 @@ static const struct home_row {
       120,
       40,
       "b\xf9",
-      { " : ends at 2 " } },
+      { "|: ends at 2 " } },
     { "a short log has the columns of a long one",
       short_conflict,
       120,
@@ -357,7 +357,7 @@ static void short_help_keeps_the_tabs_and_the_hidden_keys(void **state)
     type_keys(view, model, "?");
     char *frame = frame_text(model, view, 80, 24);
     assert_non_null(strstr(frame, "lanes: messages over time  pending: what happens next"));
-    assert_non_null(strstr(frame, "b big type  R save recording  S manual mode"));
+    assert_non_null(strstr(frame, "-+ speed  b big type  R save run  S manual mode"));
     free(frame);
     free(view);
     free(model);

@@ -118,6 +118,10 @@ static void page_describes_a_lost_write_and_a_split_vote(void **state)
     write_page(story, "story.html");
     assert_page_has("story.html", "chosenView + ' ' + current", "picture 0");
     assert_page_has("story.html",
+                    "[0, 1].map(() => ['offer', 'numbers'].find(id => byId(id).offsetHeight > 0) + "
+                    "(byId('offer').click() ?? byId('numbers').offsetHeight > 0)).join()",
+                    "offertrue,numberstrue");
+    assert_page_has("story.html",
                     "[...document.querySelectorAll('#chapters span')].slice(2)"
                     ".map(row => row.innerText).join('\\n')",
                     "partition 1 2 | 3 4 5\n"

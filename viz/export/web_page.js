@@ -217,7 +217,10 @@ function addExplanation() {
   const isLoss = !byId("verdict").matches("button");
   document.body.classList.add(isLoss ? "loss" : "explained");
   if (isLoss) byId("explanation").firstElementChild.textContent = "Why the last deleted entry was lost";
-  byId("explanation").hidden = byId("numbers").hidden = byId("plan").open = false;
+  /* a run that did not fail only offers its explanation */
+  byId("explanation").hidden = byId("numbers").hidden = isLoss;
+  byId("offer").hidden = !isLoss;
+  byId("plan").open = false;
   addCaptions();
   byId("keys").insertAdjacentHTML("beforeend", " &ensp;<kbd>↑</kbd> <kbd>↓</kbd> explain");
 }
@@ -233,10 +236,13 @@ function addCaptions() {
 }
 
 /* Return the number of the step that explains the current frame, or -1. Several steps can share a frame. */
-const currentStep = () => explainedFrames()[chosenStep] === current ? chosenStep : explainedFrames().indexOf(current);
+const currentStep = () => byId("explanation").hidden ? -1 :
+  explainedFrames()[chosenStep] === current ? chosenStep : explainedFrames().indexOf(current);
 
 function explain(step) {
   if (explainedFrames()[step] === undefined) return;
+  byId("explanation").hidden = byId("numbers").hidden = false;
+  byId("offer").hidden = true;
   go(explainedFrames()[chosenStep = step]);
   followExplanation();
 }
@@ -479,7 +485,7 @@ function listen() {
     const action = actions[onSlide ?? keys[event.key]], on = event.target;
     if (!action || event.ctrlKey || event.altKey || event.metaKey || on.tagName === "SELECT") return;
     if (event.key.startsWith("Page") && marks("p").length === 0) return;
-    if (keys[event.key].startsWith("explain") && byId("explanation").hidden) return;
+    if (keys[event.key].startsWith("explain") && !document.body.matches(".loss, .explained")) return;
     if ((event.key === " " || event.key === "Enter") && on.closest("button, summary, a") &&
       !(event.key === "Enter" && on.matches("#choices [aria-pressed=true]"))) return;
     event.preventDefault();

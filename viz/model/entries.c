@@ -218,3 +218,13 @@ uint64_t entries_overwritten_term(const struct model *model, uint32_t peer, uint
         if (peer_in(found[i].deleted, peer) && found[i].term != term) return found[i].term;
     return 0;
 }
+
+bool entries_has_noop(const struct model *model, uint64_t index)
+{
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        uint64_t term = state_term_at(&model->cluster, id, index);
+        const char *text = entries_text(model->texts, id, index, term);
+        if (text != NULL && strcmp(text, entry_kind_name(ENTRY_NOOP)) == 0) return true;
+    }
+    return false;
+}

@@ -38,6 +38,8 @@ void entries_add_page(struct entry_texts *texts, uint32_t peer, const struct pre
 /* Return the command of an entry of `peer`, such as "put color red", or NULL if it is not known. */
 const char *entries_text(const struct entry_texts *texts, uint32_t peer, uint64_t index,
                          uint64_t term);
+/* Return true if a peer has a noop at an index. */
+bool entries_has_noop(const struct model *model, uint64_t index);
 
 /* Write the commands of the entries in a PROPOSED event: the writes, and then the reads as one
  * command, as in "put x 1, put y 2, get x x20". If there are too many writes or some commands are

@@ -24,6 +24,8 @@ struct explanation_step {
 struct explanation {
     uint32_t count;
     bool has_summary; /* the first step sums up the others, and shows the moment of the cause */
+    /* for each deleter, the number of later entries of the same term that it also deletes */
+    uint64_t also_deleted[PEER_MAX + 1];
     struct explanation_step step[EXPLANATION_STEPS]; /* otherwise, in recording order */
 };
 

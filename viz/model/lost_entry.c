@@ -330,6 +330,17 @@ static void explain_survivor(struct loss *loss, uint64_t position)
     out_add(&out, ". A majority stored it, so it is committed and can never be deleted.");
 }
 
+/* Count the later entries of the lost entry's term that a peer deletes at `position`. */
+static void count_also_deleted(struct loss *loss, uint32_t id, uint64_t position)
+{
+    const struct status_page *page = &loss->model->cluster.peer[id].page;
+    recording_show(loss->recording, position - 1, loss->model);
+    uint64_t last = page->last_index;
+    for (uint64_t i = page->term_run_count; i > 0 && page->term_runs[i - 1].term > loss->term; i--)
+        last = page->term_runs[i - 1].first_index - 1;
+    loss->steps->also_deleted[id] = last - MIN_OF(last, loss->index);
+}
+
 /* If the leader that appended the entry also deletes it, follow that peer, because the user wrote
  * to it. */
 static void follow_writer(struct loss *loss)
@@ -344,6 +355,7 @@ static void follow_writer(struct loss *loss)
             event.term == loss->deletion.term) {
             deleted_at[event.self] = at;
             loss->peers |= peer_bit(event.self);
+            count_also_deleted(loss, event.self, at);
         }
         if (event.kind != TRACE_BECAME_LEADER || event.term > loss->term) continue;
         if (event.term == loss->term && deleted_at[event.self] != 0) {

@@ -192,6 +192,20 @@ struct entry_texts *recording_texts(const struct recording *recording)
     return recording->texts;
 }
 
+bool recording_omits_noops(const struct recording *recording)
+{
+    return recording->omits_noops;
+}
+
+/* Update the facts that hold for the whole recording. */
+static void update_run_facts(struct recording *recording, const struct trace_event *event)
+{
+    led_terms_add_event(&recording->led_terms, event);
+    /* a user's node reports neither its votes nor its noops */
+    if (event->kind == TRACE_BECAME_LEADER && event->votes != 0)
+        recording->omits_noops = event->extra == 0;
+}
+
 void recording_add_page(struct recording *recording, const struct lesson_page *page)
 {
     uint32_t count = recording->page_count;
@@ -256,7 +270,7 @@ bool recording_restore_events(struct recording *recording, const struct trace_ev
     if (block == NULL || count > BLOCK_EVENTS - block->count) return false;
     memcpy(&block->events[block->count], events, count * sizeof(*events));
     for (uint32_t i = 0; i < count; i++)
-        led_terms_add_event(&recording->led_terms, &block->events[block->count++]);
+        update_run_facts(recording, &block->events[block->count++]);
     recording->end += count;
     return true;
 }
@@ -279,7 +293,7 @@ void recording_add(struct recording *recording, const struct trace_event *event,
     }
     block->events[block->count++] = *event;
     recording->end++;
-    led_terms_add_event(&recording->led_terms, event);
+    update_run_facts(recording, event);
     apply_event(&recording->end_state, event, 0);
 }
 

@@ -45,6 +45,8 @@ void recording_free(struct recording *recording);
 const struct recording_header *recording_get_header(const struct recording *recording);
 /* Return the table that holds the commands of the log entries. The recording owns it. */
 struct entry_texts *recording_texts(const struct recording *recording);
+/* Return true if Ringside's own peers have won an election without appending a noop. */
+bool recording_omits_noops(const struct recording *recording);
 /* Store the first safety violation in the recording's header. */
 void recording_set_violation(struct recording *recording, const char *sentence);
 /* Append `length` bytes to the reproducer, which tells how to repeat the run. Its first line is a

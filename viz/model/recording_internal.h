@@ -67,6 +67,7 @@ struct recording {
     uint32_t count, capacity;
     struct cluster_state end_state; /* state of the cluster after the last event */
     struct led_terms led_terms;     /* of all events and keyframes */
+    bool omits_noops;
     struct entry_texts *texts;
     struct recorded_page *pages; /* oldest first */
     uint32_t page_count;

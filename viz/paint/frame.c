@@ -4,6 +4,8 @@
 
 #include "viz/view/lesson_strip.h"
 
+#include <stdlib.h>
+
 /* Return the number of messages that the user has to deliver. All others arrive after their
  * delay. */
 static uint32_t count_waiting(const struct model *model)
@@ -132,7 +134,8 @@ static void paint_big_cluster(const struct area *slide, const struct model *mode
     uint32_t peers = model->cluster.peers;
     int columns = slide->columns * 9 / 25;
     int rows = MIN_OF(slide->rows, sidebar_big_rows(peers, columns));
-    if (columns < LOGS_MIN || rows < sidebar_rows(peers, 2)) columns = 0;
+    bool is_unused = strip_is_active(view) && model->cluster.log_end == 0;
+    if (is_unused || columns < LOGS_MIN || rows < sidebar_rows(peers, 2)) columns = 0;
     struct area diagram = area_part(slide, 0, 0, slide->rows, slide->columns - columns);
     struct area logs = area_part(slide, (slide->rows - rows) / 2, diagram.columns, rows, columns);
     paint_cluster(&diagram, model, view);
@@ -218,12 +221,13 @@ static void paint_parts(WINDOW *window, const struct model *model, const struct 
 void paint_frame(WINDOW *window, const struct model *model, const struct view *view,
                  struct hits *hits)
 {
-    if (!view->help) {
-        paint_parts(window, model, view, hits);
-        return;
-    }
-    /* the help annotates the normal layout; zoom and big type return when it closes */
-    struct view normal = *view;
-    normal.zoom = normal.big_type = false;
-    paint_parts(window, model, &normal, hits);
+    struct model *before = highlight_undo_deletions(view, model);
+    if (before != NULL) model = before;
+    if (view->help) {
+        /* the help annotates the normal layout; zoom and big type return when it closes */
+        struct view normal = *view;
+        normal.zoom = normal.big_type = false;
+        paint_parts(window, model, &normal, hits);
+    } else paint_parts(window, model, view, hits);
+    free(before);
 }

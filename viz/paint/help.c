@@ -116,13 +116,10 @@ static void explain_the_rest(const struct area *area, int y, bool replay)
         { "peer:", "details" },
     };
     static const struct term keys[] = {
-        { "esc", "close" },
-        { "b", "big type" },
-        { "R", "save recording" },
-        { "S", "manual mode" },
-        { ":load 50/s", "start clients" },
+        { "esc", "close" },  { "-+", "speed" },      { "b", "big type" },
+        { "R", "save run" }, { "S", "manual mode" }, { ":load 50/s", "start clients" },
     };
-    enum { REPLAY_KEYS = 3 };
+    enum { REPLAY_KEYS = 4 };
     put_text(area, y, KEY, INK_KEY, "tab");
     put_terms(area, y, KEY + 6, INK_PLAIN, tabs, COUNT(tabs));
     put_text(area, y + 1, KEY, INK_KEY, "down");

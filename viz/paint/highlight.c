@@ -2,6 +2,8 @@
  * explanation names. */
 #include "viz/paint/paint.h"
 
+#include <stdlib.h>
+
 static const struct explanation_step *current_step(const struct view *view)
 {
     const struct playback *playback = &view->playback;
@@ -46,15 +48,44 @@ void highlight_entry(const struct area *cell)
     }
 }
 
+/* Replace a log's entries from index `first` on with entries of `term` that end at `last`. */
+static void restore_entries(struct status_page *page, uint64_t first, uint64_t last, uint64_t term)
+{
+    uint64_t runs = MIN_OF(page->term_run_count, TERM_RUNS_MAX - 1);
+    while (runs > 0 && page->term_runs[runs - 1].first_index >= first) runs--;
+    page->term_runs[runs] = (struct term_run){ first, term };
+    page->term_run_count = runs + 1;
+    page->first_index = MIN_OF(page->first_index, first);
+    page->last_index = page->durable_index = last;
+    page->last_term = term;
+    page->commit_index = MIN_OF(page->commit_index, first - 1);
+}
+
+struct model *highlight_undo_deletions(const struct view *view, const struct model *model)
+{
+    const struct explanation_step *step = current_step(view);
+    struct model *before = step->deleters != 0 ? malloc(sizeof(*before)) : NULL;
+    if (before == NULL) return NULL;
+    *before = *model;
+    struct cluster_state *cluster = &before->cluster;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        uint64_t last = step->index + view->playback.explanation.also_deleted[id];
+        if (!peer_in(step->deleters, id) ||
+            state_term_at(cluster, id, step->index) == step->deleted_term)
+            continue;
+        restore_entries(&cluster->peer[id].page, step->index, last, step->deleted_term);
+        cluster->log_end = MAX_OF(cluster->log_end, last);
+    }
+    return before;
+}
+
 uint64_t highlight_doomed_term(const struct view *view, const struct model *model, uint32_t id,
                                uint64_t index)
 {
     const struct explanation_step *step = current_step(view);
+    /* a peer also loses all later entries [R §5.3] */
     if (!peer_in(step->deleters, id) || index < step->index) return 0;
-    if (index == step->index) return step->deleted_term;
-    /* a peer that still has the entry also loses all later ones [R §5.3] */
-    bool has_entry = state_term_at(&model->cluster, id, step->index) == step->deleted_term;
-    return has_entry ? state_term_at(&model->cluster, id, index) : 0;
+    return state_term_at(&model->cluster, id, index);
 }
 
 bool highlight_has_entry(const struct view *view, const struct model *model, uint32_t id,

@@ -105,16 +105,30 @@ static void add_verb(struct key_bar *bar, enum verb verb)
     add_hint(bar, shown, has_target ? command : verb == VERB_PUT ? "write" : row->word, hit);
 }
 
-/* Add each of the given keys, unless it is already listed. */
+/* Return true if the selected or marked peers have no links to any other peer. */
+static bool is_isolated(const struct key_bar *bar)
+{
+    const struct cluster_state *cluster = &bar->model->cluster;
+    peer_set targets = view_targets(bar->view);
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        for (uint32_t other = 1; other <= cluster->peers && peer_in(targets, id); other++)
+            if (other != id &&
+                !(cluster->link[id][other].rule.cut && cluster->link[other][id].rule.cut))
+                return false;
+    return cluster->peers > 1;
+}
+
+/* Add each of the given keys, unless it is already listed. H replaces I for an isolated peer. */
 static void add_keys(struct key_bar *bar, const char *keys)
 {
-    for (const char *key = keys; *key != '\0'; key++) {
+    for (; *keys != '\0'; keys++) {
+        int key = *keys == 'I' && is_isolated(bar) ? 'H' : *keys;
         enum view_key found;
-        if (bar->is_listed[(int)*key]) continue;
-        bar->is_listed[(int)*key] = true;
+        if (bar->is_listed[key]) continue;
+        bar->is_listed[key] = true;
         for (unsigned v = 0; v < VERB_COUNT; v++)
-            if (verb_rows[v].key == *key) add_verb(bar, (enum verb)v);
-        if (key_find(false, (wint_t)*key, &found)) add_view_key(bar, found, key_rows[found].word);
+            if (verb_rows[v].key == key) add_verb(bar, (enum verb)v);
+        if (key_find(false, (wint_t)key, &found)) add_view_key(bar, found, key_rows[found].word);
     }
 }
 
@@ -156,18 +170,34 @@ static void add_pane_keys(struct key_bar *bar)
     if (view->link_to != 0) add_keys(bar, "X");
 }
 
-/* Add the keys that work in every pane. */
-static void add_common_keys(struct key_bar *bar)
+/* Add the keys that work in every pane. If there is no room for both P and H, they share a slot. */
+static void add_common_keys(struct key_bar *bar, bool has_room)
 {
     const struct cluster_state *cluster = &bar->model->cluster;
     add_keys(bar, "w");
     int x = bar->x;
-    add_keys(bar, state_is_faultless(cluster) || bar->view->marked != 0 ? "P" : "H");
+    bool needs_heal = !state_is_faultless(cluster) && bar->view->marked == 0;
+    add_keys(bar, needs_heal && !has_room && !bar->is_listed['H'] ? "H" : "P");
     end_slot(bar, x, "P partition");
+    if (has_room) add_hint(bar, "H", verb_rows[VERB_HEAL].word, (struct hit){ HIT_KEY, 'H', 0 });
     add_keys(bar, "v:");
     x = bar->x;
     add_view_key(bar, VIEW_CLOCK, cluster->clock.rate_ppm == 0 ? "run" : "freeze");
     end_slot(bar, x, "space freeze");
+}
+
+/* Add the keys for the speed and for big type at the right end of the row, if they fit. */
+static void add_right_keys(struct key_bar *bar, bool has_speed)
+{
+    int big_x = bar->area->columns - (int)strlen("b big");
+    int speed_x = big_x - GAP - (int)strlen("-+ speed");
+    if (has_speed && bar->x <= speed_x) {
+        bar->x = speed_x;
+        add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
+    }
+    if (bar->x > big_x || bar->view->big_type) return;
+    bar->x = big_x;
+    add_view_key(bar, VIEW_BIG_TYPE, "big");
 }
 
 /* ---- rows ---- */
@@ -256,7 +286,7 @@ static void add_playback_keys(struct key_bar *bar)
     if (bar->view->replay) add_view_key(bar, VIEW_FAILURE, "failure");
     if (bar->area->columns + QUIT_COLUMNS < WIDE_COLUMNS) return;
     add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "message");
-    add_keys(bar, "fbz/");
+    add_keys(bar, "fz/");
 }
 
 void paint_keys(const struct layout *layout, const struct model *model, const struct view *view)
@@ -267,6 +297,7 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     bool has_peer_keys = !is_playback && has_boxes && paint_edge_keys(layout, model, view);
     if (view->prompt.open) return;
     struct area row = layout->bottom;
+    bool is_wide = row.columns >= LONG_LABEL_COLUMNS;
     begin_row(&bar, &row);
     bar.x = row.columns - QUIT_COLUMNS + GAP;
     add_keys(&bar, "q");
@@ -276,17 +307,16 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     if (view->big_type) add_view_key(&bar, VIEW_BIG_TYPE, "small type");
     if (is_playback) {
         add_playback_keys(&bar);
+        if (is_wide) add_right_keys(&bar, false);
         return;
     }
     /* the pane's keys follow the common ones, unless they might not fit there */
-    bool is_wide = layout->bottom.columns >= LONG_LABEL_COLUMNS;
     if (!is_wide || !has_peer_keys || view->pane == PANE_PENDING) add_pane_keys(&bar);
     if (!has_peer_keys) add_peer_keys(&bar);
-    add_common_keys(&bar);
+    add_common_keys(&bar, is_wide && has_peer_keys && view->pane != PANE_PENDING);
     add_pane_keys(&bar);
     if (is_wide && !strip_uses_arrows(view))
         add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
-    if (layout->bottom.columns < WIDE_COLUMNS) return;
-    add_pair(&bar, VIEW_SLOWER, VIEW_FASTER, "speed");
-    add_keys(&bar, view->big_type ? "SR" : "SbR");
+    if (layout->bottom.columns >= WIDE_COLUMNS) add_keys(&bar, "SR");
+    if (is_wide) add_right_keys(&bar, true);
 }

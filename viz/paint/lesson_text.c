@@ -94,8 +94,8 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
     const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
     /* outside of the page's own pane, the arrows keep their usual meaning */
-    static const char *const hints[2][2] = { { "Key a: guess", "Guess first! Key a:" },
-                                             { "Left/Right: guess", "Guess first! Arrows:" } };
+    static const char *const hints[2][2] = { { "Key a: guess", "Press a to guess:" },
+                                             { "Left/Right: guess", "Press Right to guess:" } };
     const char *hint = hints[strip_uses_arrows(view)][is_reminding(view)];
     int x = put_text(area, y, left - 1, is_reminding(view) ? INK_BADGE_CANDIDATE : INK_WARN, " %s ",
                      hint);

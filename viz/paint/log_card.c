@@ -1,34 +1,43 @@
-/* viz/paint/log_card.c - draws the card in front of a log in big type. */
+/* viz/paint/log_card.c - draws the card in front of a log in big type. As in the diagram, the
+ * peer's number is in a block on the left. */
 #include "viz/model/summary.h"
-#include "viz/paint/paint.h"
+#include "viz/paint/wide_cells.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
-/* Draw "term 5" at the right end of row y. */
-static void put_term(const struct area *area, int y, enum ink ink, const struct model_peer *peer)
+enum { NUMBER_COLUMNS = 7, SHORT_NUMBER_COLUMNS = 3 };
+
+static void paint_number(const struct area *block, enum ink ink, uint32_t id)
 {
-    char text[32];
-    int x = area->columns - snprintf(text, sizeof(text), " term %" PRIu64, peer->page.term);
-    if (peer->published) put_text(area, y, MAX_OF(x, 0), ink, "%s", text);
+    char number[16];
+    snprintf(number, sizeof(number), "%u", id);
+    bool is_large = wide_cell_has_block_digits(block) && id <= 9;
+    wide_cell_fill(block, ink, is_large ? "" : number);
+    if (is_large) put_blocks(block, block->rows - 2, 2, ink, FONT_SMALL, number);
 }
 
-void paint_log_card(const struct area *card, const struct model *model, uint32_t id)
+void paint_log_card(const struct area *card, const struct model *model, uint32_t id,
+                    const char *cut_off)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
-    const char *role = summary_peer(&model->cluster, id);
-    enum ink ink = badge_ink(model, id);
-    int y = card->rows / 2;
+    bool is_tall = card->rows > BLOCK_ROWS;
+    struct area block =
+        area_part(card, 0, 0, card->rows, is_tall ? NUMBER_COLUMNS : SHORT_NUMBER_COLUMNS);
+    int x = block.columns + 1 + is_tall, y = card->rows / 2 - is_tall;
+    enum ink ink = peer_ink(model, id);
+    if (card->rows > 1)
+        put_box(card, ink == INK_DEAD ? INK_FAINT : ink == INK_PLAIN ? INK_QUIET : ink);
+    paint_number(&block, badge_ink(model, id), id);
     put_hit(card, 0, 0, card->rows, card->columns, (struct hit){ HIT_PEER, id, 0 });
-    if (card->rows <= BLOCK_ROWS) {
-        struct area row = area_part(card, y, 1, 1, card->columns - 2);
-        put_text(&row, 0, 0, ink, "%u %s", id, role);
-        put_term(&row, 0, ink, peer);
-        return;
-    }
-    struct area words = area_part(card, y - 1, 2, 3, card->columns - 4);
-    int role_y = card->rows > BLOCK_ROWS + 1 ? 2 : 1;
-    put_text(&words, 0, 0, ink, "PEER %u", id);
-    put_term(&words, 0, ink, peer);
-    put_text(&words, role_y, 0, ink, "%s", role);
+    put_text(card, y, x, ink, "%s", summary_peer(&model->cluster, id));
+    char term[32];
+    int width = snprintf(term, sizeof(term), " term %" PRIu64, peer->page.term);
+    if (peer->published)
+        put_text(card, y + is_tall, is_tall ? x - 1 : MAX_OF(card->columns - 1 - width, 0),
+                 ink_of_term(model, peer->page.term), "%s", term);
+    if (cut_off != NULL && card->rows > 1)
+        put_text(card, card->rows - 1, card->columns - 4 - (int)strlen(cut_off), INK_BADGE_DEAD,
+                 " %s ", cut_off);
 }

@@ -230,10 +230,8 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         enum content content = OLDER;
         enum entry_state found = state_entry(&model->cluster, id, slot->last, &term);
         bool is_mixed = grid->is_mixed && i + 1 == grid->count && page->last_index > 0;
-        if (doomed != 0 && !is_mixed) {
-            content = DOOMED;
-            term = doomed;
-        } else if (found == ENTRY_COMPACTED) content = COMPACTED;
+        if (doomed != 0 && !is_mixed) content = DOOMED;
+        else if (found == ENTRY_COMPACTED) content = COMPACTED;
         else if (found == ENTRY_UNKNOWN) content = UNKNOWN;
         else if (found == ENTRY_PRESENT && !is_mixed) content = content_of_entry(page, slot->last);
         else if (!is_mixed) continue; /* this log ends before the column's entries */

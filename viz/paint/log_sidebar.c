@@ -188,13 +188,11 @@ static void paint_free_slots(const struct area *area, int y, int x, const struct
 }
 
 static void paint_commit_index(const struct area *area, int y, const struct model *model,
-                               const struct view *view, uint32_t id)
+                               uint32_t id)
 {
     char text[32];
-    uint64_t index = model->cluster.peer[id].page.commit_index, named = highlight_index(view);
+    uint64_t index = model->cluster.peer[id].page.commit_index;
     if (!model->cluster.peer[id].published) return;
-    /* the peer may have committed the replacement, but its row shows the deleted entry */
-    if (highlight_doomed_term(view, model, id, named) != 0) index = MIN_OF(index, named - 1);
     if (index >= 10000000) text_short(index, text);
     else snprintf(text, sizeof(text), "%" PRIu64, index);
     put_text(area, y, area->columns - COMMIT_COLUMNS, INK_QUIET, "%*s", COMMIT_COLUMNS - 1, text);
@@ -209,6 +207,25 @@ static int choose_pitch(const struct area *box, bool is_wide, bool has_commands,
     while (pitch > 1 && sidebar_rows(peers, pitch) > box->rows + (pitch <= ROOMY_PITCH ? spare : 0))
         pitch--;
     return pitch;
+}
+
+/* Draw the title. If there is room, say what a noop is at the right end of the upper edge. */
+static void paint_title(const struct area *box, bool is_wide, const struct grid *grid,
+                        const struct model *model, const struct view *view)
+{
+    bool shows_noop = false;
+    for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++)
+        shows_noop =
+            shows_noop || (slot->first == slot->last && entries_has_noop(model, slot->last));
+    const char *note = wide_cell_noop_note(model, view, shows_noop && grid->has_two_rows);
+    int x = box->columns - (int)strlen(note) - 4;
+    bool has_note = note[0] != '\0' && x > (int)strlen("- log  term, command");
+    bool is_long = is_wide && !has_note;
+    put_title(box, 1, pane_titles[PANE_LOG],
+              !grid->has_two_rows ? (is_long ? "the term of each entry" : "entry terms")
+              : is_long           ? "each entry's term and command"
+                                  : "term, command");
+    if (has_note) put_text(box, 0, x, INK_TITLE, " %s ", note);
 }
 
 void paint_log_sidebar(const struct area *box, const struct model *model, const struct view *view)
@@ -227,10 +244,7 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
                               : choose_grid(&grid, &logs, is_wide, model, view);
     bool is_short = x < NAME;
     int y = grid.is_tall || (pitch > 1 && !grid.has_two_rows) ? 2 : 1;
-    put_title(box, 1, pane_titles[PANE_LOG],
-              !grid.has_two_rows ? (is_wide ? "the term of each entry" : "entry terms")
-              : is_wide          ? "each entry's term and command"
-                                 : "term, command");
+    paint_title(box, is_wide, &grid, model, view);
     put_text(&logs, 0, 1, INK_TITLE, is_short ? "#" : "index");
     grid_paint_indexes(&logs, &grid, model, view);
     paint_free_slots(&logs, 0, x, &grid, cluster->log_end, cluster->log_end);
@@ -241,7 +255,7 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
         grid_paint_row(&logs, y, &grid, model, view, id);
         if (grid.has_two_rows)
             paint_commands(&logs, y, pitch < ROOMY_PITCH, &grid, model, view, id);
-        if (has_commit) paint_commit_index(&inside, y, model, view, id);
+        if (has_commit) paint_commit_index(&inside, y, model, id);
     }
     if (cluster->log_end == 0) return;
     y = MIN_OF(sidebar_rows(cluster->peers, pitch) - 3, inside.rows - 1);

@@ -124,6 +124,9 @@ bool highlight_has_entry(const struct view *view, const struct model *model, uin
                          uint64_t index);
 /* Draw a box with heavy lines. */
 void highlight_box(const struct area *box, enum ink ink);
+/* If the step is about a deletion, return a shallow copy of the model in which all of its peers
+ * still have the deleted entries. The caller frees it. Otherwise, return NULL. */
+struct model *highlight_undo_deletions(const struct view *view, const struct model *model);
 /* Return the term of a peer's entry if the step says that the peer deletes it, otherwise 0. */
 uint64_t highlight_doomed_term(const struct view *view, const struct model *model, uint32_t id,
                                uint64_t index);
@@ -255,8 +258,9 @@ void badge_paint_box(const struct area *box, const struct model *model, const st
 void badge_paint_candidate_timer(const struct area *badge, const struct model *model, uint32_t id);
 /* Return true if a peer is a candidate, or a leader that was elected a few seconds ago. */
 bool badge_shows_votes(const struct cluster_state *cluster, uint32_t id);
-/* Draw a peer's number, role and term on a card that is already filled, in front of its log. */
-void paint_log_card(const struct area *card, const struct model *model, uint32_t id);
+/* Draw a peer's number, role and term in front of its log. `cut_off` is a label or NULL. */
+void paint_log_card(const struct area *card, const struct model *model, uint32_t id,
+                    const char *cut_off);
 /* Draw badges in rows, for clusters that are too large for a circle. */
 void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return the width that the cluster pane needs to show messages. */

@@ -2,6 +2,7 @@
 #include "viz/paint/wide_cells.h"
 
 #include "viz/model/entries.h"
+#include "viz/model/recording.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -191,6 +192,14 @@ static void paint_labeled_entry(const struct area *cell, const struct model *mod
     wide_cell_put_command(&band, INK_LABEL, command);
 }
 
+const char *wide_cell_noop_note(const struct model *model, const struct view *view, bool shows_noop)
+{
+    if (shows_noop) return "noop: a new leader's empty entry";
+    bool omits_noops =
+        view->replay && model->recording != NULL && recording_omits_noops(model->recording);
+    return omits_noops ? "no noops in this run" : "";
+}
+
 void paint_wide_cells(const struct area *row, const struct cells *cells, const struct model *model,
                       const struct view *view, uint32_t id)
 {
@@ -200,10 +209,6 @@ void paint_wide_cells(const struct area *row, const struct cells *cells, const s
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
         bool is_named = highlight_has_entry(view, model, id, index);
         uint64_t doomed = highlight_doomed_term(view, model, id, index);
-        if (doomed != 0) {
-            found = ENTRY_PRESENT;
-            term = doomed;
-        }
         if (found == ENTRY_COMPACTED) {
             wide_cell_fill(&cell, INK_BADGE, "");
             put_glyph(&cell, cell.rows / 2, cell.columns / 2, INK_BADGE, GLYPH_COMPACTED);

@@ -35,6 +35,9 @@ void wide_cell_put_command(const struct area *row, enum ink ink, const char *com
 const char *wide_cell_unquote(const char *command, char *text, size_t size);
 /* Return true if a cell is tall enough for block digits, and big type is on. */
 bool wide_cell_has_block_digits(const struct area *cell);
+/* Return a note that defines a visible noop, or says that a recording has none. Otherwise, "". */
+const char *wide_cell_noop_note(const struct model *model, const struct view *view,
+                                bool shows_noop);
 /* Draw the visible entries of a peer's log. */
 void paint_wide_cells(const struct area *row, const struct cells *cells, const struct model *model,
                       const struct view *view, uint32_t id);

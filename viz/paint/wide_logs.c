@@ -348,21 +348,6 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     paint_repair(&last, &marks[watched], &cells, model, watched);
 }
 
-/* Redraw a card with the peer's number in block digits, as in lessons, if the card has room. */
-static void enlarge_name(const struct area *card, const struct model *model, uint32_t id)
-{
-    enum { DIGIT_X = 6, WORDS_X = DIGIT_X + BLOCK_DIGIT_COLUMNS + 1 };
-    const struct model_peer *peer = &model->cluster.peer[id];
-    enum ink ink = badge_ink(model, id);
-    int y = card->rows / 2 - 1;
-    if (!wide_cell_has_block_digits(card) || id > 9) return;
-    wide_cell_fill(card, ink, "");
-    put_text(card, y, 1, ink, "peer");
-    put_blocks(card, 2 * y, DIGIT_X, ink, FONT_SMALL, (char[]){ (char)('0' + id), 0 });
-    put_text(card, y, WORDS_X, ink, "%s", summary_peer(&model->cluster, id));
-    if (peer->published) put_text(card, y + 1, WORDS_X, ink, "term %" PRIu64, peer->page.term);
-}
-
 /* If a log has entries before the first visible one, mark them. If it has no others, say so. */
 static void paint_older(const struct area *row, const struct cells *cells, uint64_t last_index)
 {
@@ -375,8 +360,10 @@ static void paint_older(const struct area *row, const struct cells *cells, uint6
 void paint_big_logs(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
-    struct cells cells = { .left = CARD_COLUMNS + 3,
-                           .width = LABELED_WIDTH,
+    int left = CARD_COLUMNS + 3;
+    int count = (int)MAX_OF(MIN_OF(cluster->log_end, (uint64_t)area->columns), 2);
+    struct cells cells = { .left = left,
+                           .width = MAX_OF((area->columns - left) / count, LABELED_WIDTH),
                            .has_commands = true,
                            .has_labels = true,
                            .named = highlight_index(view) };
@@ -390,24 +377,24 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct area row = area_part(area, y + (pitch - rows) / 2, 0, rows, area->columns);
         struct area card = area_part(&row, 0, 1, rows, CARD_COLUMNS);
-        const char *cut_off = walls != 0 || rows == 1 ? NULL : summary_cut_off(cluster, id);
         below[id] = row.y - area->y + rows - (rows > 1 && rows % 2 == 1);
-        wide_cell_fill(&card, badge_ink(model, id), "");
         if (view->playback.explanation.count > 0 ? highlight_has_peer(view, id)
                                                  : id == view->selected)
             put_glyph(&row, rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
-        paint_log_card(&card, model, id);
-        if (cut_off == NULL || rows > TALLEST_ROWS) enlarge_name(&card, model, id);
+        paint_log_card(&card, model, id, walls != 0 ? NULL : summary_cut_off(cluster, id));
         paint_wide_cells(&row, &cells, model, view, id);
         paint_older(&row, &cells, cluster->peer[id].page.last_index);
-        if (cut_off != NULL)
-            put_text(&row, rows - 1, CARD_COLUMNS - 1 - (int)strlen(cut_off), INK_BADGE_DEAD,
-                     " %s ", cut_off);
         y += pitch;
         if (peer_in(walls, id)) paint_wall(area, y++);
     }
-    put_text(area, area->rows - 1, 1, INK_QUIET,
-             "cells show the term and the command   [ ] awaiting commit");
+    bool shows_noop = false;
+    for (uint64_t index = cells.first;
+         index <= cluster->log_end && wide_cell_of(area, &cells, index).columns > 0; index++)
+        shows_noop = shows_noop || entries_has_noop(model, index);
+    int x = put_text(area, area->rows - 1, 1, INK_QUIET,
+                     "cells show the term and the command   [ ] awaiting commit");
+    put_if_fits(area, area->rows - 1, x + 2, INK_QUIET, "%s",
+                wide_cell_noop_note(model, view, shows_noop));
     /* these labels come last, because they may cover the upper edge of the next log */
     for (uint32_t id = 1; id <= cluster->peers && pitch > 1; id++) {
         struct area marks = area_part(area, below[id], 0, 1, area->columns);
