@@ -197,8 +197,8 @@ bool recording_omits_noops(const struct recording *recording)
     return recording->omits_noops;
 }
 
-/* Update the facts that hold for the whole recording. */
-static void update_run_facts(struct recording *recording, const struct trace_event *event)
+/* Update the properties of the whole recording. */
+static void scan_event(struct recording *recording, const struct trace_event *event)
 {
     led_terms_add_event(&recording->led_terms, event);
     /* a user's node reports neither its votes nor its noops */
@@ -269,8 +269,7 @@ bool recording_restore_events(struct recording *recording, const struct trace_ev
     struct block *block = recording->count > 0 ? recording->blocks[recording->count - 1] : NULL;
     if (block == NULL || count > BLOCK_EVENTS - block->count) return false;
     memcpy(&block->events[block->count], events, count * sizeof(*events));
-    for (uint32_t i = 0; i < count; i++)
-        update_run_facts(recording, &block->events[block->count++]);
+    for (uint32_t i = 0; i < count; i++) scan_event(recording, &block->events[block->count++]);
     recording->end += count;
     return true;
 }
@@ -293,7 +292,7 @@ void recording_add(struct recording *recording, const struct trace_event *event,
     }
     block->events[block->count++] = *event;
     recording->end++;
-    update_run_facts(recording, event);
+    scan_event(recording, event);
     apply_event(&recording->end_state, event, 0);
 }
 
