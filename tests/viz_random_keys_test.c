@@ -110,6 +110,7 @@ static void random_keys_cause_no_crash(void **state)
         if (rng_chance(&rng, PPM / 2000)) { /* switch to a different cluster */
             model->cluster.peers = (uint32_t)rng_range(&rng, 1, PEER_MAX);
             view->selected = MIN_OF(view->selected, model->cluster.peers);
+            state_derive(&model->cluster); /* the old leader may no longer exist */
             view->link_to = 0;
             view->marked &= peers_up_to(model->cluster.peers);
         }
