@@ -5,7 +5,7 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/terminal.h"
 
-/* The web page of this run also has seven steps. */
+/* The web page of this run also has eight steps. */
 static void summary_is_not_counted_as_a_step(void **state)
 {
     UNUSED(state);
@@ -13,7 +13,7 @@ static void summary_is_not_counted_as_a_step(void **state)
     RUN("sim", "--bug", "commit-by-counting", "--record", path,
         "plans/bugs/commit-by-counting.plan");
     assert_contains(RUN("play", path, "--dump", "--keys", "v").out, " Summary ");
-    assert_contains(RUN("play", path, "--dump", "--keys", "vy").out, " Step 6 of 7 ");
+    assert_contains(RUN("play", path, "--dump", "--keys", "vy").out, " Step 7 of 8 ");
 }
 
 static void terminal_gets_the_steps_only_if_the_plan_passes(void **state)

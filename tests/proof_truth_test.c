@@ -64,9 +64,11 @@ static void check_peers(const struct claims *claims)
     if (says(claims, "Peer # won term #, but is now cut off", n))
         EXPECT(claims, now->peer[n[0]].page.term == n[1] && summary_cut_off(now, n[0]) != NULL);
     if (says(claims, "stale leader # ", n)) EXPECT(claims, summary_is_stale_leader(now, n[0]));
-    if (says(claims, "Leader # was cut off from", n) || says(claims, "leader # is cut off.", n))
+    if (says(claims, "Leader # is cut off from", n) || says(claims, "leader # is cut off.", n))
         EXPECT(claims, summary_cut_off(now, n[0]) != NULL);
-    if (says(claims, "Leader # was paused", n)) EXPECT(claims, !is_running(now, n[0]));
+    if (says(claims, "The links between peer # and peer # are healed", n))
+        EXPECT(claims, !now->link[n[0]][n[1]].rule.cut && !now->link[n[1]][n[0]].rule.cut);
+    if (says(claims, "Leader # is paused", n)) EXPECT(claims, !is_running(now, n[0]));
     if (says(claims, "Leader # was killed", n) || says(claims, "Leader # has died", n) ||
         says(claims, "Leader # stepped down", n))
         EXPECT(claims, !leads(now, n[0]));
@@ -96,7 +98,8 @@ static void check_logs(const struct claims *claims)
         EXPECT(claims, leads(now, n[0]) && state_term_at(now, n[0], n[1]) == n[2]);
     if (says(claims, "peer # has its entry #, but that peer's log now ends at entry #", n))
         EXPECT(claims, now->peer[n[0]].page.last_index == n[2] && n[2] < n[1]);
-    if (says(claims, "peer # has its entry #. That is true, but the entry is of term #", n))
+    if (says(claims, "eer # tells peer # that", n) &&
+        says(claims, "because entry # is from an earlier term (#)", n + 1))
         EXPECT(claims, state_term_at(now, n[0], n[1]) == n[2] && n[2] < now->term);
     if (says(claims, "peer # acknowledges index #, but the request verified only up to #", n)) {
         uint32_t fields[2];

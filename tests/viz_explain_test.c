@@ -72,8 +72,8 @@ static struct recording *record(const char *faults)
     return recording;
 }
 
-/* Check that the steps that `v` shows for a plan contain the phrases, in this order. Each step ends
- * with the peers and the index that it highlights, as in "<1 2 @3>". */
+/* Check that the title and steps that `v` shows for a plan contain the phrases, in this order. Each
+ * step ends with the peers and the index that it highlights, as in "<1 2 @3>". */
 static void assert_explanation(const char *faults, const char *const *phrases)
 {
     struct recording *recording = record(faults);
@@ -83,6 +83,7 @@ static void assert_explanation(const char *faults, const char *const *phrases)
     assert_new_term_makes_a_follower(recording);
     assert_true(election_explain(recording, &explanation));
     lost_entry_explain(recording, &explanation);
+    out_add(&out, "%s\n", explanation.title);
     for (uint32_t i = 0; i < explanation.count; i++) {
         out_add(&out, "%s <", explanation.step[i].text);
         out_peers(&out, explanation.step[i].peers);
@@ -103,12 +104,13 @@ static void election_steps_give_reasons(void **state)
 {
     UNUSED(state);
     assert_explanation("at 1s kill 1\nwait 1s\n",
-                       (const char *[]){ "Leader 1 is dead", "times out", "had not voted in term 2",
-                                         "wins term 2", NULL });
+                       (const char *[]){ "How peer ", " won term 2\nLeader 1 is dead", "times out",
+                                         "not voted for another peer in term 2",
+                                         "wins term 2 as soon as it has 3 of 5 votes", NULL });
     assert_explanation(
         "at 1s timeout all\nwait 1s\n",
         (const char *[]){
-            "The vote in term 2 will split. Peer 1 leads term 1. Election timers are now forced",
+            "Why the vote in term 2 split\nWhile peer 1 leads term 1, a command forces election",
             "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
             "Peer 1 steps down: a leader that sees a higher term (2)",
             "The vote is split: a peer has one vote per term",
@@ -118,7 +120,7 @@ static void election_steps_give_reasons(void **state)
         "at 1s cut 2 > 3 4 5\ntimeout 2\nwait 15ms\ntimeout 3\nwait 1s\n",
         (const char *[]){
             "Peers 2 and 3 time out",
-            "Leader 1 saw this higher term and stepped down. Some peers have already replied.",
+            "Leader 1 sees this higher term and steps down. Some peers have already replied.",
             NULL });
     assert_explanation("at 1s kill 1\nrestart 1\nskew -50% on 1\nwait 1s\n",
                        (const char *[]){ "Peer 1 no longer leads", NULL });
@@ -126,9 +128,9 @@ static void election_steps_give_reasons(void **state)
     assert_explanation("at 1s isolate 1\npropose old on 1\ntimeout 2\nwait 100ms\ncut 2 > rest\n"
                        "propose new on 2\nwait 10ms\nheal\nwait 1s\n",
                        (const char *[]){ "peer 2, appends entry 3 in term 2. <", NULL });
-    assert_explanation(
-        "at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
-        (const char *[]){ " elections in terms ", "cut links block the votes", NULL });
+    assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
+                       (const char *[]){ "Why no candidate has won yet\n", " elections in terms ",
+                                         "cut links block the votes", NULL });
     assert_explanation(
         "at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
         (const char *[]){ "Peer 5 was cut off when it asked",
@@ -163,6 +165,11 @@ static void v_waits_for_the_next_election(void **state)
         assert_int_equal(strstr(frame, "esc close") != NULL, is_over);
         assert_null(strstr(frame, "end live"));
         free(frame);
+        if (is_over) {
+            assert_true(view_refuse_command(view));
+            assert_int_equal(wcscmp(view->message, L"commands need the live cluster: press Esc"),
+                             0);
+        }
         type_keys(view, model, "\033"); /* Esc closes the explanation */
         assert_false(view->past || view->playback.explanation.count > 0);
         free(view);
@@ -228,7 +235,8 @@ static void old_election_is_named_and_starts_at_the_kill(void **state)
     view->strip.lesson.state = LESSON_WAITS;
     assert_true(playback_explain(view, recording));
     playback_show(view, model);
-    assert_non_null(strstr(steps->step[0].text, "The last election: leader 2 is dead"));
+    assert_ptr_equal(strstr(steps->step[0].text, "Leader 2 is dead"), steps->step[0].text);
+    assert_non_null(strstr(steps->title, " won term 3"));
     assert_int_equal(model->cluster.leaderless_ns, 0);
     assert_int_equal(steps->step[2].peers,
                      steps->step[1].peers); /* the candidate, not its voters */
@@ -297,6 +305,28 @@ static void y_shows_the_cause_in_the_lanes_and_returns(void **state)
     recording_free(recording);
 }
 
+static void every_step_shows_the_title_and_its_number(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record("at 1s timeout all\nwait 1s\n");
+    struct model *model = recording_model(recording);
+    struct view *view = new_view(model, true);
+    model->recording = recording;
+    assert_true(playback_explain(view, recording));
+    for (uint32_t step = 1; step <= 6; step++, playback_turn_step(view, false))
+        for (int columns = 80; columns <= 160; columns += 40) {
+            char label[32], *text = frame_text(model, view, columns, columns * 3 / 10);
+            const char *title = strstr(text, " Why the vote in term 2 split ");
+            assert_non_null(title);
+            snprintf(label, sizeof(label), " Step %u of 6 ", step);
+            assert_non_null(memmem(title, strcspn(title, "\n"), label, strlen(label)));
+            free(text);
+        }
+    free(view);
+    model_free(model);
+    recording_free(recording);
+}
+
 static void long_headline_keeps_the_label_and_the_time(void **state)
 {
     UNUSED(state);
@@ -327,12 +357,13 @@ static void lost_write_is_explained(void **state)
                                          "@2> term 1 is deleted on 1 2\n", NULL });
     assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
-        (const char *[]){ "Leader 1 is cut off", "wins term 2. It appends a noop",
-                          "Peer 1 has not heard", "Leader 1 appends entry 2",
+        (const char *[]){ "Why entry 2 was lost\nLeader 1 is cut off",
+                          "wins term 2. Peer 1 has not heard", "Leader 1 appends entry 2",
                           "cut off from the majority", "All links work now", "steps down",
-                          "conflict at index 2", "Peer 1 deletes entry 2",
-                          "Peer 2 also deletes entry 2", "takes its place",
-                          "only 2 of 5 peers and was never committed", NULL });
+                          "conflict at index 2",
+                          "has a noop from term 2. A noop is the empty entry",
+                          "Peer 1 deletes entry 2", "Peer 2 also deletes entry 2",
+                          "takes its place", "only 2 of 5 peers and was never committed", NULL });
     assert_explanation(
         "at 1s isolate 1\npropose 1\nwait 1s\nput a b\nkill 2 3 4 5\nrestart 2 3 4 5\nwait 1s\nput "
         "c d\nheal\nwait 1s\n",
@@ -559,6 +590,7 @@ int main(void)
         cmocka_unit_test(header_says_when_the_mistake_is_made),
         cmocka_unit_test(y_shows_the_cause_in_the_lanes_and_returns),
         cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
+        cmocka_unit_test(every_step_shows_the_title_and_its_number),
         cmocka_unit_test(lost_write_is_explained),
         cmocka_unit_test(few_lost_writes_are_all_named),
         cmocka_unit_test(lost_write_ends_when_the_repair_is_complete),

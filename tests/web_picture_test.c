@@ -132,6 +132,7 @@ static void page_describes_a_lost_write_and_a_split_vote(void **state)
                     "actions.explain() ?? explanationSteps()[0].innerText.includes('red') + "
                     "' ' + document.querySelector('.log').textContent",
                     "true 11noop[1]red");
+    assert_page_has("story.html", "byId('numbers').firstChild.textContent", "Why \"red\" was lost");
 }
 
 /* Two steps of this explanation share a frame. */

@@ -260,14 +260,16 @@ static void put_failure(FILE *file, const char *violation)
     fputs("</p>", file);
 }
 
-/* Write the steps that explain a failure, or else the last lost write, with the event, peers, index
- * and message of each. */
+/* Write the title and the steps that explain a failure, or else the last lost write, with the
+ * event, peers, index and message of each step. */
 static void put_explanation(FILE *file, const struct recording *recording)
 {
     struct explanation steps = { 0 };
     bool has_failed = recording_get_header(recording)->violation[0] != '\0';
-    if (!proof_explain(recording, &steps) && (has_failed || !lost_entry_explain(recording, &steps)))
-        return;
+    if (!proof_explain(recording, &steps) && !has_failed) lost_entry_explain(recording, &steps);
+    fputs("<h2>", file);
+    put_escaped(file, steps.title);
+    fputs("</h2><ol>", file);
     /* the page tells the story from its beginning, so it leaves out the summary */
     for (const struct explanation_step *step = steps.step + steps.has_summary;
          step < steps.step + steps.count; step++) {
@@ -281,6 +283,7 @@ static void put_explanation(FILE *file, const struct recording *recording)
         put_escaped(file, step->text);
         fputs("</button></li>", file);
     }
+    fputs("</ol>", file);
 }
 
 /* If the run continued past a broken rule, say that the command stops there first. */

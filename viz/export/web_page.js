@@ -216,7 +216,6 @@ function addExplanation() {
   if (explanationSteps().length === 0) return;
   const isLoss = !byId("verdict").matches("button");
   document.body.classList.add(isLoss ? "loss" : "explained");
-  if (isLoss) byId("explanation").firstElementChild.textContent = "Why the last deleted entry was lost";
   byId("explanation").hidden = byId("numbers").hidden = byId("plan").open = false;
   addCaptions();
   byId("keys").insertAdjacentHTML("beforeend", " &ensp;<kbd>↑</kbd> <kbd>↓</kbd> explain");

@@ -219,7 +219,8 @@ void keys_handle(struct view *view, const struct model *model, bool is_function_
         if (key != KEY_F(1)) return; /* the line and its error stay */
         view->prompt.open = false;
     }
-    bool had_error = view->message[0] != L'\0' && view->message_is_error;
+    bool had_error = view->message[0] != L'\0' && view->message_is_error &&
+                     view->playback.explanation.count == 0;
     /* the question expires with its message */
     view->quit |= view->asks_to_quit && view->message[0] != L'\0' && !is_function_key && key == 'q';
     view->asks_to_quit = false;
@@ -232,7 +233,8 @@ void keys_handle(struct view *view, const struct model *model, bool is_function_
         return;
     }
     if (view->help && handle_help_key(view, is_function_key, key)) return;
-    /* Esc first dismisses an error, so that a second attempt acts on the same selection */
+    /* Esc first dismisses an error, so that a second attempt acts on the same selection. In an
+     * explanation, the error itself says to press Esc. */
     if (had_error && key_find(is_function_key, key, &found) && found == VIEW_CLEAR) return;
     if (handle_lesson_key(view, model, is_function_key, key)) return;
     /* verb keys are looked up first (KA1) */

@@ -249,7 +249,7 @@ static void explain_race(struct out *out, const struct cluster_state *state, uin
     else if (old->page.role != LEADER)
         out_add(out, "Peer %u no longer leads, so its heartbeats have stopped.", leader);
     else out_add(out, "The heartbeats of leader %u do not reach peer %u.", leader, first);
-    out_add(out, " Each timer has a random length, and peer %u's will run out first.", first);
+    out_add(out, " Each timer has a random length, and peer %u's runs out first.", first);
 }
 
 static void put_voters(struct out *out, peer_set voters, bool *is_first)
@@ -389,7 +389,7 @@ static void explain_early_answers(struct out *out, const struct recording *recor
         if (event.term != term) continue;
         has_answer |= is_answer(event.kind);
         if (event.kind == TRACE_STEPPED_DOWN)
-            out_add(out, " Leader %u saw this higher term and stepped down.", event.self);
+            out_add(out, " Leader %u sees this higher term and steps down.", event.self);
     }
     if (has_answer) out_add(out, " Some peers have already replied.");
 }
@@ -413,19 +413,17 @@ static void explain_group(struct out *out, const struct group *group,
         if (state->bug[0] != '\0') out_add(out, "."); /* a bug may ignore the reasons */
         else
             out_add(out,
-                    ": %s not voted in term %llu yet, and %u's log is at least as up to date "
-                    "as %s.",
-                    is_single ? "it had" : "they had", U(event->term), event->other,
+                    ": %s not voted for another peer in term %llu, and %u's log is at least as "
+                    "up to date as %s.",
+                    is_single ? "it has" : "they have", U(event->term), event->other,
                     is_single ? "its own" : "theirs");
         break;
     case TRACE_STEPPED_DOWN: explain_step_down(out, group, state); break;
     case TRACE_BECAME_LEADER:
         out_add(out, "Peer %u wins term %llu", event->self, U(event->term));
         if (2 * event->votes > state->peers)
-            out_add(
-                out,
-                ": %llu of %u votes are a majority, so it needs no more, and no other peer can win",
-                U(event->votes), state->peers);
+            out_add(out, " as soon as it has %llu of %u votes, a majority", U(event->votes),
+                    state->peers);
         out_add(out, ". It %ssends heartbeats (AppendEntries), which reset the timers.",
                 event->extra == 1 ? "appends a noop, an entry without a command, and " : "");
         break;
@@ -466,10 +464,11 @@ static void add_command(struct explanation *steps, const struct recording *recor
     uint32_t leader = model->cluster.leader;
     struct explanation_step step = { position, .peers = explanation_peer(leader) };
     struct out out = explanation_add_step(steps, recording, step);
-    if (leader != 0)
-        out_add(&out, "Peer %u leads term %llu. ", leader,
+    if (leader == 0) out_add(&out, "A ");
+    else
+        out_add(&out, "While peer %u leads term %llu, a ", leader,
                 U(model->cluster.peer[leader].page.term));
-    out_add(&out, "Election timers are now forced to run out early.");
+    out_add(&out, "command forces election timers to run out early.");
 }
 
 /* Add the moment when the first candidate's timer was last reset, or the last fault or the old
@@ -503,10 +502,21 @@ static void add_race(struct explanation *steps, const struct recording *recordin
             out_add(&out, "Peer %u was cut off when it asked for votes in term %llu.", first.self,
                     U(term));
         else out_add(&out, "Peer %u has not won term %llu.", first.self, U(term));
-        out_add(&out, " Its timer will run out first, so it will try again.");
+        out_add(&out, " Its timer runs out first, so it tries again.");
         return;
     }
     explain_race(&out, &model->cluster, extent->old_leader, first.self);
+}
+
+static void put_title(struct explanation *steps, const struct groups *groups, uint64_t split_term)
+{
+    struct out out = { steps->title, sizeof(steps->title), 0 };
+    const struct trace_event *win = NULL;
+    for (uint32_t i = 0; i < groups->count; i++)
+        if (groups->group[i].event.kind == TRACE_BECAME_LEADER) win = &groups->group[i].event;
+    if (split_term != 0) out_add(&out, "Why the vote in term %llu split", U(split_term));
+    else if (win != NULL) out_add(&out, "How peer %u won term %llu", win->self, U(win->term));
+    else out_add(&out, "Why no candidate has won yet");
 }
 
 static void add_steps(struct explanation *steps, const struct recording *recording,
@@ -545,10 +555,7 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
         explain_early_answers(&out, recording, group->event.term, extent->first, at);
         explain_stale_leaders(&out, &model->cluster, &stale);
     }
-    if (split_term == 0) return;
-    char opening[64];
-    snprintf(opening, sizeof(opening), "The vote in term %llu will split. ", U(split_term));
-    explanation_prepend(&steps->step[0], opening);
+    put_title(steps, &groups, split_term);
 }
 
 bool election_explain(const struct recording *recording, struct explanation *steps)

@@ -1,7 +1,6 @@
 /* viz/model/explanation.c - keeps the steps of an explanation in order. */
 #include "viz/model/explanation.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,13 +30,6 @@ uint32_t explanation_find_cause(const struct explanation *explanation)
     return cause;
 }
 
-void explanation_prepend(struct explanation_step *step, const char *text)
-{
-    char joined[EXPLANATION_TEXT] = "";
-    out_add(&(struct out){ joined, sizeof(joined), 0 }, "%s%s", text, step->text);
-    memcpy(step->text, joined, sizeof(joined));
-}
-
 /* Return how many bytes of a step fit in three rows of the smallest screen. */
 static size_t fitting_bytes(const char *text)
 {
@@ -52,13 +44,23 @@ static size_t fitting_bytes(const char *text)
     return at - 1;
 }
 
+static bool join(struct explanation_step *step, const char *first, const char *second)
+{
+    char joined[EXPLANATION_TEXT] = "";
+    out_add(&(struct out){ joined, sizeof(joined), 0 }, "%s %s", first, second);
+    if (joined[fitting_bytes(joined)] != '\0') return false;
+    memcpy(step->text, joined, sizeof(joined));
+    return true;
+}
+
 bool explanation_append(struct explanation_step *step, const char *text)
 {
-    size_t length = strlen(step->text);
-    out_add(&(struct out){ step->text, sizeof(step->text), length }, " %s", text);
-    if (step->text[fitting_bytes(step->text)] == '\0') return true;
-    step->text[length] = '\0';
-    return false;
+    return join(step, step->text, text);
+}
+
+bool explanation_prepend(struct explanation_step *step, const char *text)
+{
+    return join(step, text, step->text);
 }
 
 void explanation_shorten(struct explanation *explanation)
@@ -117,18 +119,4 @@ peer_set explanation_named_peers(const char *text)
         for (const char *at = text; (at = strcasestr(at, words[i])) != NULL; at++)
             peers |= explanation_peer((uint32_t)strtoul(at + strlen(words[i]), NULL, 10));
     return peers;
-}
-
-void explanation_add_subject(struct explanation *steps, const struct recording *recording,
-                             const char *subject)
-{
-    struct trace_event last = { 0 };
-    char opening[64];
-    recording_event(recording, recording_end(recording) - 1, &last);
-    uint64_t end_ns = steps->step[steps->count - 1].time_ns;
-    if (last.time_ns < end_ns + NS_PER_S) return;
-    snprintf(opening, sizeof(opening), "The last %s: ", subject);
-    steps->step[0].text[0] = (char)tolower((unsigned char)steps->step[0].text[0]);
-    explanation_prepend(&steps->step[0], opening);
-    explanation_shorten(steps);
 }

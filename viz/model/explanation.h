@@ -22,6 +22,7 @@ struct explanation_step {
     char text[EXPLANATION_TEXT];
 };
 struct explanation {
+    char title[64]; /* such as "How peer 4 won term 2" */
     uint32_t count;
     bool has_summary; /* the first step sums up the others, and shows the moment of the cause */
     struct explanation_step step[EXPLANATION_STEPS]; /* otherwise, in recording order */
@@ -36,11 +37,8 @@ uint32_t explanation_find_cause(const struct explanation *explanation);
 /* Put `text` after the text of a step. Return false and change nothing if the step would take more
  * than three rows of 80 columns. */
 bool explanation_append(struct explanation_step *step, const char *text);
-/* Put `text` before the text of a step. */
-void explanation_prepend(struct explanation_step *step, const char *text);
-/* If the steps ended at least a second ago, begin with "The last SUBJECT: ". */
-void explanation_add_subject(struct explanation *steps, const struct recording *recording,
-                             const char *subject);
+/* Do the same, but put `text` before the text of the step. */
+bool explanation_prepend(struct explanation_step *step, const char *text);
 /* Remove the last sentences of each step that would take more than three rows of 80 columns. */
 void explanation_shorten(struct explanation *explanation);
 /* Say where a value such as "c3-4;" comes from, in the first step after the summary that has

@@ -79,7 +79,6 @@ static void explain_win(struct loss *loss, const struct trace_event *event, uint
     if (old != 0 && summary_cut_off(&loss->model->cluster, old) != NULL)
         out_add(&out, "Leader %u is cut off from the majority. ", old);
     out_add(&out, "Peer %u wins term %llu.", event->self, U(event->term));
-    if (event->extra == 1) out_add(&out, " It appends a noop, an entry without a command.");
     if (old != 0)
         out_add(&out, " Peer %u has not heard of the new term, so it still acts as a leader.", old);
 }
@@ -330,6 +329,26 @@ static void explain_survivor(struct loss *loss, uint64_t position)
     out_add(&out, ". A majority stored it, so it is committed and can never be deleted.");
 }
 
+static void put_title(const struct loss *loss)
+{
+    struct out out = { loss->steps->title, sizeof(loss->steps->title), 0 };
+    const char *command = entries_text(recording_texts(loss->recording), loss->deletion.self,
+                                       loss->index, loss->term);
+    out_add(&out, "Why ");
+    if (command != NULL && strcmp(command, "noop") != 0) explanation_quote(&out, command);
+    else out_add(&out, "entry %llu", U(loss->index));
+    out_add(&out, " was lost");
+}
+
+/* Define the noop in the first step that mentions one and has room for another sentence. */
+static void define_noop(struct explanation *steps)
+{
+    for (struct explanation_step *step = steps->step; step < steps->step + steps->count; step++)
+        if (strstr(step->text, "a noop") != NULL &&
+            explanation_append(step, "A noop is the empty entry that a new leader appends."))
+            return;
+}
+
 /* If the leader that appended the entry also deletes it, follow that peer, because the user wrote
  * to it. */
 static void follow_writer(struct loss *loss)
@@ -383,6 +402,8 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     uint64_t last = find_repair_end(&loss, explain_replacement(&loss));
     explain_safety(&loss, last, copies);
     if (loss.rival.self != 0) explain_survivor(&loss, last);
+    put_title(&loss);
+    define_noop(steps);
     explanation_define_value(steps);
     explanation_shorten(steps);
     model_free(loss.model);

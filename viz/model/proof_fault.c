@@ -190,6 +190,37 @@ static uint64_t find_vacancy(const struct recording *recording, struct model *mo
     return paused != 0 ? paused : cut;
 }
 
+/* Return the peers that can exchange messages with peer `id`. */
+static peer_set find_linked(const struct cluster_state *state, uint32_t id)
+{
+    peer_set linked = 0;
+    for (uint32_t other = 1; other <= state->peers; other++)
+        if (!state->link[id][other].rule.cut && !state->link[other][id].rule.cut)
+            linked |= peer_bit(other);
+    return linked;
+}
+
+void proof_add_healing(struct explanation_step *step, const struct proof_walk *walk, uint32_t row)
+{
+    const struct cluster_state *state = &walk->model->cluster;
+    const struct space_time_row *rows = walk->proof->row;
+    uint32_t winner = rows[row].event.self, previous = row;
+    do {
+        if (previous-- == 0 || winner > state->peers) return;
+    } while (rows[previous].event.kind != TRACE_BECAME_LEADER);
+    recording_show(walk->recording, rows[previous].position, walk->model);
+    if (summary_cut_off(state, winner) == NULL) return;
+    peer_set before = find_linked(state, winner);
+    recording_show(walk->recording, rows[row].position, walk->model);
+    peer_set healed = find_linked(state, winner) & ~before;
+    if (healed == 0) return;
+    char names[EXPLANATION_TEXT] = "", text[EXPLANATION_TEXT] = "";
+    summary_name_peers(&(struct out){ names, sizeof(names), 0 }, healed);
+    out_add(&(struct out){ text, sizeof(text), 0 }, "The links between peer %u and p%s are healed.",
+            winner, names + 1);
+    explanation_prepend(step, text);
+}
+
 void proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint64_t from,
                            uint64_t to)
 {
@@ -200,8 +231,8 @@ void proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint6
         proof_contains(walk->proof, &event, peer_bit(event.self)))
         return;
     out_add(out, "Leader %u ", old.self);
-    if (event.kind == TRACE_LINKS_CHANGED) out_add(out, "was cut off from the majority");
-    else if (event.kind == TRACE_PAUSED) out_add(out, "was paused");
+    if (event.kind == TRACE_LINKS_CHANGED) out_add(out, "is cut off from the majority");
+    else if (event.kind == TRACE_PAUSED) out_add(out, "is paused");
     else if (event.kind == TRACE_DIED && event.signal_number != SIGKILL) out_add(out, "has died");
     else if (stops_peer(&event)) out_add(out, "was killed");
     else if (event.term > event.old_term && event.other != 0)

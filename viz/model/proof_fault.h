@@ -5,6 +5,7 @@
 #define VIZ_MODEL_PROOF_FAULT_H
 
 #include "base/text.h"
+#include "viz/model/explanation.h"
 #include "viz/model/proof_reasons.h"
 
 /* Return the line of the plan that injected the fault at `position`, or 0. */
@@ -20,5 +21,8 @@ uint64_t proof_explain_open_fault(struct out *out, const struct recording *recor
  * if the reason is unknown or part of the proof. */
 void proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint64_t from,
                            uint64_t to);
+/* If the winner in `row` of the proof was cut off at the previous win, begin its step with the
+ * links that have been healed since then, if there is room. */
+void proof_add_healing(struct explanation_step *step, const struct proof_walk *walk, uint32_t row);
 
 #endif

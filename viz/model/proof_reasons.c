@@ -235,6 +235,13 @@ static bool explain_ack(const struct moment *now, const struct message_event *ac
         return true;
     }
     if (!ack->granted || message_event_last_index(ack) < index) return false;
+    if (own != 0 && own == theirs && own < ack->term && commits_old_entry(now)) {
+        out_add(now->out,
+                " The leader must not count this copy, because entry %llu is from an earlier term "
+                "(%llu). Even if a majority stores it, a later leader could overwrite it.",
+                U(index), U(own));
+        return true;
+    }
     out_add(now->out, " The leader concludes that peer %u has its entry %llu", ack->from, U(index));
     if (ends_before(now->state, ack->from, index))
         out_add(now->out, ", but that peer's log now ends at entry %llu.",
@@ -242,11 +249,6 @@ static bool explain_ack(const struct moment *now, const struct message_event *ac
     else if (theirs != 0 && own != 0 && theirs != own)
         out_add(now->out, " of term %llu, but that peer's entry is of term %llu.", U(own),
                 U(theirs));
-    else if (own != 0 && own == theirs && own < ack->term && commits_old_entry(now))
-        out_add(now->out,
-                ". That is true, but the entry is of term %llu, so this copy must not "
-                "count toward a commit.",
-                U(own));
     else {
         out_add(now->out, ".");
         return false;
@@ -464,4 +466,23 @@ const char *proof_message_name(const struct message_event *message)
         [MESSAGE_SNAPSHOT_REPLY] = "a reply to InstallSnapshot",
     };
     return message->kind < COUNT(names) ? names[message->kind] : "a message";
+}
+
+void proof_explain_message(struct out *out, const struct proof_walk *walk,
+                           const struct message_event *message)
+{
+    if (message->kind != MESSAGE_APPEND_REPLY || message->prev_term == PREV_TERM_UNCHECKED) {
+        char text[128];
+        message_event_text(message, text, sizeof(text));
+        out_add(out, "Peer %u receives %s from peer %u: %s.", message->to,
+                proof_message_name(message), message->from, text);
+        return;
+    }
+    bool is_current = message->term == walk->model->cluster.peer[message->to].page.term;
+    if (is_current) out_add(out, "Peer ");
+    else out_add(out, "In a reply from term %llu, peer ", U(message->term));
+    out_add(out, "%u tells peer %u that their logs ", message->from, message->to);
+    if (message->granted)
+        out_add(out, "match up to entry %llu.", U(message_event_last_index(message)));
+    else out_add(out, "do not match at entry %llu.", U(message->prev_index));
 }

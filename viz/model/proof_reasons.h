@@ -1,7 +1,7 @@
 /* viz/model/proof_reasons.h - says why an event of a proof matters for the failure.
  * Owns   one sentence for each event. It follows from the recorded events and the broken rule,
  *        never from the name of a bug, so it also applies to a user's own node.
- * Leaves the description of the event itself to viz/model/proof_steps.h. */
+ * Leaves the description of events other than messages to viz/model/proof_steps.h. */
 #ifndef VIZ_MODEL_PROOF_REASONS_H
 #define VIZ_MODEL_PROOF_REASONS_H
 
@@ -21,5 +21,8 @@ struct proof_walk {
 bool proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row);
 /* Return the paper's name for a message, such as "a reply to RequestVote". */
 const char *proof_message_name(const struct message_event *message);
+/* Write the sentence about a message that arrives at the moment of the walk's model. */
+void proof_explain_message(struct out *out, const struct proof_walk *walk,
+                           const struct message_event *message);
 
 #endif

@@ -75,14 +75,6 @@ static void explain_election(struct out *out, const struct proof_walk *walk, uin
     out_add(out, ".");
 }
 
-static void explain_message(struct out *out, const struct message_event *message)
-{
-    char text[128];
-    message_event_text(message, text, sizeof(text));
-    out_add(out, "Peer %u receives %s from peer %u: %s.", message->to, proof_message_name(message),
-            message->from, text);
-}
-
 /* Introduce a stale leader with the peers that make it stale. */
 static void put_stale_leader(struct out *out, const struct cluster_state *state, uint32_t leader)
 {
@@ -388,9 +380,13 @@ static void add_row(struct story *story, uint32_t row)
     else if (is_lost) out_add(&out, "%s", lost);
     else if (ignored != NULL) explain_ignored_rule(&out, &story->walk, ignored);
     else if (event->kind == TRACE_BECAME_LEADER) explain_election(&out, &story->walk, row);
-    else if (message_event_decode(event, &message)) explain_message(&out, &message);
+    else if (message_event_decode(event, &message))
+        proof_explain_message(&out, &story->walk, &message);
     else explain_event(&out, &story->walk, row);
-    if (!is_mistake && !is_lost) out_add(&out, "%s", reason);
+    if (is_mistake || is_lost) return;
+    out_add(&out, "%s", reason);
+    if (event->kind == TRACE_BECAME_LEADER)
+        proof_add_healing(&story->steps->step[story->steps->count - 1], &story->walk, row);
 }
 
 /* Remove the lightest steps until at most `count` remain. Of equal steps, remove the last. */
@@ -478,7 +474,7 @@ static uint64_t find_trigger(const struct story *story)
 
 static bool names_fault(const struct story *story)
 {
-    static const char *const words[] = { "Fault: ", " was cut off from ", " was paused. ",
+    static const char *const words[] = { "Fault: ", " is cut off from ", " is paused. ",
                                          " was killed. ", " has died. " };
     for (uint32_t i = 0; i < story->steps->count; i++)
         for (size_t word = 0; word < COUNT(words); word++)
@@ -523,8 +519,7 @@ static void add_outlook(struct story *story, const char *risk, const char *name)
     struct out out = explanation_add_step(story->steps, story->walk.recording, step);
     out_add(&out, "%s", risk[0] != '\0' ? risk : "This recording ends at the first broken rule.");
     if (name == NULL) return;
-    out_add(&out, " To see the harm, play %.*s%s.", (int)strcspn(name, "\n"), name,
-            risk[0] != '\0' ? "" : ", which was saved next to it");
+    out_add(&out, " To see the harm, run \"ringside play %.*s\".", (int)strcspn(name, "\n"), name);
     text_make_printable(out.text);
 }
 
@@ -580,6 +575,7 @@ bool proof_explain(const struct recording *recording, struct explanation *steps)
     struct proof proof;
     proof_of_recording(recording, &proof);
     if (proof.end == 0) return false;
+    snprintf(steps->title, sizeof(steps->title), "Why the run failed");
     uint32_t count_max = STORY_STEPS; /* leader changes may need steps of their own */
     while (!describe_proof(recording, &proof, steps, count_max) && count_max > STORY_STEPS / 2 + 1)
         count_max--;

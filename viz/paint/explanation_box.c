@@ -1,6 +1,9 @@
-/* viz/paint/explanation_box.c - the text of the current step of an explanation, and the progress
- * through its steps. */
+/* viz/paint/explanation_box.c - the title of an explanation, the text of its current step, and the
+ * progress through its steps. */
 #include "viz/paint/paint.h"
+
+#include <stdio.h>
+#include <string.h>
 
 enum { LIST_INDENT = 5 }; /* in a list of steps, the room for a bar and the step's number */
 
@@ -31,18 +34,26 @@ bool explanation_fits_list(const struct view *view, const struct area *box)
     return most_rows(view, box->columns - LIST_INDENT - 3) + 2 <= box->rows;
 }
 
-/* Draw the number of the step in the first row, and a dot for each step at its right end. */
-static void paint_progress(const struct area *area, const struct playback *playback)
+/* Draw the title in the first row, and the number of the step at its right end. If there is room,
+ * add a dot for each step. */
+static void paint_edge(const struct area *area, const struct playback *playback)
 {
     const struct explanation *explanation = &playback->explanation;
     /* the summary has no number, so the steps have the same numbers as on a web page */
     uint32_t first = explanation->has_summary, count = explanation->count - first;
-    enum ink title = explanation->step[playback->step].is_cause ? INK_BADGE_DEAD : INK_STRONG;
-    int x = put_char(area, 0, 1, INK_PLAIN, L' ');
-    if (playback->step < first) x = put_text(area, 0, x, title, " Summary ");
-    else x = put_text(area, 0, x, title, " Step %u of %u ", playback->step + 1 - first, count);
-    put_char(area, 0, x, INK_PLAIN, L' ');
-    x = put_text(area, 0, area->columns - 2 * (int)count - 3, INK_PLAIN, " ");
+    char label[32] = " Summary ";
+    int widest = snprintf(NULL, 0, " Step %u of %u ", count, count), dots = 2 * (int)count;
+    if (playback->step >= first)
+        snprintf(label, sizeof(label), " Step %u of %u ", playback->step + 1 - first, count);
+    struct area title = area_part(area, 0, 0, 1, area->columns - widest - 2);
+    int x = put_text(&title, 0, 1, INK_STRONG, " %s ", explanation->title);
+    if (x + dots + 2 > title.columns) dots = 0;
+    x = area->columns - 1 - (dots > 0 ? dots + 1 : 0) - (int)strlen(label);
+    x = put_text(area, 0, x,
+                 explanation->step[playback->step].is_cause ? INK_BADGE_DEAD : INK_PLAIN, "%s",
+                 label);
+    if (dots == 0) return;
+    x = put_text(area, 0, x, INK_PLAIN, " ");
     for (uint32_t i = first; i < explanation->count; i++) {
         bool is_seen = i <= playback->step;
         enum ink ink = explanation->step[i].is_cause ? INK_BAD : is_seen ? INK_PLAIN : INK_QUIET;
@@ -69,7 +80,7 @@ void paint_explanation(const struct area *area, const struct view *view)
     for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, ink, L' ');
     put_fill(area, 0, 0, area->columns, step->is_cause ? INK_DEAD : INK_TIMER,
              glyph_char(area->theme, GLYPH_RULE));
-    paint_progress(area, playback);
+    paint_edge(area, playback);
     struct area text = area_part(area, 1, 1, area->rows - 1, area->columns - 2);
     paint_text(&text, 0, ink, step->text);
 }
@@ -82,7 +93,7 @@ void paint_explanation_list(const struct area *box, const struct view *view)
     struct area inside = put_box(box, accent);
     struct area text =
         area_part(&inside, 0, LIST_INDENT, inside.rows, inside.columns - LIST_INDENT - 1);
-    paint_progress(box, playback);
+    paint_edge(box, playback);
     /* add earlier steps while they fit, with an empty row above each step */
     uint32_t first = playback->step;
     int spare = inside.rows - rows_of(steps[first].text, text.columns), y = spare > 0;

@@ -80,10 +80,7 @@ bool playback_explain(struct view *view, const struct recording *recording)
     struct explanation explanation = { 0 };
     if (!proof_explain(recording, &explanation)) {
         bool has_election = election_explain(recording, &explanation);
-        bool has_loss = lost_entry_explain(recording, &explanation);
-        if (!has_loss && !has_election) return false;
-        if (!view->replay)
-            explanation_add_subject(&explanation, recording, has_loss ? "lost write" : "election");
+        if (!lost_entry_explain(recording, &explanation) && !has_election) return false;
     }
     past_show(view, recording, explanation.step[0].position);
     view->playback.explanation = explanation;

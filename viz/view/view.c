@@ -97,11 +97,13 @@ bool view_refuse_command(struct view *view)
 {
     /* the lesson can replay up to an earlier page (strip_defer_command) */
     if (view->strip.back > 0 && view->strip.what_if != NULL) return false;
-    if (view->past)
-        view_show_message(view, false,
-                          view->replay ? "commands need a live cluster, but this is a recording"
-                                       : "commands need the live cluster: press End or type :live");
-    return view->past;
+    if (!view->past) return false;
+    if (view->replay)
+        view_show_message(view, false, "commands need a live cluster, but this is a recording");
+    else if (view->playback.explanation.count > 0)
+        view_show_message(view, false, "commands need the live cluster: press Esc");
+    else view_show_message(view, false, "commands need the live cluster: press End or type :live");
+    return true;
 }
 
 bool view_has_live_lanes(const struct view *view, const struct model *model)
