@@ -16,6 +16,32 @@ static void summary_is_not_counted_as_a_step(void **state)
     assert_contains(RUN("play", path, "--dump", "--keys", "vy").out, " Step 7 of 8 ");
 }
 
+static void steps_have_a_title_and_plain_words(void **state)
+{
+    UNUSED(state);
+    static const char *const sizes[] = { "80x24", "120x40", "160x50" };
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--record", path,
+        sandbox_file("a.plan", "cluster 5 seed 3\nat 0s timeout 1\nat 1s isolate 1\nwait 1s\n"
+                               "propose red on 1\nwait 100ms\nheal\nwait 1s\n"));
+    for (size_t i = 0; i < COUNT(sizes); i++) {
+        const char *frame = RUN("play", path, "--dump", "--size", sizes[i], "--keys", "v").out;
+        assert_contains(frame, " Why \"red\" was lost ");
+        assert_contains(frame, " Step 1 of 7 ");
+    }
+    const char *page = RUN("play", path, "--html", "-").out;
+    assert_contains(page, " wins term 2. Peer 1 has not heard");
+    assert_contains(page, "has a noop from term 2. A noop is the empty entry");
+    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+        "plans/bugs/commit-by-counting.plan");
+    page = RUN("play", path, "--html", "-").out;
+    assert_contains(page, "<h2>Why the run failed</h2>");
+    assert_contains(page, ">The links between peer 1 and peer 3 are healed. Leader 2 is cut off");
+    assert_contains(page, ">Peer 3 tells peer 1 that their logs match up to entry 1. The leader "
+                          "must not count this copy, because entry 1 is from an earlier term (2). "
+                          "Even if a majority stores it, a later leader could overwrite it.<");
+}
+
 static void terminal_gets_the_steps_only_if_the_plan_passes(void **state)
 {
     UNUSED(state);
@@ -38,6 +64,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(summary_is_not_counted_as_a_step),
+        IN_SANDBOX_FAILED(steps_have_a_title_and_plain_words),
         IN_SANDBOX_FAILED(terminal_gets_the_steps_only_if_the_plan_passes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

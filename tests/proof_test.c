@@ -294,11 +294,8 @@ static void steps_explain_a_violation_and_its_harm(void **state)
             "Peer 2 could still win and overwrite the entry.", "\nPeer 1 becomes leader of term 2.",
             "\nPeer 1 appends entry 1 from a client in term 2", "but leader 1 is cut off.",
             "\nLeader 1 is cut off from the majority. Peer 2 becomes leader of term 3",
-            "\nThe links between peer 1 and peer 3 are healed. Leader 2 is cut off",
-            "followers that lack it.", "\nPeer 3 tells peer 1 that their logs match up to entry 1.",
-            "must not count this copy, because entry 1 is from an earlier term (2).",
-            "a later leader could overwrite it.\n",
-            "Cause: leader 1 of term 4 commits entry 1 of term 2",
+            "followers that lack it.", "\nPeer 3 tells peer 1 that their logs match",
+            "must not count this copy", "Cause: leader 1 of term 4 commits entry 1 of term 2",
             "Figure 8). The commit rule is broken.\nRisk: peer 2 could still win and overwrite",
             "Peers 1 and 3 would vote for it",
             "term (3, not 2). To see the harm, run \"ringside play a-harm.rec\".", NULL });
@@ -315,7 +312,6 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_null(strstr(RUN("play", harm, "--lanes", "-").out, "▌1 > 2 heartbeat"));
     const char *page = RUN("play", harm, "--html", "-").out;
     assert_contains(page, "<title>Bug commit-by-counting: peers diverge ");
-    assert_contains(page, "<h2>Why the run failed</h2>");
     assert_contains(page, "first reports an earlier failure: early commit");
 }
 

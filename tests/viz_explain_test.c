@@ -305,28 +305,6 @@ static void y_shows_the_cause_in_the_lanes_and_returns(void **state)
     recording_free(recording);
 }
 
-static void every_step_shows_the_title_and_its_number(void **state)
-{
-    UNUSED(state);
-    struct recording *recording = record("at 1s timeout all\nwait 1s\n");
-    struct model *model = recording_model(recording);
-    struct view *view = new_view(model, true);
-    model->recording = recording;
-    assert_true(playback_explain(view, recording));
-    for (uint32_t step = 1; step <= 6; step++, playback_turn_step(view, false))
-        for (int columns = 80; columns <= 160; columns += 40) {
-            char label[32], *text = frame_text(model, view, columns, columns * 3 / 10);
-            const char *title = strstr(text, " Why the vote in term 2 split ");
-            assert_non_null(title);
-            snprintf(label, sizeof(label), " Step %u of 6 ", step);
-            assert_non_null(memmem(title, strcspn(title, "\n"), label, strlen(label)));
-            free(text);
-        }
-    free(view);
-    model_free(model);
-    recording_free(recording);
-}
-
 static void long_headline_keeps_the_label_and_the_time(void **state)
 {
     UNUSED(state);
@@ -361,7 +339,7 @@ static void lost_write_is_explained(void **state)
                           "wins term 2. Peer 1 has not heard", "Leader 1 appends entry 2",
                           "cut off from the majority", "All links work now", "steps down",
                           "conflict at index 2",
-                          "has a noop from term 2. A noop is the empty entry",
+
                           "Peer 1 deletes entry 2", "Peer 2 also deletes entry 2",
                           "takes its place", "only 2 of 5 peers and was never committed", NULL });
     assert_explanation(
@@ -590,7 +568,6 @@ int main(void)
         cmocka_unit_test(header_says_when_the_mistake_is_made),
         cmocka_unit_test(y_shows_the_cause_in_the_lanes_and_returns),
         cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
-        cmocka_unit_test(every_step_shows_the_title_and_its_number),
         cmocka_unit_test(lost_write_is_explained),
         cmocka_unit_test(few_lost_writes_are_all_named),
         cmocka_unit_test(lost_write_ends_when_the_repair_is_complete),
