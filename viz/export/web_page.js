@@ -216,7 +216,6 @@ function addExplanation() {
   if (explanationSteps().length === 0) return;
   const isLoss = !byId("verdict").matches("button");
   document.body.classList.add(isLoss ? "loss" : "explained");
-  if (isLoss) byId("explanation").firstElementChild.textContent = "Why the last deleted entry was lost";
   /* a run that did not fail only offers its explanation */
   byId("explanation").hidden = byId("numbers").hidden = isLoss;
   byId("offer").hidden = !isLoss;
