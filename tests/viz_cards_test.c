@@ -104,10 +104,22 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     free(model);
 }
 
+static void leader_shows_its_exact_commit_index(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    model->cluster.peer[2].page.commit_index = model->cluster.peer[2].page.last_index = 18250;
+    struct view *view = new_view(model, false);
+    find_in_frame(model, view, " commit 18250 ");
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(diagram_stays_in_place_on_other_tabs),
+        cmocka_unit_test(leader_shows_its_exact_commit_index),
         cmocka_unit_test(cards_mark_what_a_step_changed),
         cmocka_unit_test(large_screen_lists_the_steps_so_far),
         cmocka_unit_test(partition_key_leaves_a_running_majority),

@@ -67,7 +67,7 @@ static void side_pane_shows_episodes_without_details(void **state)
     assert_pane(model, view,
                 "  1.000  action: kill 1\n"
                 "  1.201  peers 3,5 vote for 2 in term 2\n"
-                "         peer 2 becomes leader of term 2\n"
+                "  1.210  peer 2 becomes leader of term 2\n"
                 "\n"
                 "  9.000  action: restart 1\n"
                 "\n\n");

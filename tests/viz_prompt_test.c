@@ -52,7 +52,7 @@ static const struct prompt_case {
     { "Esc dismisses an error before it clears the selection", "1o~\033D", "",
       ":drop PERCENT on 1 > 2\n", CONNECTED },
     { "w writes to the leader that the selected peer can reach", "1w",
-      "goes to stale leader 2 in the minority (1 2)  Tab other side", ":put KEY VALUE on 2\n",
+      "goes to stale leader 2 in the minority (1 2)  next w: other side", ":put KEY VALUE on 2\n",
       TWO_LEADERS },
     { "Enter does not use the suggested peer as a value", "1w\n", "", ":put KEY VALUE on 2\n",
       TWO_LEADERS },

@@ -35,6 +35,8 @@ static const struct bar_row {
       " 00:12\n         ||| restart 5\n" },
     { "a restart keeps its mark before a partition", "4", "+   / ", 2,
       " 00:12\n       |   | partition\n" },
+    { "a crowded label goes before its tick", "4", "            x + ", 2,
+      "kill 3 | | restart 5\n" },
     { "close kills share a label", "4", "x x ", 2, " 00:12\n       | kill 1 3\n" },
     { "the newest mark has a whole label", "4",
       "                                                                 /", 2, " partition |\n" },

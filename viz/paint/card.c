@@ -90,7 +90,8 @@ static void paint_progress(const struct area *row, const struct model *model, ui
                  peer->page.last_index == 1 ? "entry" : "entries");
         put_centered(row, 0, INK_QUIET, text);
     } else if (peer->page.role == LEADER) {
-        snprintf(text, sizeof(text), "commit %s", text_short(peer->page.commit_index, number));
+        if (snprintf(text, sizeof(text), "commit %" PRIu64, peer->page.commit_index) > row->columns)
+            snprintf(text, sizeof(text), "commit %s", text_short(peer->page.commit_index, number));
         put_centered(row, 0, INK_QUIET, text);
     } else if (state_timer_left_ppm(&model->cluster, id, &left_ppm))
         put_timer(row, 0, 1, row->columns - 2,

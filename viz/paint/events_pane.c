@@ -190,9 +190,9 @@ static int room_for_kind(const struct view *view, uint32_t kind, int rows)
 }
 
 /* Draw sentences, which are ordered newest first. Omit those that would be cut off at the top. A
- * time is drawn only if it is at least `gap_ns` after the last one that was drawn. */
+ * time is drawn only if it is different from the one above it. */
 static void paint_sentences(const struct area *area, const struct sentence *sentences, int count,
-                            int indent, uint64_t gap_ns)
+                            int indent)
 {
     char text[32];
     uint64_t next_ns = 0;
@@ -205,7 +205,7 @@ static void paint_sentences(const struct area *area, const struct sentence *sent
         if (sentence->time_ns >= next_ns) {
             put_text(area, y, 1, INK_QUIET, "%*s", indent - 3,
                      text_brief_time(sentence->time_ns, text));
-            next_ns = sentence->time_ns / NS_PER_MS * NS_PER_MS + gap_ns;
+            next_ns = sentence->time_ns / NS_PER_MS * NS_PER_MS + NS_PER_MS;
         }
         for (int row = y; *rest != '\0'; row++) {
             const char *part = text_wrap_next(&rest, (size_t)(area->columns - indent - 1), &length);
@@ -343,6 +343,5 @@ void paint_events(const struct area *area, const struct model *model, const stru
     if (!list_events(&list, area, model, view)) return;
     if (list.count == 0 && view->filter[0] != L'\0')
         put_text(area, 0, 1, INK_QUIET, "no event matches /%ls", view->filter);
-    paint_sentences(area, list.sentences, list.count, indent_of(&model->feed),
-                    is_summary(view) ? 100 * NS_PER_MS : NS_PER_MS);
+    paint_sentences(area, list.sentences, list.count, indent_of(&model->feed));
 }

@@ -116,8 +116,13 @@ static void explain_the_rest(const struct area *area, int y, bool replay)
         { "peer:", "details" },
     };
     static const struct term keys[] = {
-        { "esc", "close" },  { "-+", "speed" },      { "b", "big type" },
-        { "R", "save run" }, { "S", "manual mode" }, { ":load 50/s", "start clients" },
+        { "esc", "close" },
+        { "-+", "speed" },
+        { "b", "big type" },
+        { "R", "save run" },
+        { "S", "manual mode" },
+        { ":load 50/s", "start clients" },
+        { ":save run.html", "web page" },
     };
     enum { REPLAY_KEYS = 4 };
     put_text(area, y, KEY, INK_KEY, "tab");
@@ -141,7 +146,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     } tips[2][TIPS] = {
         {
             { "g K", "Kill the leader. The others elect a new one. r restarts the dead peer." },
-            { "w", "Write: type \"color red\". In a partition, Tab chooses the side." },
+            { "w", "Write: type \"color red\". In a partition, the next w switches sides." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { "V", split },
             { "v", "Explain the last election, lost write or failure. Esc returns." },

@@ -150,7 +150,8 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
         if (cluster->peer[id].page.commit_index > page->commit_index)
             page = &cluster->peer[id].page;
     int all = area->columns - x - TAIL_COLUMNS + 1;
-    int room = all - BAND_MIN; /* for earlier terms */
+    /* earlier terms get what the newest one leaves */
+    int room = all - MAX_OF(BAND_MIN, MIN_OF(all * 2 / 3, BAND_MAX));
     grid->has_bands = true;
     grid->gap = 1;
     grid->count = 1;

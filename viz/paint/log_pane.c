@@ -199,6 +199,8 @@ static void put_edges(const struct area *area, int y, int x, int width, const st
     enum ink ink = ink_of_edge(ink_of_cell(content, model, term)), text = ink_of_term(model, term);
     if (grid->is_tall) {
         put_fill(area, y - 1, x, width, ink, glyph_char(area->theme, GLYPH_LOWER_HALF));
+        /* the command has a neutral fill */
+        if (grid->has_two_rows && content != DOOMED) ink = ink_of_edge(ink_of_pending(model, term));
         put_fill(area, y + 1 + grid->has_two_rows, x, width, ink,
                  glyph_char(area->theme, GLYPH_UPPER_HALF));
     } else if (!grid->has_edges || width < grid->entry_width || content == DOOMED) return;
@@ -214,8 +216,9 @@ static void put_edges(const struct area *area, int y, int x, int width, const st
 /* Return true if a log ends within the column for the oldest entries, so that it has no cells. */
 static bool ends_early(const struct grid *grid, const struct status_page *page)
 {
+    /* cells with commands show nothing of the entries in the column for the oldest ones */
     return grid->is_mixed && page->last_index > 0 &&
-           page->last_index < grid->slot[grid->count - 1].last;
+           page->last_index < grid->slot[grid->count - 1].last + grid->has_two_rows;
 }
 
 static void paint_cells(const struct area *area, int y, struct grid *grid,

@@ -119,13 +119,13 @@ static void paint_followers(const struct area *area, const struct cluster_state 
         uint64_t match = page->followers[id].match_index, next = page->followers[id].next_index;
         /* users' nodes do not report next_index */
         if (id == cluster->leader || next == 0) continue;
-        if (y == 0) put_text(area, y++, 3, INK_STRONG, "follower    match  in flight unacked");
+        if (y == 0) put_text(area, y++, 3, INK_STRONG, "follower   match  in flight  unacked");
         put_text(area, y, 3, INK_TITLE, "peer %u", id);
         /* until the logs match somewhere, next_index is only a guess */
         if (match == 0 && page->last_index > 0)
-            put_text(area, y++, 11, INK_QUIET, "%9s", "unknown");
+            put_text(area, y++, 11, INK_QUIET, "%8s", "unknown");
         else
-            put_text(area, y++, 11, INK_PLAIN, "%9llu %10llu %7llu", U(match),
+            put_text(area, y++, 11, INK_PLAIN, "%8llu %10llu %8llu", U(match),
                      U(next - 1 - MIN_OF(match, next - 1)),
                      U(page->last_index - MIN_OF(match, page->last_index)));
     }

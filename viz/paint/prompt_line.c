@@ -46,7 +46,9 @@ static bool paint_side_hint(const struct area *row, const struct model *model,
     const char *key = "Enter", *label = "splits";
     if (view->prompt.side != 0) {
         side_describe(&out, &model->cluster, view->prompt.side);
-        key = "Tab";
+        /* a hint about Tab would tempt users to undo the switch that the second write makes */
+        bool is_first = side_switches_next(view, &model->cluster);
+        key = is_first ? "next w:" : "Tab";
         label = "other side";
     } else {
         prompt_line(&view->prompt, line, sizeof(line));

@@ -312,15 +312,15 @@ static void put_tick(struct columns *columns, int x, enum ink ink)
     columns->is_used[x] = true;
 }
 
-/* Draw the tick of column x with its label, unless other ticks or labels leave no room. At the
- * right edge, the label comes first. */
+/* Draw the tick of column x with its label, unless other ticks or labels leave no room. If there is
+ * no room after the tick, the label comes first, but not right after another tick. */
 static void label_mark(struct columns *columns, int x)
 {
     char label[LABEL_SIZE];
     int length = describe_mark(&columns->cell[x], label);
-    bool is_before = x + 2 + length > columns->area.columns;
+    bool is_before = !is_unused(columns, x + 1, x + length + 3);
     int begin = is_before ? x - 2 - length : x + 1, end = begin + length + 2;
-    if (!is_unused(columns, begin, end)) return;
+    if (!is_unused(columns, begin - is_before, end)) return;
     for (int i = begin; i < end; i++) columns->is_used[i] = true;
     put_text(&columns->area, 1, begin + 1, marks[columns->cell[x].mark].ink, "%s", label);
     put_tick(columns, x, INK_PLAIN);

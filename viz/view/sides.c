@@ -64,6 +64,14 @@ uint32_t side_suggest(const struct view *view, const struct cluster_state *clust
     return fallback != 0 ? fallback : peer;
 }
 
+bool side_switches_next(const struct view *view, const struct cluster_state *cluster)
+{
+    uint32_t other = side_next(cluster, view->prompt.side);
+    return has_leader(cluster, view->prompt.side) &&
+           (side_of(cluster, other) & view->writes.written) == 0 &&
+           (has_leader(cluster, other) || side_is_electing(cluster, other));
+}
+
 void side_describe(struct out *out, const struct cluster_state *cluster, uint32_t peer)
 {
     peer_set side = side_of(cluster, peer);

@@ -17,6 +17,8 @@ bool side_is_electing(const struct cluster_state *cluster, uint32_t peer);
 /* Return the receiver of the user's next operation, or 0 if there is no partition. Prefer a side
  * that has not been written to, and then the side of the selected peer. */
 uint32_t side_suggest(const struct view *view, const struct cluster_state *cluster);
+/* Return true if the write after the one in the prompt will go to another side by default. */
+bool side_switches_next(const struct view *view, const struct cluster_state *cluster);
 /* Say which peer and side receive an operation that is sent to the side of `peer`. */
 void side_describe(struct out *out, const struct cluster_state *cluster, uint32_t peer);
 /* Say what the command in `line` would mean for the leader. Return false if it is not a complete
