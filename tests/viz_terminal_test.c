@@ -274,6 +274,8 @@ static void keys_and_resizes_are_handled(void **state)
     at = expect(terminal, at, "F10");
     type(terminal, "q");
     assert_int_equal(terminal_wait(terminal), 0);
+    /* after a resize, tmux would keep a part of the last frame unless it is cleared first */
+    expect(terminal, expect(terminal, at, "\033[2J"), "\033[?1049l");
     assert_given_back(terminal);
     terminal_close(terminal);
 }

@@ -447,7 +447,12 @@ err_t viz_run(const struct viz_options *options)
      * movement, about 30 times per frame instead of once, and each write wakes up the terminal. The
      * first frame returns to curses mode. */
     endwin();
-    if (err == ERR_OK) run_scene(options);
+    if (err == ERR_OK) {
+        run_scene(options);
+        /* if the window has grown, tmux would show a part of the last frame after the exit */
+        clear();
+        refresh();
+    }
     /* endwin restores the terminal. Don't also call terminal_restore, because leaving the alternate
      * screen twice would move the cursor. */
     endwin();
