@@ -197,6 +197,28 @@ static void deletion_lists_only_the_commands_of_the_user(void **state)
     free(model);
 }
 
+/* Peer 2 is one term ahead of leader 1. That is news only if it got there while it was cut off. */
+static void short_isolation_also_deposes_the_leader(void **state)
+{
+    UNUSED(state);
+    static const struct trace_event events[] = {
+        { 1, TRACE_BECAME_LEADER, .self = 1, .term = 1 },
+        { 2 * NS_PER_S, TRACE_BECAME_CANDIDATE, .self = 2, .term = 2 },
+        { 3 * NS_PER_S, TRACE_LINKS_CHANGED, .self = 0 },
+        { 4 * NS_PER_S, TRACE_STEPPED_DOWN, .self = 1, .other = 2, .term = 2, .a = 1 },
+        { 5 * NS_PER_S, TRACE_BECAME_LEADER, .self = 2, .term = 3 },
+    };
+    for (int is_healed = 0; is_healed <= 1; is_healed++) {
+        struct model *model = scene_steady();
+        model->feed.count = 0;
+        for (size_t i = 0; i < COUNT(events); i++)
+            if (is_healed || events[i].kind != TRACE_LINKS_CHANGED)
+                feed_add(&model->feed, &events[i]);
+        assert_int_equal(sentence_latest_deposition(&model->feed) != NULL, is_healed);
+        free(model);
+    }
+}
+
 int main(void)
 {
     GROUP_TEST(side_pane_shows_episodes_without_details);
@@ -204,6 +226,7 @@ int main(void)
     GROUP_TEST(key_f_opens_the_details);
     GROUP_TEST(side_pane_leaves_out_the_rejections_of_a_split_vote);
     GROUP_TEST(only_the_key_word_has_a_color);
+    GROUP_TEST(short_isolation_also_deposes_the_leader);
     GROUP_TEST(times_have_no_leading_zeros);
     GROUP_TEST(summary_of_a_load_ignores_old_commits);
     GROUP_TEST(deletion_lists_only_the_commands_of_the_user);

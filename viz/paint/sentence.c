@@ -125,17 +125,23 @@ static bool timed_out_first(const struct feed *feed, const struct trace_event *w
     return timed_out && !had_rivals;
 }
 
-/* If the previous leader stepped down because a peer had skipped several terms, as one does while
- * it is cut off, return that event. Otherwise, return NULL. */
+/* If the previous leader stepped down because of a term that a peer reached while it was cut off,
+ * return that event. Otherwise, return NULL. Such a peer has skipped several terms, or became a
+ * candidate before the last fault or repair. */
 static const struct trace_event *find_deposition(const struct feed *feed,
                                                  const struct trace_event *won)
 {
     const struct trace_event *found = NULL;
-    uint64_t led_term = 0;
+    uint64_t led_term = 0, candidate_term = 0, returning_term = 0;
     for (uint32_t i = 0; i < feed->count && feed->lines[i].event.time_ns < won->time_ns; i++) {
         const struct trace_event *event = &feed->lines[i].event;
         if (event->kind == TRACE_BECAME_LEADER) led_term = event->term;
-        if (event->kind == TRACE_STEPPED_DOWN && event->term > event->old_term + 1) found = event;
+        if (event->kind == TRACE_BECAME_CANDIDATE) candidate_term = event->term;
+        if (event->kind == TRACE_LINKS_CHANGED || feed->lines[i].is_fault_step)
+            returning_term = candidate_term;
+        if (event->kind == TRACE_STEPPED_DOWN &&
+            (event->term > event->old_term + 1 || event->term == returning_term))
+            found = event;
     }
     return found != NULL && found->old_term == led_term ? found : NULL;
 }
