@@ -58,7 +58,10 @@ static void explanation_does_not_move_the_diagram(const struct size_row *size)
         for (size_t i = 0; i < length; i++) text[i] = i % 5 == 4 ? ' ' : 'a';
         struct layout after = layout_compute(&all, model, view);
         assert_true(after.explanation.rows + after.steps.rows > rows);
-        assert_memory_equal(&after.pane, &before.pane, sizeof(after.pane));
+        assert_int_equal(after.pane.y, before.pane.y);
+        assert_int_equal(after.pane.x, before.pane.x);
+        assert_int_equal(after.pane.rows, before.pane.rows);
+        assert_int_equal(after.pane.columns, before.pane.columns);
     }
     free(view);
     free(model);
