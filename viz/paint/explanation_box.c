@@ -1,18 +1,11 @@
 /* viz/paint/explanation_box.c - the title of an explanation, the text of its current step, and the
  * progress through its steps. */
-#include "viz/paint/paint.h"
+#include "viz/paint/sentence.h"
 
 #include <stdio.h>
 #include <string.h>
 
 enum { LIST_INDENT = 5 }; /* in a list of steps, the room for a bar and the step's number */
-
-static int rows_of(const char *text, int width)
-{
-    int rows = 0, length;
-    for (; *text != '\0'; rows++) text_wrap_next(&text, (size_t)width, &length);
-    return rows;
-}
 
 /* All steps get the same height, so that the rest of the screen does not move. */
 static int most_rows(const struct view *view, int width)
@@ -20,7 +13,7 @@ static int most_rows(const struct view *view, int width)
     const struct explanation *explanation = &view->playback.explanation;
     int most = 0;
     for (uint32_t i = 0; i < explanation->count; i++)
-        most = MAX_OF(most, rows_of(explanation->step[i].text, width));
+        most = MAX_OF(most, sentence_rows(explanation->step[i].text, (size_t)width));
     return most;
 }
 
@@ -96,12 +89,13 @@ void paint_explanation_list(const struct area *box, const struct view *view)
     paint_edge(box, playback);
     /* add earlier steps while they fit, with an empty row above each step */
     uint32_t first = playback->step;
-    int spare = inside.rows - rows_of(steps[first].text, text.columns), y = spare > 0;
-    for (spare -= y; first > 0 && rows_of(steps[first - 1].text, text.columns) < spare; first--)
-        spare -= rows_of(steps[first - 1].text, text.columns) + 1;
+    int spare = inside.rows - sentence_rows(steps[first].text, (size_t)text.columns), y = spare > 0;
+    for (spare -= y;
+         first > 0 && sentence_rows(steps[first - 1].text, (size_t)text.columns) < spare; first--)
+        spare -= sentence_rows(steps[first - 1].text, (size_t)text.columns) + 1;
     for (uint32_t i = first; i <= playback->step; i++) {
         bool is_current = i == playback->step;
-        int rows = rows_of(steps[i].text, text.columns);
+        int rows = sentence_rows(steps[i].text, (size_t)text.columns);
         uint32_t number = i + 1 - playback->explanation.has_summary;
         enum ink ink = is_current ? INK_STRONG : INK_QUIET;
         if (number > 0) put_text(&inside, y, 2, steps[i].is_cause ? INK_BAD : ink, "%u", number);
