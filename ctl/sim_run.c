@@ -407,7 +407,7 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
         recorder_open(&output.recorder, &head, &options->shared.exports) != ERR_OK)
         return false;
     if (output.is_recording) recorder_add_plan(&output.recorder, plan, title, options->shared.node);
-    /* your own nodes are slow, and the lines of a log can appear between the steps */
+    /* users' nodes are slow, and the lines of a log can appear between the steps */
     bool is_streamed = options->shared.node != NULL || options->shared.log != NULL;
     sim_print_run(&config, title, plan, is_streamed, &outcome, tap);
     struct harm harm = { 0 };

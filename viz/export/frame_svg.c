@@ -51,7 +51,7 @@ static void put_rectangle(FILE *file, int left, int top, int width, int height)
     fprintf(file, "M%d %dh%dv%dh-%dz", left, top, width, height, width);
 }
 
-/* Add a block element to a path. Few fonts make these fill their cells. */
+/* Add a block element to a path. In most fonts, block elements do not fill their cells. */
 static void put_shape(FILE *file, int left, int top, wchar_t character)
 {
     int width = CELL_WIDTH, height = CELL_HEIGHT;

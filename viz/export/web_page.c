@@ -196,8 +196,8 @@ static void put_source(FILE *file, const struct recording *recording)
     put_escaped(file, text);
 }
 
-/* The title names the bug, or else the source, and then the failure. A plan that was shrunk has no
- * name of its own, so its bug and the seed that found it name it. */
+/* The title names the bug or the source, and then the failure. A shrunk plan has no name, so the
+ * title gives its bug and the seed that found it. */
 static void put_title(FILE *file, const struct recording *recording)
 {
     const struct recording_header *header = recording_get_header(recording);

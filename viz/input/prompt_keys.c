@@ -42,7 +42,7 @@ static size_t find_side(const struct prompt *prompt)
 }
 
 /* Keep the suggested peer up to date, because its side may have elected a leader. Tab switches
- * sides, and Enter has no effect during an election. Return true if the key is used up. */
+ * sides, and Enter has no effect during an election. Return true if the key was handled. */
 static bool steer_to_side(struct view *view, const struct cluster_state *cluster, bool is_tab,
                           bool is_enter)
 {

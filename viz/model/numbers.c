@@ -138,7 +138,7 @@ static void count_election(struct numbers *numbers, const struct trace_event *ev
 
 static void start_election(struct numbers *numbers, const struct trace_event *event)
 {
-    /* the failed elections of an isolated peer are not part of the next real one */
+    /* the failed elections of an isolated peer are not part of the next election */
     if (numbers->leader_gaps.has_leader) numbers->election_rounds = 0;
     if (numbers->election_rounds == 0) numbers->election_term = 0;
     numbers->candidate_ns[event->self] = event->time_ns;

@@ -59,7 +59,7 @@ static void paint_large_number(const struct area *block, const struct diagram *d
     if (id > 9 || block->theme->ascii) font = FONT_TEXT;
     for (int y = 0; y < block->rows; y++) put_fill(block, y, 0, block->columns, ink, L' ');
     if (block->theme->scheme == VIZ_256 && !block->theme->ascii) {
-        /* end in the middle of a row, as the border does */
+        /* half blocks align the top and bottom with the border */
         put_fill(block, 0, 0, block->columns, ink_of_edge(ink), L'▄');
         put_fill(block, block->rows - 1, 0, block->columns, ink_of_edge(ink), L'▀');
     }

@@ -87,7 +87,7 @@ static void paint_badges(const struct diagram *diagram)
         struct point p = place_label(diagram, id);
         int number = card_number_columns(diagram->area, at.rows);
         struct area edge = area_part(&badge, at.rows - 1, number, 1, at.columns - number);
-        /* in a low box, the votes take the place of the timer */
+        /* in a short box, the votes take the place of the timer */
         if (at.rows > 1 && at.rows < ROOMY_CARD_ROWS && label->text[0] == '\0')
             badge_paint_candidate_timer(&edge, diagram->model, id);
         put_text(diagram->area, p.y, p.x, label->ink, "%s", label->text);

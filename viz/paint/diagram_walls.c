@@ -33,7 +33,7 @@ void diagram_paint_walls(const struct diagram *diagram)
     static const char label[] = " partition ";
     const struct placement *placement = &diagram->placement;
     if (placement->sides == 1) return;
-    /* the label stands on the longest level part of a wall, or else at the junction */
+    /* put the label on the longest horizontal part of a wall, or else at the junction */
     struct point at = placement->wall[0].point[0];
     int longest = 0;
     for (const struct route *wall = placement->wall; wall < placement->wall + placement->sides;

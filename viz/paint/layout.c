@@ -298,7 +298,7 @@ static void indent_for_callouts(struct layout *layout)
                              rows[i]->columns - CALLOUT_COLUMNS);
 }
 
-/* Return the box of the events if an explanation fits in it, or else an empty area. */
+/* Return the events box if an explanation fits in it, or else an empty area. */
 static struct area place_steps(const struct area *all, int end, const struct model *model,
                                const struct view *view)
 {

@@ -216,7 +216,7 @@ static void put_edges(const struct area *area, int y, int x, int width, const st
 /* Return true if a log ends within the column for the oldest entries, so that it has no cells. */
 static bool ends_early(const struct grid *grid, const struct status_page *page)
 {
-    /* cells with commands show nothing of the entries in the column for the oldest ones */
+    /* in a grid with commands, that column shows no entries at all */
     return grid->is_mixed && page->last_index > 0 &&
            page->last_index < grid->slot[grid->count - 1].last + grid->has_two_rows;
 }

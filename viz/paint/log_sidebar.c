@@ -12,8 +12,8 @@
 enum { NAME = 8, SHORT_NAME = 3, COMMIT_COLUMNS = 8 };
 enum { DIGITS_MAX = 5 };    /* longer indexes lose their first digits */
 enum { WIDE_COLUMNS = 40 }; /* a narrower box has no gaps and no commit index */
-/* The distances between logs that leave an empty row below cells with two rows, that leave room for
- * half blocks around such cells, and the largest one. */
+/* Rows from one log to the next. ROOMY_PITCH leaves an empty row below each cell, TALL_PITCH leaves
+ * room for half blocks around it, and BIG_PITCH is the maximum. */
 enum { ROOMY_PITCH = 3, TALL_PITCH = 4, BIG_PITCH = 6 };
 
 int sidebar_rows(uint32_t peers, int pitch)
@@ -101,8 +101,8 @@ static int choose_command_grid(struct grid *grid, const struct area *area, bool 
     return x;
 }
 
-/* Write the commands into the second row of a peer's cells. Row y has their terms. If the logs are
- * close, that row loses its fill, so that the cells of different peers do not merge. */
+/* Draw a peer's commands below its terms, which are in row y. If no empty row separates the logs,
+ * remove the background from the terms, so that the cells of different peers do not merge. */
 static void paint_commands(const struct area *area, int y, bool is_close, const struct grid *grid,
                            const struct model *model, const struct view *view, uint32_t id)
 {
@@ -117,7 +117,7 @@ static void paint_commands(const struct area *area, int y, bool is_close, const 
                            ? ink_of_committed(model, term)
                            : ink_of_pending(model, term);
         struct area row = area_part(area, y + 1, slot->x, 1, slot->width - grid->gap);
-        /* a neutral fill keeps the logs from outshining the diagram */
+        /* a neutral fill keeps the logs less bright than the diagram */
         if (doomed == 0 && !is_close && area->theme->scheme == VIZ_256) {
             ink = ink_of_pending(model, term);
             put_fill(&row, 0, 0, row.columns, ink, L' ');

@@ -235,7 +235,7 @@ void paint_current_event(const struct area *box, const struct model *model,
 int current_event_rows(int columns, const struct model *model, const struct view *view);
 /* Return true if one of the user's writes is outstanding, or has just been committed or lost. */
 bool has_writes(const struct view *view);
-/* Draw the two writes that changed last, side by side. */
+/* Draw up to two writes side by side: the one that changed last, and preferably an open one. */
 void paint_writes(const struct area *area, const struct view *view);
 /* If a returning peer has just made the leader step down, offer `v` in the status row. */
 void paint_step_down_offer(const struct area *area, const struct model *model,
@@ -248,7 +248,7 @@ enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3 };
  * the peer's term and its timer or votes. */
 void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
                  uint32_t id);
-/* Draw an empty box in the color of a peer's role. That of a dead peer is faint. */
+/* Draw an empty box in the color of a peer's role. A dead peer's box is faint. */
 void badge_paint_box(const struct area *box, const struct model *model, const struct view *view,
                      uint32_t id);
 /* Draw a candidate's timer in the middle of a box's edge. The timers decide who ends a split

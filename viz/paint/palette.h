@@ -176,7 +176,7 @@ short ink_pair(const struct theme *theme, enum ink ink);
 /* Get the colors of an ink in the 256-color scheme. A color is -1 if it is the terminal's default,
  * or if the ink is invalid. */
 void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
-/* Return the color of a term: one of five, or of three if the terminal has 8 colors. These colors
+/* Return the color of a term: one of six, or of three if the terminal has 8 colors. These colors
  * have no other meaning. */
 enum ink ink_of_term(const struct model *model, uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */

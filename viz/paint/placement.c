@@ -170,7 +170,7 @@ static int median_of(int *numbers, size_t count, int otherwise)
     return count == 0 ? otherwise : numbers[count / 2];
 }
 
-/* Lead each wall out of the circle: along a free row between two neighbors, or else along a free
+/* Route each wall out of the circle: along a free row between two neighbors, or else along a free
  * column. The walls meet at the median of those rows and columns, so none has a loose end. */
 static void place_walls(struct placement *placement, const uint32_t *order, uint32_t peers,
                         const struct area *area)
@@ -182,7 +182,7 @@ static void place_walls(struct placement *placement, const uint32_t *order, uint
     for (uint32_t seat = 0; seat < peers; seat++) {
         uint32_t from = order[seat], to = order[(seat + 1) % peers];
         if (peer_in(placement_side_of(placement, from), to)) continue;
-        /* seats run clockwise, so the outside is on the left of the way from one to the next */
+        /* seats run clockwise, so the direction from a to b tells where the outside is */
         struct rectangle a = placement->badge[from], b = placement->badge[to];
         size_t i = row_count + column_count;
         end[i] = (struct point){ (a.y + b.y + a.rows - 1) / 2, (a.x + b.x + a.columns - 1) / 2 };

@@ -17,7 +17,7 @@ struct placement {
     uint32_t sides;
     peer_set side[PLACED_MAX];
     bool is_regrouped; /* the peers are not in the order of their numbers */
-    /* With several sides, there are as many walls. All begin in the same cell. Each passes between
+    /* A partition has one wall per side. All walls begin in the same cell. Each passes between
      * two peers, and ends at the edge of the area. */
     struct route wall[PLACED_MAX];
 };

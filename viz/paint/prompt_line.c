@@ -46,7 +46,7 @@ static bool paint_side_hint(const struct area *row, const struct model *model,
     const char *key = "Enter", *label = "splits";
     if (view->prompt.side != 0) {
         side_describe(&out, &model->cluster, view->prompt.side);
-        /* a hint about Tab would tempt users to undo the switch that the second write makes */
+        /* the second write switches sides automatically, and Tab would switch back */
         bool is_first = side_switches_next(view, &model->cluster);
         key = is_first ? "next w:" : "Tab";
         label = "other side";

@@ -237,7 +237,7 @@ static const char *verb_of(uint32_t kind)
     }
 }
 
-/* Say what has happened, as in "kill 4" or "partition". Return the label's length. */
+/* Write the label of a mark, such as "kill 4" or "partition". Return its length. */
 static int describe_mark(const struct timeline_cell *cell, char label[LABEL_SIZE])
 {
     enum { COMMAND_MAX = 10 }; /* of a longer command, only the verb is shown */

@@ -15,8 +15,8 @@ struct prompt {
     /* L':' for a command; L'/' for a filter, which has neither history nor completion */
     wchar_t sign;
     size_t length, cursor;
-    /* During a partition, the peer in the suggested " on N" at the end of the line. It stands for
-     * its side. 0 if there is no such suggestion, or if the user has edited it. */
+    /* During a partition, the peer in the suggested " on N" at the end of the line. The write goes
+     * to that peer's side. The value is 0 if there is no suggestion, or if the user edited it. */
     uint32_t side;
     wchar_t text[PROMPT_MAX]; /* NUL-terminated */
     /* Number of lines in the history, and index of the current line. If they are equal, the user is
