@@ -215,7 +215,7 @@ static void big_type_has_block_digits_only_if_they_fit(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     char *small = cluster_page(model, "b", 80, 24), *large = cluster_page(model, "b", 160, 50);
-    assert_non_null(strstr(small, "4 follower"));
+    assert_non_null(strstr(small, "peer 4  follower"));
     assert_null(strstr(small, "█"));
     assert_non_null(strstr(large, " leader "));
     assert_non_null(strstr(large, "██  ██")); /* the top of the digit 4 */
@@ -290,7 +290,7 @@ static void candidate_shows_its_votes(void **state)
     model->cluster.peer[2].page.voted_for = 1;
     char *frame = cluster_page(model, "b", 120, 40);
     assert_non_null(strstr(frame, " voted for 1 "));
-    assert_non_null(strstr(frame, "● ○ ✕ ○ ○"));
+    assert_non_null(strstr(frame, "1● 2○ 3✕ 4○ 5○"));
     free(frame);
     free(model);
 }

@@ -30,10 +30,10 @@ static void diagram_stays_in_place_on_other_tabs(void **state)
     model->cluster.peer[3].process.alive = 0;
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
-    struct point home = find_in_frame(model, view, "  dead  ");
+    struct point home = find_in_frame(model, view, " dead │");
     for (size_t i = 0; i < COUNT(panes); i++) {
         view_show_pane(view, panes[i]);
-        struct point at = find_in_frame(model, view, "  dead  ");
+        struct point at = find_in_frame(model, view, " dead │");
         assert_memory_equal(&at, &home, sizeof(at));
     }
     free(view);
@@ -50,7 +50,7 @@ static void cards_mark_what_a_step_changed(void **state)
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
     assert_int_equal(find_in_frame(model, view, "*").y,
-                     find_in_frame(model, view, "  term 7    *").y);
+                     find_in_frame(model, view, " term 7   commit 2*").y);
     find_in_frame(model, view, "* changed");
     free(view);
     free(model);
@@ -62,14 +62,14 @@ static void large_screen_lists_the_steps_so_far(void **state)
     struct model *model = scene_led_by(2, 5);
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
-    struct point leader = find_in_frame(model, view, "  leader  ");
+    struct point leader = find_in_frame(model, view, " leader │");
     view->playback.explanation = (struct explanation){
         .count = 3, .step = { { .text = "First." }, { .text = "Second." }, { .text = "Third." } }
     };
     view->playback.step = 1;
     assert_int_equal(find_in_frame(model, view, "▌ 2  Second.").y,
                      find_in_frame(model, view, " 1  First.").y + 2);
-    assert_int_equal(find_in_frame(model, view, "  leader  ").y, leader.y);
+    assert_int_equal(find_in_frame(model, view, " leader │").y, leader.y);
     char *frame = frame_text(model, view, 120, 40);
     assert_null(strstr(frame, "Third."));
     free(frame);
@@ -98,8 +98,8 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     model->cluster.peer[1].page.votes = peer_bit(1);
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
-    assert_int_equal(find_in_frame(model, view, "│  ━").y,
-                     find_in_frame(model, view, "● ○ ○ ○ ○").y + 1);
+    assert_int_equal(find_in_frame(model, view, "│ ━").y,
+                     find_in_frame(model, view, "1● 2○ 3○ 4○ 5○").y + 1);
     free(view);
     free(model);
 }
@@ -115,10 +115,44 @@ static void leader_shows_its_exact_commit_index(void **state)
     free(model);
 }
 
+/* With 256 colors, only the card of a dead peer has an outline. */
+static void cards_of_running_peers_are_filled(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    model->cluster.peer[3].process.alive = 0;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    view->theme.scheme = VIZ_256;
+    find_in_frame(model, view, "│ peer 3       dead │");
+    struct point name = find_in_frame(model, view, "  peer 2     leader  ");
+    WINDOW *window = newpad(40, 120);
+    paint_frame(window, model, view, NULL);
+    assert_int_equal(PAIR_NUMBER(mvwinch(window, name.y, name.x)),
+                     ink_pair(&view->theme, ink_on_card(INK_BADGE_LEADER)));
+    assert_int_equal(PAIR_NUMBER(mvwinch(window, name.y + 2, name.x)),
+                     ink_pair(&view->theme, ink_on_card(INK_PLAIN)));
+    delwin(window);
+    free(view);
+    free(model);
+}
+
+static void single_peer_needs_no_keys_to_select_it(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_single();
+    struct view *view = new_view(model, false);
+    find_in_frame(model, view, "╭ cluster ───");
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(diagram_stays_in_place_on_other_tabs),
+        cmocka_unit_test(cards_of_running_peers_are_filled),
+        cmocka_unit_test(single_peer_needs_no_keys_to_select_it),
         cmocka_unit_test(leader_shows_its_exact_commit_index),
         cmocka_unit_test(cards_mark_what_a_step_changed),
         cmocka_unit_test(large_screen_lists_the_steps_so_far),

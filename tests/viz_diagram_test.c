@@ -172,7 +172,7 @@ static void long_faults_of_a_peer_are_named_once(void **state)
 static const struct {
     int rows, columns, badge_rows;
 } usual_areas[] = {
-    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 7 }, { 40, 90, 9 }, { 50, 110, 9 },
+    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 7 }, { 40, 90, 8 }, { 50, 110, 8 },
 };
 
 static void five_peers_form_a_symmetric_circle(void **state)
@@ -302,8 +302,8 @@ static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
     model->cluster.peer[4].process.alive = 0;
-    assert_shows(model, " 4 dead ", true);
-    assert_shows(model, "│ 4    1     1 ", true);
+    assert_shows(model, " peer 4 ─┴── dead ", true);
+    assert_shows(model, "│ 4   term 1 ", true);
     assert_shows(model, "1-5 select  g leader", true);
     assert_shows(model, "voted for", false);
     free(model);
@@ -454,20 +454,20 @@ static void leader_shows_its_votes_for_a_while(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(2, 3);
     model->cluster.peer[2].page.votes = peer_bit(1) | peer_bit(2);
-    assert_shows(model, "● ● ○", true);
+    assert_shows(model, "1● 2● 3○", true);
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;
     assert_shows(model, "●", false);
     free(model);
 }
 
-static void symbols_of_a_title_do_not_touch_the_border(void **state)
+static void outline_has_the_name_and_the_role_on_its_edge(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
     struct view *view = new_view(model, true);
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, "- >1 follower -"));
+    assert_non_null(strstr(frame, "+>peer 1  follower +"));
     free(frame);
     free(view);
     free(model);
@@ -515,7 +515,7 @@ int main(void)
         cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),
         cmocka_unit_test(legend_names_lost_messages_and_cut_links),
         cmocka_unit_test(leader_shows_its_votes_for_a_while),
-        cmocka_unit_test(symbols_of_a_title_do_not_touch_the_border),
+        cmocka_unit_test(outline_has_the_name_and_the_role_on_its_edge),
         cmocka_unit_test(wall_separates_the_sides_and_moves_no_neighbors),
         cmocka_unit_test(small_screen_lists_the_logs_next_to_the_diagram),
         cmocka_unit_test(wall_says_whether_a_majority_is_running),

@@ -199,7 +199,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { "index       9       10      11      12      13 ", "peer 1 :    4 ", "  noop    red  " } },
+      { "index     8      9      10     11     12     13 ", "peer 1 : term", " noop   red  " } },
     { "cells without commands get narrower before they are collapsed",
       thirteen_entries_without_commands,
       120,
@@ -230,7 +230,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { " 26      27      28      29      30 ", "peer 1 ends at 2, 28 behind " } },
+      { " 25     26     27     28     29     30 ", "peer 1 ends at 2, 28 behind " } },
     { "earlier terms leave most room to the newest",
       load_after_many_terms,
       120,
@@ -242,7 +242,7 @@ static const struct home_row {
       120,
       40,
       "b",
-      { " 3       4       5       6 ", " red ", "!| command " } },
+      { " 3      4      5      6 ", " red ", "!| command " } },
     { "a short log says where it ends at 80x24", lagging_peer, 80, 24, "", { ">1 ends at 2 " } },
     { "a short log says where it ends in big type",
       lagging_peer,
@@ -255,7 +255,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { "index       1       2 " } },
+      { "index     1      2 " } },
     { "under load, the newest term has its first index",
       new_load,
       80,
@@ -269,7 +269,7 @@ static const struct home_row {
       "",
       { " 1 conflicting, 100 behind", "![+1]" } },
     { "a new load has bars at once", new_load, 120, 40, "", { "=== [+0]" } },
-    { "a light load keeps its cells", light_load, 120, 40, "", { " 499     500", "![+" } },
+    { "a light load keeps its cells", light_load, 120, 40, "", { " 499    500", "![+" } },
 };
 
 static void frame_has_its_parts(void **state)
@@ -334,11 +334,11 @@ static void step_crosses_out_the_entry_on_each_peer_that_deletes_it(void **state
         .peers = peers_up_to(3), .index = 6, .deleters = peers_up_to(2), .deleted_term = 3
     };
     char *frame = frame_text(model, view, 120, 40);
-    const char *first = strstr(frame, "┃ ✕ 3   ┃");
+    const char *first = strstr(frame, "┃ ✕ 3  ┃");
     assert_non_null(first);
-    assert_contains(first + 1, "┃ ✕ 3   ┃       5 ");
-    assert_contains(strstr(frame, "┃  red  ┃") + 1, "┃  red  ┃");
-    assert_contains(frame, "┃  blue ┃");
+    assert_contains(first + 1, "┃ ✕ 3  ┃     5 ");
+    assert_contains(strstr(frame, "┃ red  ┃") + 1, "┃ red  ┃");
+    assert_contains(frame, "┃ blue ┃");
     free(frame);
     view->big_type = true;
     frame = frame_text(model, view, 120, 40);

@@ -351,7 +351,7 @@ static void entries_after_the_last_column_have_a_mark(void **state)
     UNUSED(state);
     struct model *model = scene_with_long_logs(900);
     model->proof.index = 500;
-    assert_small_screen_has(model, " 4   >   |\n");
+    assert_small_screen_has(model, "term 4       >   |\n");
     free(model);
 }
 
@@ -372,8 +372,7 @@ static void uncommitted_entry_has_a_filled_cell(void **state)
         mvwin_wch(window, i / 120, i % 120, &cell);
         filled += PAIR_NUMBER(cell.attr) == ink_pair(&view->theme, ink);
     }
-    /* the term of that entry, and the commands of all ten entries of its term */
-    assert_int_equal(filled, (1 + 10) * 7);
+    assert_int_equal(filled, 2 * 6); /* the term and the command */
     delwin(window);
     free(view);
     free(model);

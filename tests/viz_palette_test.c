@@ -82,6 +82,11 @@ static void contrast_suits_the_terminal(void **state)
         if (ink == INK_FAINT) assert_true(ratio > 1.5 && ratio < 3);
         else if (ratio < 4.5) fail_msg("ink %d has a contrast of %.2f", ink, ratio);
         if (ink == INK_BAR) assert_true(contrast_of(background, row->background) < 2);
+        enum ink on_card = ink_on_card(ink);
+        ratio = contrast_of(color_rgb(text_color(on_card, row->is_light), row->text),
+                            color_rgb(background_color(on_card, row->is_light), row->background));
+        if (ink != INK_FAINT && ratio < 4.5)
+            fail_msg("ink %d has a contrast of %.2f on a card", ink, ratio);
     }
 }
 

@@ -154,21 +154,25 @@ static void colors_match_the_saved_screens(void **state)
     free(model);
 }
 
-/* Replace block elements with spaces, and remove trailing spaces. Only 256 colors
- * can fill shapes. */
-static char *without_shapes(char *text)
+/* Return the next character of a row and advance `text`. Beyond its end, a row has spaces. */
+static wchar_t next_in_row(const char **text)
 {
-    char *out = text;
-    for (const char *in = text; *in != '\0'; in++) {
-        wchar_t c = 0;
-        int length = mbtowc(&c, in, MB_CUR_MAX);
-        bool is_shape = c >= L'▀' && c <= L'▐';
-        while (*in == '\n' && out > text && out[-1] == ' ') out--;
-        if (is_shape) in += length - 1;
-        *out++ = is_shape ? ' ' : *in;
-    }
-    *out = '\0';
-    return text;
+    wchar_t c = L' ';
+    if (**text != '\n') *text += mbtowc(&c, *text, MB_CUR_MAX);
+    return c >= L'▀' && c <= L'▐' ? L' ' : c;
+}
+
+/* Compare two frames. Only 256 colors can fill shapes, so block elements count as spaces, and with
+ * `has_fills`, a fill may replace an outline. */
+static void assert_same_text(const char *frame, const char *mono, bool has_fills)
+{
+    for (const char *a = frame, *b = mono; *a != '\0' && *b != '\0'; a++, b++)
+        while (*a != '\n' || *b != '\n') {
+            wchar_t c = next_in_row(&a), expected = next_in_row(&b);
+            bool is_line = (expected >= L'─' && expected <= L'╿') || wcschr(L"+-|", expected);
+            if (c != expected && !(has_fills && c == L' ' && is_line))
+                fail_msg("'%lc' instead of '%lc' in:\n%s\n%s", c, expected, frame, mono);
+        }
 }
 
 static void all_color_schemes_show_the_same_text(void **state)
@@ -179,11 +183,11 @@ static void all_color_schemes_show_the_same_text(void **state)
         state_derive(&model->cluster);
         struct view *view = new_view(model, views[i].ascii);
         type_keys(view, model, views[i].keys);
-        char *mono = without_shapes(frame_text(model, view, views[i].columns, views[i].rows));
+        char *mono = frame_text(model, view, views[i].columns, views[i].rows);
         for (int scheme = VIZ_256; scheme <= VIZ_8; scheme++) {
             view->theme.scheme = (enum viz_scheme)scheme;
             char *text = frame_text(model, view, views[i].columns, views[i].rows);
-            assert_string_equal(without_shapes(text), mono);
+            assert_same_text(text, mono, scheme == VIZ_256);
             free(text);
         }
         free(mono);

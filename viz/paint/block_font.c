@@ -54,6 +54,11 @@ static int put_block(const struct area *area, int top, int x, enum ink ink,
     return x + 1;
 }
 
+int font_half_rows(enum font font)
+{
+    return font == FONT_TEXT ? 2 : fonts[font].height * fonts[font].scale;
+}
+
 int put_blocks(const struct area *area, int top, int x, enum ink ink, enum font font,
                const char *word)
 {

@@ -1,127 +1,24 @@
-/* viz/paint/card.c - draws a peer as a card: a box with its number, role and term, and its timer or
- * votes. */
+/* viz/paint/card.c - draws a peer as a card: a header with its number and role, and below that its
+ * term, its votes and its timer. With 256 colors, a card is filled. Otherwise it has an outline. */
 #include "viz/model/summary.h"
 #include "viz/paint/diagram.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-enum { STATE_COLUMNS = 14 }; /* the longest role and its margins */
+#define VOTES_VISIBLE_NS (4 * NS_PER_S) /* measured from the start of the election */
+enum { PADDING = 2 };                   /* columns between the text and each edge */
+enum { ROOMY_ROWS = 7, TALL_ROWS = 8 }; /* such cards have room for more details */
 
-/* Return true if the step of an explanation is about other peers, and this one has no
- * visible message. Its card is then gray. */
-static bool is_bystander(const struct diagram *diagram, uint32_t id)
+bool card_shows_votes(const struct cluster_state *cluster, uint32_t id)
 {
-    for (uint32_t i = 0; i < diagram->messages; i++) {
-        const struct message_event *sent = &diagram->message[i].transit->sent;
-        if (sent->from == id || sent->to == id) return false;
-    }
-    return highlight_has_peers(diagram->view) && !highlight_has_peer(diagram->view, id);
-}
-
-static int centered(const struct area *area, int width)
-{
-    return MAX_OF((area->columns - width) / 2, 0);
-}
-
-static void put_centered(const struct area *area, int y, enum ink ink, const char *text)
-{
-    put_text(area, y, centered(area, (int)strlen(text)), ink, "%s", text);
-}
-
-/* Draw a symbol before `text` if the peer is selected, and one after it if the peer is marked. */
-static void paint_symbols(const struct area *text, enum ink ink, const struct view *view,
-                          uint32_t id)
-{
-    struct area around = area_part(text, 0, -1, 1, text->columns + 2);
-    if (id == view->selected) put_glyph(&around, 0, 0, ink, GLYPH_SELECTED);
-    else if (id == view->link_to) put_glyph(&around, 0, 0, ink, GLYPH_OTHER);
-    if (peer_in(view->marked, id)) put_glyph(&around, 0, text->columns + 1, ink, GLYPH_MARKED);
-}
-
-static void paint_name(const struct area *row, enum ink ink, const struct view *view, uint32_t id)
-{
-    char name[16];
-    int width = snprintf(name, sizeof(name), "peer %u", id);
-    struct area text = area_part(row, 0, centered(row, width), 1, width);
-    put_text(&text, 0, 0, ink, "%s", name);
-    paint_symbols(&text, ink, view, id);
-}
-
-/* Fill the left end of a card with the color of the peer's role, and draw a large number on it. */
-static void paint_large_number(const struct area *block, const struct diagram *diagram, uint32_t id)
-{
-    static const int half_rows[] = {
-        [FONT_TEXT] = 2, [FONT_SMALL] = 5, [FONT_LARGE] = 8, [FONT_HUGE] = 16
-    };
-    enum ink ink = badge_ink(diagram->model, id);
-    enum font font = block->rows > 10 ? FONT_HUGE : block->rows > 6 ? FONT_LARGE : FONT_SMALL;
-    if (id > 9 || block->theme->ascii) font = FONT_TEXT;
-    for (int y = 0; y < block->rows; y++) put_fill(block, y, 0, block->columns, ink, L' ');
-    if (block->theme->scheme == VIZ_256 && !block->theme->ascii) {
-        /* half blocks align the top and bottom with the border */
-        put_fill(block, 0, 0, block->columns, ink_of_edge(ink), L'▄');
-        put_fill(block, block->rows - 1, 0, block->columns, ink_of_edge(ink), L'▀');
-    }
-    struct area nowhere = area_part(block, 0, 0, 0, 0);
-    char number[16];
-    snprintf(number, sizeof(number), "%u", id);
-    int width = put_blocks(&nowhere, 0, 0, ink, font, number) - 1;
-    put_blocks(block, (2 * block->rows - half_rows[font] + 1) / 2, centered(block, width), ink,
-               font, number);
-    struct area text = area_part(block, block->rows / 2, 1, 1, block->columns - 2);
-    paint_symbols(&text, ink, diagram->view, id);
-}
-
-static void paint_votes(const struct area *row, const struct model *model, uint32_t id)
-{
-    int peers = (int)model->cluster.peers, pitch = 2 * peers - 1 <= row->columns ? 2 : 1;
-    put_votes(row, 0, centered(row, pitch * (peers - 1) + 1), row->columns, model, id, pitch);
-}
-
-/* Draw the election timer, a leader's commit index, or the length of a stopped peer's log. */
-static void paint_progress(const struct area *row, const struct model *model, uint32_t id)
-{
-    const struct model_peer *peer = &model->cluster.peer[id];
-    char text[64], number[32];
-    uint32_t left_ppm;
-    if (!peer->process.alive || peer->process.paused) {
-        snprintf(text, sizeof(text), "%s %s", text_short(peer->page.last_index, number),
-                 peer->page.last_index == 1 ? "entry" : "entries");
-        put_centered(row, 0, INK_QUIET, text);
-    } else if (peer->page.role == LEADER) {
-        if (snprintf(text, sizeof(text), "commit %" PRIu64, peer->page.commit_index) > row->columns)
-            snprintf(text, sizeof(text), "commit %s", text_short(peer->page.commit_index, number));
-        put_centered(row, 0, INK_QUIET, text);
-    } else if (state_timer_left_ppm(&model->cluster, id, &left_ppm))
-        put_timer(row, 0, 1, row->columns - 2,
-                  peer->page.role == CANDIDATE ? INK_CANDIDATE
-                                               : ink_of_term(model, peer->page.term),
-                  left_ppm);
-}
-
-/* Draw the role, the term, the votes and the progress. With only three rows, the votes replace the
- * progress. */
-static void paint_state(const struct area *area, const struct model *model, uint32_t id,
-                        bool is_quiet)
-{
-    const struct model_peer *peer = &model->cluster.peer[id];
-    enum ink ink = peer_ink(model, id);
-    /* in big type, the number already has the role's color as its background */
-    if (!area->is_big && ink != INK_PLAIN && peer->process.alive) {
-        ink = badge_ink(model, id);
-        put_fill(area, 0, 0, area->columns, ink, L' ');
-    } else if (!area->is_big && ink == INK_PLAIN) ink = INK_QUIET;
-    put_centered(area, 0, ink, summary_peer(&model->cluster, id));
-    if (!peer->published) return;
-    char term[32];
-    snprintf(term, sizeof(term), "term %" PRIu64, peer->page.term);
-    put_centered(area, 1, is_quiet ? INK_QUIET : ink_of_term(model, peer->page.term), term);
-    struct area votes = area_part(area, 2, 0, 1, area->columns);
-    struct area progress = area_part(area, area->rows - 1, 0, 1, area->columns);
-    bool has_votes = badge_shows_votes(&model->cluster, id);
-    if (has_votes) paint_votes(&votes, model, id);
-    if (!has_votes || progress.y > votes.y) paint_progress(&progress, model, id);
+    const struct model_peer *peer = &cluster->peer[id];
+    /* users' nodes do not report their votes */
+    if (!peer->process.alive || peer->process.paused || peer->page.votes == 0) return false;
+    if (peer->page.role != LEADER) return peer->page.role == CANDIDATE;
+    /* a leader last started its timer when it became a candidate */
+    uint64_t age_ns = cluster->time_ns - MIN_OF(peer->page.timer_started_ns, cluster->time_ns);
+    return age_ns < VOTES_VISIBLE_NS && !summary_is_stale_leader(cluster, id);
 }
 
 unsigned card_changed_rows(const struct model *model, uint32_t id)
@@ -136,32 +33,256 @@ unsigned card_changed_rows(const struct model *model, uint32_t id)
            (has_progressed ? 4u : 0);
 }
 
-int card_number_columns(const struct area *area, int rows)
+/* ---- the outline and the header ---- */
+
+/* A dead peer's card is hollow. A bystander's header has no color, so that the peers that an
+ * explanation names stand out. */
+static enum ink header_ink(const struct card *card, const struct area *area)
 {
-    return area->is_big && rows > BADGE_BOX_ROWS ? (3 * rows - 1) / 2 : 0;
+    enum ink ink = peer_ink(card->model, card->id);
+    if (area->rows > 1 && (!area->is_card || card->is_bystander) &&
+        (ink == INK_PLAIN || ink == INK_DEAD || card->is_bystander))
+        return ink == INK_PLAIN && card->is_bystander ? INK_QUIET : ink;
+    if (ink == INK_PLAIN && highlight_has_peer(card->view, card->id)) return INK_TAB;
+    return badge_ink(card->model, card->id);
 }
 
-void diagram_paint_card(const struct diagram *diagram, const struct area *card, uint32_t id)
+static void paint_outline(const struct card *card, const struct area *area)
 {
-    bool is_quiet = !diagram->model->cluster.peer[id].process.alive || is_bystander(diagram, id);
-    int rows = card->rows >= ROOMY_CARD_ROWS ? 4 : 3, y = (card->rows - rows + 1) / 2,
-        x = centered(card, STATE_COLUMNS);
-    int block = card_number_columns(card, card->rows);
-    badge_paint_box(card, diagram->model, diagram->view, id);
-    if (card->is_big) {
-        struct area number = area_part(card, 0, 0, card->rows, block);
-        paint_large_number(&number, diagram, id);
-        x = block + (card->columns - block - 1 - STATE_COLUMNS) / 2;
-    } else {
-        struct area name = area_part(card, y - 1, x, 1, STATE_COLUMNS);
-        paint_name(&name, is_quiet ? INK_QUIET : INK_STRONG, diagram->view, id);
+    enum ink ink = peer_ink(card->model, card->id);
+    for (int y = 0; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
+    if (area->is_card || area->rows == 1) return;
+    /* these inks are underlined if there are few colors, which would garble the lines */
+    if (ink == INK_STALE_LEADER || ink == INK_CANDIDATE) ink = INK_WARN;
+    if (highlight_has_peer(card->view, card->id)) highlight_box(area, ink);
+    else put_box(area, ink == INK_DEAD || ink == INK_PLAIN ? INK_QUIET : ink);
+}
+
+/* Draw a symbol before `text` if the peer is selected, and one after it if the peer is marked. */
+static void paint_symbols(const struct card *card, const struct area *text, enum ink ink)
+{
+    const struct view *view = card->view;
+    struct area around = area_part(text, 0, -1, 1, text->columns + 2);
+    if (card->id == view->selected) put_glyph(&around, 0, 0, ink, GLYPH_SELECTED);
+    else if (card->id == view->link_to) put_glyph(&around, 0, 0, ink, GLYPH_OTHER);
+    if (peer_in(view->marked, card->id))
+        put_glyph(&around, 0, text->columns + 1, ink, GLYPH_MARKED);
+}
+
+/* Draw the name at the left end of row y, and the role at its right end. */
+static void paint_heading(const struct card *card, const struct area *area, int y)
+{
+    char name[16];
+    const char *role = summary_peer(&card->model->cluster, card->id);
+    enum ink ink = header_ink(card, area);
+    int edge = !area->is_card && area->rows > 1, room = area->columns - (int)strlen(role) - 1;
+    int width = snprintf(name, sizeof(name), "peer %u", card->id);
+    /* a long role takes the padding, or else the word "peer" */
+    int padding = width + 2 * PADDING > room && width + 2 <= room ? 1 : PADDING;
+    if (width + 2 * padding > room) width = snprintf(name, sizeof(name), "%u", card->id);
+    if (edge && y == 0 && ink != badge_ink(card->model, card->id)) { /* interrupt the outline */
+        put_fill(area, y, 1, padding + width, ink, L' ');
+        put_fill(area, y, room - padding, (int)strlen(role) + padding, ink, L' ');
+    } else put_fill(area, y, edge, area->columns - 2 * edge, ink, L' ');
+    if (y > 0 && area->is_card) {
+        struct area outside = *area;
+        enum ink half = ink_of_edge(card->is_bystander ? INK_BAR : ink);
+        outside.is_card = false;
+        put_fill(&outside, 0, 0, area->columns, half, area->theme->ascii ? L' ' : L'▄');
+        put_fill(area, 2, 0, area->columns, half, area->theme->ascii ? L' ' : L'▀');
     }
-    struct area state = area_part(card, y, x, rows, STATE_COLUMNS);
-    paint_state(&state, diagram->model, id, is_quiet);
-    bool is_candidate = peer_ink(diagram->model, id) == INK_CANDIDATE;
-    const int marked_rows[] = { 0, 1, is_candidate ? 2 : rows - 1 };
-    for (size_t i = 0; i < COUNT(marked_rows) && !card->is_big; i++)
-        if ((card_changed_rows(diagram->model, id) >> i & 1) != 0)
-            put_glyph(card, y + marked_rows[i], x + STATE_COLUMNS, INK_WARN, GLYPH_CHANGED);
-    put_hit(card, 0, 0, card->rows, card->columns, (struct hit){ HIT_PEER, id, 0 });
+    struct area text = area_part(area, y, padding, 1, width);
+    put_text(&text, 0, 0, ink == INK_DEAD ? INK_QUIET : ink, "%s", name);
+    put_text(area, y, room + 1 - padding, ink, "%s", role);
+    paint_symbols(card, &text, ink);
+}
+
+/* Fill the left end of a card with the color of the peer's role, and draw a large number on it. */
+static void paint_large_number(const struct card *card, const struct area *block)
+{
+    enum ink ink = badge_ink(card->model, card->id);
+    enum font font = block->rows > 10 ? FONT_HUGE : block->rows > 6 ? FONT_LARGE : FONT_SMALL;
+    if (card->id > 9 || block->theme->ascii) font = FONT_TEXT;
+    for (int y = 0; y < block->rows; y++) put_fill(block, y, 0, block->columns, ink, L' ');
+    struct area nowhere = area_part(block, 0, 0, 0, 0);
+    char number[16];
+    snprintf(number, sizeof(number), "%u", card->id);
+    int width = put_blocks(&nowhere, 0, 0, ink, font, number) - 1;
+    put_blocks(block, (2 * block->rows - font_half_rows(font) + 1) / 2,
+               MAX_OF((block->columns - width) / 2, 0), ink, font, number);
+    struct area text = area_part(block, block->rows / 2, 1, 1, block->columns - 2);
+    paint_symbols(card, &text, ink);
+}
+
+/* ---- the body ---- */
+
+static enum ink term_ink(const struct card *card)
+{
+    const struct model_peer *peer = &card->model->cluster.peer[card->id];
+    if (card->is_bystander || !peer->process.alive) return INK_QUIET;
+    return ink_of_term(card->model, peer->page.term);
+}
+
+/* Return the column after the term. */
+static int paint_term(const struct card *card, const struct area *body, int y)
+{
+    return put_text(body, y, 0, term_ink(card), "term %" PRIu64,
+                    card->model->cluster.peer[card->id].page.term);
+}
+
+/* Draw the commit index in row y: at the left end if x is 0, otherwise at the right end, after
+ * column x. Return false if it does not fit. */
+static bool paint_commit_index(const struct card *card, const struct area *body, int y, int x)
+{
+    char text[48], number[32];
+    const struct model_peer *peer = &card->model->cluster.peer[card->id];
+    uint64_t index = peer->page.commit_index;
+    int width = snprintf(text, sizeof(text), "commit %" PRIu64, index);
+    if (width > body->columns)
+        width = snprintf(text, sizeof(text), "commit %s", text_short(index, number));
+    if (x + width > body->columns) return false;
+    struct area row = area_part(body, y, x == 0 ? -1 : body->columns - width - 1, 1, width + 2);
+    if (peer->process.alive) put_text(&row, 0, 0, INK_QUIET, " %s ", text);
+    return true;
+}
+
+static void paint_log_length(const struct card *card, const struct area *body, int y)
+{
+    char number[32];
+    uint64_t length = card->model->cluster.peer[card->id].page.last_index;
+    put_text(body, y, 0, INK_QUIET, "%s %s", text_short(length, number),
+             length == 1 ? "entry" : "entries");
+}
+
+/* Draw the election timer from column x. Return false if it is not running. */
+static bool paint_timer(const struct card *card, const struct area *body, int y, int x)
+{
+    const struct model_peer *peer = &card->model->cluster.peer[card->id];
+    uint32_t left_ppm;
+    if (!peer->process.alive || peer->process.paused || peer->page.role == LEADER ||
+        !state_timer_left_ppm(&card->model->cluster, card->id, &left_ppm))
+        return false;
+    put_timer(body, y, x, body->columns - x,
+              peer->page.role == CANDIDATE ? INK_CANDIDATE : term_ink(card), left_ppm);
+    return true;
+}
+
+/* Draw the votes from column x, with the voters' numbers if they fit. Return false if there are no
+ * votes to show. */
+static bool paint_votes(const struct card *card, const struct area *body, int y, int x)
+{
+    const struct cluster_state *cluster = &card->model->cluster;
+    int peers = (int)cluster->peers, width = body->columns - x;
+    int pitch = MAX_OF(MIN_OF((width + 1) / peers, 3), 1);
+    /* if the symbols don't fit, only a candidate gets a count instead */
+    if (!card_shows_votes(cluster, card->id) ||
+        (peers > width && cluster->peer[card->id].page.role == LEADER))
+        return false;
+    put_votes(body, y, x + (pitch == 3), width, card->model, card->id, pitch);
+    for (int i = 0; i < peers && pitch == 3; i++)
+        put_text(body, y, x + i * pitch, INK_QUIET, "%d", i + 1);
+    return true;
+}
+
+/* Draw the label in row y. Return false if there is none. */
+static bool paint_label(const struct card *card, const struct area *body, int y)
+{
+    struct area row = area_part(body, y, -PADDING, 1, body->columns + 2 * PADDING);
+    int x = MIN_OF(PADDING - 1, row.columns - (int)strlen(card->label));
+    put_text(&row, 0, MAX_OF(x, 0), card->label_ink, "%s", card->label);
+    return card->label[0] != '\0';
+}
+
+/* Draw a candidate's timer in the last row, because the votes have taken its place. The timers
+ * decide who ends a split vote. Return false if the timer is not running. */
+static bool paint_last_timer(const struct card *card, const struct area *body)
+{
+    struct area row = area_part(body, body->rows - 1, -1, 1, body->columns + 2);
+    if (!paint_timer(card, body, body->rows - 1, 0)) return false;
+    put_char(&row, 0, 0, INK_PLAIN, L' ');
+    put_char(&row, 0, row.columns - 1, INK_PLAIN, L' ');
+    return true;
+}
+
+static void paint_small_body(const struct card *card, const struct area *body)
+{
+    int x = paint_term(card, body, 1) + 1;
+    bool has_votes = x < body->columns && paint_votes(card, body, 1, x);
+    if (!has_votes) paint_timer(card, body, 1, x);
+    if (paint_label(card, body, 2) || (has_votes && paint_last_timer(card, body))) return;
+    paint_commit_index(card, body, 2, 0);
+}
+
+/* The main row has the timer, a leader's votes, or else the length of the log. The row above it has
+ * a candidate's votes, the label or a long commit index. */
+static void paint_body(const struct card *card, const struct area *body)
+{
+    enum { TERM_ROW = 3 };
+    uint64_t role = card->model->cluster.peer[card->id].page.role;
+    int main_row = body->rows - 2;
+    int votes_row = main_row - (role == CANDIDATE && body->rows >= ROOMY_ROWS);
+    bool has_commit =
+        paint_commit_index(card, body, TERM_ROW, paint_term(card, body, TERM_ROW) + 1);
+    bool has_votes = paint_votes(card, body, votes_row, 0);
+    bool is_full = (has_votes && votes_row == main_row) || paint_timer(card, body, main_row, 0);
+    if (body->rows >= TALL_ROWS) paint_log_length(card, body, TERM_ROW + 1);
+    else if (!is_full) paint_log_length(card, body, main_row);
+    bool is_free = body->rows >= ROOMY_ROWS && !(has_votes && role == CANDIDATE);
+    bool has_label = paint_label(card, body, is_free ? main_row - 1 : body->rows - 1);
+    if (!has_label && has_votes && votes_row == main_row) paint_last_timer(card, body);
+    if (!has_label && !has_commit && is_free) paint_commit_index(card, body, main_row - 1, 0);
+    struct area padding = area_part(body, 0, body->columns, body->rows, 1);
+    const int rows[] = { 1, TERM_ROW, role == LEADER ? TERM_ROW : votes_row };
+    for (size_t i = 0; i < COUNT(rows); i++)
+        if ((card_changed_rows(card->model, card->id) >> i & 1) != 0)
+            put_glyph(&padding, rows[i], 0, i == 0 ? header_ink(card, body) : INK_WARN,
+                      GLYPH_CHANGED);
+}
+
+/* Draw the role, the term in block digits if they fit, and the votes or the timer. */
+static void paint_big_body(const struct card *card, const struct area *body)
+{
+    char term[24];
+    const struct model_peer *peer = &card->model->cluster.peer[card->id];
+    int digits = snprintf(term, sizeof(term), "%" PRIu64, peer->page.term),
+        word = (int)strlen("term ");
+    bool is_large = body->rows >= ROOMY_ROWS && !body->theme->ascii &&
+                    word + digits * BLOCK_DIGIT_COLUMNS - 1 <= body->columns;
+    int term_rows = is_large ? BLOCK_ROWS : 1, y = (body->rows - term_rows - 2) / 2;
+    put_text(body, y, 0, peer_ink(card->model, card->id), "%s",
+             summary_peer(&card->model->cluster, card->id));
+    if (!peer->published) return;
+    if (is_large) {
+        put_text(body, y + 2, 0, term_ink(card), "term");
+        put_blocks(body, 2 * y + 3, word, term_ink(card), FONT_SMALL, term);
+    } else paint_term(card, body, y + 1);
+    y += 1 + term_rows;
+    bool has_votes = paint_votes(card, body, y, 0);
+    if (!has_votes && !paint_timer(card, body, y, 0)) {
+        if (peer->process.alive) paint_commit_index(card, body, y, 0);
+        else paint_log_length(card, body, y);
+    }
+    if (!paint_label(card, body, body->rows - 1) && has_votes) paint_last_timer(card, body);
+}
+
+void card_paint(const struct card *card, const struct area *place)
+{
+    const struct model_peer *peer = &card->model->cluster.peer[card->id];
+    bool is_small = place->rows <= BADGE_BOX_ROWS, is_big = place->is_big && !is_small;
+    struct area area = *place;
+    area.is_card = area.theme->scheme == VIZ_256 && area.rows > 1 && peer->process.alive;
+    struct area number = area_part(&area, 0, 0, area.rows, is_big ? (3 * area.rows - 1) / 2 : 0);
+    struct area body = area_part(&area, 0, number.columns + PADDING, area.rows,
+                                 area.columns - number.columns - 2 * PADDING);
+    paint_outline(card, &area);
+    put_hit(&area, 0, 0, area.rows, area.columns, (struct hit){ HIT_PEER, card->id, 0 });
+    if (is_big) {
+        paint_large_number(card, &number);
+        paint_big_body(card, &body);
+        return;
+    }
+    paint_heading(card, &area, !is_small);
+    if (area.rows == 1 || !peer->published) return;
+    if (is_small) paint_small_body(card, &body);
+    else paint_body(card, &body);
 }

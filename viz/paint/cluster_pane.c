@@ -16,17 +16,13 @@ int cluster_columns(uint32_t peers)
     return 3 * BADGE_COLUMNS + spare;
 }
 
-/* Return the place of a peer's label: on the lower edge of its box, or next to a badge of one
- * row. */
+/* Return the place of a peer's label next to a badge of one row. */
 static struct point place_label(const struct diagram *diagram, uint32_t id)
 {
     struct rectangle badge = diagram->placement.badge[id];
     int width = (int)strlen(diagram->label[id].text);
-    int number = card_number_columns(diagram->area, badge.rows);
-    int x =
-        MIN_OF(badge.x + (number + badge.columns - width + 1) / 2, diagram->area->columns - width);
-    int y = badge.y + badge.rows - 1;
-    if (badge.rows == 1) y = badge.y > 0 ? badge.y - 1 : 1;
+    int x = MIN_OF(badge.x + (badge.columns - width + 1) / 2, diagram->area->columns - width);
+    int y = badge.y > 0 ? badge.y - 1 : 1;
     return (struct point){ MIN_OF(y, diagram->area->rows - 1), MAX_OF(x, 0) };
 }
 
@@ -40,7 +36,7 @@ static void reserve_badges(const struct diagram *diagram)
         for (p.y = badge.y; p.y < badge.y + badge.rows; p.y++)
             diagram_reserve(diagram, (struct point){ p.y, badge.x }, badge.columns);
         p = place_label(diagram, id);
-        for (size_t i = 0; i < strlen(diagram->label[id].text); i++, p.x++)
+        for (size_t i = 0; i < strlen(diagram->label[id].text) && badge.rows == 1; i++, p.x++)
             diagram_reserve(diagram, p, 1);
     }
 }
@@ -76,21 +72,28 @@ static void paint_long_labels(struct diagram *diagram)
     }
 }
 
+/* Return true if the step of an explanation is about other peers, and this one has no visible
+ * message. */
+static bool is_bystander(const struct diagram *diagram, uint32_t id)
+{
+    for (uint32_t i = 0; i < diagram->messages; i++) {
+        const struct message_event *sent = &diagram->message[i].transit->sent;
+        if (sent->from == id || sent->to == id) return false;
+    }
+    return highlight_has_peers(diagram->view) && !highlight_has_peer(diagram->view, id);
+}
+
 static void paint_badges(const struct diagram *diagram)
 {
     for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
         struct rectangle at = diagram->placement.badge[id];
         struct area badge = area_part(diagram->area, at.y, at.x, at.rows, at.columns);
-        if (at.rows > BADGE_BOX_ROWS) diagram_paint_card(diagram, &badge, id);
-        else paint_badge(&badge, diagram->model, diagram->view, id);
         const struct peer_label *label = &diagram->label[id];
+        struct card card = { diagram->model, diagram->view, id, is_bystander(diagram, id),
+                             label->text,    label->ink };
         struct point p = place_label(diagram, id);
-        int number = card_number_columns(diagram->area, at.rows);
-        struct area edge = area_part(&badge, at.rows - 1, number, 1, at.columns - number);
-        /* in a short box, the votes take the place of the timer */
-        if (at.rows > 1 && at.rows < ROOMY_CARD_ROWS && label->text[0] == '\0')
-            badge_paint_candidate_timer(&edge, diagram->model, id);
-        put_text(diagram->area, p.y, p.x, label->ink, "%s", label->text);
+        card_paint(&card, &badge);
+        if (at.rows == 1) put_text(diagram->area, p.y, p.x, label->ink, "%s", label->text);
     }
 }
 
@@ -110,7 +113,7 @@ static int paint_vote_legend(const struct area *area, int x, const struct cluste
     int y = area->rows - 1;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct model_peer *peer = &cluster->peer[id];
-        if (!badge_shows_votes(cluster, id)) continue;
+        if (!card_shows_votes(cluster, id)) continue;
         bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->peers;
         yes = true;
         is_running = is_running || peer->page.role == CANDIDATE;

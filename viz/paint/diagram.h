@@ -78,11 +78,18 @@ bool diagram_has_majority(const struct diagram *diagram, peer_set side);
 
 /* ---- cards: card.c ---- */
 
-enum { ROOMY_CARD_ROWS = 7 }; /* such a card has room for both the votes and the timer */
-/* Draw a peer in an area that is higher than BADGE_BOX_ROWS. */
-void diagram_paint_card(const struct diagram *diagram, const struct area *card, uint32_t id);
-/* Return the width of the large number at the left end of a badge of `rows` rows, or 0. */
-int card_number_columns(const struct area *area, int rows);
+struct card {
+    const struct model *model;
+    const struct view *view;
+    uint32_t id;
+    bool is_bystander; /* the current step of an explanation is about other peers */
+    const char *label; /* for the last row, between two spaces; "" if there is none */
+    enum ink label_ink;
+};
+/* Draw a peer. A card of one row shows only the number and the role, and higher ones show more. */
+void card_paint(const struct card *card, const struct area *place);
+/* Return true if a peer is a candidate, or a leader that was elected a few seconds ago. */
+bool card_shows_votes(const struct cluster_state *cluster, uint32_t id);
 /* Return the rows of a card that the last step changed: bit 0 for the role, 1 for the term, and 2
  * for the timer, the votes or the commit index. */
 unsigned card_changed_rows(const struct model *model, uint32_t id);

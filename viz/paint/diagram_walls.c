@@ -20,7 +20,7 @@ static unsigned arms_in(const struct placement *placement, struct point cell)
 /* Draw a wall as a double line, and keep the wires away from it. */
 static void paint_wall(const struct diagram *diagram, const struct route *wall)
 {
-    const wchar_t *lines = diagram->area->theme->ascii ? L" HHH=###=###=###" : L" ║║║═╝╗╣═╚╔╠═╩╦╬";
+    const wchar_t *lines = diagram->area->theme->ascii ? L" ###=###=###=###" : L" ║║║═╝╗╣═╚╔╠═╩╦╬";
     for (int step = 0; step <= route_length(wall) + 1; step++) {
         struct point p = route_cell(wall, step);
         put_char(diagram->area, p.y, p.x, INK_DEAD, lines[arms_in(&diagram->placement, p)]);

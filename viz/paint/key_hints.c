@@ -208,7 +208,8 @@ static void paint_selection_keys(struct area edge, int x, const struct model *mo
 {
     struct key_bar bar = { &edge, model, view, x, INK_KEY, INK_TITLE, { 0 } };
     char digits[16];
-    if (bar.x + (int)strlen("1-5 select  g leader") > edge.columns) return;
+    if (bar.x + (int)strlen("1-5 select  g leader") > edge.columns || model->cluster.peers == 1)
+        return;
     snprintf(digits, sizeof(digits), "1-%u", MIN_OF(model->cluster.peers, 9));
     add_hint(&bar, digits, "select", key_hit(VIEW_DIGITS));
     add_view_key(&bar, VIEW_LEADER, "leader");

@@ -58,6 +58,7 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
 {
     bool has_term = contents[content].glyph == GLYPH_COUNT || content == DOOMED;
     int length = has_term ? grid_digits(term) : 1, at = x + (width - length + 1) / 2;
+    if (content == UNCOMMITTED || content == VOLATILE) at = x + (width - length) / 2;
     enum ink ink = ink_of_cell(content, model, term);
     if (content < MATCH) put_fill(area, y, x, width, ink, L' ');
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
@@ -152,7 +153,7 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum 
 int grid_index_end(const struct grid *grid, uint64_t index)
 {
     int width = grid->entry_width - grid->gap, digits = grid_digits(index);
-    if (grid->has_two_rows) return MIN_OF((width + digits + 1) / 2, width);
+    if (grid->has_two_rows) return MIN_OF(1 + digits, width);
     return MAX_OF(width / 2 + 1, MIN_OF(digits, width - 1));
 }
 

@@ -85,8 +85,7 @@ static int choose_command_grid(struct grid *grid, const struct area *area, bool 
     uint64_t end = model->cluster.log_end, conflict = state_conflict(&model->cluster);
     grid->gap = 1;
     /* a narrow box has room for only three cells, and none for their margins */
-    grid->entry_width =
-        MAX_OF(COMMAND_LENGTH + 2 * is_wide, grid_cell_width(model, 1, 1)) + grid->gap;
+    grid->entry_width = MAX_OF(COMMAND_LENGTH + is_wide, grid_cell_width(model, 1, 1)) + grid->gap;
     int x = is_wide ? NAME : SHORT_NAME;
     /* the mark for older entries takes the columns that are too few for a cell */
     grid->older_width = (area->columns - x) % grid->entry_width == 1 ? 1 : 2;
@@ -117,16 +116,54 @@ static void paint_commands(const struct area *area, int y, bool is_close, const 
                            ? ink_of_committed(model, term)
                            : ink_of_pending(model, term);
         struct area row = area_part(area, y + 1, slot->x, 1, slot->width - grid->gap);
+        const char *command = entries_text(model->texts, id, index, term);
         /* a neutral fill keeps the logs less bright than the diagram */
         if (doomed == 0 && !is_close && area->theme->scheme == VIZ_256) {
-            ink = ink_of_pending(model, term);
+            if (ink != ink_of_pending(model, term))
+                ink = command != NULL && strcmp(command, "noop") == 0 ? INK_BAR_QUIET : INK_BAR;
             put_fill(&row, 0, 0, row.columns, ink, L' ');
         }
         if (slot->first != index) put_glyph(&row, 0, row.columns / 2, ink, GLYPH_OLDER);
-        else wide_cell_put_command(&row, ink, entries_text(model->texts, id, index, term));
+        else wide_cell_put_command(&row, ink, command);
         if (is_close)
             put_colors(area, y, slot->x, row.columns,
                        doomed != 0 ? INK_BAD : ink_of_term(model, term));
+    }
+}
+
+/* Return the term of the entries in a column if a peer has committed them, and no explanation
+ * points at them. Otherwise, return 0. */
+static uint64_t settled_term(const struct grid *grid, const struct slot *slot,
+                             const struct model *model, const struct view *view, uint32_t id)
+{
+    uint64_t index = slot->last, term;
+    if (is_collapsed(grid, index) || index > model->cluster.peer[id].page.commit_index ||
+        highlight_has_entry(view, model, id, index) ||
+        highlight_doomed_term(view, model, id, index) != 0)
+        return 0;
+    return state_entry(&model->cluster, id, index, &term) == ENTRY_PRESENT ? term : 0;
+}
+
+/* Join the terms of neighboring committed entries in row y, so that each term appears once. */
+static void join_terms(const struct area *area, int y, const struct grid *grid,
+                       const struct model *model, const struct view *view, uint32_t id)
+{
+    const struct slot *end = grid->slot + grid->count;
+    for (const struct slot *newest = grid->slot, *oldest; newest < end; newest = oldest + 1) {
+        uint64_t term = settled_term(grid, newest, model, view, id);
+        for (oldest = newest; term != 0 && oldest + 1 < end &&
+                              settled_term(grid, oldest + 1, model, view, id) == term;)
+            oldest++;
+        int width = newest->x + newest->width - grid->gap - oldest->x;
+        int spare = width - (int)strlen("term ") - grid_digits(term);
+        if (term == 0 || (spare < 0 && oldest == newest)) continue;
+        enum ink ink = ink_of_committed(model, term);
+        put_fill(area, y, oldest->x, width, ink, L' ');
+        put_text(area, y, oldest->x + (spare > 0), ink, "%s%" PRIu64, spare >= 0 ? "term " : "",
+                 term);
+        if (grid->is_tall && area->theme->scheme == VIZ_256 && !area->theme->ascii)
+            put_fill(area, y - 1, oldest->x, width, ink_of_edge(ink),
+                     glyph_char(area->theme, GLYPH_LOWER_HALF));
     }
 }
 
@@ -200,7 +237,7 @@ static void paint_commit_index(const struct area *area, int y, const struct mode
     if (!model->cluster.peer[id].published) return;
     if (index >= 10000000) text_short(index, text);
     else snprintf(text, sizeof(text), "%" PRIu64, index);
-    put_text(area, y, area->columns - COMMIT_COLUMNS, INK_QUIET, "%*s", COMMIT_COLUMNS - 1, text);
+    put_text(area, y, area->columns - 1 - (int)strlen(text), INK_QUIET, "%s", text);
 }
 
 /* Return the distance between two logs. In a narrow box, commands matter more than the legend. */
@@ -260,6 +297,7 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
         grid_paint_row(&logs, y, &grid, model, view, id);
         if (grid.has_two_rows)
             paint_commands(&logs, y, pitch < ROOMY_PITCH, &grid, model, view, id);
+        if (grid.has_two_rows && pitch >= ROOMY_PITCH) join_terms(&logs, y, &grid, model, view, id);
         if (has_commit) paint_commit_index(&inside, y, model, id);
     }
     if (cluster->log_end == 0) return;

@@ -32,6 +32,7 @@ int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t charac
     }
     /* clip to the area (PA2) */
     if (y < 0 || y >= area->rows || x < 0 || x + width > area->columns) return x + width;
+    if (area->is_card) ink = ink_on_card(ink);
     cchar_t cell;
     /* with 8 colors, bold would also change the color */
     attr_t bold = area->is_big && area->theme->scheme == VIZ_256 ? A_BOLD : 0;

@@ -48,7 +48,8 @@ struct area {
     /* list to which drawing functions add mouse targets; NULL: no targets are needed */
     struct hits *hits;
     int y, x, rows, columns;
-    bool is_big; /* big type: text is bold, messages are heavy, and labels are filled */
+    bool is_big;  /* big type: text is bold, messages are heavy, and labels are filled */
+    bool is_card; /* text without a background of its own gets the fill of a card */
 };
 enum { SIDE_PANES = 4 };
 enum { BORDERS = 2 };         /* rows or columns that a box takes up */
@@ -90,6 +91,7 @@ int put_text(const struct area *area, int y, int x, enum ink ink, const char *fo
 enum { BLOCK_ROWS = 3, BLOCK_DIGIT_COLUMNS = 4 /* including the gap after the digit */ };
 /* Ordinary text, and digits that are 5, 8 and 16 half rows high. */
 enum font { FONT_TEXT, FONT_SMALL, FONT_LARGE, FONT_HUGE };
+int font_half_rows(enum font font);
 /* Draw a number below `top` empty half rows. Return the column after it and a gap. */
 int put_blocks(const struct area *area, int top, int x, enum ink ink, enum font font,
                const char *word);
@@ -244,18 +246,6 @@ void paint_step_down_offer(const struct area *area, const struct model *model,
 bool log_is_under_load(const struct model *model, const struct view *view);
 
 enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3 };
-/* Draw a peer's number and role. If the area is BADGE_BOX_ROWS high, also draw a box that contains
- * the peer's term and its timer or votes. */
-void paint_badge(const struct area *badge, const struct model *model, const struct view *view,
-                 uint32_t id);
-/* Draw an empty box in the color of a peer's role. A dead peer's box is faint. */
-void badge_paint_box(const struct area *box, const struct model *model, const struct view *view,
-                     uint32_t id);
-/* Draw a candidate's timer in the middle of a box's edge. The timers decide who ends a split
- * vote. */
-void badge_paint_candidate_timer(const struct area *edge, const struct model *model, uint32_t id);
-/* Return true if a peer is a candidate, or a leader that was elected a few seconds ago. */
-bool badge_shows_votes(const struct cluster_state *cluster, uint32_t id);
 /* Draw a peer's number, role and term in front of its log. `cut_off` is a label or NULL. */
 void paint_log_card(const struct area *card, const struct model *model, uint32_t id,
                     const char *cut_off);

@@ -68,6 +68,7 @@ struct theme theme_choose(enum viz_scheme wanted, bool ascii)
 attr_t ink_attributes(const struct theme *theme, enum ink ink)
 {
     CHECK(ink < INK_COUNT);
+    ink %= INK_CARD;
     if (ink >= INK_EDGE) return A_NORMAL;
     if (theme->scheme == VIZ_256) return inks[ink].rich;
     return theme->scheme == VIZ_8 ? inks[ink].plain : inks[ink].mono;
@@ -79,15 +80,30 @@ short ink_pair(const struct theme *theme, enum ink ink)
     return theme->scheme == VIZ_256 || theme->scheme == VIZ_8 ? (short)(ink + 1) : 0;
 }
 
+/* Return a similar color that has enough contrast on the fill of a card (PT3). */
+static int color_on_card(int color)
+{
+    static const int replacements[][2] = { { 246, 248 }, { 203, 210 }, { 242, 241 }, { 28, 22 },
+                                           { 130, 94 },  { 160, 124 }, { 61, 60 } };
+    for (size_t i = 0; i < COUNT(replacements); i++)
+        if (replacements[i][0] == color) return replacements[i][1];
+    return color;
+}
+
 void ink_colors(enum ink ink, bool is_light, int *foreground, int *background)
 {
     if ((unsigned)ink >= INK_COUNT) ink = INK_PLAIN;
     size_t row = ink % INK_EDGE;
     *foreground = is_light ? inks[row].light_foreground : inks[row].dark_foreground;
     *background = is_light ? inks[row].light_background : inks[row].dark_background;
-    if (ink < INK_EDGE) return;
-    *foreground = *background;
-    *background = -1;
+    bool is_edge = ink % INK_CARD >= INK_EDGE;
+    if (is_edge) {
+        *foreground = *background;
+        *background = -1;
+    }
+    if (ink < INK_CARD || *background != -1) return;
+    if (!is_edge) *foreground = color_on_card(*foreground);
+    *background = is_light ? inks[INK_BAR].light_background : inks[INK_BAR].dark_background;
 }
 
 enum ink ink_of_term(const struct model *model, uint64_t term)
@@ -109,6 +125,12 @@ enum ink ink_of_edge(enum ink filled)
 {
     CHECK(filled < INK_EDGE);
     return (enum ink)(INK_EDGE + filled);
+}
+
+enum ink ink_on_card(enum ink ink)
+{
+    CHECK(ink < INK_CARD);
+    return (enum ink)(INK_CARD + ink);
 }
 
 enum ink ink_of_event(uint32_t kind)

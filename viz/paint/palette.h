@@ -37,7 +37,7 @@
     X(LEADER, 77, -1, 28, -1, A_BOLD, COLOR_GREEN, -1, A_BOLD, A_BOLD)                             \
     X(STALE_LEADER, 208, -1, 130, -1, A_BOLD, COLOR_YELLOW, -1, A_UNDERLINE, A_DIM | A_UNDERLINE)  \
     X(CANDIDATE, 220, -1, 94, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_UNDERLINE)                   \
-    X(BADGE, 255, 239, 235, 253, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                         \
+    X(BADGE, 255, 239, 235, 251, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                         \
     X(BADGE_LEADER, 16, 77, 231, 28, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE | A_BOLD)      \
     X(BADGE_STALE_LEADER, 16, 208, 16, 215, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0,                   \
       A_REVERSE | A_DIM | A_UNDERLINE)                                                             \
@@ -78,10 +78,11 @@
 #define INK_ENUM(name, ...) INK_##name,
 enum ink {
     INK_LIST(INK_ENUM) INK_EDGE, /* the first of the inks that ink_of_edge returns */
-    INK_COUNT = 2 * INK_EDGE
+    INK_CARD = 2 * INK_EDGE,     /* the first of the inks that ink_on_card returns */
+    INK_COUNT = 2 * INK_CARD
 };
 #undef INK_ENUM
-/* The inks from INK_EDGE on are never used for text, and only with 256 colors. */
+/* The inks from INK_EDGE on are used only with 256 colors, and such terminals have 256 pairs. */
 _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs");
 
 /* The symbols. Each row has a name, the character in Unicode and in ASCII, and the explanation on
@@ -186,6 +187,9 @@ enum ink ink_of_pending(const struct model *model, uint64_t term);
 /* Return the ink whose foreground is the background of `filled`. Half blocks in this ink extend a
  * filled area. Requires 256 colors. */
 enum ink ink_of_edge(enum ink filled);
+/* Return an ink that has the fill of a card instead of the terminal's background. Requires 256
+ * colors. */
+enum ink ink_on_card(enum ink ink);
 /* Return the color of an event. */
 enum ink ink_of_event(uint32_t trace_kind);
 /* Return the color of a message. A request has the color of its sender's role. */

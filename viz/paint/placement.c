@@ -12,11 +12,13 @@ static const struct badge_size {
     int rows, columns, gap, big_gap;
 } sizes[] = {
     { 11, 36, 0, 10 },
-    { 7, 27, 0, 6 },
-    { 9, 24, 12, 0 },
+    { 7, 28, 0, 6 },
+    { 8, 25, 12, 0 },
+    { 7, 21, 6, 0 },
     { 7, 18, 6, 0 },
+    { 6, 21, 6, 0 },
     { 6, 18, 6, 0 },
-    { 5, 22, 0, 2 },
+    { 5, 25, 0, 2 },
     { BADGE_BOX_ROWS, BADGE_COLUMNS, 2, 2 },
     { 1, BADGE_COLUMNS, 1, 1 },
 };
@@ -100,7 +102,7 @@ static bool place_grid(struct placement *placement, const uint32_t *order, uint3
 {
     enum { MIDDLE_MIN = 12, GAPS_MIN = 3 };
     int spare = room.rows - 3 * size->rows, gaps = MIN_OF(spare, 2 * (size->rows + 1));
-    /* two more columns keep the junctions on the upper edge clear of the title */
+    /* two more columns leave room for the word "peer" before most roles */
     int columns = size->columns + 2 * (size->rows == BADGE_BOX_ROWS);
     int x = (room.columns - columns) / 2, margin = MAX_OF(x - columns - 2, 4) / 4;
     int reach = MIN_OF(x - margin, columns + MIN_OF(2 * gaps, 16));

@@ -24,11 +24,9 @@ enum {
     COST_SHARED = 40,    /* for each cell that is shared with a wire of the same peer */
     COST_OVERLAP = 100,  /* for each cell that is shared with an unrelated wire */
     COST_TOO_SHORT = 12, /* for each cell by which a wire is shorter than LENGTH_MIN */
-    COST_TITLE = 60,     /* for an end on a title, where it has no junction */
     COST_BLOCKED = 2000,
 };
-enum { LENGTH_MIN = 6 };     /* a message needs some room to move, in columns */
-enum { TITLE_COLUMNS = 14 }; /* the usual width of a title on the upper edge of a box */
+enum { LENGTH_MIN = 6 }; /* a message needs some room to move, in columns */
 enum { PORTS_MAX = 24, OPTIONS_MAX = 96 };
 enum { STEPS_MAX = 500 }; /* a search settles for its best result after this many steps */
 enum { KNOWN_FANS = 16 };
@@ -272,18 +270,15 @@ static void connect_ports(const struct search *search, struct options *options, 
     }
 }
 
-/* Return the port at a cell on the edge of a box. The title of the fan's own box has a colored
- * background, so a wire visibly touches it. */
+/* Return the port at a cell on the edge of a box. */
 static struct port port_at(const struct search *search, struct rectangle box, struct point at,
                            enum arm arm)
 {
     struct point off = off_center(box, at);
     bool is_own = box.y == search->fan->from.y && box.x == search->fan->from.x;
-    bool has_title = arm == ARM_UP && box.rows == BADGE_BOX_ROWS;
-    int weight = is_own ? (box.rows > BADGE_BOX_ROWS ? 5 : 1) : has_title ? 1 : 6;
+    int weight = is_own ? (box.rows > BADGE_BOX_ROWS ? 5 : 1) : 6;
     int cost = abs(off.x) / 2 * COST_OFF_CENTER * weight;
     if ((arm & HORIZONTAL) != 0) cost = abs(off.y) > 1 ? 2 * COST_ODD_PORT : 0;
-    if (has_title && abs(off.x) < TITLE_COLUMNS - 2) cost += is_own ? COST_TITLE / 4 : COST_TITLE;
     return (struct port){ at, arm, cost };
 }
 
@@ -291,7 +286,7 @@ static struct port port_at(const struct search *search, struct rectangle box, st
 static int list_ports(const struct search *search, struct rectangle box,
                       struct port ports[PORTS_MAX])
 {
-    int count = 0, half = box.columns / 2, corner = MAX_OF(box.columns - TITLE_COLUMNS, 0) / 4 + 1;
+    int count = 0, half = box.columns / 2, corner = MAX_OF(half / 2 - 3, 1);
     const int insets[] = { half - 1, half - 1 - (half - corner) / 3, corner };
     for (int side = 0; side < 2; side++) {
         bool is_right = (side == 0) == (search->outward > 0);

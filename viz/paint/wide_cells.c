@@ -73,7 +73,7 @@ void wide_cell_put_command(const struct area *row, enum ink ink, const char *com
     else if (sscanf(command, "\"%47[^\"]", text) != 1) snprintf(text, sizeof(text), "%s", command);
     if (strlen(text) > COMMAND_LENGTH && is_put) snprintf(text, sizeof(text), "%s", value);
     else if ((int)strlen(text) > row->columns - 2) text[strcspn(text, " ")] = '\0';
-    wide_cell_center(row, ink, text);
+    put_text(row, 0, (int)strlen(text) < row->columns, ink, "%s", text);
     if ((int)strlen(text) > row->columns && !row->theme->ascii)
         put_glyph(row, 0, row->columns - 1, ink, GLYPH_MORE_RIGHT);
 }
