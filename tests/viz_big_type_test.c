@@ -290,7 +290,7 @@ static void candidate_shows_its_votes(void **state)
     model->cluster.peer[2].page.voted_for = 1;
     char *frame = cluster_page(model, "b", 120, 40);
     assert_non_null(strstr(frame, " voted for 1 "));
-    assert_non_null(strstr(frame, "1● 2○ 3✕ 4○ 5○"));
+    assert_non_null(strstr(frame, "● ○ ✕ ○ ○"));
     free(frame);
     free(model);
 }

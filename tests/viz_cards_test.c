@@ -30,10 +30,10 @@ static void diagram_stays_in_place_on_other_tabs(void **state)
     model->cluster.peer[3].process.alive = 0;
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
-    struct point home = find_in_frame(model, view, " dead │");
+    struct point home = find_in_frame(model, view, " dead ╮");
     for (size_t i = 0; i < COUNT(panes); i++) {
         view_show_pane(view, panes[i]);
-        struct point at = find_in_frame(model, view, " dead │");
+        struct point at = find_in_frame(model, view, " dead ╮");
         assert_memory_equal(&at, &home, sizeof(at));
     }
     free(view);
@@ -62,14 +62,14 @@ static void large_screen_lists_the_steps_so_far(void **state)
     struct model *model = scene_led_by(2, 5);
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
-    struct point leader = find_in_frame(model, view, " leader │");
+    struct point leader = find_in_frame(model, view, "  leader ╮");
     view->playback.explanation = (struct explanation){
         .count = 3, .step = { { .text = "First." }, { .text = "Second." }, { .text = "Third." } }
     };
     view->playback.step = 1;
     assert_int_equal(find_in_frame(model, view, "▌ 2  Second.").y,
                      find_in_frame(model, view, " 1  First.").y + 2);
-    assert_int_equal(find_in_frame(model, view, " leader │").y, leader.y);
+    assert_int_equal(find_in_frame(model, view, "  leader ╮").y, leader.y);
     char *frame = frame_text(model, view, 120, 40);
     assert_null(strstr(frame, "Third."));
     free(frame);
@@ -99,7 +99,7 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
     assert_int_equal(find_in_frame(model, view, "│ ━").y,
-                     find_in_frame(model, view, "1● 2○ 3○ 4○ 5○").y + 1);
+                     find_in_frame(model, view, "● ○ ○ ○ ○  1 of 5").y + 1);
     free(view);
     free(model);
 }
@@ -124,13 +124,13 @@ static void cards_of_running_peers_are_filled(void **state)
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
     view->theme.scheme = VIZ_256;
-    find_in_frame(model, view, "│ peer 3       dead │");
+    find_in_frame(model, view, "╭ peer 3 ──");
     struct point name = find_in_frame(model, view, "  peer 2     leader  ");
     WINDOW *window = newpad(40, 120);
     paint_frame(window, model, view, NULL);
     assert_int_equal(PAIR_NUMBER(mvwinch(window, name.y, name.x)),
                      ink_pair(&view->theme, ink_on_card(INK_BADGE_LEADER)));
-    assert_int_equal(PAIR_NUMBER(mvwinch(window, name.y + 2, name.x)),
+    assert_int_equal(PAIR_NUMBER(mvwinch(window, name.y + 1, name.x)),
                      ink_pair(&view->theme, ink_on_card(INK_PLAIN)));
     delwin(window);
     free(view);

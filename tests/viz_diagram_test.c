@@ -172,7 +172,7 @@ static void long_faults_of_a_peer_are_named_once(void **state)
 static const struct {
     int rows, columns, badge_rows;
 } usual_areas[] = {
-    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 7 }, { 40, 90, 8 }, { 50, 110, 8 },
+    { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 6 }, { 40, 90, 7 }, { 50, 110, 7 },
 };
 
 static void five_peers_form_a_symmetric_circle(void **state)
@@ -454,7 +454,8 @@ static void leader_shows_its_votes_for_a_while(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(2, 3);
     model->cluster.peer[2].page.votes = peer_bit(1) | peer_bit(2);
-    assert_shows(model, "1● 2● 3○", true);
+    assert_shows(model, "│ 1 2 3 ", true);
+    assert_shows(model, "│ ● ● ○      2 of 3", true);
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;
     assert_shows(model, "●", false);

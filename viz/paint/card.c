@@ -8,7 +8,7 @@
 
 #define VOTES_VISIBLE_NS (4 * NS_PER_S) /* measured from the start of the election */
 enum { PADDING = 2 };                   /* columns between the text and each edge */
-enum { ROOMY_ROWS = 7, TALL_ROWS = 8 }; /* such cards have room for more details */
+enum { TALL_ROWS = 7 };                 /* such a card has room for more details */
 
 bool card_shows_votes(const struct cluster_state *cluster, uint32_t id)
 {
@@ -55,7 +55,7 @@ static void paint_outline(const struct card *card, const struct area *area)
     /* these inks are underlined if there are few colors, which would garble the lines */
     if (ink == INK_STALE_LEADER || ink == INK_CANDIDATE) ink = INK_WARN;
     if (highlight_has_peer(card->view, card->id)) highlight_box(area, ink);
-    else put_box(area, ink == INK_DEAD || ink == INK_PLAIN ? INK_QUIET : ink);
+    else put_box(area, ink == INK_DEAD ? INK_FAINT : ink == INK_PLAIN ? INK_QUIET : ink);
 }
 
 /* Draw a symbol before `text` if the peer is selected, and one after it if the peer is marked. */
@@ -69,31 +69,24 @@ static void paint_symbols(const struct card *card, const struct area *text, enum
         put_glyph(&around, 0, text->columns + 1, ink, GLYPH_MARKED);
 }
 
-/* Draw the name at the left end of row y, and the role at its right end. */
-static void paint_heading(const struct card *card, const struct area *area, int y)
+/* Draw the name at the left end of the first row, and the role at its right end. */
+static void paint_heading(const struct card *card, const struct area *area)
 {
     char name[16];
     const char *role = summary_peer(&card->model->cluster, card->id);
     enum ink ink = header_ink(card, area);
-    int edge = !area->is_card && area->rows > 1, room = area->columns - (int)strlen(role) - 1;
+    int corner = !area->is_card && area->rows > 1, room = area->columns - (int)strlen(role) - 1;
     int width = snprintf(name, sizeof(name), "peer %u", card->id);
     /* a long role takes the padding, or else the word "peer" */
     int padding = width + 2 * PADDING > room && width + 2 <= room ? 1 : PADDING;
     if (width + 2 * padding > room) width = snprintf(name, sizeof(name), "%u", card->id);
-    if (edge && y == 0 && ink != badge_ink(card->model, card->id)) { /* interrupt the outline */
-        put_fill(area, y, 1, padding + width, ink, L' ');
-        put_fill(area, y, room - padding, (int)strlen(role) + padding, ink, L' ');
-    } else put_fill(area, y, edge, area->columns - 2 * edge, ink, L' ');
-    if (y > 0 && area->is_card) {
-        struct area outside = *area;
-        enum ink half = ink_of_edge(card->is_bystander ? INK_BAR : ink);
-        outside.is_card = false;
-        put_fill(&outside, 0, 0, area->columns, half, area->theme->ascii ? L' ' : L'▄');
-        put_fill(area, 2, 0, area->columns, half, area->theme->ascii ? L' ' : L'▀');
-    }
-    struct area text = area_part(area, y, padding, 1, width);
-    put_text(&text, 0, 0, ink == INK_DEAD ? INK_QUIET : ink, "%s", name);
-    put_text(area, y, room + 1 - padding, ink, "%s", role);
+    if (corner && ink != badge_ink(card->model, card->id)) { /* interrupt the outline */
+        put_fill(area, 0, 1, padding + width, ink, L' ');
+        put_fill(area, 0, room - padding, (int)strlen(role) + padding, ink, L' ');
+    } else put_fill(area, 0, corner, area->columns - 2 * corner, ink, L' ');
+    struct area text = area_part(area, 0, padding, 1, width);
+    put_text(&text, 0, 0, ink, "%s", name);
+    put_text(area, 0, room + 1 - padding, ink, "%s", role);
     paint_symbols(card, &text, ink);
 }
 
@@ -167,21 +160,36 @@ static bool paint_timer(const struct card *card, const struct area *body, int y,
     return true;
 }
 
-/* Draw the votes from column x, with the voters' numbers if they fit. Return false if there are no
- * votes to show. */
+/* Return the distance between the vote symbols in `width` columns. */
+static int vote_pitch(const struct card *card, int width)
+{
+    return 2 * (int)card->model->cluster.peers - 1 <= width ? 2 : 1;
+}
+
+/* Draw the votes from column x, and count them if there is room. Return false if there are no votes
+ * to show. */
 static bool paint_votes(const struct card *card, const struct area *body, int y, int x)
 {
+    char count[32];
     const struct cluster_state *cluster = &card->model->cluster;
-    int peers = (int)cluster->peers, width = body->columns - x;
-    int pitch = MAX_OF(MIN_OF((width + 1) / peers, 3), 1);
+    const struct model_peer *peer = &cluster->peer[card->id];
+    int peers = (int)cluster->peers, width = body->columns - x, pitch = vote_pitch(card, width);
     /* if the symbols don't fit, only a candidate gets a count instead */
-    if (!card_shows_votes(cluster, card->id) ||
-        (peers > width && cluster->peer[card->id].page.role == LEADER))
+    if (!card_shows_votes(cluster, card->id) || (peers > width && peer->page.role == LEADER))
         return false;
-    put_votes(body, y, x + (pitch == 3), width, card->model, card->id, pitch);
-    for (int i = 0; i < peers && pitch == 3; i++)
-        put_text(body, y, x + i * pitch, INK_QUIET, "%d", i + 1);
+    put_votes(body, y, x, width, card->model, card->id, pitch);
+    int length = snprintf(count, sizeof(count), "%u of %d", peer_count(state_votes(peer)), peers);
+    if (pitch * peers + length < width)
+        put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
     return true;
+}
+
+/* Draw the voters' numbers, which belong above the votes. */
+static void paint_voters(const struct card *card, const struct area *body, int y)
+{
+    int peers = (int)card->model->cluster.peers;
+    for (int i = 0; i < peers && peers <= 9 && vote_pitch(card, body->columns) == 2; i++)
+        put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
 }
 
 /* Draw the label in row y. Return false if there is none. */
@@ -213,56 +221,50 @@ static void paint_small_body(const struct card *card, const struct area *body)
     paint_commit_index(card, body, 2, 0);
 }
 
-/* The main row has the timer, a leader's votes, or else the length of the log. The row above it has
- * a candidate's votes, the label or a long commit index. */
+/* The main row has the timer, a leader's votes, or else the length of the log. A candidate's votes
+ * are above it. The next row has the label, the voters or a long commit index. */
 static void paint_body(const struct card *card, const struct area *body)
 {
-    enum { TERM_ROW = 3 };
+    enum { TERM_ROW = 2 };
     uint64_t role = card->model->cluster.peer[card->id].page.role;
-    int main_row = body->rows - 2;
-    int votes_row = main_row - (role == CANDIDATE && body->rows >= ROOMY_ROWS);
-    bool has_commit =
-        paint_commit_index(card, body, TERM_ROW, paint_term(card, body, TERM_ROW) + 1);
+    int main_row = body->rows - 2, votes_row = main_row - (role == CANDIDATE);
+    int note_row = votes_row - 1 > TERM_ROW ? votes_row - 1 : body->rows - 1;
+    int x = paint_term(card, body, TERM_ROW) + 1;
+    bool has_commit = paint_commit_index(card, body, TERM_ROW, x);
     bool has_votes = paint_votes(card, body, votes_row, 0);
-    bool is_full = (has_votes && votes_row == main_row) || paint_timer(card, body, main_row, 0);
-    if (body->rows >= TALL_ROWS) paint_log_length(card, body, TERM_ROW + 1);
+    bool is_full = paint_timer(card, body, main_row, 0) || has_votes;
+    if (body->rows >= TALL_ROWS && role != CANDIDATE) paint_log_length(card, body, TERM_ROW + 1);
     else if (!is_full) paint_log_length(card, body, main_row);
-    bool is_free = body->rows >= ROOMY_ROWS && !(has_votes && role == CANDIDATE);
-    bool has_label = paint_label(card, body, is_free ? main_row - 1 : body->rows - 1);
-    if (!has_label && has_votes && votes_row == main_row) paint_last_timer(card, body);
-    if (!has_label && !has_commit && is_free) paint_commit_index(card, body, main_row - 1, 0);
+    if (!paint_label(card, body, note_row)) {
+        if (!has_commit) paint_commit_index(card, body, note_row, 0);
+        else if (has_votes && note_row < votes_row) paint_voters(card, body, note_row);
+    }
     struct area padding = area_part(body, 0, body->columns, body->rows, 1);
-    const int rows[] = { 1, TERM_ROW, role == LEADER ? TERM_ROW : votes_row };
+    const int rows[] = { 0, TERM_ROW, role == LEADER ? TERM_ROW : votes_row };
     for (size_t i = 0; i < COUNT(rows); i++)
         if ((card_changed_rows(card->model, card->id) >> i & 1) != 0)
             put_glyph(&padding, rows[i], 0, i == 0 ? header_ink(card, body) : INK_WARN,
                       GLYPH_CHANGED);
 }
 
-/* Draw the role, the term in block digits if they fit, and the votes or the timer. */
+/* Draw the role, the term, the votes and the timer. */
 static void paint_big_body(const struct card *card, const struct area *body)
 {
-    char term[24];
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
-    int digits = snprintf(term, sizeof(term), "%" PRIu64, peer->page.term),
-        word = (int)strlen("term ");
-    bool is_large = body->rows >= ROOMY_ROWS && !body->theme->ascii &&
-                    word + digits * BLOCK_DIGIT_COLUMNS - 1 <= body->columns;
-    int term_rows = is_large ? BLOCK_ROWS : 1, y = (body->rows - term_rows - 2) / 2;
+    bool is_roomy = body->rows >= TALL_ROWS;
+    int y = (body->rows - 3 - 2 * is_roomy) / 2, last = y + 2 + 2 * is_roomy;
     put_text(body, y, 0, peer_ink(card->model, card->id), "%s",
              summary_peer(&card->model->cluster, card->id));
     if (!peer->published) return;
-    if (is_large) {
-        put_text(body, y + 2, 0, term_ink(card), "term");
-        put_blocks(body, 2 * y + 3, word, term_ink(card), FONT_SMALL, term);
-    } else paint_term(card, body, y + 1);
-    y += 1 + term_rows;
-    bool has_votes = paint_votes(card, body, y, 0);
-    if (!has_votes && !paint_timer(card, body, y, 0)) {
-        if (peer->process.alive) paint_commit_index(card, body, y, 0);
-        else paint_log_length(card, body, y);
+    paint_term(card, body, y + 1);
+    bool has_label = paint_label(card, body, is_roomy ? y + 2 : body->rows - 1);
+    bool has_votes = paint_votes(card, body, last - is_roomy, 0);
+    if (has_votes && !is_roomy) {
+        if (!has_label) paint_last_timer(card, body);
+    } else if (!paint_timer(card, body, last, 0)) {
+        if (peer->process.alive) paint_commit_index(card, body, last, 0);
+        else paint_log_length(card, body, last);
     }
-    if (!paint_label(card, body, body->rows - 1) && has_votes) paint_last_timer(card, body);
 }
 
 void card_paint(const struct card *card, const struct area *place)
@@ -281,7 +283,7 @@ void card_paint(const struct card *card, const struct area *place)
         paint_big_body(card, &body);
         return;
     }
-    paint_heading(card, &area, !is_small);
+    paint_heading(card, &area);
     if (area.rows == 1 || !peer->published) return;
     if (is_small) paint_small_body(card, &body);
     else paint_body(card, &body);

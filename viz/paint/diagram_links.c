@@ -298,7 +298,9 @@ static void paint_wires(const struct diagram *diagram, bool usable)
             const struct route *wire = &diagram->wire[a][b];
             if (!peer_in(diagram->wired[a], b) || is_usable(diagram, a, b) != usable) continue;
             router_put(diagram->router, wire, 1, route_length(wire), wire_ink(diagram, a, b),
-                       usable ? STROKE_THIN : STROKE_DOTTED);
+                       !usable                 ? STROKE_DOTTED
+                       : diagram->area->is_big ? STROKE_HEAVY
+                                               : STROKE_THIN);
         }
 }
 

@@ -280,12 +280,12 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     int pitch = choose_pitch(box, is_wide, has_commands, cluster->peers, view);
     struct area logs =
         area_part(&inside, 0, 0, inside.rows, inside.columns - has_commit * (COMMIT_COLUMNS - 1));
-    struct grid grid = { .is_tall = pitch >= TALL_PITCH,
+    struct grid grid = { .is_tall = pitch >= TALL_PITCH && (view->big_type || !has_commands),
                          .has_two_rows = has_commands && pitch > 1 };
     int x = grid.has_two_rows ? choose_command_grid(&grid, &logs, is_wide, model, view)
                               : choose_grid(&grid, &logs, is_wide, model, view);
     bool is_short = x < NAME;
-    int y = grid.is_tall || (pitch > 1 && !grid.has_two_rows) ? 2 : 1;
+    int y = pitch >= TALL_PITCH || (pitch > 1 && !grid.has_two_rows) ? 2 : 1;
     paint_title(box, is_wide, &grid, model, view);
     put_text(&logs, 0, 1, INK_TITLE, is_short ? "#" : "index");
     grid_paint_indexes(&logs, &grid, model, view);

@@ -38,10 +38,10 @@
     X(STALE_LEADER, 208, -1, 130, -1, A_BOLD, COLOR_YELLOW, -1, A_UNDERLINE, A_DIM | A_UNDERLINE)  \
     X(CANDIDATE, 220, -1, 94, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_UNDERLINE)                   \
     X(BADGE, 255, 239, 235, 251, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                         \
-    X(BADGE_LEADER, 16, 77, 231, 28, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE | A_BOLD)      \
-    X(BADGE_STALE_LEADER, 16, 208, 16, 215, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0,                   \
+    X(BADGE_LEADER, 16, 114, 231, 28, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE | A_BOLD)     \
+    X(BADGE_STALE_LEADER, 16, 215, 16, 215, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0,                   \
       A_REVERSE | A_DIM | A_UNDERLINE)                                                             \
-    X(BADGE_CANDIDATE, 16, 220, 16, 220, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0,                     \
+    X(BADGE_CANDIDATE, 16, 221, 16, 221, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0,                     \
       A_REVERSE | A_UNDERLINE)                                                                     \
     X(BADGE_PAUSED, 231, 97, 16, 183, 0, COLOR_WHITE, COLOR_MAGENTA, 0, A_REVERSE | A_DIM)         \
     X(BADGE_DEAD, 231, 124, 231, 160, 0, COLOR_WHITE, COLOR_RED, 0, A_DIM)                         \
