@@ -13,7 +13,7 @@ static void summary_is_not_counted_as_a_step(void **state)
     RUN("sim", "--bug", "commit-by-counting", "--record", path,
         "plans/bugs/commit-by-counting.plan");
     assert_contains(RUN("play", path, "--dump", "--keys", "v").out, " Summary ");
-    assert_contains(RUN("play", path, "--dump", "--keys", "vy").out, " Step 7 of 8 ");
+    assert_contains(RUN("play", path, "--dump", "--keys", "vy").out, " Step 7 of 9 ");
 }
 
 static void steps_have_a_title_and_plain_words(void **state)
@@ -27,11 +27,12 @@ static void steps_have_a_title_and_plain_words(void **state)
     for (size_t i = 0; i < COUNT(sizes); i++) {
         const char *frame = RUN("play", path, "--dump", "--size", sizes[i], "--keys", "v").out;
         assert_contains(frame, " Why \"red\" was lost ");
-        assert_contains(frame, " Step 1 of 7 ");
+        assert_contains(frame, " Step 1 of 6 ");
     }
     const char *page = RUN("play", path, "--html", "-").out;
     assert_contains(page, " wins term 2. Peer 1 has not heard");
-    assert_contains(page, "has a noop from term 2. A noop is the empty entry");
+    assert_contains(page, "sends a different entry 2 (a noop), from term 2.");
+    assert_contains(page, ". A noop is the empty entry");
     RUN("sim", "--bug", "commit-by-counting", "--record", path,
         "plans/bugs/commit-by-counting.plan");
     page = RUN("play", path, "--html", "-").out;

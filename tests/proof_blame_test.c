@@ -2,6 +2,7 @@
 #include "base/text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/stories.h"
 #include "viz/model/proof_cause.h"
 
 #include <stdio.h>
@@ -10,13 +11,11 @@
 static void assert_no_peer_is_blamed(const char *plan)
 {
     const char *path = sandbox_path("a.rec");
-    struct recording *recording;
     struct mistake mistake;
     struct proof proof = { .count = 1 };
     struct space_time_row *row = proof.row;
-    bool is_truncated;
     RUN("sim", "--record", path, sandbox_file("a.plan", plan));
-    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    struct recording *recording = load_recording(path);
     struct model *model = recording_model(recording);
     for (; recording_event(recording, row->position, &row->event); row->position++) {
         if (!recording_stop_matches(STOP_EVENT, &row->event)) continue;

@@ -2,6 +2,7 @@
 #include "base/text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/stories.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/proof_steps.h"
 
@@ -84,12 +85,10 @@ static void proof_marks_the_ack_that_was_counted(void **state)
 /* Check that the steps that `v` shows for a recording contain the phrases, in this order. */
 static void assert_steps(const char *path, const char *const *phrases)
 {
-    struct recording *recording;
     struct explanation steps;
-    bool is_truncated;
     char text[EXPLANATION_STEPS * EXPLANATION_TEXT];
     struct out out = { text, sizeof(text), 0 };
-    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    struct recording *recording = load_recording(path);
     assert_true(proof_explain(recording, &steps));
     recording_free(recording);
     for (uint32_t i = 0; i < steps.count; i++) {
@@ -100,9 +99,11 @@ static void assert_steps(const char *path, const char *const *phrases)
         assert_in_range(strlen(step), 1, 3 * 78 + 2);
         out_add(&out, "%s\n", step);
     }
-    assert_in_range(steps.count, 1, 9 + (strstr(text, "this copy is now lost") != NULL));
-    for (const char *at = text; *phrases != NULL; phrases++)
-        if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
+    bool has_remedy = text_begins_with_word(steps.step[steps.count - 1].text, "In correct Raft,");
+    if (steps.has_summary) assert_true(has_remedy);
+    assert_in_range(steps.count - has_remedy, 1,
+                    9 + (strstr(text, "this copy is now lost") != NULL));
+    assert_phrases(text, phrases);
 }
 
 /* These bugs have no plan of their own. The plans are the smallest ones of failing seeds. */
@@ -181,14 +182,12 @@ static void seed_has_a_cause(void **state)
 static void header_is_unsafe_from_the_ignored_rule_on(void **state)
 {
     UNUSED(state);
-    struct recording *recording;
     struct proof proof;
-    bool is_truncated;
     char at[24];
     struct output output =
         RUN("sim", "--bug", "commit-by-counting", "plans/bugs/commit-by-counting.plan");
     const char *harm = value_after(output.out, " of the harm: ringside play ");
-    assert_int_equal(recording_load(harm, &recording, &is_truncated), ERR_OK);
+    struct recording *recording = load_recording(harm);
     proof_of_recording(recording, &proof);
     recording_free(recording);
     snprintf(at, sizeof(at), "%llu", U(proof.ignored_at - 1));
@@ -292,18 +291,20 @@ static void steps_explain_a_violation_and_its_harm(void **state)
         path,
         (const char *[]){
             "Peer 2 could still win and overwrite the entry.", "\nPeer 1 becomes leader of term 2.",
-            "\nPeer 1 appends entry 1 from a client in term 2", "but leader 1 is cut off.",
+            "\nPeer 1 appends entry 1 (\"apple\") from a client in term 2",
+            "but leader 1 is cut off.",
             "\nLeader 1 is cut off from the majority. Peer 2 becomes leader of term 3",
             "followers that lack it.", "\nPeer 3 tells peer 1 that their logs match",
-            "must not count this copy", "Cause: leader 1 of term 4 commits entry 1 of term 2",
+            "must not count this copy",
+            "Cause: leader 1 of term 4 commits entry 1 (\"apple\") of term 2",
             "Figure 8). The commit rule is broken.\nRisk: peer 2 could still win and overwrite",
             "Peers 1 and 3 would vote for it",
             "term (3, not 2). To see the harm, run \"ringside play a-harm.rec\".", NULL });
     assert_steps(
         harm, (const char *[]){ "This is Figure 8 of the Raft paper.", "must not count this copy",
                                 "(section 5.4.2, Figure 8). The commit rule is broken.",
-                                "lacks the committed entry 1 of term 2. Peer 3 voted for it",
-                                "\nPeer 3 deletes entry 1",
+                                "lacks the committed entry 1 (\"apple\") of term 2. ",
+                                "Peer 3 voted for it", "\nPeer 3 deletes entry 1",
                                 "Entry 1 (\"apple\") was committed, and this copy is now lost.",
                                 "\nHarm: ", "State Machine Safety is broken", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
@@ -342,7 +343,7 @@ static void steps_say_why_each_event_matters(void **state)
             "requires" } },
         { "two-terms", { "Cause: peer 3 is in term 4, but accepts entries" } },
         { "retry-executed-twice", { "In short: a client appended \"c2-94;\" once, but a read" } },
-        { "conflict-by-leader-term", { "\"put k3 c4-1;...\"" } },
+        { "conflict-by-leader-term", { "entry 3 (k3=c4-1;...)" } },
         { "rollback-on-step-down", { "must keep its log", "Cause: peer 2 deletes entry 1" } },
         { "failed-write-unsaid", { "what it cannot write", "Cause: peer 2 acknowledges" } },
         { "asked-is-contact", { "Cause: peer 2 rejects", "still resets its election timer" } },
@@ -351,7 +352,7 @@ static void steps_say_why_each_event_matters(void **state)
         { "heartbeats-without-disk", { "Cause: leader 3 cannot write to its disk" } },
         { "vote-then-term", { "\nFault: cut 1 3 4 5 > 2. It is still in effect", "\nCause: " } },
         { "followers-do-not-apply",
-          { "Cause: peer 1 has committed entry 2 (\"put x 1\"), but its data lacks that write",
+          { "Cause: peer 1 has committed entry 2 (x=1), but its data lacks that write",
             "Harm: peer 1 answers get x with no value. But before the client asked, peer 3 had "
             "already answered put x 1 with ok. Linearizability is broken.\n" } },
         { "read-before-own-commit", { "Cause: new leader 3 answers a read before" } },
@@ -425,11 +426,9 @@ static void screens_name_the_rule_and_both_leaders(void **state)
 static void restarted_peer_shows_its_log_at_once(void **state)
 {
     UNUSED(state);
-    struct recording *recording;
     struct trace_event event;
-    bool is_truncated;
     uint32_t restarts = 0;
-    assert_int_equal(recording_load(harm_of("longer-log-wins"), &recording, &is_truncated), ERR_OK);
+    struct recording *recording = load_recording(harm_of("longer-log-wins"));
     struct model *model = recording_model(recording);
     for (uint64_t at = 0; recording_event(recording, at, &event); at++) {
         if (event.kind != TRACE_STARTED || event.last_index == 0) continue;
@@ -462,9 +461,10 @@ static void broken_rule_without_harm_says_so(void **state)
         sandbox_file("a.plan", "cluster 3 seed 1 preset lab\nload put 20/s keys 1 clients 8\n"
                                "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
                                "at 1.16s heal\nwait 2s\n"));
-    assert_steps(path, (const char *[]){ "In short: ", "No harm follows here", ": \"put k1 ",
-                                         "Leader 3 stepped down: peer 2 had term 2. Peer 1 becomes",
-                                         "Cause: ", "The commit rule is broken", NULL });
+    assert_steps(path,
+                 (const char *[]){ "In short: ", "No harm follows here", "appends entry 23 (k1=c",
+                                   "Leader 3 stepped down: peer 2 had term 2. Peer 1 becomes",
+                                   "Cause: ", "The commit rule is broken", NULL });
 }
 
 /* Peer 2 votes for peer 1 in several terms. Only its oldest votes have arrived. */
@@ -500,14 +500,12 @@ static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    struct recording *recording;
     struct explanation steps;
-    bool is_truncated;
     RUN("sim", "--bug", "read-without-quorum", "--record", path,
         sandbox_file("smallest.plan", "cluster 3 seed 1\ndrop 5% on all\nwait leader\n"
                                       "load put+get 200/s keys 2 clients 32\nrepeat 4\nwait 300ms\n"
                                       "isolate leader\nwait 1s\nheal leader\nend\n"));
-    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    struct recording *recording = load_recording(path);
     assert_true(proof_explain(recording, &steps));
     recording_free(recording);
     assert_null(strstr(steps.step[0].text, "drop"));

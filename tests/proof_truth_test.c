@@ -2,6 +2,7 @@
 #include "base/text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/stories.h"
 #include "viz/model/election.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/proof_steps.h"
@@ -171,10 +172,8 @@ static const char *check_steps(const char *path)
 {
     static char all[EXPLANATION_STEPS * EXPLANATION_TEXT];
     struct out out = { all, sizeof(all), 0 };
-    struct recording *recording;
     struct explanation steps;
-    bool is_truncated;
-    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    struct recording *recording = load_recording(path);
     assert_true(proof_explain(recording, &steps));
     check_plan_lines(recording);
     struct model *now = recording_model(recording), *at_cause = recording_model(recording);

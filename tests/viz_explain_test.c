@@ -1,24 +1,19 @@
 /* tests/viz_explain_test.c - what the dashboard explains: elections, lost writes and replies. */
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/text.h"
 #include "ctl/lessons.h"
-#include "ctl/sim_run.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
-#include "tests/harness/run_text.h"
 #include "tests/harness/scenes.h"
+#include "tests/harness/stories.h"
 #include "viz/model/election.h"
 #include "viz/model/lost_entry.h"
+#include "viz/model/proof_rules.h"
+#include "viz/model/proof_steps.h"
 #include "viz/model/summary.h"
 #include "viz/view/playback.h"
-
-static void record_event(void *context, const struct trace_event *event)
-{
-    recording_add(context, event, event->time_ns);
-}
 
 /* A peer reports its new term before its new role, but no moment may show a mix of the two. */
 static void assert_new_term_makes_a_follower(const struct recording *recording)
@@ -35,13 +30,12 @@ static void assert_new_term_makes_a_follower(const struct recording *recording)
 }
 
 /* A leader that has just stepped down must also have a timer. */
-static void assert_followers_have_timers(struct recording *recording)
+static void assert_followers_have_timers(const struct replay *replay)
 {
-    struct model *model = recording_model(recording);
-    struct view *view = new_view(model, true);
+    struct model *model = replay->model;
+    struct view *view = replay->view;
     uint32_t left_ppm;
-    model->recording = recording;
-    assert_true(playback_explain(view, recording));
+    assert_true(playback_explain(view, replay->recording));
     for (uint32_t i = 0; i < view->playback.explanation.count; i++) {
         playback_show(view, model);
         for (uint32_t id = 1; id <= model->cluster.peers; id++)
@@ -49,34 +43,13 @@ static void assert_followers_have_timers(struct recording *recording)
                 assert_true(state_timer_left_ppm(&model->cluster, id, &left_ppm));
         playback_turn_step(view, false);
     }
-    free(view);
-    model_free(model);
-}
-
-/* Return the recording of a plan in which peer 1 leads five peers at first. */
-static struct recording *record(const char *faults)
-{
-    struct recording_header head = { .peers = 5,
-                                     .election_min_ns = 150 * NS_PER_MS,
-                                     .election_max_ns = 300 * NS_PER_MS };
-    struct recording *recording = recording_new(&head, 0, 0);
-    struct runner_config config = { .observer.each_event = record_event,
-                                    .observer.each_message = record_event,
-                                    .observer.context = recording };
-    struct sim_outcome outcome;
-    char plan[256];
-    snprintf(plan, sizeof(plan), "cluster 5 seed 3\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
-             faults);
-    simulate_plan(&config, plan, NULL, &outcome);
-    assert_int_equal(outcome.end, PLAN_DONE);
-    return recording;
 }
 
 /* Check that the title and steps that `v` shows for a plan contain the phrases, in this order. Each
  * step ends with the peers and the index that it highlights, as in "<1 2 @3>". */
 static void assert_explanation(const char *faults, const char *const *phrases)
 {
-    struct recording *recording = record(faults);
+    struct recording *recording = record_faults(faults);
     struct explanation explanation;
     char text[EXPLANATION_STEPS * EXPLANATION_TEXT];
     struct out out = { text, sizeof(text), 0 };
@@ -94,40 +67,44 @@ static void assert_explanation(const char *faults, const char *const *phrases)
         }
         out_add(&out, "\n");
     }
-    for (const char *at = text; *phrases != NULL; phrases++)
-        if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
-    assert_followers_have_timers(recording);
-    recording_free(recording);
+    assert_phrases(text, phrases);
+    struct replay replay = replay_open(recording);
+    assert_followers_have_timers(&replay);
+    replay_close(&replay);
 }
 
 static void election_steps_give_reasons(void **state)
 {
     UNUSED(state);
-    assert_explanation("at 1s kill 1\nwait 1s\n",
-                       (const char *[]){ "How peer ", " won term 2\nLeader 1 is dead", "times out",
-                                         "not voted for another peer in term 2",
-                                         "wins term 2 as soon as it has 3 of 5 votes", NULL });
+    assert_explanation(
+        "at 1s kill 1\nwait 1s\n",
+        (const char *[]){
+            "How peer ", " won term 2\nLeader 1 is dead", "times out",
+            "not voted for another peer in term 2",
+            "wins term 2 with 3 of 5 votes, a majority. It won because it timed out first. ",
+            NULL });
     assert_explanation(
         "at 1s timeout all\nwait 1s\n",
         (const char *[]){
-            "Why the vote in term 2 split\nWhile peer 1 leads term 1, a command forces election",
+            "Why the vote in term 2 split\nPeer 1 leads term 1. ",
+            "The user or the plan makes peers 2, 3, 4 and 5 time out early.",
             "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
             "Peer 1 steps down: a leader that sees a higher term (2)",
             "The vote is split: a peer has one vote per term",
             "Peers 1 and 3 voted for 3; peers 2, 4 and 5 for themselves. The new timers",
-            "wins term 3", NULL });
+            "wins term 3", "timed out first this time", NULL });
     assert_explanation(
         "at 1s cut 2 > 3 4 5\ntimeout 2\nwait 15ms\ntimeout 3\nwait 1s\n",
         (const char *[]){
             "Peers 2 and 3 time out",
             "Leader 1 sees this higher term and steps down. Some peers have already replied.",
-            NULL });
+            "because its request reached its voters first", NULL });
     assert_explanation("at 1s kill 1\nrestart 1\nskew -50% on 1\nwait 1s\n",
                        (const char *[]){ "Peer 1 no longer leads", NULL });
     /* the new leader cannot send, so the step must not promise a commit */
     assert_explanation("at 1s isolate 1\npropose old on 1\ntimeout 2\nwait 100ms\ncut 2 > rest\n"
                        "propose new on 2\nwait 10ms\nheal\nwait 1s\n",
-                       (const char *[]){ "peer 2, appends entry 3 in term 2. <", NULL });
+                       (const char *[]){ "peer 2, appends entry 3 (\"new\") in term 2. <", NULL });
     assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
                        (const char *[]){ "Why no candidate has won yet\n", " elections in terms ",
                                          "cut links block the votes", NULL });
@@ -136,8 +113,9 @@ static void election_steps_give_reasons(void **state)
         (const char *[]){ "Peer 5 was cut off when it asked",
                           "All links work now. Peer 5's failed elections have raised its term",
                           "reaches leader 1. Peer 1 steps down", NULL });
-    assert_explanation("at 1s isolate 5\nkill 1\nwait 2s\n",
-                       (const char *[]){ "Leader 1 is dead", "wins term 2", NULL });
+    assert_explanation(
+        "at 1s isolate 5\nkill 1\nwait 2s\n",
+        (const char *[]){ "Leader 1 is dead", "wins term 2", "first on its side", NULL });
     assert_explanation(
         "at 1s delay 20ms on 2 > 3\nkill 1\ncut 2 > 4\ncut 2 > 5\ntimeout 2\ntimeout 3\n"
         "timeout 3\ndelay 30ms on 3 > 4\ndelay 30ms on 3 > 5\nwait 200ms\n",
@@ -145,7 +123,7 @@ static void election_steps_give_reasons(void **state)
     assert_explanation("at 1s isolate 5\nput a b\nkill 1\nheal\ntimeout 5\nwait 1s\n",
                        (const char *[]){ "to vote for 5: its log is behind",
                                          "Peer 5 has fewer than the 3 votes needed", "wins term",
-                                         NULL });
+                                         "Peer 5 also tried, but its log was behind.", NULL });
 }
 
 /* Right after a kill, the last election is not the one that the user asks about. */
@@ -153,39 +131,73 @@ static void v_waits_for_the_next_election(void **state)
 {
     UNUSED(state);
     for (int is_over = 0; is_over < 2; is_over++) {
-        struct recording *recording =
-            record(is_over ? "at 1s kill 1\nwait 1s\n" : "at 1s kill 1\nwait 10ms\n");
-        struct model *model = recording_model(recording);
-        struct view *view = new_view(model, true);
-        model->recording = recording;
-        type_keys(view, model, "v");
-        assert_int_equal(view->playback.explanation.count > 0, is_over);
-        assert_int_equal(wcsstr(view->message, L"has not begun") == NULL, is_over);
-        char *frame = frame_text(model, view, 80, 24);
+        struct replay replay = replay_open(
+            record_faults(is_over ? "at 1s kill 1\nwait 1s\n" : "at 1s kill 1\nwait 10ms\n"));
+        type_keys(replay.view, replay.model, "v");
+        assert_int_equal(replay.view->playback.explanation.count > 0, is_over);
+        assert_int_equal(wcsstr(replay.view->message, L"has not begun") == NULL, is_over);
+        char *frame = frame_text(replay.model, replay.view, 80, 24);
         assert_int_equal(strstr(frame, "esc close") != NULL, is_over);
         assert_null(strstr(frame, "end live"));
         free(frame);
         if (is_over) {
-            assert_true(view_refuse_command(view));
-            assert_int_equal(wcscmp(view->message, L"commands need the live cluster: press Esc"),
-                             0);
+            assert_true(view_refuse_command(replay.view));
+            assert_int_equal(
+                wcscmp(replay.view->message, L"commands need the live cluster: press Esc"), 0);
         }
-        type_keys(view, model, "\033"); /* Esc closes the explanation */
-        assert_false(view->past || view->playback.explanation.count > 0);
-        free(view);
-        model_free(model);
-        recording_free(recording);
+        type_keys(replay.view, replay.model, "\033"); /* Esc closes the explanation */
+        assert_false(replay.view->past || replay.view->playback.explanation.count > 0);
+        replay_close(&replay);
     }
 }
 
-static void few_lost_writes_are_all_named(void **state)
+static void all_lost_writes_are_named(void **state)
 {
     UNUSED(state);
+    /* peer 2 gets only the first write */
     assert_explanation(
-        "at 1s isolate 1\npropose a on 1\npropose b on 1\nwait 1s\nheal\nwait 1s\n",
-        (const char *[]){ "Peer 1 deletes entry 2 and entry 3. ", "safe: entry 2 was", NULL });
-    assert_explanation("at 1s isolate 1\nrepeat 4\npropose a on 1\nend\nwait 1s\nheal\nwait 1s\n",
-                       (const char *[]){ "Peer 1 deletes entry 2 and all later entries. ", NULL });
+        "at 1s partition 1 2 | rest\npropose a on 1\nwait 10ms\ncut 1 > 2\npropose b on 1\n"
+        "wait 1s\nheal\nwait 1s\n",
+        (const char *[]){
+            "Why entries 2..3 were lost", "appends entries 2..3 (\"a\", \"b\") in",
+            "peer 1 deletes entries 2..3 (\"a\", \"b\"). Peer 2 also deletes entry 2.",
+            "no client got \"ok\" for them", NULL });
+    assert_explanation("at 1s load put 50/s\npartition 1 2 | rest\nwait 1s\nheal\nwait 1s\n",
+                       (const char *[]){ "Leader 1 appends entries 2..", " (k", "=c",
+                                         " more) in term 1", "Peer 2 also deletes entries 2..",
+                                         NULL });
+    /* two partitions leave two stale leaders */
+    assert_explanation(
+        "at 1s isolate 1\npropose a on 1\ntimeout 2\nwait 100ms\npartition 1 | 2 | rest\n"
+        "propose b on 2\npropose c on 2\nwait 1300ms\nheal\nwait 1s\n",
+        (const char *[]){ "peer 1 deletes entry 2 (\"a\"). ",
+                          "Peer 2 also deletes entries 3..4 (\"b\", \"c\").", NULL });
+}
+
+static void failure_ends_with_what_correct_raft_does(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record_bug("commit-by-counting");
+    struct explanation steps;
+    assert_true(proof_explain(recording, &steps));
+    assert_phrases(steps.step[steps.count - 1].text,
+                   (const char *[]){ "In correct Raft, ", "own term", "noop", "5.4.2", NULL });
+    /* without a cause, only a broken property gets such a step */
+    struct proof proof = { .end = 1 };
+    steps.count = 0;
+    recording_set_violation(recording, "LV: line 1: wait leader");
+    proof_add_remedy(&steps, recording, &proof, NULL);
+    assert_int_equal(steps.count, 0);
+    recording_set_violation(recording, "ES: peer 1 and peer 2 both lead term 2");
+    proof_add_remedy(&steps, recording, &proof, NULL);
+    assert_non_null(strstr(steps.step[0].text, "at most one leader (section 5.2)."));
+    for (size_t i = 0; i < MUST_COUNT; i++) { /* no text may lose its section */
+        steps.count = 0;
+        proof_add_remedy(&steps, recording, &proof, &raft_rules[i]);
+        explanation_shorten(&steps);
+        assert_string_equal(steps.step[0].text + strlen("In correct Raft, "), raft_rules[i].remedy);
+    }
+    recording_free(recording);
 }
 
 static void split_vote_takes_six_steps_in_the_order_of_terms(void **state)
@@ -196,7 +208,7 @@ static void split_vote_takes_six_steps_in_the_order_of_terms(void **state)
         "at 1s delay 20ms..40ms on all\ntimeout all\nwait 25ms\ntimeout 3\nwait 1s\n",
     };
     for (size_t i = 0; i < COUNT(plans); i++) {
-        struct recording *recording = record(plans[i]);
+        struct recording *recording = record_faults(plans[i]);
         struct explanation steps;
         uint32_t stale = 0;
         bool has_term_3 = false;
@@ -216,7 +228,7 @@ static void candidacy_in_the_old_leaders_term_is_left_out(void **state)
 {
     UNUSED(state);
     struct recording *recording =
-        record("at 1s kill 1\nwait 1s\nrestart 1\ntimeout all\nwait 1s\n");
+        record_faults("at 1s kill 1\nwait 1s\nrestart 1\ntimeout all\nwait 1s\n");
     struct explanation steps;
     assert_true(election_explain(recording, &steps));
     assert_non_null(strstr(steps.step[1].text, "candidate in term 3"));
@@ -227,135 +239,107 @@ static void candidacy_in_the_old_leaders_term_is_left_out(void **state)
 static void old_election_is_named_and_starts_at_the_kill(void **state)
 {
     UNUSED(state);
-    struct recording *recording = record("at 1s timeout 2\nat 2s kill 2\nat 6s drop 1% on all\n");
-    struct model *model = recording_model(recording);
-    struct view *view = new_view(model, true);
-    const struct explanation *steps = &view->playback.explanation;
-    model->recording = recording;
-    view->strip.lesson.state = LESSON_WAITS;
-    assert_true(playback_explain(view, recording));
-    playback_show(view, model);
+    struct replay replay =
+        replay_open(record_faults("at 1s timeout 2\nat 2s kill 2\nat 6s drop 1% on all\n"));
+    const struct explanation *steps = &replay.view->playback.explanation;
+    replay.view->strip.lesson.state = LESSON_WAITS;
+    assert_true(playback_explain(replay.view, replay.recording));
+    playback_show(replay.view, replay.model);
     assert_ptr_equal(strstr(steps->step[0].text, "Leader 2 is dead"), steps->step[0].text);
     assert_non_null(strstr(steps->title, " won term 3"));
-    assert_int_equal(model->cluster.leaderless_ns, 0);
+    assert_int_equal(replay.model->cluster.leaderless_ns, 0);
     assert_int_equal(steps->step[2].peers,
                      steps->step[1].peers); /* the candidate, not its voters */
-    assert_int_equal(strip_rows(view, 80), 0);
-    free(view);
-    model_free(model);
-    recording_free(recording);
+    assert_int_equal(strip_rows(replay.view, 80), 0);
+    replay_close(&replay);
 }
 
 static void header_says_when_the_mistake_is_made(void **state)
 {
     UNUSED(state);
-    char path[ARTIFACT_PATH_MAX];
-    struct recording *recording;
-    bool is_truncated;
-    assert_int_equal(sim_record_bug(bug_find("stale-vote-reply"), path), ERR_OK);
-    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
-    unlink(path);
-    struct model *model = recording_model(recording);
-    struct view *view = new_view(model, true);
-    model->recording = recording;
-    assert_true(playback_explain(view, recording));
+    struct replay replay = replay_open(record_bug("stale-vote-reply"));
+    assert_true(playback_explain(replay.view, replay.recording));
     /* the summary shows the moment of the cause; the last two steps show both leaders */
     static const char *const verdicts[] = { "mistake made", " safe ",       " safe ",
                                             " safe ",       "mistake made", "mistake made",
                                             "mistake made", "UNSAFE",       "UNSAFE" };
-    assert_true(view->playback.explanation.step[4].is_cause);
+    assert_true(replay.view->playback.explanation.step[4].is_cause);
     for (size_t i = 0; i < COUNT(verdicts); i++) {
-        playback_show(view, model);
-        char *text = frame_text(model, view, 120, 40);
+        playback_show(replay.view, replay.model);
+        char *text = frame_text(replay.model, replay.view, 120, 40);
         text[strcspn(text, "\n")] = '\0';
         if (strstr(text, verdicts[i]) == NULL) fail_msg("step %zu: %s", i + 1, text);
         free(text);
-        playback_turn_step(view, false);
+        playback_turn_step(replay.view, false);
     }
-    free(view);
-    model_free(model);
-    recording_free(recording);
+    replay_close(&replay);
 }
 
 static void y_shows_the_cause_in_the_lanes_and_returns(void **state)
 {
     UNUSED(state);
-    char path[ARTIFACT_PATH_MAX];
-    struct recording *recording;
-    bool is_truncated;
-    assert_int_equal(sim_record_bug(bug_find("stale-vote-reply"), path), ERR_OK);
-    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
-    unlink(path);
-    struct model *model = recording_model(recording);
-    struct view *view = new_view(model, true);
-    model->recording = recording;
-    type_keys(view, model, "v");
-    playback_show(view, model);
-    char *text = frame_text(model, view, 120, 40);
+    struct replay replay = replay_open(record_bug("stale-vote-reply"));
+    type_keys(replay.view, replay.model, "v");
+    playback_show(replay.view, replay.model);
+    char *text = frame_text(replay.model, replay.view, 120, 40);
     assert_non_null(strstr(text, "y cause in lanes"));
     assert_null(strstr(text, "- events")); /* only the diagram and the logs are next to it */
-    type_keys(view, model, "y");
-    assert_int_equal(view->pane, PANE_LANES);
-    assert_true(view->playback.explanation.step[view->playback.step].is_cause);
-    type_keys(view, model, "y");
-    assert_int_equal(view->pane, PANE_CLUSTER);
+    type_keys(replay.view, replay.model, "y");
+    assert_int_equal(replay.view->pane, PANE_LANES);
+    assert_true(replay.view->playback.explanation.step[replay.view->playback.step].is_cause);
+    type_keys(replay.view, replay.model, "y");
+    assert_int_equal(replay.view->pane, PANE_CLUSTER);
     free(text);
-    free(view);
-    model_free(model);
-    recording_free(recording);
+    replay_close(&replay);
 }
 
 static void long_headline_keeps_the_label_and_the_time(void **state)
 {
     UNUSED(state);
-    struct recording *recording = record("at 1s kill 5\npartition 1 2 | rest\nwait 1s\n");
-    struct model *model = recording_model(recording);
-    struct view *view = new_view(model, true);
-    recording_show(recording, recording_end(recording) - 1, model);
-    char *text = frame_text(model, view, 80, 24);
+    struct replay replay =
+        replay_open(record_faults("at 1s kill 5\npartition 1 2 | rest\nwait 1s\n"));
+    recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
+    char *text = frame_text(replay.model, replay.view, 80, 24);
     assert_true(strstr(text, "00:0") < strchr(text, '\n'));
     free(text);
-    model->recording = recording;
-    assert_true(playback_explain(view, recording));
-    text = frame_text(model, view, 80, 24);
+    assert_true(playback_explain(replay.view, replay.recording));
+    text = frame_text(replay.model, replay.view, 80, 24);
     assert_non_null(strstr(text, "but no majority can communicate."));
     assert_non_null(strstr(text, "EXPLAIN"));
     free(text);
-    free(view);
-    model_free(model);
-    recording_free(recording);
+    replay_close(&replay);
 }
 
 static void lost_write_is_explained(void **state)
 {
     UNUSED(state);
     struct recording *recording =
-        record("at 1s partition 1 2 | rest\nwait 1s\npropose 1\npropose 1\npropose 1\n"
-               "wait 100ms\nheal\ndelay 20ms on 3 4 5 > 1\nwait 1s\n");
+        record_faults("at 1s partition 1 2 | rest\nwait 1s\npropose 1\npropose 1\npropose 1\n"
+                      "wait 100ms\nheal\ndelay 20ms on 3 4 5 > 1\nwait 1s\n");
     struct explanation steps = { 0 };
     assert_true(lost_entry_explain(recording, &steps));
     assert_int_equal(steps.also_deleted[2], 2);
     recording_free(recording);
     assert_explanation("at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\n"
                        "delay 20ms on 3 4 5 > 2\nwait 1s\n",
-                       (const char *[]){ "Peer 1 deletes entry 2", "Peer 2 also deletes entry 2",
+                       (const char *[]){ "peer 1 deletes entry 2", "Peer 2 also deletes entry 2",
                                          "@2> term 1 is deleted on 1 2\n", NULL });
     assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
-        (const char *[]){ "Why entry 2 was lost\nLeader 1 is cut off",
+        (const char *[]){ "Why \"1\" was lost\nLeader 1 is cut off",
                           "wins term 2. Peer 1 has not heard", "Leader 1 appends entry 2",
                           "cut off from the majority", "All links work now", "steps down",
-                          "conflict at index 2",
-
-                          "Peer 1 deletes entry 2", "Peer 2 also deletes entry 2",
-                          "takes its place", "only 2 of 5 peers and was never committed", NULL });
+                          "a different entry 2 (a noop)", "peer 1 deletes entry 2",
+                          "Peer 2 also deletes entry 2", "now have leader",
+                          "only 2 of 5 peers and was never committed",
+                          "no client got \"ok\" for it. That makes the loss safe", NULL });
     assert_explanation(
         "at 1s isolate 1\npropose 1\nwait 1s\nput a b\nkill 2 3 4 5\nrestart 2 3 4 5\nwait 1s\nput "
         "c d\nheal\nwait 1s\n",
-        (const char *[]){ "The new leader", "from term 1 there, but leader", "requires entry ",
+        (const char *[]){ "The new leader", "requires entry ",
                           "(prevLogIndex) to be from term 2 (prevLogTerm)", "retries",
-                          "from term 2. Peer 1 deletes entry 2", "never committed", "<1 @2>",
-                          "has survived as entry ", NULL });
+                          "from term 2. ", "peer 1 deletes entries 2..3 (\"1\", a=b)",
+                          "Its entry 5 (c=d) survives", "<1 2 @5>", "never committed", NULL });
     assert_explanation("at 1s isolate 1\npropose 1\nwait 1s\nheal\nwait 1s\ntimeout 1\nwait 1s\n",
                        (const char *[]){ "Peer 1 times out", "Peer 1 wins", NULL });
 }
@@ -364,9 +348,10 @@ static void lost_write_is_explained(void **state)
 static void lost_write_ends_when_the_repair_is_complete(void **state)
 {
     UNUSED(state);
-    struct recording *recording = record("at 1s partition 1 2 | rest\npropose 1\nwait 1s\n"
-                                         "load put 200/s bytes 4000\nwait 1s\nload off\nheal\n"
-                                         "wait 2s\n");
+    struct recording *recording =
+        record_faults("at 1s partition 1 2 | rest\npropose 1\nwait 1s\n"
+                      "load put 200/s bytes 4000\nwait 1s\nload off\nheal\n"
+                      "wait 2s\n");
     struct explanation steps = { 0 };
     struct model *model = recording_model(recording);
     const struct cluster_state *cluster = &model->cluster;
@@ -376,9 +361,7 @@ static void lost_write_ends_when_the_repair_is_complete(void **state)
         assert_int_equal(cluster->peer[id].page.last_index, cluster->log_end);
         assert_int_equal(cluster->peer[id].page.commit_index, cluster->commit_index);
     }
-    assert_non_null(
-        strstr(steps.step[steps.count - 2].text,
-               "The repair is complete. Peers 1 and 2 now match the leader up to entry "));
+    assert_non_null(strstr(steps.step[steps.count - 2].text, "Peers 1 and 2 now have leader "));
     model_free(model);
     recording_free(recording);
 }
@@ -394,7 +377,8 @@ static void refusal_of_a_newer_log_is_a_mistake(void **state)
           .candidate_last_index = 3, .voter_last_term = 4, .voter_last_index = 9 },
         { 3, TRACE_VOTE_REJECTED_TERM, .self = 1, .other = 3, .term = 6, .stale_term = 5 },
     };
-    for (size_t i = 0; i < COUNT(events); i++) record_event(recording, &events[i]);
+    for (size_t i = 0; i < COUNT(events); i++)
+        recording_add(recording, &events[i], events[i].time_ns);
     assert_true(election_explain(recording, &steps));
     assert_non_null(strstr(steps.step[1].text, "although its log is up to date"));
     assert_non_null(strstr(steps.step[2].text, "it asks in term 5, but term 6"));
@@ -576,7 +560,8 @@ int main(void)
         cmocka_unit_test(y_shows_the_cause_in_the_lanes_and_returns),
         cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
         cmocka_unit_test(lost_write_is_explained),
-        cmocka_unit_test(few_lost_writes_are_all_named),
+        cmocka_unit_test(all_lost_writes_are_named),
+        cmocka_unit_test(failure_ends_with_what_correct_raft_does),
         cmocka_unit_test(lost_write_ends_when_the_repair_is_complete),
         cmocka_unit_test(refusal_of_a_newer_log_is_a_mistake),
         cmocka_unit_test(long_step_loses_its_last_sentences),

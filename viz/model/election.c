@@ -1,32 +1,12 @@
-/* viz/model/election.c - groups the events of an election, and explains each group [R §5.2]. */
+/* viz/model/election.c - groups the events of an election, and makes each group a step [R §5.2]. */
 #include "viz/model/election.h"
 
-#include "base/text.h"
+#include "viz/model/election_internal.h"
 #include "viz/model/summary.h"
 
-#include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #define EFFECT_NS (5 * NS_PER_MS) /* enough for a peer to store its vote and send it */
-
-/* Events that one step explains, such as all votes for one candidate in one term. */
-struct group {
-    struct trace_event event; /* the first one; its kind is OUTCOME for a term without a winner */
-    peer_set peers;           /* the peers that reported the events; OUTCOME: the candidates */
-    peer_set refused;         /* the candidates that the first of these peers has answered */
-    uint64_t position;        /* the last one */
-    /* an OUTCOME can stand for several terms, from this one to event.term */
-    uint64_t first_term;
-    uint32_t terms;
-};
-struct groups {
-    uint32_t count;
-    uint64_t term;                             /* the term of the newest candidacy so far */
-    uint64_t won_term;                         /* the term in which the election is won, or 0 */
-    struct group group[EXPLANATION_STEPS - 1]; /* the race of the timers has no group */
-};
-enum { OUTCOME = TRACE_VOTE_REJECTION_RECEIVED };
 
 struct extent {
     uint64_t first, last; /* the positions of the first candidacy, and of the win or the end */
@@ -38,15 +18,13 @@ struct extent {
 
 /* ---- groups ---- */
 
-/* Return true if this kind of event grants or refuses a vote. */
-static bool is_answer(uint32_t kind)
+bool election_is_answer(uint32_t kind)
 {
     return kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_REJECTED_TERM ||
            kind == TRACE_VOTE_REJECTED_VOTED || kind == TRACE_VOTE_REJECTED_LOG;
 }
 
-/* Return true if a VOTE_REJECTED_LOG event refuses a log that is up to date [R §5.4.1]. */
-static bool is_wrong_refusal(const struct trace_event *event)
+bool election_is_wrong_refusal(const struct trace_event *event)
 {
     if (event->kind != TRACE_VOTE_REJECTED_LOG || event->voter_last_term == 0) return false;
     return event->candidate_last_term != event->voter_last_term
@@ -54,14 +32,20 @@ static bool is_wrong_refusal(const struct trace_event *event)
                : event->candidate_last_index >= event->voter_last_index;
 }
 
-/* If the cluster has a leader with a majority, return the peers that are cut off. */
-static peer_set find_bystanders(const struct cluster_state *state)
+peer_set election_bystanders(const struct cluster_state *state)
 {
     peer_set peers = 0;
     if (state->leader == 0 || summary_cut_off(state, state->leader) != NULL) return 0;
     for (uint32_t id = 1; id <= state->peers; id++)
         if (summary_cut_off(state, id) != NULL) peers |= peer_bit(id);
     return peers;
+}
+
+bool election_is_split(const struct group *group, const struct cluster_state *state)
+{
+    uint64_t term;
+    return group->event.kind == OUTCOME && summary_split_vote(state, &term) != 0 &&
+           term == group->event.term;
 }
 
 static bool find_extent(const struct recording *recording, struct model *model,
@@ -73,7 +57,7 @@ static bool find_extent(const struct recording *recording, struct model *model,
     *extent = (struct extent){ .first = end, .last = end - 1 };
     if (recording_find(recording, end, true, STOP_ELECTION) == end) return false;
     recording_show(recording, end - 1, model);
-    extent->bystanders = find_bystanders(&model->cluster);
+    extent->bystanders = election_bystanders(&model->cluster);
     while ((at = recording_find(recording, at, true, STOP_ELECTION)) != end) {
         recording_event(recording, at, &event);
         bool is_win = event.kind == TRACE_BECAME_LEADER;
@@ -83,7 +67,7 @@ static bool find_extent(const struct recording *recording, struct model *model,
             if (is_win) {
                 extent->last = at;
                 recording_show(recording, at, model);
-                extent->bystanders = find_bystanders(&model->cluster);
+                extent->bystanders = election_bystanders(&model->cluster);
             }
         } else if (is_win || event.time_ns + longest_ns < last.time_ns) {
             if (is_win) extent->old_leader = event.self;
@@ -113,7 +97,7 @@ static struct group *find_group(struct groups *groups, const struct trace_event 
                             event->kind == TRACE_VOTE_REJECTED_TERM;
     for (struct group *group = groups->group; group < groups->group + groups->count; group++)
         if (group->event.kind == event->kind && group->event.term == event->term &&
-            is_wrong_refusal(&group->event) == is_wrong_refusal(event) &&
+            election_is_wrong_refusal(&group->event) == election_is_wrong_refusal(event) &&
             (!is_per_candidate || group->event.other == event->other))
             return group;
     if (!may_add) return NULL;
@@ -135,7 +119,7 @@ static void add_event(struct groups *groups, const struct trace_event *event, ui
     if (term < groups->term || (groups->won_term != 0 && term > groups->won_term)) return;
     if (is_candidacy) groups->term = term;
     if (is_candidacy || event->kind == TRACE_BECAME_LEADER || event->kind == TRACE_STEPPED_DOWN ||
-        is_answer(event->kind)) {
+        election_is_answer(event->kind)) {
         group = find_group(groups, event, true);
         group->peers |= peer_bit(event->self);
         if (event->self == group->event.self) group->refused |= explanation_peer(event->other);
@@ -154,14 +138,6 @@ static int compare_groups(const void *left, const void *right)
     const struct group *a = left, *b = right;
     if (a->position != b->position) return a->position < b->position ? -1 : 1;
     return (a->event.kind == OUTCOME) - (b->event.kind == OUTCOME);
-}
-
-/* Return true if the group is the outcome of a split vote. `state` is the cluster at its end. */
-static bool is_split(const struct group *group, const struct cluster_state *state)
-{
-    uint64_t term;
-    return group->event.kind == OUTCOME && summary_split_vote(state, &term) != 0 &&
-           term == group->event.term;
 }
 
 /* Return true if the step-down at `group` comes before the last candidacy of its term. */
@@ -186,14 +162,14 @@ static uint64_t condense(struct groups *groups, const struct recording *recordin
         if (group->event.kind != OUTCOME || peer_count(group->peers) < 2) continue;
         recording_show(recording, group->position, model);
         if (split_term == 0 && group->event.term != groups->won_term &&
-            is_split(group, &model->cluster))
+            election_is_split(group, &model->cluster))
             split_term = group->event.term;
         is_contested |= split_term != 0 || group->event.term < groups->term;
     }
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct trace_event *event = &groups->group[i].event;
-        bool is_detail = is_answer(event->kind) && event->kind != TRACE_VOTE_REJECTED_LOG;
-        /* explain_early_answers describes such a step-down */
+        bool is_detail = election_is_answer(event->kind) && event->kind != TRACE_VOTE_REJECTED_LOG;
+        /* election_explain_early_answers describes such a step-down */
         if (event->kind == TRACE_STEPPED_DOWN && precedes_candidacy(groups, &groups->group[i]))
             continue;
         if (event->kind == OUTCOME && event->term == groups->won_term) continue;
@@ -229,209 +205,6 @@ static void merge_failed_terms(struct groups *groups)
     groups->count = count;
 }
 
-/* ---- explanations ---- */
-
-/* Write "Peer 2 " and `one`, or "Peers 1, 2 and 4 " and `several`. */
-static void put_subject(struct out *out, peer_set peers, const char *one, const char *several)
-{
-    summary_name_peers(out, peers);
-    out_add(out, " %s", peer_count(peers) == 1 ? one : several);
-}
-
-static void explain_race(struct out *out, const struct cluster_state *state, uint32_t leader,
-                         uint32_t first)
-{
-    const struct model_peer *old = &state->peer[leader];
-    if (leader == 0 || leader == first) out_add(out, "No heartbeat reaches peer %u.", first);
-    else if (!old->process.alive || old->process.paused)
-        out_add(out, "Leader %u is %s, so its heartbeats have stopped.", leader,
-                old->process.alive ? "paused" : "dead");
-    else if (old->page.role != LEADER)
-        out_add(out, "Peer %u no longer leads, so its heartbeats have stopped.", leader);
-    else out_add(out, "The heartbeats of leader %u do not reach peer %u.", leader, first);
-    out_add(out, " Each timer has a random length, and peer %u's runs out first.", first);
-}
-
-static void put_voters(struct out *out, peer_set voters, bool *is_first)
-{
-    char names[EXPLANATION_TEXT] = "";
-    summary_name_peers(&(struct out){ names, sizeof(names), 0 }, voters);
-    if (*is_first) out_add(out, " %s voted for ", names);
-    else out_add(out, "; %c%s for ", tolower((unsigned char)names[0]), names + 1);
-    *is_first = false;
-}
-
-/* Write " Peers 1 and 2 voted for 2; peers 3 and 4 for themselves." */
-static void put_votes(struct out *out, const struct cluster_state *state, uint64_t term)
-{
-    peer_set voters[PEER_MAX + 1] = { 0 }, alone = 0;
-    bool is_first = true;
-    for (uint32_t id = 1; id <= state->peers; id++) {
-        const struct status_page *page = &state->peer[id].page;
-        if (page->term == term && page->voted_for >= 1 && page->voted_for <= state->peers)
-            voters[page->voted_for] |= peer_bit(id);
-    }
-    for (uint32_t id = 1; id <= state->peers; id++) {
-        if (voters[id] == peer_bit(id)) alone |= voters[id];
-        if (voters[id] == 0 || voters[id] == peer_bit(id)) continue;
-        put_voters(out, voters[id], &is_first);
-        out_add(out, "%u", id);
-    }
-    if (alone != 0) {
-        put_voters(out, alone, &is_first);
-        out_add(out, peer_count(alone) == 1 ? "itself" : "themselves");
-    }
-    if (!is_first) out_add(out, ".");
-}
-
-static void explain_outcome(struct out *out, const struct group *group,
-                            const struct cluster_state *state)
-{
-    uint32_t needed = state->peers / 2 + 1, first = (uint32_t)__builtin_ctzll(group->peers);
-    if (group->terms > 1) {
-        put_subject(out, group->peers, "loses", "lose");
-        out_add(out, " %u elections in terms %llu-%llu: no candidate gets the %u votes needed",
-                group->terms, U(group->first_term), U(group->event.term), needed);
-    } else if (is_split(group, state)) {
-        out_add(out,
-                "The vote is split: a peer has one vote per term, and no candidate gets %u votes.",
-                needed);
-        put_votes(out, state, group->event.term);
-        out_add(out, " The new timers are random, so one will probably be first next time.");
-        return;
-    } else {
-        put_subject(out, group->peers, "has", "each have");
-        out_add(out, " fewer than the %u votes needed to win term %llu", needed,
-                U(group->event.term));
-    }
-    if (summary_cut_off(state, first) != NULL) out_add(out, ", because cut links block the votes");
-    out_add(out, ". A candidate that does not win tries again at its next timeout.");
-}
-
-/* Name the candidates that the first peer refuses. The others may refuse different ones. */
-static void explain_used_vote(struct out *out, const struct group *group)
-{
-    const struct trace_event *event = &group->event;
-    peer_set others = group->peers & ~peer_bit(event->self);
-    out_add(out, "Peer %u refuses to vote for ", event->self);
-    char names[EXPLANATION_TEXT] = "";
-    summary_name_peers(&(struct out){ names, sizeof(names), 0 }, group->refused);
-    out_add(out, "p%s", names + 1);
-    out_add(out, ": a peer has one vote per term, and it has voted for ");
-    if (event->voted_for == event->self) out_add(out, "itself");
-    else out_add(out, "%llu", U(event->voted_for));
-    out_add(out, " in term %llu.", U(event->term));
-    if (others == 0) return;
-    out_add(out, " ");
-    put_subject(out, others, "has", "have");
-    out_add(out, " also voted, and refuse%s other candidates.", peer_count(others) == 1 ? "s" : "");
-}
-
-static void explain_refusal(struct out *out, const struct group *group)
-{
-    const struct trace_event *event = &group->event;
-    if (event->kind == TRACE_VOTE_REJECTED_VOTED) {
-        explain_used_vote(out, group);
-        return;
-    }
-    put_subject(out, group->peers, "refuses", "refuse");
-    if (event->kind == TRACE_VOTE_REJECTED_TERM)
-        out_add(out, " to vote for %u: it asks in term %llu, but term %llu has already begun.",
-                event->other, U(event->stale_term), U(event->term));
-    else if (is_wrong_refusal(event))
-        out_add(out,
-                " to vote for %u, although its log is up to date (it ends at index %llu, term "
-                "%llu). That is a mistake: the last terms must be compared first (section 5.4.1).",
-                event->other, U(event->candidate_last_index), U(event->candidate_last_term));
-    else
-        out_add(out,
-                " to vote for %u: its log is behind (it ends at index %llu, term %llu), and a "
-                "leader must have every committed entry.",
-                event->other, U(event->candidate_last_index), U(event->candidate_last_term));
-}
-
-static void explain_step_down(struct out *out, const struct group *group,
-                              const struct cluster_state *state)
-{
-    const struct trace_event *event = &group->event;
-    if (event->term > event->old_term + 1 && event->other <= state->peers &&
-        state->peer[event->other].page.role == CANDIDATE) {
-        if (state_is_faultless(state)) out_add(out, "All links work now. ");
-        out_add(
-            out,
-            "Peer %u's failed elections have raised its term, and its message reaches leader %u. ",
-            event->other, event->self);
-    }
-    put_subject(out, group->peers, "steps down", "step down");
-    out_add(out, ": a leader that sees a higher term (%llu) becomes a follower.", U(event->term));
-}
-
-/* Name the stale leaders that are not in `*named` yet, and add them. */
-static void explain_stale_leaders(struct out *out, const struct cluster_state *state,
-                                  peer_set *named)
-{
-    for (uint32_t id = 1; id <= state->peers; id++) {
-        if (!peer_in(summary_leaders(state) & ~*named, id) || !state_is_outdated(state, id))
-            continue;
-        out_add(out, " Leader %u is now stale: a majority has left its term.", id);
-        *named |= peer_bit(id);
-    }
-}
-
-/* Real peers time out one after another, so the first candidate of `term` may have answers before
- * the last one asks. Describe the answers from position `first` to `last`. */
-static void explain_early_answers(struct out *out, const struct recording *recording, uint64_t term,
-                                  uint64_t first, uint64_t last)
-{
-    struct trace_event event;
-    bool has_answer = false;
-    for (uint64_t at = first; at <= last && recording_event(recording, at, &event); at++) {
-        if (event.term != term) continue;
-        has_answer |= is_answer(event.kind);
-        if (event.kind == TRACE_STEPPED_DOWN)
-            out_add(out, " Leader %u sees this higher term and steps down.", event.self);
-    }
-    if (has_answer) out_add(out, " Some peers have already replied.");
-}
-
-static void explain_group(struct out *out, const struct group *group,
-                          const struct cluster_state *state)
-{
-    const struct trace_event *event = &group->event;
-    bool is_single = peer_count(group->peers) == 1;
-    switch (event->kind) {
-    case TRACE_BECAME_CANDIDATE:
-        put_subject(out, group->peers, "times out. It", "time out. Each");
-        out_add(out,
-                " becomes a candidate in term %llu, votes for itself and asks the others for "
-                "their votes (RequestVote).",
-                U(event->term));
-        break;
-    case TRACE_VOTE_GRANTED:
-        put_subject(out, group->peers, "votes", "vote");
-        out_add(out, " for %u", event->other);
-        if (state->bug[0] != '\0') out_add(out, "."); /* a bug may ignore the reasons */
-        else
-            out_add(out,
-                    ": %s not voted for another peer in term %llu, and %u's log is at least as "
-                    "up to date as %s.",
-                    is_single ? "it has" : "they have", U(event->term), event->other,
-                    is_single ? "its own" : "theirs");
-        break;
-    case TRACE_STEPPED_DOWN: explain_step_down(out, group, state); break;
-    case TRACE_BECAME_LEADER:
-        out_add(out, "Peer %u wins term %llu", event->self, U(event->term));
-        if (2 * event->votes > state->peers)
-            out_add(out, " as soon as it has %llu of %u votes, a majority", U(event->votes),
-                    state->peers);
-        out_add(out, ". It %ssends heartbeats (AppendEntries), which reset the timers.",
-                event->extra == 1 ? "appends a noop, an entry without a command, and " : "");
-        break;
-    case OUTCOME: explain_outcome(out, group, state); break;
-    default: explain_refusal(out, group); break;
-    }
-}
-
 /* ---- steps ---- */
 
 /* Return the last event before `limit` that is an immediate effect of the one at `position`, so
@@ -449,6 +222,18 @@ static uint64_t skip_effects(const struct recording *recording, uint64_t positio
     return position;
 }
 
+/* Return the peers that a command made candidates in `term`, from `position` on. */
+static peer_set find_forced(const struct recording *recording, uint64_t position, uint64_t term)
+{
+    struct trace_event event;
+    peer_set peers = 0;
+    for (; recording_event(recording, position, &event);
+         position = recording_find(recording, position, false, STOP_ELECTION))
+        if (event.kind == TRACE_BECAME_CANDIDATE && event.term == term && event.waited_ns == 0)
+            peers |= explanation_peer(event.self);
+    return peers;
+}
+
 /* If a command caused the candidacy at `position`, add the moment before it. */
 static void add_command(struct explanation *steps, const struct recording *recording,
                         uint64_t position, struct model *model)
@@ -464,11 +249,12 @@ static void add_command(struct explanation *steps, const struct recording *recor
     uint32_t leader = model->cluster.leader;
     struct explanation_step step = { position, .peers = explanation_peer(leader) };
     struct out out = explanation_add_step(steps, recording, step);
-    if (leader == 0) out_add(&out, "A ");
-    else
-        out_add(&out, "While peer %u leads term %llu, a ", leader,
+    if (leader != 0)
+        out_add(&out, "Peer %u leads term %llu. ", leader,
                 U(model->cluster.peer[leader].page.term));
-    out_add(&out, "command forces election timers to run out early.");
+    out_add(&out, "The user or the plan makes ");
+    election_name_peers(&out, find_forced(recording, position, first.term));
+    out_add(&out, " time out early.");
 }
 
 /* Add the moment when the first candidate's timer was last reset, or the last fault or the old
@@ -505,7 +291,7 @@ static void add_race(struct explanation *steps, const struct recording *recordin
         out_add(&out, " Its timer runs out first, so it tries again.");
         return;
     }
-    explain_race(&out, &model->cluster, extent->old_leader, first.self);
+    election_explain_race(&out, &model->cluster, extent->old_leader, first.self);
 }
 
 static void put_title(struct explanation *steps, const struct groups *groups, uint64_t split_term)
@@ -540,7 +326,7 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
         uint64_t limit = i + 1 < groups.count ? group[1].position : group->position;
         uint64_t at = skip_effects(recording, group->position, limit);
         struct explanation_step step = { .position = at, .peers = group->peers };
-        if (is_answer(group->event.kind) || group->event.kind == TRACE_STEPPED_DOWN)
+        if (election_is_answer(group->event.kind) || group->event.kind == TRACE_STEPPED_DOWN)
             step.candidate = group->event.other;
         /* highlighted voters would outshine their candidate */
         if (group->event.kind == TRACE_VOTE_GRANTED) step.peers = 0;
@@ -550,10 +336,10 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
             step.index = group->event.candidate_last_index;
         struct out out = explanation_add_step(steps, recording, step);
         recording_show(recording, at, model);
-        explain_group(&out, group, &model->cluster);
+        election_explain_group(&out, &groups, group, &model->cluster);
         if (group->event.kind != TRACE_BECAME_CANDIDATE) continue;
-        explain_early_answers(&out, recording, group->event.term, extent->first, at);
-        explain_stale_leaders(&out, &model->cluster, &stale);
+        election_explain_early_answers(&out, recording, group->event.term, extent->first, at);
+        election_explain_stale_leaders(&out, &model->cluster, &stale);
     }
     put_title(steps, &groups, split_term);
 }

@@ -1,6 +1,8 @@
 /* viz/model/explanation.c - keeps the steps of an explanation in order. */
 #include "viz/model/explanation.h"
 
+#include "viz/model/entries.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -94,16 +96,32 @@ void explanation_define_value(struct explanation *explanation)
     }
 }
 
-void explanation_quote(struct out *out, const char *command)
+void explanation_command(struct out *out, const char *command)
 {
     enum { BYTES_MAX = 24 };
-    int length = (int)strnlen(command, BYTES_MAX);
+    int length = (int)strnlen(command, BYTES_MAX), key = 0, value = 0;
     const char *padding = strstr(command, ";~"); /* the load fills its values with ~ */
     if (padding != NULL) length = MIN_OF(length, (int)(padding + 1 - command));
     while (length > 0 && (command[length] & 0xc0) == 0x80) length--; /* keep characters whole */
     bool is_cut = command[length] != '\0', is_quoted = command[0] == '"';
-    out_add(out, "%s%.*s%s%s", is_quoted ? "" : "\"", length, command, is_cut ? "..." : "",
-            is_quoted && !is_cut ? "" : "\"");
+    if (text_begins_with_word(command, "put")) sscanf(command, "put %n%*s %n", &key, &value);
+    if (strcmp(command, "noop") == 0) out_add(out, "a noop");
+    else if (value > 0 && value < length)
+        out_add(out, "%.*s=%.*s%s", value - key - 1, command + key, length - value, command + value,
+                is_cut ? "..." : "");
+    else
+        out_add(out, "%s%.*s%s%s", is_quoted ? "" : "\"", length, command, is_cut ? "..." : "",
+                is_quoted && !is_cut ? "" : "\"");
+}
+
+void explanation_value(struct out *out, const struct recording *recording, uint32_t peer,
+                       uint64_t index, uint64_t term)
+{
+    const char *command = entries_text(recording_texts(recording), peer, index, term);
+    if (command == NULL) return;
+    out_add(out, " (");
+    explanation_command(out, command);
+    out_add(out, ")");
 }
 
 peer_set explanation_peer(uint32_t id)

@@ -46,8 +46,11 @@ void explanation_shorten(struct explanation *explanation);
 /* Say where a value such as "c3-4;" comes from, in the first step after the summary that has
  * one and has room for another sentence. */
 void explanation_define_value(struct explanation *explanation);
-/* Write a command in quotes, and shorten a long one. */
-void explanation_quote(struct out *out, const char *command);
+/* Write a put as "x=1", as the log cells do, and other commands in quotes. Shorten a long one. */
+void explanation_command(struct out *out, const char *command);
+/* Write " (x=1)" for an entry of `peer`, or nothing if its command is unknown. */
+void explanation_value(struct out *out, const struct recording *recording, uint32_t peer,
+                       uint64_t index, uint64_t term);
 /* Return the set that contains peer `id`, or the empty set if an untrusted ID is invalid. */
 peer_set explanation_peer(uint32_t id);
 /* Return the peers that a text names, as in "peer 2" or "Leader 3". A violation has no other record

@@ -7,18 +7,24 @@
 
 #include <string.h>
 
+enum { NAMED_MAX = 3 }; /* a longer series of entries is written as a range */
+
+struct deleted {
+    uint64_t first, last, term; /* the indexes, and the term of the first entry */
+    uint64_t position;          /* 0 if the peer deletes nothing */
+};
 struct loss {
     const struct recording *recording;
     struct model *model;
     struct explanation *steps;
-    struct trace_event deletion; /* by the entry's writer if possible, or else the last one */
+    struct trace_event deletion; /* by the entries' writer if possible, or else the last one */
     uint64_t index, term;        /* the first deleted entry */
     uint64_t first, last;        /* the positions of the first deletion and of that one */
     peer_set peers;              /* the peers that delete the entry */
-    uint64_t new_term;  /* the term of the new leader's entry at `index`, or 0 if it is unknown */
+    /* what each peer deletes for the same leader; an older partition may have left other entries */
+    struct deleted deleted[PEER_MAX + 1];
     uint64_t rejection; /* the position at which the last peer first rejects a request, or 0 */
-    uint64_t repaired_index; /* the peers end up with the leader's log up to here; 0: they do not */
-    struct trace_event rival; /* the new leader's last write before the deletion, if there is one */
+    struct trace_event rival; /* the new leader's first write before the deletion, if any */
 };
 
 /* Add a step about `peers` and a log index, and make the model show its moment. Return the buffer
@@ -30,43 +36,52 @@ static struct out begin_step(struct loss *loss, uint64_t position, peer_set peer
     return explanation_add_step(loss->steps, loss->recording, step);
 }
 
-/* Write 'entry 3 ("put color red")'. */
-static void put_entry(struct out *out, const struct loss *loss, uint32_t peer, uint64_t index,
-                      uint64_t term)
+/* Write "entry 3 (x=1)" for an entry that a peer has at the moment that the model shows. */
+static void put_entry(struct out *out, const struct loss *loss, uint32_t peer, uint64_t index)
 {
-    const char *command = entries_text(recording_texts(loss->recording), peer, index, term);
     out_add(out, "entry %llu", U(index));
-    if (command == NULL) return;
-    out_add(out, " (");
-    if (strcmp(command, "noop") == 0) out_add(out, "a noop");
-    else explanation_quote(out, command);
-    out_add(out, ")");
+    explanation_value(out, loss->recording, peer, index,
+                      state_term_at(&loss->model->cluster, peer, index));
 }
 
-/* Write '"put color red" from term 1' for an entry at the index of the conflict. */
-static void put_command(struct out *out, const struct loss *loss, uint32_t peer, uint64_t term)
+static void put_range(struct out *out, uint64_t first, uint64_t last)
 {
-    const char *command = entries_text(recording_texts(loss->recording), peer, loss->index, term);
-    if (command == NULL) out_add(out, "an entry");
-    else if (strcmp(command, "noop") == 0) out_add(out, "a noop");
-    else explanation_quote(out, command);
-    out_add(out, " from term %llu", U(term));
+    if (last <= first) out_add(out, "entry %llu", U(first));
+    else out_add(out, "entries %llu..%llu", U(first), U(last));
 }
 
-static bool covers(const struct trace_event *event, uint64_t index)
+/* Write "entries 3..5 (x=1, y=2, z=3)" or "entries 3..9 (x=1, y=2 and 5 more)" for the entries that
+ * a peer has at the moment that the model shows. */
+static void put_lost(struct out *out, const struct loss *loss, uint32_t peer, uint64_t first,
+                     uint64_t last)
 {
-    return event->first_index <= index && index <= event->last_index;
+    uint64_t count = MAX_OF(last, first) - first + 1, named = 0;
+    put_range(out, first, last);
+    for (; named < (count > NAMED_MAX ? NAMED_MAX - 1 : count); named++) {
+        uint64_t index = first + named;
+        const char *command = entries_text(recording_texts(loss->recording), peer, index,
+                                           state_term_at(&loss->model->cluster, peer, index));
+        if (command == NULL) break;
+        out_add(out, named == 0 ? " (" : ", ");
+        explanation_command(out, command);
+        /* the final ; of a generated value would look like a separator */
+        if (count > 1 && out->text[out->length - 1] == ';') out->text[--out->length] = '\0';
+    }
+    if (named > 0 && named < count) out_add(out, " and %llu more", U(count - named));
+    if (named > 0) out_add(out, ")");
 }
 
-static void explain_write(struct loss *loss, const struct trace_event *event, uint64_t position)
+/* Explain all writes of the old leader at once. `event` is the last of them. */
+static void explain_writes(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
     struct out out = begin_step(loss, position, explanation_peer(event->self), loss->index);
+    const char *them = event->last_index > loss->index ? "them" : "it";
     out_add(&out, "Leader %u appends ", event->self);
-    put_entry(&out, loss, event->self, loss->index, loss->term);
-    out_add(&out, " in term %llu. To commit it, a majority must store it", U(loss->term));
+    put_lost(&out, loss, event->self, loss->index, event->last_index);
+    out_add(&out, " in term %llu. ", U(loss->term));
     if (summary_cut_off(&loss->model->cluster, event->self) != NULL)
-        out_add(&out, ", but peer %u is cut off from the majority", event->self);
-    out_add(&out, ".");
+        out_add(&out, "It cannot commit %s, because it is cut off from the majority.", them);
+    else out_add(&out, "To commit %s, it needs copies on a majority of the peers.", them);
 }
 
 static void explain_win(struct loss *loss, const struct trace_event *event, uint64_t position)
@@ -87,10 +102,8 @@ static void explain_step_down(struct loss *loss, const struct trace_event *event
 {
     struct out out = begin_step(loss, position, explanation_peer(event->self), 0);
     if (state_is_faultless(&loss->model->cluster)) out_add(&out, "All links work now. ");
-    out_add(&out,
-            "A message with term %llu reaches peer %u, the leader of term %llu. A leader that sees "
-            "a higher term steps down and becomes a follower.",
-            U(event->term), event->self, U(event->old_term));
+    out_add(&out, "Leader %u of term %llu sees the higher term %llu, so it steps down.",
+            event->self, U(event->old_term), U(event->term));
 }
 
 /* Return true if a majority is running and can exchange messages with `leader`. */
@@ -103,15 +116,15 @@ static bool reaches_majority(const struct cluster_state *state, uint32_t leader)
     return 2 * count > state->peers;
 }
 
-static void explain_rival(struct loss *loss, const struct trace_event *event, uint64_t position)
+static void explain_rival(struct loss *loss, uint64_t position)
 {
+    const struct trace_event *event = &loss->rival;
     struct out out = begin_step(loss, position, explanation_peer(event->self), event->last_index);
     out_add(&out, "The new leader, peer %u, appends ", event->self);
-    put_entry(&out, loss, event->self, event->last_index, event->term);
+    put_entry(&out, loss, event->self, event->last_index);
     out_add(&out, " in term %llu.", U(event->term));
     if (reaches_majority(&loss->model->cluster, event->self))
         out_add(&out, " It can reach a majority, so it can commit this entry.");
-    loss->rival = *event;
 }
 
 /* Go back from the last deletion, and explain the writes, the new leader's win and the old
@@ -119,19 +132,23 @@ static void explain_rival(struct loss *loss, const struct trace_event *event, ui
 static void explain_causes(struct loss *loss)
 {
     enum { CAUSES_MAX = EXPLANATION_STEPS / 2 };
-    uint64_t end = recording_end(loss->recording), at = loss->last;
+    uint64_t end = recording_end(loss->recording), at = loss->last, rival_at = 0;
     struct trace_event event;
+    bool has_writes = false;
     while ((at = recording_find(loss->recording, at, true, STOP_EVENT)) != end &&
            recording_event(loss->recording, at, &event) && loss->steps->count < CAUSES_MAX) {
-        if (event.kind == TRACE_TRUNCATED && event.first_index == loss->index &&
-            event.term == loss->deletion.term)
-            loss->first = at;
-        if (event.kind == TRACE_PROPOSED && event.term == loss->term && covers(&event, loss->index))
-            explain_write(loss, &event, at);
+        if (event.self < 1 || event.self > loss->model->cluster.peers) continue;
+        if (event.kind == TRACE_PROPOSED && event.term == loss->term &&
+            event.last_index >= loss->index && !has_writes) {
+            explain_writes(loss, &event, at);
+            has_writes = true;
+        }
         if (event.kind == TRACE_PROPOSED && event.term == loss->deletion.term &&
-            event.term != loss->term && loss->rival.self == 0 &&
-            !entries_are_reads(recording_texts(loss->recording), &event))
-            explain_rival(loss, &event, at);
+            event.term != loss->term &&
+            !entries_are_reads(recording_texts(loss->recording), &event)) {
+            loss->rival = event;
+            rival_at = at;
+        }
         if ((event.kind == TRACE_APPEND_REJECTED_PREV ||
              event.kind == TRACE_APPEND_REJECTED_SHORT) &&
             event.self == loss->deletion.self && event.term == loss->deletion.term &&
@@ -143,34 +160,16 @@ static void explain_causes(struct loss *loss)
         if (event.term == loss->deletion.term) explain_win(loss, &event, at);
         if (event.term < loss->term) break;
     }
+    if (loss->rival.self != 0) explain_rival(loss, rival_at);
 }
 
-/* Explain the logs just before a peer notices the conflict. Return how many peers had the entry. */
-static uint32_t explain_conflict(struct loss *loss)
+/* Return the peers that have an entry at the moment that the model shows. */
+static peer_set find_holders(const struct loss *loss, uint64_t index, uint64_t term)
 {
-    const struct cluster_state *state = &loss->model->cluster;
-    uint32_t leader = loss->deletion.other;
-    uint64_t term,
-        before = loss->rejection != 0 ? MIN_OF(loss->rejection, loss->first) : loss->first;
-    before -= before > recording_first(loss->recording);
     peer_set holders = 0;
-    recording_show(loss->recording, before, loss->model);
-    for (uint32_t id = 1; id <= state->peers; id++)
-        if (state_entry(state, id, loss->index, &term) == ENTRY_PRESENT && term == loss->term)
-            holders |= peer_bit(id);
-    if (holders == 0 || leader < 1 || leader > state->peers || peer_in(holders, leader) ||
-        state_entry(state, leader, loss->index, &term) != ENTRY_PRESENT)
-        return peer_count(holders);
-    struct out out = begin_step(loss, before, holders | peer_bit(leader), loss->index);
-    out_add(&out, "The logs conflict at index %llu. ", U(loss->index));
-    summary_name_peers(&out, holders);
-    out_add(&out, peer_count(holders) == 1 ? " has " : " have ");
-    put_command(&out, loss, loss->deletion.self, loss->term);
-    out_add(&out, " there, but leader %u has ", leader);
-    put_command(&out, loss, leader, term);
-    out_add(&out, ".");
-    loss->new_term = term;
-    return peer_count(holders);
+    for (uint32_t id = 1; id <= loss->model->cluster.peers && term != 0; id++)
+        if (state_term_at(&loss->model->cluster, id, index) == term) holders |= peer_bit(id);
+    return holders;
 }
 
 /* Explain the consistency check, if it failed before the deletion. */
@@ -191,65 +190,67 @@ static void explain_rejection(struct loss *loss)
     out_add(&out, " The peer rejects it, so the leader retries with earlier entries.");
 }
 
-/* Name the entries that are deleted after the first one, if there are only one or two. */
-static void put_later_entries(struct out *out, const struct loss *loss)
+/* Name the other peers that delete entries, and the commands that have not been named yet. */
+static void put_other_deleters(struct out *out, const struct loss *loss)
 {
-    uint64_t count = loss->deletion.last_index - loss->index;
-    uint32_t self = loss->deletion.self;
-    if (loss->deletion.last_index <= loss->index) return;
-    if (count > 2) {
-        out_add(out, " and all later entries");
-        return;
-    }
-    recording_show(loss->recording, loss->last - 1, loss->model);
-    for (uint64_t i = 1; i <= count; i++) {
-        uint64_t index = loss->index + i;
-        out_add(out, i < count ? ", " : " and ");
-        put_entry(out, loss, self, index, state_term_at(&loss->model->cluster, self, index));
+    peer_set named = peer_bit(loss->deletion.self);
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        const struct deleted *own = &loss->deleted[id];
+        if (own->position == 0 || peer_in(named, id)) continue;
+        peer_set same = 0;
+        for (uint32_t other = id; other <= PEER_MAX; other++)
+            if (loss->deleted[other].first == own->first &&
+                loss->deleted[other].last == own->last && loss->deleted[other].term == own->term &&
+                !peer_in(named, other))
+                same |= peer_bit(other);
+        named |= same;
+        out_add(out, " ");
+        summary_name_peers(out, same);
+        out_add(out, " also delete%s ", peer_count(same) == 1 ? "s" : "");
+        recording_show(loss->recording, own->position - 1, loss->model);
+        if (peer_in(loss->peers, id) && own->last <= loss->deletion.last_index)
+            put_range(out, own->first, own->last);
+        else put_lost(out, loss, id, own->first, own->last);
+        out_add(out, ".");
     }
 }
 
 /* Show the moment just before the deletion, so that the deleted entries are still visible. */
 static void explain_deletion(struct loss *loss)
 {
+    const struct cluster_state *state = &loss->model->cluster;
+    uint32_t leader = loss->deletion.other;
     struct explanation_step step = { .position = loss->last - 1,
-                                     .peers = loss->peers | explanation_peer(loss->deletion.other),
+                                     .peers = loss->peers | explanation_peer(leader),
                                      .index = loss->index,
                                      .deleters = loss->peers,
                                      .deleted_term = loss->term };
     struct out out = explanation_add_step(loss->steps, loss->recording, step);
-    peer_set others = loss->peers & ~peer_bit(loss->deletion.self);
-    if (loss->new_term != 0 && loss->new_term != loss->term)
-        out_add(&out, "Leader %u sends a different entry for index %llu, from term %llu. ",
-                loss->deletion.other, U(loss->index), U(loss->new_term));
-    out_add(&out, "Peer %u deletes ", loss->deletion.self);
-    put_entry(&out, loss, loss->deletion.self, loss->index, loss->term);
-    put_later_entries(&out, loss);
-    out_add(&out, ". In a conflict, the leader's log always wins.");
-    if (others == 0) return;
-    out_add(&out, " ");
-    summary_name_peers(&out, others);
-    out_add(&out, " also delete%s entry %llu.", peer_count(others) == 1 ? "s" : "", U(loss->index));
+    recording_show(loss->recording, step.position, loss->model);
+    uint64_t term =
+        leader >= 1 && leader <= state->peers ? state_term_at(state, leader, loss->index) : 0;
+    if (term != 0 && term != loss->term) {
+        out_add(&out, "Leader %u sends a different ", leader);
+        put_entry(&out, loss, leader, loss->index);
+        out_add(&out, ", from term %llu. ", U(term));
+    }
+    out_add(&out, "The leader's log wins a conflict, so peer %u deletes ", loss->deletion.self);
+    put_lost(&out, loss, loss->deletion.self, loss->index, loss->deletion.last_index);
+    out_add(&out, ".");
+    put_other_deleters(&out, loss);
 }
 
-/* Explain the entry that replaces the deleted one. Return the position of the last step. */
-static uint64_t explain_replacement(struct loss *loss)
+/* Return the position at which the peer stores the entry that replaces the deleted one, or else the
+ * position of the deletion. */
+static uint64_t find_replacement(const struct loss *loss)
 {
     uint64_t end = recording_end(loss->recording), at = loss->last;
     struct trace_event event;
     while ((at = recording_find(loss->recording, at, false, STOP_EVENT)) != end &&
-           recording_event(loss->recording, at, &event)) {
-        if (event.kind != TRACE_APPENDED || event.self != loss->deletion.self ||
-            !covers(&event, loss->index))
-            continue;
-        struct out out =
-            begin_step(loss, at, peer_bit(event.self) | explanation_peer(event.other), loss->index);
-        out_add(&out, "Leader %u's ", event.other);
-        put_entry(&out, loss, event.self, loss->index, event.entry_term);
-        out_add(&out, " takes its place, so peer %u agrees with the leader at index %llu.",
-                event.self, U(loss->index));
-        return at;
-    }
+           recording_event(loss->recording, at, &event))
+        if (event.kind == TRACE_APPENDED && event.self == loss->deletion.self &&
+            event.first_index <= loss->index && loss->index <= event.last_index)
+            return at;
     return loss->last;
 }
 
@@ -265,9 +266,21 @@ static bool is_repaired(const struct loss *loss, const struct status_page *goal)
     return true;
 }
 
-/* Advance `position` until the peers have all entries and commits that the leader had there. If the
- * leader's term or the recording ends first, leave it unchanged. */
-static uint64_t find_repair_end(struct loss *loss, uint64_t position)
+/* Say that the new leader's write is still there, if it is committed at the model's moment. */
+static void put_survivor(struct out *out, const struct loss *loss)
+{
+    const struct trace_event *write = &loss->rival;
+    if (!peer_in(find_holders(loss, write->last_index, write->term), write->self) ||
+        loss->model->cluster.peer[write->self].page.commit_index < write->last_index)
+        return;
+    out_add(out, " Its ");
+    put_entry(out, loss, write->self, write->last_index);
+    out_add(out, " survives: a majority stored it, so it is committed.");
+}
+
+/* Add the moment at which the peers have all entries and commits that the leader had at `position`,
+ * and return it. If the leader's term or the recording ends first, return `position`. */
+static uint64_t explain_repair(struct loss *loss, uint64_t position)
 {
     uint32_t leader = loss->deletion.other;
     struct trace_event event = { 0 };
@@ -278,66 +291,40 @@ static uint64_t find_repair_end(struct loss *loss, uint64_t position)
          recording_event(loss->recording, at, &event) && event.kind != TRACE_BECAME_LEADER;
          at = recording_find(loss->recording, at, false, STOP_EVENT)) {
         recording_show(loss->recording, at, loss->model);
-        if (!is_repaired(loss, &goal)) continue;
-        loss->repaired_index = goal.last_index;
+        if (goal.last_index < loss->index || !is_repaired(loss, &goal)) continue;
+        struct out out = begin_step(loss, at, loss->peers | peer_bit(leader),
+                                    MAX_OF(loss->rival.last_index, loss->index));
+        summary_name_peers(&out, loss->peers);
+        out_add(&out, " now %s leader %u's log up to entry %llu.",
+                peer_count(loss->peers) == 1 ? "has" : "have", leader, U(goal.last_index));
+        if (loss->rival.self == leader) put_survivor(&out, loss);
         return at;
     }
     return position;
 }
 
-static void explain_safety(struct loss *loss, uint64_t position, uint32_t copies)
+/* A client of the load may have retried the same command with the new leader, so the text speaks
+ * only about the deleted entries. */
+static void explain_safety(struct loss *loss, uint64_t position)
 {
-    struct out out = begin_step(loss, position, loss->peers, loss->index);
     uint32_t peers = loss->model->cluster.peers;
-    if (loss->repaired_index >= loss->index) {
-        out_add(&out, "The repair is complete. ");
-        summary_name_peers(&out, loss->peers);
-        out_add(&out, " now %s the leader up to entry %llu. ",
-                peer_count(loss->peers) == 1 ? "matches" : "match", U(loss->repaired_index));
-    }
+    bool is_single = loss->deletion.last_index <= loss->index;
+    recording_show(loss->recording, loss->first - 1, loss->model);
+    uint32_t copies = peer_count(find_holders(loss, loss->index, loss->term));
+    struct out out = begin_step(loss, position, loss->peers, 0);
     if (recording_get_header(loss->recording)->violation[0] != '\0' ||
         recording_end_state(loss->recording)->page.violations > 0) {
         out_add(&out, "A deletion is safe only if the entry was never committed. This run has "
                       "broken a safety rule.");
         return;
     }
-    if (loss->deletion.last_index <= loss->index) out_add(&out, "The deletion is safe: the entry ");
-    else out_add(&out, "The deletion is safe: entry %llu ", U(loss->index));
+    out_add(&out, is_single ? "The deleted entry " : "The deleted entries ");
     if (copies > 0 && 2 * copies <= peers)
-        out_add(&out, "was on only %u of %u peers and ", copies, peers);
-    out_add(&out, "was never committed, so no client was told that it had succeeded.");
-}
-
-/* Say that the new leader's write is still there, if it is committed at `position`. */
-static void explain_survivor(struct loss *loss, uint64_t position)
-{
-    const struct cluster_state *state = &loss->model->cluster;
-    const struct trace_event *write = &loss->rival;
-    peer_set holders = 0;
-    uint64_t term;
-    recording_show(loss->recording, position, loss->model);
-    for (uint32_t id = 1; id <= state->peers; id++)
-        if (state_entry(state, id, write->last_index, &term) == ENTRY_PRESENT &&
-            term == write->term)
-            holders |= peer_bit(id);
-    if ((holders & explanation_peer(write->self)) == 0 ||
-        state->peer[write->self].page.commit_index < write->last_index)
-        return;
-    struct out out = begin_step(loss, position, holders, write->last_index);
-    out_add(&out, "The write to leader %u has survived as ", write->self);
-    put_entry(&out, loss, write->self, write->last_index, write->term);
-    out_add(&out, ". A majority stored it, so it is committed and can never be deleted.");
-}
-
-/* Count the later entries of the lost entry's term that a peer deletes at `position`. */
-static void count_also_deleted(struct loss *loss, uint32_t id, uint64_t position)
-{
-    const struct status_page *page = &loss->model->cluster.peer[id].page;
-    recording_show(loss->recording, position - 1, loss->model);
-    uint64_t last = page->last_index;
-    for (uint64_t i = page->term_run_count; i > 0 && page->term_runs[i - 1].term > loss->term; i--)
-        last = page->term_runs[i - 1].first_index - 1;
-    loss->steps->also_deleted[id] = last - MIN_OF(last, loss->index);
+        out_add(&out, "reached only %u of %u peers and ", copies, peers);
+    out_add(&out,
+            "%s never committed, so no client got \"ok\" for %s. That makes the loss safe: Raft "
+            "keeps every write that it has confirmed, and a client without an \"ok\" can retry.",
+            is_single ? "was" : "were", is_single ? "it" : "them");
 }
 
 static void put_title(const struct loss *loss)
@@ -345,10 +332,12 @@ static void put_title(const struct loss *loss)
     struct out out = { loss->steps->title, sizeof(loss->steps->title), 0 };
     const char *command = entries_text(recording_texts(loss->recording), loss->deletion.self,
                                        loss->index, loss->term);
+    bool is_single = loss->deletion.last_index <= loss->index;
     out_add(&out, "Why ");
-    if (command != NULL && strcmp(command, "noop") != 0) explanation_quote(&out, command);
-    else out_add(&out, "entry %llu", U(loss->index));
-    out_add(&out, " was lost");
+    if (is_single && command != NULL && strcmp(command, "noop") != 0)
+        explanation_command(&out, command);
+    else put_range(&out, loss->index, loss->deletion.last_index);
+    out_add(&out, is_single ? " was lost" : " were lost");
 }
 
 /* Define the noop in the first step that mentions one and has room for another sentence. */
@@ -360,25 +349,39 @@ static void define_noop(struct explanation *steps)
             return;
 }
 
-/* If the leader that appended the entry also deletes it, follow that peer, because the user wrote
- * to it. */
-static void follow_writer(struct loss *loss)
+static void add_deletion(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
-    uint64_t end = recording_end(loss->recording), at = loss->last,
-             deleted_at[PEER_MAX + 1] = { 0 };
+    const struct status_page *page = &loss->model->cluster.peer[event->self].page;
+    struct deleted *own = &loss->deleted[event->self];
+    *own = (struct deleted){ event->first_index, event->last_index, 0, position };
+    /* users' nodes do not report the term of a deleted entry, so look it up */
+    recording_show(loss->recording, position - 1, loss->model);
+    state_entry(&loss->model->cluster, event->self, own->first, &own->term);
+    if (position == loss->last) loss->term = own->term;
+    if (own->first != loss->index || own->term != loss->term) return;
+    loss->peers |= peer_bit(event->self);
+    loss->first = position;
+    uint64_t last = page->last_index;
+    for (uint64_t i = page->term_run_count; i > 0 && page->term_runs[i - 1].term > loss->term; i--)
+        last = page->term_runs[i - 1].first_index - 1;
+    loss->steps->also_deleted[event->self] = last - MIN_OF(last, loss->index);
+}
+
+/* Collect the deletions for the same leader as the last one. If the leader that appended the entry
+ * also deletes it, follow that peer, because the user wrote to it. */
+static void find_deletions(struct loss *loss)
+{
+    uint64_t end = recording_end(loss->recording);
     struct trace_event event;
-    while ((at = recording_find(loss->recording, at, true, STOP_EVENT)) != end &&
-           recording_event(loss->recording, at, &event)) {
-        if (event.self > loss->model->cluster.peers) continue;
-        if (event.kind == TRACE_TRUNCATED && event.first_index == loss->index &&
-            event.term == loss->deletion.term) {
-            deleted_at[event.self] = at;
-            loss->peers |= peer_bit(event.self);
-            count_also_deleted(loss, event.self, at);
-        }
+    for (uint64_t at = loss->last; at != end && recording_event(loss->recording, at, &event);
+         at = recording_find(loss->recording, at, true, STOP_EVENT)) {
+        if (event.self < 1 || event.self > loss->model->cluster.peers) continue;
+        if (event.kind == TRACE_TRUNCATED && event.term == loss->deletion.term &&
+            loss->deleted[event.self].position == 0)
+            add_deletion(loss, &event, at);
         if (event.kind != TRACE_BECAME_LEADER || event.term > loss->term) continue;
-        if (event.term == loss->term && deleted_at[event.self] != 0) {
-            loss->first = loss->last = deleted_at[event.self];
+        if (event.term == loss->term && peer_in(loss->peers, event.self)) {
+            loss->last = loss->deleted[event.self].position;
             recording_event(loss->recording, loss->last, &loss->deletion);
         }
         return;
@@ -399,21 +402,13 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     if (loss.deletion.self < 1 || loss.deletion.self > recording_get_header(recording)->peers)
         return false;
     loss.model = recording_model(recording);
-    loss.first = loss.last;
     loss.index = loss.deletion.first_index;
-    loss.peers = peer_bit(loss.deletion.self);
-    /* users' nodes do not report the term of a deleted entry, so look it up */
-    recording_show(recording, loss.last - 1, loss.model);
-    state_entry(&loss.model->cluster, loss.deletion.self, loss.index, &loss.term);
     steps->count = 0;
-    follow_writer(&loss);
+    find_deletions(&loss);
     explain_causes(&loss);
-    uint32_t copies = explain_conflict(&loss);
     explain_rejection(&loss);
     explain_deletion(&loss);
-    uint64_t last = find_repair_end(&loss, explain_replacement(&loss));
-    explain_safety(&loss, last, copies);
-    if (loss.rival.self != 0) explain_survivor(&loss, last);
+    explain_safety(&loss, explain_repair(&loss, find_replacement(&loss)));
     put_title(&loss);
     define_noop(steps);
     explanation_define_value(steps);

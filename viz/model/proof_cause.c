@@ -12,15 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char ONE_VOTE[] =
-    "a peer votes only once in a term, even if it restarts (section 5.2).";
-static const char STORE_FIRST[] =
-    "a peer stores its term, vote and log on disk before it sends an RPC or a reply (Figure 2).";
-static const char COMPARE_LOGS[] =
-    "a voter compares last terms first, and lengths only in a tie (section 5.4.1).";
-static const char ACKNOWLEDGE[] =
-    "matchIndex covers only entries that the follower has stored, and never decreases (Figure 2).";
-
 /* ---- facts ---- */
 
 uint64_t suspect_find_last(const struct suspect *now, uint32_t kind, uint32_t self, uint32_t other,
@@ -62,7 +53,7 @@ static bool resets_timer(const struct suspect *now)
 
 /* ---- elections ---- */
 
-static const char *check_candidacy(const struct suspect *now)
+static const struct raft_rule *check_candidacy(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
     struct trace_event own, other;
@@ -76,8 +67,7 @@ static const char *check_candidacy(const struct suspect *now)
         out_add(now->out, "leader %u has sent nothing to peer %u for %llu ms, so peer %u times out",
                 own.other, event->self, U((event->time_ns - other.time_ns) / NS_PER_MS),
                 event->self);
-        return "a leader sends heartbeats to all followers, even if one does not answer (section "
-               "5.2).";
+        return &raft_rules[MUST_HEARTBEAT_ALL];
     }
     if (suspect_find_last(now, TRACE_BECAME_CANDIDATE, event->self, 0, &own) == 0) return NULL;
     for (uint32_t id = 1; id <= now->state->peers && own.waited_ns == event->waited_ns; id++) {
@@ -88,7 +78,7 @@ static const char *check_candidacy(const struct suspect *now)
         out_add(now->out,
                 "peers %u and %u both time out after exactly %llu ms, and split term %llu", id,
                 event->self, U(event->waited_ns / NS_PER_MS), U(event->term));
-        return "each election timeout is random, so that one candidate starts first (section 5.2).";
+        return &raft_rules[MUST_RANDOM_TIMEOUT];
     }
     return NULL;
 }
@@ -103,7 +93,7 @@ static bool find_request(const struct suspect *now, struct message_event *reques
            request->term == now->event->term;
 }
 
-static const char *check_vote(const struct suspect *now)
+static const struct raft_rule *check_vote(const struct suspect *now)
 {
     const struct trace_event *vote = now->event;
     const struct status_page *own = &now->state->peer[vote->self].page;
@@ -120,7 +110,7 @@ static const char *check_vote(const struct suspect *now)
         out_add(now->out,
                 "peer %u votes for peer %u in term %llu, but has already voted for peer %u",
                 vote->self, vote->other, U(vote->term), first);
-        return ONE_VOTE;
+        return &raft_rules[MUST_ONE_VOTE];
     }
     if (!find_request(now, &request) || request.prev_term > own->last_term ||
         (request.prev_term == own->last_term && request.prev_index >= own->last_index))
@@ -132,10 +122,10 @@ static const char *check_vote(const struct suspect *now)
         vote->self, vote->other, request.prev_index > own->last_index ? "longer but " : "",
         is_tie ? "index" : "term", U(is_tie ? request.prev_index : request.prev_term),
         U(is_tie ? own->last_index : own->last_term));
-    return COMPARE_LOGS;
+    return &raft_rules[MUST_COMPARE_LOGS];
 }
 
-static const char *check_rejection(const struct suspect *now)
+static const struct raft_rule *check_rejection(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
     if (event->kind == TRACE_VOTE_REJECTED_LOG &&
@@ -144,16 +134,16 @@ static const char *check_rejection(const struct suspect *now)
             now->out,
             "peer %u refuses peer %u, whose log is newer: its last term is %llu, the voter's %llu",
             event->self, event->other, U(event->candidate_last_term), U(event->voter_last_term));
-        return COMPARE_LOGS;
+        return &raft_rules[MUST_COMPARE_LOGS];
     }
     if (!resets_timer(now)) return NULL;
     out_add(now->out, "peer %u rejects peer %u's %s, but still resets its election timer",
             event->self, event->other,
             event->kind == TRACE_APPEND_REJECTED_TERM ? "stale AppendEntries" : "RequestVote");
-    return "only a granted vote or the current leader resets the timer (Figure 2).";
+    return &raft_rules[MUST_RESET_TIMER];
 }
 
-static const char *check_count(const struct suspect *now)
+static const struct raft_rule *check_count(const struct suspect *now)
 {
     const struct trace_event *count = now->event;
     struct message_event reply;
@@ -163,16 +153,16 @@ static const char *check_count(const struct suspect *now)
             "peer %u counts peer %u's vote from term %llu in term %llu, after a delay of %llu ms",
             count->self, count->other, U(reply.term), U(count->term),
             U((reply.time_ns - MIN_OF(reply.detail, reply.time_ns)) / NS_PER_MS));
-    return "a candidate ignores a reply to RequestVote from an earlier term (section 5.2).";
+    return &raft_rules[MUST_IGNORE_OLD_VOTES];
 }
 
-static const char *check_win(const struct suspect *now)
+static const struct raft_rule *check_win(const struct suspect *now)
 {
     const struct trace_event *win = now->event;
     if (win->votes == 0 || 2 * win->votes > now->state->peers) return NULL;
     out_add(now->out, "peer %u becomes leader of term %llu with only %llu of %u votes", win->self,
             U(win->term), U(win->votes), now->state->peers);
-    return "a new leader has votes from more than half of all peers (section 5.2).";
+    return &raft_rules[MUST_WIN_MAJORITY];
 }
 
 /* Return the last index that the peer has acknowledged since it last started or deleted entries, or
@@ -193,7 +183,7 @@ static uint64_t acknowledged_index(const struct suspect *now)
     return 0;
 }
 
-static const char *check_restart(const struct suspect *now)
+static const struct raft_rule *check_restart(const struct suspect *now)
 {
     const struct trace_event *start = now->event;
     struct trace_event promise;
@@ -210,12 +200,12 @@ static const char *check_restart(const struct suspect *now)
         out_add(now->out, " without entry %llu, which it had acknowledged",
                 U(start->last_index + 1));
     else return NULL;
-    return STORE_FIRST;
+    return &raft_rules[MUST_STORE_FIRST];
 }
 
 /* ---- acknowledgments ---- */
 
-static const char *check_ack(const struct suspect *now)
+static const struct raft_rule *check_ack(const struct suspect *now)
 {
     struct message_event ack;
     uint64_t index = now->proof->index;
@@ -227,12 +217,12 @@ static const char *check_ack(const struct suspect *now)
     uint64_t theirs = state_term_at(now->state, ack.from, index),
              own = state_term_at(now->state, ack.to, index);
     if (theirs == 0 || own == 0 || theirs == own || theirs > ack.term) return NULL;
-    const char *rule = suspect_check_ack(now, &ack);
+    const struct raft_rule *rule = suspect_check_ack(now, &ack);
     if (rule != NULL || !has_failed(now, "MI")) return rule;
     out_add(now->out,
             "peer %u acknowledges leader %u's entry %llu, but has one of term %llu, not %llu",
             ack.from, ack.to, U(index), U(theirs), U(own));
-    return ACKNOWLEDGE;
+    return &raft_rules[MUST_ACKNOWLEDGE];
 }
 
 /* ---- clients ---- */
@@ -265,7 +255,7 @@ static bool is_answered_command(const char *entry, const char *answer)
 }
 
 /* Check a wrong answer of the newest leader: it may have applied the write that it misses. */
-static const char *check_data(const struct suspect *now)
+static const struct raft_rule *check_data(const struct suspect *now)
 {
     const struct trace_event *read = now->event;
     const struct trace_event *write =
@@ -285,14 +275,14 @@ static const char *check_data(const struct suspect *now)
         const char *entry = entries_text(recording_texts(now->recording), read->self, index, term);
         if (!is_answered_command(entry, text) || text_begins_with_word(entry, "get")) continue;
         out_add(now->out, "peer %u has committed entry %llu (", read->self, U(index));
-        explanation_quote(now->out, entry);
+        explanation_command(now->out, entry);
         out_add(now->out, "), but its data lacks that write");
-        return "every peer applies each committed entry, in order (Figure 2).";
+        return &raft_rules[MUST_APPLY_ALL];
     }
     return NULL;
 }
 
-static const char *check_read(const struct suspect *now)
+static const struct raft_rule *check_read(const struct suspect *now)
 {
     const struct status_page *page = &now->state->peer[now->event->self].page;
     struct trace_event commit;
@@ -306,21 +296,20 @@ static const char *check_read(const struct suspect *now)
         out_add(now->out,
                 "new leader %u answers a read before it has committed an entry of term %llu",
                 now->event->self, U(page->term));
-        return "a leader waits for that commit, which tells it which earlier writes are committed "
-               "(section 8).";
+        return &raft_rules[MUST_READ_AFTER_COMMIT];
     }
     if (!answers_alone(now)) return page->term < now->state->term ? NULL : check_data(now);
     out_add(now->out, "%sleader %u answers a read without using the log or contacting a majority",
             summary_is_stale_leader(now->state, now->event->self) ? "stale " : "",
             now->event->self);
-    return "a leader first checks that no newer leader has replaced it (section 8).";
+    return &raft_rules[MUST_READ_WITH_MAJORITY];
 }
 
 /* ---- results ---- */
 
-static const char *check(const struct suspect *now, bool is_last)
+static const struct raft_rule *check(const struct suspect *now, bool is_last)
 {
-    const char *rule = suspect_check_log(now);
+    const struct raft_rule *rule = suspect_check_log(now);
     if (rule != NULL) return rule;
     switch (now->event->kind) {
     case TRACE_BECAME_CANDIDATE: return check_candidacy(now);
@@ -366,8 +355,8 @@ const struct trace_event *proof_missed_operation(const struct proof *proof, cons
     return NULL;
 }
 
-const char *proof_check_stop(const struct recording *recording, const struct proof *proof,
-                             struct out *out)
+const struct raft_rule *proof_check_stop(const struct recording *recording,
+                                         const struct proof *proof, struct out *out)
 {
     struct trace_event event;
     if (!recording_event(recording, proof->end, &event) || event.kind != TRACE_UNSAFE ||
@@ -377,26 +366,22 @@ const char *proof_check_stop(const struct recording *recording, const struct pro
         &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out, NULL });
 }
 
-const char *proof_violated_rule(const char *violation)
+const struct raft_rule *proof_violated_rule(const char *violation)
 {
     static const struct {
-        const char *name, *rule;
+        const char *name;
+        const struct raft_rule *rule;
     } rules[] = {
-        { "PR", STORE_FIRST },
-        { "V1", ONE_VOTE },
-        { "CQ", "a majority has an entry on disk before it is committed (section 5.3)." },
-        { "MI", ACKNOWLEDGE },
-        { "TM", "a peer's term never decreases, even if it restarts (section 5.1)." },
-        { "LA", "a leader never changes or deletes its own entries (section 5.3)." },
-        { "CM", "a peer never lowers its commit index or deletes a committed entry (Figure 2)." },
-        { "X1",
-          "a deposed leader reports no failure, because the entry may still commit (section 8)." },
+        { "PR", &raft_rules[MUST_STORE_FIRST] },         { "V1", &raft_rules[MUST_ONE_VOTE] },
+        { "CQ", &raft_rules[MUST_STORE_BEFORE_COMMIT] }, { "MI", &raft_rules[MUST_ACKNOWLEDGE] },
+        { "TM", &raft_rules[MUST_KEEP_TERM] },           { "LA", &raft_rules[MUST_APPEND_ONLY] },
+        { "CM", &raft_rules[MUST_KEEP_COMMITS] },        { "X1", &raft_rules[MUST_REPORT_UNKNOWN] },
     };
     const struct failure_kind *kind = failure_find(violation);
     for (size_t i = 0; i < COUNT(rules); i++)
         if (strcmp(kind->name, rules[i].name) == 0) return rules[i].rule;
     if (strcmp(kind->name, "LZ") == 0 && strstr(violation, " contains it twice") != NULL)
-        return "a retried command is executed only once (section 8).";
+        return &raft_rules[MUST_EXECUTE_ONCE];
     return NULL;
 }
 

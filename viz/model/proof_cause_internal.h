@@ -3,6 +3,7 @@
 #define VIZ_MODEL_PROOF_CAUSE_INTERNAL_H
 
 #include "base/text.h"
+#include "viz/model/proof_rules.h"
 #include "viz/model/recording.h"
 
 /* An event of the proof, and the cluster just after it. Each check_ function writes the mistake to
@@ -22,10 +23,11 @@ struct suspect {
 uint64_t suspect_find_last(const struct suspect *now, uint32_t kind, uint32_t self, uint32_t other,
                            struct trace_event *event);
 /* If `ack` confirms more entries than its request has verified, describe both messages. */
-const char *suspect_check_ack(const struct suspect *now, const struct message_event *ack);
+const struct raft_rule *suspect_check_ack(const struct suspect *now,
+                                          const struct message_event *ack);
 /* Check an event that changes a peer's log, commit index or snapshot. */
-const char *suspect_check_log(const struct suspect *now);
+const struct raft_rule *suspect_check_log(const struct suspect *now);
 /* Check the peer that stopped at a failed CHECK. The event is the failure. */
-const char *suspect_check_stop(const struct suspect *now);
+const struct raft_rule *suspect_check_stop(const struct suspect *now);
 
 #endif

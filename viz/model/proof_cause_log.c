@@ -2,6 +2,7 @@
 #include "viz/model/proof_cause_internal.h"
 
 #include "viz/model/entries.h"
+#include "viz/model/explanation.h"
 
 #include <string.h>
 
@@ -67,7 +68,8 @@ static void quote_leader_commit(const struct suspect *now, const struct message_
     }
 }
 
-const char *suspect_check_ack(const struct suspect *now, const struct message_event *ack)
+const struct raft_rule *suspect_check_ack(const struct suspect *now,
+                                          const struct message_event *ack)
 {
     struct trace_event event;
     struct message_event request, answered = { 0 };
@@ -85,7 +87,7 @@ const char *suspect_check_ack(const struct suspect *now, const struct message_ev
             ack->from, U(message_event_last_index(ack)), U(message_event_last_index(&answered)));
     quote_request(now, &answered);
     out_add(now->fields, ". Reply: success, matchIndex %llu.", U(message_event_last_index(ack)));
-    return "a reply confirms only verified entries (Figure 2).";
+    return &raft_rules[MUST_ACK_VERIFIED];
 }
 
 /* Return the newest term of the requests that may have delivered the appended entries, or 0. */
@@ -101,7 +103,7 @@ static uint64_t delivering_term(const struct suspect *now)
     return term;
 }
 
-static const char *check_append(const struct suspect *now)
+static const struct raft_rule *check_append(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
     const struct entry_texts *texts = recording_texts(now->recording);
@@ -110,7 +112,7 @@ static const char *check_append(const struct suspect *now)
         out_add(now->out,
                 "peer %u is in term %llu, but accepts entries from leader %u of term %llu",
                 event->self, U(event->term), event->other, U(term));
-        return "a peer rejects AppendEntries from an earlier term (section 5.1).";
+        return &raft_rules[MUST_REJECT_OLD_TERM];
     }
     for (uint64_t index = event->first_index;
          index <= event->last_index && index - event->first_index <= UINT16_MAX; index++) {
@@ -119,25 +121,27 @@ static const char *check_append(const struct suspect *now)
         if (own == NULL || theirs == NULL || strcmp(own, theirs) == 0) continue;
         out_add(now->out, "peer %u gets a different command at index %llu than leader %u has there",
                 event->self, U(index), event->other);
-        return "AppendEntries copies the leader's entries in order, without gaps (section 5.3).";
+        return &raft_rules[MUST_COPY_IN_ORDER];
     }
     return NULL;
 }
 
-static const char *check_commit(const struct suspect *now)
+static const struct raft_rule *check_commit(const struct suspect *now)
 {
     const struct trace_event *commit = now->event;
     uint32_t holders = peer_count(commit->holders | peer_bit(commit->self));
     if (commit->index_term != 0 && commit->index_term < commit->term) {
-        out_add(now->out,
-                "leader %u of term %llu commits entry %llu of term %llu by counting copies",
-                commit->self, U(commit->term), U(commit->index), U(commit->index_term));
-        return "a leader counts copies only for entries of its own term (section 5.4.2, Figure 8).";
+        out_add(now->out, "leader %u of term %llu commits entry %llu", commit->self,
+                U(commit->term), U(commit->index));
+        explanation_value(now->out, now->recording, commit->self, commit->index,
+                          commit->index_term);
+        out_add(now->out, " of term %llu by counting copies", U(commit->index_term));
+        return &raft_rules[MUST_COMMIT_OWN_TERM];
     }
     if (commit->holders == 0 || 2 * holders > now->state->peers) return NULL;
     out_add(now->out, "leader %u commits entry %llu, although it knows of only %u of %u copies",
             commit->self, U(commit->index), holders, now->state->peers);
-    return "more than half of all peers store an entry before it is committed (section 5.3).";
+    return &raft_rules[MUST_COMMIT_MAJORITY];
 }
 
 /* Get a request that may have moved the commit index. Return false if there is none, or if one of
@@ -161,7 +165,7 @@ static bool find_unjustified(const struct suspect *now, struct message_event *re
     return is_found;
 }
 
-static const char *check_commit_learned(const struct suspect *now)
+static const struct raft_rule *check_commit_learned(const struct suspect *now)
 {
     const struct trace_event *commit = now->event;
     struct message_event request;
@@ -172,7 +176,7 @@ static const char *check_commit_learned(const struct suspect *now)
                 "peer %u accepts AppendEntries, although its entry %llu is of term %llu, and the "
                 "leader's of term %llu",
                 commit->self, U(request.prev_index), U(own), U(request.prev_term));
-        return "a follower rejects the request if prevLogTerm does not match (section 5.3).";
+        return &raft_rules[MUST_CHECK_PREV_TERM];
     }
     if (now->old_term == 0 ||
         state_term_at(now->state, request.from, now->proof->index) == now->old_term)
@@ -183,10 +187,10 @@ static const char *check_commit_learned(const struct suspect *now)
     quote_request(now, &request);
     quote_leader_commit(now, &request);
     out_add(now->fields, ".");
-    return "a follower commits only verified entries (Figure 2).";
+    return &raft_rules[MUST_COMMIT_VERIFIED];
 }
 
-static const char *check_deletion(const struct suspect *now)
+static const struct raft_rule *check_deletion(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
     uint64_t term = state_term_at(now->state, event->other, now->proof->index);
@@ -197,11 +201,10 @@ static const char *check_deletion(const struct suspect *now)
         out_add(now->out, "peer %u deletes entry %llu, although leader %u has the same entry",
                 event->self, U(now->proof->index), event->other);
     else return NULL;
-    return "a peer deletes an entry only if the leader sends one of another term for that index "
-           "(section 5.3).";
+    return &raft_rules[MUST_DELETE_CONFLICTS];
 }
 
-static const char *check_disk(const struct suspect *now)
+static const struct raft_rule *check_disk(const struct suspect *now)
 {
     struct trace_event event;
     struct message_event message;
@@ -214,15 +217,14 @@ static const char *check_disk(const struct suspect *now)
             continue;
         out_add(now->out, "leader %u cannot write to its disk, but keeps sending heartbeats",
                 event.self);
-        return "a leader that cannot work is replaced, but heartbeats prevent elections (section "
-               "5.2).";
+        return &raft_rules[MUST_STOP_WITHOUT_DISK];
     }
     return NULL;
 }
 
 /* ---- snapshots ---- */
 
-static const char *check_request(const struct suspect *now)
+static const struct raft_rule *check_request(const struct suspect *now)
 {
     struct message_event request;
     if (!message_event_decode(now->event, &request) || request.kind != MESSAGE_APPEND_REQUEST ||
@@ -232,10 +234,10 @@ static const char *check_request(const struct suspect *now)
         now->out,
         "leader %u sends peer %u AppendEntries that follows entry %llu, but has deleted that entry",
         request.from, request.to, U(request.prev_index));
-    return "a leader sends its snapshot if a follower needs deleted entries (section 7).";
+    return &raft_rules[MUST_SEND_SNAPSHOT];
 }
 
-static const char *check_installation(const struct suspect *now)
+static const struct raft_rule *check_installation(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
     struct trace_event earlier, start;
@@ -246,11 +248,11 @@ static const char *check_installation(const struct suspect *now)
     out_add(now->out,
             "peer %u installs a snapshot up to entry %llu, but already has one up to %llu",
             event->self, U(event->snapshot_index), U(earlier.snapshot_index));
-    return "a follower only acknowledges a snapshot that contains nothing new (section 7).";
+    return &raft_rules[MUST_SKIP_OLD_SNAPSHOT];
 }
 
 /* Check that a peer whose timer has run out did not ignore the leader's snapshot. */
-static const char *check_timeout(const struct suspect *now)
+static const struct raft_rule *check_timeout(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
     struct message_event request;
@@ -267,10 +269,10 @@ static const char *check_timeout(const struct suspect *now)
         return NULL;
     out_add(now->out, "peer %u ignores InstallSnapshot from leader %u of term %llu, and times out",
             event->self, request.from, U(request.term));
-    return "InstallSnapshot from the current leader resets the election timer (section 7).";
+    return &raft_rules[MUST_HEAR_SNAPSHOT];
 }
 
-const char *suspect_check_log(const struct suspect *now)
+const struct raft_rule *suspect_check_log(const struct suspect *now)
 {
     switch (now->event->kind) {
     case TRACE_APPENDED: return check_append(now);
@@ -289,7 +291,7 @@ const char *suspect_check_log(const struct suspect *now)
 
 /* A peer that stops reports no events for its last turn. What remains is the condition that has
  * failed (node/core/raft.c and log.c), and the last message. */
-const char *suspect_check_stop(const struct suspect *now)
+const struct raft_rule *suspect_check_stop(const struct suspect *now)
 {
     const char *text = recording_get_header(now->recording)->violation;
     uint32_t self = now->event->other;
@@ -299,26 +301,26 @@ const char *suspect_check_stop(const struct suspect *now)
                        event.time_ns >= now->event->time_ns && message_event_decode(&event, &last);
     if (strstr(text, "last_applied <= raft->commit_index") != NULL) {
         out_add(now->out, "peer %u has applied an entry beyond its commit index", self);
-        return "a peer applies only entries that it knows to be committed (Figure 2).";
+        return &raft_rules[MUST_APPLY_COMMITTED];
     }
     if (strstr(text, "match_index < follower->next_index") != NULL && has_message &&
         last.kind == MESSAGE_APPEND_REPLY && !last.granted) {
         out_add(now->out,
                 "leader %u moves nextIndex back to an entry that peer %u has acknowledged", self,
                 last.from);
-        return "nextIndex stays above matchIndex, even if a rejection arrives late (section 5.3).";
+        return &raft_rules[MUST_KEEP_NEXT_INDEX];
     }
     if (strstr(text, "from >= log->first_index") != NULL && has_message &&
         last.kind == MESSAGE_APPEND_REQUEST) {
         out_add(now->out, "peer %u tries to replace entry %llu, which is already in its snapshot",
                 self, U(last.prev_index + 1));
-        return "a follower skips entries that its snapshot covers (section 7).";
+        return &raft_rules[MUST_SKIP_COVERED];
     }
     /* without a message, only the installation of a snapshot can shorten the log */
     if (strstr(text, "commit_index <= log->last_index") != NULL && !has_message &&
         find_snapshot(now, self, 0, &last) != 0) {
         out_add(now->out, "peer %u deletes committed entries when it installs a snapshot", self);
-        return "a follower keeps the entries that follow a matching snapshot (Figure 13).";
+        return &raft_rules[MUST_KEEP_TAIL];
     }
     return NULL;
 }

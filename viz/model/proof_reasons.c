@@ -3,7 +3,6 @@
 #include "viz/model/proof_reasons.h"
 
 #include "base/trace_text.h"
-#include "viz/model/entries.h"
 #include "viz/model/explanation.h"
 #include "viz/model/summary.h"
 
@@ -48,6 +47,15 @@ static const struct trace_event *find_earlier(const struct moment *now, uint32_t
         if (event->kind == kind && (self == 0 || event->self == self)) return event;
     }
     return NULL;
+}
+
+/* Write `before`, "entry 3 (x=1) of term 2" for the index of the failure, and `after`. */
+static void put_entry(const struct moment *now, const char *before, uint64_t term,
+                      const char *after)
+{
+    out_add(now->out, "%s entry %llu", before, U(now->index));
+    explanation_value(now->out, now->walk->recording, now->event->self, now->index, term);
+    out_add(now->out, " of term %llu%s", U(term), after);
 }
 
 /* ---- elections ---- */
@@ -131,8 +139,7 @@ static peer_set find_voters(const struct moment *now)
 static void explain_newer_log(const struct moment *now)
 {
     peer_set voters = find_voters(now);
-    out_add(now->out, " It lacks the committed entry %llu of term %llu.", U(now->index),
-            U(now->walk->committed_term));
+    put_entry(now, " It lacks the committed", now->walk->committed_term, ".");
     if (voters == 0) return;
     out_add(now->out, " ");
     summary_name_peers(now->out, voters);
@@ -150,12 +157,9 @@ static void explain_win(const struct moment *now)
         out_add(now->out, " But peer %u has already won this term.", rival->self);
     else if (committed != 0 && term > committed && term < win->term) explain_newer_log(now);
     else if (committed != 0 && (is_missing || (term != 0 && term != committed)))
-        out_add(now->out, " But its log lacks the committed entry %llu of term %llu.",
-                U(now->index), U(committed));
+        put_entry(now, " But its log lacks the committed", committed, ".");
     else if (term != 0)
-        out_add(now->out,
-                " It has entry %llu of term %llu, and sends it to followers that lack it.",
-                U(now->index), U(term));
+        put_entry(now, " It has", term, ", and sends it to followers that lack it.");
     else if (win->extra == 1 && state_term_at(now->state, win->self, now->index) == win->term)
         out_add(now->out, " It appends a noop, an entry without a command, as entry %llu.",
                 U(now->index));
@@ -330,14 +334,8 @@ static void explain_deletion(const struct moment *now)
         out_add(now->out, " This is allowed, because a different entry is committed there.");
         return;
     }
-    const char *command = entries_text(recording_texts(now->walk->recording), now->event->self,
-                                       now->index, now->old_term);
     out_add(now->out, " Entry %llu", U(now->index));
-    if (command != NULL && strcmp(command, "noop") != 0) {
-        out_add(now->out, " (");
-        explanation_quote(now->out, command);
-        out_add(now->out, ")");
-    }
+    explanation_value(now->out, now->walk->recording, now->event->self, now->index, now->old_term);
     out_add(now->out, " was committed, and this copy is now lost.");
     if (now->walk->loss == NULL) now->walk->loss = now->event;
 }

@@ -4,7 +4,6 @@
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "viz/model/counted_vote.h"
-#include "viz/model/entries.h"
 #include "viz/model/proof_cause.h"
 #include "viz/model/proof_fault.h"
 #include "viz/model/proof_leaders.h"
@@ -16,7 +15,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The number of steps after the summary, including the failure. */
+/* The number of steps after the summary, including the failure but not the remedy. */
 enum { STORY_STEPS = 8 };
 
 /* ---- events ---- */
@@ -93,10 +92,21 @@ static void put_stale_leader(struct out *out, const struct cluster_state *state,
             peer_count(newest) == 1 ? "is" : "are", U(term), leader);
 }
 
+/* Of several new entries, name the one that the failure is about. */
+static void put_proposal(struct out *out, const struct proof_walk *walk,
+                         const struct trace_event *event)
+{
+    uint64_t index = MIN_OF(MAX_OF(walk->proof->index, event->first_index), event->last_index);
+    out_add(out, "appends entry %llu", U(index));
+    explanation_value(out, walk->recording, event->self, index, event->term);
+    if (event->first_index == event->last_index) out_add(out, " from a client");
+    else out_add(out, " and %llu more from clients", U(event->last_index - event->first_index));
+    out_add(out, " in term %llu", U(event->term));
+}
+
 static void explain_event(struct out *out, const struct proof_walk *walk, uint32_t row)
 {
     const struct proof *proof = walk->proof;
-    const struct entry_texts *texts = recording_texts(walk->recording);
     const struct trace_event *event = &proof->row[row].event;
     if (proof->by_stale_leader[row]) put_stale_leader(out, &walk->model->cluster, event->self);
     else if (event->self != 0) out_add(out, "Peer %u ", event->self);
@@ -107,17 +117,10 @@ static void explain_event(struct out *out, const struct proof_walk *walk, uint32
         out_add(out, "votes for peer %u in term %llu", event->other, U(event->term));
     else if (event->kind == TRACE_COMMITTED)
         out_add(out, "commits up to entry %llu", U(event->index));
+    else if (event->kind == TRACE_PROPOSED) put_proposal(out, walk, event);
     else feed_describe(out, event, peer_bit(event->self));
     if (event->kind == TRACE_LINKS_CHANGED && event->other != 0)
         out_add(out, " (peer %u)", event->other);
-    if (event->kind == TRACE_PROPOSED) {
-        uint64_t index = proof->index != 0 ? proof->index : event->last_index;
-        const char *command = entries_text(texts, event->self, index, event->term);
-        out_add(out, " in term %llu", U(event->term));
-        if (command != NULL && event->first_index == event->last_index) out_add(out, ": ");
-        else if (command != NULL) out_add(out, ". Entry %llu is ", U(index));
-        if (command != NULL) explanation_quote(out, command);
-    }
     out_add(out, ".");
 }
 
@@ -148,8 +151,9 @@ static void add_violation(struct out *out, const char *violation, bool defines_n
             continue;
         }
         out_add(out, "%.*s", length, at);
-        if (strcmp(command, "noop") != 0) explanation_quote(out, command);
-        else out_add(out, defines_noop ? "a noop, an entry without a command" : "a noop");
+        explanation_command(out, command);
+        if (defines_noop && strcmp(command, "noop") == 0)
+            out_add(out, ", an entry without a command");
         at = strchrnul(at, ')') - 1;
     }
 }
@@ -267,11 +271,11 @@ struct story {
     struct explanation *steps;
     uint32_t count_max; /* the most steps, without the summary and the pointer to the harm */
     enum weight weight[EXPLANATION_STEPS];
-    uint64_t cause_at;              /* the position of the first mistake */
-    struct mistake cause;           /* the first mistake; its rule is NULL until there is one */
-    const struct trace_event *last; /* the event of the last step */
-    const char *last_rule;          /* the rule that this event ignores, or NULL */
-    bool has_wrong_reply;           /* a step shows a reply that must not be counted */
+    uint64_t cause_at;                 /* the position of the first mistake */
+    struct mistake cause;              /* the first mistake; its rule is NULL until there is one */
+    const struct trace_event *last;    /* the event of the last step */
+    const struct raft_rule *last_rule; /* the rule that this event ignores, or NULL */
+    bool has_wrong_reply;              /* a step shows a reply that must not be counted */
 };
 
 static enum weight weigh(const struct story *story, uint32_t row)
@@ -305,7 +309,7 @@ static void explain_mistake(struct story *story, struct out *out, const struct m
     bool is_cause = story->cause.rule == NULL, is_repeated = mistake->rule == story->cause.rule;
     out_add(out, "%s%s.%s ", is_cause ? "Cause: " : "", mistake->action, mistake->fields);
     if (is_repeated) out_add(out, "This is the same mistake again.");
-    else out_add(out, "Raft requires that %s", mistake->rule);
+    else out_add(out, "Raft requires that %s", mistake->rule->demand);
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
     story->weight[story->steps->count - 1] = is_cause ? CAUSE : is_repeated ? CONTEXT : KEY;
     story->steps->step[story->steps->count - 1].is_cause = is_cause;
@@ -316,7 +320,8 @@ static void explain_mistake(struct story *story, struct out *out, const struct m
 
 /* If an event only repeats or concludes the last step, add it to that step and return true. `rule`
  * is the rule that the event ignores, or NULL. */
-static bool merge(struct story *story, const struct space_time_row *row, const char *rule)
+static bool merge(struct story *story, const struct space_time_row *row,
+                  const struct raft_rule *rule)
 {
     const struct trace_event *last = story->last, *event = &row->event;
     const struct failure_kind *ignored = trace_ignored_rule(event);
@@ -534,7 +539,7 @@ static void add_summary(struct story *story, uint32_t rival)
     if (rival != 0) out_add(&out, " Peer %u could still win and overwrite the entry.", rival);
     else if (!add_risk(&out, story->walk.proof, story->violation))
         add_harm(&out, story->walk.proof, story->violation);
-    if (strstr(story->cause.rule, "Figure 8") != NULL &&
+    if (story->cause.rule == &raft_rules[MUST_COMMIT_OWN_TERM] &&
         failure_find(story->violation) == failure_find("SM"))
         out_add(&out, " This is Figure 8 of the Raft paper.");
     out_add(&out, " The next steps show how.");
@@ -567,7 +572,9 @@ static bool describe_proof(const struct recording *recording, const struct proof
     proof_add_leader_changes(steps, recording);
     if (has_outlook) add_outlook(&story, risk, harm);
     if (steps->has_summary) add_summary(&story, rival);
-    return steps->count <= STORY_STEPS + 1 + loss_steps;
+    bool fits = steps->count <= STORY_STEPS + 1 + loss_steps;
+    proof_add_remedy(steps, recording, proof, story.cause.rule);
+    return fits;
 }
 
 bool proof_explain(const struct recording *recording, struct explanation *steps)

@@ -8,8 +8,9 @@
 
 #include "viz/model/explanation.h"
 
-/* Fill `steps` with a summary, if the cause is known, then the main events of the proof, and the
- * broken rule or the unmet expectation. Return false if the recording contains no failure. */
+/* Fill `steps` with a summary, if the cause is known, then the main events of the proof, the broken
+ * rule or the unmet expectation, and what correct Raft does instead. Return false if the recording
+ * contains no failure. */
 bool proof_explain(const struct recording *recording, struct explanation *steps);
 
 #endif

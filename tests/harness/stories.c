@@ -1,0 +1,80 @@
+/* tests/harness/stories.c - simulates plans into recordings, and opens them. */
+#include "tests/harness/stories.h"
+
+#include "ctl/recorder.h"
+#include "ctl/sim_run.h"
+#include "tests/harness/cmocka.h"
+#include "tests/harness/frames.h"
+#include "tests/harness/run_text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static void record_event(void *context, const struct trace_event *event)
+{
+    recording_add(((struct recorder *)context)->recording, event, event->time_ns);
+}
+
+static void record_entry(void *context, uint32_t peer, uint64_t index, const struct entry *entry)
+{
+    recorder_add_entry(context, peer, index, entry);
+}
+
+struct recording *record_faults(const char *faults)
+{
+    struct recording_header head = { .peers = 5,
+                                     .election_min_ns = 150 * NS_PER_MS,
+                                     .election_max_ns = 300 * NS_PER_MS };
+    struct recorder recorder = { .recording = recording_new(&head, 0, 0) };
+    struct runner_config config = { .observer.each_event = record_event,
+                                    .observer.each_message = record_event,
+                                    .observer.each_entry = record_entry,
+                                    .observer.context = &recorder };
+    struct sim_outcome outcome;
+    char plan[512];
+    snprintf(plan, sizeof(plan), "cluster 5 seed 3\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
+             faults);
+    simulate_plan(&config, plan, NULL, &outcome);
+    assert_int_equal(outcome.end, PLAN_DONE);
+    return recorder.recording;
+}
+
+struct recording *record_bug(const char *name)
+{
+    char path[ARTIFACT_PATH_MAX];
+    assert_int_equal(sim_record_bug(bug_find(name), path), ERR_OK);
+    struct recording *recording = load_recording(path);
+    unlink(path);
+    return recording;
+}
+
+struct recording *load_recording(const char *path)
+{
+    struct recording *recording;
+    bool is_truncated;
+    assert_int_equal(recording_load(path, &recording, &is_truncated), ERR_OK);
+    return recording;
+}
+
+struct replay replay_open(struct recording *recording)
+{
+    struct model *model = recording_model(recording);
+    struct view *view = new_view(model, true);
+    model->recording = recording;
+    return (struct replay){ recording, model, view };
+}
+
+void replay_close(struct replay *replay)
+{
+    free(replay->view);
+    model_free(replay->model);
+    recording_free(replay->recording);
+}
+
+void assert_phrases(const char *text, const char *const *phrases)
+{
+    for (const char *at = text; *phrases != NULL; phrases++)
+        if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
+}

@@ -1,0 +1,27 @@
+/* tests/harness/stories.h - recordings for tests of explanations, and checks of their texts. */
+#ifndef TESTS_HARNESS_STORIES_H
+#define TESTS_HARNESS_STORIES_H
+
+#include "viz/model/explanation.h"
+#include "viz/view/view.h"
+
+/* A dashboard that has a recording. */
+struct replay {
+    struct recording *recording;
+    struct model *model;
+    struct view *view;
+};
+
+/* Return the recording of a plan in which peer 1 leads five peers at first. The caller frees it. */
+struct recording *record_faults(const char *faults);
+/* Return the recording that `ringside bugs NAME --play` shows. The caller frees it. */
+struct recording *record_bug(const char *name);
+/* Return the recording in a file. The caller frees it. */
+struct recording *load_recording(const char *path);
+/* Open a dashboard. It owns `recording`, and replay_close frees both. */
+struct replay replay_open(struct recording *recording);
+void replay_close(struct replay *replay);
+/* Check that `text` contains the phrases, in this order. The last phrase is NULL. */
+void assert_phrases(const char *text, const char *const *phrases);
+
+#endif

@@ -1,0 +1,51 @@
+/* viz/model/election_internal.h - what election.c, which groups the events of an election, shares
+ * with election_text.c, which describes each group. */
+#ifndef VIZ_MODEL_ELECTION_INTERNAL_H
+#define VIZ_MODEL_ELECTION_INTERNAL_H
+
+#include "viz/model/explanation.h"
+
+/* Events that one step explains, such as all votes for one candidate in one term. */
+struct group {
+    struct trace_event event; /* the first one; its kind is OUTCOME for a term without a winner */
+    peer_set peers;           /* the peers that reported the events; OUTCOME: the candidates */
+    peer_set refused;         /* the candidates that the first of these peers has answered */
+    uint64_t position;        /* the last one */
+    /* an OUTCOME can stand for several terms, from this one to event.term */
+    uint64_t first_term;
+    uint32_t terms;
+};
+struct groups {
+    uint32_t count;
+    uint64_t term;                             /* the term of the newest candidacy so far */
+    uint64_t won_term;                         /* the term in which the election is won, or 0 */
+    struct group group[EXPLANATION_STEPS - 1]; /* the race of the timers has no group */
+};
+enum { OUTCOME = TRACE_VOTE_REJECTION_RECEIVED };
+
+/* Return true if this kind of event grants or refuses a vote. */
+bool election_is_answer(uint32_t kind);
+/* Return true if a VOTE_REJECTED_LOG event refuses a log that is up to date [R §5.4.1]. */
+bool election_is_wrong_refusal(const struct trace_event *event);
+/* If the cluster has a leader with a majority, return the peers that are cut off. */
+peer_set election_bystanders(const struct cluster_state *state);
+/* Return true if the group is the outcome of a split vote. `state` is the cluster at its end. */
+bool election_is_split(const struct group *group, const struct cluster_state *state);
+
+/* Write "peer 2" or "peers 1, 2 and 4". */
+void election_name_peers(struct out *out, peer_set peers);
+/* Say why `first` hears no heartbeat from the old `leader`, which may be 0, and times out. */
+void election_explain_race(struct out *out, const struct cluster_state *state, uint32_t leader,
+                           uint32_t first);
+/* Name the stale leaders that are not in `*named` yet, and add them. */
+void election_explain_stale_leaders(struct out *out, const struct cluster_state *state,
+                                    peer_set *named);
+/* Real peers time out one after another, so the first candidate of `term` may have answers before
+ * the last one asks. Describe the answers from position `first` to `last`. */
+void election_explain_early_answers(struct out *out, const struct recording *recording,
+                                    uint64_t term, uint64_t first, uint64_t last);
+/* Write the text of one of `groups`. `state` is the cluster at its end. */
+void election_explain_group(struct out *out, const struct groups *groups, const struct group *group,
+                            const struct cluster_state *state);
+
+#endif

@@ -1,0 +1,256 @@
+/* viz/model/election_text.c - the sentences that explain an election [R §5.2]. */
+#include "viz/model/election_internal.h"
+
+#include "viz/model/summary.h"
+
+#include <ctype.h>
+#include <string.h>
+
+/* Write "Peer 2 " and `one`, or "Peers 1, 2 and 4 " and `several`. */
+static void put_subject(struct out *out, peer_set peers, const char *one, const char *several)
+{
+    summary_name_peers(out, peers);
+    out_add(out, " %s", peer_count(peers) == 1 ? one : several);
+}
+
+void election_name_peers(struct out *out, peer_set peers)
+{
+    char names[EXPLANATION_TEXT] = "";
+    summary_name_peers(&(struct out){ names, sizeof(names), 0 }, peers);
+    out_add(out, "%c%s", tolower((unsigned char)names[0]), names + 1);
+}
+
+static bool has_random_timers(const struct cluster_state *state)
+{
+    return state->election_min_ns < state->election_max_ns &&
+           strcmp(state->bug, "same-timeout") != 0;
+}
+
+void election_explain_race(struct out *out, const struct cluster_state *state, uint32_t leader,
+                           uint32_t first)
+{
+    const struct model_peer *old = &state->peer[leader];
+    if (leader == 0 || leader == first) out_add(out, "No heartbeat reaches peer %u.", first);
+    else if (!old->process.alive || old->process.paused)
+        out_add(out, "Leader %u is %s, so its heartbeats have stopped.", leader,
+                old->process.alive ? "paused" : "dead");
+    else if (old->page.role != LEADER)
+        out_add(out, "Peer %u no longer leads, so its heartbeats have stopped.", leader);
+    else out_add(out, "The heartbeats of leader %u do not reach peer %u.", leader, first);
+    if (has_random_timers(state))
+        out_add(out, " Each timer has a random length, and peer %u's runs out first.", first);
+    else out_add(out, " Peer %u's timer runs out first.", first);
+}
+
+static void put_voters(struct out *out, peer_set voters, bool *is_first)
+{
+    out_add(out, *is_first ? " " : "; ");
+    if (*is_first) summary_name_peers(out, voters);
+    else election_name_peers(out, voters);
+    out_add(out, *is_first ? " voted for " : " for ");
+    *is_first = false;
+}
+
+/* Write " Peers 1 and 2 voted for 2; peers 3 and 4 for themselves." */
+static void put_votes(struct out *out, const struct cluster_state *state, uint64_t term)
+{
+    peer_set voters[PEER_MAX + 1] = { 0 }, alone = 0;
+    bool is_first = true;
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        const struct status_page *page = &state->peer[id].page;
+        if (page->term == term && page->voted_for >= 1 && page->voted_for <= state->peers)
+            voters[page->voted_for] |= peer_bit(id);
+    }
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        if (voters[id] == peer_bit(id)) alone |= voters[id];
+        if (voters[id] == 0 || voters[id] == peer_bit(id)) continue;
+        put_voters(out, voters[id], &is_first);
+        out_add(out, "%u", id);
+    }
+    if (alone != 0) {
+        put_voters(out, alone, &is_first);
+        out_add(out, peer_count(alone) == 1 ? "itself" : "themselves");
+    }
+    if (!is_first) out_add(out, ".");
+}
+
+static void explain_outcome(struct out *out, const struct group *group,
+                            const struct cluster_state *state)
+{
+    uint32_t needed = state->peers / 2 + 1;
+    bool are_cut_off = true;
+    for (uint32_t id = 1; id <= state->peers; id++)
+        are_cut_off &= !peer_in(group->peers, id) || summary_cut_off(state, id) != NULL;
+    if (group->terms > 1) {
+        put_subject(out, group->peers, "loses", "lose");
+        out_add(out, " %u elections in terms %llu-%llu: no candidate gets the %u votes needed",
+                group->terms, U(group->first_term), U(group->event.term), needed);
+    } else if (election_is_split(group, state)) {
+        out_add(out,
+                "The vote is split: a peer has one vote per term, and no candidate gets %u votes.",
+                needed);
+        put_votes(out, state, group->event.term);
+        if (has_random_timers(state))
+            out_add(out, " The new timers are random, so one will probably be first next time.");
+        return;
+    } else {
+        put_subject(out, group->peers, "has", "each have");
+        out_add(out, " fewer than the %u votes needed to win term %llu", needed,
+                U(group->event.term));
+    }
+    if (are_cut_off) out_add(out, ", because cut links block the votes");
+    out_add(out, ". A candidate that does not win tries again at its next timeout.");
+}
+
+/* Name the candidates that the first peer refuses. The others may refuse different ones. */
+static void explain_used_vote(struct out *out, const struct group *group)
+{
+    const struct trace_event *event = &group->event;
+    peer_set others = group->peers & ~peer_bit(event->self);
+    out_add(out, "Peer %u refuses to vote for ", event->self);
+    election_name_peers(out, group->refused);
+    out_add(out, ": a peer has one vote per term, and it has voted for ");
+    if (event->voted_for == event->self) out_add(out, "itself");
+    else out_add(out, "%llu", U(event->voted_for));
+    out_add(out, " in term %llu.", U(event->term));
+    if (others == 0) return;
+    out_add(out, " ");
+    put_subject(out, others, "has", "have");
+    out_add(out, " also voted, and refuse%s other candidates.", peer_count(others) == 1 ? "s" : "");
+}
+
+static void explain_refusal(struct out *out, const struct group *group)
+{
+    const struct trace_event *event = &group->event;
+    if (event->kind == TRACE_VOTE_REJECTED_VOTED) {
+        explain_used_vote(out, group);
+        return;
+    }
+    put_subject(out, group->peers, "refuses", "refuse");
+    if (event->kind == TRACE_VOTE_REJECTED_TERM)
+        out_add(out, " to vote for %u: it asks in term %llu, but term %llu has already begun.",
+                event->other, U(event->stale_term), U(event->term));
+    else if (election_is_wrong_refusal(event))
+        out_add(out,
+                " to vote for %u, although its log is up to date (it ends at index %llu, term "
+                "%llu). That is a mistake: the last terms must be compared first (section 5.4.1).",
+                event->other, U(event->candidate_last_index), U(event->candidate_last_term));
+    else
+        out_add(out,
+                " to vote for %u: its log is behind (it ends at index %llu, term %llu), and a "
+                "leader must have every committed entry.",
+                event->other, U(event->candidate_last_index), U(event->candidate_last_term));
+}
+
+static void explain_step_down(struct out *out, const struct group *group,
+                              const struct cluster_state *state)
+{
+    const struct trace_event *event = &group->event;
+    if (event->term > event->old_term + 1 && event->other <= state->peers &&
+        state->peer[event->other].page.role == CANDIDATE) {
+        if (state_is_faultless(state)) out_add(out, "All links work now. ");
+        out_add(
+            out,
+            "Peer %u's failed elections have raised its term, and its message reaches leader %u. ",
+            event->other, event->self);
+    }
+    put_subject(out, group->peers, "steps down", "step down");
+    out_add(out, ": a leader that sees a higher term (%llu) becomes a follower.", U(event->term));
+}
+
+void election_explain_stale_leaders(struct out *out, const struct cluster_state *state,
+                                    peer_set *named)
+{
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        if (!peer_in(summary_leaders(state) & ~*named, id) || !state_is_outdated(state, id))
+            continue;
+        out_add(out, " Leader %u is now stale: a majority has left its term.", id);
+        *named |= peer_bit(id);
+    }
+}
+
+void election_explain_early_answers(struct out *out, const struct recording *recording,
+                                    uint64_t term, uint64_t first, uint64_t last)
+{
+    struct trace_event event;
+    bool has_answer = false;
+    for (uint64_t at = first; at <= last && recording_event(recording, at, &event); at++) {
+        if (event.term != term) continue;
+        has_answer |= election_is_answer(event.kind);
+        if (event.kind == TRACE_STEPPED_DOWN)
+            out_add(out, " Leader %u sees this higher term and steps down.", event.self);
+    }
+    if (has_answer) out_add(out, " Some peers have already replied.");
+}
+
+/* Say why this peer has won, and not another one. */
+static void put_advantage(struct out *out, const struct groups *groups,
+                          const struct trace_event *win, const struct cluster_state *state)
+{
+    peer_set rivals = 0, behind = 0, winner = explanation_peer(win->self);
+    bool is_retry = false, is_unfair = state->bug[0] != '\0';
+    for (const struct group *group = groups->group; group < groups->group + groups->count;
+         group++) {
+        const struct trace_event *event = &group->event;
+        is_retry |= event->term < win->term;
+        is_unfair |= election_is_wrong_refusal(event);
+        if (event->kind == TRACE_BECAME_CANDIDATE && event->term == win->term)
+            rivals |= group->peers & ~winner;
+        if (event->kind == TRACE_VOTE_REJECTED_LOG && !election_is_wrong_refusal(event))
+            behind |= explanation_peer(event->other) & ~winner;
+    }
+    if (behind != 0) {
+        out_add(out, " ");
+        put_subject(out, behind, "also tried, but its log was", "also tried, but their logs were");
+        out_add(out, " behind.");
+    } else if (rivals != 0 && !is_unfair)
+        out_add(out, " It won because its request reached its voters first.");
+    else if (rivals == 0 && state->peers > 1)
+        out_add(out, " It won because it timed out first%s.",
+                election_bystanders(state) != 0 ? " on its side"
+                : is_retry                      ? " this time"
+                                                : "");
+}
+
+static void explain_win(struct out *out, const struct groups *groups, const struct trace_event *win,
+                        const struct cluster_state *state)
+{
+    out_add(out, "Peer %u wins term %llu", win->self, U(win->term));
+    if (2 * win->votes > state->peers)
+        out_add(out, " with %llu of %u votes, a majority", U(win->votes), state->peers);
+    out_add(out, ".");
+    put_advantage(out, groups, win, state);
+    out_add(out, " The new leader %ssends heartbeats, which reset the timers.",
+            win->extra == 1 ? "appends a noop (an empty entry) and " : "");
+}
+
+void election_explain_group(struct out *out, const struct groups *groups, const struct group *group,
+                            const struct cluster_state *state)
+{
+    const struct trace_event *event = &group->event;
+    bool is_single = peer_count(group->peers) == 1;
+    switch (event->kind) {
+    case TRACE_BECAME_CANDIDATE:
+        put_subject(out, group->peers, "times out. It", "time out. Each");
+        out_add(out,
+                " becomes a candidate in term %llu, votes for itself and asks the others for "
+                "their votes (RequestVote).",
+                U(event->term));
+        break;
+    case TRACE_VOTE_GRANTED:
+        put_subject(out, group->peers, "votes", "vote");
+        out_add(out, " for %u", event->other);
+        if (state->bug[0] != '\0') out_add(out, "."); /* a bug may ignore the reasons */
+        else
+            out_add(out,
+                    ": %s not voted for another peer in term %llu, and %u's log is at least as "
+                    "up to date as %s.",
+                    is_single ? "it has" : "they have", U(event->term), event->other,
+                    is_single ? "its own" : "theirs");
+        break;
+    case TRACE_STEPPED_DOWN: explain_step_down(out, group, state); break;
+    case TRACE_BECAME_LEADER: explain_win(out, groups, event, state); break;
+    case OUTCOME: explain_outcome(out, group, state); break;
+    default: explain_refusal(out, group); break;
+    }
+}
