@@ -115,6 +115,4 @@ void sim_print_outcome(const struct bug *bug, const struct plan *plan,
         print_fields(bug, plan, outcome, artifacts, tap);
     run_summary_comment(&outcome->summary, tap);
     print_logs(artifacts, tap);
-    if (outcome->end != PLAN_DONE) sim_print_failure(outcome, tap);
-    sim_print_recording(artifacts, tap);
 }

@@ -14,7 +14,7 @@
  * at the end, and only if the plan has passed. */
 void sim_print_run(const struct runner_config *config, const char *title, const struct plan *plan,
                    bool is_streamed, struct sim_outcome *outcome, struct tap *tap);
-/* Print everything that follows the test point of a plan. */
+/* Print the fields and the summary that follow the test point of a plan, and name its logs. */
 void sim_print_outcome(const struct bug *bug, const struct plan *plan,
                        const struct sim_outcome *outcome, const struct artifacts *artifacts,
                        struct tap *tap);

@@ -265,6 +265,17 @@ static void print_harm(const struct bug *bug, const struct harm *harm, struct ta
     tap_comment(tap, "recording of the harm: ringside play %s", harm->files.recording);
 }
 
+/* The output in a pipe is long, so it ends with what broke and the command that shows it. */
+static void print_verdict(const struct bug *bug, const struct sim_outcome *outcome,
+                          const struct artifacts *artifacts, const struct harm *harm,
+                          struct tap *tap)
+{
+    if (!tap_is_terminal(tap)) print_harm(bug, harm, tap);
+    if (outcome->end != PLAN_DONE) sim_print_failure(outcome, tap);
+    sim_print_recording(artifacts, tap);
+    if (tap_is_terminal(tap)) print_harm(bug, harm, tap);
+}
+
 /* The smallest plan breaks a rule, but does no harm. Find a run that does, among the `original`
  * plan's seed and the next ones of the range, then shrink and record it. */
 static void shrink_to_harm(const struct sim_options *options, const struct plan *original,
@@ -351,12 +362,14 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
     err_t err = save_artifacts(&shrunk, &plan, "smallest.plan", NULL, &artifacts, &outcome);
     if (err == ERR_OK) {
         sim_print_files(&options->shared, &artifacts, tap);
-        if (outcome.end != PLAN_DONE) sim_print_failure(&outcome, tap);
-        else tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
+        if (outcome.end == PLAN_DONE)
+            tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
+        else if (is_brief) sim_print_failure(&outcome, tap);
     }
     if (is_brief) sim_shrink_print(&config, smallest, path, tap);
     if (err == ERR_OK) {
         print_harm(config.bug, &harm, tap);
+        if (outcome.end != PLAN_DONE && !is_brief) sim_print_failure(&outcome, tap);
         sim_print_recording(&artifacts, tap);
     }
     plan_free(&original);
@@ -421,7 +434,7 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     if (outcome.end != PLAN_DONE) save_artifacts(&with_harm, plan, title, NULL, &artifacts, &rerun);
     tap_point(tap, outcome.end == PLAN_DONE, "%s", title);
     sim_print_outcome(options->range.bug, plan, &outcome, &artifacts, tap);
-    print_harm(options->range.bug, &harm, tap);
+    print_verdict(options->range.bug, &outcome, &artifacts, &harm, tap);
     if (outcome.end != PLAN_DONE && options->shrink && !failed_at_start(&outcome)) {
         char *text = plan_print(plan);
         CHECK(text != NULL);

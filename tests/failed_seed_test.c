@@ -14,6 +14,22 @@ static void failed_seed_reports_its_harm(void **state)
     assert_contains(output.out, "\n# harm, if the run continues: ");
 }
 
+static void pipe_ends_with_the_verdict_and_its_recording(void **state)
+{
+    UNUSED(state);
+    for (int has_seeds = 0; has_seeds < 2; has_seeds++) {
+        const char *out =
+            RUN("sim", "--bug", "commit-by-counting", "plans/bugs/commit-by-counting.plan",
+                has_seeds ? "--seeds" : NULL, "1..1")
+                .out;
+        int length = 0;
+        assert_contains(out, "\n# failed: CQ: ");
+        out = strstr(out, "\n# failed: CQ: ");
+        sscanf(out, "\n%*[^\n]\n# recording: ringside play %*s\n%n", &length);
+        assert_int_equal(length, strlen(out));
+    }
+}
+
 static void early_stop_is_reported(void **state)
 {
     UNUSED(state);
@@ -96,6 +112,7 @@ int main(void)
 {
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
+        IN_SANDBOX_FAILED(pipe_ends_with_the_verdict_and_its_recording),
         IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
         IN_SANDBOX_FAILED(commit_that_breaks_a_rule_is_counted),
         IN_SANDBOX_FAILED(early_stop_is_reported),

@@ -205,9 +205,9 @@ static void recording_opens_at_the_wrong_answer(void **state)
         if (i > 0 && failed.code != 3) skip(); /* on real processes, the bug depends on timing */
         const char *peer = value_after(failed.out, " on peer ");
         snprintf(time, sizeof(time), " 00:%06.3f ─", atof(value_after(peer, " at ")));
-        const char *frame =
-            RUN("play", value_after(failed.out, "ringside play "), "--dump", "--size", "250x40")
-                .out;
+        const char *frame = RUN("play", value_after(failed.out, "# recording: ringside play "),
+                                "--dump", "--size", "250x40")
+                                .out;
         assert_contains(frame, time);
         assert_contains(strstr(frame, time), " Linearizability is broken. It requires that ");
         assert_contains(frame, ";\" on peer ");
@@ -258,9 +258,9 @@ static void recording_shows_the_bug_and_the_entry(void **state)
         RUN("sim", "--bug", "longer-log-wins", "plans/bugs/longer-log-wins.plan");
     snprintf(entry, sizeof(entry), "▸%7d ",
              atoi(value_after(value_after(failed.out, "failure: "), " index ")));
-    const char *frame =
-        RUN("play", value_after(failed.out, "ringside play "), "--dump", "log", "--size", "160x40")
-            .out;
+    const char *frame = RUN("play", value_after(failed.out, "# recording: ringside play "),
+                            "--dump", "log", "--size", "160x40")
+                            .out;
     assert_contains(frame, "bug longer-log-wins");
     assert_contains(frame, entry);
 }
@@ -282,12 +282,11 @@ static void peer_pane_shows_that_a_vote_is_not_on_disk(void **state)
     }
 }
 
-/* Return the first screen of a plan's last recording, at 80x24. */
+/* Return the first screen of a plan's recording, or that of its harm, at 80x24. */
 static const char *small_screen(const char *bug, const char *plan)
 {
-    const char *last = RUN("sim", plan, bug != NULL ? "--bug" : NULL, bug).out;
-    for (const char *next; (next = strstr(last + 1, "ringside play ")) != NULL;) last = next;
-    return RUN("play", value_after(last, "ringside play "), "--dump", "--size", "80x24").out;
+    const char *first = RUN("sim", plan, bug != NULL ? "--bug" : NULL, bug).out;
+    return RUN("play", value_after(first, "ringside play "), "--dump", "--size", "80x24").out;
 }
 
 static void small_screen_shows_the_cause(void **state)
