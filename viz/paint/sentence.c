@@ -154,10 +154,11 @@ static void explain_election(struct out *out, const struct feed *feed,
     char *end = strstr(out->text, ": ");
     if (event->kind != TRACE_BECAME_LEADER || end == NULL) return;
     const struct trace_event *deposed = find_deposition(feed, event);
-    if (deposed == NULL && !timed_out_first(feed, event)) return;
-    snprintf(votes, sizeof(votes), "%s", end + 2);
+    snprintf(votes, sizeof(votes), "%llu of %llu votes", U(event->votes), U(event->b));
     out->length = (size_t)(end + 2 - out->text);
-    if (deposed == NULL) out_add(out, "first to time out; %s", votes);
+    if (deposed == NULL)
+        out_add(out, timed_out_first(feed, event) ? "first to time out; %s" : "first to get %s",
+                votes);
     else if (deposed->other == event->self)
         out_add(out, "its higher term made leader %u step down", deposed->self);
     else
