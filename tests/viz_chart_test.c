@@ -78,6 +78,17 @@ static uint64_t events_of(uint32_t first, uint32_t last)
     return count;
 }
 
+static void all_formats_name_the_same_probes(void **state)
+{
+    UNUSED(state);
+    static const char *const names[] = { "a.txt", "a.svg", "a.shiviz", "a.json" };
+    for (size_t i = 0; i < COUNT(names); i++) {
+        char *text = chart_text(names[i]);
+        assert_contains(text, i == 1 ? "<title>probe, term " : " probe, term ");
+        free(text);
+    }
+}
+
 static void text_chart_contains_every_event(void **state)
 {
     UNUSED(state);
@@ -423,6 +434,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(text_chart_contains_every_event),
+        cmocka_unit_test(all_formats_name_the_same_probes),
         cmocka_unit_test(vector_clocks_are_causal),
         cmocka_unit_test(shiviz_hosts_count_their_events),
         cmocka_unit_test(chrome_trace_is_valid),

@@ -5,6 +5,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
+#include "viz/model/entries.h"
 
 static void lag_behind(struct model *model)
 {
@@ -110,6 +111,19 @@ static void deliver_slowly(struct model *model)
     model->numbers.delivery_buckets[1][2][NUMBER_BUCKETS - 1] = 1;
 }
 
+static void stop_commits(struct model *model)
+{
+    model->commits_per_s = 0;
+}
+
+static void add_keys(struct model *model)
+{
+    static struct entry_texts texts = {
+        .version[1] = 1, .state[1] = { 3, { { "k2=a" }, { "k10=b" }, { "k1=c" } } }
+    };
+    model->texts = &texts;
+}
+
 static void kill_leader(struct model *model)
 {
     model->cluster.peer[2].process.alive = 0;
@@ -134,7 +148,25 @@ static const struct fault_row {
     const char *keys, *shown[2];
 } fault_rows[] = {
     { "a follower that lags under load says how far", lag_behind, "", { " behind: 56", "1000" } },
-    { "conflicting entries are counted", diverge, "", { " 44 conflicting", "" } },
+    { "a conflict has its range of indexes", diverge, "", { " 901..944 conflict", "" } },
+    { "the graphs name the dead peers that they omit",
+      kill_leader,
+      "\xf8",
+      { "entries behind omits dead peer 2 ", "" } },
+    { "the graphs have a linear y-axis",
+      commit_steadily,
+      "\xf8",
+      { "        0 +", "linear scales" } },
+    { "the graphs name the key for a load",
+      stop_commits,
+      "\xf8",
+      { "W starts a client load", " W load " } },
+    { "the latest event has a label", lag_behind, "\xf7", { " latest ", "" } },
+    { "the lanes explain their words",
+      lose_replies,
+      "\xf7z",
+      { "vote? asks for a vote", "ack confirms them" } },
+    { "the peer pane sorts its keys", add_keys, "1\xf6jjj", { "3  k1=c  k2=a  k10=b", "" } },
     { "a dead leader has lost its volatile state",
       kill_leader,
       "2\xf6",
@@ -153,7 +185,7 @@ static const struct fault_row {
     { "under load, the log is one band per term",
       lag_at_full_speed,
       "",
-      { " behind: 56", "====== [+0]" } },
+      { " behind: 56", "======     " } },
     { "the sliders say which links the keys change",
       delay_one_link,
       "\xfa",
@@ -162,12 +194,15 @@ static const struct fault_row {
     { "graphs show the current value and a scale",
       commit_steadily,
       "\xf8",
-      { "slowest commit    21.0 ms  ####", "  peak 21.0 ms" } },
+      { "slowest commit  21.0 ms  25.0 ms +", "peak            21.0 ms" } },
     { "a graph shows how long clients wait",
       wait_for_a_leader,
       "\xf8",
-      { "client wait         2.3 s", "call to answer" } },
-    { "follower lag has a graph", commit_steadily, "\xf8", { "entries behind  ", "  peak 30" } },
+      { "client wait       2.3 s    2.5 s +", "call to answer" } },
+    { "follower lag has a graph",
+      commit_steadily,
+      "\xf8",
+      { "entries behind  ", "peak                 30" } },
     { "the graphs explain their marks", mark_pause, "\xf8", { " p  ", "p pause" } },
     { "the lanes count repeated losses",
       lose_replies,
@@ -219,8 +254,43 @@ static void active_links_come_first_and_the_rest_are_counted(void **state)
     char *text = frame_text(model, view, 160, 50);
     const char *active = strstr(text, " 5 > 4 "), *idle = strstr(text, " 1 > 2 ");
     assert_true(active != NULL && idle != NULL && active < idle);
-    assert_non_null(strstr(idle, " 11 more  "));
+    assert_non_null(strstr(idle, " 11 more links (z zoom)"));
     free(text);
+    free(view);
+    free(model);
+}
+
+static void small_panes_count_the_rows_that_they_omit(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    type_keys(view, model, "2\xf6");
+    char *text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, " more rows (j scrolls down)"));
+    free(text);
+    for (uint32_t from = 1; from <= 4; from++)
+        model->cluster.link[from][5] = (struct model_link){ .rule.cut = true, .dropped = 1 };
+    model->cluster.link[4][5].held = 1;
+    type_keys(view, model, "\xf4");
+    text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, " with faults (z zoom)"));
+    assert_non_null(strstr(text, " 4 > 5 ")); /* idle links don't displace an active one */
+    free(text);
+    free(view);
+    free(model);
+}
+
+static void load_key_starts_and_stops_the_load(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    for (int is_on = 0; is_on <= 1; is_on++) {
+        model->cluster.page.load_on = is_on;
+        keys_handle(view, model, false, 'W');
+        assert_string_equal(view->outgoing, is_on ? "load off" : "load 50/s");
+    }
     free(view);
     free(model);
 }
@@ -278,6 +348,8 @@ int main(void)
 {
     GROUP_ROWS(fault_rows, name, fault_is_shown_at_every_size);
     GROUP_TEST(active_links_come_first_and_the_rest_are_counted);
+    GROUP_TEST(small_panes_count_the_rows_that_they_omit);
+    GROUP_TEST(load_key_starts_and_stops_the_load);
     GROUP_TEST(numbers_name_the_longest_election);
     GROUP_TEST(header_shows_no_rate_while_the_clock_is_stopped);
     GROUP_TEST(numbers_add_up_the_counters_of_links_and_clients);

@@ -267,8 +267,8 @@ static const struct home_row {
       160,
       50,
       "",
-      { " 1 conflicting, 100 behind", "![+1]" } },
-    { "a new load has bars at once", new_load, 120, 40, "", { "=== [+0]" } },
+      { " entry 6 conflicts, 100 behind", "![+1]" } },
+    { "a new load has bars at once", new_load, 120, 40, "", { " 4 ==========", "![+0]" } },
     { "a light load keeps its cells", light_load, 120, 40, "", { " 499     500", "![+" } },
 };
 

@@ -33,13 +33,13 @@ static const struct message_row {
 } message_rows[] = {
     { "a prompt message has one row",
       { SENT(1, 1), ARRIVED(1, 1, 11) },
-      { "<---o   |   |   |  2 > 1 append 1, term 4 (prev" } },
+      { "<---o   |   |   |  2 > 1 append 1, term 4                  10.0 ms" } },
     { "the sending of a broadcast lists the messages in flight",
       { SENT(1, 1), SENT(3, 1), ARRIVED(1, 1, 11) },
       { "|   o   |   |   |  2 > 3 append 1", "<---o   |   |   |  2 > 1 append 1" } },
     { "a delayed message has two rows",
       { SENT(1, 1), ARRIVED(1, 1, 51) },
-      { "|   o   |", "<---o   |   |   |  2 > 1 append 1, term 4, 50.00 ms" } },
+      { "|   o   |", "<---o   |   |   |  2 > 1 append 1, term 4                  50.0 ms" } },
     { "an overtaken message has two rows",
       { SENT(1, 1), SENT(1, 2), ARRIVED(1, 2, 3), ARRIVED(1, 1, 4) },
       { "|   o   |   |   |  2 > 1 append 1", "<---o   |   |   |  2 > 1 append 2",
@@ -273,9 +273,10 @@ static void probe_is_not_called_a_heartbeat(void **state)
     for (empty.detail = 4; empty.detail <= 5; empty.detail++) add_message(model, empty);
     empty.prev_index = 8;
     add_message(model, empty);
-    assert_rows(model, (const char *[]){ "|   *", "<---o   |   |   |  2 > 1 heartbeat",
-                                         "<---o   |   |   |  2 > 1 probe, term 4",
-                                         "<---o   |   |   |  2 > 1 heartbeat", NULL });
+    assert_rows(model,
+                (const char *[]){ "|   *", "<---o   |   |   |  2 > 1 heartbeat",
+                                  "<---o   |   |   |  2 > 1 probe, term 4 (has entry 3 of term 0?)",
+                                  "<---o   |   |   |  2 > 1 heartbeat", NULL });
     free(model);
 }
 

@@ -339,8 +339,8 @@ static void each_bar_has_its_range(void **state)
     }
     state_derive(&model->cluster);
     char *frame = frame_text(model, view, 120, 40);
-    if (strstr(frame, " 1..709 710..900 ") == NULL) fail_msg("no ranges in\n%s", frame);
-    assert_non_null(strstr(frame, " 1 ===  4 ==="));
+    if (strstr(frame, " 1..709  710..900 ") == NULL) fail_msg("no ranges in\n%s", frame);
+    assert_non_null(strstr(frame, " 1 ====  4 ==="));
     free(frame);
     free(view);
     free(model);

@@ -35,7 +35,8 @@ static void text_row(struct chart *chart, const struct space_time_row *row)
                  cells[x].glyph == GLYPH_COUNT ? L' ' : glyph_char(&theme, cells[x].glyph));
     space_time_text(row, text, sizeof(text));
     if (is_proof)
-        space_time_add_fields(&(struct out){ text, sizeof(text), strlen(text) }, &row->event);
+        space_time_add_fields(&(struct out){ text, sizeof(text), strlen(text) }, &row->event,
+                              row->is_probe);
     put_utf8(chart->file, is_proof ? glyph_char(&theme, GLYPH_PROOF) : L' ');
     fprintf(chart->file, "%s\n", text);
 }

@@ -95,7 +95,7 @@ static void put_message(struct chart *chart, const struct message_event *message
     if (out) sent->at_us = at;
     else if (sent != NULL) at = MAX_OF(at, sent->at_us);
     chart->free_us[peer] = at + 1;
-    message_event_text(message, text, sizeof(text));
+    space_time_message_text(message, chart_row(chart, 0)->is_probe, text, sizeof(text));
     snprintf(name, sizeof(name), "%s %u: %s",
              out        ? "to"
              : received ? "from"

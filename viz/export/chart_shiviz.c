@@ -24,6 +24,7 @@ static void event(struct chart *chart, const struct trace_event *event, bool new
     char text[512], host[16];
     const char *separator = "";
     row.peers = peer_bit(event->kind == TRACE_SENT ? event->other : event->self);
+    row.is_probe = chart_row(chart, 0)->is_probe;
     clock->counts[event->self]++;
     if (message_event_decode(event, &message)) {
         struct sent *sent = message.event == TRACE_RECEIVED ? chart_sent(chart, &message) : NULL;

@@ -72,7 +72,8 @@ static void draw_text(struct chart *chart, const struct space_time_row *row, uin
 {
     char text[512];
     space_time_text(row, text, sizeof(text));
-    space_time_add_fields(&(struct out){ text, sizeof(text), strlen(text) }, &row->event);
+    space_time_add_fields(&(struct out){ text, sizeof(text), strlen(text) }, &row->event,
+                          row->is_probe);
     text_shorten(text, TEXT_CHARACTERS);
     unsigned long long y = row_y(number) + 4;
     if (proof_contains(&chart->proof, &row->event, row->peers))
@@ -107,7 +108,7 @@ static void draw_message(struct chart *chart, const struct message_event *messag
     fprintf(chart->body, "<path class=\"m %s%s\" d=\"M%d %lluL%d %llu\"%s><title>", class,
             row->is_copy ? " c" : "", x, from_y, end, y, received ? " marker-end=\"url(#a)\"" : "");
     char text[256];
-    message_event_text(message, text, sizeof(text));
+    space_time_message_text(message, row->is_probe, text, sizeof(text));
     put_escaped(chart->body, text);
     fputs("</title></path>\n", chart->body);
     if (!received)

@@ -39,6 +39,13 @@ static void split_vote(struct view *view, const struct model *model)
     else snprintf(view->outgoing, sizeof(view->outgoing), "timeout all");
 }
 
+static void toggle_load(struct view *view, const struct model *model)
+{
+    if (view_refuse_command(view)) return;
+    snprintf(view->outgoing, sizeof(view->outgoing), "load %s",
+             model->cluster.page.load_on ? "off" : "50/s");
+}
+
 /* Select the next or previous link of the selected peer. After the last link, clear the link
  * selection. */
 static void select_link(struct view *view, const struct model *model, bool back)
@@ -126,6 +133,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
         view->marks_used = false;
         break;
     case VIEW_SPLIT_VOTE: split_vote(view, model); break;
+    case VIEW_LOAD: toggle_load(view, model); break;
     case VIEW_SAVE: snprintf(view->outgoing, sizeof(view->outgoing), "save"); break;
     case VIEW_CLEAR: clear_view(view, model); break;
     case VIEW_PANE: view_show_pane(view, (view->pane + 1) % PANE_COUNT); break;

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- texts ---- */
@@ -227,4 +228,23 @@ bool entries_has_noop(const struct model *model, uint64_t index)
         if (text != NULL && strcmp(text, entry_kind_name(ENTRY_NOOP)) == 0) return true;
     }
     return false;
+}
+
+/* Compare two items by their keys, so that k2 comes before k10. */
+static int compare_items(const void *a, const void *b)
+{
+    struct preview_item items[] = { *(const struct preview_item *)a,
+                                    *(const struct preview_item *)b };
+    for (size_t i = 0; i < COUNT(items); i++) items[i].text[strcspn(items[i].text, "=")] = '\0';
+    return strverscmp(items[0].text, items[1].text);
+}
+
+uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,
+                              struct preview_item items[PREVIEW_ITEMS])
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < PREVIEW_ITEMS; i++)
+        if (texts->state[id].items[i].text[0] != '\0') items[count++] = texts->state[id].items[i];
+    qsort(items, count, sizeof(items[0]), compare_items);
+    return count;
 }

@@ -29,6 +29,9 @@ struct entry_texts {
     struct entry_text texts[TEXT_INDEXES][TEXTS_PER_INDEX];
 };
 
+/* Copy the known items of a peer's state machine, sorted by key. Return their number. */
+uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,
+                              struct preview_item items[PREVIEW_ITEMS]);
 /* Read the preview pages of all peers. */
 void entries_read(struct entry_texts *texts, const struct region *region, uint32_t peers);
 /* Add the command of one entry of `peer`. The index must not be 0. The command is untrusted. */

@@ -293,12 +293,15 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
         out_add(&out, ", %.2f ms", (double)(message.time_ns - message.detail) / 1e6);
 }
 
-void space_time_add_fields(struct out *out, const struct trace_event *event)
+void space_time_add_fields(struct out *out, const struct trace_event *event, bool is_probe)
 {
     struct message_event message;
     if (!message_event_decode(event, &message) || message.kind != MESSAGE_APPEND_REQUEST) return;
     if (message.event != TRACE_SENT && message.event != TRACE_RECEIVED) return;
-    out_add(out, " (prev %llu term %llu", U(message.prev_index), U(message.prev_term));
+    if (message.prev_index == 0) out_add(out, " (start of the log");
+    else
+        out_add(out, is_probe ? " (has entry %llu of term %llu?" : " (after %llu of term %llu",
+                U(message.prev_index), U(message.prev_term));
     if (message.event == TRACE_SENT) out_add(out, ", commit %llu", U(message.detail));
     out_add(out, ")");
 }

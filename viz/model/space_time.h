@@ -78,6 +78,6 @@ peer_set space_time_receivers(const struct space_time_row *row);
 /* Describe the row's event, for example "3 becomes leader of term 4 ...". */
 void space_time_text(const struct space_time_row *row, char *text, size_t size);
 /* If the event is an append request, add the fields that its receiver checks [R §5.3]. */
-void space_time_add_fields(struct out *out, const struct trace_event *event);
+void space_time_add_fields(struct out *out, const struct trace_event *event, bool is_probe);
 
 #endif

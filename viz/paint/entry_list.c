@@ -163,8 +163,9 @@ static void paint_items(const struct area *area, const struct model *model, uint
     if (area->columns - x < ITEMS_MIN || !entries_have_state(model, id)) return;
     put_text(area, 0, x, INK_TITLE, "state of %u: %" PRIu64 " keys", id,
              model->texts->state[id].keys);
-    for (int i = 0; i < (int)PREVIEW_ITEMS; i++)
-        put_text(area, 1 + i, x, INK_PLAIN, "%s", model->texts->state[id].items[i].text);
+    struct preview_item items[PREVIEW_ITEMS];
+    int count = (int)entries_sorted_items(model->texts, id, items);
+    for (int i = 0; i < count; i++) put_text(area, 1 + i, x, INK_PLAIN, "%s", items[i].text);
 }
 
 void paint_entries(const struct area *area, const struct model *model, const struct view *view)

@@ -2,11 +2,14 @@
  * the timeline's marks for faults and elections. */
 #include "viz/paint/paint.h"
 
+#include "base/text.h"
+#include "fault/command.h"
+
 #include <math.h>
 #include <string.h>
 
-/* Each graph has its name and current value on the left, and its peak on the right. */
-enum { LEFT = 27, RIGHT = 15, MIN_PLOT = 10, TICK_COLUMNS = 12 };
+/* The name and the current value of a graph end at column LABELS. Its y-axis follows. */
+enum { LABELS = 23, LEFT = 34, RIGHT = 1, MIN_PLOT = 10, TICK_COLUMNS = 12 };
 enum { EIGHTHS = 8, ROOMY_ROWS = 4, MAX_ROWS = 10 };
 enum { MIN_SPAN = 10 * NUMBER_CELLS_PER_S, MAX_SPAN = 60 * NUMBER_CELLS_PER_S };
 
@@ -80,21 +83,43 @@ static const char *text_value(enum series series, uint64_t value, char text[32])
     return text;
 }
 
+/* Return the top of a y-axis: the first round number that is at least `peak`. */
+static uint64_t round_top(uint64_t peak)
+{
+    static const uint64_t tenths[] = { 10, 15, 20, 25, 30, 40, 50, 60, 80, 100 };
+    uint64_t unit = 1;
+    size_t i = 0;
+    while (unit <= peak / 10) unit *= 10;
+    while (unit * tenths[i] / 10 < peak) i++;
+    return unit * tenths[i] / 10;
+}
+
 /* ---- one graph ---- */
 
 /* Fill the area below the values, on a faint baseline. A value above 0 is always visible. */
-static void paint_values(const struct area *plot, const struct graph *graph, uint64_t peak)
+static void paint_values(const struct area *plot, const struct graph *graph, uint64_t top)
 {
     const wchar_t *blocks = plot->theme->ascii ? L"_..::###" : L"▁▂▃▄▅▆▇█";
-    double top = (double)MAX_OF(peak, series_rows[graph->series].least_top);
-    int full = EIGHTHS * plot->rows - 2; /* leave a gap below the graph above */
+    int full = EIGHTHS * plot->rows - EIGHTHS / 2; /* the top label is in the middle of its row */
+    if (plot->rows == 1) full = EIGHTHS - 2;
     put_fill(plot, plot->rows - 1, 0, plot->columns, INK_FAINT, blocks[0]);
     for (int x = 0; x < plot->columns; x++) {
         uint64_t value = largest(graph, x, plot->columns);
-        int height = MAX_OF((int)lround((double)value / top * full), value > 0);
+        int height = MAX_OF((int)lround((double)value / (double)top * full), value > 0);
         for (int y = plot->rows - 1; height > 0; y--, height -= EIGHTHS)
             put_char(plot, y, x, series_rows[graph->series].ink,
                      blocks[MIN_OF(height, EIGHTHS) - 1]);
+    }
+}
+
+/* Draw the y-axis to the left of the plot, with its top value and 0. */
+static void paint_y_axis(const struct area *area, const char *top)
+{
+    for (int y = 0; y < area->rows; y++) {
+        const char *label = y == 0 ? top : y == area->rows - 1 ? "0" : "";
+        put_text(area, y, LEFT - 2 - (int)strlen(label), INK_QUIET, "%s", label);
+        put_glyph(area, y, LEFT - 1, INK_FAINT,
+                  label[0] != '\0' ? GLYPH_BRANCH_LEFT : GLYPH_DIVIDER);
     }
 }
 
@@ -104,21 +129,19 @@ static void paint_graph(const struct area *area, const struct graph *graph,
     enum series series = graph->series;
     struct area plot = area_part(area, 0, LEFT, area->rows, graph->columns);
     uint64_t now = current_value(model, series), peak = MAX_OF(largest(graph, 0, 1), now);
+    uint64_t top = round_top(MIN_OF(MAX_OF(peak, series_rows[series].least_top), UINT32_MAX));
     char text[32];
-    int y = area->rows - 1;
     bool has_only_commits = series == LATENCY && !numbers_know_clients(graph->numbers);
-    put_text(area, y, 0, INK_STRONG, "%s",
+    put_text(area, 0, 0, now > 0 ? series_rows[series].ink : INK_QUIET, "%*s", LABELS,
+             text_value(series, now, text));
+    put_text(area, 0, 0, INK_STRONG, "%s",
              has_only_commits ? "slowest commit" : series_rows[series].title);
-    const char *value = text_value(series, now, text);
-    put_text(area, y, LEFT - 2 - (int)strlen(value), now > 0 ? series_rows[series].ink : INK_QUIET,
-             "%s", value);
-    paint_values(&plot, graph, peak);
     if (peak > 0)
-        put_text(area, y, LEFT + graph->columns + 2, INK_QUIET, "peak %s",
-                 text_value(series, peak, text));
+        put_text(area, 1, 0, INK_QUIET, "peak%*s", LABELS - 4, text_value(series, peak, text));
+    paint_y_axis(area, text_value(series, top, text));
+    paint_values(&plot, graph, MAX_OF(top, peak));
     if (series == COMMITS && peak == 0 && !view->past && !model->cluster.page.load_on)
-        put_if_fits(&plot, y, MAX_OF(plot.columns / 2 - 13, 0), INK_QUIET,
-                    " :load 50/s starts a load ");
+        put_text(&plot, 0, put_text(&plot, 0, 2, INK_KEY, "W"), INK_QUIET, " starts a client load");
 }
 
 /* ---- the time axis ---- */
@@ -139,8 +162,7 @@ static int column_of(const struct graph *graph, uint64_t cell)
     return (int)((scaled + graph->span - 1) / graph->span);
 }
 
-/* Draw the time axis with its marks, and with the times that leave the marks visible. Return the
- * marks as a set of bits. */
+/* Draw a row of times and a row of marks. Return the marks as a set of bits. */
 static uint32_t paint_time_axis(const struct area *axis, const struct graph *graph)
 {
     static const uint64_t steps_s[] = { 2, 5, 10, 20 };
@@ -151,29 +173,44 @@ static uint32_t paint_time_axis(const struct area *axis, const struct graph *gra
     for (size_t i = 1; i < COUNT(steps_s) && column_of(graph, graph->first + step) < TICK_COLUMNS;
          i++)
         step = steps_s[i] * NUMBER_CELLS_PER_S;
-    int next_mark = axis->columns + 1;
     for (uint64_t i = graph->first + graph->span; i-- > graph->first;) {
         int x = column_of(graph, i);
         int length = (int)strcspn(text_time(i * NUMBER_CELL_NS, time), ".");
         enum timeline_mark mark =
             i <= numbers->cell ? numbers->cells[i % NUMBER_CELLS].mark : TIMELINE_NO_MARK;
         if (mark != TIMELINE_NO_MARK) {
-            put_timeline_mark(axis, 0, x, mark);
+            put_timeline_mark(axis, 1, x, mark);
             marks |= 1U << mark;
-            next_mark = x;
         }
-        if (i % step == 0 && x + length < next_mark)
+        if (i % step == 0 && x + length <= axis->columns)
             put_text(axis, 0, x, INK_QUIET, "%.*s", length, time);
     }
     return marks;
 }
 
-/* Explain the marks from column `x` on. Return the column after the last word. */
-static int paint_legend(const struct area *area, int y, int x, uint32_t marks)
+/* Name the peers that the graph "entries behind" excludes, and explain the marks. */
+static void paint_legend(const struct area *row, const struct cluster_state *cluster,
+                         uint32_t marks)
 {
+    char text[PEER_MAX * 3 + 64];
+    struct out out = { text, sizeof(text), 0 };
+    peer_set dead = 0, paused = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        if (!cluster->peer[id].process.alive) dead |= peer_bit(id);
+        else if (cluster->peer[id].process.paused) paused |= peer_bit(id);
+    }
+    int x = LEFT;
+    if ((dead | paused) != 0) {
+        out_add(&out, "entries behind omits %s peer%s ",
+                paused == 0 ? "dead"
+                : dead == 0 ? "paused"
+                            : "dead or paused",
+                peer_count(dead | paused) > 1 ? "s" : "");
+        out_peers(&out, dead | paused);
+        x = put_text(row, 0, 0, INK_QUIET, "%s", text) + 4;
+    }
     for (enum timeline_mark mark = TIMELINE_ELECTION; mark <= TIMELINE_UNSAFE; mark++)
-        if (marks & 1U << mark) x = put_timeline_symbol(area, y, x, mark);
-    return x - 2;
+        if (marks & 1U << mark) x = put_timeline_symbol(row, 0, x, mark);
 }
 
 /* ---- all graphs ---- */
@@ -187,23 +224,18 @@ int paint_graphs(const struct area *area, const struct model *model, const struc
     choose_time(&graph);
     /* the first election alone does not deserve the graph "no leader" */
     bool was_leaderless = model->numbers.leader_gaps.longest_ns > 0 && largest(&graph, 0, 1) > 0;
-    int count = was_leaderless && area->rows - 2 >= SERIES_COUNT * ROOMY_ROWS ? SERIES_COUNT : SENT;
+    int count = was_leaderless && area->rows - 3 >= SERIES_COUNT * ROOMY_ROWS ? SERIES_COUNT : SENT;
     /* an empty row separates the graphs if each still gets two rows */
-    int gap = (area->rows - 1) / count > 2;
-    int rows = MIN_OF(MAX_OF((area->rows - 2 + gap) / count, 1), MAX_ROWS), y = count * rows - gap;
+    int gap = (area->rows - 2) / count > 2;
+    int rows = MIN_OF(MAX_OF((area->rows - 3 + gap) / count, 1), MAX_ROWS), y = count * rows - gap;
     for (int i = 0; i < count; i++) {
         struct area part = area_part(area, i * rows, 0, rows - gap, area->columns);
         graph.series = (enum series)i;
         paint_graph(&part, &graph, model, view);
     }
-    struct area axis = area_part(area, y, LEFT, 1, graph.columns);
-    struct area hidden = area_part(area, 0, 0, 0, area->columns);
-    uint32_t marks = paint_time_axis(&axis, &graph);
-    /* in a small pane, a short legend saves a row by standing next to the axis */
-    if (rows == 1 && paint_legend(&hidden, 0, 0, marks) + 2 <= LEFT) {
-        paint_legend(area, y, 0, marks);
-        return y + 1;
-    }
-    paint_legend(area, y + 1, rows == 1 ? 0 : LEFT, marks);
-    return y + 2;
+    struct area axis = area_part(area, y, LEFT, 2, graph.columns);
+    struct area legend = area_part(area, y + 2, 0, 1, area->columns);
+    put_text(area, y, 0, INK_QUIET, "linear scales");
+    paint_legend(&legend, &model->cluster, paint_time_axis(&axis, &graph));
+    return y + 3;
 }

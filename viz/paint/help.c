@@ -121,7 +121,7 @@ static void explain_the_rest(const struct area *area, int y, bool replay)
         { "b", "big type" },
         { "R", "save run" },
         { "S", "manual mode" },
-        { ":load 50/s", "start clients" },
+        { "W", "client load" },
         { ":save run.html", "web page" },
     };
     enum { REPLAY_KEYS = 4 };

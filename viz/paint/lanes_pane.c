@@ -8,6 +8,7 @@
 #include <string.h>
 
 enum { TIME_WIDTH = 11, SENTENCE = 34, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_MAX_WIDTH = 10 };
+enum { FLIGHT_TIME_END = 64, GLOSSARY_ROWS = 18 /* a lower pane has no glossary */ };
 enum { LOAD_PER_S = 10, WRAP_INDENT = 2, OLD_STORY_S = 10 };
 
 /* A row of the diagram as the pane shows it. */
@@ -44,6 +45,12 @@ static int text_column(const struct visible_lanes *lanes)
     return TIME_WIDTH + (int)lanes->count * lanes->width + 1;
 }
 
+/* Return the column at which the flight times of messages end. */
+static int flight_time_end(const struct area *area, const struct visible_lanes *lanes)
+{
+    return MIN_OF(area->columns - 1, text_column(lanes) + FLIGHT_TIME_END);
+}
+
 /* Draw the numbers of the peers, and a legend. If the lanes are narrow, draw only the last
  * digit. */
 static void paint_lane_titles(const struct area *area, const struct model *model,
@@ -62,9 +69,8 @@ static void paint_lane_titles(const struct area *area, const struct model *model
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_RIGHT, "arrived");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LINK_CUT, "lost");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_MARK, "event");
-    int hint = area->columns - (int)strlen("z full text ");
-    if (!view->zoom && hint >= x)
-        put_text(area, 0, put_text(area, 0, hint, INK_KEY, "z"), INK_QUIET, " full text");
+    int title = flight_time_end(area, lanes) - (int)strlen("flight time");
+    if (!view->zoom && title >= x) put_text(area, 0, title, INK_TITLE, "flight time");
     if (lanes->count < model->cluster.peers)
         put_text(area, 0, 1, INK_QUIET, "%u..%u", lanes->first, lanes->first + lanes->count - 1);
 }
@@ -126,7 +132,7 @@ static void abbreviate(char *text, size_t width)
     }
 }
 
-/* Remove the latency from "heartbeat, term 7, 7.83 ms (prev 39 term 1)". */
+/* Remove the latency from "heartbeat, term 7, 7.83 ms", because it has its own column. */
 static void remove_latency(char *text)
 {
     char *unit = strstr(text, " ms");
@@ -143,9 +149,12 @@ static void describe_row(const struct shown_row *shown, const struct model *mode
     uint64_t index = model->proof.index;
     bool is_full = width >= size, is_prompt = shown->sent != NULL && event->kind == TRACE_RECEIVED;
     space_time_text(&shown->row, text, size);
-    if (is_prompt && !is_full) remove_latency(text);
+    if (event->kind == TRACE_RECEIVED && !is_full) remove_latency(text);
     struct out out = { text, size, strlen(text) };
-    space_time_add_fields(&out, is_prompt && is_full ? shown->sent : event);
+    /* the previous entry matters only during a repair, or in the proof of a failure */
+    if (is_full || shown->row.is_probe || shown->row.is_cause || model->proof.count > 0)
+        space_time_add_fields(&out, is_prompt && is_full ? shown->sent : event,
+                              shown->row.is_probe);
     bool has_named_entry = event->kind == TRACE_PROPOSED &&
                            event->first_index < event->last_index && event->first_index <= index &&
                            index <= event->last_index;
@@ -155,7 +164,6 @@ static void describe_row(const struct shown_row *shown, const struct model *mode
     else sentence_add_commands(&out, event, model);
     if (event->kind == TRACE_UNSAFE)
         text[strcspn(text, "(")] = '\0'; /* paint_latest has the rule */
-    if (event->kind == TRACE_RECEIVED && strlen(text) > width) remove_latency(text);
     abbreviate(text, width);
     if (event->kind == TRACE_BECAME_CANDIDATE) text_shorten(text, width);
     else sentence_shorten_text(text, event->kind, width);
@@ -221,6 +229,20 @@ static bool is_routine_loss(const struct space_time_row *row)
            (message.kind == MESSAGE_APPEND_REQUEST || message.kind == MESSAGE_APPEND_REPLY);
 }
 
+/* If a message has arrived, draw its flight time up to column `end`, but not before column x. */
+static void paint_flight_time(const struct area *area, int y, int x, int end,
+                              const struct trace_event *event)
+{
+    struct message_event message;
+    char text[32];
+    if (event->kind != TRACE_RECEIVED || !message_event_decode(event, &message) ||
+        message.time_ns <= message.detail)
+        return;
+    text_us((uint32_t)MIN_OF((message.time_ns - message.detail) / NS_PER_US, UINT32_MAX), text);
+    if (end - (int)strlen(text) > x)
+        put_text(area, y, end - (int)strlen(text), INK_QUIET, "%s", text);
+}
+
 /* Draw a row, apart from its time. Return the number of screen rows that it takes. */
 static int paint_row(const struct area *area, int y, const struct model *model,
                      const struct view *view, const struct shown_row *shown,
@@ -246,6 +268,9 @@ static int paint_row(const struct area *area, int y, const struct model *model,
         if (put_text(area, y + i, x + indent, ink, "%.*s", length, part) > area->columns)
             put_glyph(area, y + i, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
     }
+    if (!is_shown_in_full(row, view))
+        paint_flight_time(area, y, x + (int)strlen(text), flight_time_end(area, lanes),
+                          &row->event);
     put_hit(area, y, 0, rows, area->columns, (struct hit){ HIT_MOMENT, row->position, 0 });
     return rows;
 }
@@ -442,8 +467,29 @@ static void fit_rows(struct shown_rows *shown, const struct area *area, const st
     }
 }
 
-void paint_space_time(const struct area *area, const struct model *model, const struct view *view)
+/* If there is room, explain the names of messages in the last row. Return the other rows. */
+static struct area paint_glossary(const struct area *area, const struct model *model,
+                                  const struct view *view)
 {
+    static const char *const words[][2] = { { "vote?", "asks for a vote" },
+                                            { "append", "carries log entries" },
+                                            { "ack", "confirms them" },
+                                            { "probe", "looks for the last matching entry" } };
+    bool has_user_nodes = model->output[1].path[0] != '\0'; /* they name their own messages */
+    if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || model->proof.count > 0 ||
+        has_user_nodes)
+        return *area;
+    for (int i = 0, x = 1, y = area->rows - 1; i < (int)COUNT(words); i++) {
+        if (x + (int)(strlen(words[i][0]) + strlen(words[i][1])) >= area->columns) break;
+        x = put_text(area, y, x, INK_PLAIN, "%s ", words[i][0]);
+        x = put_text(area, y, x, INK_QUIET, "%s", words[i][1]) + 3;
+    }
+    return area_part(area, 0, 0, area->rows - 1, area->columns);
+}
+
+void paint_space_time(const struct area *pane, const struct model *model, const struct view *view)
+{
+    const struct area rest = paint_glossary(pane, model, view), *area = &rest;
     struct shown_rows shown;
     struct visible_lanes lanes = visible_lanes(area, model, view->selected);
     char time[32];

@@ -1,6 +1,7 @@
 /* viz/paint/latest_event.c - the row or the box with the last important event, or with the current
  * event of a recording. */
 #include "viz/model/recording.h"
+#include "viz/paint/panes.h"
 #include "viz/paint/sentence.h"
 #include "viz/view/lesson_strip.h"
 
@@ -121,6 +122,9 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     if (line == &recorded)
         x = put_text(area, 0, x, INK_TITLE, "event %" PRIu64 " of %" PRIu64 " ", view->at,
                      recording_end(model->recording) - 1);
+    else if (view->pane != PANE_CLUSTER && !view->big_type)
+        x = put_text(area, 0, x, INK_STRONG,
+                     area->columns >= LONG_LABEL_COLUMNS ? " latest event  " : "latest ");
     x = put_text(area, 0, x, INK_QUIET, "%s ", text_time(sentence.time_ns, text));
     if (line->event.kind == TRACE_KILLED && line != &recorded)
         sentence_add_survivors(&sentence, &model->cluster);

@@ -319,12 +319,15 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     int end = place_explanation(&layout, all, bottom, view);
     struct area above = area_part(all, 0, 0, end, all->columns);
     bool has_peers = !view->zoom && !view->big_type;
+    /* the graphs need the rows that the table of peers would take */
+    bool has_only_graphs =
+        has_peers && view->pane == PANE_NUMBERS && !view->help && all->rows < TALL_CELL_ROWS;
     /* a long explanation also covers the lower edge of the boxes, so that no peer moves */
     bottom = MIN_OF(bottom, end + 1 + (all->rows < STATUS_ROWS));
     layout.pane = area_part(all, 2, 0, bottom - 2, all->columns);
     bool has_sidebar = has_peers && place_sidebar(&layout, all, model, view);
     bool has_side_logs = has_peers && !has_sidebar && is_slide(&above, model, view);
-    has_peers = has_peers && !has_side_logs && !has_sidebar;
+    has_peers = has_peers && !has_side_logs && !has_sidebar && !has_only_graphs;
     layout.tabs =
         area_part(all, 1, 0, has_sidebar || (!view->big_type && !view->help), all->columns);
     int y = 1 + layout.tabs.rows;
@@ -338,8 +341,8 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     }
     if (has_sidebar && view->help) place_help(&layout, all->columns);
     if (has_peers && !view->help) place_more_panes(&layout, model, view);
-    layout.has_boxes =
-        layout.side_pane_count > 0 || has_sidebar || (all->rows >= ROOMY_ROWS && !view->zoom);
+    layout.has_boxes = layout.side_pane_count > 0 || has_sidebar || has_only_graphs ||
+                       (all->rows >= ROOMY_ROWS && !view->zoom);
     if (view->help && view->help_top == 0) indent_for_callouts(&layout);
     return layout;
 }

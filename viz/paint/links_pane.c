@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 5, TABLE_COLUMNS = 59 };
+enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 6, TABLE_COLUMNS = 59 };
 enum { DETAILS_ROWS = 8 }; /* the selected link needs these rows for its counters and a few bars */
 
 /* Add a delay in at most `width` columns: "+20ms", "10-20ms", "<20ms" or else "slow". */
@@ -92,12 +92,12 @@ static int link_rank(const struct model *model, uint32_t from, uint32_t to)
     const struct model_link *link = &model->cluster.link[from][to];
     const struct process_page *receiver = &model->cluster.peer[to].process;
     if (from == to) return RANKS;
-    if (!link_rule_is_faultless(&link->rule)) return link->dropped > 0 ? 0 : 1;
-    if (link->sent == 0) return RANKS;
     bool is_idle = recent_rate(model, from, to) == 0 && link->held == 0;
-    if ((receiver->paused || !receiver->alive) && (!is_idle || link->queued_bytes > 0)) return 2;
-    if (!is_idle) return 3;
-    return link->dropped > 0 ? 4 : RANKS;
+    if (!link_rule_is_faultless(&link->rule)) return link->dropped == 0 ? 2 : is_idle;
+    if (link->sent == 0) return RANKS;
+    if ((receiver->paused || !receiver->alive) && (!is_idle || link->queued_bytes > 0)) return 3;
+    if (!is_idle) return 4;
+    return link->dropped > 0 ? 5 : RANKS;
 }
 
 /* Write the share of the recent messages that were lost, or "-" if there were none. Return the ink
@@ -134,8 +134,8 @@ static void paint_table_row(const struct area *area, int y, const struct model *
 }
 
 /* List the links from row `y` on: faulty ones, active ones, and idle ones that have lost messages.
- * If they don't fit, the last row counts the rest. Return the row after the last link. */
-static int paint_table(const struct area *area, int y, const struct model *model)
+ * If they don't fit, the last row counts the rest. Return the first free row. */
+static int paint_table(const struct area *area, int y, const struct model *model, bool can_zoom)
 {
     uint32_t peers = model->cluster.peers;
     int count = 0, omitted = 0, faulty = 0;
@@ -155,9 +155,10 @@ static int paint_table(const struct area *area, int y, const struct model *model
                 }
             }
     if (omitted == 0) return y;
-    int x = put_text(area, y, 2, INK_QUIET, "%d more", omitted);
-    if (faulty > 0) put_text(area, y, x, INK_QUIET, ", %d with faults", faulty);
-    return y;
+    int x = put_text(area, y, 2, INK_QUIET, "%d more links", omitted);
+    if (faulty > 0) x = put_text(area, y, x, INK_QUIET, ", %d with faults", faulty);
+    if (can_zoom) put_text(area, y, x, INK_QUIET, " (z zoom)");
+    return y + 1;
 }
 
 /* Draw a link as one glyph, for clusters with many peers. */
@@ -298,7 +299,8 @@ static void paint_link_details(const struct area *area, int y, const struct mode
 
 void paint_links(const struct area *area, const struct model *model, const struct view *view)
 {
-    int peers = (int)model->cluster.peers, room = area->rows - 1;
+    int peers = (int)model->cluster.peers;
+    int room = area->rows - 1 - (area->rows <= peers); /* the last row counts omitted peers */
     int width = MIN_OF((area->columns - LABEL) / peers, CELL_WIDEST);
     int skip = (int)first_visible(view->selected, (uint32_t)MAX_OF(room, 0), (uint32_t)peers) - 1;
     bool chosen = view->link_to != 0 && view->link_to <= model->cluster.peers;
@@ -330,10 +332,13 @@ void paint_links(const struct area *area, const struct model *model, const struc
         paint_link_details(area, peers + 2, model, view->selected, view->link_to);
         return;
     }
+    bool can_zoom = view->pane == PANE_LINKS && !view->zoom;
+    if (room < peers)
+        put_text(area, room + 1, 1, INK_QUIET, "%d more peers (j and k scroll)", peers - room);
     if (room <= peers + 1) return;
     int y = paint_warning(area, peers + 1, model);
     const char *legend = width < CELL_DETAILED ? "no faults" : "idle  /s messages sent";
     int legend_x = MIN_OF(area->columns, TABLE_COLUMNS) - 3 - (int)strlen(legend);
-    if (paint_table(area, y + (area->rows - y > 4), model) < area->rows)
+    if (paint_table(area, y + (area->rows - y > 4), model, can_zoom) < area->rows)
         put_symbol(area, area->rows - 1, legend_x, INK_QUIET, GLYPH_LINK_FINE, legend);
 }

@@ -71,7 +71,9 @@ static uint64_t run_begin(const struct model *model, const struct view *view, ui
 static int width_of(const struct grid *grid, uint64_t from, uint64_t to)
 {
     if (from == to) return grid->entry_width;
-    return MAX_OF(grid_digits(from) + grid_digits(to) + 3, grid->entry_width); /* "1..142 " */
+    /* long ranges would run together if only one space separated them */
+    int spaces = grid->has_two_rows || to < 10 ? 1 : 1 + grid->gap;
+    return MAX_OF(grid_digits(from) + 2 + grid_digits(to) + spaces, grid->entry_width);
 }
 
 static int older_width(const struct grid *grid, uint64_t last)
@@ -161,7 +163,7 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
         if (first > last_index || first < 2) continue;
         uint64_t begin = i > 2 ? page->term_runs[i - 2].first_index : 1;
         int range = grid_digits(begin) + (begin + 1 < first ? 2 + grid_digits(first - 1) : 0);
-        int width = MAX_OF(range, grid_digits(cluster->term) + 2) + grid->gap;
+        int width = MAX_OF(range + 1, grid_digits(cluster->term) + 2) + grid->gap;
         grid->slot[grid->count - 1].first = first;
         if (width > room) break;
         grid->slot[grid->count++] = (struct slot){ 1, first - 1, 0, width, 0 };

@@ -30,11 +30,16 @@ static const struct {
     enum glyph glyph;
     const char *meaning;
 } contents[CONTENT_COUNT] = {
-    [COMMITTED] = { GLYPH_COUNT, "committed" },  [UNCOMMITTED] = { GLYPH_COUNT, "awaiting commit" },
-    [VOLATILE] = { GLYPH_COUNT, "not on disk" }, [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
-    [OLDER] = { GLYPH_OLDER, "older" },          [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
-    [MATCH] = { GLYPH_MATCH, "match_index" },    [NEXT] = { GLYPH_NEXT, "next_index" },
-    [TAIL] = { GLYPH_COUNT, "awaiting commit" }, [DOOMED] = { GLYPH_DELETED, "deleted" },
+    [COMMITTED] = { GLYPH_COUNT, "committed" },
+    [UNCOMMITTED] = { GLYPH_COUNT, "awaiting commit" },
+    [VOLATILE] = { GLYPH_COUNT, "not on disk" },
+    [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
+    [OLDER] = { GLYPH_OLDER, "older" },
+    [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
+    [MATCH] = { GLYPH_MATCH, "matchIndex: last entry known to match" },
+    [NEXT] = { GLYPH_NEXT, "nextIndex: next entry to send" },
+    [TAIL] = { GLYPH_COUNT, "awaiting commit" },
+    [DOOMED] = { GLYPH_DELETED, "deleted" },
 };
 
 static enum content content_of_entry(const struct status_page *page, uint64_t index)
@@ -48,7 +53,7 @@ static enum ink ink_of_cell(enum content content, const struct model *model, uin
     if (content == COMMITTED) return ink_of_committed(model, term);
     if (content <= VOLATILE) return ink_of_pending(model, term);
     if (content == DOOMED) return INK_BADGE_DEAD;
-    return content < MATCH ? INK_BADGE : INK_STRONG;
+    return content < MATCH ? INK_BADGE : INK_LEADER;
 }
 
 /* Draw a cell. Committed entries are solid. Brackets or parentheses enclose the others: " 4 ",
@@ -98,7 +103,7 @@ static int put_legend_item(const struct area *area, int y, int x, enum content c
     if (legend_cells[content] != NULL)
         x = put_text(area, y, x, INK_QUIET, "%s", legend_cells[content]);
     else
-        x = put_glyph(area, y, x, content == COMMITTED ? sample : INK_QUIET,
+        x = put_glyph(area, y, x, content == COMMITTED || content >= MATCH ? sample : INK_QUIET,
                       content == COMMITTED ? GLYPH_COMMITTED : contents[content].glyph);
     return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
 }
@@ -125,7 +130,7 @@ int grid_paint_legend(const struct area *area, const struct grid *grid, enum ink
 static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum ink sample)
 {
     const struct area *area = &layout->legend;
-    const char *title = layout->peers_box.rows > 0 ? "" : "log:  ";
+    const char *title = layout->peers_box.rows > 0 ? "" : "log terms:  ";
     static const enum content optional[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
     /* below a table without a box, the legend is part of a line that also has keys */
     bool is_rule = layout->peers.columns > 0 && layout->peers_box.rows == 0;
@@ -290,7 +295,7 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
     }
     char count[32];
     uint64_t tail = page->last_index - MIN_OF(page->commit_index, page->last_index);
-    if (tail == 0 && lag > 0) return; /* "[+0]" would look healthy */
+    if (tail == 0 || lag > 0) return; /* paint_lag has a more important number */
     put_text(area, y, grid->slot[0].x + grid->slot[0].width, INK_QUIET, "[+%s]",
              text_short(tail, count));
 }
@@ -356,7 +361,7 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
 }
 
 /* Draw the leader's match_index and next_index for a follower, in the row below it. */
-static void paint_progress_marks(const struct area *area, int y, struct grid *grid,
+static void paint_progress_marks(const struct area *area, int y, const struct grid *grid,
                                  const struct model *model, uint32_t id)
 {
     uint32_t leader = model->cluster.leader;
@@ -368,14 +373,30 @@ static void paint_progress_marks(const struct area *area, int y, struct grid *gr
         bool next = follower->next_index >= slot->first && follower->next_index <= slot->last;
         if (match) put_cell(area, y, slot->x, slot->width - grid->gap - 2 * next, MATCH, model, 0);
         if (next) put_cell(area, y, slot->x + match, slot->width - grid->gap, NEXT, model, 0);
-        grid->seen |= (uint32_t)match << MATCH | (uint32_t)next << NEXT;
     }
+}
+
+/* Name the entries of a log that conflict with committed ones, from index `first` on. The note
+ * follows the term, or covers it if the row is short. If even that fails, count the entries. */
+static void paint_conflict(const struct area *area, int y, int x, const struct status_page *page,
+                           uint64_t first, uint64_t missing)
+{
+    char note[64], count[32];
+    int length =
+        first == page->last_index
+            ? snprintf(note, sizeof(note), " entry %llu conflicts", U(first))
+            : snprintf(note, sizeof(note), " %llu..%llu conflict", U(first), U(page->last_index));
+    if (x - 1 + length > area->columns)
+        length = snprintf(note, sizeof(note), " %s conflicting",
+                          text_short(page->last_index - first + 1, count));
+    int after = x + grid_digits(page->last_term) + 2;
+    put_note(area, y, after + length <= area->columns ? after : x - 1, note, missing);
 }
 
 void grid_paint_row(const struct area *area, int y, struct grid *grid, const struct model *model,
                     const struct view *view, uint32_t id)
 {
-    char note[48], count[32];
+    char note[48];
     const struct status_page *page = &model->cluster.peer[id].page;
     uint64_t missing = count_missing(&model->cluster, id);
     uint64_t matching = model->cluster.commit_index - missing;
@@ -386,13 +407,9 @@ void grid_paint_row(const struct area *area, int y, struct grid *grid, const str
     }
     if (grid->has_bands) paint_bands(area, y, grid, model, id);
     else paint_cells(area, y, grid, model, view, id);
-    if (grid->has_bands && missing > 0 && page->last_index > matching) {
-        int length = snprintf(note, sizeof(note), " %s conflicting",
-                              text_short(page->last_index - matching, count));
-        int x = grid->slot[0].x; /* the note follows the term, or covers it if the row is short */
-        int after = x + grid_digits(page->last_term) + 2;
-        put_note(area, y, after + length <= area->columns ? after : x - 1, note, missing);
-    } else paint_lag(area, y, grid, model, view, id);
+    if (grid->has_bands && missing > 0 && page->last_index > matching)
+        paint_conflict(area, y, grid->slot[0].x, page, matching + 1, missing);
+    else paint_lag(area, y, grid, model, view, id);
 }
 
 static void choose_columns(struct grid *grid, const struct layout *layout,
@@ -426,11 +443,9 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     if (is_narrow && !is_crowded && model->cluster.log_end > 0) {
         x = label_width;
         put_text(area, 0, 0, INK_TITLE, "index");
-        put_text(area, 1, 1, INK_TITLE, "term");
     } else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0) {
         bool has_letters = view->strip.lesson.peer_letters[0] != '\0';
-        x = put_text(area, 0, 1, INK_TITLE, "index") + 1 + has_letters;
-        if (has_table && !has_letters) put_text(area, 1, 2, INK_TITLE, "term");
+        x = put_text(area, 0, 1, INK_TITLE, "index") + 1 + (has_letters || !has_table);
     } else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
     if (has_bands) grid_choose_bands(&grid, area, &model->cluster, x);
     else choose_columns(&grid, layout, model, view, x);
@@ -472,7 +487,12 @@ static int paint_grid(const struct area *area, const struct model *model, const 
     layout.log.y++;
     layout.log.rows = MIN_OF(1 + (int)layout.visible * (layout.shows_progress ? 2 : 1), room - 1);
     paint_log_grid(&layout, model, view);
-    return layout.log.rows + 2;
+    int y = layout.log.rows + 1;
+    if (layout.shows_progress && model->cluster.leader != 0 && model->cluster.log_end > 0) {
+        int x = put_legend_item(area, y, 1, MATCH, INK_LEADER);
+        put_legend_item(area, y++, x + 2, NEXT, INK_LEADER);
+    }
+    return y + 1;
 }
 
 void paint_log_pane(const struct area *area, const struct model *model, const struct view *view)

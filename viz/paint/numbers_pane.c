@@ -8,6 +8,7 @@
 #include <string.h>
 
 enum { TABLE_ROWS = 7 };
+enum { ROOMY_ROWS = 21 }; /* a lower pane shows the tables only if it is zoomed */
 /* The widths of the labels in the two tables, of a value, and of each table. */
 enum { TIME_LABEL = 20, TOTAL_LABEL = 19, VALUE = 9 };
 enum { TIMES_COLUMNS = TIME_LABEL + 3 * VALUE + 3, TOTALS_COLUMNS = TOTAL_LABEL + VALUE };
@@ -119,10 +120,10 @@ static void paint_followers(const struct area *area, const struct cluster_state 
         uint64_t match = page->followers[id].match_index, next = page->followers[id].next_index;
         /* users' nodes do not report next_index */
         if (id == cluster->leader || next == 0) continue;
-        if (y == 0) put_text(area, y++, 3, INK_STRONG, "follower   match  in flight  unacked");
-        put_text(area, y, 3, INK_TITLE, "peer %u", id);
-        /* until the logs match somewhere, next_index is only a guess */
-        if (match == 0 && page->last_index > 0)
+        if (y == 0) put_text(area, y++, 3, INK_STRONG, "peer  matchIndex  in flight  unacked");
+        put_text(area, y, 3, INK_TITLE, "%4u", id);
+        if (!cluster->peer[id].process.alive) put_text(area, y++, 11, INK_DEAD, "%8s", "dead");
+        else if (match == 0 && page->last_index > 0) /* next_index is still only a guess */
             put_text(area, y++, 11, INK_QUIET, "%8s", "unknown");
         else
             put_text(area, y++, 11, INK_PLAIN, "%8llu %10llu %8llu", U(match),
@@ -194,10 +195,10 @@ void paint_numbers(const struct area *area, const struct model *model, const str
                       numbers_show_early_timeouts(numbers);
     /* The graphs leave room for the effect and the advice, so they keep their size when a fault
      * begins. */
-    struct area graphs = area_part(area, 0, 1, MAX_OF(area->rows - TABLE_ROWS - 3, GRAPH_MIN_ROWS),
-                                   area->columns - 1);
+    bool is_small = area->rows < (view->zoom ? GRAPH_MIN_ROWS + 2 + TABLE_ROWS : ROOMY_ROWS);
+    int rows = area->rows - 3 - (is_small ? 0 : TABLE_ROWS);
+    struct area graphs = area_part(area, 0, 1, MAX_OF(rows, GRAPH_MIN_ROWS), area->columns - 1);
     struct area hidden = area_part(area, 0, 0, 0, area->columns);
-    bool is_small = area->rows < GRAPH_MIN_ROWS + 2 + TABLE_ROWS;
     int y = paint_graphs(&graphs, model, view);
     int spare = area->rows - paint_effect(&hidden, y, &effect) - 1 - (is_small ? 0 : TABLE_ROWS);
     y += spare > 1;

@@ -265,8 +265,8 @@ void paint_badge_rows(const struct area *area, const struct model *model, const 
 int cluster_columns(uint32_t peers);
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);
 void paint_links(const struct area *area, const struct model *model, const struct view *view);
-void paint_space_time(const struct area *area, const struct model *model, const struct view *view);
-enum { GRAPH_MIN_ROWS = 6 };
+void paint_space_time(const struct area *pane, const struct model *model, const struct view *view);
+enum { GRAPH_MIN_ROWS = 7 };
 /* Draw as many graphs as fit, and return the number of rows that they use. */
 int paint_graphs(const struct area *area, const struct model *model, const struct view *view);
 void put_timeline_mark(const struct area *area, int y, int x, enum timeline_mark mark);

@@ -113,8 +113,8 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(OLDER, L'…', L':', "log: older entries")                                                     \
     X(UNKNOWN, L'·', L'.', "log: an entry that is too old to be known")                            \
     X(COMPACTED, L'≡', L'=', "log: a snapshot contains these entries")                             \
-    X(MATCH, L'o', L'o', "match_index: the leader knows that the peer has stored this entry")      \
-    X(NEXT, L'^', L'^', "next_index: the leader sends this entry next")                            \
+    X(MATCH, L'o', L'o', "matchIndex: the leader knows that the peer has stored this entry")       \
+    X(NEXT, L'^', L'^', "nextIndex: the leader sends this entry next")                             \
     X(LINK_FINE, L'·', L'.', "links: no faults")                                                   \
     X(LINK_CUT, L'✕', L'X', "links: cut")                                                          \
     X(LINK_FAULTY, L'≈', L'%', "links: drops, delays, duplicates, reorders or corrupts messages")  \

@@ -97,18 +97,19 @@ static void paint_runs(struct rows *rows, const struct model *model, const struc
     }
 }
 
-/* Draw the newest keys in the state machine, as many as fit in a row. */
+/* Draw the keys in the state machine in order, as many as fit in a row. */
 static void paint_state_machine(struct rows *rows, const struct model *model, uint32_t id)
 {
     if (!entries_have_state(model, id) || model->output[id].path[0] != '\0') return;
-    const struct preview_item *items = model->texts->state[id].items;
+    struct preview_item items[PREVIEW_ITEMS];
+    uint32_t known = entries_sorted_items(model->texts, id, items), i = 0;
     char count[32];
     row_begin(rows, "keys");
     row_add(rows, INK_PLAIN, "%s", text_count(model->texts->state[id].keys, count));
-    for (uint32_t i = 0; i < PREVIEW_ITEMS && items[i].text[0] != '\0'; i++) {
-        if (rows->x + 2 + (int)strlen(items[i].text) > rows->area->columns) break;
+    for (; i < known && rows->x + 4 + (int)strlen(items[i].text) <= rows->area->columns; i++)
         row_add(rows, INK_PLAIN, "  %s", items[i].text);
-    }
+    if (i < model->texts->state[id].keys)
+        put_glyph(rows->area, rows->y, rows->x + 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 
 static void paint_disk(struct rows *rows, const struct status_page *page)
@@ -228,4 +229,8 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     paint_clients(&rows, model, &model->cluster.peer[id].page);
     rows.y += gap;
     paint_peer_links(&rows, model, id);
+    if (rows.y < area->rows) return;
+    put_fill(area, area->rows - 1, 0, area->columns, INK_PLAIN, L' ');
+    put_text(area, area->rows - 1, LABEL, INK_QUIET, "%d more rows (j scrolls down)",
+             rows.y - area->rows + 2);
 }

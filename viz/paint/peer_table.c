@@ -134,7 +134,8 @@ static void paint_role(const struct cell *cell)
 static void paint_term(const struct cell *cell)
 {
     uint64_t term = cell->peer->page.term;
-    put_number(cell->area, cell->y, cell->x, ink_of_term(cell->model, term), cell->width, term);
+    enum ink ink = cell->peer->process.alive ? ink_of_term(cell->model, term) : INK_QUIET;
+    put_number(cell->area, cell->y, cell->x, ink, cell->width, term);
 }
 
 /* Draw the votes. If `room` columns are available, also write the count, such as "3 yes". Space
@@ -149,13 +150,15 @@ static void paint_votes(const struct cell *cell, int room)
     int length = snprintf(words, sizeof(words), "%u yes", yes);
     if (no > 0 && 2 * (int)peers + length + (int)strlen(" 1 no") <= room)
         length += snprintf(words + length, sizeof(words) - (size_t)length, " %u no", no);
+    if (summary_is_stale_leader(&cell->model->cluster, cell->id)) { /* its votes no longer count */
+        put_text(cell->area, cell->y, cell->x, INK_QUIET, "won term %" PRIu64, peer->page.term);
+        return;
+    }
     if (peer->page.role == LEADER)
         length =
             snprintf(words, sizeof(words), "%u of %u vote%s", yes, peers, peers > 1 ? "s" : "");
     if (peer->page.role == LEADER && 2 * (int)peers + length > room)
         length = snprintf(words, sizeof(words), "%u of %u", yes, peers);
-    if (summary_is_stale_leader(&cell->model->cluster, cell->id))
-        length = snprintf(words, sizeof(words), "won term %" PRIu64, peer->page.term);
     int pitch = 2 * (int)peers + length <= room ? 2 : 1, x = pitch * ((int)peers - 1) + 2;
     put_votes(cell->area, cell->y, cell->x, cell->width, cell->model, cell->id, pitch);
     if (x + length <= room) put_text(cell->area, cell->y, cell->x + x, INK_QUIET, "%s", words);

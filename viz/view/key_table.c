@@ -32,6 +32,7 @@ const char *key_help(enum view_key key, bool replay)
         { VIEW_LESS, NULL },
         { VIEW_MORE, NULL },
         { VIEW_SPLIT_VOTE, NULL },
+        { VIEW_LOAD, NULL },
         { VIEW_PROMPT, "type a time such as 1.5s, a log index, or save FILE" },
         { VIEW_QUIT, "quit" },
     };
