@@ -445,7 +445,7 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         put_text(area, 0, 0, INK_TITLE, "index");
     } else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0) {
         bool has_letters = view->strip.lesson.peer_letters[0] != '\0';
-        x = put_text(area, 0, 1, INK_TITLE, "index") + 1 + (has_letters || !has_table);
+        x = put_text(area, 0, 1, INK_TITLE, "index") + 1 + (has_letters || has_bands || !has_table);
     } else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
     if (has_bands) grid_choose_bands(&grid, area, &model->cluster, x);
     else choose_columns(&grid, layout, model, view, x);
