@@ -42,7 +42,7 @@ enum topic topic_find(const char *name);
  *   {a.invariant}                          an invariant
  *   {entries}, {clients}                   "entry 3", "a client" or "entries 3..5", "clients"
  *   {timeout}                              " after 170 ms without a heartbeat" (c), or "" if the
- *                                          election was requested
+ *                                          election was requested. A retry has "a majority"
  *   {sender}                               " (message from peer 2)", or "" if that is unknown
  *   {vote}                                 "its own vote" or "vote from 2"
  *   {stored_vote}                          "a vote for 2" or "no vote"
@@ -158,7 +158,8 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   PROMISED       precedes votes and acknowledgments. It shows what must be on the sender's disk:
  *                  the vote, and the log up to index a. It is omitted if nothing new was promised
  *   BECAME_CANDIDATE  waited_ns: how long it has waited for a leader (0 if the election was
- *                  requested or the time is unknown)
+ *                  requested or the time is unknown); extra: 1 if it was already a candidate,
+ *                  so the time counts from the start of its previous election
  *   BECAME_LEADER  extra: 1 if the leader appends an empty entry at once
  *   LOADED         follows STARTED: one event for each of the log's newest terms, oldest first
  *   APPENDED       one event for each term among the entries

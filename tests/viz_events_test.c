@@ -65,7 +65,7 @@ static void side_pane_shows_episodes_without_details(void **state)
     struct view *view = new_view(model, true);
     view->pane = PANE_CLUSTER;
     assert_pane(model, view,
-                "  1.000  action: kill 1\n"
+                "  1.000  action: kill 1: 4 of 5 left\n"
                 "  1.201  peers 3,5 vote for 2 in term 2\n"
                 "  1.210  peer 2 becomes leader of term 2\n"
                 "\n"

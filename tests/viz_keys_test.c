@@ -349,7 +349,7 @@ static void write_on_a_cut_off_leader_waits(void **state)
     assert_string_equal(view->outgoing, "put color red on 2");
     view->outgoing[0] = '\0';
     type_keys(view, model, "3wcolor red\n"); /* peer 3's side must first elect a leader */
-    assert_true(view->prompt.open && view->outgoing[0] == '\0');
+    assert_true(!view->prompt.open && view->outgoing[0] == '\0' && view->held_side != 0);
     free(view);
     free(model);
 }

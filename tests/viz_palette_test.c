@@ -162,6 +162,17 @@ static void late_leader_does_not_change_other_colors(void **state)
     assert_int_equal(led_terms_color(&terms, 2), 3);
 }
 
+/* An isolated candidate is in term 9 while the others elect leaders in earlier terms. */
+static void term_without_a_leader_keeps_its_color(void **state)
+{
+    static struct model isolated;
+    UNUSED(state);
+    enum ink before = ink_of_term(&isolated, 9);
+    led_terms_add(&isolated.cluster.led_terms, 2);
+    assert_int_equal(ink_of_term(&isolated, 9), before);
+    assert_int_not_equal(ink_of_term(&isolated, 2), before);
+}
+
 static void only_leaders_use_up_colors(void **state)
 {
     static const uint64_t led[] = { 1, 2, 4, 7, 64, 200, LED_TERMS_MAX, LED_TERMS_MAX + 1 };
@@ -234,6 +245,7 @@ int main(void)
         cmocka_unit_test(all_terms_have_different_colors),
         cmocka_unit_test(fills_are_calm),
         cmocka_unit_test(late_leader_does_not_change_other_colors),
+        cmocka_unit_test(term_without_a_leader_keeps_its_color),
         cmocka_unit_test(only_leaders_use_up_colors),
         cmocka_unit_test(logs_and_recordings_give_the_same_colors),
         cmocka_unit_test(edges_match_their_fills),

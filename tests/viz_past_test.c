@@ -338,9 +338,7 @@ static void dashboard_moves_to_a_typed_time(void **state)
     recording_free(recording);
 }
 
-/* The timeline does not mark reads, because they change nothing, although they are also log
- * entries. */
-static void timeline_marks_writes_but_not_reads(void **state)
+static void timeline_marks_neither_writes_nor_reads(void **state)
 {
     UNUSED(state);
     static const char *const commands[] = { "put a b", "get a", "get a" };
@@ -358,9 +356,8 @@ static void timeline_marks_writes_but_not_reads(void **state)
     }
     past_timeline(recording, NS_PER_S, &timeline);
     assert_int_equal(timeline.count, COUNT(commands));
-    assert_int_equal(timeline.cells[0].mark, TIMELINE_WRITE);
-    assert_int_equal(timeline.cells[1].mark, TIMELINE_NO_MARK);
-    assert_int_equal(timeline.cells[2].mark, TIMELINE_NO_MARK);
+    for (size_t i = 0; i < COUNT(commands); i++)
+        assert_int_equal(timeline.cells[i].faults.count, 0);
     recording_free(recording);
 }
 
@@ -460,7 +457,7 @@ int main(void)
         cmocka_unit_test(candidates_do_not_push_out_a_fault),
         cmocka_unit_test(split_vote_stays_in_the_event_list),
         cmocka_unit_test(dashboard_moves_to_a_typed_time),
-        cmocka_unit_test(timeline_marks_writes_but_not_reads),
+        cmocka_unit_test(timeline_marks_neither_writes_nor_reads),
         cmocka_unit_test(past_does_not_report_writes_as_lost),
         cmocka_unit_test(timeline_shows_the_term_of_the_leader),
         cmocka_unit_test(shortened_plan_step_keeps_its_command),

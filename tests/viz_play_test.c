@@ -38,7 +38,7 @@ static void timeline_is_as_long_as_its_recording(void **state)
     struct timeline *timeline = &model->timeline;
     past_timeline(recording, NS_PER_MS, timeline);
     uint64_t killed = 0;
-    while (killed < timeline->count && timeline->cells[killed].mark != TIMELINE_KILL) killed++;
+    while (killed < timeline->count && timeline->cells[killed].faults.count == 0) killed++;
     assert_in_range(timeline->count, 240, 241);
     assert_in_range(killed, 119, 121);
     assert_int_equal(timeline->end_ns, 8100 * NS_PER_MS);
@@ -53,7 +53,7 @@ static void timeline_is_as_long_as_its_recording(void **state)
     enum { TIMES = 7 }; /* width of the time label at each end of the timeline */
     char *frame = frame_text(model, view, 240 + 2 * TIMES, 24), *row = frame;
     for (int line = 0; line < 21; line++) row = strchr(row, '\n') + 1;
-    assert_int_equal(strncmp(row, " 00:00 - term 7 -", 17), 0);
+    assert_int_equal(strncmp(row, " 00:00  term 7 --", 17), 0);
     row += TIMES;
     assert_in_range(strchr(row, '^') - row, 59, 61);
     free(frame);

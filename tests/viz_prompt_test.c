@@ -6,6 +6,8 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 
+#include "viz/input/prompt_keys.h"
+
 /* Keys to press, and the expected last two lines of the screen. In partitioned clusters, peer 4 is
  * the leader of peers 3 and 5. In clusters with two leaders, peer 1 still follows peer 2. */
 static const struct prompt_case {
@@ -111,11 +113,17 @@ static void second_write_goes_to_the_other_side(void **state)
     view->outgoing[0] = '\0';
     type_keys(view, model, "wa 2\n");
     assert_string_equal(view->outgoing, "");
-    assert_non_null(wcsstr(view->message, L"no leader yet"));
+    assert_false(view->prompt.open);
+    prompt_keys_release_write(view, model);
+    assert_string_equal(view->outgoing, "");
+    assert_non_null(wcsstr(view->message, L"put a 2: waiting until"));
+    type_keys(view, model, "w\ta 3\n");
+    assert_false(view->prompt.open);
+    assert_non_null(wcsstr(view->message, L"not sent"));
     cluster->peer[5].page.role = LEADER;
     cluster->peer[5].page.term = 5;
     state_derive(cluster);
-    type_keys(view, model, "\n");
+    prompt_keys_release_write(view, model);
     assert_string_equal(view->outgoing, "put a 2 on 5");
     memset(cluster->link, 0, sizeof(cluster->link));
     writes_update(&view->writes, model);

@@ -8,7 +8,7 @@
 #include "tests/harness/scenes.h"
 
 #include "base/trace_text.h"
-#include "viz/model/entries.h"
+#include "viz/paint/paint.h"
 
 enum { COLUMNS = 66 }; /* of the line, on a screen that is 80 columns wide */
 
@@ -19,31 +19,33 @@ static const struct bar_row {
     const char *shown;
 } bar_rows[] = {
     { "a single row has no marks for faults", "4", "           /   x   +    w         e ", 1,
-      " 00:00 - term 4 --------------------------------------------------------- 00:12\n" },
-    { "a single row shows a failure", "4", "            ! ", 1, "- term 4 -- ! unsafe ---" },
-    { "marks have labels, and an isolated peer's elections have one mark", "4",
-      "  /              x              e", 2,
-      " 00:00 - term 4 --------------------------------------------------------- 00:12\n"
-      "         | partition    | kill 3       | election\n" },
+      " 00:00  term 4 ---------------------------------------------------------- 00:12\n" },
+    { "a single row shows a failure", "4", "                    ! ", 1,
+      " term 4 ------------! unsafe --" },
+    { "a final failure replaces the end time", "4",
+      "                                                                 !", 1, "--! unsafe\n" },
+    { "only faults have marks", "4", "  /       w      x              e   w", 2,
+      " 00:12\n         | partition    | kill 3\n" },
     { "a heal differs from a cut", "4", "/           h         + ", 2,
       "\n       | partition | heal    | restart 3\n" },
-    { "a label gives way to the next mark", "4", "/   h ", 2, "\n       |   | heal\n" },
-    { "marks keep their order", "4", "/   h   /   h       t ", 2,
-      "\n       |   |   |   | heal  | timeout\n" },
-    { "a write has only a tick", "4", "x    w         w ", 2, "\n       | kill 1       |\n" },
-    { "of close marks, only the last one has a label", "4", "  /x+ ", 2,
-      " 00:12\n         ||| restart 5\n" },
-    { "a restart keeps its mark before a partition", "4", "+   / ", 2,
-      " 00:12\n       |   | partition\n" },
-    { "a crowded label goes before its tick", "4", "            x + ", 2,
-      "kill 3 | | restart 5\n" },
-    { "close kills share a label", "4", "x x ", 2, " 00:12\n       | kill 1 3\n" },
-    { "the newest mark has a whole label", "4",
-      "                                                                 /", 2, " partition |\n" },
-    { "short terms have short labels", "1111111.22..3", " ", 2, " 00:00 - t1 --.t2..- term 3 --" },
-    { "a gap stands for an election", "11111112", "       e ", 1, " 00:00 - t1 -.- term 2 --" },
-    { "a mark below the line does not move a label", "11111.2", "  /  ", 2,
-      " 00:00 - t1 .- term 2 --" },
+    { "two close faults share a label", "4", "h  + ", 2, "\n       | heal, restart 4\n" },
+    { "a label without room counts the second fault", "4", "h  +      x ", 2,
+      "\n       | heal +1 | kill 1\n" },
+    { "many close faults are counted", "4", "/   h   /   h       t ", 2,
+      "\n       | partition +3      | timeout 1\n" },
+    { "close kills share a verb", "4", "x x ", 2, " 00:12\n       | kill 1 3\n" },
+    { "a peer that is killed twice counts twice", "4", "x    x ", 2, "| kill 1, kill 1\n" },
+    { "the newest label also follows its tick", "4",
+      "                                                                 /", 2, " | partition\n" },
+    { "a fault makes room for a failure", "4", "                 x  ! ", 2,
+      "\n                  | kill 3 ! unsafe\n" },
+    { "a fault after a failure stays visible", "4", "! x ", 2, "\n       ! unsafe | kill 3\n" },
+    { "short terms have short labels", "1111111.22..3", " ", 2, " 00:00  t1 ---.t2.. term 3 --" },
+    { "a gap stands for an election", "11111112", "       e ", 1, " 00:00  t1 --. term 2 --" },
+    { "the wait for the first leader is short", "................................1", " ", 1,
+      " 00:00 ... term 1 --" },
+    { "a fault ends the idle start", "................................1", "x ", 1,
+      " 00:00  no leader ..................... term 1 --" },
 };
 
 /* The timeline has `rows` rows, which depends on the height of the screen. */
@@ -67,7 +69,6 @@ static void add_events(struct timeline *timeline, char symbol)
                                  .self = 1,
                                  .other = (uint8_t)((timeline->count - 1) % 5 + 1),
                                  .term = 4 };
-    event.last_index = 1;
     timeline_event(timeline, &event);
     if (event.kind != TRACE_RULE) return;
     event = (struct trace_event){ .kind = TRACE_LINKS_CHANGED };
@@ -77,12 +78,9 @@ static void add_events(struct timeline *timeline, char symbol)
 
 static void bar_is_labeled(void **state)
 {
-    static struct entry_texts texts;
     const struct bar_row *row = *state;
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
-    model->texts = &texts;
-    entries_add(&texts, 1, &(struct preview_entry){ .index = 1, .term = 4, .text = "put a 1" });
     for (size_t i = 0; i < COLUMNS; i++) {
         char term = row->terms[MIN_OF(i, strlen(row->terms) - 1)];
         model->timeline.count = i + 1;
@@ -96,14 +94,18 @@ static void bar_is_labeled(void **state)
     free(model);
 }
 
-static void tall_screen_has_a_line_instead_of_filled_bands(void **state)
+static void band_is_filled_with_the_color_of_its_term(void **state)
 {
     UNUSED(state);
     struct model *model = scene_timeline();
     struct view *view = new_view(model, false);
-    char *frame = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(frame, "╌━ term 3 ━━━━"));
-    free(frame);
+    WINDOW *window = newpad(24, 80);
+    view->theme.scheme = VIZ_256;
+    paint_frame(window, model, view, NULL);
+    assert_int_equal(PAIR_NUMBER(mvwinch(window, 21, 7)), ink_pair(&view->theme, INK_BAR_QUIET));
+    assert_int_equal(PAIR_NUMBER(mvwinch(window, 21, 55)),
+                     ink_pair(&view->theme, ink_of_committed(model, 3)));
+    delwin(window);
     free(view);
     free(model);
 }
@@ -114,7 +116,7 @@ static void big_type_keeps_the_timeline_above_two_writes(void **state)
     struct model *model = scene_timeline();
     struct view *view = new_view(model, true);
     view->big_type = view->writes.write[0].visible = view->writes.write[1].visible = true;
-    assert_shown(model, view, 1, "- term 3 -");
+    assert_shown(model, view, 1, " term 3 -");
     free(view);
     free(model);
 }
@@ -142,7 +144,7 @@ static void every_leader_is_visible(void **state)
         for (win.term = term - 1; (i == 3 || term == 5) && win.term <= term; win.term++)
             timeline_event(&model->timeline, &win);
     }
-    assert_shown(model, view, 1, " 00:00 ...t1- term 2 -");
+    assert_shown(model, view, 1, " 00:00 ...t1 term 2 -");
     assert_shown(model, view, 1, "--.t4t5 00:12");
     free(view);
     free(model);
@@ -158,7 +160,7 @@ static void end_time_does_not_depend_on_the_position(void **state)
                   &(struct timeline_cell){ .begin_ns = 27 * NS_PER_MS });
     for (model->cluster.time_ns = 0; model->cluster.time_ns <= 27 * NS_PER_MS;
          model->cluster.time_ns += 9 * NS_PER_MS)
-        assert_shown(model, view, 1, " 0.000 .... 0.027\n");
+        assert_shown(model, view, 1, "..... 0.027\n");
     free(view);
     free(model);
 }
@@ -169,20 +171,19 @@ static void cursor_does_not_cover_a_label(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
     struct recording *recording = sample_recording(0, 0);
+    enum { FAILED = 20 };
     model->recording = recording;
     view->past = true;
     model->timeline.count = COLUMNS;
     for (uint64_t i = 0; i < COLUMNS; i++)
-        model->timeline.cells[i] = (struct timeline_cell){ .begin_ns = i };
-    model->timeline.cells[COLUMNS - 1].mark = TIMELINE_UNSAFE;
-    /* the mark stays in the last column, and its label gives way to the cursor */
+        model->timeline.cells[i] = (struct timeline_cell){ .begin_ns = i, .has_leader = true };
+    model->timeline.cells[FAILED].failure = TIMELINE_UNSAFE;
+    /* the mark stays in its column, and its label gives way to the cursor */
     for (uint64_t x = 0; x < COLUMNS; x++) {
         model->cluster.time_ns = x;
-        bool is_in_label = x + strlen("unsafe !") >= COLUMNS;
-        assert_shown(model, view, 1,
-                     x == COLUMNS - 1 ? "unsafe ^ 0"
-                     : is_in_label    ? "! 0"
-                                      : "unsafe ! 0");
+        bool is_in_label = x > FAILED && x < FAILED + strlen("! unsafe ");
+        assert_shown(model, view, 1, x == FAILED ? "^ unsafe" : is_in_label ? "!" : "! unsafe");
+        assert_shown(model, view, 1, x > FAILED + 1 && is_in_label ? "-^-" : "^");
     }
     recording_free(recording);
     free(view);
@@ -201,28 +202,20 @@ static void forced_timeouts_split_the_vote_unless_a_peer_wins(void **state)
         if (is_won) timeline_event(&timeline, &(struct trace_event){ .kind = TRACE_BECAME_LEADER });
         timeline_event(&timeline,
                        &(struct trace_event){ .kind = TRACE_BECAME_CANDIDATE, .waited_ns = 1 });
-        assert_int_equal(timeline.cells[0].mark, is_won ? TIMELINE_TIMEOUT : TIMELINE_SPLIT_VOTE);
+        assert_string_equal(timeline.cells[0].faults.named[0].verb,
+                            is_won ? "timeout" : "split vote");
     }
 }
 
-static void only_the_user_marks_writes_under_load(void **state)
+static void faults_in_one_cell_are_all_counted(void **state)
 {
     UNUSED(state);
-    static struct entry_texts texts;
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
-    struct trace_event load = { .kind = TRACE_PROPOSED, .self = 1, .term = 4, .a = 1, .b = 1 };
-    struct trace_event call = { .kind = TRACE_CALLED };
-    trace_event_set_command(&call, "put a 1");
-    model->texts = &texts;
-    entries_add(&texts, 1, &(struct preview_entry){ .index = 1, .term = 4, .text = "get k14" });
     model->timeline = (struct timeline){ .count = 1 };
-    model_event(model, &load, &model->cluster, 0);
-    model->cluster.page.load_on = 1;
-    model->timeline.count = 5;
-    model_event(model, &load, &model->cluster, 0);
-    model_event(model, &call, &model->cluster, 0);
-    assert_shown(model, view, 2, "\n                       |\n");
+    for (const char *symbol = "hx+/"; *symbol != '\0'; symbol++)
+        add_events(&model->timeline, *symbol);
+    assert_shown(model, view, 2, "\n       | heal +3\n");
     free(view);
     free(model);
 }
@@ -230,14 +223,14 @@ static void only_the_user_marks_writes_under_load(void **state)
 int main(void)
 {
     GROUP_ROWS(bar_rows, name, bar_is_labeled);
-    GROUP_TEST(tall_screen_has_a_line_instead_of_filled_bands);
+    GROUP_TEST(band_is_filled_with_the_color_of_its_term);
     GROUP_TEST(big_type_keeps_the_timeline_above_two_writes);
     GROUP_TEST(cell_of_a_win_has_a_leader);
     GROUP_TEST(every_leader_is_visible);
     GROUP_TEST(end_time_does_not_depend_on_the_position);
     GROUP_TEST(cursor_does_not_cover_a_label);
     GROUP_TEST(forced_timeouts_split_the_vote_unless_a_peer_wins);
-    GROUP_TEST(only_the_user_marks_writes_under_load);
+    GROUP_TEST(faults_in_one_cell_are_all_counted);
     frames_open();
     int failed = group_run("timeline");
     frames_close();

@@ -3,6 +3,7 @@
 #include "viz/input/commands.h"
 #include "viz/input/keys.h"
 #include "viz/input/mouse.h"
+#include "viz/input/prompt_keys.h"
 #include "viz/model/entries.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/reader.h"
@@ -245,6 +246,8 @@ static void read_cluster(struct scene *scene, struct view *view)
     memcpy(scene->past->cluster.page.first_violation, violation, VIOLATION_TEXT);
     strip_update(view, scene->live);
     commands_track_writes(view, scene->live);
+    commands_track_election(view, scene->live);
+    prompt_keys_release_write(view, scene->live);
 }
 
 static void draw_frame(struct scene *scene, struct view *view)
@@ -310,6 +313,7 @@ static void handle_keys(struct view *view, struct scene *scene, const struct viz
         /* read the cluster again, because it may have changed since the last frame */
         if (first) read_cluster(scene, view);
         first = false;
+        if (kind != KEY_CODE_YES) keys_leave_explanation(view, scene->recording, key);
         const struct model *model = current_model(scene, view);
         if (kind == KEY_CODE_YES && key == KEY_MOUSE) handle_mouse(view, model);
         else keys_handle(view, model, kind == KEY_CODE_YES, key);

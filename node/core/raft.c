@@ -123,6 +123,7 @@ void follow_leader(struct raft *raft, struct update *update, uint32_t leader)
 void become_candidate(struct raft *raft, struct update *update, uint64_t waited_ns)
 {
     CHECK(raft->role != LEADER);
+    bool is_retry = raft->role == CANDIDATE;
     raft->role = CANDIDATE;
     raft->current_term++;
     raft->voted_for = raft->config.self;
@@ -136,6 +137,7 @@ void become_candidate(struct raft *raft, struct update *update, uint64_t waited_
     event->candidate_last_term = last.term;
     event->candidate_last_index = last.index;
     event->waited_ns = waited_ns;
+    event->extra = is_retry;
     for (uint32_t id = 1; id <= raft->config.peers; id++)
         if (id != raft->config.self)
             send_after_write(raft, update, MESSAGE_VOTE_REQUEST, id)->last = last;

@@ -281,7 +281,12 @@ struct model *scene_snapshots(void)
 
 static void mark_timeline(struct model *model, uint16_t kind)
 {
-    timeline_event(&model->timeline, &(struct trace_event){ .kind = kind, .other = 4 });
+    struct trace_event event = { .kind = kind, .other = 4 };
+    timeline_event(&model->timeline, &event);
+    if (kind != TRACE_RULE) return;
+    event = (struct trace_event){ .kind = TRACE_LINKS_CHANGED };
+    trace_event_set_command(&event, "isolate 4");
+    timeline_event(&model->timeline, &event);
 }
 
 /* Fill the timeline with 40 seconds: elections, commands, a killed leader, a pause, a cut link
@@ -299,7 +304,7 @@ struct model *scene_timeline(void)
         if (ms == 15000) mark_timeline(model, TRACE_KILLED);
         if (ms == 20000) mark_timeline(model, TRACE_RESTARTED);
         if (ms == 25000) mark_timeline(model, TRACE_PAUSED);
-        /* the timeline hides this event behind the pause, because both are in the same column */
+        /* this event is in the same cell as the pause */
         if (ms == 25050) mark_timeline(model, TRACE_RULE);
         if (ms == 35000) mark_timeline(model, TRACE_RULE);
         if (ms == 37000) /* the timeline does not mark this event, because no link has changed */

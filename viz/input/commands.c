@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "viz/input/prompt_keys.h"
+#include "viz/model/election.h"
 #include "viz/model/recording.h"
 #include "viz/model/summary.h"
 #include "viz/view/lesson_strip.h"
@@ -49,6 +50,8 @@ static void track_operation(struct view *view, const struct model *model, const 
     char copy[LINE_MAX_BYTES];
     snprintf(copy, sizeof(copy), "%s", line);
     if (command_parse_line(copy, model->cluster.peers, &command, &error) != ERR_OK) return;
+    if (command.verb != VERB_RATE && command.verb != VERB_STEP)
+        view->forced_term = command.verb == VERB_TIMEOUT_NOW ? model->cluster.term + 1 : 0;
     if (!verb_is_operation(command.verb)) {
         if (command.verb != VERB_RATE && command.verb != VERB_STEP) writes_dismiss(&view->writes);
         return;
@@ -101,6 +104,27 @@ void commands_track_writes(struct view *view, const struct model *model)
                         wcscmp(view->message + length, L" ...") == 0;
     /* a message hides the writes, because they share the status row */
     if (is_announced || (has_news && !view->message_is_error)) view->message[0] = L'\0';
+}
+
+void commands_track_election(struct view *view, const struct model *model)
+{
+    static const char split[] = "The vote was split, so no candidate won. Press v to see why.";
+    const struct feed *feed = &model->feed;
+    bool is_split = false, is_won = false, is_replaced = false;
+    for (const struct feed_line *line = feed->lines; line < feed->lines + feed->count; line++) {
+        if (view->forced_term == 0 || line->event.term < view->forced_term) continue;
+        is_split |= line->is_split_vote && line->event.term == view->forced_term;
+        is_replaced |= is_won && line->event.kind == TRACE_BECAME_CANDIDATE &&
+                       line->event.term > view->forced_term;
+        is_won |= line->event.kind == TRACE_BECAME_LEADER;
+    }
+    if (is_split && wcsstr(view->message, L"started an election") != NULL)
+        view_show_message(view, true, split);
+    /* v always explains the newest election */
+    if (is_replaced && wcsstr(view->message, L"Press v to") != NULL) view->message[0] = L'\0';
+    if (wcsstr(view->message, L"Press v again") != NULL && model->recording != NULL &&
+        !election_is_due(model->recording))
+        view->message[0] = L'\0';
 }
 
 /* If the supervisor refused `line` because its first word is not a verb, replace the reply with a

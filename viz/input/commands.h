@@ -14,5 +14,8 @@ void commands_track_writes(struct view *view, const struct model *model);
 /* Show the replies that have arrived. */
 void commands_show_replies(struct view *view, const struct model *model,
                            const struct viz_options *options);
+/* Report a split vote that the user has caused, and remove a hint to press v if it is out of date.
+ * Call it once per frame. */
+void commands_track_election(struct view *view, const struct model *model);
 
 #endif

@@ -208,6 +208,17 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
     return true;
 }
 
+void keys_leave_explanation(struct view *view, const struct recording *recording, wint_t key)
+{
+    enum view_key found;
+    if (view->playback.explanation.count == 0 || view->replay || view->prompt.open ||
+        view->strip.back > 0 || key == 0)
+        return;
+    bool acts = key_find(false, key, &found) && (found == VIEW_SPLIT_VOTE || found == VIEW_MANUAL);
+    for (size_t v = 0; v < VERB_COUNT; v++) acts |= (wint_t)verb_rows[v].key == key;
+    if (acts) past_show(view, recording, UINT64_MAX);
+}
+
 void keys_handle(struct view *view, const struct model *model, bool is_function_key, wint_t key)
 {
     enum view_key found;
@@ -227,9 +238,10 @@ void keys_handle(struct view *view, const struct model *model, bool is_function_
     view->message[0] = L'\0';
     if (view->quit) return;
     if (view->prompt.open) {
+        uint32_t side = view->prompt.side;
         prompt_keys_handle(view, model, is_function_key, key);
         handle_typed_label(view, model);
-        if (!view->prompt.open) prompt_keys_check(view, model);
+        if (!view->prompt.open) prompt_keys_check(view, model, side);
         return;
     }
     if (view->help && handle_help_key(view, is_function_key, key)) return;

@@ -42,9 +42,8 @@ static size_t find_side(const struct prompt *prompt)
 }
 
 /* Keep the suggested peer up to date, because its side may have elected a leader. Tab switches
- * sides, and Enter has no effect during an election. Return true if the key was handled. */
-static bool steer_to_side(struct view *view, const struct cluster_state *cluster, bool is_tab,
-                          bool is_enter)
+ * sides. Return true if the key was handled. */
+static bool steer_to_side(struct view *view, const struct cluster_state *cluster, bool is_tab)
 {
     struct prompt *prompt = &view->prompt;
     size_t at = find_side(prompt);
@@ -54,9 +53,40 @@ static bool steer_to_side(struct view *view, const struct cluster_state *cluster
     }
     prompt->side = is_tab ? side_next(cluster, prompt->side) : side_receiver(cluster, prompt->side);
     prompt->length = at + (size_t)swprintf(prompt->text + at, 16, L" on %u", prompt->side);
-    if (!is_enter || !side_is_electing(cluster, prompt->side)) return is_tab;
-    view_show_message(view, false, "this side has no leader yet; press Enter when it has one");
-    return true;
+    return is_tab;
+}
+
+/* If the outgoing write goes to a side that is electing a leader, keep it until there is one. */
+static void hold_write(struct view *view, const struct model *model, uint32_t side)
+{
+    const char *end = view->outgoing;
+    if (side == 0 || !side_is_electing(&model->cluster, side)) return;
+    for (const char *on = end; (on = strstr(on, " on ")) != NULL; on++) end = on;
+    if (end == view->outgoing) return;
+    if (view->held_side != 0)
+        view_show_message(view, false, "not sent: an earlier write still waits for a leader");
+    else {
+        snprintf(view->held_write, sizeof(view->held_write), "%.*s", (int)(end - view->outgoing),
+                 view->outgoing);
+        view->held_side = side;
+        view->writes.written |= peer_bit(side); /* the next write goes to another side */
+    }
+    view->outgoing[0] = '\0';
+}
+
+void prompt_keys_release_write(struct view *view, const struct model *model)
+{
+    char text[PROMPT_MAX + 64];
+    if (view->held_side == 0 || view->past || view->outgoing[0] != '\0') return;
+    if (side_is_electing(&model->cluster, view->held_side)) {
+        snprintf(text, sizeof(text), "%s: waiting until its side has elected a leader",
+                 view->held_write);
+        if (view->message[0] == L'\0') view_show_message(view, true, text);
+        return;
+    }
+    snprintf(view->outgoing, sizeof(view->outgoing), "%s on %u", view->held_write,
+             side_receiver(&model->cluster, view->held_side));
+    view->held_side = 0;
 }
 
 /* If the user names a peer although the prompt already suggests one, remove the suggestion: change
@@ -183,7 +213,7 @@ void prompt_keys_reopen(struct view *view, const char *line, uint32_t column, co
     view_show_message(view, false, error);
 }
 
-void prompt_keys_check(struct view *view, const struct model *model)
+void prompt_keys_check(struct view *view, const struct model *model, uint32_t side)
 {
     struct parse_error error;
     char *line = view->outgoing, fixed[LINE_MAX_BYTES];
@@ -192,8 +222,12 @@ void prompt_keys_check(struct view *view, const struct model *model)
     bool is_fixable = verb != NULL && verb_is_link_fault((enum verb)(verb - verb_rows)) &&
                       reorder_link_fault(line, model->cluster.peers, fixed);
     add_percent_signs(line, sizeof(view->outgoing), model->cluster.peers);
+    if (parses(line, model->cluster.peers, &error)) {
+        hold_write(view, model, side);
+        return;
+    }
     /* only the supervisor knows all first words, so it reports an unknown one */
-    if (parses(line, model->cluster.peers, &error) || error.column <= strspn(line, " ") + 1) return;
+    if (error.column <= strspn(line, " ") + 1) return;
     if (is_fixable)
         prompt_keys_reopen(view, fixed, (uint32_t)strlen(fixed),
                            "links come last, after 'on'; Enter runs the corrected line");
@@ -208,7 +242,7 @@ void prompt_keys_handle(struct view *view, const struct model *model, bool is_fu
     char arguments[MISSING_MAX];
     bool accepts = is_function_key ? key == KEY_ENTER : key == '\r' || key == '\n' || key == '\t';
     bool is_tab = !is_function_key && key == '\t';
-    if (steer_to_side(view, &model->cluster, is_tab, accepts && !is_tab)) return;
+    if (steer_to_side(view, &model->cluster, is_tab)) return;
     if (accepts && verb_line_suggest(view, model, arguments, sizeof(arguments))) {
         char line[MISSING_MAX + 16];
         snprintf(line, sizeof(line), "%.15ls%s", prompt->text, arguments);

@@ -39,6 +39,11 @@ void led_terms_add_event(struct led_terms *terms, const struct trace_event *even
     }
 }
 
+bool led_terms_has(const struct led_terms *terms, uint64_t term)
+{
+    return term >= LED_TERMS_MAX || has_term(terms->bits, term) || has_term(terms->late, term);
+}
+
 unsigned led_terms_color(const struct led_terms *terms, uint64_t term)
 {
     uint64_t known = MIN_OF(term, LED_TERMS_MAX), rank = term - known;

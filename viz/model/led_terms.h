@@ -23,6 +23,7 @@ void led_terms_add_page(struct led_terms *terms, const struct status_page *page)
 void led_terms_add_event(struct led_terms *terms, const struct trace_event *event);
 /* Keep the colors of the terms in the set, even if an older term is added later. */
 void led_terms_freeze(struct led_terms *terms);
+bool led_terms_has(const struct led_terms *terms, uint64_t term);
 /* Return the color of a term, from 0 to TERM_COLORS - 1. Each leader takes the next color. A term
  * without a leader has the color of the next leader. */
 unsigned led_terms_color(const struct led_terms *terms, uint64_t term);

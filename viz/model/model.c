@@ -45,10 +45,7 @@ void model_event(struct model *model, const struct trace_event *event,
     led_terms_add_event(&model->cluster.led_terms, event);
     feed_add(&model->feed, event);
     model_detect_split_vote(model, event, after);
-    /* a live load traces no calls, so every traced call comes from the user */
-    bool has_load = !model->past && model->cluster.page.load_on;
-    if (event->kind != (has_load ? TRACE_PROPOSED : TRACE_CALLED))
-        timeline_event(&model->timeline, event);
+    timeline_event(&model->timeline, event);
 }
 
 const struct failure_kind *model_broken_rule(const struct model *model)

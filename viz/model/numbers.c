@@ -151,9 +151,7 @@ static void mark_cell(struct numbers *numbers, uint32_t kind)
 {
     enum timeline_mark mark =
         kind == TRACE_BECAME_LEADER ? TIMELINE_ELECTION : timeline_mark_of(kind);
-    if (mark == TIMELINE_WRITE ||
-        (kind == TRACE_BECAME_CANDIDATE && numbers->leader_gaps.has_leader))
-        return;
+    if (kind == TRACE_BECAME_CANDIDATE && numbers->leader_gaps.has_leader) return;
     cell_now(numbers)->mark = MAX_OF(cell_now(numbers)->mark, mark);
 }
 

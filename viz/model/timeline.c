@@ -3,6 +3,7 @@
 
 #include "base/trace_text.h"
 
+#include <stdio.h>
 #include <string.h>
 
 void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
@@ -37,23 +38,44 @@ enum timeline_mark timeline_mark_of(uint32_t kind)
     case TRACE_RESUMED: return TIMELINE_RESTART;
     case TRACE_RULE: return TIMELINE_LINKS;
     case TRACE_BECAME_CANDIDATE: return TIMELINE_ELECTION;
-    case TRACE_CALLED:
-    case TRACE_PROPOSED: return TIMELINE_WRITE;
     default: return TIMELINE_NO_MARK;
     }
 }
 
-void timeline_merge_mark(struct timeline_cell *cell, const struct timeline_cell *later)
+void timeline_add_faults(struct timeline_faults *faults, const struct timeline_faults *later)
 {
-    cell->won |= later->won;
-    if (later->mark == cell->mark && later->event.kind == cell->event.kind)
-        cell->peers |= later->peers;
-    /* the command that has changed links follows their new rules */
-    bool is_command = cell->event.kind == TRACE_RULE && later->event.kind == TRACE_LINKS_CHANGED;
-    if (later->mark <= cell->mark && !is_command) return;
-    cell->mark = later->mark;
-    cell->event = later->event;
-    cell->peers = later->peers;
+    const uint32_t named = COUNT(faults->named);
+    for (uint32_t i = 0; i < MIN_OF(later->count, named); i++) {
+        const struct timeline_fault *fault = &later->named[i];
+        struct timeline_fault *last = &faults->named[(faults->count - 1) % named];
+        if (faults->count <= named && last->peers != 0 && fault->peers != 0 &&
+            (last->peers & fault->peers) == 0 && strcmp(last->verb, fault->verb) == 0)
+            last->peers |= fault->peers;
+        else if (faults->count++ < named) faults->named[faults->count - 1] = *fault;
+    }
+    faults->count += later->count - MIN_OF(later->count, named);
+}
+
+/* Return the fault that an event stands for. Its verb is empty if there is none. */
+static struct timeline_fault fault_of(const struct trace_event *event)
+{
+    static const char *const verbs[TRACE_KIND_COUNT] = {
+        [TRACE_KILLED] = "kill",       [TRACE_DIED] = "crash",
+        [TRACE_PAUSED] = "pause",      [TRACE_RESUMED] = "resume",
+        [TRACE_RESTARTED] = "restart", [TRACE_TIMEOUT_FORCED] = "timeout"
+    };
+    struct timeline_fault fault = { 0 };
+    uint32_t peer = event->kind == TRACE_TIMEOUT_FORCED ? event->self : event->other;
+    if (peer >= 1 && peer <= PEER_MAX) fault.peers = peer_bit(peer);
+    if (event->kind == TRACE_LINKS_CHANGED) {
+        char text[128];
+        trace_event_text(event, text, sizeof(text));
+        bool is_whole = strlen(text) < sizeof(fault.verb) && fault.peers == 0;
+        if (!is_whole) text[strcspn(text, " ")] = '\0';
+        snprintf(fault.verb, sizeof(fault.verb), "%.*s", (int)sizeof(fault.verb) - 1, text);
+    } else if (event->kind < TRACE_KIND_COUNT && verbs[event->kind] != NULL)
+        snprintf(fault.verb, sizeof(fault.verb), "%s", verbs[event->kind]);
+    return fault;
 }
 
 /* A command has split the vote if it forces several timeouts, and another timer expires before
@@ -61,9 +83,12 @@ void timeline_merge_mark(struct timeline_cell *cell, const struct timeline_cell 
 static void track_split_vote(struct timeline *timeline, const struct trace_event *event)
 {
     bool is_retry = event->kind == TRACE_BECAME_CANDIDATE && event->waited_ns > 0;
-    struct timeline_cell *cell = &timeline->cells[timeline->forced_cell % TIMELINE_CELLS];
-    if (is_retry && peer_count(timeline->forced) > 1 && cell->mark == TIMELINE_TIMEOUT)
-        cell->mark = TIMELINE_SPLIT_VOTE;
+    struct timeline_faults *faults =
+        &timeline->cells[timeline->forced_cell % TIMELINE_CELLS].faults;
+    for (size_t i = 0; is_retry && peer_count(timeline->forced) > 1 && i < COUNT(faults->named);
+         i++)
+        if (strcmp(faults->named[i].verb, "timeout") == 0)
+            faults->named[i] = (struct timeline_fault){ "split vote", 0 };
     if (is_retry || event->kind == TRACE_BECAME_LEADER) timeline->forced = 0;
     if (event->kind != TRACE_TIMEOUT_FORCED || event->self > PEER_MAX) return;
     if (timeline->forced == 0) timeline->forced_cell = timeline->count - 1;
@@ -74,17 +99,18 @@ void timeline_event(struct timeline *timeline, const struct trace_event *event)
 {
     if (timeline->count == 0 || trace_confirms_kill(event)) return;
     struct timeline_cell *cell = &timeline->cells[(timeline->count - 1) % TIMELINE_CELLS];
-    struct timeline_cell later = { .mark = timeline_mark_of(event->kind), .event = *event };
-    if (event->other >= 1 && event->other <= PEER_MAX) later.peers = peer_bit(event->other);
-    if (event->kind == TRACE_LINKS_CHANGED && cell->event.kind == TRACE_RULE) {
-        char command[8];
-        trace_event_text(event, command, sizeof(command));
-        later.mark = strncmp(command, "heal", 4) == 0 ? TIMELINE_RESTART : TIMELINE_LINKS;
-    }
-    if (event->kind == TRACE_TIMEOUT_FORCED) later.mark = TIMELINE_TIMEOUT;
+    struct timeline_fault fault = fault_of(event);
+    /* omit a command that changes no link, and the pause of all peers after a violation */
+    bool is_omitted = (event->kind == TRACE_LINKS_CHANGED && !timeline->has_new_rule) ||
+                      (event->kind == TRACE_PAUSED && cell->failure == TIMELINE_UNSAFE);
+    if (event->kind == TRACE_RULE || event->kind == TRACE_LINKS_CHANGED)
+        timeline->has_new_rule = event->kind == TRACE_RULE;
+    enum timeline_mark mark = timeline_mark_of(event->kind);
+    if (mark >= TIMELINE_PLAN_FAILED) cell->failure = MAX_OF(cell->failure, mark);
+    if (fault.verb[0] != '\0' && !is_omitted)
+        timeline_add_faults(&cell->faults, &(struct timeline_faults){ 1, { fault } });
     /* a dashboard that attaches later reads old events into its first cell */
     bool is_old = timeline->count == 1 && event->time_ns < cell->begin_ns;
-    if (event->kind == TRACE_BECAME_LEADER && !is_old) later.won = 1ULL << event->term % 64;
-    timeline_merge_mark(cell, &later);
+    if (event->kind == TRACE_BECAME_LEADER && !is_old) cell->won |= 1ULL << event->term % 64;
     track_split_vote(timeline, event);
 }

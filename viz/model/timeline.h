@@ -3,7 +3,7 @@
  *        ran.
  * Leaves drawing to viz/paint/timeline_bar.c.
  * Always (TL1) no cells are added while the clock is stopped
- *        (TL2) a cell keeps its most important mark. */
+ *        (TL2) a cell names its first two faults and counts all of them. */
 #ifndef VIZ_MODEL_TIMELINE_H
 #define VIZ_MODEL_TIMELINE_H
 
@@ -16,16 +16,22 @@
 /* Timeline marks, in increasing order of importance. */
 enum timeline_mark {
     TIMELINE_NO_MARK,
-    TIMELINE_WRITE,
     TIMELINE_ELECTION,
-    TIMELINE_TIMEOUT,
-    TIMELINE_SPLIT_VOTE,
     TIMELINE_RESTART,
     TIMELINE_LINKS,
     TIMELINE_PAUSE,
     TIMELINE_KILL,
     TIMELINE_PLAN_FAILED,
     TIMELINE_UNSAFE
+};
+/* A command, such as "kill 1 3". */
+struct timeline_fault {
+    char verb[12];  /* or a whole command on links, if it fits */
+    peer_set peers; /* 0 if the label names no peers */
+};
+struct timeline_faults {
+    uint32_t count;
+    struct timeline_fault named[2]; /* the oldest ones */
 };
 struct timeline_cell {
     uint64_t begin_ns; /* cluster time */
@@ -34,9 +40,8 @@ struct timeline_cell {
     uint64_t term, position;
     bool has_leader; /* there was a leader at the end of the cell */
     uint64_t won;    /* bit (term % 64) for each election that a peer has won in this cell */
-    enum timeline_mark mark;
-    struct trace_event event; /* the event that the mark stands for */
-    peer_set peers;           /* the `other` peers of all such events in this cell */
+    enum timeline_mark failure; /* TIMELINE_UNSAFE, TIMELINE_PLAN_FAILED or none */
+    struct timeline_faults faults;
 };
 struct timeline {
     uint64_t ran_ns;  /* real time during which the clock was running */
@@ -46,6 +51,7 @@ struct timeline {
     uint64_t count;
     peer_set forced;      /* peers that a command has timed out in the current election */
     uint64_t forced_cell; /* the cell of the first such timeout */
+    bool has_new_rule;    /* a link has changed, and the event of its command follows */
     struct timeline_cell cells[TIMELINE_CELLS];
 };
 
@@ -53,9 +59,9 @@ struct timeline {
 void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
                    const struct timeline_cell *now);
 enum timeline_mark timeline_mark_of(uint32_t kind);
-/* Mark the newest cell if the event has a mark. */
+/* If the event is a win, a fault or a failure, add it to the newest cell. */
 void timeline_event(struct timeline *timeline, const struct trace_event *event);
-/* Add the mark and the wins of a later cell to `cell` (TL2). */
-void timeline_merge_mark(struct timeline_cell *cell, const struct timeline_cell *later);
+/* Add later faults to `faults` (TL2). "kill 1" and "kill 3" become one fault. */
+void timeline_add_faults(struct timeline_faults *faults, const struct timeline_faults *later);
 
 #endif

@@ -267,9 +267,6 @@ static void collect_events(struct event_list *list, const struct area *area,
     bool is_stepping = view->past ? !view->playback.on : model->cluster.page.holding != 0;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
-    /* the cluster tab has no row for the latest event, so the list adds its details */
-    const struct feed_line *latest =
-        view->pane == PANE_CLUSTER ? sentence_latest_line(&model->feed) : NULL;
     list->count = list->rows = list->minor_rows = 0;
     list->hides_minor = false;
     for (uint32_t i = model->feed.count;
@@ -300,8 +297,7 @@ static void collect_events(struct event_list *list, const struct area *area,
             sentence->ink = INK_QUIET;
         if (sentence->kind == TRACE_COMMITTED && routine == 0 && is_summary(view))
             text_shorten(sentence->text, 0); /* the reason is the same for every commit */
-        if (line == latest && line->event.kind == TRACE_KILLED)
-            sentence_add_survivors(sentence, &model->cluster);
+        if (line->event.kind == TRACE_KILLED) sentence_add_survivors(sentence, line, model);
         fit_sentence(sentence, area, model, view);
         if (minor && minor_room < area->rows && list->minor_rows + sentence->rows > minor_room) {
             list->hides_minor = true;

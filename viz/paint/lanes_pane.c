@@ -159,7 +159,7 @@ static void describe_row(const struct shown_row *shown, const struct model *mode
     abbreviate(text, width);
     if (event->kind == TRACE_BECAME_CANDIDATE) text_shorten(text, width);
     else sentence_shorten_text(text, event->kind, width);
-    char *timeout = strstr(text, " without a heartbeat");
+    char *timeout = strstr(text, " without a ");
     if (timeout != NULL && strlen(text) > width) *timeout = '\0';
 }
 

@@ -123,7 +123,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
                      recording_end(model->recording) - 1);
     x = put_text(area, 0, x, INK_QUIET, "%s ", text_time(sentence.time_ns, text));
     if (line->event.kind == TRACE_KILLED && line != &recorded)
-        sentence_add_survivors(&sentence, &model->cluster);
+        sentence_add_survivors(&sentence, line, model);
     int room = area->columns - x;
     if (has_subject(&line->event)) room -= (int)strlen(sentence_subject(&sentence, model, text));
     sentence_abbreviate(&sentence, (size_t)MAX_OF(room, 1));

@@ -92,6 +92,8 @@ void ink_colors(enum ink ink, bool is_light, int *foreground, int *background)
 
 enum ink ink_of_term(const struct model *model, uint64_t term)
 {
+    /* its color would change whenever an earlier term gets a leader */
+    if (!led_terms_has(&model->cluster.led_terms, term)) return INK_TIMER;
     return (enum ink)(INK_TERM_0 + led_terms_color(&model->cluster.led_terms, term));
 }
 

@@ -119,10 +119,10 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(LINK_CUT, L'✕', L'X', "links: cut")                                                          \
     X(LINK_FAULTY, L'≈', L'%', "links: drops, delays, duplicates, reorders or corrupts messages")  \
     X(LINK_BUSY, L'≥', L'q', "links: messages are waiting")                                        \
-    X(TIMELINE_LED, L'━', L'-', "timeline: time with a leader, in the color of its term")          \
-    X(TIMELINE_LEADERLESS, L'╌', L'.', "timeline: time without a leader")                          \
-    X(TIMELINE_HERE, L'▲', L'^', "timeline: the current position")                                 \
-    X(TIMELINE_TICK, L'╵', L'|', "timeline: a fault, an election or a write")                      \
+    X(TIMELINE_LED, L' ', L'-', NULL)                                                              \
+    X(TIMELINE_LEADERLESS, L'·', L'.', "timeline: time without a leader; gray if colors allow")    \
+    X(TIMELINE_HERE, L'◆', L'^', "timeline: the current position")                                 \
+    X(TIMELINE_TICK, L'╰', L'|', "timeline: a fault; +2 stands for two more")                      \
     X(TIMELINE_ELECTION, L'◇', L'e', "graphs: an election started")                                \
     X(TIMELINE_KILL, L'†', L'x', "graphs: a peer was killed or died")                              \
     X(TIMELINE_PAUSE, L'‖', L'p', "graphs: a peer was paused")                                     \
@@ -177,7 +177,7 @@ short ink_pair(const struct theme *theme, enum ink ink);
  * or if the ink is invalid. */
 void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
 /* Return the color of a term: one of six, or of three if the terminal has 8 colors. These colors
- * have no other meaning. */
+ * have no other meaning. A term without a leader is gray. */
 enum ink ink_of_term(const struct model *model, uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */
 enum ink ink_of_committed(const struct model *model, uint64_t term);

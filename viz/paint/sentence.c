@@ -3,7 +3,6 @@
 
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
-#include "viz/model/summary.h"
 
 #include <signal.h>
 #include <string.h>
@@ -410,16 +409,30 @@ const struct trace_event *sentence_latest_deposition(const struct feed *feed)
     return find_deposition(feed, &line->event);
 }
 
-void sentence_add_survivors(struct sentence *sentence, const struct cluster_state *cluster)
+/* Return the peers that were alive right after the event of a line. */
+static peer_set alive_after(const struct feed_line *line, const struct model *model)
+{
+    peer_set alive = 0;
+    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+        if (model->cluster.peer[id].process.alive) alive |= peer_bit(id);
+    for (const struct feed_line *later = model->feed.lines + model->feed.count - 1; later > line;
+         later--) {
+        char text[128] = "";
+        if (later->is_fault_step) trace_event_text(&later->event, text, sizeof(text));
+        uint32_t kind = later->event.kind;
+        if (kind == TRACE_KILLED || kind == TRACE_DIED || strstr(text, ": kill ") != NULL)
+            alive |= later->others;
+        if (kind == TRACE_RESTARTED || strstr(text, ": restart ") != NULL) alive &= ~later->others;
+    }
+    return alive & ~line->others & peers_up_to(model->cluster.peers);
+}
+
+void sentence_add_survivors(struct sentence *sentence, const struct feed_line *line,
+                            const struct model *model)
 {
     struct out out = { sentence->text, sizeof(sentence->text), strlen(sentence->text) };
-    uint32_t alive = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++) alive += cluster->peer[id].process.alive != 0;
-    if (alive == cluster->peers) return;
-    out_add(&out, ": %u of %u left", alive, cluster->peers);
-    peer_set groups[PEER_MAX];
-    if (2 * alive <= cluster->peers) out_add(&out, ", not a majority");
-    else if (summary_partition(cluster, groups) == 1) out_add(&out, ", still a majority");
+    uint32_t alive = peer_count(alive_after(line, model)), peers = model->cluster.peers;
+    out_add(&out, ": %u of %u left%s", alive, peers, 2 * alive <= peers ? ", not a majority" : "");
 }
 
 int sentence_rows(const char *text, size_t width)

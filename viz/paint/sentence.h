@@ -42,8 +42,9 @@ void sentence_shorten_text(char *text, uint32_t kind, size_t width);
 /* Add the commands of the entries that an event proposes or deletes to its description. */
 void sentence_add_commands(struct out *out, const struct trace_event *event,
                            const struct model *model);
-/* Add what a kill means for the cluster. If a follower dies, no later event tells the user. */
-void sentence_add_survivors(struct sentence *sentence, const struct cluster_state *cluster);
+/* Add how many peers a kill has left. `line` must be in the model's feed. */
+void sentence_add_survivors(struct sentence *sentence, const struct feed_line *line,
+                            const struct model *model);
 /* Put the subject in front of the text. Shorten the text first. */
 void sentence_add_subject(struct sentence *sentence, const struct model *model);
 /* Return true if a peer has won because a returning peer deposed the previous leader. */

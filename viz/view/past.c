@@ -2,7 +2,6 @@
 #include "viz/view/past.h"
 
 #include "base/text.h"
-#include "viz/model/entries.h"
 #include "viz/view/speed.h"
 
 #include <ctype.h>
@@ -112,8 +111,6 @@ void past_timeline(const struct recording *recording, uint64_t shortest_ns,
                                         .position = position,
                                         .has_leader = leadership.leader != 0 };
         if (trace_is_message(event.kind) || trace_is_operation(event.kind)) continue;
-        if (event.kind == TRACE_PROPOSED && entries_are_reads(recording_texts(recording), &event))
-            continue;
         track_leader(&leadership, &event);
         struct timeline_cell *cell = &timeline->cells[timeline->count - 1];
         cell->term = leadership.term;

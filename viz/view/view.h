@@ -90,8 +90,11 @@ struct view {
     char outgoing[LINE_MAX_BYTES];     /* the command to send next, or "" */
     char next_command[64];             /* the command to send after `outgoing`, or "" */
     char last_command[LINE_MAX_BYTES]; /* the last command sent */
-    uint32_t replies_pending;          /* number of commands that have not been answered yet */
-    struct writes writes;              /* writes waiting to be committed */
+    char held_write[PROMPT_MAX];       /* a write without its "on N" that waits for a leader */
+    uint32_t held_side;                /* a peer on the side that it goes to; 0: no write waits */
+    uint64_t forced_term;     /* the term of the election that the user has started, or 0 */
+    uint32_t replies_pending; /* number of commands that have not been answered yet */
+    struct writes writes;     /* writes waiting to be committed */
     char page_to_save[LINE_MAX_BYTES]; /* a web page for viz/page_saver.h to write, or "" */
     char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
     wchar_t message[MESSAGE_MAX];      /* a message that is shown above the keys */
