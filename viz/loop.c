@@ -12,6 +12,7 @@
 #include "viz/stderr_buffer.h"
 #include "viz/terminal_input.h"
 #include "viz/terminal_restore.h"
+#include "viz/view/auto_stop.h"
 #include "viz/view/key_table.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/past.h"
@@ -318,10 +319,17 @@ static void handle_keys(struct view *view, struct scene *scene, const struct viz
     }
 }
 
-/* Sleep until `deadline_ns`, a key, a reply or a signal. Return false if the terminal is gone. */
-static bool sleep_until(uint64_t deadline_ns, int reply_fd)
+/* Sleep until `deadline_ns`, a key, a reply, a signal, or a moment at which the clock must stop.
+ * Return false if the terminal is gone. */
+static bool sleep_until(uint64_t deadline_ns, int reply_fd, struct scene *scene, struct view *view)
 {
+    enum { AUTO_STOP_POLL_MS = 2 };
     struct pollfd fds[] = { { STDIN_FILENO, POLLIN, 0 }, { reply_fd, POLLIN, 0 } };
+    while (scene->live != NULL && auto_stop_is_armed(view, scene->live) &&
+           real_now_ns() < deadline_ns && poll(fds, COUNT(fds), AUTO_STOP_POLL_MS) == 0) {
+        read_cluster(scene, view);
+        if (auto_stop_check(view, scene->live)) return true;
+    }
     uint64_t now_ns = real_now_ns();
     int timeout_ms =
         now_ns < deadline_ns ? (int)((deadline_ns - now_ns + NS_PER_MS - 1) / NS_PER_MS) : 0;
@@ -338,6 +346,7 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         getmaxyx(stdscr, view->rows, view->columns);
         read_cluster(scene, view);
         strip_resume_command(view);
+        if (scene->live != NULL) auto_stop_check(view, scene->live);
         send_commands(view, scene, scene->live, options);
         page_saver_step(view, past_model(scene, view)->recording);
         playback_advance(view, past_model(scene, view), now_ns);
@@ -348,8 +357,9 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
          * screen changes too fast to read anyway */
         uint64_t pause_ns =
             scene->reader != NULL && scene->reader->is_busy ? 2 * period_ns : period_ns;
-        if (!sleep_until(now_ns + pause_ns, view->replies_pending > 0 ? options->reply_fd : -1))
-            break;
+        int reply_fd = view->replies_pending > 0 ? options->reply_fd : -1;
+        if (!sleep_until(now_ns + pause_ns, reply_fd, scene, view)) break;
+        send_commands(view, scene, scene->live, options);
         bool was_light = input.is_light;
         handle_keys(view, scene, options);
         if (input.is_light != was_light) theme_define_colors(&view->theme, input.is_light);

@@ -5,6 +5,7 @@
 #include "viz/input/time_keys.h"
 #include "viz/input/verb_keys.h"
 #include "viz/paint/panes.h"
+#include "viz/view/auto_stop.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/log_selection.h"
 #include "viz/view/past.h"
@@ -36,7 +37,10 @@ static void split_vote(struct view *view, const struct model *model)
     else if (model->cluster.peers < SPLIT_VOTE_PEERS && model->cluster.leader != 0)
         view_show_message(view, false,
                           "the leader's vote would break the tie: press space, g, K, V and space");
-    else snprintf(view->outgoing, sizeof(view->outgoing), "timeout all");
+    else {
+        snprintf(view->outgoing, sizeof(view->outgoing), "timeout all");
+        view->auto_stop.at_split_vote = true;
+    }
 }
 
 /* Select the next or previous link of the selected peer. After the last link, clear the link
@@ -130,6 +134,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     case VIEW_CLEAR: clear_view(view, model); break;
     case VIEW_PANE: view_show_pane(view, (view->pane + 1) % PANE_COUNT); break;
     case VIEW_PANE_BACK: view_show_pane(view, (view->pane + PANE_COUNT - 1) % PANE_COUNT); break;
+    case VIEW_AUTO_STOP: auto_stop_toggle(view); break;
     case VIEW_ZOOM: view->zoom = !view->zoom; break;
     case VIEW_BIG_TYPE: view->big_type = !view->big_type; break;
     case VIEW_DIVERGENCE: log_selection_next_divergence(view, model); break;

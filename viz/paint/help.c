@@ -140,7 +140,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     const char *split =
         model->cluster.peers == 3
             ? "Split the vote: press space, g, K, V and space. The leader must be dead."
-            : "Split the vote: all followers time out and become candidates at once.";
+            : "Split the vote. The clock freezes at the tie. e freezes every election.";
     const struct {
         const char *key, *text;
     } tips[2][TIPS] = {

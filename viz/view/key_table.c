@@ -22,6 +22,7 @@ const char *key_help(enum view_key key, bool replay)
         { VIEW_CLEAR, "clear the selected link and the filter; end zoom and big type" },
         { VIEW_CLOCK, "play or pause the recording" },
         { VIEW_STEP, NULL },
+        { VIEW_AUTO_STOP, NULL },
         { VIEW_MANUAL, NULL },
         { VIEW_DELIVER, NULL },
         { VIEW_FASTER, "speed up the playback" },

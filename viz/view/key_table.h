@@ -32,6 +32,8 @@ enum { SPLIT_VOTE_PEERS = 4 };
       "stop or resume the cluster clock; in a recording: play or pause")                           \
     X(STEP, ".s", ". s", "next", NULL,                                                             \
       "advance the stopped clock to the next message delivery or timeout")                         \
+    X(AUTO_STOP, "e", "e", NULL, NULL,                                                             \
+      "freeze the clock at every new candidate, split vote and new leader; on or off")             \
     X(MANUAL, "S", "S", "manual", NULL,                                                            \
       "manual mode: stop the clock and deliver each message yourself")                             \
     X(DELIVER, "\r\n", "enter", "deliver", NULL,                                                   \
@@ -79,7 +81,7 @@ enum { SPLIT_VOTE_PEERS = 4 };
       "faults: increase the selected fault; you can also click on its scale")                      \
     X(HELP, "?", "?", "help", "Other", "show or close this help")                                  \
     X(SPLIT_VOTE, "V", "V", "split vote", NULL,                                                    \
-      "split the vote: all followers time out at once (:timeout all)")                             \
+      "split the vote: all followers time out at once, and the clock freezes at the tie")          \
     X(PROMPT, ":", ":", "command", NULL,                                                           \
       "type a command; Tab completes it, Up shows earlier commands, Esc cancels")                  \
     X(REDRAW, "\f", "^L", NULL, NULL, "redraw the screen")                                         \

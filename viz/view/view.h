@@ -57,6 +57,14 @@ struct lesson_strip {
     struct strip_page pages[STRIP_PAGES];
 };
 
+/* When the clock stops by itself (viz/view/auto_stop.h). */
+struct auto_stop {
+    bool at_elections;           /* at every new candidate, split vote and new leader */
+    bool at_split_vote;          /* once, if the next election is a split vote */
+    uint64_t seen[PEER_MAX + 1]; /* for each peer, the last term and moment that it has reached */
+    const char *reason;          /* the message to show when the clock has stopped, or NULL */
+};
+
 struct view {
     struct theme theme;
     uint32_t selected; /* the selected peer */
@@ -86,6 +94,7 @@ struct view {
     uint32_t help_top;
     struct playback playback;
     struct lesson_strip strip;
+    struct auto_stop auto_stop;
     struct prompt prompt;
     char outgoing[LINE_MAX_BYTES];     /* the command to send next, or "" */
     char next_command[64];             /* the command to send after `outgoing`, or "" */

@@ -1,0 +1,77 @@
+/* viz/view/auto_stop.c - detects new candidates, split votes and new leaders. */
+#include "viz/view/auto_stop.h"
+
+#include "viz/model/summary.h"
+
+#include <stdio.h>
+
+/* The moments of an election, in the order in which they happen. */
+enum moment { NO_MOMENT, NEW_CANDIDATE, SPLIT_VOTE, NEW_LEADER, MOMENTS };
+
+void auto_stop_toggle(struct view *view)
+{
+    view->auto_stop.at_elections = !view->auto_stop.at_elections;
+    view_show_message(view, true,
+                      view->auto_stop.at_elections
+                          ? "The clock will freeze at each new candidate and leader. e ends this."
+                          : "The clock no longer freezes during elections.");
+}
+
+bool auto_stop_is_armed(const struct view *view, const struct model *live)
+{
+    /* a running lesson controls the clock itself */
+    bool is_free = live->lesson.state == LESSON_NONE || live->lesson.state == LESSON_OVER;
+    return (view->auto_stop.at_elections || view->auto_stop.at_split_vote) && is_free &&
+           !view->past && !model_is_stopped(live);
+}
+
+/* Return the latest moment that a peer has reached since the last call. */
+static enum moment find_news(struct auto_stop *stop, const struct cluster_state *cluster)
+{
+    uint64_t split_term;
+    peer_set split = summary_split_vote(cluster, &split_term);
+    enum moment news = NO_MOMENT;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        const struct status_page *page = &cluster->peer[id].page;
+        if (page->role != CANDIDATE && page->role != LEADER) continue;
+        enum moment moment = page->role == LEADER ? NEW_LEADER
+                             : peer_in(split, id) ? SPLIT_VOTE
+                                                  : NEW_CANDIDATE;
+        if (page->term * MOMENTS + moment <= stop->seen[id]) continue;
+        stop->seen[id] = page->term * MOMENTS + moment;
+        news = MAX_OF(news, moment);
+    }
+    return news;
+}
+
+/* Show the reason for a stop until the user presses a key or the clock runs again. Wait for the
+ * reply to the command first, because it would replace the message. */
+static void show_reason(struct view *view, const struct model *live)
+{
+    if (view->message_until_ns == TIME_NEVER && !model_is_stopped(live)) view->message_until_ns = 0;
+    if (view->auto_stop.reason == NULL || view->replies_pending > 0) return;
+    view_show_message(view, true, view->auto_stop.reason);
+    view->message_until_ns = TIME_NEVER;
+    view->auto_stop.reason = NULL;
+}
+
+bool auto_stop_check(struct view *view, const struct model *live)
+{
+    static const char *const reasons[MOMENTS] = {
+        [NEW_CANDIDATE] = "Frozen as the election begins. Space continues; s delivers one message.",
+        [SPLIT_VOTE] = "Frozen at the split vote: no candidate can win. Space continues.",
+        [NEW_LEADER] = "Frozen as the new leader takes over. Space continues.",
+    };
+    struct auto_stop *stop = &view->auto_stop;
+    if (view->outgoing[0] != '\0') return false;
+    show_reason(view, live);
+    enum moment news = find_news(stop, &live->cluster);
+    bool stops = auto_stop_is_armed(view, live) &&
+                 (stop->at_elections ? news != NO_MOMENT : news == SPLIT_VOTE);
+    if (news >= SPLIT_VOTE) stop->at_split_vote = false; /* the vote has an outcome */
+    if (!stops) return false;
+    stop->reason = reasons[news];
+    view->previous_rate_ppm = live->cluster.clock.rate_ppm;
+    snprintf(view->outgoing, sizeof(view->outgoing), "rate 0");
+    return true;
+}

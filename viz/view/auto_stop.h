@@ -1,0 +1,18 @@
+/* viz/view/auto_stop.h - stops the cluster clock at the moments of an election, which pass too
+ * quickly to press a key.
+ * Owns   view->auto_stop, and the message that gives the reason for a stop.
+ * Leaves sending the command to viz/input/commands.h. */
+#ifndef VIZ_VIEW_AUTO_STOP_H
+#define VIZ_VIEW_AUTO_STOP_H
+
+#include "viz/view/view.h"
+
+/* Switch the stops at every new candidate, split vote and new leader on or off. */
+void auto_stop_toggle(struct view *view);
+/* Return true if the clock may have to stop at any moment. Check it more often than once per frame
+ * then, because an election can take less time than a frame. */
+bool auto_stop_is_armed(const struct view *view, const struct model *live);
+/* Look for news in the live cluster. If the clock must stop, set view->outgoing and return true. */
+bool auto_stop_check(struct view *view, const struct model *live);
+
+#endif
