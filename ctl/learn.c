@@ -189,10 +189,19 @@ static const char *find_free_name(char *name, size_t size)
     return name;
 }
 
+static err_t check_terminal(const struct learn *learn)
+{
+    if (isatty(STDIN_FILENO) && isatty(STDOUT_FILENO)) return terminal_check();
+    return err_set(ERR_INPUT,
+                   "lessons need a terminal; without one, write a web page: "
+                   "`ringside learn %llu --headless --html lesson.html`",
+                   U(MAX_OF(learn->number, 1)));
+}
+
 static int run_guided(struct learn *learn)
 {
     struct shown_parts shown = { 0 };
-    if (!learn->is_headless && terminal_check() != ERR_OK) return subcommand_fail("learn");
+    if (!learn->is_headless && check_terminal(learn) != ERR_OK) return subcommand_fail("learn");
     /* Each part runs its own dashboard process. Keep this setting in shared memory, so that big
      * type stays on from one part to the next. */
     learn->dashboard.big_type =
@@ -220,7 +229,8 @@ int learn_main(int argc, char **argv)
         "trap, and more. Start with lesson N (default: 1). The cluster's clock is stopped while "
         "you read. Enter continues, and speeds up a running lesson. Backspace returns to the "
         "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
-        "so a presentation clicker works. If a page asks for a prediction, Up and Down choose an "
+        "so a presentation clicker works. If a page asks for a prediction, the arrow keys choose "
+        "an "
         "answer, and the next page reveals the right one. Without an answer, the first Enter "
         "points at the choices. :lesson N jumps to lesson N, and :page N to page N. "
         "All other dashboard keys work as usual, also on an earlier page. "

@@ -101,8 +101,8 @@ static const struct words_row {
     { { "learn", "1" },
       1,
       "",
-      "ringside learn: the dashboard needs a terminal; without one, use `up --headless` "
-      "or `watch --dump`\n" },
+      "ringside learn: lessons need a terminal; without one, write a web page: "
+      "`ringside learn 1 --headless --html lesson.html`\n" },
     { { "play" }, 1, "", "ringside play: usage: ringside play FILE\n" },
     { { "play", "/dev/null", "--lanes", "-" },
       1,
