@@ -144,8 +144,9 @@ static void first_enter_points_at_the_choices_and_the_second_continues(void **st
         for (const char *key = rows[i][0]; *key != '\0'; key++)
             keys_handle(view, model, false, (wint_t)*key);
         assert_string_equal(view->outgoing, rows[i][1]);
-        assert_int_equal(shows(model, view, "Press Right to guess:"), rows[i][0][0] == '\r');
-        assert_int_equal(shows(model, view, "Enter after a guess"), rows[i][0][0] == 'n');
+        assert_int_equal(shows(model, view, "Left/Right to choose:"), rows[i][0][0] == '\r');
+        assert_int_equal(shows(model, view, "Left/Right choose"), rows[i][0][0] == 'n');
+        assert_int_equal(shows(model, view, "Enter shows answer"), rows[i][0][0] == 'a');
         free(view);
         free(model);
     }
@@ -172,9 +173,9 @@ static void prediction_does_not_offer_the_arrows_in_another_pane(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
     add_page(view, model, "How many? | one | *two");
-    assert_true(shows(model, view, "Left/Right: guess"));
+    assert_true(shows(model, view, "Left/Right choose"));
     keys_handle(view, model, true, KEY_F(7));
-    assert_true(shows(model, view, "Key a: guess"));
+    assert_true(shows(model, view, " a choose"));
     free(view);
     free(model);
 }

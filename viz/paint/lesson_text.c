@@ -57,6 +57,13 @@ static bool is_reminding(const struct view *view)
     return needs_guess(view) && strip_shown(&view->strip)->was_reminded;
 }
 
+/* Return the keys that choose an answer. Outside of the page's own pane, the arrows keep their
+ * usual meaning. */
+static const char *choice_keys(const struct view *view)
+{
+    return strip_uses_arrows(view) ? "Left/Right" : "a";
+}
+
 /* Draw the lesson's title on the left, and the keys on the right. */
 static void paint_title(const struct area *area, const struct view *view)
 {
@@ -67,8 +74,15 @@ static void paint_title(const struct area *area, const struct view *view)
     bool forward = strip->back > 0 || view->past,
          has_previous = strip->back + 1 < strip->count || page->page > 1;
     const char *enter = strip_uses_enter(view) ? "Enter" : "n";
-    const char *word = forward ? "forward" : is_reminding(view) ? "skip" : strip->lesson.enter;
-    if (needs_guess(view) && !is_reminding(view) && strip_uses_enter(view)) word = "after a guess";
+    const char *word = forward                         ? "forward"
+                       : strip_choice_count(view) == 0 ? strip->lesson.enter
+                       : is_reminding(view)            ? "skips"
+                                                       : "shows answer";
+    bool offers_choice = needs_guess(view) && !is_reminding(view);
+    if (offers_choice) {
+        enter = choice_keys(view);
+        word = "choose";
+    }
     int keys = (int)(strlen(enter) + strlen(word) + sizeof(back_key) + 10);
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
@@ -82,7 +96,7 @@ static void paint_title(const struct area *area, const struct view *view)
     put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
              (unsigned)page->page, (unsigned)page->pages);
     x = area->columns - keys;
-    x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
+    x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, offers_choice ? 'a' : 'n', 0 });
     if (has_previous)
         put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_BACKSPACE, 0 });
     else if (!view->big_type) put_key(area, x, "b", "big type", key_hit(VIEW_BIG_TYPE));
@@ -93,12 +107,9 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 {
     const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
-    /* outside of the page's own pane, the arrows keep their usual meaning */
-    static const char *const hints[2][2] = { { "Key a: guess", "Press a to guess:" },
-                                             { "Left/Right: guess", "Press Right to guess:" } };
-    const char *hint = hints[strip_uses_arrows(view)][is_reminding(view)];
-    int x = put_text(area, y, left - 1, is_reminding(view) ? INK_BADGE_CANDIDATE : INK_WARN, " %s ",
-                     hint);
+    int x = is_reminding(view) ? put_text(area, y, left - 1, INK_BADGE_CANDIDATE,
+                                          " %s to choose: ", choice_keys(view))
+                               : put_text(area, y, left - 1, INK_WARN, " Your answer: ");
     put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
     for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {
         bool is_chosen = choice == shown->choice;
