@@ -235,13 +235,13 @@ static bool place_narrow_sidebar(struct layout *layout, uint32_t peers)
  * logs shrink if the pane needs their rows. */
 static void insert_pane(struct layout *layout, const struct model *model, const struct view *view)
 {
-    enum { SHORT_LIST_ROWS = 6, PENDING_ROWS = 13, EVENTS_ROWS = 22 };
+    enum { SHORT_LIST_ROWS = 6 };
+    const struct pane_row *pane = &pane_rows[view->pane];
     struct area *logs = &layout->sidebar, *events = &layout->events;
     int total = logs->rows + events->rows, needed = rows_needed(model, view), below = 0;
-    if (needed == 0) needed = view->pane == PANE_PENDING ? PENDING_ROWS : EVENTS_ROWS;
+    if (needed == 0) needed = pane->list_rows;
     if (layout->explanation.rows == 0) below = current_event_rows(events->columns, model, view);
-    /* the events show the effect of a delivered message */
-    if (view->pane == PANE_PENDING) below = MAX_OF(below, SHORT_LIST_ROWS);
+    if (pane->needs_events) below = MAX_OF(below, SHORT_LIST_ROWS);
     for (int pitch = 3; pitch > 0 && total - logs->rows < needed + below; pitch--)
         logs->rows = sidebar_rows(model->cluster.peers, pitch);
     int rest = total - logs->rows;

@@ -9,7 +9,11 @@
 #include <string.h>
 
 const struct pane_row pane_rows[PANE_COUNT] = {
-    [PANE_EVENTS] = { .function_key = 2, .columns = 59, .paint = paint_events, .hints = "f/" },
+    [PANE_EVENTS] = { .function_key = 2,
+                      .columns = 59,
+                      .list_rows = 22,
+                      .paint = paint_events,
+                      .hints = "f/" },
     [PANE_CLUSTER] = { .function_key = 3,
                        .subtitle = "peers and the messages between them",
                        .columns = 59,
@@ -25,6 +29,8 @@ const struct pane_row pane_rows[PANE_COUNT] = {
     [PANE_PENDING] = { .function_key = 5,
                        .subtitle = "messages and timeouts that come next",
                        .columns = 59,
+                       .list_rows = 13,
+                       .needs_events = true,
                        .paint = paint_pending,
                        .move_selection = pending_move,
                        .hints = "\rDUCh." },

@@ -15,6 +15,9 @@ struct pane_row {
     const char *subtitle;  /* what the pane shows, in a few words */
     /* Minimum size of the pane. Other panes are added only if this much room is left for it. */
     int columns, rows;
+    /* These apply if the pane is between the logs and the events. */
+    int list_rows;     /* if the pane has no fixed height, the logs shrink to give it this many */
+    bool needs_events; /* keep a few events visible, because they show the effect of its keys */
     void (*paint)(const struct area *area, const struct model *model, const struct view *view);
     /* Move the selection down by `rows`, or up if it is negative. NULL: scroll the pane. */
     void (*move_selection)(struct view *view, const struct model *model, int rows);
