@@ -82,7 +82,7 @@ enum { SPLIT_VOTE_PEERS = 4 };
     X(HELP, "?", "?", "help", "Other", "show or close this help")                                  \
     X(SPLIT_VOTE, "V", "V", "split vote", NULL,                                                    \
       "split the vote: all followers time out at once, and the clock freezes at the tie")          \
-    X(LOAD, "W", "W", "load", NULL, "start a client load (:load 50/s), or stop it (:load off)") \
+    X(LOAD, "W", "W", "load", NULL, "start a client load (:load 50/s), or stop it (:load off)")    \
     X(PROMPT, ":", ":", "command", NULL,                                                           \
       "type a command; Tab completes it, Up shows earlier commands, Esc cancels")                  \
     X(REDRAW, "\f", "^L", NULL, NULL, "redraw the screen")                                         \
