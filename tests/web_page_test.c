@@ -271,7 +271,8 @@ static void passing_run_shows_its_plan_and_the_newest_step(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip();
-    assert_value("runTitle()", "page.plan · Safe · simulated · 5 peers · seed 7");
+    assert_value("runTitle()",
+                 "page.plan: an election and a crash · Safe · simulated · 5 peers · seed 7");
     assert_value("byId('failure').offsetHeight", "0");
     browser_press(browser, "Home");
     browser_press(browser, "}");

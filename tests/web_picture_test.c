@@ -111,11 +111,34 @@ static struct output write_page(const char *plan, const char *name)
     return output;
 }
 
+static void peers_are_large_on_a_desktop(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    write_page(story, "large.html");
+    assert_page_has("large.html", "current", "0");
+    browser_set_screen(browser, &(struct browser_screen){ 1440, 900, false, false });
+    char *value = browser_evaluate(
+        browser, "drawScreen() ?? "
+                 "document.querySelector('.ring .role').getBoundingClientRect().width > 160");
+    assert_string_equal(value, "true");
+    free(value);
+}
+
 static void page_describes_a_lost_write_and_a_split_vote(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip();
     write_page(story, "story.html");
+    assert_page_has("story.html", "document.title",
+                    "run.plan: a partition, a split vote and a lost write · Ringside");
+    assert_page_has(
+        "story.html",
+        "frames.some((_, i) => show(i) ?? [...document.querySelectorAll('.ring .pill rect')]"
+        ".map(pill => pill.getBoundingClientRect()).some((a, n, all) => all.slice(0, n).some("
+        "b => a.left + 1 < b.right && b.left + 1 < a.right && a.top + 2 < b.bottom && b.top + 2 < "
+        "a.bottom))) + ' ' + (show(0) ?? current)",
+        "false 0");
     assert_page_has("story.html", "chosenView + ' ' + current", "picture 0");
     assert_page_has("story.html",
                     "[0, 1].map(() => ['offer', 'numbers'].find(id => byId(id).offsetHeight > 0) + "
@@ -216,6 +239,7 @@ static void quiet_run_keeps_its_heartbeats_within_a_megabyte(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(peers_are_large_on_a_desktop),
         cmocka_unit_test(page_describes_a_lost_write_and_a_split_vote),
         cmocka_unit_test(each_step_is_a_large_caption_that_does_not_scroll),
         cmocka_unit_test(partition_has_regions_instead_of_cut_links),

@@ -20,6 +20,7 @@
 #include "viz/export/web_state.h"
 #include "viz/model/lost_entry.h"
 #include "viz/model/proof_steps.h"
+#include "viz/model/summary.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -39,6 +40,19 @@ struct page {
     uint32_t styles;
     struct style style[STYLES_MAX];
     char *row[FILM_ROWS]; /* the rows of the previous frame, to find out which rows have changed */
+    uint32_t topics;      /* one bit for each row of `topics` that a frame has shown */
+};
+
+/* What the title of a run can mention, from ordinary to remarkable. A frame shows a topic if it has
+ * this mark, and its caption contains this word. The split vote has no mark of its own. */
+static const struct {
+    enum film_mark mark;
+    const char *word, *name;
+} topics[] = {
+    { FILM_ELECTION, "", "an election" },          { FILM_WRITE, "", "a write" },
+    { FILM_FAULT, "pause", "a paused peer" },      { FILM_FAULT, "kill", "a crash" },
+    { FILM_FAULT, "isolate", "an isolated peer" }, { FILM_FAULT, "partition", "a partition" },
+    { FILM_NO_MARK, NULL, "a split vote" },        { FILM_LOST_WRITE, "", "a lost write" },
 };
 
 /* ---- frames ---- */
@@ -92,6 +106,18 @@ static void put_lesson(FILE *file, const struct lesson_page *page)
         put_field(file, page->choices[i], sizeof(page->choices[i]));
 }
 
+static void add_topics(struct page *page, const struct film_frame *frame)
+{
+    uint64_t term;
+    for (size_t i = 0; i < COUNT(topics); i++) {
+        bool is_shown =
+            topics[i].word == NULL
+                ? summary_split_vote(&frame->model->cluster, &term) != 0
+                : frame->mark == topics[i].mark && strstr(frame->caption, topics[i].word) != NULL;
+        if (is_shown) page->topics |= 1U << i;
+    }
+}
+
 static void add_frame(void *context, const struct film_frame *frame)
 {
     static const char marks[] = {
@@ -105,6 +131,7 @@ static void add_frame(void *context, const struct film_frame *frame)
             (unsigned long long)frame->row, (unsigned long long)frame->position, frame->plan_line,
             frame->caption);
     page->is_first = false;
+    add_topics(page, frame);
     if (frame->mark == FILM_PAGE) put_lesson(page->text, frame->page);
     fputc('\n', page->text);
     web_state_write(page->text, frame->model, frame->view);
@@ -182,24 +209,34 @@ static const char *origin_of(const struct recording *recording)
     return comment != NULL ? comment + strlen("\n# ") : NULL;
 }
 
-/* Write the name of the plan's file, or else the name of the cluster. */
+/* Write the three most remarkable topics, such as ": a write, a crash and a split vote". */
+static void put_topics(FILE *file, uint32_t shown)
+{
+    const char *separator = ": ";
+    while (__builtin_popcount(shown) > 3) shown &= shown - 1;
+    while (shown != 0) {
+        fprintf(file, "%s%s", separator, topics[__builtin_ctz(shown)].name);
+        shown &= shown - 1;
+        separator = __builtin_popcount(shown) > 1 ? ", " : " and ";
+    }
+}
+
+/* Write the name of the plan's file, if there is one. */
 static void put_source(FILE *file, const struct recording *recording)
 {
-    const char *reproducer = recording_reproducer(recording),
-               *name = recording_get_header(recording)->name;
+    const char *reproducer = recording_reproducer(recording);
     const char *end = strchrnul(reproducer, '\n'),
                *space = memrchr(reproducer, ' ', (size_t)(end - reproducer));
-    char text[128];
+    char text[128] = "Raft";
     if (space != NULL) snprintf(text, sizeof(text), "%.*s", (int)(end - space - 1), space + 1);
-    else if (strcmp(name, SIMULATED_NAME) == 0) snprintf(text, sizeof(text), "Simulated run");
-    else snprintf(text, sizeof(text), "Cluster %s", name);
     put_escaped(file, text);
 }
 
-/* The title names the bug or the source, and then the failure. A shrunk plan has no name, so the
- * title gives its bug and the seed that found it. */
-static void put_title(FILE *file, const struct recording *recording)
+/* The title names the bug or the source, and then the failure or else what happened. A shrunk plan
+ * has no name, so the title gives its bug and the seed that found it. */
+static void put_title(FILE *file, const struct page *page)
 {
+    const struct recording *recording = page->first;
     const struct recording_header *header = recording_get_header(recording);
     const char *origin = origin_of(recording);
     char end[128] = "";
@@ -210,6 +247,7 @@ static void put_title(FILE *file, const struct recording *recording)
     if (origin != NULL) snprintf(end, sizeof(end), ", %.*s", (int)strcspn(origin, "\n"), origin);
     else if (header->violation[0] != '\0')
         snprintf(end, sizeof(end), ": %s", failure_find(header->violation)->title);
+    else put_topics(file, page->topics);
     put_escaped(file, end);
 }
 
@@ -318,7 +356,7 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     else if (strncmp(name, "script", 6) == 0)
         fprintf(file, "%s%s", embedded_picture_js, embedded_page_js);
     else if (strncmp(name, "frames", 6) == 0) put_compressed(file, frames, size);
-    else if (strncmp(name, "name", 4) == 0) put_title(file, page->first);
+    else if (strncmp(name, "name", 4) == 0) put_title(file, page);
     else if (strncmp(name, "about", 5) == 0) put_summary(file, page->first);
     else if (strncmp(name, "verdict", 7) == 0) put_verdict(file, page->first);
     else if (strncmp(name, "failure", 7) == 0) put_failure(file, header->violation);

@@ -86,9 +86,12 @@ function columnsOf(title) {
 const pictureOf = ({ state, lesson, mark, named }, isNarrow, isTall) =>
   drawPicture({ ...JSON.parse(state), isFailure: mark === "x", named, isTall }, lesson ? columnsOf(lesson.title) : undefined, isNarrow);
 
+/* In a low window, the steps of a failure leave room only for a flat ring. */
+const hasTallStage = () => innerWidth >= 900 && (frames[current].lesson || innerHeight >= 860 || !document.body.matches(".explained"));
+
 function drawScreen() {
   const { rows } = frames[current];
-  if (screenBox.hidden) return byId("picture").replaceChildren(...pictureOf(frames[current], isPhone(), frames[current].lesson && innerWidth >= 900));
+  if (screenBox.hidden) return byId("picture").replaceChildren(...pictureOf(frames[current], isPhone(), hasTallStage()));
   /* the timeline and the keys of the terminal, which don't work here, begin below the last border */
   const lastRow = Math.max(rows.findLastIndex(row => row.includes("╰")), ROWS - 2);
   rows.forEach((row, y) => {

@@ -5,6 +5,7 @@ const RING = { width: 480, height: 380, x: 180, y: 156, power: 1, peers: 9 }, CA
 /* Next to the logs on a slide, the ring is taller and has wider corners, so that both drawings can grow. */
 const TALL_RING = { width: 430, height: 480, x: 143, y: 200, power: 0.5, card: 1.18 };
 const WIDE_RING = { width: 700, height: 380, x: 268, y: 150, power: 0.8, card: 1.3 }; /* fills a slide without logs */
+const RUN_RING = { width: 570, height: 430, x: 204, y: 175, power: 0.75, card: 1.28 }; /* next to the logs of a run, on a desktop */
 const FLAT_RING = { width: 480, height: 286, x: 180, y: 111, power: 0.7 }; /* leaves room for the text below it */
 const COLUMNS_MAX = 12, SIDE_NAME = 26; /* the room above and below the ring for the names of a partition's sides */
 
@@ -92,7 +93,7 @@ function linkOf(from, to, count, ring, shift) {
 /* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its newest message.
  * If a step of an explanation is about a message, only that message is shown. A partition has regions instead of cut links. */
 function drawRing({ peers, messages, named, groups }, shape, isNarrow) {
-  const count = peers.length, lines = [], marks = [], ring = { card: count > 6 ? 0.75 : 1, ...shape, seats: seatsOf(groups, count) };
+  const count = peers.length, lines = [], marks = [], labels = [], ring = { card: count > 6 ? 0.75 : 1, ...shape, seats: seatsOf(groups, count) };
   const margin = shape === FLAT_RING && groups.length === 0 && isNarrow ? 0 : SIDE_NAME;
   const newest = new Map((named?.message ? [named.message] : messages).map(([from, to, text]) => [`${from} ${to}`, text]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
@@ -107,7 +108,11 @@ function drawRing({ peers, messages, named, groups }, shape, isNarrow) {
     } else if (text) {
       const style = /^(no|refused)$/.test(text) ? "message rejection" : /^(vote\?|yes)$/.test(text) ? "message vote" : "message";
       lines.push(make("g", { class: style }, link.line("link"), link.shape(1, "", "M3 0l-13 6.5v-13z")));
-      marks.push(pill(...link.point(isShared ? 0.6 : 0.45), style, text));
+      const [x, y] = link.point(isShared ? 0.6 : 0.45), half = 7 + 4 * text.length;
+      /* a label that would cover another one is left out; the arrow's color still shows its kind */
+      if (labels.some(other => Math.abs(other.x - x) < other.half + half && Math.abs(other.y - y) < 22)) continue;
+      labels.push({ x, y, half });
+      marks.push(pill(x, y, style, text));
     } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].role === "dead"))
       lines.unshift(link.line(isFaulty(from, to) || isFaulty(to, from) ? "idle faulty" : "idle"));
   }
@@ -125,7 +130,7 @@ function logSizes({ peers, repair, onlyLogs, isTall }, count, isNarrow) {
   if (peers.length > RING.peers && !isNarrow) return { name: 250, column: 660 / count, row: 31 };
   if (repair) return isNarrow ? { name: 46, column: 30, row: 38 } : { name: 78, column: 52, row: 42 };
   if (onlyLogs) return isNarrow ? { name: 236, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
-  if (isTall && count <= 6) return { name: 46, column: Math.min(64, 270 / count), row: 60 };
+  if (isTall && count <= 6) return { name: 46, column: Math.min(64, (peers[0].commands ? 318 : 270) / count), row: 60 };
   if (peers[0].commands && !isNarrow) return { name: 46, column: count > 6 ? 44 : 56, row: 54 };
   return isNarrow ? { name: 46, column: 380 / count, row: peers[0].commands ? 42 : 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
@@ -247,7 +252,7 @@ function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
   const ring = state.peers.length > 5 ? RING : !hasLogs ? (state.isTall ? WIDE_RING : RING) :
-    isNarrow || columns === undefined ? FLAT_RING : state.isTall ? TALL_RING : RING;
+    isNarrow ? FLAT_RING : columns === undefined ? (state.isTall ? RUN_RING : FLAT_RING) : state.isTall ? TALL_RING : RING;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     state.label ? make("b", { class: "safe" }, state.label) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),
