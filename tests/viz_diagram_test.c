@@ -454,7 +454,7 @@ static void leader_shows_its_votes_for_a_while(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(2, 3);
     model->cluster.peer[2].page.votes = peer_bit(1) | peer_bit(2);
-    assert_shows(model, "│ 1 2 3 ", true);
+    assert_shows(model, " 1 2 3   ", true);
     assert_shows(model, "│ ● ● ○      2 of 3", true);
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;

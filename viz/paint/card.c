@@ -228,16 +228,16 @@ static void paint_body(const struct card *card, const struct area *body)
     enum { TERM_ROW = 2 };
     uint64_t role = card->model->cluster.peer[card->id].page.role;
     int main_row = body->rows - 2, votes_row = main_row - (role == CANDIDATE);
-    int note_row = votes_row - 1 > TERM_ROW ? votes_row - 1 : body->rows - 1;
+    int label_row = votes_row - 1 > TERM_ROW ? votes_row - 1 : body->rows - 1;
     int x = paint_term(card, body, TERM_ROW) + 1;
     bool has_commit = paint_commit_index(card, body, TERM_ROW, x);
     bool has_votes = paint_votes(card, body, votes_row, 0);
     bool is_full = paint_timer(card, body, main_row, 0) || has_votes;
     if (body->rows >= TALL_ROWS && role != CANDIDATE) paint_log_length(card, body, TERM_ROW + 1);
     else if (!is_full) paint_log_length(card, body, main_row);
-    if (!paint_label(card, body, note_row)) {
-        if (!has_commit) paint_commit_index(card, body, note_row, 0);
-        else if (has_votes && note_row < votes_row) paint_voters(card, body, note_row);
+    if (!paint_label(card, body, label_row)) {
+        if (!has_commit) paint_commit_index(card, body, label_row, 0);
+        else if (has_votes && label_row < votes_row) paint_voters(card, body, label_row);
     }
     struct area padding = area_part(body, 0, body->columns, body->rows, 1);
     const int rows[] = { 0, TERM_ROW, role == LEADER ? TERM_ROW : votes_row };

@@ -156,10 +156,10 @@ static void join_terms(const struct area *area, int y, const struct grid *grid,
             oldest++;
         int width = newest->x + newest->width - grid->gap - oldest->x;
         int spare = width - (int)strlen("term ") - grid_digits(term);
-        if (term == 0 || (spare < 0 && oldest == newest)) continue;
+        if (term == 0) continue;
         enum ink ink = ink_of_committed(model, term);
         put_fill(area, y, oldest->x, width, ink, L' ');
-        put_text(area, y, oldest->x + (spare > 0), ink, "%s%" PRIu64, spare >= 0 ? "term " : "",
+        put_text(area, y, oldest->x + (spare != 0), ink, "%s%" PRIu64, spare >= 0 ? "term " : "t",
                  term);
         if (grid->is_tall && area->theme->scheme == VIZ_256 && !area->theme->ascii)
             put_fill(area, y - 1, oldest->x, width, ink_of_edge(ink),

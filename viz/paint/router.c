@@ -547,6 +547,7 @@ static void put_junction(const struct area *area, struct point p, unsigned arm)
     cchar_t cell;
     if (mvwin_wch(area->window, area->y + p.y, area->x + p.x, &cell) == ERR) return;
     getcchar(&cell, text, &attributes, &pair, NULL);
+    if (pair > INK_CARD) return; /* a filled card has no outline, so this line is its timer */
     if (text[0] == glyph_char(area->theme, glyph_of(edge, STROKE_THIN)))
         text[0] = glyph_char(area->theme, glyph_of(edge | arm, STROKE_THIN));
     else if (!area->theme->ascii && text[0] == (edge == HORIZONTAL ? L'━' : L'┃'))
