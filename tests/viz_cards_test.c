@@ -99,7 +99,7 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
     assert_int_equal(find_in_frame(model, view, "│ ━").y,
-                     find_in_frame(model, view, "● ○ ○ ○ ○  1 of 5").y + 1);
+                     find_in_frame(model, view, "● ○ ○ ○ ○ needs 3").y + 1);
     free(view);
     free(model);
 }
@@ -137,6 +137,37 @@ static void cards_of_running_peers_are_filled(void **state)
     free(model);
 }
 
+static void stopped_timer_shows_its_milliseconds(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    struct view *view = new_view(model, false);
+    model->cluster.peer[1].page.timer_started_ns = model->cluster.time_ns;
+    model->cluster.peer[1].page.timer_deadline_ns = model->cluster.time_ns + 412 * NS_PER_MS;
+    char *frame = frame_text(model, view, 120, 40);
+    assert_null(strstr(frame, "412 ms"));
+    model->cluster.clock.rate_ppm = 0;
+    find_in_frame(model, view, " 412 ms ");
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void big_type_suggests_a_larger_font_on_wide_screens(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    struct view *view = new_view(model, false);
+    view->columns = 80;
+    type_keys(view, model, "b");
+    assert_int_equal(view->message[0], 0);
+    view->columns = 120;
+    type_keys(view, model, "bb");
+    find_in_frame(model, view, "enlarge the font");
+    free(view);
+    free(model);
+}
+
 static void single_peer_needs_no_keys_to_select_it(void **state)
 {
     UNUSED(state);
@@ -152,6 +183,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(diagram_stays_in_place_on_other_tabs),
         cmocka_unit_test(cards_of_running_peers_are_filled),
+        cmocka_unit_test(stopped_timer_shows_its_milliseconds),
+        cmocka_unit_test(big_type_suggests_a_larger_font_on_wide_screens),
         cmocka_unit_test(single_peer_needs_no_keys_to_select_it),
         cmocka_unit_test(leader_shows_its_exact_commit_index),
         cmocka_unit_test(cards_mark_what_a_step_changed),

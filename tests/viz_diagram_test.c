@@ -312,11 +312,11 @@ static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
     free(model);
 }
 
-static void send_vote_request(struct model *model)
+static void send_vote_request(struct model *model, uint32_t from)
 {
     struct trace_event event;
     struct message_event message = {
-        .event = TRACE_SENT, .from = 1, .to = 2, .kind = MESSAGE_VOTE_REQUEST
+        .event = TRACE_SENT, .from = (uint8_t)from, .to = 3, .kind = MESSAGE_VOTE_REQUEST
     };
     message_event_encode(&message, &event);
     model_event(model, &event, &model->cluster, 0);
@@ -326,14 +326,17 @@ static void many_candidates_show_the_messages_of_one(void **state)
 {
     UNUSED(state);
     struct model *model = scene_split_vote();
-    send_vote_request(model);
+    send_vote_request(model, 1);
     assert_shows(model, "only peer 1's requests", true);
+    model->cluster.peer[3].process.alive = 0; /* the only request cannot arrive */
+    assert_shows(model, "'s requests", false);
+    model->cluster.peer[3].process.alive = 1;
     model->cluster.peer[1].page.role = FOLLOWER;
     assert_shows(model, "'s requests", false);
     free(model);
     model = scene_led_by(1, 3);
     for (uint32_t id = 1; id <= 3; id++) model->cluster.peer[id].page.role = CANDIDATE;
-    send_vote_request(model);
+    send_vote_request(model, 1);
     assert_shows(model, "'s requests", false);
     free(model);
 }
@@ -343,7 +346,7 @@ static void stale_leader_is_not_taken_for_a_candidate(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(1, 5);
     for (uint32_t id = 2; id <= 5; id++) model->cluster.peer[id].page.role = CANDIDATE;
-    send_vote_request(model);
+    send_vote_request(model, 2);
     assert_shows(model, "only peer 2's requests", true);
     free(model);
 }
@@ -366,7 +369,7 @@ static void replay_shows_the_candidate_that_it_explains(void **state)
     for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.role = CANDIDATE;
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
-    send_vote_request(model);
+    send_vote_request(model, 4);
     model->past = true;
     view->playback.explanation.count = 1;
     view->playback.explanation.step[0].candidate = 4;

@@ -199,7 +199,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { "index     8      9      10     11     12     13 ", "peer 1 : term", " noop   red  " } },
+      { "index     8      9      10     11     12     13 ", "peer 1 :  t", " noop   red  " } },
     { "cells without commands get narrower before they are collapsed",
       thirteen_entries_without_commands,
       120,
@@ -211,7 +211,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { " [3] ", " red ", " blue ", "![3] red" } },
+      { " [t3] ", " red ", " blue ", "![t3] red" } },
     { "a longer log has the same cells",
       long_conflict,
       120,
@@ -223,7 +223,7 @@ static const struct home_row {
       80,
       24,
       "",
-      { " [3] ", " red ", " blue" } },
+      { " [t3] ", " red ", " blue" } },
     { "an old conflict stays visible at 80x24", old_conflict, 80, 24, "", { " red ", " blue" } },
     { "a short log does not hide recent entries",
       lagging_peer,
@@ -334,9 +334,9 @@ static void step_crosses_out_the_entry_on_each_peer_that_deletes_it(void **state
         .peers = peers_up_to(3), .index = 6, .deleters = peers_up_to(2), .deleted_term = 3
     };
     char *frame = frame_text(model, view, 120, 40);
-    const char *first = strstr(frame, "┃ ✕ 3  ┃");
+    const char *first = strstr(frame, "┃✕ t3  ┃");
     assert_non_null(first);
-    assert_contains(first + 1, "┃ ✕ 3  ┃     5 ");
+    assert_contains(first + 1, "┃✕ t3  ┃     5 ");
     assert_contains(strstr(frame, "┃ red  ┃") + 1, "┃ red  ┃");
     assert_contains(frame, "┃ blue ┃");
     free(frame);

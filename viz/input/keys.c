@@ -43,6 +43,14 @@ static void split_vote(struct view *view, const struct model *model)
     }
 }
 
+static void toggle_big_type(struct view *view)
+{
+    enum { SMALL_FONT_COLUMNS = 100 };
+    view->big_type = !view->big_type;
+    if (view->big_type && view->columns >= SMALL_FONT_COLUMNS && !view->replay)
+        view_show_message(view, true, "For larger text, enlarge the font until 80 columns fit.");
+}
+
 static void toggle_load(struct view *view, const struct model *model)
 {
     if (view_refuse_command(view)) return;
@@ -144,7 +152,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     case VIEW_PANE_BACK: view_show_pane(view, (view->pane + PANE_COUNT - 1) % PANE_COUNT); break;
     case VIEW_AUTO_STOP: auto_stop_toggle(view); break;
     case VIEW_ZOOM: view->zoom = !view->zoom; break;
-    case VIEW_BIG_TYPE: view->big_type = !view->big_type; break;
+    case VIEW_BIG_TYPE: toggle_big_type(view); break;
     case VIEW_DIVERGENCE: log_selection_next_divergence(view, model); break;
     case VIEW_ROUTINE: toggle_detail(view, model); break;
     case VIEW_REDRAW: break; /* nothing to do here, because viz/loop.c redraws the screen */

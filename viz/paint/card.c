@@ -35,16 +35,15 @@ unsigned card_changed_rows(const struct model *model, uint32_t id)
 
 /* ---- the outline and the header ---- */
 
-/* A dead peer's card is hollow. A bystander's header has no color, so that the peers that an
- * explanation names stand out. */
+/* The header of a follower or a dead peer has no fill in an outline. Nor does it if the peer is a
+ * bystander, so that the peers that an explanation names stand out. */
 static enum ink header_ink(const struct card *card, const struct area *area)
 {
     enum ink ink = peer_ink(card->model, card->id);
-    if (area->rows > 1 && (!area->is_card || card->is_bystander) &&
-        (ink == INK_PLAIN || ink == INK_DEAD || card->is_bystander))
-        return ink == INK_PLAIN && card->is_bystander ? INK_QUIET : ink;
-    if (ink == INK_PLAIN && highlight_has_peer(card->view, card->id)) return INK_TAB;
-    return badge_ink(card->model, card->id);
+    bool is_plain = ink == INK_PLAIN || ink == INK_DEAD;
+    if (!is_plain || area->rows == 1 || (area->is_card && !card->is_bystander))
+        return badge_ink(card->model, card->id);
+    return ink == INK_PLAIN && card->is_bystander ? INK_QUIET : ink;
 }
 
 static void paint_outline(const struct card *card, const struct area *area)
@@ -141,10 +140,8 @@ static bool paint_commit_index(const struct card *card, const struct area *body,
 
 static void paint_log_length(const struct card *card, const struct area *body, int y)
 {
-    char number[32];
     uint64_t length = card->model->cluster.peer[card->id].page.last_index;
-    put_text(body, y, 0, INK_QUIET, "%s %s", text_short(length, number),
-             length == 1 ? "entry" : "entries");
+    put_text(body, y, 0, INK_QUIET, "%" PRIu64 " %s", length, length == 1 ? "entry" : "entries");
 }
 
 /* Draw the election timer from column x. Return false if it is not running. */
@@ -160,14 +157,25 @@ static bool paint_timer(const struct card *card, const struct area *body, int y,
     return true;
 }
 
+/* Draw the time that is left on a running timer at the right end of row y, after column x. The bars
+ * of two peers can look the same. */
+static void paint_time_left(const struct card *card, const struct area *body, int y, int x)
+{
+    char text[32];
+    uint64_t left_ms = state_timer_left_ns(&card->model->cluster, card->id) / NS_PER_MS;
+    int width = snprintf(text, sizeof(text), "%" PRIu64 " ms", left_ms);
+    if (x + 3 + width <= body->columns)
+        put_text(body, y, body->columns - width, INK_QUIET, "%s", text);
+}
+
 /* Return the distance between the vote symbols in `width` columns. */
 static int vote_pitch(const struct card *card, int width)
 {
     return 2 * (int)card->model->cluster.peers - 1 <= width ? 2 : 1;
 }
 
-/* Draw the votes from column x, and count them if there is room. Return false if there are no votes
- * to show. */
+/* Draw the votes from column x. If there is room, say how many are needed, or how many won.
+ * Return false if there are no votes to show. */
 static bool paint_votes(const struct card *card, const struct area *body, int y, int x)
 {
     char count[32];
@@ -178,18 +186,21 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     if (!card_shows_votes(cluster, card->id) || (peers > width && peer->page.role == LEADER))
         return false;
     put_votes(body, y, x, width, card->model, card->id, pitch);
-    int length = snprintf(count, sizeof(count), "%u of %d", peer_count(state_votes(peer)), peers);
-    if (pitch * peers + length < width)
+    uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
+    int length = votes < needed ? snprintf(count, sizeof(count), "needs %u", needed)
+                                : snprintf(count, sizeof(count), "%u of %d", votes, peers);
+    if (pitch * (peers - 1) + 1 + length < width)
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
     return true;
 }
 
-/* Draw the voters' numbers, which belong above the votes. */
-static void paint_voters(const struct card *card, const struct area *body, int y)
+/* Draw the voters' numbers, which belong above the votes. Return the column after them. */
+static int paint_voters(const struct card *card, const struct area *body, int y)
 {
-    int peers = (int)card->model->cluster.peers;
+    int peers = (int)card->model->cluster.peers, x = 0;
     for (int i = 0; i < peers && peers <= 9 && vote_pitch(card, body->columns) == 2; i++)
-        put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
+        x = put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
+    return x;
 }
 
 /* Draw the label in row y. Return false if there is none. */
@@ -225,22 +236,21 @@ static void paint_small_body(const struct card *card, const struct area *body)
  * are above it. The next row has the label, the voters or a long commit index. */
 static void paint_body(const struct card *card, const struct area *body)
 {
-    enum { TERM_ROW = 2 };
     uint64_t role = card->model->cluster.peer[card->id].page.role;
     int main_row = body->rows - 2, votes_row = main_row - (role == CANDIDATE);
-    int label_row = votes_row - 1 > TERM_ROW ? votes_row - 1 : body->rows - 1;
-    int x = paint_term(card, body, TERM_ROW) + 1;
-    bool has_commit = paint_commit_index(card, body, TERM_ROW, x);
+    int label_row = votes_row - 1, term_row = MIN_OF(label_row - 1, 2);
+    int x = paint_term(card, body, term_row) + 1;
+    bool has_commit = paint_commit_index(card, body, term_row, x);
     bool has_votes = paint_votes(card, body, votes_row, 0);
-    bool is_full = paint_timer(card, body, main_row, 0) || has_votes;
-    if (body->rows >= TALL_ROWS && role != CANDIDATE) paint_log_length(card, body, TERM_ROW + 1);
-    else if (!is_full) paint_log_length(card, body, main_row);
-    if (!paint_label(card, body, label_row)) {
-        if (!has_commit) paint_commit_index(card, body, label_row, 0);
-        else if (has_votes && label_row < votes_row) paint_voters(card, body, label_row);
-    }
+    bool has_timer = paint_timer(card, body, main_row, 0);
+    if (body->rows >= TALL_ROWS && role != CANDIDATE) paint_log_length(card, body, term_row + 1);
+    else if (!has_timer && !has_votes) paint_log_length(card, body, main_row);
+    if (paint_label(card, body, label_row)) x = (int)strlen(card->label) - 2;
+    else if (!has_commit && paint_commit_index(card, body, label_row, 0)) x = body->columns;
+    else x = has_votes ? paint_voters(card, body, label_row) : 0;
+    if (has_timer && card->is_still) paint_time_left(card, body, label_row, x);
     struct area padding = area_part(body, 0, body->columns, body->rows, 1);
-    const int rows[] = { 0, TERM_ROW, role == LEADER ? TERM_ROW : votes_row };
+    const int rows[] = { 0, term_row, role == LEADER ? term_row : votes_row };
     for (size_t i = 0; i < COUNT(rows); i++)
         if ((card_changed_rows(card->model, card->id) >> i & 1) != 0)
             put_glyph(&padding, rows[i], 0, i == 0 ? header_ink(card, body) : INK_WARN,

@@ -89,8 +89,8 @@ static void paint_badges(const struct diagram *diagram)
         struct rectangle at = diagram->placement.badge[id];
         struct area badge = area_part(diagram->area, at.y, at.x, at.rows, at.columns);
         const struct peer_label *label = &diagram->label[id];
-        struct card card = { diagram->model, diagram->view, id, is_bystander(diagram, id),
-                             label->text,    label->ink };
+        struct card card = { diagram->model,    diagram->view, id,        is_bystander(diagram, id),
+                             diagram->is_still, label->text,   label->ink };
         struct point p = place_label(diagram, id);
         card_paint(&card, &badge);
         if (at.rows == 1) put_text(diagram->area, p.y, p.x, label->ink, "%s", label->text);
@@ -192,7 +192,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     for (size_t i = 0; i < COUNT(marks); i++)
         if (marks[i].is_drawn)
             x = put_symbol(&symbols, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);
-    if (diagram->focus != 0 && diagram->model->cluster.in_flight.count > 0 && !held)
+    if (diagram_shows_focus(diagram) && !held)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
     x = paint_vote_legend(area, x, &diagram->model->cluster);

@@ -83,6 +83,7 @@ struct card {
     const struct view *view;
     uint32_t id;
     bool is_bystander; /* the current step of an explanation is about other peers */
+    bool is_still;     /* the clock is slow enough for the time on a timer to be read */
     const char *label; /* for the last row, between two spaces; "" if there is none */
     enum ink label_ink;
 };
@@ -105,6 +106,8 @@ bool diagram_is_faulty(const struct diagram *diagram, uint32_t from, uint32_t to
 bool diagram_is_marked(const struct diagram *diagram, uint32_t from, uint32_t to);
 /* Find the faults that most links have, the focus and the labels of the peers. Call this first. */
 void diagram_summarize(struct diagram *diagram);
+/* Return true if a request of the focus, or a reply to it, is on its way to a running peer. */
+bool diagram_shows_focus(const struct diagram *diagram);
 /* Add wires for the links that carry traffic or differ from the others. A wall or the label of a
  * peer replaces many links. */
 void diagram_add_links(struct diagram *diagram);

@@ -1,5 +1,6 @@
 /* viz/paint/diagram_links.c - the links of the cluster diagram: wires and their faults. */
 #include "viz/paint/diagram.h"
+#include "viz/paint/message_position.h"
 
 #include <string.h>
 
@@ -237,6 +238,19 @@ static uint32_t find_focus(const struct diagram *diagram)
     return model->past && model->play_ppm == 0 && focus != candidate ? 0 : focus;
 }
 
+bool diagram_shows_focus(const struct diagram *diagram)
+{
+    const struct cluster_state *cluster = &diagram->model->cluster;
+    for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, IN_FLIGHT_MAX); i++) {
+        const struct transit *transit = &cluster->in_flight.transit[i];
+        uint32_t from = transit->sent.from, to = transit->sent.to;
+        if (diagram->focus != 0 && (transit_is_reply(transit) ? to : from) == diagram->focus &&
+            to <= cluster->peers && cluster->peer[to].process.alive)
+            return true;
+    }
+    return false;
+}
+
 /* Add the wires of an active peer. */
 static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
@@ -263,7 +277,7 @@ void diagram_add_links(struct diagram *diagram)
     if (cluster->leader != 0 && is_active(diagram, cluster->leader))
         add_wires_of(diagram, cluster->leader);
     for (uint32_t id = 1; id <= cluster->peers; id++) {
-        bool has_focus = diagram->focus == id && cluster->in_flight.count > 0;
+        bool has_focus = diagram->focus == id && diagram_shows_focus(diagram);
         if (is_active(diagram, id) && (diagram->focus == 0 || has_focus)) add_wires_of(diagram, id);
         if (diagram->focus != 0 && shown_vote(diagram, id) != 0)
             diagram_add_wires(diagram, id, peer_bit(shown_vote(diagram, id)));

@@ -84,7 +84,8 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     if (transit->end != 0 && !model->past && transit->ended_ns < diagram->view->strip.continued_ns)
         return; /* the message was lost before the current page of the lesson appeared */
     uint32_t requester = transit_is_reply(transit) ? to : from;
-    if (diagram->focus != 0 && requester != diagram->focus && transit->deliver_at_ns != TIME_NEVER)
+    if (diagram->focus != 0 && transit->deliver_at_ns != TIME_NEVER &&
+        (requester != diagram->focus || !model->cluster.peer[to].process.alive))
         return;
     bool is_cut = diagram_rule(diagram, from, to)->cut;
     if (is_cut && !peer_in(diagram->wired[from], to) && transit->deliver_at_ns != TIME_NEVER)

@@ -63,7 +63,6 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
 {
     bool has_term = contents[content].glyph == GLYPH_COUNT || content == DOOMED;
     int length = has_term ? grid_digits(term) : 1, at = x + (width - length + 1) / 2;
-    if (content == UNCOMMITTED || content == VOLATILE) at = x + (width - length) / 2;
     enum ink ink = ink_of_cell(content, model, term);
     if (content < MATCH) put_fill(area, y, x, width, ink, L' ');
     if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
@@ -73,6 +72,20 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
         put_char(area, y, at - 1, ink, content == UNCOMMITTED ? L'[' : L'(');
         put_char(area, y, at + length, ink, content == UNCOMMITTED ? L']' : L')');
     }
+}
+
+/* Draw the first row of a cell that has a command below it: " t4", "[t4]", "(t4)" or "x t4". The
+ * letter keeps users from mistaking the term for an index. */
+static void put_term_row(const struct area *row, enum content content, const struct model *model,
+                         uint64_t term)
+{
+    enum ink ink = ink_of_cell(content, model, term);
+    const char *around = content == UNCOMMITTED ? "[]" : content == VOLATILE ? "()" : "  ";
+    int length = grid_digits(term) + 3;
+    int x = content == DOOMED ? 1 : content != COMMITTED && length < row->columns;
+    put_fill(row, 0, 0, row->columns, ink, L' ');
+    put_text(row, 0, x, ink, "%ct%" PRIu64 "%c", around[0], term, around[1]);
+    if (content == DOOMED) put_glyph(row, 0, 0, ink, GLYPH_DELETED);
 }
 
 /* The sample cells in the legend show no term, because users would mistake it for an entry
@@ -246,7 +259,10 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         int width = slot->width - grid->gap;
         bool is_bare = content == OLDER && (grid->has_two_rows || slot->width < grid->entry_width);
         if (is_bare) put_glyph(area, y, slot->x + MAX_OF(width, 0) / 2, INK_QUIET, GLYPH_OLDER);
-        else put_cell(area, y, slot->x, width, content, model, term);
+        else if (grid->has_two_rows && content <= DOOMED) {
+            struct area row = area_part(area, y, slot->x, 1, width);
+            put_term_row(&row, content, model, term);
+        } else put_cell(area, y, slot->x, width, content, model, term);
         if (content <= VOLATILE || (width > 1 && !is_bare))
             put_edges(area, y, slot->x, width, grid, content, model, term);
         if (highlight_has_entry(view, model, id, slot->last) && !is_bare)

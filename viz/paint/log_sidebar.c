@@ -85,7 +85,8 @@ static int choose_command_grid(struct grid *grid, const struct area *area, bool 
     uint64_t end = model->cluster.log_end, conflict = state_conflict(&model->cluster);
     grid->gap = 1;
     /* a narrow box has room for only three cells, and none for their margins */
-    grid->entry_width = MAX_OF(COMMAND_LENGTH + is_wide, grid_cell_width(model, 1, 1)) + grid->gap;
+    grid->entry_width =
+        MAX_OF(COMMAND_LENGTH + is_wide, grid_cell_width(model, 1, 1) + 1) + grid->gap;
     int x = is_wide ? NAME : SHORT_NAME;
     /* the mark for older entries takes the columns that are too few for a cell */
     grid->older_width = (area->columns - x) % grid->entry_width == 1 ? 1 : 2;
@@ -155,12 +156,11 @@ static void join_terms(const struct area *area, int y, const struct grid *grid,
                               settled_term(grid, oldest + 1, model, view, id) == term;)
             oldest++;
         int width = newest->x + newest->width - grid->gap - oldest->x;
-        int spare = width - (int)strlen("term ") - grid_digits(term);
+        bool has_room = width >= (int)strlen(" term  ") + grid_digits(term);
         if (term == 0) continue;
         enum ink ink = ink_of_committed(model, term);
         put_fill(area, y, oldest->x, width, ink, L' ');
-        put_text(area, y, oldest->x + (spare != 0), ink, "%s%" PRIu64, spare >= 0 ? "term " : "t",
-                 term);
+        put_text(area, y, oldest->x + 1, ink, "%s%" PRIu64, has_room ? "term " : "t", term);
         if (grid->is_tall && area->theme->scheme == VIZ_256 && !area->theme->ascii)
             put_fill(area, y - 1, oldest->x, width, ink_of_edge(ink),
                      glyph_char(area->theme, GLYPH_LOWER_HALF));

@@ -342,7 +342,8 @@ static int gap_between(int a0, int a1, int b0, int b1)
 }
 
 /* Return the cost of the places at which two wires cross, share cells or run side by side. */
-static int conflict_cost(const struct route *one, const struct route *other, bool may_share)
+static int conflict_cost(const struct route *one, const struct route *other, bool may_share,
+                         int stacked_cost)
 {
     int cost = 0;
     for (const struct point *a = one->point; a < one->point + 3; a++)
@@ -354,7 +355,7 @@ static int conflict_cost(const struct route *one, const struct route *other, boo
             if (rows <= 0 && columns <= 0)
                 cost += COST_MEETING - (rows + columns) * (may_share ? COST_SHARED : COST_OVERLAP);
             else if (rows <= 0) cost += (1 - rows) * COST_BESIDE * (columns == 1 ? 4 : 1);
-            else if (columns < 0) cost -= columns;
+            else if (columns < 0) cost -= columns * stacked_cost;
         }
     return cost;
 }
@@ -389,14 +390,16 @@ static int least_after(const struct search *search, uint32_t depth, const struct
 static bool add_conflicts(const struct search *search, uint32_t depth, struct costs *costs,
                           int slack)
 {
+    /* small boxes leave too few rows to keep the wires apart */
+    int stacked_cost = search->fan->from.rows > BADGE_BOX_ROWS ? COST_BESIDE : 1;
     for (uint32_t i = depth + 1; i < search->fan->count && slack > 0; i++) {
         const struct options *options = &search->options[i];
         bool may_share = (options->target->ends & search->options[depth].target->ends) != 0;
         int least = INT_MAX, *cost = costs->of[i];
         for (int j = 0; j < options->count; j++) {
             if (cost[j] - costs->least[i] < slack)
-                cost[j] +=
-                    conflict_cost(search->chosen[depth], &options->option[j].route, may_share);
+                cost[j] += conflict_cost(search->chosen[depth], &options->option[j].route,
+                                         may_share, stacked_cost);
             least = MIN_OF(least, cost[j]);
         }
         slack -= least - costs->least[i];
