@@ -50,8 +50,7 @@ void sim_print_files(const struct shared_options *files, const struct artifacts 
 void sim_print_recording(const struct artifacts *artifacts, struct tap *tap)
 {
     if (tap_is_terminal(tap) && access(artifacts->recording, R_OK) == 0)
-        tap_comment(tap, "to see why, run this and press v: ringside play %s",
-                    artifacts->recording);
+        tap_comment(tap, "to see why: ringside play %s", artifacts->recording);
     else artifacts_print_recording(artifacts, tap);
 }
 

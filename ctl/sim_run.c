@@ -248,8 +248,8 @@ static void print_harm(const struct bug *bug, const struct harm *harm, struct ta
     if (bug == NULL || !harm->is_searched) return;
     if (tap_is_terminal(tap)) {
         if (harm->files.recording[0] != '\0')
-            tap_comment(tap, "to see the harm (%s): ringside play %s",
-                        failure_find(harm->outcome.invariant)->title, harm->files.recording);
+            tap_comment(tap, "a second recording, %s, continues to the harm: %s",
+                        harm->files.recording, failure_find(harm->outcome.invariant)->title);
         return;
     }
     if (harm->files.recording[0] == '\0') {
@@ -272,8 +272,8 @@ static void print_verdict(const struct bug *bug, const struct sim_outcome *outco
 {
     if (!tap_is_terminal(tap)) print_harm(bug, harm, tap);
     if (outcome->end != PLAN_DONE) sim_print_failure(outcome, tap);
-    sim_print_recording(artifacts, tap);
     if (tap_is_terminal(tap)) print_harm(bug, harm, tap);
+    sim_print_recording(artifacts, tap);
 }
 
 /* The smallest plan breaks a rule, but does no harm. Find a run that does, among the `original`

@@ -377,7 +377,7 @@ static void range_of_seeds_ends_with_its_verdict(void **state)
     const char *plan = sandbox_file("a.plan", UNMET);
     const char *text =
         terminal_output((const char *[]){ "sim", "--seeds", "1..9", "--jobs", "1", plan, NULL },
-                        "press v: ringside play ", 2);
+                        "to see why: ringside play ", 2);
     assert_contains(text, "\n# seed 1 failed; --all also runs the remaining seeds");
     assert_contains(text, "# failed: ");
     assert_contains(strstr(text, "# failed: "), "\n# the smallest plan, for ");
@@ -392,7 +392,9 @@ static void terminal_gets_no_counters_or_abbreviations_after_a_failure(void **st
     UNUSED(state);
     const char *words[] = { "sim", "--bug", "commit-by-counting",
                             "plans/bugs/commit-by-counting.plan", NULL };
-    const char *text = terminal_output(words, "# to see the harm (peers diverge): ", 3);
+    const char *text = terminal_output(words, "# to see why: ringside play ", 3);
+    assert_contains(text, ".rec, continues to the harm: peers diverge\r\n# to see why: ");
+    assert_null(strstr(strstr(text, "ringside play") + 1, "ringside play"));
     assert_contains(text, "\n# failed: early commit: peer 1 leads term 4");
     assert_null(strstr(text, "CQ"));
     assert_null(strstr(text, "elections: "));
