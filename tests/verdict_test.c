@@ -108,7 +108,7 @@ static void recording_opens_at_the_failure(void **state)
     char time[32] = "";
     assert_int_equal(run(words), row->bug != NULL ? 3 : 2);
     const char *at = strstr(out, "\n      at: ");
-    if (at != NULL) snprintf(time, sizeof(time), " 00:%06.3f\n", atof(at + strlen("\n      at: ")));
+    if (at != NULL) snprintf(time, sizeof(time), " 00:%06.3f ─", atof(at + strlen("\n      at: ")));
     assert_contains(out, "\n# trace: ");
     const char *recording = value_after(out, "\n# recording: ringside play ");
     run((const char *const[]){ "play", recording, "--dump", "events", "--size", "200x40", NULL });

@@ -29,10 +29,12 @@ static const struct bar_row {
     { "a heal differs from a cut", "4", "/           h         + ", 2,
       "\n       | partition | heal    | restart 3\n" },
     { "two close faults share a label", "4", "h  + ", 2, "\n       | heal, restart 4\n" },
-    { "a label without room counts the second fault", "4", "h  +      x ", 2,
-      "\n       | heal +1 | kill 1\n" },
+    { "a label without room counts its faults", "4", "h  +       x ", 2,
+      "\n       | 2 faults | kill 2\n" },
     { "many close faults are counted", "4", "/   h   /   h       t ", 2,
-      "\n       | partition +3      | timeout 1\n" },
+      "\n       | 3 faults  | heal  | timeout 1\n" },
+    { "a label names as many faults as fit", "4", "h  /   h  /              t ", 2,
+      "\n       | heal and 3 more        | timeout 1\n" },
     { "close kills share a verb", "4", "x x ", 2, " 00:12\n       | kill 1 3\n" },
     { "a peer that is killed twice counts twice", "4", "x    x ", 2, "| kill 1, kill 1\n" },
     { "the newest label also follows its tick", "4",
@@ -94,17 +96,17 @@ static void bar_is_labeled(void **state)
     free(model);
 }
 
-static void band_is_filled_with_the_color_of_its_term(void **state)
+static void band_has_the_color_of_its_term(void **state)
 {
     UNUSED(state);
     struct model *model = scene_timeline();
-    struct view *view = new_view(model, false);
+    struct view *view = new_view(model, true);
     WINDOW *window = newpad(24, 80);
     view->theme.scheme = VIZ_256;
     paint_frame(window, model, view, NULL);
-    assert_int_equal(PAIR_NUMBER(mvwinch(window, 21, 7)), ink_pair(&view->theme, INK_BAR_QUIET));
+    assert_int_equal(PAIR_NUMBER(mvwinch(window, 21, 7)), ink_pair(&view->theme, INK_QUIET));
     assert_int_equal(PAIR_NUMBER(mvwinch(window, 21, 55)),
-                     ink_pair(&view->theme, ink_of_committed(model, 3)));
+                     ink_pair(&view->theme, ink_of_term(model, 3)));
     delwin(window);
     free(view);
     free(model);
@@ -190,6 +192,40 @@ static void cursor_does_not_cover_a_label(void **state)
     free(model);
 }
 
+static void cursor_follows_events_while_the_clock_stands_still(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct recording *recording = sample_recording(0, 0);
+    model->recording = recording;
+    view->past = true;
+    model->timeline.count = model->timeline.events = 64; /* one column for each event */
+    for (uint64_t i = 0; i < 64; i++)
+        model->timeline.cells[i] = (struct timeline_cell){ .position = i };
+    model->position = 1;
+    assert_shown(model, view, 1, " event 0 ^ no leader .");
+    model->position = 14;
+    assert_shown(model, view, 1, " event 0  no leader ..^.");
+    recording_free(recording);
+    free(view);
+    free(model);
+}
+
+static void recording_keeps_the_wait_for_a_leader_to_scale(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    view->replay = true;
+    model->timeline.count = COLUMNS;
+    for (uint64_t i = 0; i < COLUMNS; i++)
+        model->timeline.cells[i] = (struct timeline_cell){ .term = 1, .has_leader = i >= 16 };
+    assert_shown(model, view, 1, " no leader ..... term 1 -");
+    free(view);
+    free(model);
+}
+
 static void forced_timeouts_split_the_vote_unless_a_peer_wins(void **state)
 {
     UNUSED(state);
@@ -207,7 +243,7 @@ static void forced_timeouts_split_the_vote_unless_a_peer_wins(void **state)
     }
 }
 
-static void faults_in_one_cell_are_all_counted(void **state)
+static void faults_in_one_cell_are_all_named(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -215,7 +251,7 @@ static void faults_in_one_cell_are_all_counted(void **state)
     model->timeline = (struct timeline){ .count = 1 };
     for (const char *symbol = "hx+/"; *symbol != '\0'; symbol++)
         add_events(&model->timeline, *symbol);
-    assert_shown(model, view, 2, "\n       | heal +3\n");
+    assert_shown(model, view, 2, "\n       | heal, kill 1, restart 1, partition\n");
     free(view);
     free(model);
 }
@@ -223,14 +259,16 @@ static void faults_in_one_cell_are_all_counted(void **state)
 int main(void)
 {
     GROUP_ROWS(bar_rows, name, bar_is_labeled);
-    GROUP_TEST(band_is_filled_with_the_color_of_its_term);
+    GROUP_TEST(band_has_the_color_of_its_term);
     GROUP_TEST(big_type_keeps_the_timeline_above_two_writes);
     GROUP_TEST(cell_of_a_win_has_a_leader);
     GROUP_TEST(every_leader_is_visible);
     GROUP_TEST(end_time_does_not_depend_on_the_position);
     GROUP_TEST(cursor_does_not_cover_a_label);
+    GROUP_TEST(cursor_follows_events_while_the_clock_stands_still);
+    GROUP_TEST(recording_keeps_the_wait_for_a_leader_to_scale);
     GROUP_TEST(forced_timeouts_split_the_vote_unless_a_peer_wins);
-    GROUP_TEST(faults_in_one_cell_are_all_counted);
+    GROUP_TEST(faults_in_one_cell_are_all_named);
     frames_open();
     int failed = group_run("timeline");
     frames_close();

@@ -120,7 +120,7 @@ static struct model *open_recorded_model(struct recording *recording)
     struct model *model = recording_model(recording);
     model->recording = recording;
     model->texts = recording_texts(recording);
-    past_timeline(recording, NS_PER_MS, &model->timeline);
+    past_replay_timeline(recording, &model->timeline);
     return model;
 }
 

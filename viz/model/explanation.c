@@ -18,9 +18,11 @@ struct out explanation_add_step(struct explanation *explanation, const struct re
     recording_event(recording, step.position, &event);
     steps[at] = step;
     steps[at].time_ns = MAX_OF(step.time_ns, event.time_ns);
-    /* the events of different peers can be recorded slightly out of order */
+    /* the events of different peers can be recorded slightly out of order; a summary comes
+     * first, but shows a later moment */
     for (uint32_t i = 1; i < explanation->count; i++)
-        steps[i].time_ns = MAX_OF(steps[i].time_ns, steps[i - 1].time_ns);
+        if (steps[i - 1].position <= steps[i].position)
+            steps[i].time_ns = MAX_OF(steps[i].time_ns, steps[i - 1].time_ns);
     return (struct out){ steps[at].text, sizeof(steps[at].text), 0 };
 }
 

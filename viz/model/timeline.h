@@ -3,7 +3,7 @@
  *        ran.
  * Leaves drawing to viz/paint/timeline_bar.c.
  * Always (TL1) no cells are added while the clock is stopped
- *        (TL2) a cell names its first two faults and counts all of them. */
+ *        (TL2) a cell names its first six faults and counts all of them. */
 #ifndef VIZ_MODEL_TIMELINE_H
 #define VIZ_MODEL_TIMELINE_H
 
@@ -31,7 +31,7 @@ struct timeline_fault {
 };
 struct timeline_faults {
     uint32_t count;
-    struct timeline_fault named[2]; /* the oldest ones */
+    struct timeline_fault named[6]; /* the oldest ones */
 };
 struct timeline_cell {
     uint64_t begin_ns; /* cluster time */
@@ -49,6 +49,8 @@ struct timeline {
     uint64_t end_ns;  /* cluster time at which the newest cell ends */
     /* number of cells so far; the newest one is cells[(count - 1) % TIMELINE_CELLS] */
     uint64_t count;
+    /* if the cells divide a recording by events, not by time: the number of events; or 0 */
+    uint64_t events;
     peer_set forced;      /* peers that a command has timed out in the current election */
     uint64_t forced_cell; /* the cell of the first such timeout */
     bool has_new_rule;    /* a link has changed, and the event of its command follows */

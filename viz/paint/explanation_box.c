@@ -78,7 +78,37 @@ void paint_explanation(const struct area *area, const struct view *view)
     paint_text(&text, 0, ink, step->text);
 }
 
-void paint_explanation_list(const struct area *box, const struct view *view)
+/* Draw a heading and its text from row `y` on, if both fit. Return the row for the next section. */
+static int paint_section(const struct area *area, int y, const char *heading, const char *text)
+{
+    int end = y + 1 + sentence_rows(text, (size_t)area->columns);
+    if (end > area->rows) return y;
+    put_text(area, y, 0, INK_TITLE, "%s", heading);
+    paint_text(area, y + 1, INK_PLAIN, text);
+    return end + 1;
+}
+
+/* Below the summary, state the broken rule and how to continue. */
+static void paint_overview(const struct area *area, int y, const struct model *model,
+                           const struct explanation *explanation)
+{
+    const struct failure_kind *kind = model_broken_rule(model);
+    if (kind == NULL) kind = failure_find(recording_get_header(model->recording)->violation);
+    char text[EXPLANATION_TEXT];
+    if (kind->is_rule) {
+        snprintf(text, sizeof(text), "%s: %s.", failure_rule_name(kind), kind->text);
+        y = paint_section(area, y, "Broken rule", text);
+    }
+    uint32_t cause = explanation_find_cause(explanation);
+    snprintf(text, sizeof(text),
+             "Press the right arrow key for step 1 of %u. The mistake is in step %u. Press y to "
+             "see the messages that led to it.",
+             explanation->count - 1, cause);
+    paint_section(area, y, "How to continue", text);
+}
+
+void paint_explanation_list(const struct area *box, const struct model *model,
+                            const struct view *view)
 {
     const struct playback *playback = &view->playback;
     const struct explanation_step *steps = playback->explanation.step;
@@ -104,4 +134,6 @@ void paint_explanation_list(const struct area *box, const struct view *view)
             put_glyph(&inside, y + row, 0, accent, GLYPH_PROOF);
         y += rows + 1;
     }
+    if (playback->step == 0 && playback->explanation.has_summary)
+        paint_overview(&text, y, model, &playback->explanation);
 }

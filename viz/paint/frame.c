@@ -116,7 +116,7 @@ static void paint_sidebar(const struct layout *layout, const struct model *model
     paint_log_sidebar(&layout->sidebar, model, view);
     paint_latest(&layout->latest, model, view);
     struct area list = layout->events;
-    if (layout->steps.rows > 0) paint_explanation_list(&layout->steps, view);
+    if (layout->steps.rows > 0) paint_explanation_list(&layout->steps, model, view);
     if (list.rows == 0 || layout->steps.rows > 0) return;
     int rows = view->help ? 0 : current_event_rows(list.columns, model, view);
     if (list.rows - rows < 1 + BORDERS) rows = rows > 0 ? list.rows : 0;

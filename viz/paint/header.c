@@ -125,13 +125,17 @@ static int width_up_to(const struct header *header, int rank)
     return width;
 }
 
-/* Add the time. A live cluster omits the milliseconds if a sentence needs the room. */
+/* Add the time, or the number of the event if the timeline counts events. A live cluster omits the
+ * milliseconds if a sentence needs the room. */
 static void add_time(struct header *header, const struct model *model, const struct view *view,
                      int columns)
 {
     enum { LAST_SENTENCE_RANK = 9 };
-    char text[32];
+    char text[64];
     text_time(model->cluster.time_ns, text);
+    if (model->timeline.events > 0)
+        snprintf(text, sizeof(text), "event %llu of %llu", U(view->at),
+                 U(recording_end(model->recording) - 1));
     if (!view->past &&
         width_up_to(header, LAST_SENTENCE_RANK) + (int)strlen(text) + FIELD_GAP > columns)
         text[strcspn(text, ".")] = '\0';

@@ -140,6 +140,22 @@ static void remove_latency(char *text)
     if (comma != NULL) memmove(comma, unit + strlen(" ms"), strlen(unit + strlen(" ms")) + 1);
 }
 
+/* Return true if the row's event has broken a rule: it is the last proof before the report. */
+static bool is_violation(const struct space_time_row *row, const struct model *model)
+{
+    const struct proof *proof = &model->proof;
+    struct trace_event mark;
+    if (model_broken_rule(model) == NULL || proof->count == 0) return false;
+    if (model->position > proof->end) return row->position == proof->row[proof->count - 1].position;
+    /* the proof of the harm may omit the event that broke the ignored rule */
+    uint32_t count = proof->count;
+    while (count > 0 && proof->row[count - 1].position > proof->ignored_at) count--;
+    return count > 0 && row->position == proof->row[count - 1].position &&
+           model->recording != NULL &&
+           recording_event(model->recording, proof->ignored_at, &mark) &&
+           mark.time_ns <= row->event.time_ns + 1;
+}
+
 /* Describe a row, in `width` columns if possible. If a leader appends several entries, and a
  * violation names one of them, show only that entry's command. */
 static void describe_row(const struct shown_row *shown, const struct model *model, char *text,
@@ -162,6 +178,9 @@ static void describe_row(const struct shown_row *shown, const struct model *mode
         has_named_entry ? entries_text(model->texts, event->self, index, event->term) : NULL;
     if (command != NULL) out_add(&out, ": %llu is %s", U(index), command);
     else sentence_add_commands(&out, event, model);
+    if (event->kind == TRACE_COMMITTED && is_violation(&shown->row, model) &&
+        event->index_term != 0 && event->index_term != event->term)
+        out_add(&out, ": entry term %llu, current term %llu", U(event->index_term), U(event->term));
     if (event->kind == TRACE_UNSAFE)
         text[strcspn(text, "(")] = '\0'; /* paint_latest has the rule */
     abbreviate(text, width);
@@ -258,7 +277,11 @@ static int paint_row(const struct area *area, int y, const struct model *model,
     struct space_time_row idle = { .stale = row->stale }; /* the same lanes without an event */
     const char *rest = text;
     memcpy(idle.lanes, row->lanes, sizeof(idle.lanes));
-    if (is_proof && ink == INK_QUIET) ink = INK_PLAIN;
+    if (is_violation(row, model)) ink = INK_BAD;
+    else if (is_proof && ink == INK_QUIET) ink = INK_PLAIN;
+    else if (!is_proof && ink != INK_BAD && model->proof.count > 0 &&
+             model_broken_rule(model) != NULL)
+        ink = INK_QUIET; /* after a violation, only its proof stands out */
     for (int i = 0; i < rows; i++) {
         int indent = (i > 0) * WRAP_INDENT, length = (int)strlen(text);
         const char *part =

@@ -290,7 +290,8 @@ void paint_explanation(const struct area *area, const struct view *view);
 /* Return true if every step of the explanation fits in `box`. */
 bool explanation_fits_list(const struct view *view, const struct area *box);
 /* Draw a box with the current step, and with as many earlier steps as fit. */
-void paint_explanation_list(const struct area *box, const struct view *view);
+void paint_explanation_list(const struct area *box, const struct model *model,
+                            const struct view *view);
 /* Return the height of the strip that shows a lesson; 0 without a lesson. */
 int strip_rows(const struct view *view, int columns);
 void paint_strip(const struct area *area, const struct view *view);

@@ -120,10 +120,10 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(LINK_CUT, L'✕', L'X', "links: cut")                                                          \
     X(LINK_FAULTY, L'≈', L'%', "links: drops, delays, duplicates, reorders or corrupts messages")  \
     X(LINK_BUSY, L'≥', L'q', "links: messages are waiting")                                        \
-    X(TIMELINE_LED, L' ', L'-', NULL)                                                              \
-    X(TIMELINE_LEADERLESS, L'·', L'.', "timeline: time without a leader; gray if colors allow")    \
+    X(TIMELINE_LED, L'━', L'-', NULL)                                                              \
+    X(TIMELINE_LEADERLESS, L'·', L'.', "timeline: time without a leader")                          \
     X(TIMELINE_HERE, L'◆', L'^', "timeline: the current position")                                 \
-    X(TIMELINE_TICK, L'╰', L'|', "timeline: a fault; +2 stands for two more")                      \
+    X(TIMELINE_TICK, L'╰', L'|', "timeline: a fault, or several close ones")                       \
     X(TIMELINE_ELECTION, L'◇', L'e', "graphs: an election started")                                \
     X(TIMELINE_KILL, L'†', L'x', "graphs: a peer was killed or died")                              \
     X(TIMELINE_PAUSE, L'‖', L'p', "graphs: a peer was paused")                                     \

@@ -1,4 +1,4 @@
-/* viz/paint/timeline_bar.c - draws the timeline: a band in the color of each leader's term, and
+/* viz/paint/timeline_bar.c - draws the timeline: a line in the color of each leader's term, and
  * the faults below it. A single row marks only failures. */
 #include "viz/paint/paint.h"
 
@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { TIME = 5 /* "00:02" */, LABEL_SIZE = 48, TICK = 2 /* the tick and a space */ };
+enum { TIME = 5 /* "00:02" */, LABEL_SIZE = 192, TICK = 2 /* the tick and a space */ };
 enum { FAILURE = 9 }; /* the width of "! unsafe " */
 
 static const struct {
@@ -74,15 +74,16 @@ static bool is_idle(const struct timeline_cell *cell)
     return !cell->has_leader && cell->won == 0 && cell->faults.count == 0 && cell->failure == 0;
 }
 
-/* Fit the cells into `room` columns. The wait for the first leader gets only a few of them. */
-static void fit(struct columns *columns, uint64_t room)
+/* Fit the cells into `room` columns. Unless `is_to_scale` is set, the wait for the first leader
+ * gets only a few of them. */
+static void fit(struct columns *columns, uint64_t room, bool is_to_scale)
 {
     enum { IDLE_MAX = 3 };
     const struct timeline *timeline = &columns->model->timeline;
     uint64_t count = MIN_OF(timeline->count, TIMELINE_CELLS - 1), begin = timeline->count - count;
     uint64_t idle = 0;
     while (begin == 0 && idle < count && is_idle(&timeline->cells[idle])) idle++;
-    if (idle == count || idle * room / count <= IDLE_MAX) idle = 0;
+    if (is_to_scale || idle == count || idle * room / count <= IDLE_MAX) idle = 0;
     add_columns(columns, begin, idle, idle > 0 ? IDLE_MAX : 0);
     add_columns(columns, begin + idle, count - idle, room - (uint64_t)columns->count);
 }
@@ -126,11 +127,10 @@ static void separate_terms(struct columns *columns)
 
 /* ---- the band ---- */
 
-/* Without 256 colors, there is no gray fill. */
 static enum ink ink_of_column(const struct columns *columns, int x)
 {
-    if (columns->cell[x].has_leader) return ink_of_committed(columns->model, columns->cell[x].term);
-    return columns->area.theme->scheme == VIZ_256 ? INK_BAR_QUIET : INK_QUIET;
+    const struct timeline_cell *cell = &columns->cell[x];
+    return cell->has_leader ? ink_of_term(columns->model, cell->term) : INK_QUIET;
 }
 
 /* Return the end of the period that begins at x: one leader's term, or a time without a leader. */
@@ -175,13 +175,9 @@ static void paint_band(const struct columns *columns)
 {
     const struct area *area = &columns->area;
     int failure = area->rows == 1 ? columns->failure : -1; /* it is drawn over the band */
-    for (int x = 0; x < columns->count; x++) {
-        enum ink ink = ink_of_column(columns, x);
-        if (ink == INK_BAR_QUIET) put_char(area, 0, x, ink, L' ');
-        else
-            put_glyph(area, 0, x, ink,
-                      ink == INK_QUIET ? GLYPH_TIMELINE_LEADERLESS : GLYPH_TIMELINE_LED);
-    }
+    for (int x = 0; x < columns->count; x++)
+        put_glyph(area, 0, x, ink_of_column(columns, x),
+                  columns->cell[x].has_leader ? GLYPH_TIMELINE_LED : GLYPH_TIMELINE_LEADERLESS);
     for (int x = 0, end; x < columns->count; x = end) {
         end = period_end(columns, x);
         label_period(columns, x, x <= failure ? MIN_OF(end, failure) : end);
@@ -190,8 +186,8 @@ static void paint_band(const struct columns *columns)
 
 /* ---- faults ---- */
 
-/* Write a label that names up to `named` faults and counts the others: "heal, restart 1" or
- * "heal +2". Return the columns that it needs with its tick. */
+/* Write a label that names up to `named` faults and counts the others: "heal, restart 1",
+ * "heal and 2 more" or "3 faults". Return the columns that it needs with its tick. */
 static int describe(const struct timeline_faults *faults, uint32_t named, char label[LABEL_SIZE])
 {
     enum { PEERS_MAX = 3 };
@@ -202,8 +198,17 @@ static int describe(const struct timeline_faults *faults, uint32_t named, char l
         if (peers > PEERS_MAX) out_add(&out, "%u peers", peers);
         else if (peers > 0) out_peers(&out, faults->named[i].peers);
     }
-    if (faults->count > named) out_add(&out, " +%u", faults->count - named);
+    if (named == 0) out_add(&out, "%u fault%s", faults->count, faults->count == 1 ? "" : "s");
+    else if (faults->count > named) out_add(&out, " and %u more", faults->count - named);
     return TICK + (int)strlen(label);
+}
+
+/* Return the fewest columns in which a label can name a fault. */
+static int least_width(const struct timeline_faults *faults)
+{
+    char label[LABEL_SIZE];
+    int one = describe(faults, 1, label), two = describe(faults, 2, label);
+    return MIN_OF(one, two);
 }
 
 /* Draw the faults of the columns from `begin` up to `end`. The labels stay between `left` and
@@ -221,20 +226,18 @@ static void label_faults(const struct columns *columns, int begin, int end, int 
         last = last == NULL ? groups : last + 1;
         *last = (struct group){ x, columns->cell[x].faults };
         for (;; last--) {
-            int rightmost = right - describe(&last->faults, 1, label);
+            int rightmost = right - least_width(&last->faults);
             last->x = MAX_OF(MIN_OF(last->x, rightmost), left);
-            if (last == groups ||
-                last[-1].x + describe(&last[-1].faults, 1, label) + GAP <= last->x)
-                break;
+            if (last == groups) break;
+            int width = describe(&last[-1].faults, last[-1].faults.count == 1, label);
+            if (last[-1].x + width + GAP <= last->x) break;
             timeline_add_faults(&last[-1].faults, &last->faults);
         }
     }
     for (const struct group *group = groups; last != NULL && group <= last; group++) {
         int x = group->x, room = (group == last ? right : group[1].x - GAP) - x;
-        if (group->faults.count > 2 || describe(&group->faults, 2, label) > room)
-            describe(&group->faults, 1, label);
-        if (TICK + (int)strlen(label) > room)
-            snprintf(label, sizeof(label), "+%u", group->faults.count);
+        uint32_t named = COUNT(group->faults.named);
+        while (describe(&group->faults, named, label) > room && named > 0) named--;
         if (TICK + (int)strlen(label) > room) continue; /* a failure has taken the room */
         put_glyph(&columns->area, 1, x, INK_QUIET, GLYPH_TIMELINE_TICK);
         put_text(&columns->area, 1, x + TICK, INK_FAULT, "%s", label);
@@ -271,9 +274,12 @@ static void put_time(const struct area *area, int x, uint64_t time_ns, bool is_s
 
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view)
 {
-    const int left = TIME + 2;
+    uint64_t events = model->timeline.events;
+    char start[32];
+    int width = snprintf(start, sizeof(start), "event %" PRIu64, model->timeline.cells[0].position);
+    const int left = (events > 0 ? width : TIME) + 2;
     struct columns columns = { .model = model, .current = -1, .failure = -1 };
-    int room = MIN_OF(area->columns - 2 * left, TIMELINE_CELLS);
+    int room = MIN_OF(area->columns - left - (TIME + 2), TIMELINE_CELLS);
     const struct lesson_strip *strip = &view->strip;
     if (model->timeline.count == 0 || area->rows == 0) return;
     /* Hide the timeline during a lesson, where it would distract, unless the reader is exploring
@@ -283,12 +289,14 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
     /* a label may extend below the end time */
     columns.area = area_part(area, 0, left, MIN_OF(area->rows, 2), area->columns - left);
-    fit(&columns, (uint64_t)room);
+    fit(&columns, (uint64_t)room, view->replay);
     for (int x = 0; x < columns.count; x++) {
         const struct timeline_cell *cell = &columns.cell[x];
         put_hit(&columns.area, 0, x, 2, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });
         bool is_new = x == 0 || cell->begin_ns != cell[-1].begin_ns;
-        if (view->past && is_new && cell->begin_ns <= model->cluster.time_ns) columns.current = x;
+        bool is_reached = events > 0 ? cell->position < model->position
+                                     : is_new && cell->begin_ns <= model->cluster.time_ns;
+        if (view->past && is_reached) columns.current = x;
         if (cell->failure > (columns.failure < 0 ? 0 : columns.cell[columns.failure].failure))
             columns.failure = x;
     }
@@ -297,7 +305,12 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     paint_band(&columns);
     paint_marks(&columns);
     uint64_t end_ns = MAX_OF(model->timeline.end_ns, model->cluster.time_ns);
-    put_time(area, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
+    if (events > 0) put_text(area, 0, 1, INK_TITLE, "%s", start);
+    else put_time(area, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
     bool is_covered = area->rows == 1 && columns.failure + FAILURE > columns.count + 1;
-    if (!is_covered) put_time(area, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);
+    if (is_covered) return;
+    if (events > 0)
+        put_text(area, 0, left + columns.count + 1, INK_TITLE, "%" PRIu64,
+                 recording_end(model->recording) - 1);
+    else put_time(area, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);
 }

@@ -87,8 +87,9 @@ static void track_leader(struct leadership *leadership, const struct trace_event
     if (leadership->leader == 0) leadership->term = leadership->newest_term;
 }
 
-void past_timeline(const struct recording *recording, uint64_t shortest_ns,
-                   struct timeline *timeline)
+/* Divide the recording into cells of equal duration, or with equal numbers of events. */
+static void fill_timeline(const struct recording *recording, uint64_t shortest_ns, bool by_events,
+                          struct timeline *timeline)
 {
     enum { CELLS = 240 }; /* maximum width of the timeline on a wide screen, in cells */
     uint64_t first = recording_first(recording), end = recording_end(recording);
@@ -99,12 +100,14 @@ void past_timeline(const struct recording *recording, uint64_t shortest_ns,
     recording_event(recording, first, &oldest);
     recording_event(recording, end - 1, &newest);
     timeline->end_ns = newest.time_ns;
+    timeline->events = by_events ? end - first : 0;
     uint64_t total_ns = newest.time_ns - MIN_OF(oldest.time_ns, newest.time_ns);
     uint64_t cell_ns = MAX_OF(total_ns / CELLS, shortest_ns);
     for (uint64_t position = first; position < end && recording_event(recording, position, &event);
          position++) {
         uint64_t at_ns = MIN_OF(event.time_ns - MIN_OF(oldest.time_ns, event.time_ns), total_ns);
-        for (; timeline->count * cell_ns <= at_ns; timeline->count++)
+        uint64_t last = by_events ? (position - first) * CELLS / (end - first) : at_ns / cell_ns;
+        for (; timeline->count <= last; timeline->count++)
             timeline->cells[timeline->count] =
                 (struct timeline_cell){ .begin_ns = oldest.time_ns + timeline->count * cell_ns,
                                         .term = leadership.term,
@@ -117,6 +120,34 @@ void past_timeline(const struct recording *recording, uint64_t shortest_ns,
         cell->has_leader = leadership.leader != 0;
         timeline_event(timeline, &event);
     }
+}
+
+void past_timeline(const struct recording *recording, uint64_t shortest_ns,
+                   struct timeline *timeline)
+{
+    fill_timeline(recording, shortest_ns, false, timeline);
+}
+
+/* Return true if most events happen in a few instants, which the clock cannot tell apart. */
+static bool is_clock_still(const struct recording *recording)
+{
+    enum { INSTANTS_MAX = 10 };
+    uint64_t first = recording_first(recording), count = recording_end(recording) - first;
+    uint64_t crowded = 0;
+    struct trace_event begin, event;
+    for (uint64_t at = first, next; recording_event(recording, at, &begin); at = next) {
+        next = at + 1;
+        while (recording_event(recording, next, &event) &&
+               event.time_ns < begin.time_ns + NS_PER_MS)
+            next++;
+        if (next - at > MAX_OF(count / INSTANTS_MAX, 1)) crowded += next - at;
+    }
+    return 2 * crowded > count;
+}
+
+void past_replay_timeline(const struct recording *recording, struct timeline *timeline)
+{
+    fill_timeline(recording, NS_PER_MS, is_clock_still(recording), timeline);
 }
 
 /* Parse a time as the dashboard shows it (00:02.517), in seconds (2.517), or with a unit (1.5s). */

@@ -22,6 +22,9 @@ void past_show(struct view *view, const struct recording *recording, uint64_t po
 bool past_show_failure(struct view *view, const struct recording *recording);
 /* Return the event at which a recording opens: the failure, or else the last event. */
 uint64_t past_initial_position(const struct recording *recording);
+/* Create the timeline for `ringside play`. It counts events if the clock stands still during most
+ * of them. */
+void past_replay_timeline(const struct recording *recording, struct timeline *timeline);
 /* Create a timeline of the whole recording. Each cell covers at least `shortest_ns`. */
 void past_timeline(const struct recording *recording, uint64_t shortest_ns,
                    struct timeline *timeline);

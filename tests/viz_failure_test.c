@@ -1,0 +1,99 @@
+/* tests/viz_failure_test.c - the clock, the summary and the lanes of a failed recording. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/stories.h"
+#include "viz/model/proof_search.h"
+#include "viz/paint/paint.h"
+#include "viz/view/past.h"
+#include "viz/view/playback.h"
+
+/* Open the Figure 8 run, which continues to the harm, at its summary, as `ringside play` does. */
+static struct replay open_figure_8(void)
+{
+    struct replay replay = replay_open(record_bug("commit-by-counting"));
+    past_replay_timeline(replay.recording, &replay.model->timeline);
+    proof_of_recording(replay.recording, &replay.model->proof);
+    assert_true(playback_explain(replay.view, replay.recording));
+    view_show_pane(replay.view, PANE_CLUSTER);
+    playback_show(replay.view, replay.model);
+    return replay;
+}
+
+static void assert_frame(const struct replay *replay, const char *const *phrases)
+{
+    char *frame = frame_text(replay->model, replay->view, 160, 50);
+    assert_phrases(frame, phrases);
+    free(frame);
+}
+
+static void steps_keep_their_own_times_after_a_summary(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    const struct explanation_step *steps = replay.view->playback.explanation.step;
+    assert_int_equal(steps[0].time_ns / NS_PER_MS, 890);
+    assert_int_equal(steps[1].time_ns / NS_PER_MS, 680);
+    replay_close(&replay);
+}
+
+static void header_and_timeline_count_events(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    char label[64];
+    playback_turn_step(replay.view, false);
+    playback_show(replay.view, replay.model);
+    snprintf(label, sizeof(label), " event %llu of %llu\n", U(replay.view->at),
+             U(recording_end(replay.recording) - 1));
+    assert_frame(&replay, (const char *[]){ label, "\n event 0 ", NULL });
+    replay_close(&replay);
+}
+
+static void summary_states_the_rule_and_how_to_continue(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    assert_frame(&replay, (const char *[]){ "In short: ", "The commit rule: a leader ",
+                                            "The mistake is in step ", NULL });
+    replay_close(&replay);
+}
+
+static void lanes_highlight_the_violation_with_its_terms(void **state)
+{
+    UNUSED(state);
+    static const char violation[] = "1 commits up to 1: entry term 2, current term 4";
+    struct replay replay = open_figure_8();
+    struct view *view = replay.view;
+    WINDOW *window = newpad(50, 160);
+    int found = 0;
+    view_show_pane(view, PANE_LANES);
+    view->theme.scheme = VIZ_256;
+    paint_frame(window, replay.model, view, NULL);
+    for (int y = 0; y < 50; y++) {
+        char row[161] = "";
+        for (int x = 0; x < 160; x++) row[x] = (char)((mvwinch(window, y, x) & 0x7f) ?: ' ');
+        const char *bad = strstr(row, violation), *quiet = strstr(row, "1 receives vote from 3");
+        if (bad == NULL && quiet == NULL) continue;
+        assert_int_equal(PAIR_NUMBER(mvwinch(window, y, (int)((bad != NULL ? bad : quiet) - row))),
+                         ink_pair(&view->theme, bad != NULL ? INK_BAD : INK_QUIET));
+        found++;
+    }
+    assert_int_equal(found, 2);
+    delwin(window);
+    replay_close(&replay);
+}
+
+int main(void)
+{
+    GROUP_TEST(steps_keep_their_own_times_after_a_summary);
+    GROUP_TEST(header_and_timeline_count_events);
+    GROUP_TEST(summary_states_the_rule_and_how_to_continue);
+    GROUP_TEST(lanes_highlight_the_violation_with_its_terms);
+    frames_open();
+    int failed = group_run("failed recordings");
+    frames_close();
+    return failed;
+}
