@@ -149,11 +149,11 @@ static bool is_violation(const struct space_time_row *row, const struct model *m
     if (model->position > proof->end) return row->position == proof->row[proof->count - 1].position;
     /* the proof of the harm may omit the event that broke the ignored rule */
     uint32_t count = proof->count;
-    while (count > 0 && proof->row[count - 1].position > proof->ignored_at) count--;
+    while (count > 0 && proof->row[count - 1].position >= proof->ignored_at) count--;
     return count > 0 && row->position == proof->row[count - 1].position &&
            model->recording != NULL &&
            recording_event(model->recording, proof->ignored_at, &mark) &&
-           mark.time_ns <= row->event.time_ns + 1;
+           mark.time_ns <= row->event.time_ns + NS_PER_MS;
 }
 
 /* Describe a row, in `width` columns if possible. If a leader appends several entries, and a
