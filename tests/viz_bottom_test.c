@@ -9,7 +9,9 @@
 static const struct size_row {
     const char *name;
     int columns, rows;
-} size_rows[] = { { "80x24", 80, 24 }, { "100x30", 100, 30 }, { "120x40", 120, 40 } };
+} size_rows[] = {
+    { "80x24", 80, 24 }, { "100x30", 100, 30 }, { "120x40", 120, 40 }, { "160x50", 160, 50 }
+};
 
 /* Return the position of a text as 1000 * row + column. */
 static int position_of(const char *frame, const char *text)
@@ -67,9 +69,29 @@ static void explanation_does_not_move_the_diagram(const struct size_row *size)
     free(model);
 }
 
+static void tabs_do_not_move_the_diagram(const struct size_row *size)
+{
+    static const enum pane panes[] = { PANE_PEER, PANE_LANES, PANE_LOG };
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct area all = { .rows = size->rows, .columns = size->columns };
+    struct area home = layout_compute(&all, model, view).diagram;
+    size_t count = size->columns >= 160 ? COUNT(panes) : size->columns >= 120;
+    for (size_t i = 0; i < count; i++) {
+        view_show_pane(view, panes[i]);
+        struct area diagram = layout_compute(&all, model, view).diagram;
+        assert_int_equal(diagram.y, home.y);
+        assert_int_equal(diagram.rows, home.rows);
+        assert_int_equal(diagram.columns, home.columns);
+    }
+    free(view);
+    free(model);
+}
+
 static void nothing_moves(void **state)
 {
     keys_stay_in_place(*state);
+    tabs_do_not_move_the_diagram(*state);
     explanation_does_not_move_the_diagram(*state);
 }
 

@@ -161,7 +161,6 @@ static const struct fault_row {
       stop_commits,
       "\xf8",
       { "W starts a client load", " W load " } },
-    { "the latest event has a label", lag_behind, "\xf7", { " latest ", "" } },
     { "the lanes explain their words",
       lose_replies,
       "\xf7z",
@@ -254,7 +253,7 @@ static void active_links_come_first_and_the_rest_are_counted(void **state)
     char *text = frame_text(model, view, 160, 50);
     const char *active = strstr(text, " 5 > 4 "), *idle = strstr(text, " 1 > 2 ");
     assert_true(active != NULL && idle != NULL && active < idle);
-    assert_non_null(strstr(idle, " 11 more links (z zoom)"));
+    assert_non_null(strstr(idle, " 12 more links (z zoom)"));
     free(text);
     free(view);
     free(model);

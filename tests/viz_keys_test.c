@@ -490,7 +490,7 @@ static void winner_after_a_failed_election_was_not_the_first(void **state)
         state_derive(&model->cluster);
         struct view *view = new_view(model, true);
         type_keys(view, model, "\xf7");
-        char *text = frame_text(model, view, 120, 40);
+        char *text = frame_text(model, view, 116, 40);
         assert_non_null(strstr(text, "becomes leader of term 4"));
         assert_int_equal(strstr(text, "first to time out") != NULL, rivals == 0);
         assert_int_equal(strstr(text, "first to get ") != NULL, rivals > 0);

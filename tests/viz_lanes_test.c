@@ -219,7 +219,7 @@ static int count_round_trips(const struct model *model)
 {
     struct view *view = new_view(model, true);
     type_keys(view, model, "\xf7");
-    char *frame = frame_text(model, view, 120, 40), request[32];
+    char *frame = frame_text(model, view, 116, 41), request[32];
     int count = 0;
     for (const char *ack = frame; (ack = strstr(ack + 1, "ack up to ")) != NULL; count++) {
         snprintf(request, sizeof(request), "append %d,", atoi(ack + strlen("ack up to ")));

@@ -126,6 +126,15 @@ static void paint_sidebar(const struct layout *layout, const struct model *model
     if (rows > 0) paint_current_event(&current, model, view);
 }
 
+/* Draw the parts around a pane that has replaced the logs and the events. */
+static void paint_page_parts(const struct layout *layout, const struct model *model,
+                             const struct view *view)
+{
+    if (layout->peer_strip.rows > 0) paint_peer_strip(&layout->peer_strip, model, view);
+    if (layout->details.rows > 0) paint_peer_details(&layout->details, model, view);
+    if (layout->events.rows > 0) paint_current_event(&layout->events, model, view);
+}
+
 /* Draw the diagram in big type, and the logs next to it if there is room. */
 static void paint_big_cluster(const struct area *slide, const struct model *model,
                               const struct view *view)
@@ -207,7 +216,7 @@ static void paint_parts(WINDOW *window, const struct model *model, const struct 
             int legend = paint_log_grid(&layout, model, view);
             layout.rule_end = legend;
             paint_latest(&layout.latest, model, view);
-        }
+        } else paint_page_parts(&layout, model, view);
         if (layout.tabs.rows > 0) paint_panes(&layout, model, view);
         paint_timeline(&layout.timeline, model, view);
         paint_strip(&layout.strip, view);

@@ -56,7 +56,8 @@ static void add_pair(struct key_bar *bar, enum view_key back, enum view_key forw
     const struct area *area = bar->area;
     const enum view_key keys[] = { back, forward };
     bool has_arrows = back == VIEW_EVENT_BACK && !area->theme->ascii;
-    if (bar->x + 3 + (int)strlen(label) > area->columns) return;
+    int width = back == VIEW_EVENT_BACK && !has_arrows ? (int)strlen("left right ") : 3;
+    if (bar->x + width + (int)strlen(label) > area->columns) return;
     for (size_t i = 0; i < COUNT(keys); i++) {
         const char *shown = key_rows[keys[i]].shown;
         int x = bar->x, length = (int)strcspn(shown, " ");
@@ -238,12 +239,19 @@ static bool paint_edge_keys(const struct layout *layout, const struct model *mod
                             const struct view *view)
 {
     const struct area *diagram = &layout->diagram, *table = &layout->peers_box;
-    if (layout->sidebar.rows > 0) { /* the keys replace the diagram's subtitle */
+    if (diagram->rows > 0) { /* the keys replace the diagram's subtitle */
         int x = (int)strlen("- cluster ");
         put_fill(diagram, 0, x, diagram->columns - x - 1, INK_FAINT,
                  glyph_char(diagram->theme, GLYPH_RULE));
         paint_selection_keys(*diagram, x + 2, model, view);
         paint_peer_keys(diagram, diagram->columns - 2, model, view);
+        return true;
+    }
+    if (layout->peer_strip.rows > 0) {
+        const struct area *box = layout->details.rows > 0 ? &layout->details : &layout->pane;
+        int x = box->columns - (int)strlen("1-5 select  g leader -+");
+        paint_selection_keys(area_part(box, box->rows - 1, 0, 1, box->columns), x, model, view);
+        paint_peer_keys(box, x - 1, model, view);
         return true;
     }
     if (table->rows > 0) {

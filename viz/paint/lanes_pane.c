@@ -7,8 +7,9 @@
 
 #include <string.h>
 
-enum { TIME_WIDTH = 11, SENTENCE = 34, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_MAX_WIDTH = 10 };
-enum { FLIGHT_TIME_END = 64, GLOSSARY_ROWS = 18 /* a lower pane has no glossary */ };
+enum { TIME_WIDTH = 11, SENTENCE = 34, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_ROOMY = 10 };
+enum { FULL_SENTENCE = 66, LANE_WIDEST = 24 }; /* only a full sentence lets lanes exceed roomy */
+enum { GLOSSARY_ROWS = 18 /* a lower pane has no glossary */ };
 enum { LOAD_PER_S = 10, WRAP_INDENT = 2, OLD_STORY_S = 10 };
 
 /* A row of the diagram as the pane shows it. */
@@ -26,29 +27,27 @@ struct visible_lanes {
 };
 
 static struct visible_lanes visible_lanes(const struct area *area, const struct model *model,
-                                          uint32_t selected)
+                                          const struct view *view)
 {
     uint32_t room = (uint32_t)MAX_OF(area->columns - TIME_WIDTH - SENTENCE, LANE_MIN);
     uint32_t count = MIN_OF(model->cluster.peers, room / LANE_MIN);
     uint32_t spare = (uint32_t)MAX_OF(area->columns - TIME_WIDTH - ROOMY_SENTENCE, 0);
     /* lanes shrink to twice their minimum width before the text does */
     room = MIN_OF(room, MAX_OF(spare, 2 * LANE_MIN * count));
-    uint32_t width = MIN_OF(room / MAX_OF(count, 1), (uint32_t)LANE_MAX_WIDTH);
-    return (struct visible_lanes){ .first = first_visible(selected, count, model->cluster.peers),
-                                   .count = count,
-                                   .width = (int)MIN_OF(
-                                       width, LANE_CELLS_MAX / MAX_OF(model->cluster.peers, 1u)) };
+    uint32_t width = MIN_OF(room / MAX_OF(count, 1), (uint32_t)LANE_ROOMY);
+    /* a zoomed pane has longer sentences */
+    int unused = view->zoom ? 0 : MAX_OF(area->columns - TIME_WIDTH - FULL_SENTENCE, 0);
+    width = MAX_OF(width, MIN_OF((uint32_t)unused / MAX_OF(count, 1), (uint32_t)LANE_WIDEST));
+    return (struct visible_lanes){
+        .first = first_visible(view->selected, count, model->cluster.peers),
+        .count = count,
+        .width = (int)MIN_OF(width, LANE_CELLS_MAX / MAX_OF(model->cluster.peers, 1u))
+    };
 }
 
 static int text_column(const struct visible_lanes *lanes)
 {
     return TIME_WIDTH + (int)lanes->count * lanes->width + 1;
-}
-
-/* Return the column at which the flight times of messages end. */
-static int flight_time_end(const struct area *area, const struct visible_lanes *lanes)
-{
-    return MIN_OF(area->columns - 1, text_column(lanes) + FLIGHT_TIME_END);
 }
 
 /* Draw the numbers of the peers, and a legend. If the lanes are narrow, draw only the last
@@ -69,7 +68,7 @@ static void paint_lane_titles(const struct area *area, const struct model *model
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_RIGHT, "arrived");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LINK_CUT, "lost");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_MARK, "event");
-    int title = flight_time_end(area, lanes) - (int)strlen("flight time");
+    int title = area->columns - 1 - (int)strlen("flight time");
     if (!view->zoom && title >= x) put_text(area, 0, title, INK_TITLE, "flight time");
     if (lanes->count < model->cluster.peers)
         put_text(area, 0, 1, INK_QUIET, "%u..%u", lanes->first, lanes->first + lanes->count - 1);
@@ -269,8 +268,7 @@ static int paint_row(const struct area *area, int y, const struct model *model,
             put_glyph(area, y + i, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
     }
     if (!is_shown_in_full(row, view))
-        paint_flight_time(area, y, x + (int)strlen(text), flight_time_end(area, lanes),
-                          &row->event);
+        paint_flight_time(area, y, x + (int)strlen(text), area->columns - 1, &row->event);
     put_hit(area, y, 0, rows, area->columns, (struct hit){ HIT_MOMENT, row->position, 0 });
     return rows;
 }
@@ -491,7 +489,7 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
 {
     const struct area rest = paint_glossary(pane, model, view), *area = &rest;
     struct shown_rows shown;
-    struct visible_lanes lanes = visible_lanes(area, model, view->selected);
+    struct visible_lanes lanes = visible_lanes(area, model, view);
     char time[32];
     int y = 1;
     paint_lane_titles(area, model, view, &lanes);

@@ -19,6 +19,8 @@ enum {
     STATUS_ROWS = 28,        /* screens with this many rows label the marks of the timeline */
     TALL_CELL_ROWS = 48,     /* screens with this many rows have tall cells in the sidebar */
     EVENTS_COLUMNS_MIN = 48, /* a narrower sidebar shows only the logs */
+    AIRY_ROWS = 40,          /* screens with this many rows have an empty row above the timeline */
+    LOG_ROWS = 13,           /* the log pane needs this many rows, and two more per peer */
     SLIDE_ROWS = 24,         /* a lesson needs this many rows for both the table and the diagram */
 };
 
@@ -147,8 +149,9 @@ static void place_more_panes(struct layout *layout, const struct model *model,
 }
 
 /* Place the keys, the status row, the timeline and the lesson, from the last row upwards. Their
- * places do not depend on what they show. Return the first row that they use. */
-static int place_bottom(struct layout *layout, const struct area *all, const struct view *view)
+ * places do not depend on what they show. Return the row at which the panes end. */
+static int place_bottom(struct layout *layout, const struct area *all, uint32_t peers,
+                        const struct view *view)
 {
     int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
     bool is_busy = view->message[0] != L'\0' || (has_writes(view) && !view->help);
@@ -163,7 +166,10 @@ static int place_bottom(struct layout *layout, const struct area *all, const str
     layout->status = area_part(all, y - 1, 0, is_busy, columns);
     layout->timeline = area_part(all, y - rows, 0, rows - (is_busy || !is_shared), columns);
     layout->strip = area_part(all, y - rows - strip, 0, strip, columns);
-    return layout->strip.y;
+    /* the graphs and the logs of more than five peers have no row to spare */
+    bool has_gap = all->rows >= AIRY_ROWS && !is_shared && !view->big_type &&
+                   (all->rows >= TALL_CELL_ROWS || (peers <= 5 && view->pane != PANE_NUMBERS));
+    return layout->strip.y - has_gap;
 }
 
 /* Place an explanation over the rows from `end` to the keys, and over the latest event. Return the
@@ -253,6 +259,36 @@ static void insert_pane(struct layout *layout, const struct model *model, const 
     *events = area_part(logs, total - below, 0, below, logs->columns);
 }
 
+/* Give the selected pane the place of the logs and the events. If it needs more columns, it also
+ * takes the diagram's place, below a strip of peers. Return false if the screen is too small. */
+static bool place_page(struct layout *layout, const struct area *all, const struct model *model,
+                       const struct view *view)
+{
+    struct layout home = *layout;
+    struct area *page = &layout->pane;
+    int needed = pane_rows[view->pane].page_columns;
+    /* lessons refer to the table of peers */
+    if (strip_is_active(view) || !place_wide_sidebar(&home, all->rows, model->cluster.peers))
+        return false;
+    if (home.sidebar.columns >= needed) {
+        layout->diagram = home.diagram;
+        layout->side_panes[layout->side_pane_count++] =
+            (struct side_pane){ PANE_CLUSTER, home.diagram };
+        *page = area_part(page, 0, home.diagram.columns, page->rows, home.sidebar.columns);
+    } else {
+        layout->peer_strip = area_part(page, 0, 0, 1, page->columns);
+        *page = area_part(page, 1, 0, page->rows - 1, page->columns);
+    }
+    int current = layout->explanation.rows > 0 ? 0 : current_event_rows(page->columns, model, view);
+    page->rows -= current;
+    layout->events = area_part(page, page->rows, 0, current, page->columns);
+    int peers = (int)model->cluster.peers, table = 1 + peers + BORDERS;
+    if (view->pane != PANE_LOG || page->rows - table < LOG_ROWS + 2 * peers) return true;
+    page->rows -= table;
+    layout->details = area_part(page, page->rows, 0, table, page->columns);
+    return true;
+}
+
 /* Divide layout->pane among the diagram on the left, the logs on the right, and the events. Return
  * false if the screen needs another layout. */
 static bool place_sidebar(struct layout *layout, const struct area *all, const struct model *model,
@@ -261,8 +297,10 @@ static bool place_sidebar(struct layout *layout, const struct area *all, const s
     uint32_t peers = model->cluster.peers;
     if (peers > PLACED_MAX) return false;
     if (view->pane != PANE_CLUSTER) {
-        bool fits = pane_rows[view->pane].columns <= DIAGRAM_COLUMNS && all->rows >= ROOMY_ROWS &&
-                    all->columns >= 2 * DIAGRAM_COLUMNS + BORDERS && !view->help;
+        if (all->rows < ROOMY_ROWS || all->columns < 2 * DIAGRAM_COLUMNS + BORDERS || view->help)
+            return false;
+        if (pane_rows[view->pane].page_columns > 0) return place_page(layout, all, model, view);
+        bool fits = pane_rows[view->pane].columns <= DIAGRAM_COLUMNS;
         if (!fits || !place_wide_sidebar(layout, all->rows, peers)) return false;
         insert_pane(layout, model, view);
         return true;
@@ -314,7 +352,7 @@ struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view)
 {
     struct layout layout = { .top = 1, .header = area_part(all, 0, 0, 1, all->columns) };
-    int bottom = place_bottom(&layout, all, view);
+    int bottom = place_bottom(&layout, all, model->cluster.peers, view);
     layout.steps = place_steps(all, bottom, model, view);
     int end = place_explanation(&layout, all, bottom, view);
     struct area above = area_part(all, 0, 0, end, all->columns);

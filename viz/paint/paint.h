@@ -66,6 +66,8 @@ struct layout {
     struct area explanation; /* one step, above the keys */
     struct area steps;       /* on a large screen, a list of steps replaces the events instead */
     struct area peers_box;   /* around the peers and their logs; only on tall screens */
+    struct area peer_strip;  /* one row of peers, above a pane that has the whole screen */
+    struct area details;     /* a box with those columns of the table that the cards omit */
     bool has_boxes;          /* the area of each pane includes a box around it */
     struct side_pane {       /* panes shown next to the selected one, if there is room */
         enum pane pane;
@@ -210,6 +212,10 @@ const struct failure_kind *header_violation(const struct model *model);
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the table of peers. Return true if the table marks a changed value. */
 bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view);
+/* Draw a box with a table of the values that the cards and the strip of peers omit. */
+void paint_peer_details(const struct area *box, const struct model *model, const struct view *view);
+/* Draw the role and the term of each peer in one row. */
+void paint_peer_strip(const struct area *row, const struct model *model, const struct view *view);
 /* Return the width of the peer table, which is at most `columns`. */
 int peers_columns(int columns);
 /* Return the column of layout->legend at which the legend begins. */

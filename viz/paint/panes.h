@@ -15,6 +15,8 @@ struct pane_row {
     const char *subtitle;  /* what the pane shows, in a few words */
     /* Minimum size of the pane. Other panes are added only if this much room is left for it. */
     int columns, rows;
+    /* If not 0, the pane replaces the logs and the events, provided that they are this wide. */
+    int page_columns;
     /* These apply if the pane is between the logs and the events. */
     int list_rows;     /* if the pane has no fixed height, the logs shrink to give it this many */
     bool needs_events; /* keep a few events visible, because they show the effect of its keys */

@@ -1,8 +1,8 @@
-/* viz/paint/peer_pane.c - the peer pane: state, log, disk, clients, followers and links of one
+/* viz/paint/peer_pane.c - the peer pane: the state, followers, log, disk, links and events of one
  * peer. */
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
-#include "viz/paint/paint.h"
+#include "viz/paint/sentence.h"
 
 #include "base/text.h"
 
@@ -11,6 +11,13 @@
 
 enum { LABEL = 13 };
 enum { ROOMY_ROWS = 20 }; /* from this height, empty rows separate the groups */
+enum { PAGE_ROWS = 25 };  /* from this height, each variable has its own row, and events follow */
+enum { WIDE_COLUMNS = 70, EVENT_ROWS = 6 };
+
+static bool is_page(const struct rows *rows)
+{
+    return rows->area->rows >= PAGE_ROWS;
+}
 
 static void paint_state(struct rows *rows, const struct model *model, uint32_t id)
 {
@@ -25,11 +32,22 @@ static void paint_state(struct rows *rows, const struct model *model, uint32_t i
             role_name((uint32_t)MIN_OF(page->role, ROLE_COUNT)), page->incarnation);
     if (peer->process.alive && page->leader != 0 && page->leader != id)
         row_add(rows, INK_PLAIN, ", follows %" PRIu64, page->leader);
+}
+
+static void paint_process(struct rows *rows, const struct model *model, uint32_t id)
+{
+    const struct model_peer *peer = &model->cluster.peer[id];
+    unsigned long long pid = peer->process.pid;
+    char bytes[32];
     if (!peer->process.alive || model->past) return;
+    row_begin(rows, "inbox");
+    row_add(rows, INK_PLAIN, "%llu in flight, %s unread bytes", U(peer->page.held),
+            text_short(peer->inbox_bytes, bytes));
+    row_begin(rows, "process");
+    row_add(rows, INK_PLAIN, "last report %.1f s ago", (double)peer->age_ns / NS_PER_S);
     row_begin(rows, "debug with");
-    row_add(rows, INK_KEY,
-            "gdb -p %" PRIu64 "    strace -tt -p %" PRIu64 "    perf top -p %" PRIu64,
-            peer->process.pid, peer->process.pid, peer->process.pid);
+    row_add(rows, INK_KEY, "gdb -p %llu    strace -tt -p %llu", pid, pid);
+    if (rows->area->columns >= WIDE_COLUMNS) row_add(rows, INK_KEY, "    perf top -p %llu", pid);
 }
 
 /* Draw the last lines that a user's node has written to stderr. */
@@ -47,11 +65,12 @@ static void paint_output(struct rows *rows, const struct model *model, uint32_t 
     }
 }
 
-static void paint_term_and_vote(struct rows *rows, enum ink ink, uint64_t term, uint64_t vote)
+/* Add the name of a variable. On a page, each variable has its own row, and the values line up. */
+static void add_name(struct rows *rows, const char *name)
 {
-    row_add(rows, ink, "currentTerm %" PRIu64 "  votedFor ", term);
-    if (vote == 0) row_add(rows, ink, "none");
-    else row_add(rows, ink, "%" PRIu64, vote);
+    if (rows->x > LABEL && is_page(rows)) row_begin(rows, "");
+    if (rows->x > LABEL) rows->x += 2;
+    row_add(rows, INK_PLAIN, "%-*s ", is_page(rows) ? 12 : 0, name);
 }
 
 /* Draw the state that Figure 2 from the paper defines for all servers, with the paper's names. */
@@ -59,21 +78,37 @@ static void paint_figure_2(struct rows *rows, const struct model_peer *peer)
 {
     const struct status_page *page = &peer->page;
     row_begin(rows, "persistent");
-    paint_term_and_vote(rows, INK_PLAIN, page->term, page->voted_for);
-    if (page->last_index < page->first_index) row_add(rows, INK_PLAIN, "  log[] empty");
-    else
-        row_add(rows, INK_PLAIN, "  log[] %" PRIu64 "..%" PRIu64, page->first_index,
-                page->last_index);
+    add_name(rows, "currentTerm");
+    row_add(rows, INK_STRONG, "%" PRIu64, page->term);
+    add_name(rows, "votedFor");
+    if (page->voted_for == 0) row_add(rows, INK_STRONG, "none");
+    else row_add(rows, INK_STRONG, "%" PRIu64, page->voted_for);
+    add_name(rows, "log[]");
+    if (page->last_index < page->first_index) row_add(rows, INK_STRONG, "empty");
+    else row_add(rows, INK_STRONG, "%" PRIu64 "..%" PRIu64, page->first_index, page->last_index);
+    if (is_page(rows) && page->durable_index > 0)
+        row_add(rows, INK_QUIET, "  on disk up to %" PRIu64, page->durable_index);
     if (page->knows_disk && (page->disk_term != page->term || page->disk_vote != page->voted_for)) {
         row_begin(rows, "");
-        paint_term_and_vote(rows, INK_WARN, page->disk_term, page->disk_vote);
-        row_add(rows, INK_WARN, "  on disk (differs from memory)");
+        row_add(rows, INK_WARN, "currentTerm %" PRIu64 "  votedFor ", page->disk_term);
+        if (page->disk_vote == 0) row_add(rows, INK_WARN, "none");
+        else row_add(rows, INK_WARN, "%" PRIu64, page->disk_vote);
+        row_add(rows, INK_WARN, "  on disk");
+        if (rows->area->columns >= WIDE_COLUMNS) row_add(rows, INK_WARN, " (differs from memory)");
     }
+    rows->y += is_page(rows);
     row_begin(rows, "volatile");
-    if (!peer->process.alive) row_add(rows, INK_QUIET, "lost; was ");
-    row_add(rows, peer->process.alive ? INK_PLAIN : INK_QUIET,
-            "commitIndex %" PRIu64 "  lastApplied %" PRIu64 "  (state %08" PRIx64 ")",
-            page->commit_index, page->last_applied, page->state_hash & 0xffffffff);
+    if (peer->process.alive) {
+        add_name(rows, "commitIndex");
+        row_add(rows, INK_STRONG, "%" PRIu64, page->commit_index);
+        add_name(rows, "lastApplied");
+        row_add(rows, INK_STRONG, "%" PRIu64, page->last_applied);
+    } else {
+        row_add(rows, INK_QUIET, "lost; was commitIndex %" PRIu64 "  lastApplied %" PRIu64,
+                page->commit_index, page->last_applied);
+        if (rows->area->columns < WIDE_COLUMNS) return;
+    }
+    row_add(rows, INK_QUIET, "  (state %08" PRIx64 ")", page->state_hash & 0xffffffff);
 }
 
 /* Draw the newest terms in the log with their indexes, as many as fit in a row. */
@@ -137,7 +172,8 @@ static void paint_clients(struct rows *rows, const struct model *model,
     if (model->past) return; /* recordings do not contain the number of replies */
     row_add(rows, INK_PLAIN, ", %s %s sent", text_count(page->answers, b),
             page->answers == 1 ? "reply" : "replies");
-    if (page->answers > page->proposals) row_add(rows, INK_QUIET, " (including rejections)");
+    if (page->answers > page->proposals && rows->area->columns >= WIDE_COLUMNS)
+        row_add(rows, INK_QUIET, " (including rejections)");
 }
 
 /* Draw the last events in which the peer rejected or lost something. */
@@ -156,11 +192,43 @@ static void paint_problems(struct rows *rows, const struct model *model, uint32_
     }
 }
 
+static bool is_own_event(const struct feed_line *line, uint32_t id)
+{
+    return peer_in(line->peers, id) && !feed_is_routine(line->event.kind);
+}
+
+/* Fill the remaining rows with the peer's newest events, except for routine ones. */
+static void paint_own_events(struct rows *rows, const struct model *model, uint32_t id)
+{
+    const struct feed *feed = &model->feed;
+    uint32_t first = feed->count;
+    const char *label = "events";
+    for (int room = MAX_OF(rows->area->rows - rows->y - 1, 1); first > 0 && room > 0;)
+        room -= is_own_event(&feed->lines[--first], id);
+    for (uint32_t i = first; i < feed->count; i++) {
+        struct sentence sentence;
+        char time[32];
+        if (!is_own_event(&feed->lines[i], id)) continue;
+        struct feed_line own = feed->lines[i];
+        own.count /= peer_count(own.peers);
+        own.peers = peer_bit(id);
+        sentence_make(&sentence, &own, model);
+        row_begin(rows, label);
+        label = "";
+        row_add(rows, INK_QUIET, "%s  ", text_brief_time(sentence.time_ns, time));
+        size_t width = (size_t)MAX_OF(rows->area->columns - rows->x - 1, 1);
+        sentence_abbreviate(&sentence, width);
+        sentence_shorten_text(sentence.text, sentence.kind, width);
+        row_add(rows, feed_is_problem(sentence.kind) ? INK_WARN : INK_PLAIN, "%s", sentence.text);
+    }
+}
+
 /* Draw a leader's state for each follower, with the names from Figure 2. */
 static void paint_followers(struct rows *rows, const struct model *model, uint32_t id, int gap)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
     uint32_t shown = 0;
+    bool is_wide = rows->area->columns >= WIDE_COLUMNS;
     if (page->role != LEADER || !model->cluster.peer[id].process.alive) return;
     for (uint32_t i = 1; i <= model->cluster.peers; i++) {
         const struct follower_progress *follower = &page->followers[i];
@@ -169,13 +237,17 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
         if (shown++ == 0) {
             rows->y += gap;
             row_begin(rows, "followers");
-            row_add(rows, INK_TITLE, "peer  matchIndex  nextIndex  in flight    unacked");
+            row_add(rows, INK_TITLE, "peer  nextIndex  matchIndex  in flight%s",
+                    is_wide ? "    unacked" : "");
         }
         uint64_t sent = follower->next_index - 1, match = follower->match_index;
         row_begin(rows, "");
-        row_add(rows, INK_PLAIN, "%4u %11llu %10llu", i, U(match), U(follower->next_index));
-        row_add(rows, INK_QUIET, " %10llu %10llu", U(sent - MIN_OF(match, sent)),
-                U(page->last_index - MIN_OF(match, page->last_index)));
+        row_add(rows, INK_PLAIN, "%4u", i);
+        row_add(rows, INK_STRONG, " %10llu %11llu", U(follower->next_index), U(match));
+        row_add(rows, INK_QUIET, " %10llu", U(sent - MIN_OF(match, sent)));
+        if (is_wide)
+            row_add(rows, INK_QUIET, " %10llu",
+                    U(page->last_index - MIN_OF(match, page->last_index)));
     }
 }
 
@@ -209,7 +281,7 @@ static void paint_peer_links(struct rows *rows, const struct model *model, uint3
 void paint_peer(const struct area *area, const struct model *model, const struct view *view)
 {
     uint32_t id = view->selected;
-    int lines = 17 + 3 * ((int)model->cluster.peers - 1) + (int)model->output[id].count;
+    int lines = 19 + 3 * ((int)model->cluster.peers - 1) + (int)model->output[id].count;
     struct rows rows = { area, LABEL, -1 - (int)MIN_OF(view->scroll_offset, (uint32_t)lines), 0 };
     if (!model->cluster.peer[id].published) {
         put_text(area, 0, 1, INK_QUIET, "the peer has not published its state yet");
@@ -224,11 +296,20 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     rows.y += gap;
     paint_runs(&rows, model, &model->cluster.peer[id].page);
     paint_state_machine(&rows, model, id);
-    paint_problems(&rows, model, id);
+    if (!is_page(&rows)) paint_problems(&rows, model, id);
+    rows.y += is_page(&rows);
     if (model->output[id].path[0] == '\0') paint_disk(&rows, &model->cluster.peer[id].page);
     paint_clients(&rows, model, &model->cluster.peer[id].page);
+    paint_process(&rows, model, id);
     rows.y += gap;
-    paint_peer_links(&rows, model, id);
+    /* a page has the links only if they leave room for events; zoom makes more room */
+    int link_rows = 2 * (int)model->cluster.peers;
+    bool has_room = area->columns >= WIDE_COLUMNS && rows.y + link_rows + EVENT_ROWS < area->rows;
+    if (!is_page(&rows) || has_room || view->zoom) {
+        paint_peer_links(&rows, model, id);
+        rows.y += is_page(&rows);
+    }
+    if (is_page(&rows)) paint_own_events(&rows, model, id);
     if (rows.y < area->rows) return;
     put_fill(area, area->rows - 1, 0, area->columns, INK_PLAIN, L' ');
     put_text(area, area->rows - 1, LABEL, INK_QUIET, "%d more rows (j scrolls down)",

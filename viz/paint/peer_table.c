@@ -23,9 +23,9 @@
     X(APPLIED, "applied", 7, true, 8, paint_index, FIELD(last_applied), FIELD(commit_index))       \
     X(LEADER, "leader", 6, true, 9, paint_peer_id, FIELD(leader), NO_FIELD)                        \
     X(HELD, "in flight", 9, true, 10, paint_held, NO_FIELD, NO_FIELD)                              \
-    X(INBOX, "unread bytes", 12, true, 12, paint_inbox, NO_FIELD, NO_FIELD)                        \
-    X(AGE, "last report", 11, true, 13, paint_age, NO_FIELD, NO_FIELD)                             \
-    X(DISK, "disk write", 10, true, 11, paint_disk, NO_FIELD, NO_FIELD)                            \
+    X(INBOX, "unread bytes", 12, true, 11, paint_inbox, NO_FIELD, NO_FIELD)                        \
+    X(AGE, "last report", 11, true, 12, paint_age, NO_FIELD, NO_FIELD)                             \
+    X(DISK, "disk write", 10, true, 13, paint_disk, NO_FIELD, NO_FIELD)                            \
     X(PID, "pid", 7, true, 14, paint_pid, NO_FIELD, NO_FIELD)
 #define FIELD(field) offsetof(struct status_page, field)
 #define NO_FIELD SIZE_MAX
@@ -33,6 +33,7 @@
 enum column { COLUMN_LIST(COLUMN_ENUM) COLUMN_COUNT };
 #undef COLUMN_ENUM
 
+enum { CARD_RANK = 5 }; /* a card shows the columns up to this rank */
 enum { LABEL = 4, GAP = 2, LOW_PERCENT = 20, TIME_WIDTH = 10 /* " in 142 ms" */ };
 enum { ROOMY_COLUMNS = 66, ROOMY_TIMER = 28 }; /* wide tables get a longer timer bar */
 
@@ -289,13 +290,13 @@ static const struct {
 #undef COLUMN_ROW
 };
 
-/* Choose columns in order of rank until no room is left. Set the widths of the others to 0. Return
- * the total width. */
-static int fit(int room, int widths[COLUMN_COUNT])
+/* Choose columns from `first_rank` on until no room is left. Set the widths of the others to 0.
+ * Return the total width. */
+static int fit(int room, int first_rank, int widths[COLUMN_COUNT])
 {
     int used = LABEL;
     memset(widths, 0, COLUMN_COUNT * sizeof(widths[0]));
-    for (int rank = 1; rank <= COLUMN_COUNT; rank++)
+    for (int rank = first_rank; rank <= COLUMN_COUNT; rank++)
         for (int i = 0; i < COLUMN_COUNT; i++) {
             int width = i == COLUMN_TIMER && room >= ROOMY_COLUMNS ? ROOMY_TIMER : columns[i].width;
             if (columns[i].rank != rank) continue;
@@ -309,18 +310,18 @@ static int fit(int room, int widths[COLUMN_COUNT])
 int peers_columns(int room)
 {
     int widths[COLUMN_COUNT];
-    return MIN_OF(fit(room, widths), room);
+    return MIN_OF(fit(room, 1, widths), room);
 }
 
 /* ---- table ---- */
 
 /* Return true if the row marks a changed value. */
-static bool paint_row(const struct layout *layout, const struct model *model,
-                      const struct view *view, uint32_t id, int y, const int widths[COLUMN_COUNT])
+static bool paint_row(const struct area *area, const struct model *model, const struct view *view,
+                      uint32_t id, int y, const int widths[COLUMN_COUNT])
 {
     bool marks_changes = false;
     const struct model_peer *peer = &model->cluster.peer[id];
-    struct cell cell = { &layout->peers, y, LABEL, 0, model, id, peer, 0, 0 };
+    struct cell cell = { area, y, LABEL, 0, model, id, peer, 0, 0 };
     put_peer(cell.area, y, model, view, id);
     if (!peer->published) {
         put_text(cell.area, y, LABEL, INK_QUIET, "%s", summary_peer(&model->cluster, id));
@@ -349,17 +350,47 @@ static bool paint_row(const struct layout *layout, const struct model *model,
     return marks_changes;
 }
 
-bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view)
+/* Draw as many peers as fit, starting with `top`. Return true if a row marks a changed value. */
+static bool paint_table(const struct area *area, uint32_t top, int first_rank,
+                        const struct model *model, const struct view *view)
 {
-    const struct area *area = &layout->peers;
     int widths[COLUMN_COUNT];
     bool marks_changes = false;
-    fit(area->columns, widths);
+    fit(area->columns, first_rank, widths);
     for (int i = 0, x = LABEL; i < COLUMN_COUNT; i++) {
         int width = columns[i].is_right_aligned ? widths[i] : -widths[i];
         if (width != 0) x = put_text(area, 0, x, INK_TITLE, "%*s", width, columns[i].title) + GAP;
     }
-    for (uint32_t i = 0; i < layout->visible; i++)
-        marks_changes |= paint_row(layout, model, view, layout->top + i, 1 + (int)i, widths);
+    for (int y = 1; y < area->rows; y++)
+        marks_changes |= paint_row(area, model, view, top++, y, widths);
     return marks_changes;
+}
+
+bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view)
+{
+    return paint_table(&layout->peers, layout->top, 1, model, view);
+}
+
+void paint_peer_details(const struct area *box, const struct model *model, const struct view *view)
+{
+    struct area inside = put_box(box, INK_FAINT);
+    put_title(box, 1, "peers", NULL);
+    paint_table(&inside, 1, CARD_RANK + 1, model, view);
+}
+
+void paint_peer_strip(const struct area *row, const struct model *model, const struct view *view)
+{
+    enum { SLOT_MAX = 28 };
+    char term[32];
+    int width = MIN_OF((row->columns - 1) / (int)model->cluster.peers, SLOT_MAX);
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        struct area slot = area_part(row, 0, 1 + (int)(id - 1) * width, 1, width - 1);
+        put_peer(&slot, 0, model, view, id);
+        int x = put_text(&slot, 0, LABEL, INK_PLAIN, "%s", summary_peer(&model->cluster, id));
+        int length =
+            snprintf(term, sizeof(term), "term %" PRIu64, model->cluster.peer[id].page.term);
+        if (x + length + 1 < slot.columns)
+            put_text(&slot, 0, slot.columns - length - 1, INK_PLAIN, "%s", term);
+        put_colors(&slot, 0, 0, slot.columns, badge_ink(model, id));
+    }
 }
