@@ -546,19 +546,19 @@ static void log_pane_matches_the_cluster(void **state)
     const char *const words[] = { "--preset", "lab", "--data", sandbox_path("data"), NULL };
     ringside_up(&cluster, 3, words);
     control_do(&cluster.control, "put color red");
-    WAIT_UNTIL(frame_contains("", first));
+    WAIT_UNTIL(frame_contains("z", first));
     control_do(&cluster.control, "pause 3");
     control_do(&cluster.control, "resume 3");
     control_do(&cluster.control, "start %u hello", ringside_leader(&cluster, 0));
     control_do(&cluster.control, "put size \"\\x0a b%060d\"", 7);
-    WAIT_UNTIL(frame_contains("", now));
+    WAIT_UNTIL(frame_contains("z", now));
     /* `then` is the frame expected at the moment peer 3 was resumed */
-    WAIT_UNTIL(frame_contains("{", then));
+    WAIT_UNTIL(frame_contains("z{", then));
     assert_int_equal(ringside_down(&cluster), 0);
     ringside_close(&cluster);
     /* the restarted peers no longer have the entries' text in memory */
     ringside_up(&cluster, 3, words);
-    WAIT_UNTIL(frame_contains("", now));
+    WAIT_UNTIL(frame_contains("z", now));
     assert_int_equal(ringside_down(&cluster), 0);
 }
 
