@@ -242,7 +242,7 @@ static void recording_shows_a_stale_read(void **state)
         assert_contains(frame, " 1 answers put x 1 with ok (operation 2)");
         assert_contains(frame, " answers put x 2 with ok (operation 3)");
         assert_null(strstr(frame, " answers put other"));
-        if (i == 0) assert_contains(strstr(frame, "╯\n 0"), " term 3 ");
+        if (i == 0) assert_contains(strstr(frame, "╯\n\n 0"), " term 3 ");
         RUN("play", path, "--lanes", sandbox_path("a.svg"));
         text = file_read_text(sandbox_path("a.svg"));
         assert_contains(text, ">1 answers get x with 1 (operation 4)<");
