@@ -41,7 +41,7 @@ enum topic topic_find(const char *name);
  *   {a.votes}                              "1 vote" or "2 votes"
  *   {a.invariant}                          an invariant
  *   {entries}, {clients}                   "entry 3", "a client" or "entries 3..5", "clients"
- *   {timeout}                              " after 170 ms without a heartbeat" (c), or "" if the
+ *   {timeout}                              " after waiting 170 ms for a leader" (c), or "" if the
  *                                          election was requested. A retry has "a majority"
  *   {sender}                               " (message from peer 2)", or "" if that is unknown
  *   {vote}                                 "its own vote" or "vote from 2"

@@ -57,8 +57,8 @@ static bool out_text_placeholder(struct out *out, const struct trace_event *even
         if (!is_single) out_add(out, "..%llu", U(event->b));
     } else if (strcmp(name, "timeout") == 0) {
         if (event->c > 0)
-            out_add(out, " after %.0f ms without a %s", (double)event->c / 1e6,
-                    event->extra != 0 ? "majority" : "heartbeat");
+            out_add(out, " after waiting %.0f ms for a %s", (double)event->c / 1e6,
+                    event->extra != 0 ? "majority" : "leader");
     } else if (strcmp(name, "sender") == 0) {
         if (event->other != PEER_NONE) out_add(out, " (message from peer %u)", event->other);
     } else if (strcmp(name, "vote") == 0) {

@@ -69,7 +69,8 @@ static void values_are_sorted_and_omit_those_of_the_load(void **state)
     strcpy(model->texts->state[1].items[0].text, "color=old");
     for (size_t i = 0; i < COUNT(items); i++)
         strcpy(model->texts->state[2].items[i].text, items[i]);
-    assert_true(shows(model, "values a=1  color=blue ", 120, 40));
+    model->texts->state[2].keys = 18;
+    assert_true(shows(model, "values a=1  color=blue  and 16 more ", 120, 40));
     free(model->texts);
     free(model);
 }

@@ -71,7 +71,7 @@ static void side_pane_shows_episodes_without_details(void **state)
                 "\n"
                 "  9.000  action: restart 1\n"
                 "\n\n");
-    model->cluster.page.holding = 1; /* in manual mode, the newest event is always shown */
+    model->cluster.page.holding = 1; /* in step mode, the newest event is always shown */
     assert_pane(model, view, "restart 1\n  9.100  peer 3 loses a message from 4");
     free(view);
     free(model);
@@ -175,6 +175,30 @@ static void summary_of_a_load_ignores_old_commits(void **state)
     free(model);
 }
 
+static void merged_lines_have_a_range_and_a_duration(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_story();
+    struct view *view = new_view(model, true);
+    struct trace_event event = { 20 * NS_PER_S, TRACE_COMMITTED, 2, .term = 2, .index = 206 };
+    for (; event.index <= 511; event.index++, event.time_ns += 20 * NS_PER_MS)
+        feed_add(&model->feed, &event);
+    assert_pane(model, view, "peer 2 commits 206..511 in 6.1 s\n");
+    view->pane = PANE_CLUSTER; /* the side pane hides lost messages, so they split no range */
+    feed_add(&model->feed,
+             &(struct trace_event){ event.time_ns, TRACE_DROPPED_CUT, 2, .other = 1 });
+    event = (struct trace_event){ event.time_ns, TRACE_PROPOSED, 2, .term = 2, .a = 512, .b = 512 };
+    feed_add(&model->feed, &event);
+    assert_pane(model, view, "peer 2 commits 206..511 in 6.1 s\n");
+    feed_add(&model->feed, &(struct trace_event){ 30 * NS_PER_S, TRACE_PAUSED, .other = 1 });
+    event = (struct trace_event){ 31 * NS_PER_S, TRACE_PROPOSED, 5, .term = 1, .a = 6, .b = 6 };
+    for (; event.a <= 8; event.b = ++event.a, event.time_ns += 150 * NS_PER_MS)
+        feed_add(&model->feed, &event);
+    assert_pane(model, view, "peer 5 appends 6..8 in 0.3 s");
+    free(view);
+    free(model);
+}
+
 static void deletion_lists_only_the_commands_of_the_user(void **state)
 {
     UNUSED(state);
@@ -229,6 +253,7 @@ int main(void)
     GROUP_TEST(short_isolation_also_deposes_the_leader);
     GROUP_TEST(times_have_no_leading_zeros);
     GROUP_TEST(summary_of_a_load_ignores_old_commits);
+    GROUP_TEST(merged_lines_have_a_range_and_a_duration);
     GROUP_TEST(deletion_lists_only_the_commands_of_the_user);
     frames_open();
     int failed = group_run("events");

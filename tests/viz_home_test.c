@@ -236,7 +236,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { " 12 ================", "peer 1  :  ", " 11   12..500 " } },
+      { " t11  term 12  ", "peer 1  :  ", " 11   12..500 " } },
     { "big type shows four entries with their commands",
       long_conflict,
       120,
@@ -261,14 +261,14 @@ static const struct home_row {
       80,
       24,
       "",
-      { "#   9..500 ", ">1 :  4 ==" } },
+      { "#   9..500 ", ">1 :  term 4 " } },
     { "conflicting entries count as missing",
       conflict_under_load,
       160,
       50,
       "",
       { " entry 6 conflicts, 100 behind", "![+1]" } },
-    { "a new load has bars at once", new_load, 120, 40, "", { " 4 ==========", "![+0]" } },
+    { "a new load has bars at once", new_load, 120, 40, "", { " term 4   ", "![+0]" } },
     { "a light load keeps its cells", light_load, 120, 40, "", { " 499    500", "![+" } },
 };
 
@@ -357,7 +357,7 @@ static void short_help_keeps_the_tabs_and_the_hidden_keys(void **state)
     type_keys(view, model, "?");
     char *frame = frame_text(model, view, 80, 24);
     assert_non_null(strstr(frame, "lanes: messages over time  pending: what happens next"));
-    assert_non_null(strstr(frame, "-+ speed  b big type  R save run  S manual mode"));
+    assert_non_null(strstr(frame, "-+ speed  b big type  R save run  S step mode"));
     free(frame);
     free(view);
     free(model);

@@ -219,7 +219,7 @@ static const struct proposed_row {
       { "put a 1", "put k8 c3-32;", "get k10" },
       1,
       "..., put a 1" },
-    { "a single command of a load is shown", { "put k8 c3-32;" }, 1, "put k8 c3-32;" },
+    { "a single command of a load is shown", { "put k8 c3-32;" }, 1, "put k8 c3-32" },
     { "a user may write the keys of a load", { "put k1 a", "put k2 5" }, 1, "put k1 a, put k2 5" },
     { "unknown texts", { NULL }, 1, "..." },
 };
@@ -283,25 +283,22 @@ static void small_grid_ends_at_the_commit_index_under_load(void **state)
     model->cluster.peer[1].page.commit_index = 880;
     model->cluster.peer[3].page.commit_index = 100; /* this peer doesn't keep up */
     assert_small_screen_has(model, " 9..900           |\n");
-    assert_small_screen_has(model, "=== [+20] |\n");
-    assert_small_screen_has(model, "=== [+800]|\n");
+    assert_small_screen_has(model, " term 4    [+20] |\n");
+    assert_small_screen_has(model, " term 4    [+800]|\n");
     model->cluster.clock.rate_ppm = 0;
     assert_small_screen_has(model, " 899   900  |\n");
     free(model);
 }
 
-/* Return the column at which the bar in the row of `text` ends. No tail may follow the bar. */
+/* Return the column of `text`, which directly follows a band. No tail may be in its row. */
 static size_t bar_end(const char *frame, const char *text)
 {
-    const char *end = strstr(frame, text);
-    size_t length = 0;
-    if (end == NULL) fail_msg("no '%s' in\n%s", text, frame);
-    while (end[-1] != '\n') end--;
-    for (size_t i = 0; end[i] != '\n'; i++) {
-        if (strncmp(end + i, "[+", 2) == 0) fail_msg("a tail follows '%s'", text);
-        if (end[i] == '=') length = i;
-    }
-    return length;
+    const char *note = strstr(frame, text), *row = note;
+    if (note == NULL) fail_msg("no '%s' in\n%s", text, frame);
+    while (row[-1] != '\n') row--;
+    for (size_t i = 0; row[i] != '\n'; i++)
+        if (strncmp(row + i, "[+", 2) == 0) fail_msg("a tail follows '%s'", text);
+    return (size_t)(note - row);
 }
 
 static void bar_gets_shorter_with_the_lag(void **state)
@@ -316,8 +313,8 @@ static void bar_gets_shorter_with_the_lag(void **state)
     }
     state_derive(&model->cluster);
     char *frame = frame_text(model, view, 160, 40);
-    /* the bars have 39 columns; they lack the minimum of 2, and 287/900 of their length */
-    assert_int_equal(bar_end(frame, "behind: 23") - bar_end(frame, "behind: 287"), 12 - 2);
+    /* 32 columns are left of the note; the bands lack 23/900 and 287/900 of them */
+    assert_int_equal(bar_end(frame, "behind: 23") - bar_end(frame, "behind: 287"), 10);
     assert_non_null(strstr(frame, "[+n] awaiting commit"));
     free(frame);
     free(view);
@@ -340,7 +337,7 @@ static void each_bar_has_its_range(void **state)
     state_derive(&model->cluster);
     char *frame = frame_text(model, view, 120, 40);
     if (strstr(frame, " 1..709  710..900 ") == NULL) fail_msg("no ranges in\n%s", frame);
-    assert_non_null(strstr(frame, " 1 ====  4 ==="));
+    assert_non_null(strstr(frame, " term 1  term 4 "));
     free(frame);
     free(view);
     free(model);

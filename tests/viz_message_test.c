@@ -70,7 +70,7 @@ static void retry_does_not_count_from_a_heartbeat(void **state)
     struct trace_event event = { .kind = TRACE_BECAME_CANDIDATE, .extra = 1 };
     event.waited_ns = 2554 * NS_PER_MS;
     trace_event_text(&event, text, sizeof(text));
-    assert_non_null(strstr(text, "after 2554 ms without a majority"));
+    assert_non_null(strstr(text, "after waiting 2554 ms for a majority"));
 }
 
 static void listed_kill_keeps_its_wording(void **state)

@@ -350,6 +350,20 @@ static void effect_is_not_measured_across_a_change_of_load(void **state)
     assert_string_equal(numbers_effect(&numbers, 21 * NS_PER_S).cause, "");
 }
 
+static void conflicting_entries_count_as_lag(void **state)
+{
+    UNUSED(state);
+    for (uint32_t id = 1; id <= 2; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
+    add_event(1000, 2, TRACE_PROPOSED, 0, 1, 1, 5);
+    add_event(1100, 1, TRACE_PROPOSED, 0, 2, 1, 8);
+    add_event(1110, 1, TRACE_COMMITTED, 0, 2, 8, 0);
+    assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].lag, 8);
+    change_links(2000, "heal");
+    add_event(2010, 1, TRACE_PROPOSED, 0, 2, 9, 9);
+    add_event(2020, 1, TRACE_COMMITTED, 0, 2, 9, 0);
+    assert_int_equal(numbers.change.lag, 9); /* the same as the peak of the graph */
+}
+
 static void effect_names_only_what_changed(void **state)
 {
     UNUSED(state);
@@ -422,7 +436,7 @@ static void cells_mark_faults_and_count_the_lag_of_running_peers(void **state)
     assert_int_equal(numbers.cells[4].mark, TIMELINE_NO_MARK);
     assert_int_equal(numbers_last_cell(&numbers)->lag, 7); /* a cell without events */
     add_event(4000, 0, TRACE_PAUSED, 3, 0, 0, 0);
-    assert_int_equal(numbers_lag(&cluster, 7), 0);
+    assert_int_equal(numbers_lag(&cluster), 0);
 }
 
 /* ---- a whole run ---- */
@@ -515,6 +529,7 @@ int main(void)
         cmocka_unit_test_setup(recommended_timeouts_are_shown, begin),
         cmocka_unit_test_setup(advice_is_stable_while_a_link_is_faulty, begin),
         cmocka_unit_test_setup(cells_keep_the_worst_latency_and_lag, begin),
+        cmocka_unit_test_setup(conflicting_entries_count_as_lag, begin),
         cmocka_unit_test_setup(loss_is_a_warning, begin),
         cmocka_unit_test_setup(effect_of_a_link_fault_is_measured, begin),
         cmocka_unit_test_setup(effect_is_not_measured_across_a_change_of_load, begin),

@@ -1,4 +1,4 @@
-/* tests/viz_pending_test.c - manual mode: the pending events are listed in order, keys execute
+/* tests/viz_pending_test.c - step mode: the pending events are listed in order, keys execute
  * them, and a real cluster elects a leader and commits an entry step by step. */
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
@@ -45,7 +45,7 @@ static const struct key_case {
     { "the selection stops at the first row", "kkk\r", "deliver 2 > 3 message 41" },
     { "a timer cannot be dropped", "jjjD", "" },
     { "digits select peers", "3K", "kill 3" },
-    { "S leaves manual mode", "S", "hold off" },
+    { "S leaves step mode", "S", "hold off" },
 };
 
 static void key_sends_its_command(void **state)

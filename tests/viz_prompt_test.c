@@ -155,10 +155,11 @@ static void help_scrolls_to_its_last_symbol(void **state)
 /* In a recording, the help contains only keys that work there. */
 static void help_in_a_recording_names_no_commands(void **state)
 {
-    static const char *const live[] = { "Kill the leader", "Write: type",
-                                        "cause faults",    "K  kill",
-                                        "manual mode",     "mark or unmark",
-                                        "X cuts",          "return to the live cluster" };
+    static const char *const live[] = {
+        "Kill the leader", "Write: type", "cause faults",
+        "K  kill",         "step mode:",  "step mode  W",
+        "mark or unmark",  "X cuts",      "return to the live cluster"
+    };
     UNUSED(state);
     struct model *model = scene_steady();
     state_derive(&model->cluster);

@@ -123,6 +123,8 @@ static void keys_match_the_dashboard(void **state)
     browser_press(browser, "ArrowLeft");
     browser_press(browser, "}");
     assert_value("frames[current].caption.startsWith('action: kill')", "true");
+    assert_value("frames.some(frame => /^peer . sends a vote request to peer/.test(frame.caption))",
+                 "true");
     browser_press(browser, "<");
     browser_press(browser, "<");
     assert_int_equal(number("current"), election);

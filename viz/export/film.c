@@ -2,6 +2,7 @@
  * intervals. */
 #include "viz/export/film.h"
 
+#include "viz/export/caption.h"
 #include "viz/model/entries.h"
 #include "viz/model/proof_search.h"
 #include "viz/paint/offscreen.h"
@@ -75,11 +76,11 @@ static const struct space_time_row *newest_row(const struct film *film, uint64_t
     return &film->rows.row[(film->rows.rows - 1 - back) % SPACE_TIME_ROWS];
 }
 
-/* Describe a row as "peer 2 votes for 1", "action: kill 1" or "1 > 2 vote?". */
+/* Describe a row as "peer 2 votes for 1", "action: kill 1" or "peer 1 sends a vote to peer 2". */
 static void write_caption(const struct space_time_row *row, char *caption, size_t size)
 {
-    bool is_peer_event = !trace_is_message(row->event.kind) && row->event.self != 0;
-    const char *start = !is_peer_event ? "" : peer_count(row->peers) > 1 ? "peers " : "peer ";
+    if (caption_of_message(&(struct out){ caption, size, 0 }, row)) return;
+    const char *start = row->event.self == 0 ? "" : peer_count(row->peers) > 1 ? "peers " : "peer ";
     snprintf(caption, size, "%s", start);
     space_time_text(row, caption + strlen(start), size - strlen(start));
 }

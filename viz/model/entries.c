@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -27,6 +28,14 @@ static void add_text(struct entry_texts *texts, uint32_t peer, const struct prev
     }
     if (!found) *to = (struct entry_text){ .entry = *entry };
     to->peers |= peer_bit(peer);
+}
+
+int entries_shown_length(const char *text)
+{
+    const char *value = strrchr(text, 'c');
+    int end = 0;
+    bool is_load = value != NULL && sscanf(value, "c%*[0-9]-%*[0-9];%n", &end) == 0 && end > 0;
+    return (int)strlen(text) - (is_load && value[end] == '\0');
 }
 
 void entries_add(struct entry_texts *texts, uint32_t peer, const struct preview_entry *entry)
@@ -130,7 +139,8 @@ bool entries_list_proposed(const struct entry_texts *texts, const struct trace_e
         return false;
     }
     for (uint32_t i = found.write_count; i > 0; i--)
-        out_add(&out, "%s%s", out.length > 0 ? ", " : "", found.writes[i - 1]);
+        out_add(&out, "%s%.*s", out.length > 0 ? ", " : "",
+                entries_shown_length(found.writes[i - 1]), found.writes[i - 1]);
     if (found.read_count == 0) return true;
     if (out.length > 0) out_add(&out, ", ");
     if (found.has_other_reads) out_add(&out, "%llu reads", U(found.read_count));
@@ -245,6 +255,7 @@ uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,
     uint32_t count = 0;
     for (uint32_t i = 0; i < PREVIEW_ITEMS; i++)
         if (texts->state[id].items[i].text[0] != '\0') items[count++] = texts->state[id].items[i];
+    for (uint32_t i = 0; i < count; i++) items[i].text[entries_shown_length(items[i].text)] = '\0';
     qsort(items, count, sizeof(items[0]), compare_items);
     return count;
 }

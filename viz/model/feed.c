@@ -128,6 +128,8 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
                    event->kind != TRACE_APPLIED;
     uint64_t time_ns = repeats ? line->event.time_ns : event->time_ns;
     line->count++;
+    line->first_ns = MIN_OF(line->first_ns, event->time_ns);
+    line->first_index = MIN_OF(line->first_index, event->a);
     line->has_variations |= !has_equal_values(&line->event, event);
     /* A line for a routine event lists only the peers that have reached its last entry. */
     if (feed_is_routine(event->kind) && last_index_of(event) < last_index_of(&line->event))
@@ -349,7 +351,9 @@ void feed_add(struct feed *feed, const struct trace_event *event)
     insert_line(feed, &(struct feed_line){ .event = *event,
                                            .peers = peer_bit(event->self),
                                            .others = peer_bit(event->other),
-                                           .count = 1 });
+                                           .count = 1,
+                                           .first_ns = event->time_ns,
+                                           .first_index = event->a });
 }
 
 /* ---- descriptions ---- */
@@ -398,6 +402,25 @@ void feed_describe(struct out *out, const struct trace_event *event, peer_set pe
     out_add(out, ", forced by \"timeout ");
     out_peers(out, peers);
     out_add(out, "\"");
+}
+
+bool feed_describe_range(struct out *out, const struct feed_line *line)
+{
+    uint64_t last = last_index_of(&line->event), end_ns = line->event.time_ns;
+    uint32_t kind = line->event.kind;
+    if (!feed_is_routine(kind) || line->count < 2 || line->first_index >= last) return false;
+    if (end_ns < line->first_ns + NS_PER_S / 10) return false;
+    out->length = 0;
+    out_add(out, "%s %llu..%llu in %.1f s",
+            kind == TRACE_APPLIED               ? "applies"
+            : trace_topic(kind) == TOPIC_COMMIT ? "commits"
+                                                : "appends",
+            U(line->first_index), U(last), (double)(end_ns - line->first_ns) / NS_PER_S);
+    if (kind == TRACE_PROPOSED) out_add(out, " from clients");
+    if (kind == TRACE_APPENDED) out_add(out, " from leader %u", line->event.other);
+    if (peer_count(line->peers) > 1) trace_text_make_plural(out->text, out->size);
+    out->length = strlen(out->text);
+    return true;
 }
 
 void feed_list_peers(struct out *out, peer_set peers)

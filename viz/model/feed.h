@@ -25,7 +25,8 @@ struct feed_line {
     peer_set peers;           /* the peers that reported the event; bit 0 is the supervisor */
     /* the other peers that these events mention, such as the senders of vote requests */
     peer_set others;
-    uint64_t count;      /* number of events in this line */
+    uint64_t count;                 /* number of events in this line */
+    uint64_t first_ns, first_index; /* for routine events: the oldest time and the lowest index */
     bool has_variations; /* the events differ in their numbers, which only `event` has kept */
     /* a plan step that injected or cleared a fault; `others` are the affected peers */
     bool is_fault_step;
@@ -62,6 +63,9 @@ bool feed_is_load(const char *command);
 /* Describe an event that `peers` have reported, without the details that matter only in a trace.
  * Commands appear as a user would type them. */
 void feed_describe(struct out *out, const struct trace_event *event, peer_set peers);
+/* If a line stands for routine events that took a while, replace the text with their range and
+ * duration, such as "commits 206..518 in 6.1 s". Otherwise, return false. */
+bool feed_describe_range(struct out *out, const struct feed_line *line);
 /* Write peers as a list with ranges, such as "1,3-5". */
 void feed_list_peers(struct out *out, peer_set peers);
 /* Return the label for an event that no single peer reports: "plan", "cluster", "action:" or "". */

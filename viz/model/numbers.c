@@ -170,22 +170,32 @@ static void add_proposal(struct numbers *numbers, const struct trace_event *even
     numbers->proposals = count + 1;
 }
 
-uint64_t numbers_lag(const struct cluster_state *state, uint64_t committed)
+uint64_t numbers_lag(const struct cluster_state *state)
 {
-    uint64_t shortest = committed;
+    uint64_t lag = 0;
     for (uint32_t id = 1; id <= state->peers; id++) {
         const struct model_peer *peer = &state->peer[id];
         if (peer->published && peer->process.alive && !peer->process.paused)
-            shortest = MIN_OF(shortest, peer->page.last_index);
+            lag = MAX_OF(lag, state_behind(state, id));
     }
-    return committed - shortest;
+    return lag;
+}
+
+static bool is_heal(const struct trace_event *event)
+{
+    char command[TRACE_COMMAND_MAX + 1];
+    trace_event_text(event, command, sizeof(command));
+    return strncmp(command, "heal", strlen("heal")) == 0;
 }
 
 static void measure_lag(struct numbers *numbers, const struct cluster_state *state)
 {
     struct number_cell *cell = cell_now(numbers);
-    uint64_t lag = numbers_lag(state, numbers->committed);
+    uint64_t lag = numbers_lag(state);
     cell->lag = (uint32_t)MIN_OF(MAX_OF(lag, cell->lag), UINT32_MAX);
+    struct link_change *change = &numbers->change; /* after `heal`, lag grows until the repair */
+    if (numbers->cell <= change->cell + 1 && is_heal(&change->command[0]))
+        change->lag = MAX_OF(change->lag, cell->lag);
 }
 
 /* Measure the latency of entries that their leader has committed. Forget entries from earlier
@@ -231,13 +241,6 @@ static uint32_t largest_lag(const struct numbers *numbers, uint64_t cells)
     for (uint64_t i = 1; i <= cells; i++)
         lag = MAX_OF(lag, numbers->cells[(numbers->cell - i) % NUMBER_CELLS].lag);
     return lag;
-}
-
-static bool is_heal(const struct trace_event *event)
-{
-    char command[TRACE_COMMAND_MAX + 1];
-    trace_event_text(event, command, sizeof(command));
-    return strncmp(command, "heal", strlen("heal")) == 0;
 }
 
 /* Add a command to the series, or start a new series. `heal` is always a series of its own. Restart

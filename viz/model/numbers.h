@@ -106,8 +106,8 @@ static inline const struct number_cell *numbers_last_cell(const struct numbers *
 {
     return &numbers->cells[(numbers->cell + NUMBER_CELLS - 1) % NUMBER_CELLS];
 }
-/* Return the most entries up to `committed` that one running peer lacks. */
-uint64_t numbers_lag(const struct cluster_state *state, uint64_t committed);
+/* Return the largest state_behind of a running peer. */
+uint64_t numbers_lag(const struct cluster_state *state);
 /* Return the commits per second of cluster time, in the last complete cell. */
 uint64_t numbers_commits_per_s(const struct numbers *numbers);
 /* Return the traffic of a link in about the last RECENT_S seconds before `now_ns`. */

@@ -97,6 +97,26 @@ enum entry_state state_entry(const struct cluster_state *state, uint32_t peer, u
     return ENTRY_UNKNOWN;
 }
 
+uint64_t state_behind(const struct cluster_state *state, uint32_t id)
+{
+    uint32_t best = 1;
+    for (uint32_t other = 2; other <= state->peers; other++)
+        if (state->peer[other].page.commit_index > state->peer[best].page.commit_index)
+            best = other;
+    const struct status_page *page = &state->peer[id].page;
+    uint64_t commit = state->peer[best].page.commit_index;
+    uint64_t low = MIN_OF(page->commit_index, commit), high = MIN_OF(page->last_index, commit);
+    /* if two logs match at an index, they match at all earlier ones [R §5.3] */
+    while (low < high) {
+        uint64_t middle = high - (high - low) / 2, ours, theirs;
+        bool differs = state_entry(state, id, middle, &ours) == ENTRY_PRESENT &&
+                       state_entry(state, best, middle, &theirs) == ENTRY_PRESENT && ours != theirs;
+        if (differs) high = middle - 1;
+        else low = middle;
+    }
+    return commit - high;
+}
+
 /* Return the term of the entry at `index`, or 0 if peers disagree or nothing is known. *missing is
  * the set of peers whose logs end before the index. */
 static uint64_t common_term(const struct cluster_state *state, uint64_t index, peer_set *missing)

@@ -85,6 +85,9 @@ uint64_t state_term_at(const struct cluster_state *state, uint32_t peer, uint64_
 /* Return the first index after `after` at which two peers' logs diverge, either because their terms
  * differ or because one log ends. Return 0 if there is none. */
 uint64_t state_divergence(const struct cluster_state *state, uint64_t after);
+/* Return how far a peer is behind: the number of committed entries that its log lacks. An entry of
+ * another term at the same index does not count as present. */
+uint64_t state_behind(const struct cluster_state *state, uint32_t id);
 /* Return the first index at which two logs have entries of different terms, or 0. */
 uint64_t state_conflict(const struct cluster_state *state);
 /* Return the peers that have granted, or rejected, the vote request of `peer` in its current

@@ -83,7 +83,9 @@ static void paint_command(const struct area *area, int y, int x, const struct en
 {
     struct area cell = *area;
     cell.columns = x;
-    if (copies->text != NULL) put_text(&cell, y, COMMAND, INK_PLAIN, "%s", copies->text);
+    if (copies->text != NULL)
+        put_text(&cell, y, COMMAND, INK_PLAIN, "%.*s", entries_shown_length(copies->text),
+                 copies->text);
     else
         put_text(&cell, y, COMMAND, INK_QUIET,
                  view->replay                            ? "not recorded"
@@ -94,7 +96,7 @@ static void paint_command(const struct area *area, int y, int x, const struct en
         if (put_if_fits(&cell, y, end, INK_QUIET, "(new leader)") == end)
             put_if_fits(&cell, y, end, INK_QUIET, "(election)");
     }
-    if (copies->text != NULL && COMMAND + (int)strlen(copies->text) > x)
+    if (copies->text != NULL && COMMAND + entries_shown_length(copies->text) > x)
         put_glyph(&cell, y, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 

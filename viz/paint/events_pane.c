@@ -34,21 +34,34 @@ static void add_progress(struct progress *progress, uint64_t index, peer_set pee
     if (index == progress->index) progress->peers |= peers;
 }
 
+/* Extend a range of routine events to the start of an older line. */
+static void extend_back(struct feed_line *range, const struct feed_line *older)
+{
+    if (range->count == 0) *range = *older;
+    else range->count += older->count;
+    range->first_ns = MIN_OF(range->first_ns, older->first_ns);
+    range->first_index = MIN_OF(range->first_index, older->first_index);
+}
+
 /* Combine the routine events of a busy cluster into one sentence. They are at the end of `lines`.
- * Return the number of combined lines, or 0 if there are so few events that each can be shown. */
+ * Return the number of combined lines, or 0 if there are so few events that each can be shown.
+ * With `skips_lost`, lost messages do not split the range. */
 static uint32_t combine_routine(struct sentence *sentence, const struct feed_line *lines,
-                                uint32_t count, const struct entry_texts *texts)
+                                uint32_t count, const struct entry_texts *texts, bool skips_lost)
 {
     struct out out = { sentence->text, sizeof(sentence->text), 0 };
     struct trace_event proposed = { 0 };
     char commands[SENTENCE_MAX / 2];
     struct progress appended = { 0 }, committed = { 0 };
+    struct feed_line commits = { 0 }; /* all commits of the leader */
     uint64_t events = 0;
     uint32_t combined = 0;
-    for (; combined < count && feed_is_routine(lines[count - 1 - combined].event.kind);
-         combined++) {
+    for (; combined < count; combined++) {
         const struct feed_line *line = &lines[count - 1 - combined];
+        if (skips_lost && combined > 0 && trace_topic(line->event.kind) == TOPIC_DROP) continue;
+        if (!feed_is_routine(line->event.kind)) break;
         if (line->event.kind == TRACE_PROPOSED) proposed = line->event;
+        if (line->event.kind == TRACE_COMMITTED) extend_back(&commits, line);
         events += line->count;
         /* the sentence has the time of the newest line, so an old index would be misleading */
         if (line->event.time_ns + NS_PER_S < lines[count - 1].event.time_ns) continue;
@@ -59,14 +72,18 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     if (events < BUSY_EVENTS) return 0;
     uint64_t highest = committed.peers != 0 ? committed.index : appended.index;
     sentence->peers = committed.peers != 0 ? committed.peers : appended.peers;
-    out_add(&out, "%s entries up to %" PRIu64, committed.peers != 0 ? "commits" : "appends",
-            highest);
+    /* without a recent commit, the newest line has the range of the appended entries */
+    struct feed_line range = committed.peers != 0 ? commits : lines[count - 1];
+    if (committed.peers != 0) range.event.index = highest;
+    else range.event.last_index = highest;
+    range.peers = sentence->peers;
+    if (!feed_describe_range(&out, &range))
+        out_add(&out, "%s%s entries up to %" PRIu64, committed.peers != 0 ? "commit" : "append",
+                peer_count(sentence->peers) > 1 ? "" : "s", highest);
     proposed.last_index = MIN_OF(proposed.last_index, highest); /* omit uncommitted commands */
     if (proposed.self != 0 && proposed.first_index <= highest &&
         entries_list_proposed(texts, &proposed, commands, sizeof(commands)))
         out_add(&out, ": %s", commands);
-    if (peer_count(sentence->peers) > 1)
-        trace_text_make_plural(sentence->text, sizeof(sentence->text));
     sentence->time_ns = lines[count - 1].event.time_ns;
     sentence->kind = lines[count - 1].event.kind;
     sentence->ink = INK_QUIET;
@@ -265,6 +282,7 @@ static void collect_events(struct event_list *list, const struct area *area,
                     room_for_minor(model, view, area->rows) == area->rows;
     /* a user who goes from event to event must see the newest one */
     bool is_stepping = view->past ? !view->playback.on : model->cluster.page.holding != 0;
+    bool skips_lost = is_summary(view) && model->proof.count == 0;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
     list->count = list->rows = list->minor_rows = 0;
@@ -281,7 +299,8 @@ static void collect_events(struct event_list *list, const struct area *area,
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
         uint32_t routine =
-            filtered ? 0 : combine_routine(sentence, model->feed.lines, i, model->texts);
+            filtered ? 0
+                     : combine_routine(sentence, model->feed.lines, i, model->texts, skips_lost);
         bool is_quiet = minor && (is_detail(line) || is_part_of_split(line, &model->feed)),
              is_current = is_stepping && i == model->feed.count;
         combined = MAX_OF(routine, 1);

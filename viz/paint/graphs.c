@@ -11,6 +11,7 @@
 /* The name and the current value of a graph end at column LABELS. Its y-axis follows. */
 enum { LABELS = 23, LEFT = 34, RIGHT = 1, MIN_PLOT = 10, TICK_COLUMNS = 12 };
 enum { EIGHTHS = 8, ROOMY_ROWS = 4, MAX_ROWS = 10 };
+enum { LOG_BOTTOM_US = 1000 }; /* the lower end of the logarithmic axis */
 enum { MIN_SPAN = 10 * NUMBER_CELLS_PER_S, MAX_SPAN = 60 * NUMBER_CELLS_PER_S };
 
 /* The most useful series come first, because small panes omit the others. */
@@ -21,7 +22,7 @@ static const struct {
     uint64_t least_top; /* smaller peaks don't fill the graph, because they are only noise */
 } series_rows[SERIES_COUNT] = {
     [COMMITS] = { "commits", "/s", INK_GOOD, 4 },
-    [LATENCY] = { "client wait", "", INK_TIMER, 1000 },
+    [LATENCY] = { "client wait", "", INK_TIMER, 10 * LOG_BOTTOM_US },
     [LAG] = { "entries behind", "", INK_WARN, 10 },
     [LOST] = { "lost messages", "/s", INK_DEAD, 4 },
     [SENT] = { "messages", "/s", INK_QUIET, 4 },
@@ -66,7 +67,7 @@ static uint64_t current_value(const struct model *model, enum series series)
     /* these two numbers must equal those in the header and next to the logs */
     if (series == COMMITS && !model_is_stopped(model))
         return (uint64_t)(model->commits_per_s + 0.5);
-    if (series == LAG) return numbers_lag(&model->cluster, model->cluster.commit_index);
+    if (series == LAG) return numbers_lag(&model->cluster);
     uint64_t now = value_of(numbers_last_cell(numbers), series);
     for (uint64_t i = 2; series == LATENCY && now == 0 && i <= RECENT_CELLS; i++)
         now = numbers->cells[(numbers->cell - i) % NUMBER_CELLS].wait_us;
@@ -96,6 +97,20 @@ static uint64_t round_top(uint64_t peak)
 
 /* ---- one graph ---- */
 
+static const char *title_of(const struct numbers *numbers, enum series series)
+{
+    return series == LATENCY && !numbers_know_clients(numbers) ? "slowest commit"
+                                                               : series_rows[series].title;
+}
+
+/* Return the position of a value on the y-axis, from 0 to 1. Waiting times have a logarithmic axis,
+ * because one stall is a hundred times as long as a normal wait. */
+static double position_of(enum series series, uint64_t value, uint64_t top)
+{
+    if (series != LATENCY) return (double)value / (double)top;
+    return log(fmax((double)value / LOG_BOTTOM_US, 1)) / log((double)top / LOG_BOTTOM_US);
+}
+
 /* Fill the area below the values, on a faint baseline. A value above 0 is always visible. */
 static void paint_values(const struct area *plot, const struct graph *graph, uint64_t top)
 {
@@ -105,18 +120,18 @@ static void paint_values(const struct area *plot, const struct graph *graph, uin
     put_fill(plot, plot->rows - 1, 0, plot->columns, INK_FAINT, blocks[0]);
     for (int x = 0; x < plot->columns; x++) {
         uint64_t value = largest(graph, x, plot->columns);
-        int height = MAX_OF((int)lround((double)value / (double)top * full), value > 0);
+        int height = MAX_OF((int)lround(position_of(graph->series, value, top) * full), value > 0);
         for (int y = plot->rows - 1; height > 0; y--, height -= EIGHTHS)
             put_char(plot, y, x, series_rows[graph->series].ink,
                      blocks[MIN_OF(height, EIGHTHS) - 1]);
     }
 }
 
-/* Draw the y-axis to the left of the plot, with its top value and 0. */
-static void paint_y_axis(const struct area *area, const char *top)
+/* Draw the y-axis to the left of the plot, with its top and bottom values. */
+static void paint_y_axis(const struct area *area, const char *top, const char *bottom)
 {
     for (int y = 0; y < area->rows; y++) {
-        const char *label = y == 0 ? top : y == area->rows - 1 ? "0" : "";
+        const char *label = y == 0 ? top : y == area->rows - 1 ? bottom : "";
         put_text(area, y, LEFT - 2 - (int)strlen(label), INK_QUIET, "%s", label);
         put_glyph(area, y, LEFT - 1, INK_FAINT,
                   label[0] != '\0' ? GLYPH_BRANCH_LEFT : GLYPH_DIVIDER);
@@ -131,14 +146,12 @@ static void paint_graph(const struct area *area, const struct graph *graph,
     uint64_t now = current_value(model, series), peak = MAX_OF(largest(graph, 0, 1), now);
     uint64_t top = round_top(MIN_OF(MAX_OF(peak, series_rows[series].least_top), UINT32_MAX));
     char text[32];
-    bool has_only_commits = series == LATENCY && !numbers_know_clients(graph->numbers);
     put_text(area, 0, 0, now > 0 ? series_rows[series].ink : INK_QUIET, "%*s", LABELS,
              text_value(series, now, text));
-    put_text(area, 0, 0, INK_STRONG, "%s",
-             has_only_commits ? "slowest commit" : series_rows[series].title);
+    put_text(area, 0, 0, INK_STRONG, "%s", title_of(graph->numbers, series));
     if (peak > 0)
         put_text(area, 1, 0, INK_QUIET, "peak%*s", LABELS - 4, text_value(series, peak, text));
-    paint_y_axis(area, text_value(series, top, text));
+    paint_y_axis(area, text_value(series, top, text), series == LATENCY ? "1 ms" : "0");
     paint_values(&plot, graph, MAX_OF(top, peak));
     if (series == COMMITS && peak == 0 && !view->past && !model->cluster.page.load_on)
         put_text(&plot, 0, put_text(&plot, 0, 2, INK_KEY, "W"), INK_QUIET, " starts a client load");
@@ -235,7 +248,7 @@ int paint_graphs(const struct area *area, const struct model *model, const struc
     }
     struct area axis = area_part(area, y, LEFT, 2, graph.columns);
     struct area legend = area_part(area, y + 2, 0, 1, area->columns);
-    put_text(area, y, 0, INK_QUIET, "linear scales");
+    put_text(area, y, 0, INK_QUIET, "%s: log scale", title_of(graph.numbers, LATENCY));
     paint_legend(&legend, &model->cluster, paint_time_axis(&axis, &graph));
     return y + 3;
 }

@@ -61,7 +61,7 @@ static void add_speed(struct header *header, const struct model *model, const st
     else if (view->past) add(header, 2, INK_BAR_WARN, "%s", view->replay ? "recorded" : "PAST");
     else if (model->cluster.page.holding != 0)
         add(header, 2, INK_BAR_WARN, "%s",
-            model->cluster.clock.rate_ppm == 0 ? "manual mode" : "messages held");
+            model->cluster.clock.rate_ppm == 0 ? "step mode" : "messages held");
     else if (model->cluster.clock.rate_ppm == 0) add(header, 2, INK_BAR_WARN, "clock stopped");
     else if (model->cluster.clock.rate_ppm != PPM)
         add(header, 3, INK_BAR, "clock %gx", (double)model->cluster.clock.rate_ppm / PPM);

@@ -120,7 +120,7 @@ static void explain_the_rest(const struct area *area, int y, bool replay)
         { "-+", "speed" },
         { "b", "big type" },
         { "R", "save run" },
-        { "S", "manual mode" },
+        { "S", "step mode" },
         { "W", "client load" },
         { ":save run.html", "web page" },
     };

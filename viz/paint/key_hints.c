@@ -164,7 +164,7 @@ static void add_peer_keys(struct key_bar *bar)
 static void add_pane_keys(struct key_bar *bar)
 {
     const struct view *view = bar->view;
-    /* at this speed, the user cannot select a message, so suggest manual mode */
+    /* at this speed, the user cannot select a message, so suggest step mode */
     bool too_fast = bar->model->cluster.clock.rate_ppm > PPM / 10;
     add_keys(bar, view->pane == PANE_PENDING && too_fast ? "S" : pane_rows[view->pane].hints);
     if (view->link_to != 0) add_keys(bar, "X");

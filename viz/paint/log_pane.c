@@ -15,13 +15,14 @@ enum { NEWEST_WITH_TABLE = 6, NEWEST_WITH_LIST = 20 };
 enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
 enum { LAG_MIN = 3 };
 
-/* Return the number of committed entries that are not on a peer's disk. Return 0 if there are so
- * few that a healthy follower could lack them: the commits of a tenth of a second. */
+/* Return the number of committed entries that a peer lacks, in its log or on its disk. Return 0 if
+ * there are so few that a healthy follower could lack them: the commits of a tenth of a second. */
 static uint64_t lag_of(const struct model *model, uint32_t id)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
     uint64_t commit = model->cluster.commit_index;
-    uint64_t lag = commit - MIN_OF(peer->page.durable_index, commit);
+    uint64_t lag = MAX_OF(commit - MIN_OF(peer->page.durable_index, commit),
+                          state_behind(&model->cluster, id));
     return peer->published && (double)lag > MAX_OF(model->commits_per_s / 10, LAG_MIN) ? lag : 0;
 }
 
@@ -260,17 +261,30 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
     highlight_entry(&named);
 }
 
-/* Shorten a bar by the share of the log that a peer lacks. Even a small lag leaves a gap. */
+/* Return the width of a lagging peer's newest band. Leave room for the note, and shorten the rest
+ * by the share of the log that the peer lacks. */
 static int lagging_width(const struct slot *slot, int gap, uint64_t lag)
 {
-    enum { GAP_MIN = 2, TERM_COLUMNS = 3 };
-    int width = slot->width - gap, missing = (int)(width * (double)lag / (double)slot->last);
-    return MAX_OF(width - MAX_OF(missing, GAP_MIN), MIN_OF(width, TERM_COLUMNS));
+    enum { LAG_COLUMNS = 7, TERM_COLUMNS = 4 }; /* the note also uses the columns of "[+n]" */
+    int width = slot->width - gap, room = width - LAG_COLUMNS;
+    return MAX_OF(room - (int)(room * (double)lag / (double)slot->last),
+                  MIN_OF(width, TERM_COLUMNS));
+}
+
+/* Draw committed entries as a filled band. The term is at the left end, so that it does not move if
+ * the band gets shorter. */
+static void put_band(const struct area *area, int y, int x, int width, const struct model *model,
+                     uint64_t term)
+{
+    int spare = width - (int)strlen("term ") - grid_digits(term);
+    enum ink ink = ink_of_committed(model, term);
+    put_fill(area, y, x, width, ink, L' ');
+    put_text(area, y, x + (spare != 0), ink, "%s%" PRIu64, spare >= 0 ? "term " : "t", term);
 }
 
 /* Draw a peer's part of each term, and the number of its uncommitted entries. */
 static void paint_bands(const struct area *area, int y, const struct grid *grid,
-                        const struct model *model, uint32_t id)
+                        const struct model *model, uint32_t id, bool has_conflict)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
     const struct slot *oldest = &grid->slot[grid->count - 1];
@@ -288,40 +302,15 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
         enum content content = is_committed ? COMMITTED : UNCOMMITTED;
         if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
-        /* the term stays at the left end, so that it does not move if the bar gets shorter */
-        if (content == COMMITTED)
-            put_fill(area, y, slot->x, width, ink_of_term(model, term),
-                     glyph_char(area->theme, GLYPH_HEAVY_RULE));
-        put_cell(area, y, slot->x, MIN_OF(width, grid_digits(term) + 2), content, model, term);
+        if (i == 0 && has_conflict) width = MIN_OF(width, grid_digits(term) + 2);
+        if (content == COMMITTED) put_band(area, y, slot->x, width, model, term);
+        else put_cell(area, y, slot->x, MIN_OF(width, grid_digits(term) + 2), content, model, term);
     }
     char count[32];
     uint64_t tail = page->last_index - MIN_OF(page->commit_index, page->last_index);
     if (tail == 0 || lag > 0) return; /* paint_lag has a more important number */
     put_text(area, y, grid->slot[0].x + grid->slot[0].width, INK_QUIET, "[+%s]",
              text_short(tail, count));
-}
-
-/* Return the number of committed entries that a peer's log lacks. An entry of another term at the
- * same index does not count as present. */
-static uint64_t count_missing(const struct cluster_state *cluster, uint32_t id)
-{
-    uint32_t best = 1;
-    for (uint32_t other = 2; other <= cluster->peers; other++)
-        if (cluster->peer[other].page.commit_index > cluster->peer[best].page.commit_index)
-            best = other;
-    const struct status_page *page = &cluster->peer[id].page;
-    uint64_t low = MIN_OF(page->commit_index, cluster->commit_index);
-    uint64_t high = MIN_OF(page->last_index, cluster->commit_index);
-    /* if two logs match at an index, they match at all earlier ones [R §5.3] */
-    while (low < high) {
-        uint64_t middle = high - (high - low) / 2, ours, theirs;
-        bool differs = state_entry(cluster, id, middle, &ours) == ENTRY_PRESENT &&
-                       state_entry(cluster, best, middle, &theirs) == ENTRY_PRESENT &&
-                       ours != theirs;
-        if (differs) high = middle - 1;
-        else low = middle;
-    }
-    return cluster->commit_index - high;
 }
 
 /* Draw a note from column x to the end of the row. If there is room, add how many committed entries
@@ -342,22 +331,19 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
     char text[48], count[32];
     uint64_t lag = lag_of(model, id), last_index = model->cluster.peer[id].page.last_index;
     if (lag == 0 || grid->count == 0 || strip_is_active(view)) return;
-    /* count from the end of the log, as the grid does, unless only the disk is behind */
-    if (count_missing(&model->cluster, id) > 0) lag = count_missing(&model->cluster, id);
-    int width = snprintf(text, sizeof(text), " behind: %s", text_short(lag, count));
+    uint64_t behind = state_behind(&model->cluster, id);
+    int width = snprintf(text, sizeof(text), " %s: %s", behind > 0 ? "behind" : "disk lag",
+                         text_short(behind > 0 ? behind : lag, count));
     int x = MAX_OF(grid->slot[0].x + grid->slot[0].width - grid->gap - width, 0), free_x = 0;
     for (uint32_t i = grid->count; i > 0; i--)
         if (grid->slot[i - 1].first <= last_index)
             free_x = grid->slot[i - 1].x + grid->slot[i - 1].width - grid->gap;
-    if (!grid->has_bands) x = MAX_OF(x, free_x);
-    else if (x < grid->slot[grid->count - 1].x) { /* the bars are too short, so cover the row */
-        x = grid->slot[grid->count - 1].x - 1;
-        put_fill(area, y, x, area->columns - x, INK_PLAIN, L' ');
-    } else if (last_index >= grid->slot[0].first) { /* keep the end of a long bar visible */
-        int end = grid->slot[0].x + lagging_width(&grid->slot[0], grid->gap, lag_of(model, id));
-        if (end > x) x = MIN_OF(x, grid->slot[0].x + grid_digits(model->cluster.term) + 2);
-        put_char(area, y, x + width, INK_PLAIN, L' ');
-    }
+    if (grid->has_bands) { /* the note follows the newest band, or covers it if the row is short */
+        x = grid->slot[0].x - 1;
+        if (last_index >= grid->slot[0].first)
+            x += 1 + lagging_width(&grid->slot[0], grid->gap, lag);
+        x = MAX_OF(MIN_OF(x, area->columns - width), 0);
+    } else x = MAX_OF(x, free_x);
     put_if_fits(area, y, x, INK_WARN, "%s", text);
 }
 
@@ -399,16 +385,17 @@ void grid_paint_row(const struct area *area, int y, struct grid *grid, const str
 {
     char note[48];
     const struct status_page *page = &model->cluster.peer[id].page;
-    uint64_t missing = count_missing(&model->cluster, id);
+    uint64_t missing = state_behind(&model->cluster, id);
     uint64_t matching = model->cluster.commit_index - missing;
     if (ends_early(grid, page)) {
         snprintf(note, sizeof(note), "ends at %" PRIu64, page->last_index);
         put_note(area, y, grid->slot[grid->count - 1].x, note, missing);
         return;
     }
-    if (grid->has_bands) paint_bands(area, y, grid, model, id);
+    bool has_conflict = missing > 0 && page->last_index > matching;
+    if (grid->has_bands) paint_bands(area, y, grid, model, id, has_conflict);
     else paint_cells(area, y, grid, model, view, id);
-    if (grid->has_bands && missing > 0 && page->last_index > matching)
+    if (grid->has_bands && has_conflict)
         paint_conflict(area, y, grid->slot[0].x, page, matching + 1, missing);
     else paint_lag(area, y, grid, model, view, id);
 }

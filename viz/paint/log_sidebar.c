@@ -176,8 +176,8 @@ static int compare_keys(const void *left, const void *right)
     return order != 0 ? order : (int)a_length - (int)b_length;
 }
 
-/* List the newest keys of the state machine that has applied the most entries, sorted by name.
- * Omit the values of the load, which contain a semicolon (fault/load_mix.h). */
+/* List the newest keys of the state machine that has applied the most entries, sorted by name. Only
+ * count the keys of the load, and those that do not fit. */
 static void paint_values(const struct area *area, int y, const struct model *model)
 {
     const struct model_peer *peers = model->cluster.peer;
@@ -189,16 +189,24 @@ static void paint_values(const struct area *area, int y, const struct model *mod
     if (best == 0) return;
     const char *shown[PREVIEW_ITEMS];
     size_t count = 0;
+    uint64_t keys = model->texts->state[best].keys;
     for (int i = 0, room = area->columns - NAME; i < (int)PREVIEW_ITEMS; i++) {
         const char *item = model->texts->state[best].items[i].text, *value = strchr(item, '=');
-        if (value == NULL || strchr(value, ';') != NULL || (int)strlen(item) + 2 > room) continue;
+        int width = (int)strlen(item) + 2,
+            rest = count + 1 < keys ? (int)strlen("and 999 more") : 0;
+        if (value == NULL || strchr(value, ';') != NULL || width + rest > room) continue;
         shown[count++] = item;
-        room -= (int)strlen(item) + 2;
+        room -= width;
     }
     qsort(shown, count, sizeof(shown[0]), compare_keys);
-    if (count > 0) put_text(area, y, 1, INK_TITLE, "values");
-    for (int i = 0, x = NAME; i < (int)count; i++)
-        x = put_text(area, y, x, INK_PLAIN, "%s", shown[i]) + 2;
+    int x = NAME;
+    char more[32];
+    if (count > 0 || keys > 0) put_text(area, y, 1, INK_TITLE, "values");
+    for (size_t i = 0; i < count; i++) x = put_text(area, y, x, INK_PLAIN, "%s", shown[i]) + 2;
+    if (keys <= count) return;
+    text_short(keys - count, more);
+    if (count > 0) put_text(area, y, x, INK_QUIET, "and %s more", more);
+    else put_text(area, y, x, INK_QUIET, "%s key%s", more, keys > 1 ? "s" : "");
 }
 
 /* Draw the legend on the lower edge of the box. */

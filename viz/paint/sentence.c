@@ -23,7 +23,7 @@ static void insert_deleted(struct out *out, const struct trace_event *event,
         const char *command =
             entries_text(texts, event->self, event->first_index + i, event->entry_term);
         if (command == NULL || (count > 1 && feed_is_load(command))) continue;
-        out_add(out, "%s%s", listed++ == 0 ? " (" : ", ", command);
+        out_add(out, "%s%.*s", listed++ == 0 ? " (" : ", ", entries_shown_length(command), command);
     }
     out_add(out, "%s%s", listed == 0 ? "" : listed < count ? ", ...)" : ")", reason);
 }
@@ -211,7 +211,8 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     const struct trace_event *event = &line->event;
     const char *description = failure_description(event, model->cluster.page.first_violation),
                *death = death_reason_of(event, model);
-    feed_describe(&out, event, line->peers);
+    bool is_range = feed_describe_range(&out, line);
+    if (!is_range) feed_describe(&out, event, line->peers);
     if (line->is_fault_step || event->kind == TRACE_LINKS_CHANGED)
         add_affected(&out, line->others & ~peer_bit(0));
     if (line->is_split_vote) put_split_vote(&out, event->term, model->cluster.peers);
@@ -221,7 +222,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     explain_election(&out, &model->feed, event);
     if (description != NULL) put_failure(&out, model->cluster.page.first_violation, description);
     bool is_own_raft = model->cluster.bug[0] == '\0' && model->output[1].path[0] == '\0';
-    if (event->kind == TRACE_COMMITTED && is_own_raft && !model->past)
+    if (event->kind == TRACE_COMMITTED && is_own_raft && !model->past && !is_range)
         out_add(&out, ": a majority has it");
     if (death != NULL) out_add(&out, "; %s", death);
     /* routine events need no repeat count, because they show a range of indexes */
@@ -256,7 +257,7 @@ const char *sentence_subject(const struct sentence *sentence, const struct model
     return text;
 }
 
-/* Change "becomes candidate in term 6 after 158 ms without a heartbeat" to "times out, now
+/* Change "becomes candidate in term 6 after waiting 158 ms for a leader" to "times out, now
  * candidate in term 6". */
 static void shorten_timeout(char *text)
 {
@@ -282,6 +283,7 @@ void sentence_shorten_text(char *text, uint32_t kind, size_t width)
     if (strlen(text) <= width) return;
     if (kind == TRACE_PROPOSED) { /* keep a single command, but omit a long list */
         if (source != NULL && colon > source) memmove(source, colon, strlen(colon) + 1);
+        else if (source != NULL && strstr(text, " s from ") != NULL) *source = '\0';
         colon = strstr(text, ": ");
         if (strlen(text) > width && colon != NULL && strstr(colon, ", ") != NULL) *colon = '\0';
         return;

@@ -34,8 +34,8 @@ enum { SPLIT_VOTE_PEERS = 4 };
       "advance the stopped clock to the next message delivery or timeout")                         \
     X(AUTO_STOP, "e", "e", NULL, NULL,                                                             \
       "freeze the clock at every new candidate, split vote and new leader; on or off")             \
-    X(MANUAL, "S", "S", "manual", NULL,                                                            \
-      "manual mode: stop the clock and deliver each message yourself")                             \
+    X(MANUAL, "S", "S", "step mode", NULL,                                                         \
+      "step mode: stop the clock and deliver each message yourself")                               \
     X(DELIVER, "\r\n", "enter", "deliver", NULL,                                                   \
       "deliver the selected message, or let the selected timer run out")                           \
     X(FASTER, "+=", "+", NULL, NULL, "speed up the cluster clock, or the playback of a recording") \
