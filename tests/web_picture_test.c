@@ -86,13 +86,21 @@ static void answer_has_its_context_and_the_deleted_entries(void **state)
     UNUSED(state);
     if (browser == NULL) skip();
     assert_int_equal(RUN("learn", "6", "--headless", "--html", sandbox_path("6.html")).code, 0);
-    assert_page_has("6.html#page=4",
-                    "byId('question').innerText + ' ' + "
-                    "document.querySelector('.deleted').textContent",
-                    "When the links heal, what happens to peer 1's two entries? deleted[1][1]");
+    assert_page_has(
+        "6.html#page=4",
+        "byId('question').innerText + ' ' + "
+        "document.querySelector('.deleted').textContent",
+        "When the links heal, what happens to peer 1's two entries? deleted[1]x=2[1]x=3");
+    assert_page_has("6.html#4", "byId('number').textContent", "page 4 of 5");
+    assert_page_has("6.html#4",
+                    "['#0', '#99', '#top', '#frame=99999', '#lesson=3'].every("
+                    "hash => firstFrame(hash) === marks('p')[0])",
+                    "true");
+    assert_page_has("6.html#4", "frames.every((_, i) => firstFrame(linkTo(i)) === i)", "true");
     assert_page_has("6.html#page=4",
                     "[...document.querySelector('.deleted .entry').children]"
-                    ".map(part => part.getBBox().width).reduce((cell, text) => text < 0.8 * cell)",
+                    ".map(part => part.getBBox().width)"
+                    ".every((text, i, [cell]) => i === 0 || text < 0.8 * cell)",
                     "true");
 }
 

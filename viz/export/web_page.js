@@ -84,7 +84,7 @@ function columnsOf(title) {
 }
 
 const pictureOf = ({ state, lesson, mark, named }, isNarrow, isTall) =>
-  drawPicture({ ...JSON.parse(state), isFailure: mark === "x", named, isTall }, lesson ? columnsOf(lesson.title) : undefined, isNarrow);
+  drawPicture({ ...JSON.parse(state), isFailure: mark === "x", named, isTall, isLesson: !!lesson }, lesson ? columnsOf(lesson.title) : undefined, isNarrow);
 
 /* In a low window, the steps of a failure leave room only for a flat ring. */
 const hasTallStage = () => innerWidth >= 900 && (frames[current].lesson || innerHeight >= 860 || !document.body.matches(".explained"));
@@ -416,7 +416,7 @@ const pagesOf = number => marks("p").filter(i => lessonNumber(i) === number);
 
 /* Return "#page=4" for a page of a lesson, "#lesson=7&page=4" if there are several lessons, or else the frame's number. */
 function linkTo(frame) {
-  if (frames[frame].mark !== "p") return "#" + frame;
+  if (frames[frame].mark !== "p") return (marks("p").length > 0 ? "#frame=" : "#") + frame;
   const number = lessonNumber(frame), pages = pagesOf(number);
   return `#${pages.length < marks("p").length ? `lesson=${number}&` : ""}page=${pages.indexOf(frame) + 1}`;
 }
@@ -619,10 +619,12 @@ function drawHandout() {
   }));
 }
 
-/* Return the frame that a link from linkTo() names. Without one, start at the lesson, the first step or the failure. */
+/* Return the frame that a link from linkTo() names. In a lesson, "#4" means page 4. If the link names nothing, start at
+ * the lesson, the first step or the failure. */
 function firstFrame(hash) {
-  if (/^#\d+$/.test(hash)) return +hash.slice(1);
-  const link = new URLSearchParams(hash.slice(1)), pages = link.has("lesson") ? pagesOf(link.get("lesson")) : marks("p");
+  const link = new URLSearchParams(hash.slice(1).replace(/^\d+$/, marks("p").length > 0 ? "page=$&" : "frame=$&"));
+  if (/^\d+$/.test(link.get("frame")) && frames[+link.get("frame")]) return +link.get("frame");
+  const pages = link.has("lesson") ? pagesOf(link.get("lesson")) : marks("p");
   return pages[link.get("page") - 1] ?? pages[0] ?? marks("p")[0] ?? (document.body.matches(".explained") ? explainedFrames()[0] : marks("x")[0] ?? 0);
 }
 

@@ -126,13 +126,13 @@ function drawRing({ peers, messages, named, groups }, shape, isNarrow) {
 /* ---- logs ---- */
 
 /* Return the width of a peer's name, and the distances between columns and rows. */
-function logSizes({ peers, repair, onlyLogs, isTall }, count, isNarrow) {
+function logSizes({ peers, repair, onlyLogs, isTall, isLesson }, count, isNarrow) {
   if (peers.length > RING.peers && !isNarrow) return { name: 250, column: 660 / count, row: 31 };
   if (repair) return isNarrow ? { name: 46, column: 30, row: 38 } : { name: 78, column: 52, row: 42 };
   if (onlyLogs) return isNarrow ? { name: 236, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
   if (isTall && count <= 6) return { name: 46, column: Math.min(64, (peers[0].commands ? 318 : 270) / count), row: 60 };
   if (peers[0].commands && !isNarrow) return { name: 46, column: count > 6 ? 44 : 56, row: 54 };
-  return isNarrow ? { name: 46, column: 380 / count, row: peers[0].commands ? 42 : 31 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
+  return isNarrow ? { name: 46, column: 380 / count, row: !peers[0].commands ? 31 : isLesson ? 35 : 42 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
 
 /* Name the command that an entry has overwritten, in a label that fits into the cell. */
@@ -165,7 +165,7 @@ function drawEntry(x, size, term, isCommitted, was, command) {
 
 /* Draw the entries that a peer has deleted below its log. */
 const drawDeleted = (deleted, xOf, size) => at(0, size.row - 4, "deleted", label(xOf(deleted[0][0] - 0.5) - 4, 0, "note end", "deleted"),
-  ...deleted.map(([x, term]) => drawEntry(xOf(x) - 1, size, term)));
+  ...deleted.map(([x, term, command]) => drawEntry(xOf(x) - 1, size, term, false, null, command)));
 
 /* Return the peers below whose rows a partition runs: all links across that line are cut. */
 const wallsOf = peers => [...peers.keys()].filter(id => id > 0 &&

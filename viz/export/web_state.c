@@ -68,7 +68,7 @@ static void add_details(json_t *json, const struct model *model, uint32_t id, ui
                                            "cutOff", summary_cut_off(&model->cluster, id)));
 }
 
-/* Add the entries that a peer has recently deleted, each as [column, term], if there are any. */
+/* Add the entries that a peer has recently deleted, each as [column, term, command]. */
 static void add_deleted(json_t *json, const struct model *model, uint32_t id, uint64_t first)
 {
     struct entry_copies found[ENTRIES_AT_MAX];
@@ -76,7 +76,8 @@ static void add_deleted(json_t *json, const struct model *model, uint32_t id, ui
     for (int column = 0; column < ENTRIES_MAX; column++)
         for (uint32_t i = entries_at(model, first + (uint64_t)column, found); i-- > 0;) {
             if (!peer_in(found[i].deleted, id)) continue;
-            json_array_append_new(deleted, json_pack("[i,I]", column, (json_int_t)found[i].term));
+            json_array_append_new(deleted, json_pack("[i,I,o?]", column, (json_int_t)found[i].term,
+                                                     json_string(found[i].text)));
             break;
         }
     if (json_array_size(deleted) > 0) json_object_set(json, "deleted", deleted);
@@ -95,12 +96,11 @@ static json_t *commands_json(const struct model *model, uint32_t id, uint64_t fi
     return commands;
 }
 
-/* A lesson shows commands only in a short figure of the logs. */
+/* A lesson shows commands only in short logs, and not if it explains the repair of a log. */
 static bool has_commands(const struct model *model, const struct view *view)
 {
     if (!strip_is_active(view)) return film_has_few_entries(model->recording);
-    return view->pane == PANE_LOG && strip_watched_peer(view) == 0 &&
-           model->cluster.log_end <= COMMANDS_MAX;
+    return strip_watched_peer(view) == 0 && model->cluster.log_end <= COMMANDS_MAX;
 }
 
 static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
