@@ -1,4 +1,5 @@
 /* tests/learn_text_test.c - the texts of the lessons and their predictions, without a cluster. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -131,22 +132,19 @@ static void big_type_does_not_invert_the_text(void **state)
     free(model);
 }
 
-static void first_enter_points_at_the_choices_and_the_second_continues(void **state)
+static void one_press_continues_with_or_without_a_prediction(void **state)
 {
     UNUSED(state);
-    static const char *const rows[][2] = {
-        { "\r", "" }, { "\r\r", "next" }, { "a\r", "next" }, { "n", "next" }
-    };
+    static const char *const rows[] = { "\r", "a\r", "n" };
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
         add_page(view, model, "How many? | one | *two");
-        for (const char *key = rows[i][0]; *key != '\0'; key++)
+        assert_true(shows(model, view, "Left/Right to choose:"));
+        assert_true(shows(model, view, "Enter shows answer"));
+        for (const char *key = rows[i]; *key != '\0'; key++)
             keys_handle(view, model, false, (wint_t)*key);
-        assert_string_equal(view->outgoing, rows[i][1]);
-        assert_int_equal(shows(model, view, "Left/Right to choose:"), rows[i][0][0] == '\r');
-        assert_int_equal(shows(model, view, "Left/Right choose"), rows[i][0][0] == 'n');
-        assert_int_equal(shows(model, view, "Enter shows answer"), rows[i][0][0] == 'a');
+        assert_string_equal(view->outgoing, "next");
         free(view);
         free(model);
     }
@@ -173,9 +171,9 @@ static void prediction_does_not_offer_the_arrows_in_another_pane(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
     add_page(view, model, "How many? | one | *two");
-    assert_true(shows(model, view, "Left/Right choose"));
+    assert_true(shows(model, view, "Left/Right to choose:"));
     keys_handle(view, model, true, KEY_F(7));
-    assert_true(shows(model, view, " a choose"));
+    assert_true(shows(model, view, " a to choose:"));
     free(view);
     free(model);
 }
@@ -198,6 +196,25 @@ static void arrows_choose_and_a_replay_keeps_the_choice(void **state)
     }
 }
 
+static void only_the_opening_page_offers_the_other_lessons(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    struct plan plan;
+    char offer[64];
+    snprintf(offer, sizeof(offer), "There are %u lessons. :lesson N", lesson_count);
+    model->lesson.number = 1;
+    assert_int_equal(lesson_parse(&lessons[0].parts[0], &plan), ERR_OK);
+    add_page(view, model, plan.steps[0].value);
+    assert_true(shows(model, view, offer));
+    add_page(view, model, "Look.");
+    assert_false(shows(model, view, offer));
+    plan_free(&plan);
+    free(view);
+    free(model);
+}
+
 static void citation_stays_in_one_row(void **state)
 {
     UNUSED(state);
@@ -214,10 +231,11 @@ int main(void)
         cmocka_unit_test(each_lesson_fits_a_small_screen_and_has_a_prediction),
         cmocka_unit_test(next_page_reveals_the_answer),
         cmocka_unit_test(big_type_does_not_invert_the_text),
-        cmocka_unit_test(first_enter_points_at_the_choices_and_the_second_continues),
+        cmocka_unit_test(one_press_continues_with_or_without_a_prediction),
         cmocka_unit_test(key_row_does_not_offer_the_arrows_of_a_prediction),
         cmocka_unit_test(prediction_does_not_offer_the_arrows_in_another_pane),
         cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),
+        cmocka_unit_test(only_the_opening_page_offers_the_other_lessons),
         cmocka_unit_test(citation_stays_in_one_row),
     };
     frames_open();

@@ -217,7 +217,7 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
         return true;
     }
     if (!(is_enter && strip_uses_enter(view)) && !is_next) return false;
-    if (is_next || !strip_remind(view)) strip_forward(view, model);
+    strip_forward(view, model);
     return true;
 }
 

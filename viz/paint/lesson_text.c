@@ -45,18 +45,6 @@ static int put_key(const struct area *area, int x, const char *name, const char 
     return end + 2;
 }
 
-/* Return true if the lesson is waiting at a question that the reader has not answered. */
-static bool needs_guess(const struct view *view)
-{
-    return strip_choice_count(view) > 0 && !view->past && strip_shown(&view->strip)->choice == 0;
-}
-
-/* Return true if Enter has pointed at the choices, and the reader has not chosen yet. */
-static bool is_reminding(const struct view *view)
-{
-    return needs_guess(view) && strip_shown(&view->strip)->was_reminded;
-}
-
 /* Return the keys that choose an answer. Outside of the page's own pane, the arrows keep their
  * usual meaning. */
 static const char *choice_keys(const struct view *view)
@@ -76,13 +64,7 @@ static void paint_title(const struct area *area, const struct view *view)
     const char *enter = strip_uses_enter(view) ? "Enter" : "n";
     const char *word = forward                         ? "forward"
                        : strip_choice_count(view) == 0 ? strip->lesson.enter
-                       : is_reminding(view)            ? "skips"
                                                        : "shows answer";
-    bool offers_choice = needs_guess(view) && !is_reminding(view);
-    if (offers_choice) {
-        enter = choice_keys(view);
-        word = "choose";
-    }
     int keys = (int)(strlen(enter) + strlen(word) + sizeof(back_key) + 10);
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
@@ -96,7 +78,7 @@ static void paint_title(const struct area *area, const struct view *view)
     put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
              (unsigned)page->page, (unsigned)page->pages);
     x = area->columns - keys;
-    x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, offers_choice ? 'a' : 'n', 0 });
+    x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
     if (has_previous)
         put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_BACKSPACE, 0 });
     else if (!view->big_type) put_key(area, x, "b", "big type", key_hit(VIEW_BIG_TYPE));
@@ -107,9 +89,7 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 {
     const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
-    int x = is_reminding(view) ? put_text(area, y, left - 1, INK_BADGE_CANDIDATE,
-                                          " %s to choose: ", choice_keys(view))
-                               : put_text(area, y, left - 1, INK_WARN, " Your answer: ");
+    int x = put_text(area, y, left - 1, INK_WARN, " %s to choose:", choice_keys(view));
     put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
     for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {
         bool is_chosen = choice == shown->choice;
@@ -137,6 +117,14 @@ static void paint_answer(const struct area *area, const struct view *view)
                     previous->page.choices[previous->choice - 1]);
 }
 
+/* Return true if the reader sees the first page of the first lesson in a terminal. */
+static bool is_opening_page(const struct view *view)
+{
+    if (!strip_is_active(view) || strip_is_returning(view) || view->is_film) return false;
+    const struct lesson_page *page = &strip_shown(&view->strip)->page;
+    return page->number == 1 && page->page == 1;
+}
+
 /* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. */
 static void paint_text(const struct area *area, const struct view *view)
 {
@@ -146,7 +134,8 @@ static void paint_text(const struct area *area, const struct view *view)
     for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
     if (strip_answered(view) != NULL) paint_answer(area, view);
     if (strip_choice_count(view) > 0) paint_choices(area, area->rows - 1, view);
-    for (int y = 1 + (margin > 1 || strip_answered(view) != NULL), length; *text != '\0'; y++) {
+    int y = 1 + (margin > 1 || strip_answered(view) != NULL);
+    for (int length; *text != '\0'; y++) {
         const char *row = text_wrap_next(&text, (size_t)(area->columns - 2 * margin), &length);
         for (int i = 0, x = margin; i < length; i++)
             if (row[i] == '`') ink = ink == INK_PLAIN ? INK_KEY : INK_PLAIN;
@@ -155,6 +144,10 @@ static void paint_text(const struct area *area, const struct view *view)
                 x = put_char(area, y, x, is_ending ? INK_KEY : ink, (wchar_t)row[i]);
             }
     }
+    if (is_opening_page(view) && y < area->rows)
+        put_if_fits(
+            area, area->rows - 1, margin, INK_QUIET,
+            "There are 11 lessons. :lesson N starts one; ringside learn --list names them.");
 }
 
 void paint_strip(const struct area *area, const struct view *view)

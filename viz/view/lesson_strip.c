@@ -67,7 +67,7 @@ static void add_page(struct lesson_strip *strip, const struct lesson_page *page,
     }
     const uint8_t *saved = saved_choice(strip, page);
     strip->pages[strip->count] =
-        (struct strip_page){ *page, recording, position, saved != NULL ? *saved : 0, false };
+        (struct strip_page){ *page, recording, position, saved != NULL ? *saved : 0 };
     sanitize(&strip->pages[strip->count++].page);
 }
 
@@ -144,15 +144,6 @@ void strip_choose(struct view *view, uint32_t choice)
     strip->pages[strip->count - 1 - strip->back].choice = choice;
     uint8_t *saved = saved_choice(strip, &strip_shown(strip)->page);
     if (saved != NULL) *saved = (uint8_t)choice;
-}
-
-bool strip_remind(struct view *view)
-{
-    if (strip_choice_count(view) == 0 || view->past) return false;
-    struct strip_page *newest = &view->strip.pages[view->strip.count - 1];
-    if (newest->choice != 0 || newest->was_reminded) return false;
-    newest->was_reminded = true;
-    return true;
 }
 
 bool strip_uses_arrows(const struct view *view)

@@ -26,9 +26,6 @@ uint32_t strip_watched_peer(const struct view *view);
 uint32_t strip_choice_count(const struct view *view);
 /* Store the reader's prediction for the page that is shown. Choices count from 1. */
 void strip_choose(struct view *view, uint32_t choice);
-/* If the newest page still needs a prediction, point at its choices and return true. This happens
- * only once for each page. */
-bool strip_remind(struct view *view);
 /* Return true if the arrow keys choose a prediction instead of moving in time. */
 bool strip_uses_arrows(const struct view *view);
 /* Return the page whose question the shown page answers, or NULL. */
