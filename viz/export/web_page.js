@@ -93,7 +93,7 @@ function drawScreen() {
   const { rows } = frames[current];
   if (screenBox.hidden) return byId("picture").replaceChildren(...pictureOf(frames[current], isPhone(), hasTallStage()));
   /* the timeline and the keys of the terminal, which don't work here, begin below the last border */
-  const lastRow = Math.max(rows.findLastIndex(row => row.includes("╰")), ROWS - 2);
+  const lastRow = Math.max(rows.findLastIndex(row => /^.?╰/.test(row)), ROWS - 2);
   rows.forEach((row, y) => {
     const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
     line.hidden = y > lastRow;
