@@ -74,7 +74,7 @@ static void lanes_highlight_the_violation_with_its_terms(void **state)
     paint_frame(window, replay.model, view, NULL);
     for (int y = 0; y < 50; y++) {
         char row[161] = "";
-        for (int x = 0; x < 160; x++) row[x] = (char)((mvwinch(window, y, x) & 0x7f) ?: ' ');
+        for (int x = 0; x < 160; x++) row[x] = (char)MAX_OF(mvwinch(window, y, x) & 0x7f, ' ');
         const char *bad = strstr(row, violation), *quiet = strstr(row, "1 receives vote from 3");
         if (bad == NULL && quiet == NULL) continue;
         assert_int_equal(PAIR_NUMBER(mvwinch(window, y, (int)((bad != NULL ? bad : quiet) - row))),
