@@ -52,10 +52,10 @@ static void logs_show_commands_and_conflicts(void **state)
 {
     UNUSED(state);
     struct model *model = scene_conflict();
-    assert_true(shows(model, "peer 2    term 1               t2 ", 120, 40));
-    assert_true(shows(model, "noop   a=1   turqu…  noop", 120, 40));
-    assert_true(shows(model, "peer 1    term 1               [t1] ", 120, 40));
-    assert_true(shows(model, "noop   a=1   turqu…  red ", 120, 40));
+    assert_true(shows(model, "peer 2    term 1                     term 2 ", 120, 40));
+    assert_true(shows(model, "noop     a=1     turquoi…  noop", 120, 40));
+    assert_true(shows(model, "peer 1    term 1                    [term 1] ", 120, 40));
+    assert_true(shows(model, "noop     a=1     turquoi…  red ", 120, 40));
     assert_true(shows(model, " a=1  turq…  red ", 80, 24));
     free(model->texts);
     free(model);

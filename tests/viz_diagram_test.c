@@ -302,7 +302,7 @@ static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
     model->cluster.peer[4].process.alive = 0;
-    assert_shows(model, " peer 4 ─┴── dead ", true);
+    assert_shows(model, " peer 4 ──── dead ", true);
     assert_shows(model, "│ 4   term 1 ", true);
     assert_shows(model, "1-5 select  g leader", true);
     assert_shows(model, "voted for", false);
@@ -457,8 +457,10 @@ static void leader_shows_its_votes_for_a_while(void **state)
     UNUSED(state);
     struct model *model = scene_led_by(2, 3);
     model->cluster.peer[2].page.votes = peer_bit(1) | peer_bit(2);
-    assert_shows(model, " 1 2 3   ", true);
-    assert_shows(model, "│ ● ● ○      2 of 3", true);
+    assert_shows(model, "●", false); /* it has already replicated a command */
+    model->cluster.peer[2].page.last_index = 1;
+    assert_shows(model, " 1 2 3       votes ", true);
+    assert_shows(model, "│ ● ● ○     elected", true);
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;
     assert_shows(model, "●", false);

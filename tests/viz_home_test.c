@@ -159,7 +159,7 @@ static const struct home_row {
       110,
       30,
       "",
-      { "|+ events ", "!timeout or votes", " commit |" } },
+      { "|+ events ", "!timeout or votes", "| index " } },
     { "a narrow screen has the events at the bottom",
       scene_steady,
       100,
@@ -236,7 +236,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { "index     8      9      10     11     12     13 ", "peer 1 :  t", " noop   red  " } },
+      { "index     9        10       11       12       13 ", "peer 1 :  t", " noop     red  " } },
     { "cells without commands get narrower before they are collapsed",
       thirteen_entries_without_commands,
       120,
@@ -248,7 +248,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { " [t3] ", " red ", " blue ", "![t3] red" } },
+      { " [term 3] ", " red ", " blue ", "![term 3] red" } },
     { "a longer log has the same cells",
       long_conflict,
       120,
@@ -267,13 +267,13 @@ static const struct home_row {
       120,
       40,
       "",
-      { " 25     26     27     28     29     30 ", "peer 1 ends at 2, 28 behind " } },
+      { " 26       27       28       29       30 ", "peer 1 ends at 2, 28 behind " } },
     { "earlier terms leave most room to the newest",
       load_after_many_terms,
       120,
       40,
       "",
-      { " t11  term 12  ", "peer 1  :  ", " 11   12..500 " } },
+      { " term 11   term 12  ", "peer 1  :  ", " 11   12..500 " } },
     { "big type shows four entries with their commands",
       long_conflict,
       120,
@@ -292,7 +292,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { "index     1      2 " } },
+      { "index     1        2 " } },
     { "under load, the newest term has its first index",
       new_load,
       80,
@@ -306,7 +306,7 @@ static const struct home_row {
       "",
       { " entry 6 conflicts, 100 behind", "![+1]" } },
     { "a new load has bars at once", new_load, 120, 40, "", { " term 4   ", "![+0]" } },
-    { "a light load keeps its cells", light_load, 120, 40, "", { " 499    500", "![+" } },
+    { "a light load keeps its cells", light_load, 120, 40, "", { " 499      500", "![+" } },
 };
 
 static void frame_has_its_parts(void **state)
@@ -371,11 +371,11 @@ static void step_crosses_out_the_entry_on_each_peer_that_deletes_it(void **state
         .peers = peers_up_to(3), .index = 6, .deleters = peers_up_to(2), .deleted_term = 3
     };
     char *frame = frame_text(model, view, 120, 40);
-    const char *first = strstr(frame, "┃✕ t3  ┃");
+    const char *first = strstr(frame, "┃✕ term 3┃");
     assert_non_null(first);
-    assert_contains(first + 1, "┃✕ t3  ┃     5 ");
-    assert_contains(strstr(frame, "┃ red  ┃") + 1, "┃ red  ┃");
-    assert_contains(frame, "┃ blue ┃");
+    assert_contains(first + 1, "┃✕ term 3┃");
+    assert_contains(strstr(frame, "┃ red    ┃") + 1, "┃ red    ┃");
+    assert_contains(frame, "┃ blue   ┃");
     free(frame);
     view->big_type = true;
     frame = frame_text(model, view, 120, 40);

@@ -336,8 +336,8 @@ static void each_bar_has_its_range(void **state)
     }
     state_derive(&model->cluster);
     char *frame = frame_text(model, view, 120, 40);
-    if (strstr(frame, " 1..709  710..900 ") == NULL) fail_msg("no ranges in\n%s", frame);
-    assert_non_null(strstr(frame, " term 1  term 4 "));
+    if (strstr(frame, " 1..709   710..900 ") == NULL) fail_msg("no ranges in\n%s", frame);
+    assert_non_null(strstr(frame, " term 1   term 4 "));
     free(frame);
     free(view);
     free(model);
@@ -369,7 +369,7 @@ static void uncommitted_entry_has_a_filled_cell(void **state)
         mvwin_wch(window, i / 120, i % 120, &cell);
         filled += PAIR_NUMBER(cell.attr) == ink_pair(&view->theme, ink);
     }
-    assert_int_equal(filled, 2 * 6); /* the term and the command */
+    assert_int_equal(filled, 2 * 8); /* the term and the command */
     delwin(window);
     free(view);
     free(model);

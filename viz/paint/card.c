@@ -18,7 +18,10 @@ bool card_shows_votes(const struct cluster_state *cluster, uint32_t id)
     if (peer->page.role != LEADER) return peer->page.role == CANDIDATE;
     /* a leader last started its timer when it became a candidate */
     uint64_t age_ns = cluster->time_ns - MIN_OF(peer->page.timer_started_ns, cluster->time_ns);
-    return age_ns < VOTES_VISIBLE_NS && !summary_is_stale_leader(cluster, id);
+    /* after the noop, the votes would be mistaken for acknowledgments of a command */
+    bool has_command = peer->page.last_index > 1 &&
+                       state_term_at(cluster, id, peer->page.last_index - 1) == peer->page.term;
+    return age_ns < VOTES_VISIBLE_NS && !has_command && !summary_is_stale_leader(cluster, id);
 }
 
 unsigned card_changed_rows(const struct model *model, uint32_t id)
@@ -35,15 +38,15 @@ unsigned card_changed_rows(const struct model *model, uint32_t id)
 
 /* ---- the outline and the header ---- */
 
-/* The header of a follower or a dead peer has no fill in an outline. Nor does it if the peer is a
- * bystander, so that the peers that an explanation names stand out. */
+/* In an outline, the header of a follower or a dead peer has no fill, so that other roles stand
+ * out. */
 static enum ink header_ink(const struct card *card, const struct area *area)
 {
     enum ink ink = peer_ink(card->model, card->id);
     bool is_plain = ink == INK_PLAIN || ink == INK_DEAD;
-    if (!is_plain || area->rows == 1 || (area->is_card && !card->is_bystander))
-        return badge_ink(card->model, card->id);
-    return ink == INK_PLAIN && card->is_bystander ? INK_QUIET : ink;
+    if (is_plain && area->rows > 1 && !area->is_card) return ink;
+    if (ink == INK_PLAIN && highlight_has_peer(card->view, card->id)) return INK_BADGE_NAMED;
+    return badge_ink(card->model, card->id);
 }
 
 static void paint_outline(const struct card *card, const struct area *area)
@@ -157,15 +160,39 @@ static bool paint_timer(const struct card *card, const struct area *body, int y,
     return true;
 }
 
-/* Draw the time that is left on a running timer at the right end of row y, after column x. The bars
- * of two peers can look the same. */
-static void paint_time_left(const struct card *card, const struct area *body, int y, int x)
+/* Draw the time that is left on a running timer, because the bars of two peers can look the same.
+ * Omit it if a lesson holds the timer by making it very long. */
+static void paint_time_left(const struct card *card, const struct area *body, int y)
 {
-    char text[32];
+    enum { HELD_MS = 100000 };
     uint64_t left_ms = state_timer_left_ns(&card->model->cluster, card->id) / NS_PER_MS;
-    int width = snprintf(text, sizeof(text), "%" PRIu64 " ms", left_ms);
-    if (x + 3 + width <= body->columns)
-        put_text(body, y, body->columns - width, INK_QUIET, "%s", text);
+    if (left_ms < HELD_MS) put_text(body, y, 0, term_ink(card), "%" PRIu64 " ms left", left_ms);
+}
+
+/* Say how many peers have stored a leader's last entry, as far as the leader knows. The text ends
+ * in row y. Return false if it does not fit, or would change too quickly to be read. */
+static bool paint_replicas(const struct card *card, const struct area *body, int y,
+                           bool has_two_rows)
+{
+    char text[64];
+    const struct cluster_state *cluster = &card->model->cluster;
+    const struct model_peer *peer = &cluster->peer[card->id];
+    uint64_t last = peer->page.last_index;
+    uint32_t count = peer->page.durable_index >= last;
+    /* users' nodes report neither their votes nor their followers */
+    if (!peer->process.alive || peer->page.role != LEADER || peer->page.votes == 0 || last == 0 ||
+        peer->page.last_term != peer->page.term || card->is_busy)
+        return false;
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        count += id != card->id && peer->page.followers[id].match_index >= last;
+    enum ink ink = last > peer->page.commit_index ? INK_WARN : INK_QUIET;
+    int width =
+        snprintf(text, sizeof(text), "entry %" PRIu64 " on %u of %u", last, count, cluster->peers);
+    if (has_two_rows) {
+        put_text(body, y - 1, 0, ink, "entry %" PRIu64 " is on", last);
+        put_text(body, y, 0, ink, "%u of %u peers", count, cluster->peers);
+    } else if (width <= body->columns) put_text(body, y, 0, ink, "%s", text);
+    return has_two_rows || width <= body->columns;
 }
 
 /* Return the distance between the vote symbols in `width` columns. */
@@ -174,7 +201,7 @@ static int vote_pitch(const struct card *card, int width)
     return 2 * (int)card->model->cluster.peers - 1 <= width ? 2 : 1;
 }
 
-/* Draw the votes from column x. If there is room, say how many are needed, or how many won.
+/* Draw the votes from column x. If there is room, say how many are needed, or that they sufficed.
  * Return false if there are no votes to show. */
 static bool paint_votes(const struct card *card, const struct area *body, int y, int x)
 {
@@ -188,19 +215,20 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     put_votes(body, y, x, width, card->model, card->id, pitch);
     uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
     int length = votes < needed ? snprintf(count, sizeof(count), "needs %u", needed)
-                                : snprintf(count, sizeof(count), "%u of %d", votes, peers);
+                                : snprintf(count, sizeof(count), "elected");
     if (pitch * (peers - 1) + 1 + length < width)
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
     return true;
 }
 
-/* Draw the voters' numbers, which belong above the votes. Return the column after them. */
-static int paint_voters(const struct card *card, const struct area *body, int y)
+/* Draw the voters' numbers, which belong above the votes. */
+static void paint_voters(const struct card *card, const struct area *body, int y)
 {
-    int peers = (int)card->model->cluster.peers, x = 0;
+    int peers = (int)card->model->cluster.peers;
     for (int i = 0; i < peers && peers <= 9 && vote_pitch(card, body->columns) == 2; i++)
-        x = put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
-    return x;
+        put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
+    put_text(body, y, 2 * peers + 5 <= body->columns ? body->columns - 5 : body->columns, INK_QUIET,
+             "votes");
 }
 
 /* Draw the label in row y. Return false if there is none. */
@@ -232,23 +260,26 @@ static void paint_small_body(const struct card *card, const struct area *body)
     paint_commit_index(card, body, 2, 0);
 }
 
-/* The main row has the timer, a leader's votes, or else the length of the log. A candidate's votes
- * are above it. The next row has the label, the voters or a long commit index. */
+/* The main row has the timer, a leader's votes or replicas, or else the length of the log. A
+ * candidate's votes are above it. The row above those has the label or other details. */
 static void paint_body(const struct card *card, const struct area *body)
 {
     uint64_t role = card->model->cluster.peer[card->id].page.role;
     int main_row = body->rows - 2, votes_row = main_row - (role == CANDIDATE);
     int label_row = votes_row - 1, term_row = MIN_OF(label_row - 1, 2);
-    int x = paint_term(card, body, term_row) + 1;
+    int x = paint_term(card, body, term_row) + 2;
     bool has_commit = paint_commit_index(card, body, term_row, x);
     bool has_votes = paint_votes(card, body, votes_row, 0);
     bool has_timer = paint_timer(card, body, main_row, 0);
+    bool is_full = has_timer || has_votes ||
+                   paint_replicas(card, body, main_row, has_commit && card->label[0] == '\0');
     if (body->rows >= TALL_ROWS && role != CANDIDATE) paint_log_length(card, body, term_row + 1);
-    else if (!has_timer && !has_votes) paint_log_length(card, body, main_row);
-    if (paint_label(card, body, label_row)) x = (int)strlen(card->label) - 2;
-    else if (!has_commit && paint_commit_index(card, body, label_row, 0)) x = body->columns;
-    else x = has_votes ? paint_voters(card, body, label_row) : 0;
-    if (has_timer && card->is_still) paint_time_left(card, body, label_row, x);
+    else if (!is_full) paint_log_length(card, body, main_row);
+    if (!paint_label(card, body, label_row)) {
+        if (has_votes) paint_voters(card, body, label_row);
+        else if (has_timer && card->is_still) paint_time_left(card, body, label_row);
+        else if (!has_commit) paint_commit_index(card, body, label_row, 0);
+    }
     struct area padding = area_part(body, 0, body->columns, body->rows, 1);
     const int rows[] = { 0, term_row, role == LEADER ? term_row : votes_row };
     for (size_t i = 0; i < COUNT(rows); i++)

@@ -89,8 +89,14 @@ static void paint_badges(const struct diagram *diagram)
         struct rectangle at = diagram->placement.badge[id];
         struct area badge = area_part(diagram->area, at.y, at.x, at.rows, at.columns);
         const struct peer_label *label = &diagram->label[id];
-        struct card card = { diagram->model,    diagram->view, id,        is_bystander(diagram, id),
-                             diagram->is_still, label->text,   label->ink };
+        struct card card = { .model = diagram->model,
+                             .view = diagram->view,
+                             .id = id,
+                             .is_bystander = is_bystander(diagram, id),
+                             .is_still = diagram->is_still,
+                             .is_busy = diagram->is_busy,
+                             .label = label->text,
+                             .label_ink = label->ink };
         struct point p = place_label(diagram, id);
         card_paint(&card, &badge);
         if (at.rows == 1) put_text(diagram->area, p.y, p.x, label->ink, "%s", label->text);

@@ -67,7 +67,8 @@ void diagram_find_room(const struct diagram *diagram, const char *text, struct p
  * there is no room. */
 bool diagram_reserve_at_box(const struct diagram *diagram, struct rectangle box, int width,
                             struct point *place);
-/* Return the step closest to `progress` whose cell belongs to no other wire. */
+/* Return a step whose cell belongs to no other wire, near `progress` of the part that is not
+ * shared. */
 int diagram_own_step_at(const struct diagram *diagram, const struct route *wire, double progress);
 
 /* ---- walls: diagram_walls.c ---- */
@@ -84,6 +85,7 @@ struct card {
     uint32_t id;
     bool is_bystander; /* the current step of an explanation is about other peers */
     bool is_still;     /* the clock is slow enough for the time on a timer to be read */
+    bool is_busy;      /* clients are writing continuously */
     const char *label; /* for the last row, between two spaces; "" if there is none */
     enum ink label_ink;
 };

@@ -190,6 +190,16 @@ static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
            !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
 }
 
+/* Record the wire from peer `a` to peer `b`. */
+static void keep_wire(struct diagram *diagram, uint32_t a, uint32_t b, const struct route *route)
+{
+    diagram->wire[a][b] = *route;
+    diagram->wire[b][a] = route_reversed(route);
+    diagram->wired[a] |= peer_bit(b);
+    diagram->wired[b] |= peer_bit(a);
+    diagram_count_wire(diagram, route);
+}
+
 /* Route the wires together, so that they don't cross. */
 void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
 {
@@ -205,14 +215,8 @@ void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
             is_cut || !is_usable(diagram, a, b) ? 0 : peer_bit(a) | peer_bit(b);
     }
     router_add(diagram->router, &fan);
-    for (uint32_t b = 1, i = 0; b <= PLACED_MAX; b++) {
-        if (!peer_in(others, b)) continue;
-        diagram->wire[a][b] = fan.target[i++].route;
-        diagram->wire[b][a] = route_reversed(&diagram->wire[a][b]);
-        diagram->wired[a] |= peer_bit(b);
-        diagram->wired[b] |= peer_bit(a);
-        diagram_count_wire(diagram, &diagram->wire[a][b]);
-    }
+    for (uint32_t b = 1, i = 0; b <= PLACED_MAX; b++)
+        if (peer_in(others, b)) keep_wire(diagram, a, b, &fan.target[i++].route);
 }
 
 /* If too many peers are active, return the one whose requests are shown: the candidate that the
@@ -251,12 +255,40 @@ bool diagram_shows_focus(const struct diagram *diagram)
     return false;
 }
 
+/* Return true if the wires of peer `id` may share a trunk, which looks the same for each leader.
+ * They stay separate if users need to tell them apart: to see a link's faults, to deliver
+ * its messages, or to follow a rival. */
+static bool may_share_trunk(const struct diagram *diagram, uint32_t id)
+{
+    const struct cluster_state *cluster = &diagram->model->cluster;
+    if (!diagram->placement.is_grid || diagram->placement.sides > 1 ||
+        diagram->view->link_to != 0 || diagram->common_rule != NULL)
+        return false;
+    for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, IN_FLIGHT_MAX); i++)
+        if (cluster->in_flight.transit[i].deliver_at_ns == TIME_NEVER) return false;
+    for (uint32_t a = 1; a <= cluster->peers; a++) {
+        if (diagram_is_isolated(diagram, a)) continue;
+        if (a != id && is_active(diagram, a)) return false;
+        for (uint32_t b = 1; b <= cluster->peers; b++)
+            if (diagram_is_faulty(diagram, a, b) && !diagram_is_isolated(diagram, b)) return false;
+    }
+    return true;
+}
+
 /* Add the wires of an active peer. */
 static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
-    peer_set others = placement_side_of(&diagram->placement, id);
     if (diagram_is_isolated(diagram, id)) return;
-    diagram_add_wires(diagram, id, others);
+    if (!may_share_trunk(diagram, id)) {
+        diagram_add_wires(diagram, id, placement_side_of(&diagram->placement, id));
+        return;
+    }
+    for (uint32_t b = 1; b <= diagram->model->cluster.peers; b++) {
+        if (b == id || peer_in(diagram->wired[id], b)) continue;
+        struct route route = placement_trunk_route(&diagram->placement, id, b);
+        router_occupy(diagram->router, &route, peer_bit(id));
+        keep_wire(diagram, id, b, &route);
+    }
 }
 
 /* Return the candidate that follower `id` has voted for in the current term, or 0. */

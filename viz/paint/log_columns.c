@@ -1,6 +1,8 @@
 /* viz/paint/log_columns.c - chooses the entries that each column of a grid of logs shows. */
 #include "viz/paint/log_grid.h"
 
+#include <string.h>
+
 enum { ENTRIES_AFTER = 4 }; /* the number of entries to show after the selected one */
 /* The threshold is not a round number, because a load of exactly that rate would keep crossing
  * it. */
@@ -154,6 +156,7 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
     int all = area->columns - x - TAIL_COLUMNS + 1;
     /* earlier terms get what the newest one leaves */
     int room = all - MAX_OF(BAND_MIN, MIN_OF(all * 2 / 3, BAND_MAX));
+    int label = (int)strlen(all >= 2 * BAND_MIN ? " term  " : " t");
     grid->has_bands = true;
     grid->gap = 1;
     grid->count = 1;
@@ -163,7 +166,7 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
         if (first > last_index || first < 2) continue;
         uint64_t begin = i > 2 ? page->term_runs[i - 2].first_index : 1;
         int range = grid_digits(begin) + (begin + 1 < first ? 2 + grid_digits(first - 1) : 0);
-        int width = MAX_OF(range + 1, grid_digits(cluster->term) + 2) + grid->gap;
+        int width = MAX_OF(range + 1, grid_digits(cluster->term) + label) + grid->gap;
         grid->slot[grid->count - 1].first = first;
         if (width > room) break;
         grid->slot[grid->count++] = (struct slot){ 1, first - 1, 0, width, 0 };

@@ -75,17 +75,17 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
     }
 }
 
-/* Draw the first row of a cell that has a command below it: " t4", "[t4]", "(t4)" or "x t4". The
- * letter keeps users from mistaking the term for an index. */
-static void put_term_row(const struct area *row, enum content content, const struct model *model,
-                         uint64_t term)
+void grid_put_term(const struct area *row, enum content content, const struct model *model,
+                   uint64_t term)
 {
     enum ink ink = ink_of_cell(content, model, term);
     const char *around = content == UNCOMMITTED ? "[]" : content == VOLATILE ? "()" : "  ";
-    int length = grid_digits(term) + 3;
-    int x = content == DOOMED ? 1 : content != COMMITTED && length < row->columns;
+    int spare = row->columns - grid_digits(term) - 2;
+    const char *word = spare >= (int)strlen("term ") ? "term " : "t";
+    /* the cross of a deleted entry needs a space after it */
+    int x = content == DOOMED || (content != COMMITTED && spare > (int)strlen(word));
     put_fill(row, 0, 0, row->columns, ink, L' ');
-    put_text(row, 0, x, ink, "%ct%" PRIu64 "%c", around[0], term, around[1]);
+    put_text(row, 0, x, ink, "%c%s%" PRIu64 "%c", around[0], word, term, around[1]);
     if (content == DOOMED) put_glyph(row, 0, 0, ink, GLYPH_DELETED);
 }
 
@@ -123,7 +123,7 @@ static int put_legend_item(const struct area *area, int y, int x, enum content c
     return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
 }
 
-int grid_paint_legend(const struct area *area, const struct grid *grid, enum ink sample)
+int grid_paint_legend(const struct area *area, const struct grid *grid)
 {
     uint32_t seen = legend_items(grid) & ~(1u << OLDER);
     int end = 0;
@@ -133,7 +133,7 @@ int grid_paint_legend(const struct area *area, const struct grid *grid, enum ink
             x = 0;
             y++;
         }
-        x = put_legend_item(area, y, x, (enum content)i, sample) + 2;
+        x = put_legend_item(area, y, x, (enum content)i, INK_PLAIN) + 2;
         if (y == 0) end = x - 2;
     }
     return end;
@@ -262,7 +262,7 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         if (is_bare) put_glyph(area, y, slot->x + MAX_OF(width, 0) / 2, INK_QUIET, GLYPH_OLDER);
         else if (grid->has_two_rows && content <= DOOMED) {
             struct area row = area_part(area, y, slot->x, 1, width);
-            put_term_row(&row, content, model, term);
+            grid_put_term(&row, content, model, term);
         } else put_cell(area, y, slot->x, width, content, model, term);
         if (content <= VOLATILE || (width > 1 && !is_bare))
             put_edges(area, y, slot->x, width, grid, content, model, term);
@@ -287,17 +287,6 @@ static int lagging_width(const struct slot *slot, int gap, uint64_t lag)
                   MIN_OF(width, TERM_COLUMNS));
 }
 
-/* Draw committed entries as a filled band. The term is at the left end, so that it does not move if
- * the band gets shorter. */
-static void put_band(const struct area *area, int y, int x, int width, const struct model *model,
-                     uint64_t term)
-{
-    int spare = width - (int)strlen("term ") - grid_digits(term);
-    enum ink ink = ink_of_committed(model, term);
-    put_fill(area, y, x, width, ink, L' ');
-    put_text(area, y, x + (spare != 0), ink, "%s%" PRIu64, spare >= 0 ? "term " : "t", term);
-}
-
 /* Draw a peer's part of each term, and the number of its uncommitted entries. */
 static void paint_bands(const struct area *area, int y, const struct grid *grid,
                         const struct model *model, uint32_t id, bool has_conflict)
@@ -319,7 +308,8 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
         enum content content = is_committed ? COMMITTED : UNCOMMITTED;
         if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
         if (i == 0 && has_conflict) width = MIN_OF(width, grid_digits(term) + 2);
-        if (content == COMMITTED) put_band(area, y, slot->x, width, model, term);
+        struct area band = area_part(area, y, slot->x, 1, width);
+        if (content == COMMITTED) grid_put_term(&band, content, model, term);
         else put_cell(area, y, slot->x, MIN_OF(width, grid_digits(term) + 2), content, model, term);
     }
     char count[32];

@@ -10,8 +10,10 @@
 
 /* The widths of " peer 1 ", of " 1 ", and of the column for the commit index. */
 enum { NAME = 8, SHORT_NAME = 3, COMMIT_COLUMNS = 8 };
-enum { DIGITS_MAX = 5 };    /* longer indexes lose their first digits */
-enum { WIDE_COLUMNS = 40 }; /* a narrower box has no gaps and no commit index */
+enum { DIGITS_MAX = 5 };     /* longer indexes lose their first digits */
+enum { ROOMY_COLUMNS = 68 }; /* such a box has room for commands and the commit index */
+enum { WORDY_COLUMNS = 55 }; /* such a grid has room for the word "term" in five cells */
+enum { WIDE_COLUMNS = 40 };  /* a narrower box has no gaps and no commit index */
 /* Rows from one log to the next. ROOMY_PITCH leaves an empty row below each cell, TALL_PITCH leaves
  * room for half blocks around it, and BIG_PITCH is the maximum. */
 enum { ROOMY_PITCH = 3, TALL_PITCH = 4, BIG_PITCH = 6 };
@@ -85,8 +87,8 @@ static int choose_command_grid(struct grid *grid, const struct area *area, bool 
     uint64_t end = model->cluster.log_end, conflict = state_conflict(&model->cluster);
     grid->gap = 1;
     /* a narrow box has room for only three cells, and none for their margins */
-    grid->entry_width =
-        MAX_OF(COMMAND_LENGTH + is_wide, grid_cell_width(model, 1, 1) + 1) + grid->gap;
+    int width = area->columns >= WORDY_COLUMNS ? (int)strlen("[term 1]") : COMMAND_LENGTH + is_wide;
+    grid->entry_width = MAX_OF(width, grid_cell_width(model, 1, 1) + 1) + grid->gap;
     int x = is_wide ? NAME : SHORT_NAME;
     /* the mark for older entries takes the columns that are too few for a cell */
     grid->older_width = (area->columns - x) % grid->entry_width == 1 ? 1 : 2;
@@ -156,13 +158,11 @@ static void join_terms(const struct area *area, int y, const struct grid *grid,
                               settled_term(grid, oldest + 1, model, view, id) == term;)
             oldest++;
         int width = newest->x + newest->width - grid->gap - oldest->x;
-        bool has_room = width >= (int)strlen(" term  ") + grid_digits(term);
+        struct area band = area_part(area, y, oldest->x, 1, width);
         if (term == 0) continue;
-        enum ink ink = ink_of_committed(model, term);
-        put_fill(area, y, oldest->x, width, ink, L' ');
-        put_text(area, y, oldest->x + 1, ink, "%s%" PRIu64, has_room ? "term " : "t", term);
+        grid_put_term(&band, COMMITTED, model, term);
         if (grid->is_tall && area->theme->scheme == VIZ_256 && !area->theme->ascii)
-            put_fill(area, y - 1, oldest->x, width, ink_of_edge(ink),
+            put_fill(area, y - 1, oldest->x, width, ink_of_edge(ink_of_committed(model, term)),
                      glyph_char(area->theme, GLYPH_LOWER_HALF));
     }
 }
@@ -210,12 +210,12 @@ static void paint_values(const struct area *area, int y, const struct model *mod
 }
 
 /* Draw the legend on the lower edge of the box. */
-static void paint_edge_legend(const struct area *box, const struct grid *grid, enum ink sample)
+static void paint_edge_legend(const struct area *box, const struct grid *grid)
 {
     struct area edge = area_part(box, box->rows - 1, 1, 1, box->columns - 2);
     struct area legend = area_part(&edge, 0, 1, 1, edge.columns - 2);
     put_fill(&edge, 0, 0, edge.columns, INK_PLAIN, L' ');
-    int end = grid_paint_legend(&legend, grid, sample) + 2;
+    int end = grid_paint_legend(&legend, grid) + 2;
     put_fill(&edge, 0, end, edge.columns - end, INK_FAINT, glyph_char(box->theme, GLYPH_RULE));
 }
 
@@ -282,9 +282,12 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
 {
     const struct cluster_state *cluster = &model->cluster;
     struct area inside = put_box(box, INK_FAINT);
-    bool is_wide = inside.columns >= WIDE_COLUMNS, has_commit = is_wide && !view->big_type;
+    bool is_wide = inside.columns >= WIDE_COLUMNS;
     bool has_user_nodes = model->output[1].path[0] != '\0'; /* they do not publish commands */
     bool has_commands = model->texts != NULL && !has_user_nodes && !grid_wants_bands(model, view);
+    /* the cards also show the commit index, so commands matter more */
+    bool has_commit =
+        is_wide && !view->big_type && (!has_commands || inside.columns >= ROOMY_COLUMNS);
     int pitch = choose_pitch(box, is_wide, has_commands, cluster->peers, view);
     struct area logs =
         area_part(&inside, 0, 0, inside.rows, inside.columns - has_commit * (COMMIT_COLUMNS - 1));
@@ -311,11 +314,10 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     if (cluster->log_end == 0) return;
     y = MIN_OF(sidebar_rows(cluster->peers, pitch) - 3, inside.rows - 1);
     struct area legend = area_part(&inside, y, 1, inside.rows - y, inside.columns - 1);
-    enum ink sample = ink_of_term(model, cluster->peer[1].page.last_term);
     if (is_wide) {
         paint_values(&inside, y, model);
-        paint_edge_legend(box, &grid, sample);
-    } else if (legend.rows > 1 || !grid.has_two_rows) grid_paint_legend(&legend, &grid, sample);
+        paint_edge_legend(box, &grid);
+    } else if (legend.rows > 1 || !grid.has_two_rows) grid_paint_legend(&legend, &grid);
     else if ((grid.seen & 1u << UNCOMMITTED) != 0 && y > pitch * (int)cluster->peers - (pitch > 2))
         put_text(&legend, 0, 0, INK_TITLE, "[ ] awaiting commit");
 }

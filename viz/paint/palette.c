@@ -83,7 +83,7 @@ short ink_pair(const struct theme *theme, enum ink ink)
 /* Return a similar color that has enough contrast on the fill of a card (PT3). */
 static int color_on_card(int color)
 {
-    static const int replacements[][2] = { { 246, 248 }, { 203, 210 }, { 242, 241 }, { 28, 22 },
+    static const int replacements[][2] = { { 203, 210 }, { 242, 241 }, { 28, 22 },
                                            { 130, 94 },  { 160, 124 }, { 61, 60 } };
     for (size_t i = 0; i < COUNT(replacements); i++)
         if (replacements[i][0] == color) return replacements[i][1];

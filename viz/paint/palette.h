@@ -22,7 +22,7 @@
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
-    X(QUIET, 246, -1, 242, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
+    X(QUIET, 248, -1, 242, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
     X(FAINT, 240, -1, 250, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
     X(BAR, 253, 236, 236, 254, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                           \
     X(BAR_STRONG, 231, 236, 16, 254, A_BOLD, COLOR_WHITE, COLOR_BLUE, A_BOLD, A_REVERSE | A_BOLD)  \
@@ -32,12 +32,13 @@
     X(BAR_BAD, 231, 160, 231, 160, A_BOLD, COLOR_WHITE, COLOR_RED, A_BOLD,                         \
       A_REVERSE | A_BOLD | A_BLINK)                                                                \
     X(TAB, 16, 252, 16, 250, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_BOLD | A_UNDERLINE)            \
-    X(TITLE, 246, -1, 242, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
+    X(TITLE, 248, -1, 242, -1, 0, -1, -1, A_DIM, A_DIM)                                            \
     X(SELECTED, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                    \
     X(LEADER, 77, -1, 28, -1, A_BOLD, COLOR_GREEN, -1, A_BOLD, A_BOLD)                             \
     X(STALE_LEADER, 208, -1, 130, -1, A_BOLD, COLOR_YELLOW, -1, A_UNDERLINE, A_DIM | A_UNDERLINE)  \
     X(CANDIDATE, 220, -1, 94, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_UNDERLINE)                   \
     X(BADGE, 255, 239, 235, 251, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                         \
+    X(BADGE_NAMED, 231, 242, 16, 247, A_BOLD, COLOR_WHITE, COLOR_BLUE, A_BOLD, A_REVERSE | A_BOLD) \
     X(BADGE_LEADER, 16, 114, 231, 28, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE | A_BOLD)     \
     X(BADGE_STALE_LEADER, 16, 215, 16, 215, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0,                   \
       A_REVERSE | A_DIM | A_UNDERLINE)                                                             \

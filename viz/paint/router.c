@@ -472,7 +472,7 @@ static void route_fan(const struct router *router, struct fan *fan)
     }
 }
 
-static void occupy(struct router *router, const struct route *route, peer_set ends)
+void router_occupy(struct router *router, const struct route *route, peer_set ends)
 {
     for (int step = 0; step <= route_length(route) + 1; step++) {
         struct point p = route_cell(route, step);
@@ -504,7 +504,8 @@ void router_add(struct router *router, struct fan *fan)
         known[i].fan = *fan;
     }
     *fan = known[i].fan;
-    for (i = 0; i < fan->count; i++) occupy(router, &fan->target[i].route, fan->target[i].ends);
+    for (i = 0; i < fan->count; i++)
+        router_occupy(router, &fan->target[i].route, fan->target[i].ends);
 }
 
 /* ---- drawing ---- */
@@ -536,7 +537,9 @@ void router_put(const struct router *router, const struct route *route, int firs
         const struct router_cell *cell = &router->cell[index_of(router, p)];
         /* if unrelated wires cross, one passes over the other */
         unsigned arms = cell->common_ends != 0 ? cell->arms : route_arms(route, step);
-        put_glyph(router->area, p.y, p.x, ink, glyph_of(arms, style));
+        if (style == STROKE_HEAVY && !router->area->theme->ascii)
+            put_char(router->area, p.y, p.x, ink, L" ┃┃┃━┛┓┫━┗┏┣━┻┳╋"[arms]);
+        else put_glyph(router->area, p.y, p.x, ink, glyph_of(arms, style));
     }
 }
 

@@ -71,7 +71,8 @@ void wide_cell_put_command(const struct area *row, enum ink ink, const char *com
     bool is_put = sscanf(command, "put %47s %47[^\n]", key, value) == 2;
     if (is_put) snprintf(text, sizeof(text), "%s=%s", key, value);
     else if (sscanf(command, "\"%47[^\"]", text) != 1) snprintf(text, sizeof(text), "%s", command);
-    if (strlen(text) > COMMAND_LENGTH && is_put) snprintf(text, sizeof(text), "%s", value);
+    if ((int)strlen(text) > MAX_OF(COMMAND_LENGTH, row->columns - 2) && is_put)
+        snprintf(text, sizeof(text), "%s", value);
     else if ((int)strlen(text) > row->columns - 2) text[strcspn(text, " ")] = '\0';
     put_text(row, 0, (int)strlen(text) < row->columns, ink, "%s", text);
     if ((int)strlen(text) > row->columns && !row->theme->ascii)
