@@ -273,7 +273,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { " term 11   term 12  ", "peer 1  :  ", " 11   12..500 " } },
+      { " term 11   term 12  ", "peer 1  :  ", " 11        12..500 " } },
     { "big type shows four entries with their commands",
       long_conflict,
       120,

@@ -264,6 +264,7 @@ static bool may_share_trunk(const struct diagram *diagram, uint32_t id)
     if (!diagram->placement.is_grid || diagram->placement.sides > 1 ||
         diagram->view->link_to != 0 || diagram->common_rule != NULL)
         return false;
+    if (cluster->page.holding != 0) return false;
     for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, IN_FLIGHT_MAX); i++)
         if (cluster->in_flight.transit[i].deliver_at_ns == TIME_NEVER) return false;
     for (uint32_t a = 1; a <= cluster->peers; a++) {

@@ -156,7 +156,7 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
     int all = area->columns - x - TAIL_COLUMNS + 1;
     /* earlier terms get what the newest one leaves */
     int room = all - MAX_OF(BAND_MIN, MIN_OF(all * 2 / 3, BAND_MAX));
-    int label = (int)strlen(all >= 2 * BAND_MIN ? " term  " : " t");
+    int label = (int)strlen(all >= 2 * BAND_MIN ? " term  " : "[t]");
     grid->has_bands = true;
     grid->gap = 1;
     grid->count = 1;

@@ -307,10 +307,11 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
         enum entry_state found = state_entry(&model->cluster, id, index, &term);
         enum content content = is_committed ? COMMITTED : UNCOMMITTED;
         if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
-        if (i == 0 && has_conflict) width = MIN_OF(width, grid_digits(term) + 2);
+        if ((i == 0 && has_conflict) || content != COMMITTED)
+            width = MIN_OF(width, grid_digits(term) + 3);
         struct area band = area_part(area, y, slot->x, 1, width);
-        if (content == COMMITTED) grid_put_term(&band, content, model, term);
-        else put_cell(area, y, slot->x, MIN_OF(width, grid_digits(term) + 2), content, model, term);
+        if (term != 0) grid_put_term(&band, content, model, term);
+        else put_cell(area, y, slot->x, width, content, model, term);
     }
     char count[32];
     uint64_t tail = page->last_index - MIN_OF(page->commit_index, page->last_index);
@@ -382,7 +383,7 @@ static void paint_conflict(const struct area *area, int y, int x, const struct s
     if (x - 1 + length > area->columns)
         length = snprintf(note, sizeof(note), " %s conflicting",
                           text_short(page->last_index - first + 1, count));
-    int after = x + grid_digits(page->last_term) + 2;
+    int after = x + grid_digits(page->last_term) + 3;
     put_note(area, y, after + length <= area->columns ? after : x - 1, note, missing);
 }
 

@@ -69,6 +69,8 @@ void wide_cell_put_command(const struct area *row, enum ink ink, const char *com
     char key[48], value[48], text[100];
     if (command == NULL) return;
     bool is_put = sscanf(command, "put %47s %47[^\n]", key, value) == 2;
+    size_t length = is_put ? strlen(value) : 0;
+    if (length > 1 && value[length - 1] == ';') value[length - 1] = '\0'; /* a value of the load */
     if (is_put) snprintf(text, sizeof(text), "%s=%s", key, value);
     else if (sscanf(command, "\"%47[^\"]", text) != 1) snprintf(text, sizeof(text), "%s", command);
     if ((int)strlen(text) > MAX_OF(COMMAND_LENGTH, row->columns - 2) && is_put)
