@@ -50,10 +50,10 @@ static void report_error(struct walk *walk, const char *format, ...)
 }
 
 /* Return a frame of the dashboard as ASCII text. The caller frees it. */
-static char *take_frame(const struct walk *walk, const char *dump, const char *size)
+static char *take_frame(const struct walk *walk, const char *keys, const char *size)
 {
     struct program program;
-    const char *words[] = { "watch", walk->name, "--ascii", dump, "--size", size, NULL };
+    const char *words[] = { "watch", walk->name, "--ascii", "--dump", keys, "--size", size, NULL };
     program_start(&program, words);
     program_wait(&program);
     char *text = program_output(program.out);
@@ -96,12 +96,15 @@ static bool can_be_tried(const struct walk *walk, const char *mark, size_t lengt
     return found;
 }
 
-/* Check that text in `backquotes` is on the screen. */
-static void check_marks(struct walk *walk, const char *size)
+/* Check that text in `backquotes` is on the screen, and also the logs if the text is about them. */
+static void check_marks(struct walk *walk, const char *keys, const char *size, bool has_entries)
 {
-    char *frame = take_frame(walk, "--dump", size);
+    char *frame = take_frame(walk, keys, size);
+    bool needs_logs = has_entries && (strstr(walk->text, " log") || strstr(walk->text, " entr"));
     if (strstr(frame, " lesson ") == NULL)
         report_error(walk, "the lesson's page is not on the screen:\n%s", frame);
+    else if (needs_logs && !shows(frame, "index", 5))
+        report_error(walk, "the logs are not on the screen:\n%s", frame);
     /* changes of the clock's rate are not listed as events, and a page about replies shows no late
      * requests */
     else if (strstr(frame, " the clock at ") != NULL ||
@@ -187,7 +190,7 @@ static void read_log(const char *frame, uint32_t id, char log[COLUMNS])
 
 static void check_figure(struct walk *walk, const struct figure *figure)
 {
-    char *frame = take_frame(walk, "--dump", "160x50"), log[COLUMNS];
+    char *frame = take_frame(walk, "--keys=", "160x50"), log[COLUMNS];
     for (uint32_t id = 1; id <= COUNT(figure->logs) && figure->logs[id - 1] != NULL; id++) {
         read_log(frame, id, log);
         if (strcmp(log, figure->logs[id - 1]) != 0)
@@ -223,8 +226,10 @@ static void check_page(struct walk *walk, json_t *status, bool waits)
         report_error(walk, "the lesson ended unexpectedly");
     if (waits) check_peers(walk, status);
     check_repair(walk, status);
-    check_marks(walk, "80x24");
-    check_marks(walk, "160x50");
+    bool has_entries = json_number(status_peer(status, 1), "last_index") > 0;
+    check_marks(walk, "--keys=", "80x24", has_entries);
+    check_marks(walk, "--keys=b", "80x24", has_entries);
+    check_marks(walk, "--keys=", "160x50", has_entries);
     for (size_t i = 0; i < COUNT(figures); i++)
         if (strstr(walk->text, figures[i].text) != NULL) check_figure(walk, &figures[i]);
 }

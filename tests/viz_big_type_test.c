@@ -35,6 +35,16 @@ static void figure_7_has_wide_cells_and_letters_on_a_small_screen(void **state)
     free(model);
 }
 
+static void lesson_has_an_empty_row_below_the_header_and_shows_the_logs(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    state_derive(&model->cluster);
+    assert_true(page_shows(model, PANE_CLUSTER, "12.345\n\n"));
+    assert_true(page_shows(model, PANE_CLUSTER, " index "));
+    free(model);
+}
+
 static void next_index_has_a_labeled_mark(void **state)
 {
     UNUSED(state);
@@ -455,6 +465,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(figure_7_has_wide_cells_and_letters_on_a_small_screen),
+        cmocka_unit_test(lesson_has_an_empty_row_below_the_header_and_shows_the_logs),
         cmocka_unit_test(next_index_has_a_labeled_mark),
         cmocka_unit_test(colors_depend_on_the_watched_peer),
         cmocka_unit_test(short_figure_shows_roles_votes_and_overwritten_entries),

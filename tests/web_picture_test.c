@@ -90,7 +90,7 @@ static void answer_has_its_context_and_the_deleted_entries(void **state)
         "6.html#page=4",
         "byId('question').innerText + ' ' + "
         "document.querySelector('.deleted').textContent",
-        "When the links heal, what happens to peer 1's two entries? deleted[1]x=2[1]x=3");
+        "When the links heal, what happens to peer 1's two entries? deleted[t1]x=2[t1]x=3");
     assert_page_has("6.html#4", "byId('number').textContent", "page 4 of 5");
     assert_page_has("6.html#4",
                     "['#0', '#99', '#top', '#frame=99999', '#lesson=3'].every("
@@ -166,7 +166,7 @@ static void page_describes_a_lost_write_and_a_split_vote(void **state)
     assert_page_has("story.html",
                     "actions.explain() ?? explanationSteps()[0].innerText.includes('red') + "
                     "' ' + document.querySelector('.log').textContent",
-                    "true 11noop[1]red");
+                    "true 1t1noop[t1]red");
     assert_page_has("story.html", "byId('numbers').firstChild.textContent", "Why \"red\" was lost");
 }
 
@@ -214,6 +214,20 @@ static void every_peer_starts_with_a_name_and_a_timer(void **state)
                     "peer 1,peer 2,peer 3,peer 4,peer 5");
 }
 
+static void leader_shows_its_votes_until_its_first_client_entry(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    write_page("cluster 3 seed 7 preset watch\ntimeout 1\nwait 1s\nput x 1\nwait 1s\n",
+               "votes.html");
+    assert_page_has("votes.html",
+                    "frames.map((_, i) => show(i) ?? document.querySelector('.ring .leader'))"
+                    ".filter(Boolean).map(card => card.textContent + "
+                    "card.querySelectorAll('circle').length)"
+                    ".filter((text, i, all) => text !== all[i - 1]).join()",
+                    "peer 1term 1leadervotes3,peer 1term 1leader0");
+}
+
 static void terminal_ends_with_its_borders_and_fills_its_blocks(void **state)
 {
     UNUSED(state);
@@ -252,6 +266,7 @@ int main(void)
         cmocka_unit_test(each_step_is_a_large_caption_that_does_not_scroll),
         cmocka_unit_test(partition_has_regions_instead_of_cut_links),
         cmocka_unit_test(every_peer_starts_with_a_name_and_a_timer),
+        cmocka_unit_test(leader_shows_its_votes_until_its_first_client_entry),
         cmocka_unit_test(terminal_ends_with_its_borders_and_fills_its_blocks),
         cmocka_unit_test(quiet_run_keeps_its_heartbeats_within_a_megabyte),
         cmocka_unit_test(prediction_fits_a_phone),

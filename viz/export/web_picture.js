@@ -35,7 +35,7 @@ function placeOf(id, count, ring) {
 }
 
 /* Draw one mark for each peer: a dot for a vote, a cross for a rejection, or else a circle. */
-const drawVotes = votes => at(PADDING + 4 - CARD.width / 2, 20, "votes", ...[...votes].map((vote, i) => at(12 * i, 0, vote === "y" ? "yes" : "",
+const drawVotes = votes => at(-12, 20, "votes", ...[...votes].map((vote, i) => at(Math.min(12, 70 / votes.length) * i, 0, vote === "y" ? "yes" : "",
   vote === "n" ? make("path", { d: "M-3.5-3.5l7 7m0-7l-7 7" }) : make("circle", { r: 3.6 }))));
 
 function drawTimer(steps) {
@@ -43,12 +43,13 @@ function drawTimer(steps) {
   return at(-width / 2, 18, "timer", bar("gone", width), bar("", width * steps / TIMER_STEPS));
 }
 
+/* A leader shows its votes only until its first client entry. After that, they would look like acknowledgments. */
 function drawPeer(peer, id, [x, y], scale) {
-  const hasVotes = peer.votes && /^(leader|candidate)/.test(peer.role), left = PADDING - CARD.width / 2;
+  const hasVotes = peer.votes && !peer.hasClientEntry && /^(leader|candidate)/.test(peer.role), left = PADDING - CARD.width / 2;
   return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${scale})` },
     box(CARD.width, CARD.height, 10), label(left, -17, "name start", `peer ${id}`),
     label(-left, -16, "term end", `${peer.term > 99 ? "t" : "term "}${peer.term}`), label(left, 2, peer.role.length > 13 ? "start long" : "start", peer.role),
-    hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer));
+    hasVotes ? label(left, 19, "start long", "votes") : "", hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer));
 }
 
 const sideName = (group, count) => 2 * group.length > count ? "majority" : "minority";
@@ -152,10 +153,12 @@ function fitCommand(command, room) {
 /* Return the color of a term. After the end of `colors`, its last six colors repeat. */
 const colorOf = (colors, term) => colors[term] ?? colors[colors.length - 6 + (term - colors.length) % 6];
 
+/* A bare term would look like an index, so only Figure 7 has bare terms, as in the paper. */
 function drawEntry(x, size, term, isCommitted, was, command) {
-  const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6), text = isCommitted ? term : `[${term}]`;
+  const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6);
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
-  const font = Math.min((command ? 0.36 : 0.45) * size.row, (isCommitted ? 1.6 : 1.25) * size.column / (String(term).length + 2));
+  const name = (size.isBare ? "" : size.column < 100 ? "t" : "term ") + term, text = isCommitted ? name : `[${name}]`;
+  const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.55 * size.column / (name.length + 2));
   const isSmall = size.column < 60 || size.row < 50, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? (command ? 7 : 8) : 0);
   return at(x, 0, `entry t${colorOf(size.colors, term)} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
     command ? label(0, was ? -1 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : "command",
@@ -211,7 +214,7 @@ const drawBallot = (x, { role, term, votedFor }, candidate) => role === "followe
 function drawLogs(state, columnCount, isNarrow) {
   const { peers, first, repair, named } = state, deleted = peers.flatMap(peer => peer.deleted ?? []);
   const count = Math.max(peers[0].log.length, columnCount, 3, ...deleted.map(([x]) => x + 1)), columns = [...Array(count).keys()];
-  const size = { ...logSizes(state, count, isNarrow), colors: state.colors }, xOf = x => size.name + (x + 0.5) * size.column, HEAD = 44, MARKS = 42;
+  const size = { ...logSizes(state, count, isNarrow), colors: state.colors, isBare: Boolean(repair) }, xOf = x => size.name + (x + 0.5) * size.column, HEAD = 44, MARKS = 42;
   const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24, isSafe = state.verdict !== "UNSAFE";
   const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0) + WALL * walls.filter(wall => wall < id).length +
     size.row * peers.filter((peer, i) => peer.deleted && i + 1 < id).length;
@@ -241,9 +244,9 @@ const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, 
 
 /* As in Figure 7, a log repair does not show which entries are committed. */
 const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") :
-  make("p", { class: "legend" }, make("span", { class: "intro" }, `Each cell shows its entry's term${commands ? " and command" : ""}:`), " ",
-  make("span", {}, make("i", { class: "t0 committed" }, "1"), " committed"), " ",
-  make("span", {}, make("i", { class: "t0" }, "[1]"), " not known to be committed"),
+  make("p", { class: "legend" }, make("span", { class: "intro" }, `Each cell shows its entry's term (t)${commands ? " and command" : ""}:`), " ",
+  make("span", {}, make("i", { class: "t0 committed" }, "t1"), " committed"), " ",
+  make("span", {}, make("i", { class: "t0" }, "[t1]"), " not known to be committed"),
   ...hasFaultyLink ? [" ", make("span", {}, make("b", { class: "dashes" }, "– – –"), " link with faults")] : []);
 
 /* `state.named` has the peers, the index and the message that a step of an explanation names.

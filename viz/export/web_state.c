@@ -11,6 +11,7 @@
 #include "viz/view/lesson_strip.h"
 
 #include <jansson.h>
+#include <string.h>
 
 enum { ENTRIES_MAX = 12, COMMANDS_MAX = 5, MESSAGES_MAX = 24 };
 enum { TIMER_STEPS = 20 }; /* coarse timers compress well */
@@ -103,6 +104,18 @@ static bool has_commands(const struct model *model, const struct view *view)
     return strip_watched_peer(view) == 0 && model->cluster.log_end <= COMMANDS_MAX;
 }
 
+/* Return true if a peer's log has a client's entry of its current term. Only the first entry of a
+ * term can be a noop. */
+static bool has_client_entry(const struct model *model, uint32_t id)
+{
+    const struct status_page *page = &model->cluster.peer[id].page;
+    uint64_t term = 0;
+    if (page->last_term != page->term) return false;
+    if (page->last_index > 1) state_entry(&model->cluster, id, page->last_index - 1, &term);
+    const char *text = entries_text(model->texts, id, page->last_index, page->term);
+    return term == page->term || (text != NULL && strcmp(text, entry_kind_name(ENTRY_NOOP)) != 0);
+}
+
 static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
                          uint64_t first)
 {
@@ -127,6 +140,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
     if (peer->page.role != FOLLOWER && peer->page.votes != 0)
         json_object_set_new(json, "votes", votes_json(peer, cluster->peers));
+    if (peer->page.role == LEADER && has_client_entry(model, id))
+        json_object_set_new(json, "hasClientEntry", json_true());
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (view->pane == PANE_LOG) add_details(json, model, id, first);

@@ -144,11 +144,17 @@ static void paint_big_cluster(const struct area *slide, const struct model *mode
     int columns = slide->columns * 9 / 25;
     int rows = MIN_OF(slide->rows, sidebar_big_rows(peers, columns));
     bool is_unused = strip_is_active(view) && model->cluster.log_end == 0;
-    if (is_unused || columns < LOGS_MIN || rows < sidebar_rows(peers, 2)) columns = 0;
+    bool fits = columns >= LOGS_MIN && rows >= sidebar_rows(peers, 2);
+    if (!fits) { /* the text of a lesson refers to the logs, so they get narrow cells */
+        columns = strip_is_active(view) ? slide->columns / 4 : 0;
+        rows = slide->rows;
+    }
+    if (is_unused) columns = 0;
     struct area diagram = area_part(slide, 0, 0, slide->rows, slide->columns - columns);
     struct area logs = area_part(slide, (slide->rows - rows) / 2, diagram.columns, rows, columns);
     paint_cluster(&diagram, model, view);
-    if (columns > 0) paint_log_sidebar(&logs, model, view);
+    if (columns > 0 && fits) paint_log_sidebar(&logs, model, view);
+    else if (columns > 0) paint_side_logs(&logs, model, view);
 }
 
 /* Draw the cluster diagram or the logs on the whole screen, for a projector. The header has the
@@ -165,15 +171,16 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
     struct area slide = layout->pane;
     slide.is_big = true;
     /* in a lesson, the text takes the place of the latest event */
-    if (!strip_is_active(view) && layout->explanation.rows == 0 && slide.rows > 0) {
-        int rows = MIN_OF(latest_rows(slide.columns, model, view), slide.rows);
-        slide.rows -= rows;
-        struct area latest = area_part(&slide, slide.rows, 0, rows, slide.columns);
-        paint_latest(&latest, model, view);
-    }
-    bool is_about_logs = view->pane == PANE_LOG || highlight_index(view) != 0;
-    if (!is_about_logs || slide.rows <= 2 * (int)cluster->peers)
-        paint_big_cluster(&slide, model, view);
+    bool has_latest = !strip_is_active(view) && layout->explanation.rows == 0;
+    int rows = has_latest ? MIN_OF(latest_rows(slide.columns, model, view), slide.rows) : 0;
+    struct area latest = area_part(&slide, 0, 0, rows, slide.columns);
+    if (rows > 0) paint_latest(&latest, model, view);
+    bool has_only_logs = (view->pane == PANE_LOG || highlight_index(view) != 0) &&
+                         slide.rows - rows > 2 * (int)cluster->peers;
+    /* the latest event or an empty row keeps the top card apart from a header of the same color */
+    if (!has_only_logs) rows = MAX_OF(rows, 1);
+    slide = area_part(&slide, rows, 0, slide.rows - rows, slide.columns);
+    if (!has_only_logs) paint_big_cluster(&slide, model, view);
     else if (strip_is_active(view) && layout->explanation.rows == 0)
         paint_wide_logs(&slide, model, view);
     else paint_big_logs(&slide, model, view);
