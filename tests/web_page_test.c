@@ -507,8 +507,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_value("getComputedStyle(document.querySelector('main')).opacity", "1");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
-    assert_value("document.querySelector('.logs .log').textContent.slice(-23)",
-                 "term 1apple[term 2]pear");
+    assert_value("document.querySelector('.logs .log').textContent.slice(-15)", "t1apple[t2]pear");
     assert_answer_is_revealed();
     assert_nothing_is_clipped();
     /* the menu lists all pages */

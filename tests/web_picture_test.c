@@ -32,6 +32,8 @@ static void assert_page_has(const char *name, const char *expression, const char
     snprintf(ready, sizeof(ready),
              "location.href.endsWith('%s') && typeof current == 'number' && current >= 0", name);
     browser_set_screen(browser, &(struct browser_screen){ 390, 800, true, false });
+    /* load the page anew, because an open page rewrites a link such as #4 */
+    browser_visit(browser, "about:blank", "location.href === 'about:blank'");
     browser_visit(browser, url, ready);
     char *value = browser_evaluate(browser, expression);
     assert_string_equal(value, wanted);

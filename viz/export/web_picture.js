@@ -158,7 +158,7 @@ function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6);
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
   const name = (size.isBare ? "" : size.column < 100 ? "t" : "term ") + term, text = isCommitted ? name : `[${name}]`;
-  const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.55 * size.column / (name.length + 2));
+  const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.45 * size.column / (name.length + 2));
   const isSmall = size.column < 60 || size.row < 50, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? (command ? 7 : 8) : 0);
   return at(x, 0, `entry t${colorOf(size.colors, term)} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
     command ? label(0, was ? -1 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : "command",
@@ -244,7 +244,7 @@ const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, 
 
 /* As in Figure 7, a log repair does not show which entries are committed. */
 const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") :
-  make("p", { class: "legend" }, make("span", { class: "intro" }, `Each cell shows its entry's term (t)${commands ? " and command" : ""}:`), " ",
+  make("p", { class: "legend" }, make("span", { class: "intro" }, `Each cell shows its entry's term${commands ? " and command" : ""}:`), " ",
   make("span", {}, make("i", { class: "t0 committed" }, "t1"), " committed"), " ",
   make("span", {}, make("i", { class: "t0" }, "[t1]"), " not known to be committed"),
   ...hasFaultyLink ? [" ", make("span", {}, make("b", { class: "dashes" }, "– – –"), " link with faults")] : []);
