@@ -133,7 +133,7 @@ function logSizes({ peers, repair, onlyLogs, isTall, isLesson }, count, isNarrow
   if (onlyLogs) return isNarrow ? { name: 236, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
   if (isTall && count <= 6) return { name: 46, column: Math.min(64, (peers[0].commands ? 318 : 270) / count), row: 60 };
   if (peers[0].commands && !isNarrow) return { name: 46, column: count > 6 ? 44 : 56, row: 54 };
-  return isNarrow ? { name: 46, column: 380 / count, row: !peers[0].commands ? 31 : isLesson ? 35 : 42 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
+  return isNarrow ? { name: 46, column: 380 / count, row: !peers[0].commands ? 31 : isLesson ? 34 : 42 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
 
 /* Name the command that an entry has overwritten, in a label that fits into the cell. */
