@@ -38,7 +38,7 @@ static const struct proof_row {
       { "fail-disk " } },
     { "the proof of a failed expectation shows the open faults and the last rejection",
       "asked-is-contact",
-      { "action: kill 1", "action: skew +300% on 3", "2 rejects 3: 3's log is behind" } },
+      { "action: kill 1", "action: skew +300% on 3", "2 rejects peer 3: 3's log is behind" } },
     { "the proof of a stale read shows the operations",
       "read-without-quorum",
       { "3 answers put k2 ", "1 answers put k2 ", "client calls get k2", "3 answers get k2 " } },

@@ -240,7 +240,7 @@ static void recording_says_if_leaders_append_no_noops(void **state)
         model->recording = recording_new(&(struct recording_header){ .peers = 5 }, 0, 0);
         recording_add(model->recording, &win, 0);
         char *frame = frame_text(model, view, 120, 40);
-        assert_int_equal(strstr(frame, "no noops in this run") != NULL, kind == 0);
+        assert_int_equal(strstr(frame, "this run has noops switched off") != NULL, kind == 0);
         free(frame);
         recording_free(model->recording);
     }

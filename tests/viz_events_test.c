@@ -183,6 +183,8 @@ static void merged_lines_have_a_range_and_a_duration(void **state)
     struct trace_event event = { 20 * NS_PER_S, TRACE_COMMITTED, 2, .term = 2, .index = 206 };
     for (; event.index <= 511; event.index++, event.time_ns += 20 * NS_PER_MS)
         feed_add(&model->feed, &event);
+    feed_add(&model->feed,
+             &(struct trace_event){ event.time_ns, TRACE_COMMIT_LEARNED, 4, .term = 2, .a = 511 });
     assert_pane(model, view, "peer 2 commits 206..511 in 6.1 s\n");
     view->pane = PANE_CLUSTER; /* the side pane hides lost messages, so they split no range */
     feed_add(&model->feed,
@@ -221,6 +223,26 @@ static void deletion_lists_only_the_commands_of_the_user(void **state)
     free(model);
 }
 
+static void side_pane_keeps_separate_commits_and_hides_the_clock(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_story();
+    struct view *view = new_view(model, true);
+    struct trace_event event = { 20 * NS_PER_S, TRACE_COMMITTED, 2, .term = 2, .index = 42 };
+    for (; event.index <= 43; event.index++, event.time_ns += 600 * NS_PER_MS)
+        feed_add(&model->feed, &event);
+    feed_add(&model->feed, &(struct trace_event){ event.time_ns, TRACE_CLOCK_RATE, .a = 0 });
+    view->pane = PANE_EVENTS;
+    assert_pane(model, view, "stop the clock");
+    view->pane = PANE_CLUSTER;
+    assert_pane(model, view, "peer 2 commits up to 42\n");
+    char *text = pane_text(model, view);
+    assert_null(strstr(text, "stop the clock"));
+    free(text);
+    free(view);
+    free(model);
+}
+
 /* Peer 2 is one term ahead of leader 1. That is news only if it got there while it was cut off. */
 static void short_isolation_also_deposes_the_leader(void **state)
 {
@@ -251,6 +273,7 @@ int main(void)
     GROUP_TEST(side_pane_leaves_out_the_rejections_of_a_split_vote);
     GROUP_TEST(only_the_key_word_has_a_color);
     GROUP_TEST(short_isolation_also_deposes_the_leader);
+    GROUP_TEST(side_pane_keeps_separate_commits_and_hides_the_clock);
     GROUP_TEST(times_have_no_leading_zeros);
     GROUP_TEST(summary_of_a_load_ignores_old_commits);
     GROUP_TEST(merged_lines_have_a_range_and_a_duration);

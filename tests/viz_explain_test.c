@@ -87,9 +87,8 @@ static void election_steps_give_reasons(void **state)
         "at 1s timeout all\nwait 1s\n",
         (const char *[]){
             "Why the vote in term 2 split\nPeer 1 leads term 1. ",
-            "The user or the plan makes peers 2, 3, 4 and 5 time out early.",
-            "Peers 2, 3, 4 and 5 time out", "Leader 1 is now stale",
-            "Peer 1 steps down: a leader that sees a higher term (2)",
+            "The plan makes peers 2, 3, 4 and 5 time out early.", "Peers 2, 3, 4 and 5 time out",
+            "Leader 1 is now stale", "Peer 1 steps down: a leader that sees a higher term (2)",
             "The vote is split: a peer has one vote per term",
             "Peers 1 and 3 voted for 3; peers 2, 4 and 5 for themselves. The new timers",
             "wins term 3", "timed out first this time", NULL });
@@ -181,7 +180,8 @@ static void failure_ends_with_what_correct_raft_does(void **state)
     struct explanation steps;
     assert_true(proof_explain(recording, &steps));
     assert_phrases(steps.step[steps.count - 1].text,
-                   (const char *[]){ "In correct Raft, ", "own term", "noop", "5.4.2", NULL });
+                   (const char *[]){ "In correct Raft, ", "own term", "noop", "5.4.2",
+                                     "the bug is the counting", NULL });
     /* without a cause, only a broken property gets such a step */
     struct proof proof = { .end = 1 };
     steps.count = 0;
@@ -461,7 +461,7 @@ static void latest_event_offers_the_explanation(void **state)
     model->cluster.time_ns = 4 * NS_PER_S;
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "term 14: peer 5's higher term made leader 1 step down"));
+    assert_non_null(strstr(text, "leader of term 14: first to "));
     assert_non_null(strstr(text, " v explain why leader 1 stepped down"));
     free(text);
     model->cluster.time_ns = 20 * NS_PER_S;

@@ -197,7 +197,7 @@ static const struct fault_row {
     { "a graph shows how long clients wait",
       wait_for_a_leader,
       "\xf8",
-      { "client wait       2.3 s    2.5 s +", "call to answer" } },
+      { "longest wait      2.3 s    2.5 s +", "call to answer" } },
     { "follower lag has a graph",
       commit_steadily,
       "\xf8",
@@ -302,7 +302,7 @@ static void numbers_name_the_longest_election(void **state)
     model->numbers.max_rounds = 3;
     type_keys(view, model, "\xf8");
     char *text = frame_text(model, view, 160, 50);
-    assert_non_null(strstr(text, "one took 3 terms"));
+    assert_non_null(strstr(text, "one needed 3 rounds"));
     free(text);
     free(view);
     free(model);

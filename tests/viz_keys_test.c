@@ -511,8 +511,8 @@ static void election_names_the_peer_that_deposed_the_leader(void **state)
     feed_add(&model->feed, &event);
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(text, "wins term 4: peer 5's higher term made"));
-    assert_non_null(strstr(text, " 1 step down"));
+    assert_non_null(strstr(text, "peer 1 steps down: peer 5 has term 3"));
+    assert_non_null(strstr(text, "becomes leader of term 4"));
     free(text);
     free(view);
     free(model);

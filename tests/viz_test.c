@@ -390,7 +390,7 @@ static void frame_shows_the_content_of_a_region(void **state)
                                 .term_runs = { { 1, 6 }, { 2, 7 } } };
     struct process_page shown_process = { .pid = 1234, .alive = 1, .paused = 0, .starts = 1 };
     struct link_rule rule = { .cut = 1 };
-    struct cluster_page shown_cluster = { .violations = 2 };
+    struct cluster_page shown_cluster = { .violations = 2, .load_on = 1 };
     page.published_ns = real_now_ns();
     latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);
     latch_write(region_process_page(region, 1), &shown_process, PROCESS_PAGE_WORDS);
@@ -409,6 +409,8 @@ static void frame_shows_the_content_of_a_region(void **state)
     assert_int_equal(model->cluster.time_ns, NS_PER_S);
     assert_int_equal(model->cluster.link[1][2].rule.cut, 1);
     assert_int_equal(model->cluster.page.violations, 2);
+    assert_string_equal(model->timeline.cells[0].faults.named[0].verb, "load on");
+    assert_int_equal(model->feed.lines[0].event.kind, TRACE_INJECTED);
     page.term_run_count = 2; /* half a second later, ten more entries are committed */
     page.commit_index = page.last_index = 12;
     latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);

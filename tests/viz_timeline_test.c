@@ -29,16 +29,17 @@ static const struct bar_row {
     { "a heal differs from a cut", "4", "/           h         + ", 2,
       "\n       | partition | heal    | restart 3\n" },
     { "two close faults share a label", "4", "h  + ", 2, "\n       | heal, restart 4\n" },
-    { "a label without room counts its faults", "4", "h  +       x ", 2,
-      "\n       | 2 faults | kill 2\n" },
-    { "many close faults are counted", "4", "/   h   /   h       t ", 2,
-      "\n       | 3 faults  | heal  | timeout 1\n" },
-    { "a label names as many faults as fit", "4", "h  /   h  /              t ", 2,
-      "\n       | heal and 3 more        | timeout 1\n" },
+    { "a label without room has only verbs", "4", "h  +            x ", 2,
+      "\n       | heal, restart | kill 2\n" },
+    { "many close faults share their verbs", "4", "/   h   /   h       t ", 2,
+      "\n       | partition, heal   | timeout 1\n" },
+    { "a label names as many verbs as fit", "4", "h  /   x  +              t ", 2,
+      "\n       | heal, partition, ...   | timeout 1\n" },
     { "close kills share a verb", "4", "x x ", 2, " 00:12\n       | kill 1 3\n" },
     { "a peer that is killed twice counts twice", "4", "x    x ", 2, "| kill 1, kill 1\n" },
     { "the newest label also follows its tick", "4",
-      "                                                                 /", 2, " | partition\n" },
+      "                                                                 /", 2,
+      "\n                                                                    | partition\n" },
     { "a fault makes room for a failure", "4", "                 x  ! ", 2,
       "\n                  | kill 3 ! unsafe\n" },
     { "a fault after a failure stays visible", "4", "! x ", 2, "\n       ! unsafe | kill 3\n" },
@@ -238,9 +239,25 @@ static void forced_timeouts_split_the_vote_unless_a_peer_wins(void **state)
         if (is_won) timeline_event(&timeline, &(struct trace_event){ .kind = TRACE_BECAME_LEADER });
         timeline_event(&timeline,
                        &(struct trace_event){ .kind = TRACE_BECAME_CANDIDATE, .waited_ns = 1 });
-        assert_string_equal(timeline.cells[0].faults.named[0].verb,
-                            is_won ? "timeout" : "split vote");
+        assert_string_equal(timeline.cells[0].faults.named[0].verb, "timeout");
+        assert_int_equal(timeline.cells[0].faults.named[0].is_split_vote, !is_won);
     }
+}
+
+static void split_vote_is_labeled_before_the_next_timeout(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    timeline_step(&model->timeline, 1, false, &(struct timeline_cell){ 0 });
+    for (uint8_t id = 1; id <= 4; id++)
+        timeline_event(&model->timeline,
+                       &(struct trace_event){ .kind = TRACE_TIMEOUT_FORCED, .self = id });
+    assert_shown(model, view, 2, "| timeout (4 peers)\n");
+    timeline_set_split_vote(&model->timeline, true);
+    assert_shown(model, view, 2, "| split vote\n");
+    free(view);
+    free(model);
 }
 
 static void faults_in_one_cell_are_all_named(void **state)
@@ -269,6 +286,7 @@ int main(void)
     GROUP_TEST(recording_keeps_the_wait_for_a_leader_to_scale);
     GROUP_TEST(forced_timeouts_split_the_vote_unless_a_peer_wins);
     GROUP_TEST(faults_in_one_cell_are_all_named);
+    GROUP_TEST(split_vote_is_labeled_before_the_next_timeout);
     frames_open();
     int failed = group_run("timeline");
     frames_close();

@@ -347,6 +347,43 @@ static bool reply_committed(void *context, bool *done, char *answer, size_t size
     return *done = true;
 }
 
+static bool accept_command(void *context, const char *line, char *answer, size_t size)
+{
+    UNUSED(context);
+    snprintf(answer, size, "%s", line);
+    return true;
+}
+
+static bool reply_stopped(void *context, bool *done, char *answer, size_t size)
+{
+    UNUSED(context);
+    snprintf(answer, size, "clock stopped");
+    return *done = true;
+}
+
+static void clock_keys_keep_the_result_of_a_write(void **state)
+{
+    const struct viz_options clock = { .send = accept_command, .receive = reply_stopped };
+    UNUSED(state);
+    for (int slow = 0; slow <= 1; slow++) {
+        struct model *model = scene_steady();
+        struct view *view = new_view(model, true);
+        writes_add(&view->writes, model, "put a b", 0);
+        view->writes.write[0].visible = slow;
+        view->replies_pending = 1;
+        commands_show_replies(view, model, &(struct viz_options){ .receive = reply_committed });
+        type_keys(view, model, " ");
+        assert_string_equal(view->outgoing, "rate 0");
+        commands_send(view, model, &clock);
+        commands_show_replies(view, model, &clock);
+        char *frame = frame_text(model, view, 80, 24);
+        assert_non_null(strstr(frame, "put a b: committed"));
+        free(frame);
+        free(view);
+        free(model);
+    }
+}
+
 /* A fast write has a message instead of a row in the list of writes. */
 static void fast_and_slow_writes_look_alike(void **state)
 {
@@ -394,6 +431,7 @@ int main(void)
         cmocka_unit_test(two_writes_are_shortened_and_a_loss_offers_v),
         cmocka_unit_test(outcome_of_a_write_replaces_the_message),
         cmocka_unit_test(paused_leader_is_named),
+        cmocka_unit_test(clock_keys_keep_the_result_of_a_write),
         cmocka_unit_test(finished_writes_do_not_hide_a_coming_loss),
         cmocka_unit_test(fast_and_slow_writes_look_alike),
         cmocka_unit_test(settled_writes_are_dismissed_unless_one_waits),

@@ -41,6 +41,19 @@ static void save(struct view *view, const struct model *model, const char *line)
     }
 }
 
+/* Return true if the status row shows the result of a write. The header shows the clock, so clock
+ * commands leave such a result in place. */
+static bool shows_write(const struct view *view)
+{
+    return writes_are_visible(&view->writes) ||
+           (view->message[0] != L'\0' && view->message_status > 0);
+}
+
+bool commands_controls_clock(const char *line)
+{
+    return text_begins_with_word(line, "rate") || text_begins_with_word(line, "step");
+}
+
 /* If the command is an operation, track its outcome. Another command removes the old outcomes,
  * unless it only controls the clock. */
 static void track_operation(struct view *view, const struct model *model, const char *line)
@@ -50,10 +63,10 @@ static void track_operation(struct view *view, const struct model *model, const 
     char copy[LINE_MAX_BYTES];
     snprintf(copy, sizeof(copy), "%s", line);
     if (command_parse_line(copy, model->cluster.peers, &command, &error) != ERR_OK) return;
-    if (command.verb != VERB_RATE && command.verb != VERB_STEP)
-        view->forced_term = command.verb == VERB_TIMEOUT_NOW ? model->cluster.term + 1 : 0;
+    if (commands_controls_clock(line)) return;
+    view->forced_term = command.verb == VERB_TIMEOUT_NOW ? model->cluster.term + 1 : 0;
     if (!verb_is_operation(command.verb)) {
-        if (command.verb != VERB_RATE && command.verb != VERB_STEP) writes_dismiss(&view->writes);
+        writes_dismiss(&view->writes);
         return;
     }
     peer_set named = command.groups > 0 ? command.group[0].peers : 0;
@@ -85,7 +98,9 @@ void commands_send(struct view *view, const struct model *model, const struct vi
         memcpy(view->last_command, view->outgoing, sizeof(view->last_command));
         snprintf(reply, sizeof(reply), "%.200s ...", view->outgoing);
         /* the reply will replace this message; the `next` command of a lesson needs no message */
-        if (strcmp(view->last_command, "next") != 0) view_show_message(view, true, reply);
+        bool is_silent = strcmp(view->outgoing, "next") == 0 ||
+                         (commands_controls_clock(view->outgoing) && shows_write(view));
+        if (!is_silent) view_show_message(view, true, reply);
     } else {
         reply[sizeof(reply) - 1] = '\0';
         view_show_message(view, false, reply);
@@ -209,6 +224,7 @@ void commands_show_replies(struct view *view, const struct model *model,
             if (strncmp(reply, view->last_command, length) == 0) view->message[0] = L'\0';
             continue;
         }
+        if (done && text_begins_with_word(reply, "clock") && shows_write(view)) continue;
         if (done) explain_links(view->last_command, reply, sizeof(reply));
         if (done) explain_echo(model->cluster.peers, reply, sizeof(reply));
         /* any key clears the message, so an empty one means that the user has moved on */

@@ -17,5 +17,7 @@ void commands_show_replies(struct view *view, const struct model *model,
 /* Report a split vote that the user has caused, and remove a hint to press v if it is out of date.
  * Call it once per frame. */
 void commands_track_election(struct view *view, const struct model *model);
+/* Return true if the command only changes the clock's rate or advances the clock. */
+bool commands_controls_clock(const char *line);
 
 #endif

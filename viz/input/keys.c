@@ -1,6 +1,7 @@
 /* viz/input/keys.c - handles key presses, which change the view or prepare a command. */
 #include "viz/input/keys.h"
 
+#include "viz/input/commands.h"
 #include "viz/input/prompt_keys.h"
 #include "viz/input/time_keys.h"
 #include "viz/input/verb_keys.h"
@@ -240,7 +241,8 @@ void keys_leave_explanation(struct view *view, const struct recording *recording
     if (acts) past_show(view, recording, UINT64_MAX);
 }
 
-void keys_handle(struct view *view, const struct model *model, bool is_function_key, wint_t key)
+static void handle_key(struct view *view, const struct model *model, bool is_function_key,
+                       wint_t key)
 {
     enum view_key found;
     /* resizing needs no action, because each frame uses the current size */
@@ -284,4 +286,14 @@ void keys_handle(struct view *view, const struct model *model, bool is_function_
         snprintf(text, sizeof(text), "%c has no effect; ? lists all keys", (char)key);
         view_show_message(view, false, text);
     }
+}
+
+void keys_handle(struct view *view, const struct model *model, bool is_function_key, wint_t key)
+{
+    wchar_t first = view->message[0];
+    handle_key(view, model, is_function_key, key);
+    /* a key clears the message, but a clock key keeps the result of a write */
+    if (view->message[0] == L'\0' && view->message_status > 0 &&
+        commands_controls_clock(view->outgoing))
+        view->message[0] = first;
 }

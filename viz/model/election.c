@@ -1,10 +1,12 @@
 /* viz/model/election.c - groups the events of an election, and makes each group a step [R §5.2]. */
 #include "viz/model/election.h"
 
+#include "base/trace_text.h"
 #include "viz/model/election_internal.h"
 #include "viz/model/summary.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define EFFECT_NS (5 * NS_PER_MS) /* enough for a peer to store its vote and send it */
 
@@ -234,6 +236,20 @@ static peer_set find_forced(const struct recording *recording, uint64_t position
     return peers;
 }
 
+/* Return true if a step of a plan forced the timeout that follows `position`, at `time_ns`. */
+static bool is_planned(const struct recording *recording, uint64_t position, uint64_t time_ns)
+{
+    struct trace_event event;
+    char text[128];
+    for (; recording_event(recording, position, &event) && event.time_ns + NS_PER_S > time_ns;
+         position--) {
+        if (event.kind != TRACE_PLAN_STEP) continue;
+        trace_event_text(&event, text, sizeof(text));
+        if (strstr(text, ": timeout") != NULL) return true;
+    }
+    return false;
+}
+
 /* If a command caused the candidacy at `position`, add the moment before it. */
 static void add_command(struct explanation *steps, const struct recording *recording,
                         uint64_t position, struct model *model)
@@ -252,7 +268,7 @@ static void add_command(struct explanation *steps, const struct recording *recor
     if (leader != 0)
         out_add(&out, "Peer %u leads term %llu. ", leader,
                 U(model->cluster.peer[leader].page.term));
-    out_add(&out, "The user or the plan makes ");
+    out_add(&out, is_planned(recording, position, event.time_ns) ? "The plan makes " : "You make ");
     election_name_peers(&out, find_forced(recording, position, first.term));
     out_add(&out, " time out early.");
 }

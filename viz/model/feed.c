@@ -79,10 +79,8 @@ static bool is_variation(const struct feed_line *line, const struct trace_event 
     if (line->event.term != event->term && trace_topic(event->kind) != TOPIC_DROP) return false;
     if (line->event.other != event->other && !is_same_rejection(&line->event, event)) return false;
     if (feed_is_milestone(event->kind) || trace_topic(event->kind) == TOPIC_TERM) return false;
-    if (event->kind == TRACE_PROPOSED && event->time_ns > line->event.time_ns + MERGE_WINDOW_NS)
-        return false; /* a write that comes much later gets a new line (FD1) */
-    if (feed_is_routine(event->kind) && event->time_ns > line->event.time_ns + NS_PER_S)
-        return false; /* otherwise an old entry would seem to be replicated after its commit */
+    if (feed_is_routine(event->kind) && event->time_ns > line->event.time_ns + MERGE_WINDOW_NS)
+        return false; /* separate writes keep their order: append, commit, append, commit (FD1) */
     return feed_is_frequent(event->kind) || line->peers == peer_bit(event->self);
 }
 
@@ -412,9 +410,10 @@ bool feed_describe_range(struct out *out, const struct feed_line *line)
     if (end_ns < line->first_ns + NS_PER_S / 10) return false;
     out->length = 0;
     out_add(out, "%s %llu..%llu in %.1f s",
-            kind == TRACE_APPLIED               ? "applies"
-            : trace_topic(kind) == TOPIC_COMMIT ? "commits"
-                                                : "appends",
+            kind == TRACE_APPLIED          ? "applies"
+            : kind == TRACE_COMMITTED      ? "commits"
+            : kind == TRACE_COMMIT_LEARNED ? "learns of commits"
+                                           : "appends",
             U(line->first_index), U(last), (double)(end_ns - line->first_ns) / NS_PER_S);
     if (kind == TRACE_PROPOSED) out_add(out, " from clients");
     if (kind == TRACE_APPENDED) out_add(out, " from leader %u", line->event.other);

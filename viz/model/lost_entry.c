@@ -241,7 +241,8 @@ static void explain_deletion(struct loss *loss)
         put_entry(&out, loss, leader, loss->index);
         out_add(&out, ", from term %llu. ", U(term));
     }
-    out_add(&out, "The leader's log wins a conflict, so peer %u deletes ", loss->deletion.self);
+    out_add(&out, "The leader with the higher term wins a conflict, so peer %u deletes ",
+            loss->deletion.self);
     put_lost(&out, loss, loss->deletion.self, loss->index, loss->deletion.last_index);
     out_add(&out, ".");
     put_other_deleters(&out, loss);

@@ -46,6 +46,9 @@ void model_event(struct model *model, const struct trace_event *event,
     feed_add(&model->feed, event);
     model_detect_split_vote(model, event, after);
     timeline_event(&model->timeline, event);
+    uint64_t term;
+    if (model->timeline.forced != 0 && summary_split_vote(after, &term) != 0)
+        timeline_set_split_vote(&model->timeline, true);
 }
 
 const struct failure_kind *model_broken_rule(const struct model *model)

@@ -127,9 +127,8 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
     },
     [MUST_COMMIT_OWN_TERM] = {
         "a leader counts copies only for entries of its own term (section 5.4.2, Figure 8).",
-        "a leader commits only entries of its own term by counting copies, and older entries are "
-        "committed along with them. That is why a new leader appends a noop, an empty entry, at "
-        "once (sections 5.4.2 and 8).",
+        "a leader counts copies only for its own term's entries, which commit older ones (section "
+        "5.4.2). A noop (an empty entry) only speeds that up.",
     },
     [MUST_COMMIT_MAJORITY] = {
         "more than half of all peers store an entry before it is committed (section 5.3).",

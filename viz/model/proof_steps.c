@@ -574,6 +574,9 @@ static bool describe_proof(const struct recording *recording, const struct proof
     if (steps->has_summary) add_summary(&story, rival);
     bool fits = steps->count <= STORY_STEPS + 1 + loss_steps;
     proof_add_remedy(steps, recording, proof, story.cause.rule);
+    if (story.cause.rule == &raft_rules[MUST_COMMIT_OWN_TERM] && recording_omits_noops(recording))
+        explanation_append(&steps->step[steps->count - 1],
+                           "This run has noops switched off, but the bug is the counting.");
     return fits;
 }
 

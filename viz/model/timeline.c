@@ -1,6 +1,7 @@
 /* viz/model/timeline.c - extends the timeline as time passes and marks events on it. */
 #include "viz/model/timeline.h"
 
+#include "base/text.h"
 #include "base/trace_text.h"
 
 #include <stdio.h>
@@ -49,7 +50,8 @@ void timeline_add_faults(struct timeline_faults *faults, const struct timeline_f
         const struct timeline_fault *fault = &later->named[i];
         struct timeline_fault *last = &faults->named[(faults->count - 1) % named];
         if (faults->count <= named && last->peers != 0 && fault->peers != 0 &&
-            (last->peers & fault->peers) == 0 && strcmp(last->verb, fault->verb) == 0)
+            (last->peers & fault->peers) == 0 && strcmp(last->verb, fault->verb) == 0 &&
+            !fault->is_split_vote)
             last->peers |= fault->peers;
         else if (faults->count++ < named) faults->named[faults->count - 1] = *fault;
     }
@@ -67,9 +69,10 @@ static struct timeline_fault fault_of(const struct trace_event *event)
     struct timeline_fault fault = { 0 };
     uint32_t peer = event->kind == TRACE_TIMEOUT_FORCED ? event->self : event->other;
     if (peer >= 1 && peer <= PEER_MAX) fault.peers = peer_bit(peer);
-    if (event->kind == TRACE_LINKS_CHANGED) {
-        char text[128];
+    char text[128] = "";
+    if (event->kind == TRACE_LINKS_CHANGED || event->kind == TRACE_INJECTED)
         trace_event_text(event, text, sizeof(text));
+    if (event->kind == TRACE_LINKS_CHANGED || text_begins_with_word(text, "load")) {
         bool is_whole = strlen(text) < sizeof(fault.verb) && fault.peers == 0;
         if (!is_whole) text[strcspn(text, " ")] = '\0';
         snprintf(fault.verb, sizeof(fault.verb), "%.*s", (int)sizeof(fault.verb) - 1, text);
@@ -78,18 +81,26 @@ static struct timeline_fault fault_of(const struct trace_event *event)
     return fault;
 }
 
+void timeline_set_split_vote(struct timeline *timeline, bool is_split)
+{
+    struct timeline_faults *faults =
+        &timeline->cells[timeline->forced_cell % TIMELINE_CELLS].faults;
+    for (size_t i = COUNT(faults->named); peer_count(timeline->forced) > 1 && i-- > 0;) {
+        if (strcmp(faults->named[i].verb, "timeout") != 0) continue;
+        faults->named[i].is_split_vote = is_split;
+        return;
+    }
+}
+
 /* A command has split the vote if it forces several timeouts, and another timer expires before
  * any peer wins. */
 static void track_split_vote(struct timeline *timeline, const struct trace_event *event)
 {
     bool is_retry = event->kind == TRACE_BECAME_CANDIDATE && event->waited_ns > 0;
-    struct timeline_faults *faults =
-        &timeline->cells[timeline->forced_cell % TIMELINE_CELLS].faults;
-    for (size_t i = 0; is_retry && peer_count(timeline->forced) > 1 && i < COUNT(faults->named);
-         i++)
-        if (strcmp(faults->named[i].verb, "timeout") == 0)
-            faults->named[i] = (struct timeline_fault){ "split vote", 0 };
-    if (is_retry || event->kind == TRACE_BECAME_LEADER) timeline->forced = 0;
+    if (is_retry || event->kind == TRACE_BECAME_LEADER) {
+        timeline_set_split_vote(timeline, is_retry);
+        timeline->forced = 0;
+    }
     if (event->kind != TRACE_TIMEOUT_FORCED || event->self > PEER_MAX) return;
     if (timeline->forced == 0) timeline->forced_cell = timeline->count - 1;
     timeline->forced |= peer_bit(event->self);

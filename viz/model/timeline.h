@@ -26,8 +26,9 @@ enum timeline_mark {
 };
 /* A command, such as "kill 1 3". */
 struct timeline_fault {
-    char verb[12];  /* or a whole command on links, if it fits */
-    peer_set peers; /* 0 if the label names no peers */
+    char verb[12];      /* or a whole command on links, if it fits */
+    peer_set peers;     /* 0 if the label names no peers */
+    bool is_split_vote; /* these forced timeouts have split the vote */
 };
 struct timeline_faults {
     uint32_t count;
@@ -63,6 +64,8 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
 enum timeline_mark timeline_mark_of(uint32_t kind);
 /* If the event is a win, a fault or a failure, add it to the newest cell. */
 void timeline_event(struct timeline *timeline, const struct trace_event *event);
+/* Say whether the timeouts that a command has forced in the current election split the vote. */
+void timeline_set_split_vote(struct timeline *timeline, bool is_split);
 /* Add later faults to `faults` (TL2). "kill 1" and "kill 3" become one fault. */
 void timeline_add_faults(struct timeline_faults *faults, const struct timeline_faults *later);
 

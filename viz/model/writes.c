@@ -47,6 +47,13 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
         write->after[id] = model->cluster.peer[id].page.last_index;
 }
 
+bool writes_are_visible(const struct writes *writes)
+{
+    for (uint32_t i = 0; i < WRITES; i++)
+        if (writes->write[i].visible) return true;
+    return false;
+}
+
 void writes_dismiss(struct writes *writes)
 {
     if (has_open_write(writes)) return;

@@ -40,6 +40,8 @@ struct writes {
 
 /* Remember an operation that was sent to `peer`, or to the leader if `peer` is 0. */
 void writes_add(struct writes *writes, const struct model *model, const char *line, uint32_t peer);
+/* Return true if the status row has a write to show. */
+bool writes_are_visible(const struct writes *writes);
 /* Remove the writes that are committed or lost, unless another write is still waiting. */
 void writes_dismiss(struct writes *writes);
 /* Update all writes. Call it once per frame. Return true if a visible write has just been

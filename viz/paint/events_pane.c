@@ -53,7 +53,7 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     struct trace_event proposed = { 0 };
     char commands[SENTENCE_MAX / 2];
     struct progress appended = { 0 }, committed = { 0 };
-    struct feed_line commits = { 0 }; /* all commits of the leader */
+    struct feed_line commits = { 0 }, appends = { 0 }; /* all commits, and the newest append */
     uint64_t events = 0;
     uint32_t combined = 0;
     for (; combined < count; combined++) {
@@ -65,15 +65,18 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
         events += line->count;
         /* the sentence has the time of the newest line, so an old index would be misleading */
         if (line->event.time_ns + NS_PER_S < lines[count - 1].event.time_ns) continue;
-        if (trace_topic(line->event.kind) == TOPIC_COMMIT)
+        /* a follower only learns of commits, so it must not look like a second leader */
+        if (line->event.kind == TRACE_COMMITTED)
             add_progress(&committed, line->event.index, line->peers);
-        else add_progress(&appended, line->event.last_index, line->peers);
+        if (trace_topic(line->event.kind) == TOPIC_COMMIT) continue;
+        add_progress(&appended, line->event.last_index, line->peers);
+        if (appends.count == 0) appends = *line;
     }
-    if (events < BUSY_EVENTS) return 0;
+    if (events < BUSY_EVENTS || (committed.peers | appended.peers) == 0) return 0;
     uint64_t highest = committed.peers != 0 ? committed.index : appended.index;
     sentence->peers = committed.peers != 0 ? committed.peers : appended.peers;
-    /* without a recent commit, the newest line has the range of the appended entries */
-    struct feed_line range = committed.peers != 0 ? commits : lines[count - 1];
+    /* without a recent commit, show the range of the appended entries */
+    struct feed_line range = committed.peers != 0 ? commits : appends;
     if (committed.peers != 0) range.event.index = highest;
     else range.event.last_index = highest;
     range.peers = sentence->peers;
@@ -123,6 +126,13 @@ static bool is_detail(const struct feed_line *line)
     return can_be_hidden(kind) || kind == TRACE_TERM_SEEN || kind == TRACE_VOTE_COUNTED ||
            kind == TRACE_LEADER_KNOWN || kind == TRACE_BACKED_OFF ||
            kind == TRACE_APPEND_REJECTED_TERM || kind == TRACE_APPEND_REJECTED_SHORT;
+}
+
+/* Return true if a line is hidden even if there is room. The header already shows the clock. */
+static bool is_omitted(const struct feed_line *line, const struct view *view)
+{
+    if (line->event.kind == TRACE_CLOCK_RATE) return view->hide_routine || is_summary(view);
+    return line->repairs > 0 && view->hide_routine;
 }
 
 /* Return true if the line rejects a vote request, and the line about a split vote sums it up. */
@@ -256,10 +266,9 @@ static void fit_sentence(struct sentence *sentence, const struct area *area,
     char subject[SUBJECT_MAX];
     int width = area->columns - indent_of(&model->feed) - 1;
     int length = (int)strlen(sentence_subject(sentence, model, subject));
-    /* a side pane omits the usual reason for a win */
-    bool explains_win = is_summary(view)
-                            ? sentence_has_rare_reason(sentence)
-                            : sentence->kind == TRACE_BECAME_LEADER && area->rows >= ROOMY_ROWS;
+    /* a side pane omits the reason for a win */
+    bool explains_win =
+        !is_summary(view) && sentence->kind == TRACE_BECAME_LEADER && area->rows >= ROOMY_ROWS;
     int rows = explains_win ? 2 : 1;
     if (is_summary(view) && sentence->ink != INK_BAD)
         sentence_abbreviate(sentence, (size_t)MAX_OF(width - length, 1));
@@ -295,7 +304,7 @@ static void collect_events(struct event_list *list, const struct area *area,
         bool frequent = can_be_hidden(line->event.kind), minor = !explains_failure(line, model);
         combined = 1;
         if ((frequent && frequent_rows <= 0) || (minor && list->hides_minor)) continue;
-        if (line->repairs > 0 && view->hide_routine) continue;
+        if (is_omitted(line, view)) continue;
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
         uint32_t routine =

@@ -127,7 +127,7 @@ void paint_explanation_list(const struct area *box, const struct model *model,
         bool is_current = i == playback->step;
         int rows = sentence_rows(steps[i].text, (size_t)text.columns);
         uint32_t number = i + 1 - playback->explanation.has_summary;
-        enum ink ink = is_current ? INK_STRONG : INK_QUIET;
+        enum ink ink = is_current ? INK_STRONG : INK_PLAIN;
         if (number > 0) put_text(&inside, y, 2, steps[i].is_cause ? INK_BAD : ink, "%u", number);
         paint_text(&text, y, ink, steps[i].text);
         for (int row = 0; row < rows && is_current; row++)

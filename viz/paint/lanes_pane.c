@@ -116,12 +116,9 @@ static bool is_hidden(const struct space_time_row *row, const struct model *mode
 static void abbreviate(char *text, size_t width)
 {
     static const char *const phrases[][2] = {
-        { " vote request from ", " " },
-        { " append request from ", " " },
-        { " with entries up to ", ", last entry " },
-        { ", with no vote", ", no vote" },
-        { ", with a vote for ", ", voted " },
-        { " after winning the election", " too late" },
+        { " vote request from ", " peer " },         { " append request from ", " peer " },
+        { " with entries up to ", ", last entry " }, { ", with no vote", ", no vote" },
+        { ", with a vote for ", ", voted " },        { " after winning the election", " too late" },
     };
     for (size_t i = 0; i < COUNT(phrases) && strlen(text) > width; i++) {
         char *found = strstr(text, phrases[i][0]);
@@ -129,6 +126,19 @@ static void abbreviate(char *text, size_t width)
         const char *rest = found + strlen(phrases[i][0]);
         memmove(mempcpy(found, phrases[i][1], strlen(phrases[i][1])), rest, strlen(rest) + 1);
     }
+}
+
+/* Change "(after 5 of term 8" to the paper's names, if the text then fits in `width` columns. */
+static void name_fields(char text[SENTENCE_MAX], size_t width)
+{
+    char named[SENTENCE_MAX];
+    const char *after = strstr(text, "(after "), *term = after ? strstr(after, " of term ") : NULL;
+    if (term == NULL) return;
+    const char *index = after + strlen("(after ");
+    int length =
+        snprintf(named, sizeof(named), "%.*s(prevLogIndex %.*s, prevLogTerm %s",
+                 (int)(after - text), text, (int)(term - index), index, term + strlen(" of term "));
+    if ((size_t)length <= MIN_OF(width, sizeof(named) - 1)) memcpy(text, named, (size_t)length + 1);
 }
 
 /* Remove the latency from "heartbeat, term 7, 7.83 ms", because it has its own column. */
@@ -209,6 +219,7 @@ static int row_text(const struct shown_row *shown, const struct model *model,
     int width = room - (times > 1 ? snprintf(count, sizeof(count), " x%d", times) : 0);
     describe_row(shown, model, text, SENTENCE_MAX,
                  is_full ? SENTENCE_MAX : (size_t)MAX_OF(width, 0));
+    name_fields(text, (size_t)MAX_OF(width, 0));
     size_t end = times > 1 && !is_full ? strnlen(text, (size_t)MAX_OF(width, 0)) : strlen(text);
     snprintf(text + end, SENTENCE_MAX - end, "%s", count);
     if (is_full && ink_of_event(row->event.kind) == INK_BAD) {
@@ -530,7 +541,7 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
         put_fill(area, y, 1, area->columns - 2, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
         put_text(area, y++, TIME_WIDTH, INK_QUIET,
                  i == shown.recent ? " only the proof is shown above this line "
-                 : shown.is_sample ? " the latest round trips; f shows all events "
+                 : shown.is_sample ? " the latest entries and acks; f shows all events "
                                    : " routine events are hidden above this line; f shows all ");
     }
     if (shown.count == 0)

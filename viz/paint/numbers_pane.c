@@ -97,15 +97,20 @@ static void paint_totals(struct rows *rows, const struct model *model)
                     text_short(numbers->calls - MIN_OF(numbers->answers, numbers->calls), text));
     paint_total(rows, "elections won", text_short(numbers->elections, text));
     if (numbers->max_rounds > 1)
-        put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "one took %" PRIu64 " terms",
+        put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "one needed %" PRIu64 " rounds",
                     numbers->max_rounds);
     paint_total(rows, "longest leaderless", gap_us > 0 ? text_us(gap_us, text) : "-");
     if (gap_us > 0)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%.1f%% of the run had no leader",
                     100 * (double)gaps->total_ns / total_ns);
     paint_total(rows, "messages sent", text_short(all.sent, text));
-    for (uint32_t kind = 0; kind <= MESSAGE_NODE; kind++)
-        paint_part(rows, message_kind_name(kind), numbers->sent[kind]);
+    const uint64_t *sent = numbers->sent; /* each RPC counts with its replies */
+    paint_part(rows, "RequestVote", sent[MESSAGE_VOTE_REQUEST] + sent[MESSAGE_VOTE_REPLY]);
+    paint_part(rows, "AppendEntries", sent[MESSAGE_APPEND_REQUEST] + sent[MESSAGE_APPEND_REPLY]);
+    paint_part(rows, "InstallSnapshot",
+               sent[MESSAGE_SNAPSHOT_REQUEST] + sent[MESSAGE_SNAPSHOT_REPLY]);
+    paint_part(rows, "TimeoutNow", sent[MESSAGE_TIMEOUT_NOW]);
+    paint_part(rows, "other", sent[MESSAGE_NODE]);
     paint_total(rows, "messages lost", text_short(all.dropped, text));
     for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++)
         paint_part(rows, loss_cause_name(cause), all.lost[cause]);

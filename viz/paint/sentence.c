@@ -152,17 +152,9 @@ static void explain_election(struct out *out, const struct feed *feed,
     char votes[64];
     char *end = strstr(out->text, ": ");
     if (event->kind != TRACE_BECAME_LEADER || end == NULL) return;
-    const struct trace_event *deposed = find_deposition(feed, event);
     snprintf(votes, sizeof(votes), "%llu of %llu votes", U(event->votes), U(event->b));
     out->length = (size_t)(end + 2 - out->text);
-    if (deposed == NULL)
-        out_add(out, timed_out_first(feed, event) ? "first to time out; %s" : "first to get %s",
-                votes);
-    else if (deposed->other == event->self)
-        out_add(out, "its higher term made leader %u step down", deposed->self);
-    else
-        out_add(out, "peer %u's higher term made leader %u step down", deposed->other,
-                deposed->self);
+    out_add(out, timed_out_first(feed, event) ? "first to time out; %s" : "first to get %s", votes);
 }
 
 /* Name the peers that a command affected, unless the command already ends with their numbers:
@@ -296,26 +288,22 @@ void sentence_shorten_text(char *text, uint32_t kind, size_t width)
     if (kind == TRACE_BECAME_CANDIDATE && strlen(text) > width) shorten_timeout(text);
 }
 
-bool sentence_has_rare_reason(const struct sentence *sentence)
-{
-    return sentence->kind == TRACE_BECAME_LEADER && strstr(sentence->text, " higher term ") != NULL;
-}
-
 void sentence_abbreviate(struct sentence *sentence, size_t width)
 {
     static const struct {
         const char *words, *brief;
         bool is_end; /* the rest of the text is also replaced */
-    } rows[] = { { "becomes leader of", "wins", false },
-                 { "vote request from", "candidate", false },
+    } rows[] = { { "vote request from", "candidate", false },
                  { "vote requests from", "candidates", false },
                  { "already voted for", "voted for", false },
                  { ": conflict with leader", ": conflict", true },
                  { ": conflict", "", true },
                  { ": none of them can get", ": no majority", true } };
-    /* the first row is only for a win whose reason is worth keeping */
-    for (size_t i = !sentence_has_rare_reason(sentence);
-         i < COUNT(rows) && strlen(sentence->text) > width; i++) {
+    char *role = strstr(sentence->text, " as leader of term "),
+         *reason = role != NULL ? strchr(role, ':') : NULL;
+    /* the reason for a step-down matters more than the old term */
+    if (strlen(sentence->text) > width && reason != NULL) memmove(role, reason, strlen(reason) + 1);
+    for (size_t i = 0; i < COUNT(rows) && strlen(sentence->text) > width; i++) {
         char *at = strstr(sentence->text, rows[i].words);
         if (at == NULL) continue;
         const char *rest = rows[i].is_end ? "" : at + strlen(rows[i].words);

@@ -47,9 +47,8 @@ void sentence_add_survivors(struct sentence *sentence, const struct feed_line *l
                             const struct model *model);
 /* Put the subject in front of the text. Shorten the text first. */
 void sentence_add_subject(struct sentence *sentence, const struct model *model);
-/* Return true if a peer has won because a returning peer deposed the previous leader. */
-bool sentence_has_rare_reason(const struct sentence *sentence);
-/* If the last important event is such a win, return the step-down. Otherwise, return NULL. */
+/* If the last important event is a win after a returning peer deposed the previous leader, return
+ * the step-down. Otherwise, return NULL. */
 const struct trace_event *sentence_latest_deposition(const struct feed *feed);
 /* If the text is wider than `width`, replace common phrases with shorter ones. The reason for a
  * rejection stays. */

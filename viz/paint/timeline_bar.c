@@ -186,29 +186,42 @@ static void paint_band(const struct columns *columns)
 
 /* ---- faults ---- */
 
-/* Write a label that names up to `named` faults and counts the others: "heal, restart 1",
- * "heal and 2 more" or "3 faults". Return the columns that it needs with its tick. */
-static int describe(const struct timeline_faults *faults, uint32_t named, char label[LABEL_SIZE])
+enum { NAMED = COUNT(((struct timeline_faults *)NULL)->named), IN_FULL = NAMED + 1 };
+
+/* Write a fault, such as "kill 1 3". If `is_brief` is set, omit the peers. */
+static void name_fault(struct out *out, const struct timeline_fault *fault, bool is_brief)
 {
     enum { PEERS_MAX = 3 };
+    const char *verb = fault->is_split_vote ? "split vote" : fault->verb;
+    uint32_t peers = is_brief || fault->is_split_vote ? 0 : peer_count(fault->peers);
+    bool is_cut = is_brief && strpbrk(verb, "0123456789") != NULL;
+    out_add(out, "%.*s%s", (int)strcspn(verb, is_cut ? " " : ""), verb, peers > 0 ? " " : "");
+    if (peers > PEERS_MAX) out_add(out, "(%u peers)", peers);
+    else if (peers > 0) out_peers(out, fault->peers);
+}
+
+/* Write a label with up to `verbs` different verbs, such as "kill, restart" or "kill, ...".
+ * IN_FULL gives "kill 1, restart 1". Return the columns that the label needs with its tick. */
+static int describe(const struct timeline_faults *faults, uint32_t verbs, char label[LABEL_SIZE])
+{
     struct out out = { label, LABEL_SIZE, 0 };
-    for (uint32_t i = 0; i < MIN_OF(named, faults->count); i++) {
-        uint32_t peers = peer_count(faults->named[i].peers);
-        out_add(&out, "%s%s%s", i > 0 ? ", " : "", faults->named[i].verb, peers > 0 ? " " : "");
-        if (peers > PEERS_MAX) out_add(&out, "%u peers", peers);
-        else if (peers > 0) out_peers(&out, faults->named[i].peers);
+    bool has_more = faults->count > NAMED;
+    for (uint32_t i = 0, listed = 0; i < MIN_OF(faults->count, (uint32_t)NAMED); i++) {
+        char name[32];
+        name_fault(&(struct out){ name, sizeof(name), 0 }, &faults->named[i], verbs < IN_FULL);
+        if (i > 0 && verbs < IN_FULL && strstr(label, name) != NULL) continue;
+        if (listed++ < verbs) out_add(&out, "%s%s", i > 0 ? ", " : "", name);
+        else has_more = true;
     }
-    if (named == 0) out_add(&out, "%u fault%s", faults->count, faults->count == 1 ? "" : "s");
-    else if (faults->count > named) out_add(&out, " and %u more", faults->count - named);
+    if (has_more) out_add(&out, ", ...");
     return TICK + (int)strlen(label);
 }
 
-/* Return the fewest columns in which a label can name a fault. */
+/* Return the columns that a label should get: enough for a single fault, or for two verbs. */
 static int least_width(const struct timeline_faults *faults)
 {
     char label[LABEL_SIZE];
-    int one = describe(faults, 1, label), two = describe(faults, 2, label);
-    return MIN_OF(one, two);
+    return describe(faults, faults->count == 1 ? IN_FULL : 2, label);
 }
 
 /* Draw the faults of the columns from `begin` up to `end`. The labels stay between `left` and
@@ -229,15 +242,14 @@ static void label_faults(const struct columns *columns, int begin, int end, int 
             int rightmost = right - least_width(&last->faults);
             last->x = MAX_OF(MIN_OF(last->x, rightmost), left);
             if (last == groups) break;
-            int width = describe(&last[-1].faults, last[-1].faults.count == 1, label);
-            if (last[-1].x + width + GAP <= last->x) break;
+            if (last[-1].x + least_width(&last[-1].faults) + GAP <= last->x) break;
             timeline_add_faults(&last[-1].faults, &last->faults);
         }
     }
     for (const struct group *group = groups; last != NULL && group <= last; group++) {
         int x = group->x, room = (group == last ? right : group[1].x - GAP) - x;
-        uint32_t named = COUNT(group->faults.named);
-        while (describe(&group->faults, named, label) > room && named > 0) named--;
+        uint32_t verbs = IN_FULL;
+        while (describe(&group->faults, verbs, label) > room && verbs > 1) verbs--;
         if (TICK + (int)strlen(label) > room) continue; /* a failure has taken the room */
         put_glyph(&columns->area, 1, x, INK_QUIET, GLYPH_TIMELINE_TICK);
         put_text(&columns->area, 1, x + TICK, INK_FAULT, "%s", label);
@@ -260,7 +272,7 @@ static void paint_marks(const struct columns *columns)
         put_glyph(area, 0, cursor, cursor == x ? INK_BAR_BAD : INK_LABEL, GLYPH_TIMELINE_HERE);
     if (y == 0) return;
     if (x >= 0) label_faults(columns, 0, x + 1, 0, x - 1);
-    label_faults(columns, x + 1, columns->count, x >= 0 ? x + FAILURE : 0, area->columns);
+    label_faults(columns, x + 1, columns->count, x >= 0 ? x + FAILURE : 0, area->columns - 1);
 }
 
 /* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */

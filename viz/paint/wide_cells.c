@@ -197,7 +197,7 @@ const char *wide_cell_noop_note(const struct model *model, const struct view *vi
     if (shows_noop) return "noop: a new leader's empty entry";
     bool omits_noops =
         view->replay && model->recording != NULL && recording_omits_noops(model->recording);
-    return omits_noops ? "no noops in this run" : "";
+    return omits_noops ? "this run has noops switched off" : "";
 }
 
 void paint_wide_cells(const struct area *row, const struct cells *cells, const struct model *model,

@@ -16,9 +16,7 @@ struct shown_write {
 
 bool has_writes(const struct view *view)
 {
-    for (uint32_t i = 0; i < WRITES && !view->past; i++)
-        if (view->writes.write[i].visible) return true;
-    return false;
+    return !view->past && writes_are_visible(&view->writes);
 }
 
 /* Return how many visible writes have changed more recently than `write`. */
