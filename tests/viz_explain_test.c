@@ -332,8 +332,7 @@ static void lost_write_is_explained(void **state)
                           "a different entry 2 (a noop)", "peer 1 deletes entry 2",
                           "Peer 2 also deletes entry 2", "now have leader",
                           "only 2 of 5 peers and was never committed",
-                          "no client got \"ok\" for it. That makes the loss safe",
-                          "can retry. <1 2 @2> term 1 is deleted on 1 2\n", NULL });
+                          "no client got \"ok\" for it. That makes the loss safe", NULL });
     assert_explanation(
         "at 1s isolate 1\npropose 1\nwait 1s\nput a b\nkill 2 3 4 5\nrestart 2 3 4 5\nwait 1s\nput "
         "c d\nheal\nwait 1s\n",

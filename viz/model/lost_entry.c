@@ -215,25 +215,18 @@ static void put_other_deleters(struct out *out, const struct loss *loss)
     }
 }
 
-/* Add a step that shows the deleted entries crossed out. Return the buffer for its text. */
-static struct out begin_crossed_step(struct loss *loss, uint64_t position, peer_set peers)
-{
-    struct explanation_step step = { .position = position,
-                                     .peers = peers,
-                                     .index = loss->index,
-                                     .deleters = loss->peers,
-                                     .deleted_term = loss->term };
-    recording_show(loss->recording, position, loss->model);
-    return explanation_add_step(loss->steps, loss->recording, step);
-}
-
 /* Show the moment just before the deletion, so that the deleted entries are still visible. */
 static void explain_deletion(struct loss *loss)
 {
     const struct cluster_state *state = &loss->model->cluster;
     uint32_t leader = loss->deletion.other;
-    struct out out =
-        begin_crossed_step(loss, loss->last - 1, loss->peers | explanation_peer(leader));
+    struct explanation_step step = { .position = loss->last - 1,
+                                     .peers = loss->peers | explanation_peer(leader),
+                                     .index = loss->index,
+                                     .deleters = loss->peers,
+                                     .deleted_term = loss->term };
+    struct out out = explanation_add_step(loss->steps, loss->recording, step);
+    recording_show(loss->recording, step.position, loss->model);
     uint64_t term =
         leader >= 1 && leader <= state->peers ? state_term_at(state, leader, loss->index) : 0;
     if (term != 0 && term != loss->term) {
@@ -319,7 +312,7 @@ static void explain_safety(struct loss *loss, uint64_t position)
     bool is_single = loss->deletion.last_index <= loss->index;
     recording_show(loss->recording, loss->first - 1, loss->model);
     uint32_t copies = peer_count(find_holders(loss, loss->index, loss->term));
-    struct out out = begin_crossed_step(loss, position, loss->peers);
+    struct out out = begin_step(loss, position, loss->peers, 0);
     if (recording_get_header(loss->recording)->violation[0] != '\0' ||
         recording_end_state(loss->recording)->page.violations > 0) {
         out_add(&out, "A deletion is safe only if the entry was never committed. This run has "
