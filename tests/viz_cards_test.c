@@ -99,7 +99,7 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
     assert_int_equal(find_in_frame(model, view, "│ ━").y,
-                     find_in_frame(model, view, "● ○ ○ ○ ○ needs 3").y + 1);
+                     find_in_frame(model, view, "● ○ ○ ○ ○  2 more").y + 1);
     free(view);
     free(model);
 }
@@ -172,31 +172,13 @@ static void leader_counts_the_copies_of_its_last_entry(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
-    struct status_page *page = &model->cluster.peer[2].page;
-    page->followers[1].match_index = page->followers[4].match_index = 1;
+    model->cluster.peer[1].page.last_index = model->cluster.peer[4].page.last_index = 1;
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
     assert_int_equal(find_in_frame(model, view, " 3 of 5 peers ").y,
                      find_in_frame(model, view, " entry 2 is on ").y + 1);
     free(view);
     free(model);
-}
-
-static void trunk_is_the_same_for_each_leader_until_a_link_is_faulty(void **state)
-{
-    UNUSED(state);
-    for (uint32_t leader = 1; leader <= 5; leader++) {
-        struct model *model = scene_led_by(leader, 5);
-        state_derive(&model->cluster);
-        struct view *view = new_view(model, false);
-        assert_int_equal(find_in_frame(model, view, "├──────┼──────┤").x, 22);
-        model->cluster.link[leader][leader % 5 + 1].rule.loss_ppm = PPM / 2;
-        char *frame = frame_text(model, view, 120, 40);
-        assert_null(strstr(frame, "┼"));
-        free(frame);
-        free(view);
-        free(model);
-    }
 }
 
 static void single_peer_needs_no_keys_to_select_it(void **state)
@@ -217,7 +199,6 @@ int main(void)
         cmocka_unit_test(stopped_timer_shows_its_milliseconds),
         cmocka_unit_test(big_type_suggests_a_larger_font_on_wide_screens),
         cmocka_unit_test(leader_counts_the_copies_of_its_last_entry),
-        cmocka_unit_test(trunk_is_the_same_for_each_leader_until_a_link_is_faulty),
         cmocka_unit_test(single_peer_needs_no_keys_to_select_it),
         cmocka_unit_test(leader_shows_its_exact_commit_index),
         cmocka_unit_test(cards_mark_what_a_step_changed),

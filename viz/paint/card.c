@@ -169,8 +169,8 @@ static void paint_time_left(const struct card *card, const struct area *body, in
     if (left_ms < HELD_MS) put_text(body, y, 0, term_ink(card), "%" PRIu64 " ms left", left_ms);
 }
 
-/* Say how many peers have stored a leader's last entry, as far as the leader knows. The text ends
- * in row y. Return false if it does not fit, or would change too quickly to be read. */
+/* Say how many logs contain a leader's last entry. The text ends in row y.
+ * Return false if it does not fit, or would change too quickly to be read. */
 static bool paint_replicas(const struct card *card, const struct area *body, int y,
                            bool has_two_rows)
 {
@@ -178,13 +178,12 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     const struct cluster_state *cluster = &card->model->cluster;
     const struct model_peer *peer = &cluster->peer[card->id];
     uint64_t last = peer->page.last_index;
-    uint32_t count = peer->page.durable_index >= last;
-    /* users' nodes report neither their votes nor their followers */
-    if (!peer->process.alive || peer->page.role != LEADER || peer->page.votes == 0 || last == 0 ||
-        peer->page.last_term != peer->page.term || card->is_busy)
+    uint32_t count = 0;
+    if (!peer->process.alive || peer->page.role != LEADER || last == 0 || card->is_busy)
         return false;
     for (uint32_t id = 1; id <= cluster->peers; id++)
-        count += id != card->id && peer->page.followers[id].match_index >= last;
+        count += state_term_at(cluster, id, last) == peer->page.last_term;
+    if (count == 0) return false; /* the entry is in a snapshot */
     enum ink ink = last > peer->page.commit_index ? INK_WARN : INK_QUIET;
     int width =
         snprintf(text, sizeof(text), "entry %" PRIu64 " on %u of %u", last, count, cluster->peers);
@@ -201,7 +200,7 @@ static int vote_pitch(const struct card *card, int width)
     return 2 * (int)card->model->cluster.peers - 1 <= width ? 2 : 1;
 }
 
-/* Draw the votes from column x. If there is room, say how many are needed, or that they sufficed.
+/* Draw the votes from column x. If there is room, say how many are missing, or that they sufficed.
  * Return false if there are no votes to show. */
 static bool paint_votes(const struct card *card, const struct area *body, int y, int x)
 {
@@ -214,7 +213,7 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
         return false;
     put_votes(body, y, x, width, card->model, card->id, pitch);
     uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
-    int length = votes < needed ? snprintf(count, sizeof(count), "needs %u", needed)
+    int length = votes < needed ? snprintf(count, sizeof(count), "%u more", needed - votes)
                                 : snprintf(count, sizeof(count), "elected");
     if (pitch * (peers - 1) + 1 + length < width)
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
@@ -224,11 +223,14 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
 /* Draw the voters' numbers, which belong above the votes. */
 static void paint_voters(const struct card *card, const struct area *body, int y)
 {
-    int peers = (int)card->model->cluster.peers;
+    const struct cluster_state *cluster = &card->model->cluster;
+    bool has_won = 2 * peer_count(state_votes(&cluster->peer[card->id])) > cluster->peers;
+    const char *heading = has_won ? "votes" : "needs";
+    int peers = (int)cluster->peers;
     for (int i = 0; i < peers && peers <= 9 && vote_pitch(card, body->columns) == 2; i++)
         put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
-    put_text(body, y, 2 * peers + 5 <= body->columns ? body->columns - 5 : body->columns, INK_QUIET,
-             "votes");
+    if (2 * peers + (int)strlen(" elected") - 1 <= body->columns)
+        put_text(body, y, body->columns - (int)strlen(heading), INK_QUIET, "%s", heading);
 }
 
 /* Draw the label in row y. Return false if there is none. */

@@ -1,6 +1,7 @@
 /* viz/paint/cluster_pane.c - the cluster pane: peers as badges, active or faulty links as wires,
  * and messages as arrows that move along them. Important messages have a label. */
 #include "viz/paint/diagram.h"
+#include "viz/view/sides.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -186,7 +187,8 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     if (diagram->common_rule != NULL)
         snprintf(text, sizeof(text), "%s links: %s", faulty ? "other" : "all",
                  text_rule(diagram->common_rule, faults, sizeof(faults)));
-    if (diagram->placement.sides > 1 && !diagram_has_majority(diagram, diagram->placement.side[0]))
+    if (diagram->placement.sides > 1 &&
+        !side_has_majority(&diagram->model->cluster, diagram->placement.side[0]))
         x = put_text(area, y, x, INK_BAD, "no side has a majority  ");
     if (diagram->placement.is_regrouped)
         x = put_text(area, y, x, INK_QUIET, "peers moved to their sides  ");

@@ -172,12 +172,7 @@ bool diagram_reserve_at_box(const struct diagram *diagram, struct rectangle box,
 
 int diagram_own_step_at(const struct diagram *diagram, const struct route *wire, double progress)
 {
-    int first = 1, last = route_length(wire), length = last;
-    /* a trunk is shared, so use only the branch */
-    while (first < last && !is_own_step(diagram, wire, first)) first++;
-    while (first < last && !is_own_step(diagram, wire, last)) last--;
-    int wanted =
-        route_step_at(wire, (first - 1 + progress * (last - first + 1)) / MAX_OF(length, 1));
+    int wanted = route_step_at(wire, progress);
     for (int i = 0; i < 2 * route_length(wire); i++)
         if (is_own_step(diagram, wire, step_near(wanted, i))) return step_near(wanted, i);
     return wanted;

@@ -67,15 +67,12 @@ void diagram_find_room(const struct diagram *diagram, const char *text, struct p
  * there is no room. */
 bool diagram_reserve_at_box(const struct diagram *diagram, struct rectangle box, int width,
                             struct point *place);
-/* Return a step whose cell belongs to no other wire, near `progress` of the part that is not
- * shared. */
+/* Return the step closest to `progress` whose cell belongs to no other wire. */
 int diagram_own_step_at(const struct diagram *diagram, const struct route *wire, double progress);
 
 /* ---- walls: diagram_walls.c ---- */
 
 void diagram_paint_walls(const struct diagram *diagram);
-/* Return true if the running peers of a side can elect a leader. */
-bool diagram_has_majority(const struct diagram *diagram, peer_set side);
 
 /* ---- cards: card.c ---- */
 

@@ -1,6 +1,7 @@
 /* viz/paint/diagram_links.c - the links of the cluster diagram: wires and their faults. */
 #include "viz/paint/diagram.h"
 #include "viz/paint/message_position.h"
+#include "viz/view/sides.h"
 
 #include <string.h>
 
@@ -255,41 +256,11 @@ bool diagram_shows_focus(const struct diagram *diagram)
     return false;
 }
 
-/* Return true if the wires of peer `id` may share a trunk, which looks the same for each leader.
- * They stay separate if users need to tell them apart: to see a link's faults, to deliver
- * its messages, or to follow a rival. */
-static bool may_share_trunk(const struct diagram *diagram, uint32_t id)
-{
-    const struct cluster_state *cluster = &diagram->model->cluster;
-    if (!diagram->placement.is_grid || diagram->placement.sides > 1 ||
-        diagram->view->link_to != 0 || diagram->common_rule != NULL)
-        return false;
-    if (cluster->page.holding != 0) return false;
-    for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, IN_FLIGHT_MAX); i++)
-        if (cluster->in_flight.transit[i].deliver_at_ns == TIME_NEVER) return false;
-    for (uint32_t a = 1; a <= cluster->peers; a++) {
-        if (diagram_is_isolated(diagram, a)) continue;
-        if (a != id && is_active(diagram, a)) return false;
-        for (uint32_t b = 1; b <= cluster->peers; b++)
-            if (diagram_is_faulty(diagram, a, b) && !diagram_is_isolated(diagram, b)) return false;
-    }
-    return true;
-}
-
 /* Add the wires of an active peer. */
 static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
     if (diagram_is_isolated(diagram, id)) return;
-    if (!may_share_trunk(diagram, id)) {
-        diagram_add_wires(diagram, id, placement_side_of(&diagram->placement, id));
-        return;
-    }
-    for (uint32_t b = 1; b <= diagram->model->cluster.peers; b++) {
-        if (b == id || peer_in(diagram->wired[id], b)) continue;
-        struct route route = placement_trunk_route(&diagram->placement, id, b);
-        router_occupy(diagram->router, &route, peer_bit(id));
-        keep_wire(diagram, id, b, &route);
-    }
+    diagram_add_wires(diagram, id, placement_side_of(&diagram->placement, id));
 }
 
 /* Return the candidate that follower `id` has voted for in the current term, or 0. */
@@ -397,7 +368,7 @@ static void label_state(struct diagram *diagram, uint32_t id)
     if (shown_vote(diagram, id) != 0) {
         snprintf(label->text, sizeof(label->text), " voted for %u ", shown_vote(diagram, id));
         label->ink = INK_GOOD;
-    } else if (diagram_has_majority(diagram, placement->side[0]) &&
+    } else if (side_has_majority(&diagram->model->cluster, placement->side[0]) &&
                !peer_in(placement->side[0], id))
         *label = (struct peer_label){ .text = " minority ", .ink = INK_QUIET };
 }

@@ -48,12 +48,3 @@ void diagram_paint_walls(const struct diagram *diagram)
     if (diagram_reserve(diagram, at, (int)strlen(label)))
         put_text(diagram->area, at.y, at.x, diagram_label_ink(diagram, INK_BAD), "%s", label);
 }
-
-bool diagram_has_majority(const struct diagram *diagram, peer_set side)
-{
-    const struct cluster_state *cluster = &diagram->model->cluster;
-    uint32_t alive = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++)
-        alive += peer_in(side, id) && cluster->peer[id].process.alive;
-    return 2 * alive > cluster->peers;
-}

@@ -116,26 +116,7 @@ static bool place_grid(struct placement *placement, const uint32_t *order, uint3
     for (uint32_t i = 0; i < peers; i++)
         placement->badge[order[i]] =
             (struct rectangle){ at[i].y, x + at[i].x, size->rows, columns };
-    placement->is_grid = true;
     return true;
-}
-
-/* Return the cell on the edge of a badge that faces the column `trunk`. */
-static struct point port_towards(struct rectangle badge, int trunk)
-{
-    int last = badge.x + badge.columns - 1;
-    if (badge.x < trunk && trunk < last) return (struct point){ badge.y + badge.rows - 1, trunk };
-    return (struct point){ badge.y + badge.rows / 2, trunk < badge.x ? badge.x : last };
-}
-
-struct route placement_trunk_route(const struct placement *placement, uint32_t from, uint32_t to)
-{
-    /* without walls, peer 1 is at the top */
-    int trunk = placement->badge[1].x + placement->badge[1].columns / 2;
-    struct point a = port_towards(placement->badge[from], trunk);
-    struct point b = port_towards(placement->badge[to], trunk);
-    struct point first = { from == 1 ? b.y : a.y, trunk }, second = { to == 1 ? a.y : b.y, trunk };
-    return (struct route){ { a, first, second, b } };
 }
 
 /* ---- partitions ---- */

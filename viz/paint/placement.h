@@ -16,7 +16,6 @@ struct placement {
      * peers. */
     uint32_t sides;
     peer_set side[PLACED_MAX];
-    bool is_grid;      /* one badge is at the top, and the others are in two columns below it */
     bool is_regrouped; /* the peers are not in the order of their numbers */
     /* A partition has one wall per side. All walls begin in the same cell. Each passes between
      * two peers, and ends at the edge of the area. */
@@ -26,8 +25,6 @@ struct placement {
 /* Place the largest badges that fit in an area. Return false if none fit. */
 bool placement_choose(const struct cluster_state *cluster, const struct area *area,
                       struct placement *placement);
-/* Return the route between two peers of a grid along its middle column. */
-struct route placement_trunk_route(const struct placement *placement, uint32_t from, uint32_t to);
 /* Return the side of the partition that contains peer `id`. */
 peer_set placement_side_of(const struct placement *placement, uint32_t id);
 

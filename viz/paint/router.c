@@ -66,6 +66,7 @@ struct search {
     struct options options[FAN_MAX];
     const struct route *chosen[FAN_MAX];
     int best_cost, steps;
+    uint32_t count; /* the number of targets */
 };
 /* The cost of each route, including its conflicts with the wires that are already chosen. */
 struct costs {
@@ -365,7 +366,7 @@ static int conflict_cost(const struct route *one, const struct route *other, boo
 static int uneven_cost(const struct search *search)
 {
     int sum[ARM_RIGHT + 1] = { 0 }, lean = 0;
-    for (uint32_t i = 0; i < search->fan->count; i++) {
+    for (uint32_t i = 0; i < search->count; i++) {
         const struct point *p = search->chosen[i]->point;
         struct point off = off_center(search->fan->from, p[0]);
         enum arm arm = arm_towards(p[0], p[1]);
@@ -381,7 +382,7 @@ static int uneven_cost(const struct search *search)
 static int least_after(const struct search *search, uint32_t depth, const struct costs *costs)
 {
     int total = 0;
-    for (uint32_t i = depth + 1; i < search->fan->count; i++) total += costs->least[i];
+    for (uint32_t i = depth + 1; i < search->count; i++) total += costs->least[i];
     return total;
 }
 
@@ -392,7 +393,7 @@ static bool add_conflicts(const struct search *search, uint32_t depth, struct co
 {
     /* small boxes leave too few rows to keep the wires apart */
     int stacked_cost = search->fan->from.rows > BADGE_BOX_ROWS ? COST_BESIDE : 1;
-    for (uint32_t i = depth + 1; i < search->fan->count && slack > 0; i++) {
+    for (uint32_t i = depth + 1; i < search->count && slack > 0; i++) {
         const struct options *options = &search->options[i];
         bool may_share = (options->target->ends & search->options[depth].target->ends) != 0;
         int least = INT_MAX, *cost = costs->of[i];
@@ -413,7 +414,7 @@ static bool add_conflicts(const struct search *search, uint32_t depth, struct co
 // NOLINTNEXTLINE(misc-no-recursion)
 static void choose_routes(struct search *search, uint32_t depth, struct costs *costs, int spent)
 {
-    if (depth == search->fan->count) {
+    if (depth == search->count) {
         spent += uneven_cost(search);
         if (spent >= search->best_cost) return;
         search->best_cost = spent;
@@ -432,7 +433,7 @@ static void choose_routes(struct search *search, uint32_t depth, struct costs *c
         struct costs later = *costs;
         cost[next] = INT_MAX; /* tried */
         search->chosen[depth] = &options->option[next].route;
-        search->steps += depth + 1 < search->fan->count;
+        search->steps += depth + 1 < search->count;
         if (add_conflicts(search, depth, &later, slack))
             choose_routes(search, depth + 1, &later, total);
     }
@@ -447,32 +448,35 @@ static int rank_of(const struct search *search, struct rectangle box)
 
 static void route_fan(const struct router *router, struct fan *fan)
 {
+    const uint32_t count = (uint32_t)fan->count;
     int off = 2 * fan->from.x + fan->from.columns - router->area->columns;
-    struct search search = { router, fan, off < -1 ? -1 : 1, abs(off) <= 1, .best_cost = INT_MAX };
-    for (uint32_t i = 0, j; i < fan->count; i++) {
+    struct search search = {
+        router, fan, off < -1 ? -1 : 1, abs(off) <= 1, .best_cost = INT_MAX, .count = count
+    };
+    for (uint32_t i = 0, j; i < count; i++) {
         int rank = rank_of(&search, fan->target[i].box);
         for (j = i; j > 0 && rank < rank_of(&search, search.options[j - 1].target->box); j--)
             search.options[j].target = search.options[j - 1].target;
         search.options[j].target = &fan->target[i];
     }
-    for (uint32_t i = 0; i < fan->count; i++) list_options(&search, &search.options[i]);
+    for (uint32_t i = 0; i < count; i++) list_options(&search, &search.options[i]);
     /* A search that runs out of steps has hardly varied its first wires, so rotate the order. */
-    for (uint32_t turn = 0; turn < fan->count && (turn == 0 || search.steps >= STEPS_MAX); turn++) {
+    for (uint32_t turn = 0; turn < count && (turn == 0 || search.steps >= STEPS_MAX); turn++) {
         struct costs costs = { 0 };
         struct options first = search.options[0];
-        for (uint32_t i = 0; i < fan->count; i++) {
+        for (uint32_t i = 0; i < count; i++) {
             costs.least[i] = search.options[i].option[0].cost;
             for (int j = 0; j < search.options[i].count; j++)
                 costs.of[i][j] = search.options[i].option[j].cost;
         }
         search.steps = 0;
         choose_routes(&search, 0, &costs, 0);
-        memmove(search.options, search.options + 1, (fan->count - 1) * sizeof(first));
-        search.options[fan->count - 1] = first;
+        memmove(search.options, search.options + 1, (count - 1) * sizeof(first));
+        search.options[count - 1] = first;
     }
 }
 
-void router_occupy(struct router *router, const struct route *route, peer_set ends)
+static void occupy(struct router *router, const struct route *route, peer_set ends)
 {
     for (int step = 0; step <= route_length(route) + 1; step++) {
         struct point p = route_cell(route, step);
@@ -504,8 +508,7 @@ void router_add(struct router *router, struct fan *fan)
         known[i].fan = *fan;
     }
     *fan = known[i].fan;
-    for (i = 0; i < fan->count; i++)
-        router_occupy(router, &fan->target[i].route, fan->target[i].ends);
+    for (i = 0; i < fan->count; i++) occupy(router, &fan->target[i].route, fan->target[i].ends);
 }
 
 /* ---- drawing ---- */

@@ -47,8 +47,6 @@ void router_avoid(struct router *router, struct rectangle rectangle);
  * straight and centered on their boxes. Mirrored fans get mirrored wires. Not thread-safe, because
  * it caches routes. */
 void router_add(struct router *router, struct fan *fan);
-/* Add a wire whose route the caller has chosen. It joins the wires that share one of its `ends`. */
-void router_occupy(struct router *router, const struct route *route, peer_set ends);
 
 struct route route_reversed(const struct route *route);
 /* Return the number of cells between the two boxes. */

@@ -15,7 +15,7 @@ static peer_set side_of(const struct cluster_state *cluster, uint32_t peer)
     return peers_up_to(cluster->peers);
 }
 
-static bool has_running_majority(const struct cluster_state *cluster, peer_set side)
+bool side_has_majority(const struct cluster_state *cluster, peer_set side)
 {
     uint32_t alive = 0;
     for (uint32_t id = 1; id <= cluster->peers; id++)
@@ -47,7 +47,7 @@ uint32_t side_next(const struct cluster_state *cluster, uint32_t peer)
 
 bool side_is_electing(const struct cluster_state *cluster, uint32_t peer)
 {
-    return !has_leader(cluster, peer) && has_running_majority(cluster, side_of(cluster, peer));
+    return !has_leader(cluster, peer) && side_has_majority(cluster, side_of(cluster, peer));
 }
 
 uint32_t side_suggest(const struct view *view, const struct cluster_state *cluster)
@@ -107,10 +107,10 @@ bool side_predict(struct out *out, const struct cluster_state *cluster, const ch
             return false; /* only the supervisor resolves names such as "follower" */
         if (side == 0) side = rest;
         if (peer_in(side, cluster->leader)) own = side;
-        has_majority |= has_running_majority(cluster, side);
+        has_majority |= side_has_majority(cluster, side);
     }
     if (own == 0) return false;
-    if (has_running_majority(cluster, own))
+    if (side_has_majority(cluster, own))
         out_add(out, "leader %u keeps its majority; the other side cannot elect one",
                 cluster->leader);
     else

@@ -8,6 +8,8 @@
 #include "base/text.h"
 #include "viz/view/view.h"
 
+/* Return true if the running peers of a side can elect a leader. */
+bool side_has_majority(const struct cluster_state *cluster, peer_set side);
 /* Return the leader on the side of `peer`. If there is none, return `peer`. */
 uint32_t side_receiver(const struct cluster_state *cluster, uint32_t peer);
 /* Return the receiver on the side that follows the side of `peer`. */
