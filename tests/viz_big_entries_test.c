@@ -89,6 +89,56 @@ static void step_shows_the_command_of_an_uncommitted_entry_at_every_width(void *
     free(model);
 }
 
+/* Peer 2 had "put color red" at index 3. Its label must be in the rows of peer 2's card. */
+static void overwritten_write_is_inside_the_cell_of_its_peer(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    struct view *view = new_view(model, false);
+    struct trace_event deletion = { .kind = TRACE_TRUNCATED, .self = 2, .entry_term = 2 };
+    deletion.first_index = deletion.last_index = 3;
+    model_event(model, &deletion, &model->cluster, 0);
+    entries_add(model->texts, 2,
+                &(struct preview_entry){ .index = 3, .term = 2, .text = "put color tan" });
+    view->big_type = true;
+    view->pane = PANE_LOG;
+    for (int rows = 24; rows <= 44; rows += 5) {
+        char *frame = frame_text(model, view, 120, rows), *label = strstr(frame, "was color=tan");
+        assert_non_null(label);
+        int bottoms = 0;
+        for (const char *at = frame; (at = strstr(at, "╯")) != NULL && at < label; at++) bottoms++;
+        /* in a card with four rows, the label shares the last row with the corner */
+        const char *corner = strstr(strstr(frame, "╯") + 1, "╯");
+        bool is_beside = bottoms == 2 && strchr(corner, '\n') > label;
+        if (bottoms != 1 && !is_beside) fail_msg("the label is not in card 2:\n%s", frame);
+        assert_null(strstr(label + 1, "was "));
+        free(frame);
+    }
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
+static void small_lesson_labels_terms_and_spells_writes_as_key_and_value(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    for (int is_log = 0; is_log < 2; is_log++) {
+        struct view *view = new_view(model, false);
+        model->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1 };
+        model->lesson.pane = is_log ? PANE_LOG : PANE_CLUSTER;
+        strip_update(view, model);
+        view->big_type = true;
+        char *frame = frame_text(model, view, is_log ? 160 : 80, 24);
+        assert_non_null(strstr(frame, is_log ? "color=red" : "[t5] [t5] [t5]"));
+        assert_non_null(strstr(frame, is_log ? "x=1" : "red noop"));
+        free(frame);
+        free(view);
+    }
+    free(model->texts);
+    free(model);
+}
+
 static void small_seven_has_a_slanted_stem(void **state)
 {
     UNUSED(state);
@@ -277,6 +327,8 @@ int main(void)
         cmocka_unit_test(big_lesson_hides_empty_logs),
         cmocka_unit_test(step_keeps_the_colors_and_has_bars_only_beside_its_entries),
         cmocka_unit_test(step_shows_the_command_of_an_uncommitted_entry_at_every_width),
+        cmocka_unit_test(overwritten_write_is_inside_the_cell_of_its_peer),
+        cmocka_unit_test(small_lesson_labels_terms_and_spells_writes_as_key_and_value),
         cmocka_unit_test(small_seven_has_a_slanted_stem),
         cmocka_unit_test(peers_of_figure_7_have_names_of_the_same_size),
         cmocka_unit_test(big_type_returns_after_the_help),

@@ -113,6 +113,11 @@ static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
     model->cluster.peer[1].page.term_runs[0].term = 2;
     model->cluster.peer[1].page.commit_index = 2;
     assert_true(page_shows(model, PANE_LOG, " is lost."));
+    /* a deleted entry beyond the end of all logs also gets a label */
+    deletion.first_index = deletion.last_index = 3;
+    model_event(model, &deletion, &model->cluster, 0);
+    entries_add(model->texts, 2, &(struct preview_entry){ .index = 3, .term = 2, .text = "x=3" });
+    assert_true(page_shows(model, PANE_LOG, "was x=3"));
     free(model->texts);
     free(view);
     free(model);
@@ -373,7 +378,7 @@ static void live_logs_show_commands_and_a_stale_leader(void **state)
     view->pane = PANE_LOG;
     char *frame = frame_text(model, view, 80, 24);
     assert_non_null(strstr(frame, " [term 4] "));
-    assert_non_null(strstr(frame, "   red\n"));
+    assert_non_null(strstr(frame, " color=red\n"));
     assert_non_null(strstr(frame, " 1  stale leader  term 4"));
     assert_non_null(strstr(frame, "[ ] awaiting commit"));
     assert_null(strstr(frame, "^"));

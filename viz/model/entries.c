@@ -220,14 +220,20 @@ uint32_t entries_at(const struct model *model, uint64_t index,
     return count;
 }
 
-uint64_t entries_overwritten_term(const struct model *model, uint32_t peer, uint64_t index)
+uint64_t entries_deleted_term(const struct model *model, uint32_t peer, uint64_t index)
 {
     struct entry_copies found[ENTRIES_AT_MAX];
-    uint64_t term;
-    if (state_entry(&model->cluster, peer, index, &term) != ENTRY_PRESENT) return 0;
+    uint64_t term = state_term_at(&model->cluster, peer, index);
     for (uint32_t i = 0, count = entries_at(model, index, found); i < count; i++)
         if (peer_in(found[i].deleted, peer) && found[i].term != term) return found[i].term;
     return 0;
+}
+
+uint64_t entries_overwritten_term(const struct model *model, uint32_t peer, uint64_t index)
+{
+    uint64_t term;
+    if (state_entry(&model->cluster, peer, index, &term) != ENTRY_PRESENT) return 0;
+    return entries_deleted_term(model, peer, index);
 }
 
 bool entries_has_noop(const struct model *model, uint64_t index)

@@ -78,6 +78,8 @@ enum { ENTRIES_AT_MAX = 8 };
  * many there are. */
 uint32_t entries_at(const struct model *model, uint64_t index,
                     struct entry_copies found[ENTRIES_AT_MAX]);
+/* Return the term of the entry that `peer` has recently deleted or replaced at an index, or 0. */
+uint64_t entries_deleted_term(const struct model *model, uint32_t peer, uint64_t index);
 /* Return the term of the entry that `peer` has recently overwritten at an index, or 0. */
 uint64_t entries_overwritten_term(const struct model *model, uint32_t peer, uint64_t index);
 

@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { WORD_COLUMNS = 4 };
+enum { WORD_COLUMNS = 4, COMMAND_SIZE = 100 };
 enum { WORDY_WIDTH = 15 }; /* a cell of this width has room for the word "term" and a command */
 
 struct area wide_cell_of(const struct area *row, const struct cells *cells, uint64_t index)
@@ -57,25 +57,50 @@ static void put_hollow(const struct area *cell, enum ink ink, const char *text)
     wide_cell_center(cell, ink, text);
 }
 
-const char *wide_cell_fit_command(const char *command, int columns)
+/* Return a command without its quotes, and "put color red" as "color=red". It may be NULL. */
+static const char *spell_command(const char *command, char text[static COMMAND_SIZE])
 {
-    while (command != NULL && (int)strlen(command) > columns)
-        if ((command = strchr(command, ' ')) != NULL) command++;
+    char key[48], value[48];
+    if (command == NULL) return NULL;
+    if (sscanf(command, "put %47s %47[^\n]", key, value) == 2) {
+        size_t length = strlen(value);
+        if (length > 1 && value[length - 1] == ';') value[length - 1] = '\0'; /* from the load */
+        snprintf(text, COMMAND_SIZE, "%s=%s", key, value);
+    } else if (sscanf(command, "\"%47[^\"]", text) != 1)
+        snprintf(text, COMMAND_SIZE, "%s", command);
+    return text;
+}
+
+/* Drop the first word of a command, or the key of a long write. Return NULL if there is none. */
+static const char *drop_word(const char *command)
+{
+    const char *end = strpbrk(command, strlen(command) > COMMAND_LENGTH ? " =" : " ");
+    return end != NULL ? end + 1 : NULL;
+}
+
+/* Shorten "color=red" to "red" if necessary. Return NULL if not even that fits. */
+static const char *fit_command(const char *command, int columns)
+{
+    while (command != NULL && (int)strlen(command) > columns) command = drop_word(command);
     return command;
+}
+
+/* Write a command that should fit in `columns`. A long write keeps its value, and other long
+ * commands keep their first word. */
+static void shorten_command(const char *command, int columns, char text[static COMMAND_SIZE])
+{
+    int length = (int)strlen(spell_command(command, text));
+    const char *equals = strncmp(command, "put ", 4) == 0 ? strchr(text, '=') : NULL;
+    if (equals != NULL && length > MAX_OF(COMMAND_LENGTH, columns))
+        memmove(text, equals + 1, strlen(equals));
+    else if (length > columns) text[strcspn(text, " ")] = '\0';
 }
 
 void wide_cell_put_command(const struct area *row, enum ink ink, const char *command)
 {
-    char key[48], value[48], text[100];
+    char text[COMMAND_SIZE];
     if (command == NULL) return;
-    bool is_put = sscanf(command, "put %47s %47[^\n]", key, value) == 2;
-    size_t length = is_put ? strlen(value) : 0;
-    if (length > 1 && value[length - 1] == ';') value[length - 1] = '\0'; /* a value of the load */
-    if (is_put) snprintf(text, sizeof(text), "%s=%s", key, value);
-    else if (sscanf(command, "\"%47[^\"]", text) != 1) snprintf(text, sizeof(text), "%s", command);
-    if ((int)strlen(text) > MAX_OF(COMMAND_LENGTH, row->columns - 2) && is_put)
-        snprintf(text, sizeof(text), "%s", value);
-    else if ((int)strlen(text) > row->columns - 2) text[strcspn(text, " ")] = '\0';
+    shorten_command(command, row->columns - 2, text);
     put_text(row, 0, (int)strlen(text) < row->columns, ink, "%s", text);
     if ((int)strlen(text) > row->columns && !row->theme->ascii)
         put_glyph(row, 0, row->columns - 1, ink, GLYPH_MORE_RIGHT);
@@ -101,14 +126,14 @@ static bool paint_block_entry(const struct area *cell, uint64_t term, const char
 {
     char digits[24];
     int length = snprintf(digits, sizeof(digits), "%" PRIu64, term), y = cell->rows / 2;
-    const char *word = wide_cell_fit_command(command, cell->columns - (is_filled ? 0 : 2));
-    if (word != NULL && strrchr(word, ' ') != NULL) word = strrchr(word, ' ') + 1;
+    const char *word = fit_command(command, cell->columns - (is_filled ? 0 : 2));
+    while (word != NULL && drop_word(word) != NULL) word = drop_word(word);
     /* all cells leave room for a short word, so that their digits have the same size */
     int margins = word != NULL ? 3 + MAX_OF((int)strlen(word), WORD_COLUMNS) : 2;
     bool is_large = cell->rows >= LARGE_CELL_ROWS && cell->columns > 7 * length + margins;
     int width = length * (is_large ? 7 : BLOCK_DIGIT_COLUMNS) - 1;
     if (!wide_cell_has_block_digits(cell) || cell->columns < width + margins) return false;
-    const char *shown = wide_cell_fit_command(command, cell->columns - width - (is_filled ? 4 : 6));
+    const char *shown = fit_command(command, cell->columns - width - (is_filled ? 4 : 6));
     int gap = shown != NULL ? 2 : 1;
     if (shown == NULL) shown = word;
     if (shown != NULL) width += gap + (int)strlen(shown);
@@ -125,11 +150,17 @@ static bool paint_block_entry(const struct area *cell, uint64_t term, const char
     return true;
 }
 
-const char *wide_cell_unquote(const char *command, char *text, size_t size)
+void wide_cell_put_overwritten(const struct area *row, const struct model *model, uint32_t id,
+                               uint64_t index, const char *prefix)
 {
-    if (command == NULL || command[0] != '"') return command;
-    snprintf(text, size, "%.*s", (int)strcspn(command + 1, "\""), command + 1);
-    return text;
+    char text[128], spelled[COMMAND_SIZE];
+    uint64_t term = entries_deleted_term(model, id, index);
+    if (term == 0) return;
+    const char *command = spell_command(entries_text(model->texts, id, index, term), spelled);
+    command = fit_command(command, row->columns - (int)(strlen(prefix) + strlen("was ")));
+    if (command == NULL) snprintf(text, sizeof(text), "%swas term %" PRIu64, prefix, term);
+    else snprintf(text, sizeof(text), "%swas %s", prefix, command);
+    wide_cell_fill(row, INK_BADGE_DEAD, text);
 }
 
 /* Draw an entry in the color of its term. As in all other views, a committed entry is filled, and
@@ -137,21 +168,24 @@ const char *wide_cell_unquote(const char *command, char *text, size_t size)
 static void paint_entry(const struct area *cell, const struct cells *cells,
                         const struct model *model, uint32_t id, uint64_t index, uint64_t term)
 {
-    char text[128], unquoted[128];
+    char text[128], spelled[COMMAND_SIZE];
     struct out out = { .text = text, .size = sizeof(text) };
     bool is_filled = cells->hides_commits || index <= model->cluster.peer[id].page.commit_index;
     bool is_wordy = cells->has_commands && cells->width >= WORDY_WIDTH;
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
-    command = wide_cell_unquote(command, unquoted, sizeof(unquoted));
+    command = spell_command(command, spelled);
     enum ink ink = is_filled ? ink_of_committed(model, term) : ink_of_term(model, term);
+    const char *label = is_wordy                                        ? "term "
+                        : cells->has_commands || cells->has_plain_names ? "t"
+                                                                        : "";
     if (paint_block_entry(cell, term, command, is_filled, ink)) return;
-    out_add(&out, is_filled ? "%s%" PRIu64 : "[%s%" PRIu64 "]", is_wordy ? "term " : "", term);
+    out_add(&out, is_filled ? "%s%" PRIu64 : "[%s%" PRIu64 "]", label, term);
     int gap = is_wordy && cells->width < WORDY_WIDTH + 8 ? 1 : 2;
     int outline = !is_filled && cell->rows > 1 ? 2 : 0;
     int room = cell->columns - (int)strlen(text) - outline;
-    if (outline == 0 && wide_cell_fit_command(command, room - gap) == NULL) gap = 1;
-    const char *beside = wide_cell_fit_command(command, room - gap);
-    const char *alone = wide_cell_fit_command(command, cell->columns - outline);
+    if (outline == 0 && fit_command(command, room - gap) == NULL) gap = 1;
+    const char *beside = fit_command(command, room - gap);
+    const char *alone = fit_command(command, cell->columns - outline);
     if (beside != NULL) out_add(&out, "%*s%s", gap, "", beside);
     if (is_filled && cell->rows > BLOCK_ROWS && beside == NULL && alone != NULL) {
         struct area above = area_part(cell, cell->rows / 2 - 1, 0, 1, cell->columns);
@@ -165,34 +199,36 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     } else put_hollow(cell, ink, text);
 }
 
-/* Draw an entry with its term above its command. A cell with one row has them side by side. */
+/* Draw an entry with its term above its command, and below them the entry that it has replaced.
+ * If the cell has too few rows for that, the term and the command are side by side. */
 static void paint_labeled_entry(const struct area *cell, const struct model *model, uint32_t id,
                                 uint64_t index, uint64_t term, bool is_doomed)
 {
-    char text[48];
+    char text[160], shown[COMMAND_SIZE] = "";
+    struct out out = { .text = text, .size = sizeof(text) };
     bool is_committed = index <= model->cluster.peer[id].page.commit_index;
     enum ink ink = is_doomed      ? INK_BADGE_DEAD
                    : is_committed ? ink_of_committed(model, term)
                                   : ink_of_pending(model, term);
     const char *command = entries_text(model->texts, id, index, term);
-    int length =
-        snprintf(text, sizeof(text), is_committed || is_doomed ? "%s%" PRIu64 : "[%s%" PRIu64 "]",
-                 cell->rows > 1 && cell->columns > 9 ? "term " : "", term);
-    int padding = cell->rows >= LARGE_CELL_ROWS; /* above and below the command */
-    struct area top = area_part(cell, cell->rows / 2 - 1 - padding, 0, 1, cell->columns);
-    struct area band = area_part(cell, cell->rows / 2, 1, 1, cell->columns - 2);
-    if (cell->rows == 1) {
-        top = area_part(cell, 0, 0, 1, MIN_OF(length + 2, cell->columns));
-        band = area_part(cell, 0, top.columns, 1, cell->columns - top.columns);
+    bool has_old = !is_doomed && entries_overwritten_term(model, id, index) != 0;
+    bool is_inline = cell->rows == 1 || (has_old && cell->rows <= BLOCK_ROWS);
+    int y = MAX_OF(cell->rows / 2 - 1, 0);
+    out_add(&out, is_committed || is_doomed ? "%s%" PRIu64 : "[%s%" PRIu64 "]",
+            !is_inline && cell->columns > 9 ? "term " : "t", term);
+    int taken = is_inline ? (int)strlen(text) + 1 + 2 * is_doomed : 0;
+    if (command != NULL) shorten_command(command, cell->columns - taken, shown);
+    if (command != NULL && is_inline) out_add(&out, " %s", shown);
+    struct area top = area_part(cell, y, 0, 1, cell->columns);
+    struct area old = area_part(cell, y + 2 - is_inline, 0, 1, cell->columns);
+    wide_cell_fill(cell, ink, is_inline ? "" : shown);
+    wide_cell_fill(&top, ink, is_doomed ? "" : text);
+    if (is_doomed) {
+        int x = MAX_OF((top.columns - (int)strlen(text) + 1) / 2, 2);
+        put_glyph(&top, 0, x - 2, ink, GLYPH_DELETED);
+        put_text(&top, 0, x, ink, "%s", text);
     }
-    wide_cell_fill(cell, ink, "");
-    wide_cell_fill(&top, ink, text);
-    if (is_doomed)
-        put_glyph(&top, 0, MAX_OF((top.columns - length + 1) / 2 - 2, 0), ink, GLYPH_DELETED);
-    if (command == NULL) return;
-    for (int y = cell->rows / 2 - padding; y <= cell->rows / 2 + padding; y++)
-        put_fill(cell, y, band.x - cell->x, band.columns, INK_LABEL, L' ');
-    wide_cell_put_command(&band, INK_LABEL, command);
+    if (has_old && cell->rows > 1) wide_cell_put_overwritten(&old, model, id, index, "");
 }
 
 const char *wide_cell_noop_note(const struct model *model, const struct view *view, bool shows_noop)

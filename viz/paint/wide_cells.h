@@ -14,7 +14,7 @@ struct cells {
     int width;            /* width of a cell, including the gap after it */
     bool has_plain_names; /* the names of the peers have no background */
     bool has_commands;
-    bool has_labels;    /* in a tall cell, the command has its own band below a small term */
+    bool has_labels;    /* in a tall cell, the command is below a small term */
     bool hides_commits; /* as in Figure 7, all entries look alike except for their terms */
     uint64_t named;     /* an index that must be visible, or 0 */
 };
@@ -26,13 +26,13 @@ void wide_cell_center(const struct area *cell, enum ink ink, const char *text);
 /* Draw a filled cell. If it has several rows, it fills only half of the first and the last. An even
  * number of rows is for block digits, which need all of the last row. */
 void wide_cell_fill(const struct area *cell, enum ink ink, const char *text);
-/* Shorten "put color red" to "color red" or "red". Return NULL if not even that fits. */
-const char *wide_cell_fit_command(const char *command, int columns);
 /* Center a short form of a command in a row: "put a 1" becomes "a=1", "put color red" becomes
  * "red", and other long commands keep their first word. The command may be NULL. */
 void wide_cell_put_command(const struct area *row, enum ink ink, const char *command);
-/* Return the command of an entry without its quotes, or NULL if it is unknown. */
-const char *wide_cell_unquote(const char *command, char *text, size_t size);
+/* If a peer has recently deleted an entry at an index, fill a row with a red label such as
+ * "was color=red". The label starts with `prefix`. */
+void wide_cell_put_overwritten(const struct area *row, const struct model *model, uint32_t id,
+                               uint64_t index, const char *prefix);
 /* Return true if a cell is tall enough for block digits, and big type is on. */
 bool wide_cell_has_block_digits(const struct area *cell);
 /* Return a note that defines a visible noop, or says that a recording has none. Otherwise, "". */

@@ -45,7 +45,8 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
     put_peer(row, row->rows / 2, model, view, id);
     snprintf(text, sizeof(text), "%2u %-3s", id, strip_peer_label(view, id, label));
     if (cells->has_plain_names)
-        put_text(row, 0, 1, is_marked ? INK_BADGE : peer_ink(model, id), "peer %u", id);
+        put_text(row, 0, 1, is_marked ? INK_BADGE : peer_ink(model, id),
+                 cells->left < LEFT ? "%u " : "peer %u", id);
     else if (has_letters(model, view) || !paint_block_name(&name, ink, id))
         wide_cell_fill(&name, ink, text);
     if (highlight_has_peer(view, id)) put_glyph(row, row->rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
@@ -130,25 +131,28 @@ static bool is_repaired_first(const struct cluster_state *cluster, uint32_t id)
     return id != 0 && id != cluster->leader;
 }
 
-/* Below each entry that has recently replaced another one, describe the old entry. If the
- * cluster is safe, the label is calm, and a lesson drops it when the next entry arrives. */
-static void paint_overwritten(const struct area *row, const struct cells *cells,
+/* Return the last index of a short figure. It includes deleted entries that were not replaced. */
+static uint64_t find_figure_end(const struct model *model)
+{
+    struct entry_copies found[ENTRIES_AT_MAX];
+    uint64_t end = model->cluster.log_end;
+    while (end < CELLS_SHORT && entries_at(model, end + 1, found) > 0) end++;
+    return end;
+}
+
+/* Below each entry that has recently replaced another one, describe the old entry. If the cluster
+ * is safe, a lesson drops the labels when the next entry arrives. A label that is not attached to
+ * a tall cell points at its entry. */
+static void paint_overwritten(const struct area *row, const struct cells *cells, bool is_tall,
                               const struct model *model, const struct view *view, uint32_t id)
 {
-    char text[128], unquoted[128];
-    bool is_safe = model->cluster.page.violations == 0;
-    for (uint64_t index = cells->first; index <= model->cluster.log_end; index++) {
+    if (model->cluster.page.violations == 0 && strip_is_active(view) &&
+        entries_overwritten_term(model, id, model->cluster.log_end) == 0)
+        return;
+    for (uint64_t index = cells->first; index <= find_figure_end(model); index++) {
         struct area cell = wide_cell_of(row, cells, index);
-        uint64_t term = entries_overwritten_term(model, id, index);
-        if (highlight_doomed_term(view, model, id, index) != 0) continue;
-        if (term == 0 || (is_safe && strip_is_active(view) && index < model->cluster.log_end))
-            continue;
-        const char *command = entries_text(model->texts, id, index, term);
-        command = wide_cell_fit_command(wide_cell_unquote(command, unquoted, sizeof(unquoted)),
-                                        cell.columns - (int)strlen("was "));
-        if (command == NULL) snprintf(text, sizeof(text), "was term %" PRIu64, term);
-        else snprintf(text, sizeof(text), "was %s", command);
-        wide_cell_fill(&cell, is_safe ? INK_BADGE : INK_BADGE_DEAD, text);
+        if (highlight_doomed_term(view, model, id, index) == 0)
+            wide_cell_put_overwritten(&cell, model, id, index, is_tall ? "" : "^ ");
     }
 }
 
@@ -273,7 +277,7 @@ static struct cells choose_cells(int columns, const struct model *model, const s
     cells.hides_commits = strip_watched_peer(view) != 0;
     cells.named = highlight_index(view);
     int room = MAX_OF(columns - cells.left, 0);
-    uint64_t log_end = model->cluster.log_end;
+    uint64_t log_end = find_figure_end(model);
     cells.has_commands = is_short;
     int count = cells.has_commands ? MAX_OF((int)log_end, CELLS_SHORT_MIN) : CELLS_MIN;
     cells.width = MAX_OF(room / count, WIDTH_MIN - has_ballots);
@@ -314,9 +318,10 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     struct cells cells = choose_cells(area->columns, model, view, has_ballots);
     int y = MAX_OF(area->rows - 2 - pitch * peers, 0) / 2;
     if (peers < (int)cluster->peers) y = MAX_OF(y, 1); /* below the note */
-    paint_indexes(area, y++, &cells, cluster->log_end);
+    uint64_t end = is_short ? find_figure_end(model) : cluster->log_end;
+    paint_indexes(area, y++, &cells, end);
     struct area logs = area_part(area, y + rows / 2, 0, area->rows - y - rows / 2, area->columns);
-    struct area unused = wide_cell_of(&logs, &cells, cluster->log_end + 1);
+    struct area unused = wide_cell_of(&logs, &cells, end + 1);
     if (is_short) paint_outcome(&unused, model);
     struct area marks[PEER_MAX + 1] = { 0 };
     for (uint32_t id = 1; id <= cluster->peers; id++) {
@@ -339,7 +344,7 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     /* the marks come last, because they may cover the upper edge of the next log */
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         if (!peer_in(shown, id)) continue;
-        if (cells.has_commands) paint_overwritten(&marks[id], &cells, model, view, id);
+        if (cells.has_commands) paint_overwritten(&marks[id], &cells, rows > 1, model, view, id);
         if (!is_short && !has_watched) paint_role(&marks[id], model, id);
         if (has_watched ? id == watched : !is_short) paint_marks(&marks[id], &cells, cluster, id);
     }
@@ -372,17 +377,18 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
     /* the indexes, the legend and each wall need a row */
     int spare = area->rows - 2 - (int)peer_count(walls), pitch = MIN_OF(spare / peers, PITCH_MAX);
     int rows = pitch < TALL_ROWS ? 1 : MIN_OF(pitch, LARGE_CELL_ROWS + 1);
-    int y = (spare - pitch * peers) / 2, below[PEER_MAX + 1] = { 0 };
+    int y = (spare - pitch * peers) / 2;
     paint_indexes(area, y++, &cells, cluster->log_end);
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct area row = area_part(area, y + (pitch - rows) / 2, 0, rows, area->columns);
         struct area card = area_part(&row, 0, 1, rows, CARD_COLUMNS);
-        below[id] = row.y - area->y + rows - (rows > 1 && rows % 2 == 1);
+        struct area below = area_part(area, y + 1, 0, 1, area->columns);
         if (view->playback.explanation.count > 0 ? highlight_has_peer(view, id)
                                                  : id == view->selected)
             put_glyph(&row, rows / 2, 0, INK_STRONG, GLYPH_MESSAGE);
         paint_log_card(&card, model, id, walls != 0 ? NULL : summary_cut_off(cluster, id));
         paint_wide_cells(&row, &cells, model, view, id);
+        if (pitch == 2) paint_overwritten(&below, &cells, false, model, view, id);
         paint_older(&row, &cells, cluster->peer[id].page.last_index);
         y += pitch;
         if (peer_in(walls, id)) paint_wall(area, y++);
@@ -395,27 +401,30 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
                      "cells show the term and the command   [ ] awaiting commit");
     put_if_fits(area, area->rows - 1, x + 2, INK_QUIET, "%s",
                 wide_cell_noop_note(model, view, shows_noop));
-    /* these labels come last, because they may cover the upper edge of the next log */
-    for (uint32_t id = 1; id <= cluster->peers && pitch > 1; id++) {
-        struct area marks = area_part(area, below[id], 0, 1, area->columns);
-        paint_overwritten(&marks, &cells, model, view, id);
-    }
 }
 
 static int narrow_width(const struct model *model)
 {
-    return model->cluster.term > 9 ? 5 : 4;
+    return model->cluster.term > 9 ? 6 : 5;
 }
 
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view)
 {
     int peers = (int)model->cluster.peers, pitch = area->rows > 2 * peers ? 2 : 1;
+    if (area->rows >= 3 * peers) pitch = 3; /* a row for the commands */
     int y = MAX_OF(area->rows + 1 - pitch * peers, 0) / 2;
     put_text(area, y - 1, 0, INK_STRONG, "%s", pane_titles[PANE_LOG]);
     struct cells cells = { .left = LEFT, .width = narrow_width(model), .has_plain_names = true };
+    if (area->columns < LEFT + CELLS_SHORT_MIN * cells.width) cells.left = (int)strlen("index");
     paint_indexes(area, y++, &cells, model->cluster.log_end);
     for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {
         struct area row = area_part(area, y, 0, 1, area->columns);
         paint_log(&row, &cells, model, view, id);
+        row = area_part(area, y + 1, 0, pitch == 3, area->columns);
+        for (uint64_t index = cells.first; index <= model->cluster.log_end; index++) {
+            struct area cell = wide_cell_of(&row, &cells, index);
+            uint64_t term = state_term_at(&model->cluster, id, index);
+            wide_cell_put_command(&cell, INK_PLAIN, entries_text(model->texts, id, index, term));
+        }
     }
 }
