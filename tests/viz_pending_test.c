@@ -9,6 +9,7 @@
 #include "viz/model/reader.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* ---- the list ---- */
 
@@ -29,6 +30,26 @@ static void held_messages_come_before_timers(void **state)
     assert_true(list[3].message == NULL && list[3].peer == 4);
     assert_int_equal(list[4].message->sequence, 41);
     assert_true(list[5].message == NULL && list[5].peer == 2);
+    free(model);
+}
+
+static void pane_lists_every_timer_or_counts_the_omitted_rows(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, true);
+    type_keys(view, model, "\xf5");
+    for (uint32_t id = 6; id <= 30; id++) model->cluster.peer[id] = model->cluster.peer[1];
+    for (model->cluster.peers = 5; model->cluster.peers <= 30; model->cluster.peers++) {
+        char *frame = frame_text(model, view, 80, 24), hint[40];
+        int omitted = (int)model->cluster.peers - (strstr(frame, "next heartbeat") != NULL);
+        for (char *at = frame; (at = strstr(at, "ms  election timeout")) != NULL; at++) omitted--;
+        snprintf(hint, sizeof(hint), " %d more (j and k scroll)", omitted);
+        assert_int_equal(strstr(frame, hint) != NULL, omitted > 0);
+        free(frame);
+    }
+    free(view);
     free(model);
 }
 
@@ -232,5 +253,9 @@ int main(void)
     GROUP_TEST(held_messages_come_before_timers);
     GROUP_TEST(manual_mode_stops_and_restarts_the_clock);
     GROUP_TEST(election_and_commit_work_step_by_step);
-    return group_run("pending");
+    GROUP_TEST(pane_lists_every_timer_or_counts_the_omitted_rows);
+    frames_open();
+    int failed = group_run("pending");
+    frames_close();
+    return failed;
 }

@@ -59,17 +59,17 @@ static void paint_due_time(const struct area *area, int y, const struct model *m
                            const struct pending *pending)
 {
     const struct held_message *message = pending->message;
-    const struct status_page *page = &model->cluster.peer[pending->peer].page;
     uint64_t now = model->cluster.time_ns, left = pending->when_ns - MIN_OF(now, pending->when_ns);
     if (message != NULL && pending->when_ns == TIME_NEVER) {
         int x = put_glyph(area, y, WHEN, INK_FAULT, GLYPH_HELD) + 1;
         put_text(area, y, x, INK_QUIET, "manual delivery");
         return;
     }
-    uint64_t begin = message != NULL ? message->sent_at_ns : page->timer_started_ns;
-    if (message != NULL) paint_progress(area, y, WHEN, remaining_ppm(begin, pending->when_ns, now));
-    else if (!pending->is_heartbeat)
-        put_timer(area, y, WHEN, BAR, INK_TIMER, remaining_ppm(begin, pending->when_ns, now));
+    uint32_t left_ppm;
+    if (message != NULL)
+        paint_progress(area, y, WHEN, remaining_ppm(message->sent_at_ns, pending->when_ns, now));
+    else if (state_timer_left_ppm(&model->cluster, pending->peer, &left_ppm))
+        put_timer(area, y, WHEN, BAR, INK_TIMER, left_ppm);
     bool is_far = left >= NS_PER_S;
     put_text(area, y, WHEN + BAR + 1, INK_QUIET, "%6.*f %s", is_far ? 3 : 1,
              (double)left / (double)(is_far ? NS_PER_S : NS_PER_MS), is_far ? "s" : "ms");
@@ -127,7 +127,9 @@ void paint_pending(const struct area *pane, const struct model *model, const str
                  "what happens");
     const struct area body = area_part(pane, title, 0, pane->rows - title, pane->columns),
                       *area = &body;
-    int rows = MAX_OF(area->rows - (area->rows > 6 ? 3 : 0), 1);
+    int rows = area->rows;
+    if (model->held_count > 0 && rows > 6) rows -= 3; /* for the fields of the selected message */
+    else if (count > (uint32_t)rows) rows = MAX_OF(rows - 1, 1); /* for the number of others */
     uint32_t chosen = MIN_OF(view->pending_row, count - 1);
     uint32_t first = chosen >= (uint32_t)rows ? chosen - (uint32_t)rows + 1 : 0;
     for (uint32_t i = first; i < count && i - first < (uint32_t)rows; i++) {
@@ -143,5 +145,7 @@ void paint_pending(const struct area *pane, const struct model *model, const str
         put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_PENDING, i, 0 });
     }
     int after = MIN_OF((int)(count - first), rows);
+    if (count > (uint32_t)after)
+        put_text(area, after, PEERS + 1, INK_QUIET, "%d more (j and k scroll)", (int)count - after);
     if (list[chosen].message != NULL) paint_fields(area, after + 1, model, list[chosen].message);
 }
