@@ -197,7 +197,7 @@ static const struct fault_row {
     { "a graph shows how long clients wait",
       wait_for_a_leader,
       "\xf8",
-      { "longest wait      2.3 s    2.5 s +", "call to answer" } },
+      { "slowest answer    2.3 s    2.5 s +", "call to answer" } },
     { "follower lag has a graph",
       commit_steadily,
       "\xf8",
@@ -331,6 +331,7 @@ static void numbers_add_up_the_counters_of_links_and_clients(void **state)
     struct view *view = new_view(model, true);
     wait_for_a_leader(model);
     model->cluster.page.load.failures = 7;
+    model->numbers.load_samples = model->numbers.calls = 1;
     memset(model->cluster.link, 0, sizeof(model->cluster.link));
     model->cluster.link[2][1].dropped = 80;
     model->cluster.link[3][1].dropped = 9;
@@ -338,6 +339,7 @@ static void numbers_add_up_the_counters_of_links_and_clients(void **state)
     char *text = frame_text(model, view, 120, 40);
     assert_non_null(strstr(text, "messages lost           89"));
     assert_non_null(strstr(text, "calls that failed        7"));
+    assert_non_null(strstr(text, "calls not answered       1"));
     free(text);
     free(view);
     free(model);

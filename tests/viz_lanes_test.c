@@ -55,6 +55,8 @@ static struct model *empty_lanes(void)
     struct model *model = scene_steady();
     state_derive(&model->cluster);
     model->space_time.rows = 0;
+    model->cluster.peer[2].page.term_run_count = 1; /* all entries are of the leader's term */
+    model->cluster.peer[2].page.term_runs[0].term = 4;
     return model;
 }
 
@@ -280,6 +282,73 @@ static void probe_is_not_called_a_heartbeat(void **state)
     free(model);
 }
 
+static void assert_lanes_contain(const struct model *model, const char *keys, const char *text)
+{
+    struct view *view = new_view(model, true);
+    type_keys(view, model, keys);
+    char *frame = frame_text(model, view, 120, 40);
+    if (strstr(frame, text) == NULL) fail_msg("no '%s' in\n%s", text, frame);
+    free(frame);
+    free(view);
+}
+
+static void request_names_the_terms_of_older_entries(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    char exported[128];
+    state_derive(&model->cluster);
+    add_step(model, (struct step)SENT(1, 4));
+    assert_lanes_contain(model, "\xf7", "2 > 1 append 4 of term 2, in term 4");
+    space_time_text(space_time_row_at(&model->space_time, 0), exported, sizeof(exported));
+    assert_string_equal(exported, "2 > 1 append 4, term 4");
+    add_message(model, (struct message_event){ .event = TRACE_SENT,
+                                               .from = 2,
+                                               .to = 3,
+                                               .kind = MESSAGE_APPEND_REQUEST,
+                                               .prev_index = 7,
+                                               .count = 2 });
+    assert_lanes_contain(model, "\xf7", "2 > 3 append 8..9 of terms 2..4, in term 4");
+    model->cluster.peer[2].page.term = 5; /* the log may have changed since the request */
+    add_step(model, (struct step)ARRIVED(3, 5, 6));
+    assert_lanes_contain(model, "\xf7", "2 > 3 append 5, term 4");
+    free(model);
+}
+
+static void zoom_keeps_the_format_of_flight_times(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    add_message(model, (struct message_event){ .event = TRACE_RECEIVED,
+                                               .from = 2,
+                                               .to = 3,
+                                               .kind = MESSAGE_APPEND_REQUEST,
+                                               .time_ns = 61 * NS_PER_US });
+    assert_lanes_contain(model, "\xf7", "  61 us");
+    assert_lanes_contain(model, "\xf7z", "term 4, 61 us");
+    free(model);
+}
+
+static void call_is_marked_until_its_answer_arrives(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    struct trace_event event = { .time_ns = model->cluster.time_ns,
+                                 .kind = TRACE_CALLED,
+                                 .extra = 1 };
+    model->commits_per_s = 0;
+    trace_event_set_command(&event, "put x old");
+    model_event(model, &event, &model->cluster, 0);
+    numbers_event(&model->numbers, &event, &model->cluster);
+    assert_lanes_contain(model, "\xf7", "calls put x old (operation 1)  ");
+    model->cluster.time_ns += NS_PER_S;
+    assert_lanes_contain(model, "\xf7", "calls put x old (operation 1): no answer");
+    event.kind = TRACE_ANSWERED;
+    numbers_event(&model->numbers, &event, &model->cluster);
+    assert_lanes_contain(model, "\xf7", "calls put x old (operation 1)  ");
+    free(model);
+}
+
 int main(void)
 {
     GROUP_ROWS(message_rows, name, messages_have_their_rows);
@@ -290,6 +359,9 @@ int main(void)
     GROUP_TEST(lost_write_and_its_causes_outlast_a_load);
     GROUP_TEST(round_trips_get_half_of_a_stopped_or_old_pane);
     GROUP_TEST(probe_is_not_called_a_heartbeat);
+    GROUP_TEST(request_names_the_terms_of_older_entries);
+    GROUP_TEST(zoom_keeps_the_format_of_flight_times);
+    GROUP_TEST(call_is_marked_until_its_answer_arrives);
     frames_open();
     int failed = group_run("lanes");
     frames_close();

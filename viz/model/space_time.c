@@ -119,6 +119,18 @@ bool space_time_is_probe(const struct space_time *diagram, const struct message_
            last->time_ns <= (has_ended ? message->detail : message->time_ns);
 }
 
+/* Look up the terms of a request's entries in its sender's log. That log can have changed only if
+ * the sender has moved to another term [R §5.3]. */
+static void find_entry_terms(struct space_time_row *row, const struct cluster_state *state,
+                             const struct message_event *message)
+{
+    if (message->kind != MESSAGE_APPEND_REQUEST || message->count == 0 ||
+        state->peer[message->from].page.term != message->term)
+        return;
+    row->first_term = state_term_at(state, message->from, message->prev_index + 1);
+    row->last_term = state_term_at(state, message->from, message_event_last_index(message));
+}
+
 bool space_time_event(struct space_time *diagram, const struct cluster_state *state,
                       const struct trace_event *event, uint64_t position)
 {
@@ -142,6 +154,7 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     row->event = *event;
     row->is_copy = event->kind == TRACE_RECEIVED && received_before(diagram, &message);
     row->is_probe = space_time_is_probe(diagram, &message);
+    find_entry_terms(row, state, &message);
     row->position = position;
     row->peers |= peer_bit(self);
     for (uint32_t id = 1; id <= state->peers; id++) {
@@ -261,7 +274,18 @@ void space_time_message_text(const struct message_event *message, bool is_probe,
     else message_event_text(message, text, size);
 }
 
-void space_time_text(const struct space_time_row *row, char *text, size_t size)
+/* Change "append 1, term 4" to "append 1 of term 2, in term 4" if an entry is of an older term. */
+static void add_entry_terms(const struct space_time_row *row, uint64_t term, char *text,
+                            size_t size)
+{
+    if (row->first_term == 0 || row->last_term == 0 || row->first_term == term) return;
+    struct out out = { text, size, strcspn(text, ",") };
+    if (row->first_term == row->last_term) out_add(&out, " of term %llu", U(row->first_term));
+    else out_add(&out, " of terms %llu..%llu", U(row->first_term), U(row->last_term));
+    out_add(&out, ", in term %llu", U(term));
+}
+
+static void describe(const struct space_time_row *row, bool is_for_screen, char *text, size_t size)
 {
     struct out out = { .text = text, .size = size };
     struct message_event message;
@@ -277,6 +301,7 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
         return;
     }
     space_time_message_text(&message, row->is_probe, description, sizeof(description));
+    if (is_for_screen) add_entry_terms(row, message.term, description, sizeof(description));
     out_add(&out, "%u > ", message.from);
     if (message.event == TRACE_SENT || peer_count(row->peers) > 1)
         feed_list_peers(&out, row->peers);
@@ -289,8 +314,18 @@ void space_time_text(const struct space_time_row *row, char *text, size_t size)
     else if (message.event == TRACE_LOST_CORRUPT) out_add(&out, ": corrupted");
     else if (message.event == TRACE_LOST_FULL) out_add(&out, ": the ring is full");
     else if (message.event == TRACE_LOST_DEAD) out_add(&out, ": peer %u is down", message.to);
-    else if (message.time_ns > message.detail)
+    else if (!is_for_screen && message.time_ns > message.detail)
         out_add(&out, ", %.2f ms", (double)(message.time_ns - message.detail) / 1e6);
+}
+
+void space_time_text(const struct space_time_row *row, char *text, size_t size)
+{
+    describe(row, false, text, size);
+}
+
+void space_time_screen_text(const struct space_time_row *row, char *text, size_t size)
+{
+    describe(row, true, text, size);
 }
 
 void space_time_add_fields(struct out *out, const struct trace_event *event, bool is_probe)

@@ -22,7 +22,9 @@ struct space_time_row {
     bool is_copy;   /* the second copy of a duplicated message has arrived */
     /* the message has caused a deletion or a step-down, or its loss has caused a rejection */
     bool is_cause;
-    bool is_probe;               /* see space_time_is_probe */
+    bool is_probe; /* see space_time_is_probe */
+    /* the terms of the first and the last entry of an append request, or 0 if they are unknown */
+    uint64_t first_term, last_term;
     uint8_t lanes[PEER_MAX + 1]; /* the state of each peer's lane after the event (enum lane) */
 };
 struct space_time {
@@ -77,6 +79,9 @@ bool space_time_is_user_write(const struct space_time_row *row);
 peer_set space_time_receivers(const struct space_time_row *row);
 /* Describe the row's event, for example "3 becomes leader of term 4 ...". */
 void space_time_text(const struct space_time_row *row, char *text, size_t size);
+/* Describe the event as the dashboard does: without a flight time, and with the terms of entries
+ * that are older than their request, as in "1 > 3 append 1 of term 2, in term 4" [R §5.4.2]. */
+void space_time_screen_text(const struct space_time_row *row, char *text, size_t size);
 /* If the event is an append request, add the fields that its receiver checks [R §5.3]. */
 void space_time_add_fields(struct out *out, const struct trace_event *event, bool is_probe);
 

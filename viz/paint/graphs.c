@@ -22,7 +22,7 @@ static const struct {
     uint64_t least_top; /* smaller peaks don't fill the graph, because they are only noise */
 } series_rows[SERIES_COUNT] = {
     [COMMITS] = { "commits", "/s", INK_GOOD, 4 },
-    [LATENCY] = { "longest wait", "", INK_TIMER, 10 * LOG_BOTTOM_US },
+    [LATENCY] = { "slowest answer", "", INK_TIMER, 10 * LOG_BOTTOM_US },
     [LAG] = { "entries behind", "", INK_WARN, 10 },
     [LOST] = { "lost messages", "/s", INK_DEAD, 4 },
     [SENT] = { "messages", "/s", INK_QUIET, 4 },

@@ -101,7 +101,7 @@ static bool is_hidden(const struct space_time_row *row, const struct model *mode
 {
     char text[256];
     if (view->filter[0] != L'\0') {
-        space_time_text(row, text, sizeof(text));
+        space_time_screen_text(row, text, sizeof(text));
         return !text_matches(text, view->filter);
     }
     if (proof_contains(&model->proof, &row->event, row->peers)) return false;
@@ -141,12 +141,25 @@ static void name_fields(char text[SENTENCE_MAX], size_t width)
     if ((size_t)length <= MIN_OF(width, sizeof(named) - 1)) memcpy(text, named, (size_t)length + 1);
 }
 
-/* Remove the latency from "heartbeat, term 7, 7.83 ms", because it has its own column. */
-static void remove_latency(char *text)
+/* Write the flight time of a message that has arrived. Return false for other events. */
+static bool flight_time(const struct trace_event *event, char text[32])
 {
-    char *unit = strstr(text, " ms");
-    char *comma = unit != NULL ? memrchr(text, ',', (size_t)(unit - text)) : NULL;
-    if (comma != NULL) memmove(comma, unit + strlen(" ms"), strlen(unit + strlen(" ms")) + 1);
+    struct message_event message;
+    if (event->kind != TRACE_RECEIVED || !message_event_decode(event, &message) ||
+        message.time_ns <= message.detail)
+        return false;
+    text_us((uint32_t)MIN_OF((message.time_ns - message.detail) / NS_PER_US, UINT32_MAX), text);
+    return true;
+}
+
+/* Return true if the event is a call that has had no answer for at least a second. */
+static bool is_unanswered(const struct trace_event *event, const struct model *model)
+{
+    if (event->kind != TRACE_CALLED || model->cluster.time_ns < event->time_ns + NS_PER_S)
+        return false;
+    for (uint32_t i = 0; i < model->numbers.open_calls; i++)
+        if (model->numbers.open_call[i].operation == event->extra) return true;
+    return false;
 }
 
 /* Return true if the row's event has broken a rule: it is the last proof before the report. */
@@ -173,9 +186,11 @@ static void describe_row(const struct shown_row *shown, const struct model *mode
     const struct trace_event *event = &shown->row.event;
     uint64_t index = model->proof.index;
     bool is_full = width >= size, is_prompt = shown->sent != NULL && event->kind == TRACE_RECEIVED;
-    space_time_text(&shown->row, text, size);
-    if (event->kind == TRACE_RECEIVED && !is_full) remove_latency(text);
+    char time[32];
+    space_time_screen_text(&shown->row, text, size);
     struct out out = { text, size, strlen(text) };
+    if (is_full && flight_time(event, time)) out_add(&out, ", %s", time);
+    if (is_unanswered(event, model)) out_add(&out, ": no answer");
     /* the previous entry matters only during a repair, or in the proof of a failure */
     if (is_full || shown->row.is_probe || shown->row.is_cause || model->proof.count > 0)
         space_time_add_fields(&out, is_prompt && is_full ? shown->sent : event,
@@ -262,13 +277,8 @@ static bool is_routine_loss(const struct space_time_row *row)
 static void paint_flight_time(const struct area *area, int y, int x, int end,
                               const struct trace_event *event)
 {
-    struct message_event message;
     char text[32];
-    if (event->kind != TRACE_RECEIVED || !message_event_decode(event, &message) ||
-        message.time_ns <= message.detail)
-        return;
-    text_us((uint32_t)MIN_OF((message.time_ns - message.detail) / NS_PER_US, UINT32_MAX), text);
-    if (end - (int)strlen(text) > x)
+    if (flight_time(event, text) && end - (int)strlen(text) > x)
         put_text(area, y, end - (int)strlen(text), INK_QUIET, "%s", text);
 }
 

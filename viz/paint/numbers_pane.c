@@ -92,7 +92,7 @@ static void paint_totals(struct rows *rows, const struct model *model)
     if (numbers_know_clients(numbers))
         paint_total(rows, "calls that failed",
                     text_short(numbers->errors + model->cluster.page.load.failures, text));
-    if (numbers->calls > 0 && numbers->load_samples == 0)
+    if (numbers->calls > 0)
         paint_total(rows, "calls not answered",
                     text_short(numbers->calls - MIN_OF(numbers->answers, numbers->calls), text));
     paint_total(rows, "elections won", text_short(numbers->elections, text));
