@@ -43,7 +43,9 @@ static const struct bar_row {
     { "a fault makes room for a failure", "4", "                 x  ! ", 2,
       "\n                  | kill 3 ! unsafe\n" },
     { "a fault after a failure stays visible", "4", "! x ", 2, "\n       ! unsafe | kill 3\n" },
-    { "short terms have short labels", "1111111.22..3", " ", 2, " 00:00  t1 ---.t2.. term 3 --" },
+    { "short terms have short labels", "1111111.222..3", " ", 2, " 00:00  t1 ---.t2-.. term 3 --" },
+    { "a label never hides a whole bar", "11111111..2222..33..4", " ", 1,
+      " 00:00  t1 ----..t2--..--.. term 4 --" },
     { "a gap stands for an election", "11111112", "       e ", 1, " 00:00  t1 --. term 2 --" },
     { "the wait for the first leader is short", "................................1", " ", 1,
       " 00:00 ... term 1 --" },
@@ -147,8 +149,8 @@ static void every_leader_is_visible(void **state)
         for (win.term = term - 1; (i == 3 || term == 5) && win.term <= term; win.term++)
             timeline_event(&model->timeline, &win);
     }
-    assert_shown(model, view, 1, " 00:00 ...t1 term 2 -");
-    assert_shown(model, view, 1, "--.t4t5 00:12");
+    assert_shown(model, view, 1, " 00:00 ...t1- term 2 -");
+    assert_shown(model, view, 1, "--.t4-t5- 00:12");
     free(view);
     free(model);
 }

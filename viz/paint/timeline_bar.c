@@ -88,8 +88,8 @@ static void fit(struct columns *columns, uint64_t room, bool is_to_scale)
     add_columns(columns, begin + idle, count - idle, room - (uint64_t)columns->count);
 }
 
-/* Give each leader two columns for a label like "t1", or one if there are many leaders, even if it
- * led for a shorter time. Later terms move to the right. */
+/* Give each leader three columns for a label like "t1" and its bar, or one if there are many
+ * leaders, even if it led for a shorter time. Later terms move to the right. */
 static void widen_short_terms(struct columns *columns)
 {
     int left = 0, next = 0; /* wins without a column, and the first column that they may take */
@@ -99,7 +99,7 @@ static void widen_short_terms(struct columns *columns)
         terms[x] = columns->cell[x].term;
     }
     if (left > columns->count) return;
-    int width = 4 * left <= columns->count ? 2 : 1;
+    int width = 4 * left <= columns->count ? 3 : 1;
     for (int x = 0; x < columns->count; x++) {
         uint64_t oldest = terms[x] - MIN_OF(terms[x], 32); /* `won` has room for 64 terms */
         for (uint64_t term = oldest; term - oldest < 64; term++) {
@@ -118,9 +118,9 @@ static void widen_short_terms(struct columns *columns)
  * its columns. */
 static void separate_terms(struct columns *columns)
 {
-    for (int x = 2; x + 1 < columns->count; x++) {
+    for (int x = 3; x + 1 < columns->count; x++) {
         struct timeline_cell *cell = &columns->cell[x];
-        bool is_long = cell[-2].has_leader && cell[-2].term == cell->term;
+        bool is_long = cell[-3].has_leader && cell[-3].term == cell->term;
         if (is_long && cell[1].has_leader && cell[1].term != cell->term) cell->has_leader = false;
     }
 }
@@ -155,19 +155,23 @@ static bool put_label(const struct columns *columns, int begin, int end, const c
     return true;
 }
 
-/* Label a period with the longest text that fits. */
+/* Label a period with the longest text that leaves some of the bar visible. Without its bar, a
+ * term would seem to have no leader. */
 static void label_period(const struct columns *columns, int begin, int end)
 {
-    static const char *const forms[][2] = { { " term ", " " }, { " t", " " }, { "t", "" } };
+    static const struct {
+        const char *before, *after;
+        int bar; /* the least number of columns for the bar */
+    } forms[] = { { " term ", " ", 3 }, { " t", " ", 1 }, { "t", "", 1 } };
     char label[32];
     if (!columns->cell[begin].has_leader) {
         put_label(columns, begin, end, " no leader ");
         return;
     }
     for (size_t i = 0; i < COUNT(forms); i++) {
-        snprintf(label, sizeof(label), "%s%" PRIu64 "%s", forms[i][0], columns->cell[begin].term,
-                 forms[i][1]);
-        if (put_label(columns, begin, end, label)) return;
+        snprintf(label, sizeof(label), "%s%" PRIu64 "%s", forms[i].before,
+                 columns->cell[begin].term, forms[i].after);
+        if (put_label(columns, begin, end - forms[i].bar, label)) return;
     }
 }
 
