@@ -84,7 +84,7 @@ static void forced_timeout_begins_an_episode(void **state)
     struct view *view = new_view(model, true);
     feed_add(&model->feed, &(struct trace_event){
                                .kind = TRACE_TIMEOUT_FORCED, .self = 4, .time_ns = 5 * NS_PER_S });
-    assert_pane(model, view, "\n\n  5.000  peer 4 times out early, forced by \"timeout 4\"");
+    assert_pane(model, view, "\n\n  5.000  peer 4 is forced to time out by a command\n");
     free(view);
     free(model);
 }
@@ -146,6 +146,24 @@ static void only_the_key_word_has_a_color(void **state)
         assert_int_equal(cell & (A_CHARTEXT | A_BOLD), line[x]);
         assert_int_equal(PAIR_NUMBER(cell), ink_pair(&view->theme, ink));
     }
+    delwin(area.window);
+    free(view);
+    free(model);
+}
+
+static void both_words_of_a_step_down_have_a_color(void **state)
+{
+    UNUSED(state);
+    const struct sentence sentence = { .text = "steps down: peer 2 has term 2", .ink = INK_WARN };
+    struct model *model = scene_story();
+    struct view *view = new_view(model, true);
+    view->theme.scheme = VIZ_256;
+    struct area area = { .window = newpad(1, 56), .theme = &view->theme, .rows = 1, .columns = 56 };
+    put_sentence(&area, 0, 0, &sentence, sentence.text, (int)strlen(sentence.text));
+    for (int x = 0; sentence.text[x] != '\0'; x++)
+        assert_int_equal(
+            PAIR_NUMBER(mvwinch(area.window, 0, x)),
+            ink_pair(&view->theme, x < (int)strlen("steps down") ? INK_WARN : INK_PLAIN));
     delwin(area.window);
     free(view);
     free(model);
@@ -272,6 +290,7 @@ int main(void)
     GROUP_TEST(key_f_opens_the_details);
     GROUP_TEST(side_pane_leaves_out_the_rejections_of_a_split_vote);
     GROUP_TEST(only_the_key_word_has_a_color);
+    GROUP_TEST(both_words_of_a_step_down_have_a_color);
     GROUP_TEST(short_isolation_also_deposes_the_leader);
     GROUP_TEST(side_pane_keeps_separate_commits_and_hides_the_clock);
     GROUP_TEST(times_have_no_leading_zeros);

@@ -384,7 +384,7 @@ static void describe(struct out *out, const struct trace_event *event)
         if (event->other != PEER_NONE) out_add(out, ", with a vote for %u", event->other);
         else if (event->term > 0) out_add(out, ", with no vote");
         break;
-    case TRACE_TIMEOUT_FORCED: out_add(out, "times out early"); break;
+    case TRACE_TIMEOUT_FORCED: out_add(out, "is forced to time out by a command"); break;
     case TRACE_APPLIED: out_add(out, "applies entries up to %llu", U(event->applied_index)); break;
     default: trace_event_text(event, out->text, out->size); break;
     }
@@ -397,9 +397,8 @@ void feed_describe(struct out *out, const struct trace_event *event, peer_set pe
     if (peer_count(peers) > 1) trace_text_make_plural(text, sizeof(text));
     out_add(out, "%s", text);
     if (event->kind != TRACE_TIMEOUT_FORCED) return;
-    out_add(out, ", forced by \"timeout ");
+    out_add(out, ": timeout ");
     out_peers(out, peers);
-    out_add(out, "\"");
 }
 
 bool feed_describe_range(struct out *out, const struct feed_line *line)

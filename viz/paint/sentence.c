@@ -443,11 +443,12 @@ static const char *find_key_word(const struct sentence *sentence, int *length)
     const char *verb = sentence->text + sentence->subject_length, *word = NULL;
     if (sentence->kind == TRACE_BECAME_LEADER) word = strstr(verb, "leader of");
     if (sentence->kind == TRACE_BECAME_CANDIDATE) word = strstr(verb, "candidate");
+    if (sentence->kind == TRACE_TIMEOUT_FORCED) word = strstr(verb, "forced");
     if (sentence->kind == TRACE_PLAN_STEP && (word = strstr(verb, ": ")) != NULL) word += 2;
     if (word == NULL) word = verb;
     *length = (int)strcspn(word, " :,");
     for (size_t i = 0; i < COUNT(verbs); i++)
-        if (text_begins_with_word(word, verbs[i])) *length = (int)strlen(verbs[i]);
+        if (strncmp(word, verbs[i], strlen(verbs[i])) == 0) *length = (int)strlen(verbs[i]);
     return word;
 }
 
