@@ -225,6 +225,19 @@ static void citation_stays_in_one_row(void **state)
     assert_string_equal(text, "[Raft 5.3].");
 }
 
+static void name_stays_in_one_row(void **state)
+{
+    UNUSED(state);
+    const char *text = "It is over. Peer 5 appends its entry 1 and then has 2 entries.";
+    static const char *const rows[] = { "It is over.", "Peer 5 appends", "its entry 1 and",
+                                        "then has 2" };
+    int length;
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        assert_memory_equal(text_wrap_next(&text, 16, &length), rows[i], strlen(rows[i]));
+        assert_int_equal(length, strlen(rows[i]));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -237,6 +250,7 @@ int main(void)
         cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),
         cmocka_unit_test(only_the_opening_page_offers_the_other_lessons),
         cmocka_unit_test(citation_stays_in_one_row),
+        cmocka_unit_test(name_stays_in_one_row),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,6 +3,7 @@
 
 #include "viz/model/entries.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,6 +35,21 @@ uint32_t explanation_find_cause(const struct explanation *explanation)
     return cause;
 }
 
+size_t explanation_keep_name(const char *text, size_t end)
+{
+    static const char *const words[] = { "peer", "peers", "leader", "candidate", "entry", "entries",
+                                         "term", "terms", "index",  "section",   "figure" };
+    if (text[end] != ' ' || !isdigit((unsigned char)text[end + 1])) return end;
+    const char *space = memrchr(text, ' ', end);
+    if (space == NULL || space == text) return end;
+    const char *word = space + 1 + (space[1] == '(');
+    size_t length = (size_t)(text + end - word);
+    for (size_t i = 0; i < COUNT(words); i++)
+        if (strlen(words[i]) == length && strncasecmp(word, words[i], length) == 0)
+            return (size_t)(space - text);
+    return end;
+}
+
 /* Return how many bytes of a step fit in three rows of the smallest screen. */
 static size_t fitting_bytes(const char *text)
 {
@@ -43,7 +59,7 @@ static size_t fitting_bytes(const char *text)
         size_t end = at + COLUMNS;
         if (end >= length) return length;
         while (end > at && text[end] != ' ') end--;
-        at = end + 1;
+        at += explanation_keep_name(text + at, end - at) + 1;
     }
     return at - 1;
 }

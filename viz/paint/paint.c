@@ -163,6 +163,7 @@ const char *text_wrap_next(const char **text, size_t width, int *length)
     if (end > width) {
         for (end = width; end > width / 2 && row[end] != ' ';) end--;
         if (row[end] != ' ') end = width; /* split a word that is longer than a row */
+        end = explanation_keep_name(row, end);
         /* keep a citation such as [Raft 5.3] in one row */
         const char *open = memrchr(row, '[', end);
         if (open != NULL && open > row + 1 && open[-1] == ' ' &&
