@@ -159,8 +159,8 @@ static void all_lost_writes_are_named(void **state)
         "wait 1s\nheal\nwait 1s\n",
         (const char *[]){
             "Why entries 2..3 were lost", "appends entries 2..3 (\"a\", \"b\") in",
-            "peer 1 deletes entries 2..3 (\"a\", \"b\"). Peer 2 also deletes entry 2.",
-            "no client got \"ok\" for them", NULL });
+            "peer 1 deletes entries 2..3 (\"a\", \"b\") and takes the current leader's. ",
+            "Peer 2 also deletes entry 2.", "no client got \"ok\" for them", NULL });
     assert_explanation("at 1s load put 50/s\npartition 1 2 | rest\nwait 1s\nheal\nwait 1s\n",
                        (const char *[]){ "Leader 1 appends entries 2..", " (k", "=c",
                                          " more) in term 1", "Peer 2 also deletes entries 2..",
@@ -169,7 +169,7 @@ static void all_lost_writes_are_named(void **state)
     assert_explanation(
         "at 1s isolate 1\npropose a on 1\ntimeout 2\nwait 100ms\npartition 1 | 2 | rest\n"
         "propose b on 2\npropose c on 2\nwait 1300ms\nheal\nwait 1s\n",
-        (const char *[]){ "peer 1 deletes entry 2 (\"a\"). ",
+        (const char *[]){ "peer 1 deletes entry 2 (\"a\") and takes the current leader's. ",
                           "Peer 2 also deletes entries 3..4 (\"b\", \"c\").", NULL });
 }
 
@@ -180,8 +180,8 @@ static void failure_ends_with_what_correct_raft_does(void **state)
     struct explanation steps;
     assert_true(proof_explain(recording, &steps));
     assert_phrases(steps.step[steps.count - 1].text,
-                   (const char *[]){ "In correct Raft, ", "own term", "noop", "5.4.2",
-                                     "the bug is the counting", NULL });
+                   (const char *[]){ "In correct Raft, ", "own term", "all earlier ones", "5.4.2",
+                                     "no noop", "not the bug", NULL });
     /* without a cause, only a broken property gets such a step */
     struct proof proof = { .end = 1 };
     steps.count = 0;
@@ -326,13 +326,13 @@ static void lost_write_is_explained(void **state)
                                          "@2> term 1 is deleted on 1 2\n", NULL });
     assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
-        (const char *[]){ "Why \"1\" was lost\nLeader 1 is cut off",
-                          "wins term 2. Peer 1 has not heard", "Leader 1 appends entry 2",
-                          "cut off from the majority", "All links work now", "steps down",
-                          "a different entry 2 (a noop)", "peer 1 deletes entry 2",
-                          "Peer 2 also deletes entry 2", "now have leader",
-                          "only 2 of 5 peers and was never committed",
-                          "no client got \"ok\" for it. That makes the loss safe", NULL });
+        (const char *[]){
+            "Why \"1\" was lost\nLeader 1 is cut off", "wins term 2. Peer 1 has not heard",
+            "Leader 1 appends entry 2", "cut off from the majority", "All links work now",
+            "steps down", "sends entry 2 (a noop) from term 2. ",
+            "Same index, different term: peer 1 deletes entry 2", "Peer 2 also deletes entry 2",
+            "now have leader", "only 2 of 5 peers and was never committed",
+            "no client got \"ok\" for it. That makes the loss safe", NULL });
     assert_explanation(
         "at 1s isolate 1\npropose 1\nwait 1s\nput a b\nkill 2 3 4 5\nrestart 2 3 4 5\nwait 1s\nput "
         "c d\nheal\nwait 1s\n",

@@ -24,6 +24,11 @@ static void record_entry(void *context, uint32_t peer, uint64_t index, const str
 
 struct recording *record_faults(const char *faults)
 {
+    return record_seed(3, faults);
+}
+
+struct recording *record_seed(uint32_t seed, const char *faults)
+{
     struct recording_header head = { .peers = 5,
                                      .election_min_ns = 150 * NS_PER_MS,
                                      .election_max_ns = 300 * NS_PER_MS };
@@ -34,8 +39,8 @@ struct recording *record_faults(const char *faults)
                                     .observer.context = &recorder };
     struct sim_outcome outcome;
     char plan[512];
-    snprintf(plan, sizeof(plan), "cluster 5 seed 3\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
-             faults);
+    snprintf(plan, sizeof(plan), "cluster 5 seed %u\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
+             seed, faults);
     simulate_plan(&config, plan, NULL, &outcome);
     assert_int_equal(outcome.end, PLAN_DONE);
     return recorder.recording;

@@ -14,6 +14,8 @@ struct replay {
 
 /* Return the recording of a plan in which peer 1 leads five peers at first. The caller frees it. */
 struct recording *record_faults(const char *faults);
+/* Do the same with a chosen seed. */
+struct recording *record_seed(uint32_t seed, const char *faults);
 /* Return the recording that `ringside bugs NAME --play` shows. The caller frees it. */
 struct recording *record_bug(const char *name);
 /* Return the recording in a file. The caller frees it. */

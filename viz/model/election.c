@@ -273,12 +273,13 @@ static void add_command(struct explanation *steps, const struct recording *recor
     out_add(&out, " time out early.");
 }
 
-/* Add the moment when the first candidate's timer was last reset, or the last fault or the old
- * leader's win if that is later. */
+/* Add the moment of the last timer reset before the first candidacy, or the last fault or the old
+ * leader's win if that is later. Heartbeats that are still in flight after a fault reset timers,
+ * so at an earlier moment, another peer may have less time left than the first candidate. */
 static void add_race(struct explanation *steps, const struct recording *recording,
                      const struct extent *extent, struct model *model)
 {
-    struct trace_event first;
+    struct trace_event first, event;
     recording_event(recording, extent->first, &first);
     if (first.kind != TRACE_BECAME_CANDIDATE) return;
     if (first.waited_ns == 0) {
@@ -290,6 +291,8 @@ static void add_race(struct explanation *steps, const struct recording *recordin
     uint64_t fault = recording_find(recording, extent->first, true, STOP_FAULT);
     if (fault < extent->first) at = MAX_OF(at, fault);
     if (at >= extent->first) return;
+    for (uint64_t next = at + 1; next < extent->first; next++)
+        if (recording_event(recording, next, &event) && event.kind == TRACE_TIMER_RESET) at = next;
     at = skip_effects(recording, at, extent->first);
     struct explanation_step step = {
         at, time_ns, .peers = explanation_peer(first.self) | explanation_peer(extent->old_leader)

@@ -187,7 +187,7 @@ static void explain_rejection(struct loss *loss)
     else
         out_add(&out, " to be from term %llu (prevLogTerm), but peer %u's is from term %llu.",
                 U(event.prev_term), event.self, U(event.own_term));
-    out_add(&out, " The peer rejects it, so the leader retries with earlier entries.");
+    out_add(&out, " It is refused, so the leader retries with earlier entries.");
 }
 
 /* Name the other peers that delete entries, and the commands that have not been named yet. */
@@ -230,14 +230,13 @@ static void explain_deletion(struct loss *loss)
     uint64_t term =
         leader >= 1 && leader <= state->peers ? state_term_at(state, leader, loss->index) : 0;
     if (term != 0 && term != loss->term) {
-        out_add(&out, "Leader %u sends a different ", leader);
+        out_add(&out, "Leader %u sends ", leader);
         put_entry(&out, loss, leader, loss->index);
-        out_add(&out, ", from term %llu. ", U(term));
+        out_add(&out, " from term %llu. Same index, different term: ", U(term));
     }
-    out_add(&out, "The leader with the higher term wins a conflict, so peer %u deletes ",
-            loss->deletion.self);
+    out_add(&out, "%s %u deletes ", out.length > 0 ? "peer" : "Peer", loss->deletion.self);
     put_lost(&out, loss, loss->deletion.self, loss->index, loss->deletion.last_index);
-    out_add(&out, ".");
+    out_add(&out, " and takes the current leader's.");
     put_other_deleters(&out, loss);
 }
 
@@ -350,6 +349,27 @@ static void define_noop(struct explanation *steps)
             return;
 }
 
+/* Give the reason for the "refused" arrows in each step that shows them and has room. */
+static void explain_refusals(struct loss *loss, struct explanation_step *step)
+{
+    const struct in_flight *in_flight = &loss->model->cluster.in_flight;
+    recording_show(loss->recording, step->position, loss->model);
+    for (uint32_t i = 0; i <= in_flight->count && strstr(step->text, "refused") == NULL; i++) {
+        /* the message that has just arrived is also drawn */
+        if (i == in_flight->count && in_flight->ended_count == 0) return;
+        const struct message_event *reply =
+            i < in_flight->count
+                ? &in_flight->transit[i].sent
+                : &in_flight->ended[(in_flight->ended_count - 1) % IN_FLIGHT_ENDED].sent;
+        if (reply->kind != MESSAGE_APPEND_REPLY || reply->granted) continue;
+        if (reply->term != loss->deletion.term) continue;
+        explanation_append(step,
+                           reply->to == loss->deletion.other
+                               ? "A request is refused if it does not match the follower's log."
+                               : "Requests from the old term are refused.");
+    }
+}
+
 static void add_deletion(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
     const struct status_page *page = &loss->model->cluster.peer[event->self].page;
@@ -412,6 +432,7 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     explain_safety(&loss, explain_repair(&loss, find_replacement(&loss)));
     put_title(&loss);
     define_noop(steps);
+    for (uint32_t i = 0; i < steps->count; i++) explain_refusals(&loss, &steps->step[i]);
     explanation_define_value(steps);
     explanation_shorten(steps);
     model_free(loss.model);

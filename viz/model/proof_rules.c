@@ -127,8 +127,8 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
     },
     [MUST_COMMIT_OWN_TERM] = {
         "a leader counts copies only for entries of its own term (section 5.4.2, Figure 8).",
-        "a leader counts copies only for its own term's entries, which commit older ones. A noop "
-        "(an empty entry) only speeds that up (section 5.4.2).",
+        "a leader counts copies only for entries of its own term. Committing such an entry also "
+        "commits all earlier ones (section 5.4.2).",
     },
     [MUST_COMMIT_MAJORITY] = {
         "more than half of all peers store an entry before it is committed (section 5.3).",

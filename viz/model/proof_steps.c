@@ -575,8 +575,9 @@ static bool describe_proof(const struct recording *recording, const struct proof
     bool fits = steps->count <= STORY_STEPS + 1 + loss_steps;
     proof_add_remedy(steps, recording, proof, story.cause.rule);
     if (story.cause.rule == &raft_rules[MUST_COMMIT_OWN_TERM] && recording_omits_noops(recording))
-        explanation_append(&steps->step[steps->count - 1],
-                           "This run has noops switched off, but the bug is the counting.");
+        explanation_append(
+            &steps->step[steps->count - 1],
+            "Here, new leaders append no noop (empty entry), but that is not the bug.");
     return fits;
 }
 

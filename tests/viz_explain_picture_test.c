@@ -1,0 +1,68 @@
+/* tests/viz_explain_picture_test.c - the text of a step agrees with the picture next to it. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/stories.h"
+#include "viz/view/playback.h"
+
+/* The fault strikes while heartbeats are in flight, and they reset timers when they arrive. */
+static void first_step_names_the_peer_with_the_least_time_left(void **state)
+{
+    UNUSED(state);
+    for (uint32_t seed = 1; seed <= 100; seed++) {
+        char plan[128];
+        snprintf(plan, sizeof(plan), "at 500ms delay 5ms..40ms on all\nat %ums %s 1\nwait 1s\n",
+                 1000 + seed, seed % 2 == 0 ? "kill" : "isolate");
+        struct replay replay = replay_open(record_seed(seed, plan));
+        const struct cluster_state *cluster = &replay.model->cluster;
+        assert_true(playback_explain(replay.view, replay.recording));
+        playback_show(replay.view, replay.model);
+        const char *text = replay.view->playback.explanation.step[0].text;
+        const char *name = strstr(text, "and peer ");
+        name = name != NULL ? name + strlen("and ") : text; /* "Peer 2 has not won" */
+        uint32_t first = (uint32_t)strtoul(name + strlen("peer "), NULL, 10);
+        assert_in_range(first, 2, cluster->peers);
+        for (uint32_t id = 2; id <= cluster->peers; id++)
+            if (state_timer_left_ns(cluster, id) < state_timer_left_ns(cluster, first))
+                fail_msg("seed %u: peer %u has less time left than peer %u", seed, id, first);
+        replay_close(&replay);
+    }
+}
+
+static void refused_arrows_are_explained(void **state)
+{
+    UNUSED(state);
+    uint32_t shown = 0;
+    for (uint32_t seed = 1; seed <= 20; seed++) {
+        struct replay replay = replay_open(
+            record_seed(seed, "at 1s delay 5ms..10ms on all\npartition 1 2 | rest\npropose 1\n"
+                              "wait 1s\nput a b\nheal\nwait 1s\n"));
+        const struct explanation *steps = &replay.view->playback.explanation;
+        assert_true(playback_explain(replay.view, replay.recording));
+        for (uint32_t i = 0; i < steps->count; i++) {
+            playback_show(replay.view, replay.model);
+            char *frame = frame_text(replay.model, replay.view, 80, 24);
+            bool is_shown = strstr(frame, "refused") != NULL;
+            if (is_shown && strstr(steps->step[i].text, "refused") == NULL)
+                fail_msg("seed %u: %s", seed, steps->step[i].text);
+            shown += is_shown;
+            free(frame);
+            playback_turn_step(replay.view, false);
+        }
+        replay_close(&replay);
+    }
+    assert_true(shown > 0);
+}
+
+int main(void)
+{
+    GROUP_TEST(first_step_names_the_peer_with_the_least_time_left);
+    GROUP_TEST(refused_arrows_are_explained);
+    frames_open();
+    int failed = group_run("explanation pictures");
+    frames_close();
+    return failed;
+}
