@@ -49,6 +49,25 @@ static void clock_stops_once(void **state)
     free(model);
 }
 
+static void split_vote_waits_for_its_last_reply(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_split_vote();
+    struct in_flight *in_flight = &model->cluster.in_flight;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, true);
+    view->auto_stop.at_split_vote = true;
+    model->cluster.clock.rate_ppm = PPM;
+    in_flight->transit[0].sent =
+        (struct message_event){ .from = 3, .to = 1, .kind = MESSAGE_VOTE_REPLY };
+    in_flight->count = 1;
+    assert_false(auto_stop_check(view, model));
+    in_flight->count = 0;
+    assert_true(auto_stop_check(view, model));
+    free(view);
+    free(model);
+}
+
 /* Press `keys`, and wait until the dashboard shows `text`. Ctrl-L would clear the message. */
 static void type_and_await(struct terminal *terminal, const char *keys, const char *text)
 {
@@ -73,6 +92,7 @@ static void dashboard_freezes_at_the_split_vote(void **state)
 int main(void)
 {
     GROUP_ROWS(stop_rows, name, clock_stops_once);
-    const struct CMUnitTest live[] = { IN_SANDBOX(dashboard_freezes_at_the_split_vote) };
+    const struct CMUnitTest live[] = { cmocka_unit_test(split_vote_waits_for_its_last_reply),
+                                       IN_SANDBOX(dashboard_freezes_at_the_split_vote) };
     return cmocka_run_group_tests(live, NULL, NULL) + group_run("auto stop");
 }

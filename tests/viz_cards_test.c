@@ -98,8 +98,9 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     model->cluster.peer[1].page.votes = peer_bit(1);
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
+    find_in_frame(model, view, " 1 2 3 4 5   has 1 ");
     assert_int_equal(find_in_frame(model, view, "│ ━").y,
-                     find_in_frame(model, view, "● ○ ○ ○ ○  2 more").y + 1);
+                     find_in_frame(model, view, "● ○ ○ ○ ○ needs 3").y + 1);
     free(view);
     free(model);
 }

@@ -459,7 +459,7 @@ static void leader_shows_its_votes_for_a_while(void **state)
     model->cluster.peer[2].page.votes = peer_bit(1) | peer_bit(2);
     assert_shows(model, "●", false); /* it has already replicated a command */
     model->cluster.peer[2].page.last_index = 1;
-    assert_shows(model, " 1 2 3       votes ", true);
+    assert_shows(model, " 1 2 3      ", true);
     assert_shows(model, "│ ● ● ○     elected", true);
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;

@@ -28,6 +28,8 @@ static const struct bar_row {
       " 00:12\n         | partition    | kill 3\n" },
     { "a heal differs from a cut", "4", "/           h         + ", 2,
       "\n       | partition | heal    | restart 3\n" },
+    { "a fault gives up its peers before its tick", "4", "+         h ", 2,
+      "\n       | restart | heal\n" },
     { "two close faults share a label", "4", "h  + ", 2, "\n       | heal, restart 4\n" },
     { "a label without room has only verbs", "4", "h  +            x ", 2,
       "\n       | heal, restart | kill 2\n" },

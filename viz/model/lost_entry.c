@@ -275,7 +275,7 @@ static void put_survivor(struct out *out, const struct loss *loss)
         return;
     out_add(out, " Its ");
     put_entry(out, loss, write->self, write->last_index);
-    out_add(out, " survives: a majority stored it, so it is committed.");
+    out_add(out, " survives: a majority stored it in the leader's own term.");
 }
 
 /* Add the moment at which the peers have all entries and commits that the leader had at `position`,

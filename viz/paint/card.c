@@ -200,7 +200,7 @@ static int vote_pitch(const struct card *card, int width)
     return 2 * (int)card->model->cluster.peers - 1 <= width ? 2 : 1;
 }
 
-/* Draw the votes from column x. If there is room, say how many are missing, or that they sufficed.
+/* Draw the votes from column x. If there is room, say how many are needed, or that they sufficed.
  * Return false if there are no votes to show. */
 static bool paint_votes(const struct card *card, const struct area *body, int y, int x)
 {
@@ -213,24 +213,24 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
         return false;
     put_votes(body, y, x, width, card->model, card->id, pitch);
     uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
-    int length = votes < needed ? snprintf(count, sizeof(count), "%u more", needed - votes)
+    int length = votes < needed ? snprintf(count, sizeof(count), "needs %u", needed)
                                 : snprintf(count, sizeof(count), "elected");
     if (pitch * (peers - 1) + 1 + length < width)
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
     return true;
 }
 
-/* Draw the voters' numbers, which belong above the votes. */
+/* Draw the voters' numbers, which belong above the votes, and a candidate's count of votes. */
 static void paint_voters(const struct card *card, const struct area *body, int y)
 {
-    const struct cluster_state *cluster = &card->model->cluster;
-    bool has_won = 2 * peer_count(state_votes(&cluster->peer[card->id])) > cluster->peers;
-    const char *heading = has_won ? "votes" : "needs";
-    int peers = (int)cluster->peers;
+    char count[32];
+    const struct model_peer *peer = &card->model->cluster.peer[card->id];
+    int peers = (int)card->model->cluster.peers;
     for (int i = 0; i < peers && peers <= 9 && vote_pitch(card, body->columns) == 2; i++)
         put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
-    if (2 * peers + (int)strlen(" elected") - 1 <= body->columns)
-        put_text(body, y, body->columns - (int)strlen(heading), INK_QUIET, "%s", heading);
+    int width = snprintf(count, sizeof(count), "has %u", peer_count(state_votes(peer)));
+    if (peer->page.role == CANDIDATE && 2 * peers + width < body->columns)
+        put_text(body, y, body->columns - width, INK_PLAIN, "%s", count);
 }
 
 /* Draw the label in row y. Return false if there is none. */

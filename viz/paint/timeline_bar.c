@@ -221,11 +221,12 @@ static int describe(const struct timeline_faults *faults, uint32_t verbs, char l
     return TICK + (int)strlen(label);
 }
 
-/* Return the columns that a label should get: enough for a single fault, or for two verbs. */
+/* Return the columns that a label should get: enough for two verbs. A fault gives up its peers
+ * before it gives up its own tick. */
 static int least_width(const struct timeline_faults *faults)
 {
     char label[LABEL_SIZE];
-    return describe(faults, faults->count == 1 ? IN_FULL : 2, label);
+    return describe(faults, 2, label);
 }
 
 /* Draw the faults of the columns from `begin` up to `end`. The labels stay between `left` and
@@ -243,7 +244,8 @@ static void label_faults(const struct columns *columns, int begin, int end, int 
         last = last == NULL ? groups : last + 1;
         *last = (struct group){ x, columns->cell[x].faults };
         for (;; last--) {
-            int rightmost = right - least_width(&last->faults);
+            int rightmost =
+                right - describe(&last->faults, last->faults.count == 1 ? IN_FULL : 2, label);
             last->x = MAX_OF(MIN_OF(last->x, rightmost), left);
             if (last == groups) break;
             if (last[-1].x + least_width(&last[-1].faults) + GAP <= last->x) break;

@@ -25,11 +25,26 @@ bool auto_stop_is_armed(const struct view *view, const struct model *live)
            !view->past && !model_is_stopped(live);
 }
 
+/* Return true if a vote request or its reply is on its way to a running peer. */
+static bool votes_are_in_flight(const struct cluster_state *cluster)
+{
+    for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, IN_FLIGHT_MAX); i++) {
+        const struct message_event *sent = &cluster->in_flight.transit[i].sent;
+        if ((sent->kind != MESSAGE_VOTE_REQUEST && sent->kind != MESSAGE_VOTE_REPLY) ||
+            sent->to > cluster->peers)
+            continue;
+        if (cluster->peer[sent->to].process.alive && !cluster->peer[sent->to].process.paused)
+            return true;
+    }
+    return false;
+}
+
 /* Return the latest moment that a peer has reached since the last call. */
 static enum moment find_news(struct auto_stop *stop, const struct cluster_state *cluster)
 {
     uint64_t split_term;
-    peer_set split = summary_split_vote(cluster, &split_term);
+    /* a split vote looks unfinished until the candidates have their replies */
+    peer_set split = votes_are_in_flight(cluster) ? 0 : summary_split_vote(cluster, &split_term);
     enum moment news = NO_MOMENT;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct status_page *page = &cluster->peer[id].page;
