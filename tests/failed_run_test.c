@@ -31,7 +31,7 @@ static void steps_have_a_title_and_plain_words(void **state)
     }
     const char *page = RUN("play", path, "--html", "-").out;
     assert_contains(page, " wins term 2. Peer 1 has not heard");
-    assert_contains(page, "sends a different entry 2 (a noop), from term 2.");
+    assert_contains(page, "sends entry 2 (a noop) from term 2. Same index, different term: ");
     assert_contains(page, ". A noop is the empty entry");
     RUN("sim", "--bug", "commit-by-counting", "--record", path,
         "plans/bugs/commit-by-counting.plan");

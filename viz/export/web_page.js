@@ -568,7 +568,7 @@ function listEvents() {
     if (kind === "l" && rows.findLast(row => row.kind === "w" || row.text === text)?.kind === "l") continue;
     if (kind !== "e" || !term) { rows.push({ frame, kind, text, time }); continue; }
     let isForced = false;
-    while (/times? out early/.test(rows.at(-1)?.text) && time - rows.at(-1).time < 0.1) isForced = !!rows.pop();
+    while (/forced to time out/.test(rows.at(-1)?.text) && time - rows.at(-1).time < 0.1) isForced = !!rows.pop();
     const row = rows.findLast(row => row.term === term) ?? rows[rows.push({ frame, term, peers: new Set() }) - 1];
     row.isForced ||= isForced;
     JSON.parse(state).peers.forEach((peer, i) => peer.term === term && /candidate|leader/.test(peer.role) && row.peers.add(i + 1));

@@ -69,6 +69,15 @@ static void add_details(json_t *json, const struct model *model, uint32_t id, ui
                                            "cutOff", summary_cut_off(&model->cluster, id)));
 }
 
+/* Return true if the logs fill the picture. They then show a deleted entry inside the cell that has
+ * replaced it, so an answer about entries that were not replaced keeps the usual picture. */
+static bool shows_only_logs(const struct model *model, const struct view *view)
+{
+    for (uint32_t id = 1; id <= model->cluster.peers && strip_answered(view) != NULL; id++)
+        if (entries_deleted_term(model, id, model->cluster.log_end + 1) != 0) return false;
+    return view->pane == PANE_LOG;
+}
+
 /* Add the entries that a peer has recently deleted, each as [column, term, command]. */
 static void add_deleted(json_t *json, const struct model *model, uint32_t id, uint64_t first)
 {
@@ -144,7 +153,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "hasClientEntry", json_true());
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
-    if (view->pane == PANE_LOG) add_details(json, model, id, first);
+    if (shows_only_logs(model, view)) add_details(json, model, id, first);
     else if (strip_answered(view) != NULL) add_deleted(json, model, id, first);
     if (has_commands(model, view))
         json_object_set_new(json, "commands", commands_json(model, id, first));
@@ -232,7 +241,7 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
                           : cluster->page.missed > 0 ? "unverified"
                                                      : "safe";
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
-                              "onlyLogs", view->pane == PANE_LOG, "first", (json_int_t)first,
+                              "onlyLogs", shows_only_logs(model, view), "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));
     json_object_set_new(state, "colors", colors_json(cluster));
     json_object_set_new(state, "groups", groups_json(cluster));
