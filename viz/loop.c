@@ -29,6 +29,9 @@
 #include <unistd.h>
 
 #define DOUBLE_CLICK_NS (3 * NS_PER_S / 10)
+/* The time between frames under full load. Drawing takes CPU time from the peers, and nobody can
+ * read numbers that change more often. A key still draws a frame at once. */
+#define BUSY_PERIOD_NS (NS_PER_S / 5)
 
 static struct saved_terminal saved;
 static struct terminal_input input;
@@ -357,10 +360,8 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         if (now_ns >= view->message_until_ns) view->message[0] = L'\0';
         /* the first frame waits for the background color, so that it has the right colors */
         if (!terminal_reply_is_due(&input)) draw_frame(scene, view);
-        /* under heavy load, halve the frame rate: drawing takes CPU time from the peers, and the
-         * screen changes too fast to read anyway */
-        uint64_t pause_ns =
-            scene->reader != NULL && scene->reader->is_busy ? 2 * period_ns : period_ns;
+        bool is_busy = scene->reader != NULL && scene->reader->is_busy;
+        uint64_t pause_ns = is_busy ? MAX_OF(period_ns, BUSY_PERIOD_NS) : period_ns;
         int reply_fd = view->replies_pending > 0 ? options->reply_fd : -1;
         if (!sleep_until(now_ns + pause_ns, reply_fd, scene, view)) break;
         send_commands(view, scene, scene->live, options);

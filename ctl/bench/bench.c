@@ -49,9 +49,8 @@ const struct bench benches[] = {
       3, 0, 0, "process", NULL, "1.15 x theory", bench_failover },
     { "peers-63", "time from the start of 63 peers to their first commit", 63, 1, 1, "process",
       NULL, "works", bench_many_peers },
-    { "dashboard",
-      "120x40 dashboard at 20 frames/s on a busy cluster; ratio: commits with and without it", 5,
-      64, 1024, "process", NULL, ">= 0.98, < 5 %", bench_dashboard },
+    { "dashboard", "120x40 dashboard on a busy cluster; ratio: commits with and without it", 5, 64,
+      1024, "process", NULL, ">= 0.98, < 5 %", bench_dashboard },
     { "check-keys",
       "`check` of 100,000 operations by 20 clients on 50 keys; ratio to the time for reading the "
       "file",

@@ -51,7 +51,8 @@ static uint64_t drain(int terminal)
 }
 
 struct phases {
-    uint64_t commits[2], ns[2], cpu_ns, bytes; /* [0] is without the dashboard, [1] is with it */
+    uint64_t commits[2], ns[2]; /* [0] is without the dashboard, [1] is with it */
+    uint64_t cpu_ns, bytes, frames;
     double ratio[PAIRS]; /* ratio of the commit rates in two consecutive phases */
 };
 
@@ -65,7 +66,9 @@ static double run_phase(struct supervisor *supervisor, uint32_t leader, int term
     uint64_t started_ns = real_now_ns(), cpu_ns = process_cpu_ns(dashboard);
     while (real_now_ns() - started_ns < PHASE_NS) {
         supervisor_poll(supervisor, real_now_ns() + 10 * NS_PER_MS);
-        phases->bytes += drain(terminal);
+        uint64_t bytes = drain(terminal); /* at most one frame, because they are 50 ms apart */
+        phases->bytes += bytes;
+        phases->frames += bytes > 0;
     }
     cluster_read_status(supervisor->cluster, leader, &after);
     uint64_t commits = after.commit_index - before.commit_index, ns = real_now_ns() - started_ns;
@@ -118,7 +121,7 @@ err_t bench_dashboard(const struct bench *bench, struct figures *figures)
     figures->ops_per_s = with * 1e9;
     figures->ratio = bench_median(phases.ratio, PAIRS);
     figures->cpu_percent = (double)phases.cpu_ns * 100 / (double)phases.ns[1];
-    figures->bytes_per_frame = (double)phases.bytes / ((double)phases.ns[1] / 1e9 * FPS);
+    figures->bytes_per_frame = (double)phases.bytes / (double)MAX_OF(phases.frames, 1);
     bench_cluster_close(&cluster);
     return err;
 }

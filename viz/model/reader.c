@@ -8,9 +8,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Limits for RD3: the maximum number of events per read, the number of routine events that are
- * always shown, and the event rate above which messages are skipped. */
-enum { EVENTS_PER_READ = 1 << 19, ROUTINE_PER_READ = 2048, EVENTS_PER_S_MAX = 40000 };
+/* Limits for RD3: the maximum number of events per read, and the number of routine events that are
+ * always shown. */
+enum { EVENTS_PER_READ = 1 << 19, ROUTINE_PER_READ = 8192 };
+/* The events per second above which a cluster is busy, and above which messages are skipped.
+ * Reading all of them would only slow down the peers. */
+enum { BUSY_RATE = 8000, OVERLOAD_RATE = 40000 };
 #define RATE_WINDOW_NS NS_PER_S
 /* Short bursts of events, as in an election, do not count as a high rate. */
 #define BURST_NS (NS_PER_S / 20)
@@ -141,15 +144,14 @@ static void read_held(struct model *model, const struct region *region)
 
 /* ---- trace events ---- */
 
-/* Return true if there are too many events to show. Reading all messages would only slow down the
- * peers. Events that predate the first read do not count. The limit has hysteresis, so that
- * messages do not flicker on and off. */
-static bool is_overloaded(const struct reader *reader, uint64_t waiting)
+/* Return true if events have arrived at more than `rate` per second since the last read. If they
+ * did so before (`was_above`), half the rate is enough, so that the result does not flicker. */
+static bool is_above_rate(const struct reader *reader, double rate, bool was_above)
 {
     uint64_t now_ns = reader->model->now_ns, passed_ns = now_ns - MIN_OF(reader->read_ns, now_ns);
-    double limit = reader->is_busy ? EVENTS_PER_S_MAX / 2.0 : EVENTS_PER_S_MAX;
-    return !reader->record_only && reader->read_ns != 0 &&
-           (double)waiting * (double)NS_PER_S > limit * (double)MAX_OF(passed_ns, BURST_NS);
+    double waiting = (double)trace_merge_available(&reader->trace_merge);
+    double limit = (was_above ? rate / 2 : rate) * (double)MAX_OF(passed_ns, BURST_NS);
+    return !reader->record_only && reader->read_ns != 0 && waiting * (double)NS_PER_S > limit;
 }
 
 static void skip_messages(struct reader *reader)
@@ -185,8 +187,9 @@ static void read_events(struct reader *reader)
     struct trace_merge *merge = &reader->trace_merge;
     struct trace_event event;
     uint64_t missed = trace_merge_missed(merge);
-    reader->is_busy = is_overloaded(reader, trace_merge_available(merge));
-    if (reader->is_busy) skip_messages(reader);
+    reader->is_busy = is_above_rate(reader, BUSY_RATE, reader->is_busy);
+    reader->is_overloaded = is_above_rate(reader, OVERLOAD_RATE, reader->is_overloaded);
+    if (reader->is_overloaded) skip_messages(reader);
     uint64_t waiting = trace_merge_available(merge);
     reader->read_ns = model->now_ns;
     for (uint64_t taken = 0; taken < EVENTS_PER_READ && trace_merge_next(merge, &event); taken++) {

@@ -22,7 +22,8 @@ struct area area_part(const struct area *area, int y, int x, int rows, int colum
     return part;
 }
 
-int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t character)
+/* Fill in the cell of a character, and return its width. */
+static int make_cell(const struct area *area, enum ink ink, wchar_t character, cchar_t *cell)
 {
     wchar_t text[2] = { character, L'\0' };
     int width = character >= L' ' && character <= L'~' ? 1 : wcwidth(character);
@@ -30,15 +31,20 @@ int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t charac
         text[0] = L'?';
         width = 1;
     }
-    /* clip to the area (PA2) */
-    if (y < 0 || y >= area->rows || x < 0 || x + width > area->columns) return x + width;
     if (area->is_card) ink = ink_on_card(ink);
-    cchar_t cell;
     /* with 8 colors, bold would also change the color */
     attr_t bold = area->is_big && area->theme->scheme == VIZ_256 ? A_BOLD : 0;
-    setcchar(&cell, text, ink_attributes(area->theme, ink) | bold, ink_pair(area->theme, ink),
-             NULL);
-    mvwadd_wch(area->window, area->y + y, area->x + x, &cell);
+    setcchar(cell, text, ink_attributes(area->theme, ink) | bold, ink_pair(area->theme, ink), NULL);
+    return width;
+}
+
+int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t character)
+{
+    cchar_t cell;
+    int width = make_cell(area, ink, character, &cell);
+    /* clip to the area (PA2) */
+    if (y >= 0 && y < area->rows && x >= 0 && x + width <= area->columns)
+        mvwadd_wchnstr(area->window, area->y + y, area->x + x, &cell, 1);
     return x + width;
 }
 
@@ -141,7 +147,11 @@ int put_number(const struct area *area, int y, int x, enum ink ink, int width, u
 
 void put_fill(const struct area *area, int y, int x, int columns, enum ink ink, wchar_t character)
 {
-    for (int i = 0; i < columns; i++) put_char(area, y, x + i, ink, character);
+    cchar_t cell;
+    make_cell(area, ink, character, &cell);
+    if (y < 0 || y >= area->rows) return;
+    for (int i = MAX_OF(x, 0); i < MIN_OF(x + columns, area->columns); i++)
+        mvwadd_wchnstr(area->window, area->y + y, area->x + i, &cell, 1);
 }
 
 void put_colors(const struct area *area, int y, int x, int columns, enum ink ink)

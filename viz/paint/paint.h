@@ -113,6 +113,7 @@ int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph g
 struct area put_box(const struct area *area, enum ink ink);
 /* Draw a title on the top edge of a box, and a subtitle if it fits. `subtitle` may be NULL. */
 int put_title(const struct area *box, int x, const char *title, const char *subtitle);
+/* Repeat a character that is one column wide. */
 void put_fill(const struct area *area, int y, int x, int columns, enum ink ink, wchar_t character);
 /* Change the colors of text that is already drawn. */
 void put_colors(const struct area *area, int y, int x, int columns, enum ink ink);
