@@ -36,8 +36,8 @@ struct out explanation_add_step(struct explanation *explanation, const struct re
                                 struct explanation_step step);
 /* Return the number of the step with the cause. The explanation must have one. */
 uint32_t explanation_find_cause(const struct explanation *explanation);
-/* A row of `text` is about to end at the space at offset `end`. If that would split a name such as
- * "peer 5", return the offset of the space before the name. Otherwise, return `end`. */
+/* Return the offset at which to break a row of `text`: `end`, which is the offset of a space, or
+ * the previous space if a break at `end` would split a name such as "peer 5". */
 size_t explanation_keep_name(const char *text, size_t end);
 /* Put `text` after the text of a step. Return false and change nothing if the step would take more
  * than three rows of 80 columns. */

@@ -51,6 +51,11 @@ void model_event(struct model *model, const struct trace_event *event,
         timeline_set_split_vote(&model->timeline, true);
 }
 
+bool model_has_user_nodes(const struct model *model)
+{
+    return model->output[1].path[0] != '\0'; /* only they have a file for their output */
+}
+
 const struct failure_kind *model_broken_rule(const struct model *model)
 {
     const struct cluster_page *page = &model->cluster.page;

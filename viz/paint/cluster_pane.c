@@ -73,8 +73,8 @@ static void paint_long_labels(struct diagram *diagram)
     }
 }
 
-/* Return true if the step of an explanation is about other peers, and this one has no visible
- * message. */
+/* Return true if the current step of an explanation does not name a peer, and no message to or
+ * from that peer is visible. */
 static bool is_bystander(const struct diagram *diagram, uint32_t id)
 {
     for (uint32_t i = 0; i < diagram->messages; i++) {

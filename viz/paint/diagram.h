@@ -15,7 +15,7 @@ struct drawn_message {
     bool is_lost;
     bool is_stream; /* the mark stands for all entries, heartbeats and replies on a busy link */
 };
-/* A label next to a badge or on its edge, such as " isolated " or " out: drop 30% ". */
+/* A label in the last row of a card, such as " isolated " or " out: drop 30% ". */
 struct peer_label {
     char text[LABEL_MAX]; /* "" if the peer has no label */
     /* Faults that are too long for `text`, or "". They stand next to the badge, in two rows. */

@@ -191,16 +191,6 @@ static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
            !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
 }
 
-/* Record the wire from peer `a` to peer `b`. */
-static void keep_wire(struct diagram *diagram, uint32_t a, uint32_t b, const struct route *route)
-{
-    diagram->wire[a][b] = *route;
-    diagram->wire[b][a] = route_reversed(route);
-    diagram->wired[a] |= peer_bit(b);
-    diagram->wired[b] |= peer_bit(a);
-    diagram_count_wire(diagram, route);
-}
-
 /* Route the wires together, so that they don't cross. */
 void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
 {
@@ -216,8 +206,14 @@ void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
             is_cut || !is_usable(diagram, a, b) ? 0 : peer_bit(a) | peer_bit(b);
     }
     router_add(diagram->router, &fan);
-    for (uint32_t b = 1, i = 0; b <= PLACED_MAX; b++)
-        if (peer_in(others, b)) keep_wire(diagram, a, b, &fan.target[i++].route);
+    for (uint32_t b = 1, i = 0; b <= PLACED_MAX; b++) {
+        if (!peer_in(others, b)) continue;
+        diagram->wire[a][b] = fan.target[i++].route;
+        diagram->wire[b][a] = route_reversed(&diagram->wire[a][b]);
+        diagram->wired[a] |= peer_bit(b);
+        diagram->wired[b] |= peer_bit(a);
+        diagram_count_wire(diagram, &diagram->wire[a][b]);
+    }
 }
 
 /* If too many peers are active, return the one whose requests are shown: the candidate that the

@@ -98,7 +98,7 @@ static void add_verb(struct key_bar *bar, enum verb verb)
     char shown[2] = { row->key, '\0' }, command[64];
     struct hit hit = { HIT_KEY, (unsigned char)row->key, 0 };
     if (!is_useful(verb, &bar->model->cluster, view_targets(bar->view))) return;
-    bool has_user_nodes = bar->model->output[1].path[0] != '\0';
+    bool has_user_nodes = model_has_user_nodes(bar->model);
     /* Ringside cannot force a timeout on a user's node */
     if (verb == VERB_TIMEOUT_NOW && has_user_nodes) return;
     bool has_target = (verb == VERB_CUT || verb == VERB_PARTITION) &&
@@ -216,7 +216,7 @@ static void paint_selection_keys(struct area edge, int x, const struct model *mo
     add_view_key(&bar, VIEW_LEADER, "leader");
     /* Ringside cannot force a timeout on a user's node */
     if (view->pane == PANE_CLUSTER && !strip_is_active(view) &&
-        model->cluster.peers >= SPLIT_VOTE_PEERS && model->output[1].path[0] == '\0')
+        model->cluster.peers >= SPLIT_VOTE_PEERS && !model_has_user_nodes(model))
         add_keys(&bar, "V");
 }
 

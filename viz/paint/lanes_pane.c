@@ -517,7 +517,7 @@ static struct area paint_glossary(const struct area *area, const struct model *m
                                             { "append", "carries log entries" },
                                             { "ack", "confirms them" },
                                             { "probe", "looks for the last matching entry" } };
-    bool has_user_nodes = model->output[1].path[0] != '\0'; /* they name their own messages */
+    bool has_user_nodes = model_has_user_nodes(model); /* they name their own messages */
     if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || model->proof.count > 0 ||
         has_user_nodes)
         return *area;

@@ -244,7 +244,7 @@ void paint_current_event(const struct area *box, const struct model *model,
 int current_event_rows(int columns, const struct model *model, const struct view *view);
 /* Return true if one of the user's writes is outstanding, or has just been committed or lost. */
 bool has_writes(const struct view *view);
-/* Draw up to two writes side by side: the one that changed last, and preferably an open one. */
+/* Draw the write that changed last and one other write. An outstanding write is preferred. */
 void paint_writes(const struct area *area, const struct view *view);
 /* If a returning peer has just made the leader step down, offer `v` in the status row. */
 void paint_step_down_offer(const struct area *area, const struct model *model,

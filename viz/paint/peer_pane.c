@@ -166,7 +166,7 @@ static void paint_clients(struct rows *rows, const struct model *model,
     char a[32], b[32];
     row_begin(rows, "clients");
     /* a user's node counts every request; otherwise, only new entries count */
-    bool counts_requests = !model->past && model->output[1].path[0] != '\0';
+    bool counts_requests = !model->past && model_has_user_nodes(model);
     row_add(rows, INK_PLAIN, "%s command%s %s", text_count(page->proposals, a),
             page->proposals == 1 ? "" : "s", counts_requests ? "received" : "appended");
     if (model->past) return; /* recordings do not contain the number of replies */

@@ -213,7 +213,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     name_others(&out, line->others);
     explain_election(&out, &model->feed, event);
     if (description != NULL) put_failure(&out, model->cluster.page.first_violation, description);
-    bool is_own_raft = model->cluster.bug[0] == '\0' && model->output[1].path[0] == '\0';
+    bool is_own_raft = model->cluster.bug[0] == '\0' && !model_has_user_nodes(model);
     if (event->kind == TRACE_COMMITTED && is_own_raft && !model->past && !is_range)
         out_add(&out, ": a majority has it");
     if (death != NULL) out_add(&out, "; %s", death);
