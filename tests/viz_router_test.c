@@ -132,6 +132,24 @@ static void wires_of_a_leader_are_separate_and_mirrored(void **state)
     }
 }
 
+/* Two wires are straight, the one to peer 1 is an L, and the diagonal one is a Z. */
+static void leader_in_a_corner_needs_three_bends(void **state)
+{
+    const struct area *area = &usual_areas[3];
+    struct model *model = scene_led_by(3, 5);
+    struct placement placement;
+    int bends = 0;
+    UNUSED(state);
+    assert_true(place(model, *area, &placement));
+    struct fan fan = separate_fan(&placement, 3, 5, area);
+    for (const struct route_target *to = fan.target; to < fan.target + fan.count; to++)
+        for (int step = 2; step <= route_length(&to->route); step++)
+            bends +=
+                route_arrow(&to->route, step, false) != route_arrow(&to->route, step - 1, false);
+    assert_int_equal(bends, 3);
+    free(model);
+}
+
 static void marks_avoid_the_bends_of_a_wire(void **state)
 {
     UNUSED(state);
@@ -147,6 +165,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
         cmocka_unit_test(wires_of_a_leader_are_separate_and_mirrored),
+        cmocka_unit_test(leader_in_a_corner_needs_three_bends),
         cmocka_unit_test(marks_avoid_the_bends_of_a_wire),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
