@@ -227,9 +227,10 @@ int learn_main(int argc, char **argv)
         "[N]",
         "Take guided lessons on a real cluster: an election, a split vote, the synchronous RPC "
         "trap, and more. Start with lesson N (default: 1). The cluster's clock is stopped while "
-        "you read. Enter continues, and speeds up a running lesson. Backspace returns to the "
+        "you read. Enter or Right continues, and speeds up a running lesson. Left returns to the "
         "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
-        "so a presentation clicker works. If a page asks for a prediction, the arrow keys choose "
+        "so a presentation clicker works. The comma and period keys step through single events. "
+        "If a page asks for a prediction, Up and Down choose "
         "an answer, and the next page reveals the right one. "
         ":lesson N jumps to lesson N, and :page N to page N. "
         "All other dashboard keys work as usual, also on an earlier page. "

@@ -140,7 +140,7 @@ static void one_press_continues_with_or_without_a_prediction(void **state)
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
         add_page(view, model, "How many? | one | *two");
-        assert_true(shows(model, view, "Left/Right to choose:"));
+        assert_true(shows(model, view, "Up/Down to choose:"));
         assert_true(shows(model, view, "Enter shows answer"));
         for (const char *key = rows[i]; *key != '\0'; key++)
             keys_handle(view, model, false, (wint_t)*key);
@@ -150,15 +150,28 @@ static void one_press_continues_with_or_without_a_prediction(void **state)
     }
 }
 
-static void key_row_does_not_offer_the_arrows_of_a_prediction(void **state)
+static void left_and_right_turn_pages_with_or_without_a_prediction(void **state)
 {
     UNUSED(state);
     for (int has_choices = 0; has_choices < 2; has_choices++) {
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
         add_page(view, model, has_choices ? "How many? | one | *two" : "Look.");
+        add_page(view, model, has_choices ? "And now? | one | *two" : "Look again.");
         char *frame = frame_text(model, view, 160, 50);
-        assert_int_equal(strstr(frame, "←→") == NULL, has_choices);
+        assert_non_null(strstr(frame, "←→ page"));
+        assert_true(shows(model, view, "← back"));
+        keys_handle(view, model, true, KEY_LEFT);
+        assert_int_equal(view->strip.back, 1);
+        keys_handle(view, model, true, KEY_RIGHT);
+        assert_int_equal(view->strip.back, 0);
+        assert_string_equal(view->outgoing, "");
+        view->playback.explanation.count = 2; /* an explanation takes over the keys */
+        keys_handle(view, model, true, KEY_LEFT);
+        assert_int_equal(view->strip.back, 0);
+        view->playback.explanation.count = 0;
+        keys_handle(view, model, true, KEY_RIGHT);
+        assert_string_equal(view->outgoing, "next");
         free(frame);
         free(view);
         free(model);
@@ -171,7 +184,7 @@ static void prediction_does_not_offer_the_arrows_in_another_pane(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
     add_page(view, model, "How many? | one | *two");
-    assert_true(shows(model, view, "Left/Right to choose:"));
+    assert_true(shows(model, view, "Up/Down to choose:"));
     keys_handle(view, model, true, KEY_F(7));
     assert_true(shows(model, view, " a to choose:"));
     free(view);
@@ -187,7 +200,7 @@ static void arrows_choose_and_a_replay_keeps_the_choice(void **state)
         struct view *view = new_view(model, false);
         view->strip.what_if = &shared;
         add_page(view, model, "How many? | one | *two | three");
-        static const int keys[] = { KEY_DOWN, KEY_UP, KEY_RIGHT, KEY_LEFT, KEY_LEFT };
+        static const int keys[] = { KEY_DOWN, KEY_UP, KEY_DOWN, KEY_UP, KEY_UP };
         for (size_t i = 0; i < COUNT(keys) && !is_replay; i++)
             keys_handle(view, model, true, (wint_t)keys[i]);
         assert_true(shows(model, view, "● two"));
@@ -245,7 +258,7 @@ int main(void)
         cmocka_unit_test(next_page_reveals_the_answer),
         cmocka_unit_test(big_type_does_not_invert_the_text),
         cmocka_unit_test(one_press_continues_with_or_without_a_prediction),
-        cmocka_unit_test(key_row_does_not_offer_the_arrows_of_a_prediction),
+        cmocka_unit_test(left_and_right_turn_pages_with_or_without_a_prediction),
         cmocka_unit_test(prediction_does_not_offer_the_arrows_in_another_pane),
         cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),
         cmocka_unit_test(only_the_opening_page_offers_the_other_lessons),

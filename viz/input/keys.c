@@ -213,13 +213,17 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
     if (!strip_is_active(view)) return false;
     uint32_t choices = strip_choice_count(view);
     uint32_t choice = strip_shown(&view->strip)->choice;
-    bool is_previous = key == KEY_UP || key == KEY_LEFT;
-    bool is_arrow = is_function_key && (is_previous || key == KEY_DOWN || key == KEY_RIGHT) &&
-                    strip_uses_arrows(view);
+    bool is_previous = key == KEY_UP;
+    bool is_arrow = is_function_key && (is_previous || key == KEY_DOWN) && strip_uses_arrows(view);
     if (choices > 0 && (is_arrow || (!is_function_key && key == 'a'))) {
         if (is_previous) strip_choose(view, choice > 1 ? choice - 1 : choices);
         else strip_choose(view, choice % choices + 1);
         return true;
+    }
+    /* an open explanation replaces the lesson, so Left and Right turn its steps instead */
+    if (is_function_key && view->playback.explanation.count == 0) {
+        is_back |= key == KEY_LEFT;
+        is_next |= key == KEY_RIGHT;
     }
     if (is_back) {
         strip_back(view);

@@ -288,13 +288,14 @@ static void add_playback_keys(struct key_bar *bar)
     }
     if (!bar->view->replay) add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
     add_keys(bar, "v");
-    if (!strip_uses_arrows(bar->view)) add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
+    if (strip_is_active(bar->view)) add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "event");
+    else add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
     add_pair(bar, VIEW_ELECTION_BACK, VIEW_ELECTION, "election");
     add_pair(bar, VIEW_FAULT_BACK, VIEW_FAULT, "fault");
     add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
     if (bar->view->replay) add_view_key(bar, VIEW_FAILURE, "failure");
     if (bar->area->columns + QUIT_COLUMNS < WIDE_COLUMNS) return;
-    add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "message");
+    if (!strip_is_active(bar->view)) add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "message");
     add_keys(bar, "fz/");
 }
 
@@ -324,8 +325,8 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     if (!has_peer_keys) add_peer_keys(&bar);
     add_common_keys(&bar, is_wide && has_peer_keys && view->pane != PANE_PENDING);
     add_pane_keys(&bar);
-    if (is_wide && !strip_uses_arrows(view))
-        add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
+    if (is_wide)
+        add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, strip_is_active(view) ? "page" : "look back");
     if (layout->bottom.columns >= WIDE_COLUMNS) add_keys(&bar, "SR");
     if (is_wide) add_right_keys(&bar, true);
 }

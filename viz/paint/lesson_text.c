@@ -36,10 +36,10 @@ int strip_rows(const struct view *view, int columns)
     return MAX_OF(rows, columns < WIDE ? 5 : 4) + 2 * (margin > 1);
 }
 
-static int put_key(const struct area *area, int x, const char *name, const char *word,
+static int put_key(const struct area *area, int x, const wchar_t *name, const char *word,
                    struct hit hit)
 {
-    int end = put_text(area, 0, x, INK_BAR_STRONG, "%s", name);
+    int end = put_wide(area, 0, x, INK_BAR_STRONG, name);
     end = put_text(area, 0, end + 1, INK_BAR, "%s", word);
     put_hit(area, 0, x, 1, end - x, hit);
     return end + 2;
@@ -49,23 +49,23 @@ static int put_key(const struct area *area, int x, const char *name, const char 
  * usual meaning. */
 static const char *choice_keys(const struct view *view)
 {
-    return strip_uses_arrows(view) ? "Left/Right" : "a";
+    return strip_uses_arrows(view) ? "Up/Down" : "a";
 }
 
 /* Draw the lesson's title on the left, and the keys on the right. */
 static void paint_title(const struct area *area, const struct view *view)
 {
-    static const char back_key[] = "Backspace";
+    const wchar_t *back_key = area->theme->ascii ? L"Left" : L"←";
     const struct lesson_strip *strip = &view->strip;
     const struct lesson_page *page =
         strip_is_active(view) ? &strip_shown(strip)->page : &strip->lesson;
     bool forward = strip->back > 0 || view->past,
          has_previous = strip->back + 1 < strip->count || page->page > 1;
-    const char *enter = strip_uses_enter(view) ? "Enter" : "n";
+    const wchar_t *enter = strip_uses_enter(view) ? L"Enter" : L"n";
     const char *word = forward                         ? "forward"
                        : strip_choice_count(view) == 0 ? strip->lesson.enter
                                                        : "shows answer";
-    int keys = (int)(strlen(enter) + strlen(word) + sizeof(back_key) + 10);
+    int keys = (int)(wcslen(enter) + strlen(word) + strlen("   b big type "));
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
                      TITLE_MAX, page->title);
@@ -80,8 +80,8 @@ static void paint_title(const struct area *area, const struct view *view)
     x = area->columns - keys;
     x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
     if (has_previous)
-        put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_BACKSPACE, 0 });
-    else if (!view->big_type) put_key(area, x, "b", "big type", key_hit(VIEW_BIG_TYPE));
+        put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_LEFT, 0 });
+    else if (!view->big_type) put_key(area, x, L"b", "big type", key_hit(VIEW_BIG_TYPE));
 }
 
 /* Draw the choices of a prediction in row y. */

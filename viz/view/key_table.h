@@ -42,9 +42,9 @@ enum { SPLIT_VOTE_PEERS = 4 };
     X(SLOWER, "-_", "-", NULL, NULL,                                                               \
       "slow down the cluster clock, or the playback of a recording")                               \
     X(EVENT_BACK, "", "left", NULL, "Look back",                                                   \
-      "show the previous event, while the cluster keeps running")                                  \
+      "show the previous event, step or lesson page; the cluster keeps running")                   \
     X(EVENT, "", "right", NULL, NULL,                                                              \
-      "show the next event; after the last one, return to the live cluster")                       \
+      "show the next event, step or lesson page; at the end, return to the present")               \
     X(MESSAGE_BACK, ",", ",", NULL, NULL, "show the previous event or message (also Shift+Left)")  \
     X(MESSAGE, "", ".", NULL, NULL, "show the next event or message (also Shift+Right)")           \
     X(ELECTION_BACK, "<", "<", NULL, NULL, "go back to the previous election")                     \

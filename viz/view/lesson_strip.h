@@ -26,7 +26,7 @@ uint32_t strip_watched_peer(const struct view *view);
 uint32_t strip_choice_count(const struct view *view);
 /* Store the reader's prediction for the page that is shown. Choices count from 1. */
 void strip_choose(struct view *view, uint32_t choice);
-/* Return true if the arrow keys choose a prediction instead of moving in time. */
+/* Return true if Up and Down choose a prediction instead of moving the selection. */
 bool strip_uses_arrows(const struct view *view);
 /* Return the page whose question the shown page answers, or NULL. */
 const struct strip_page *strip_answered(const struct view *view);
