@@ -298,6 +298,26 @@ static void recording_says_if_leaders_append_no_noops(void **state)
     free(model);
 }
 
+static void big_type_omits_a_command_instead_of_cutting_it(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    struct view *view = new_view(model, false);
+    entries_add(model->texts, 1, &(struct preview_entry){ .index = 6, .term = 5, .text = "first" });
+    for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.last_index = 6;
+    state_derive(&model->cluster);
+    model->lesson =
+        (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = PANE_CLUSTER };
+    strip_update(view, model);
+    view->big_type = true;
+    char *frame = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(frame, " get"));
+    assert_null(strstr(frame, "fir"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
 static void big_lesson_hides_empty_logs(void **state)
 {
     UNUSED(state);
@@ -325,6 +345,7 @@ int main(void)
         cmocka_unit_test(visible_noop_is_defined),
         cmocka_unit_test(recording_says_if_leaders_append_no_noops),
         cmocka_unit_test(big_lesson_hides_empty_logs),
+        cmocka_unit_test(big_type_omits_a_command_instead_of_cutting_it),
         cmocka_unit_test(step_keeps_the_colors_and_has_bars_only_beside_its_entries),
         cmocka_unit_test(step_shows_the_command_of_an_uncommitted_entry_at_every_width),
         cmocka_unit_test(overwritten_write_is_inside_the_cell_of_its_peer),

@@ -239,6 +239,70 @@ static void big_type_has_block_digits_only_if_they_fit(void **state)
     free(model);
 }
 
+/* Return the row of the first match of `text`, which must exist. */
+static int row_of(const char *frame, const char *text)
+{
+    const char *match = strstr(frame, text);
+    int row = 0;
+    if (match == NULL) fail_msg("no \"%s\" in:\n%s", text, frame);
+    for (; frame < match; frame++) row += *frame == '\n';
+    return row;
+}
+
+static void term_has_block_digits_if_they_fit(void **state)
+{
+    UNUSED(state);
+    static const uint64_t terms[] = { 4, 44, 444 };
+    for (size_t i = 0; i < COUNT(terms); i++) {
+        struct model *model = scene_steady();
+        for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.term = terms[i];
+        char *frame = cluster_page(model, "b", 120, 44);
+        row_of(frame, i == 0 ? "term █▄█ " : i == 1 ? "term █▄█ █▄█" : "term 444");
+        free(frame);
+        free(model);
+    }
+}
+
+/* Peer 1 is at the top, so its role and its timer are the first ones on the screen. */
+static void timer_has_the_same_row_for_followers_and_candidates(void **state)
+{
+    UNUSED(state);
+    for (int rows = 24; rows <= 44; rows += 4) {
+        int timer_rows[2];
+        for (int is_candidate = 0; is_candidate < 2; is_candidate++) {
+            struct model *model = scene_steady();
+            for (uint32_t id = 2; id <= 5; id++) model->cluster.peer[id].page.role = FOLLOWER;
+            struct status_page *page = &model->cluster.peer[1].page;
+            page->role = is_candidate ? CANDIDATE : FOLLOWER;
+            page->votes = is_candidate ? peer_bit(1) : 0;
+            page->timer_started_ns = model->cluster.time_ns;
+            page->timer_deadline_ns = model->cluster.time_ns + NS_PER_S;
+            char *frame = cluster_page(model, "b", 120, rows);
+            const char *card = strstr(strchr(frame, '\n'), is_candidate ? "candidate" : "follower");
+            timer_rows[is_candidate] = row_of(card, " ━━━━━");
+            free(frame);
+            free(model);
+        }
+        assert_int_equal(timer_rows[0], timer_rows[1]);
+    }
+}
+
+static void logs_show_the_votes_of_a_leader_only_after_its_election(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    for (uint32_t id = 1; id <= 5; id++)
+        model->cluster.peer[id].page = (struct status_page){ .term = 5, .first_index = 1 };
+    struct status_page *page = &model->cluster.peer[1].page;
+    page->role = LEADER;
+    page->votes = peers_up_to(3);
+    state_derive(&model->cluster);
+    assert_false(page_shows(model, PANE_LOG, "votes:"));
+    page->timer_started_ns = model->cluster.time_ns;
+    assert_true(page_shows(model, PANE_LOG, "votes: 1 2 3"));
+    free(model);
+}
+
 static void big_diagram_has_the_logs_next_to_it_if_there_is_room(void **state)
 {
     UNUSED(state);
@@ -481,6 +545,9 @@ int main(void)
         cmocka_unit_test(lesson_shows_the_logs_even_if_they_are_empty),
         cmocka_unit_test(big_diagram_has_the_logs_next_to_it_if_there_is_room),
         cmocka_unit_test(candidate_shows_its_votes),
+        cmocka_unit_test(term_has_block_digits_if_they_fit),
+        cmocka_unit_test(timer_has_the_same_row_for_followers_and_candidates),
+        cmocka_unit_test(logs_show_the_votes_of_a_leader_only_after_its_election),
         cmocka_unit_test(explanation_marks_its_peers_in_big_type),
         cmocka_unit_test(big_type_shows_two_writes),
         cmocka_unit_test(step_about_an_index_shows_that_index_of_all_logs),

@@ -256,6 +256,13 @@ static bool paint_last_timer(const struct card *card, const struct area *body)
 static void paint_small_body(const struct card *card, const struct area *body)
 {
     int x = paint_term(card, body, 1) + 1;
+    /* in big type, a candidate's timer stays in the same row as the other timers */
+    if (body->is_big && card->label[0] == '\0' &&
+        card->model->cluster.peer[card->id].page.role == CANDIDATE &&
+        paint_votes(card, body, 2, 0)) {
+        paint_timer(card, body, 1, x);
+        return;
+    }
     bool has_votes = x < body->columns && paint_votes(card, body, 1, x);
     if (!has_votes) paint_timer(card, body, 1, x);
     if (paint_label(card, body, 2) || (has_votes && paint_last_timer(card, body))) return;
@@ -290,24 +297,49 @@ static void paint_body(const struct card *card, const struct area *body)
                       GLYPH_CHANGED);
 }
 
-/* Draw the role, the term, the votes and the timer. */
+/* Return the largest font for the term that fits in the card. */
+static enum font term_font(const struct area *body, const char *digits)
+{
+    struct area nowhere = area_part(body, 0, 0, 0, 0);
+    int room = body->columns + 1 - (int)strlen("term "); /* a gap follows the last digit */
+    if (body->rows < TALL_ROWS || body->theme->ascii) return FONT_TEXT;
+    if (body->rows > 10 && put_blocks(&nowhere, 0, 0, INK_PLAIN, FONT_LARGE, digits) <= room)
+        return FONT_LARGE;
+    return put_blocks(&nowhere, 0, 0, INK_PLAIN, FONT_SMALL, digits) <= room ? FONT_SMALL
+                                                                             : FONT_TEXT;
+}
+
+/* Draw the term from row y, in block digits if they fit. */
+static void paint_big_term(const struct card *card, const struct area *body, int y, int rows)
+{
+    char digits[24];
+    snprintf(digits, sizeof(digits), "%" PRIu64, card->model->cluster.peer[card->id].page.term);
+    enum font font = term_font(body, digits);
+    int x = put_text(body, y + rows / 2, 0, term_ink(card), "term ");
+    put_blocks(body, 2 * y + (2 * rows - font_half_rows(font) + 1) / 2, x, term_ink(card), font,
+               digits);
+}
+
+/* Draw the role, the term, the votes or the label, and the timer. Each has the same row on all
+ * cards. If a card has both votes and a label, the label takes the free row. */
 static void paint_big_body(const struct card *card, const struct area *body)
 {
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
-    bool is_roomy = body->rows >= TALL_ROWS;
-    int y = (body->rows - 3 - 2 * is_roomy) / 2, last = y + 2 + 2 * is_roomy;
-    put_text(body, y, 0, peer_ink(card->model, card->id), "%s",
-             summary_peer(&card->model->cluster, card->id));
+    int term_rows = body->rows > 10 ? 5 : body->rows >= TALL_ROWS && !body->theme->ascii ? 3 : 1;
+    /* if all cards have outlines, the timer stays inside, and the role interrupts the top edge */
+    int y = (body->rows - term_rows - 2 - (body->theme->scheme != VIZ_256)) / 2;
+    int details = y + 1 + term_rows;
+    const char *role = summary_peer(&card->model->cluster, card->id);
+    struct area role_row = area_part(body, y, -1, 1, body->columns + 2);
+    put_fill(&role_row, 0, 0, (int)strlen(role) + 2, INK_PLAIN, L' ');
+    put_text(body, y, 0, peer_ink(card->model, card->id), "%s", role);
     if (!peer->published) return;
-    paint_term(card, body, y + 1);
-    bool has_label = paint_label(card, body, is_roomy ? y + 2 : body->rows - 1);
-    bool has_votes = paint_votes(card, body, last - is_roomy, 0);
-    if (has_votes && !is_roomy) {
-        if (!has_label) paint_last_timer(card, body);
-    } else if (!paint_timer(card, body, last, 0)) {
-        if (peer->process.alive) paint_commit_index(card, body, last, 0);
-        else paint_log_length(card, body, last);
-    }
+    paint_big_term(card, body, y + 1, term_rows);
+    bool has_votes = paint_votes(card, body, details, 0);
+    bool has_label = paint_label(card, body, !has_votes ? details : y > 0 ? y - 1 : details + 2);
+    if (paint_timer(card, body, details + 1, 0) || has_votes) return;
+    if (peer->process.alive) paint_commit_index(card, body, details + has_label, 0);
+    else paint_log_length(card, body, details + has_label);
 }
 
 void card_paint(const struct card *card, const struct area *place)

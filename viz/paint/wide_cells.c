@@ -101,6 +101,7 @@ void wide_cell_put_command(const struct area *row, enum ink ink, const char *com
     char text[COMMAND_SIZE];
     if (command == NULL) return;
     shorten_command(command, row->columns - 2, text);
+    if (row->is_big && (int)strlen(text) > row->columns) return; /* big type never cuts a word */
     put_text(row, 0, (int)strlen(text) < row->columns, ink, "%s", text);
     if ((int)strlen(text) > row->columns && !row->theme->ascii)
         put_glyph(row, 0, row->columns - 1, ink, GLYPH_MORE_RIGHT);

@@ -5,6 +5,7 @@
 #include "viz/model/entries.h"
 #include "viz/model/repair.h"
 #include "viz/model/summary.h"
+#include "viz/paint/diagram.h"
 #include "viz/paint/wide_cells.h"
 #include "viz/view/lesson_strip.h"
 
@@ -229,8 +230,10 @@ static void paint_state(const struct area *area, const struct model *model, uint
     put_text(area, 0, 15, ink_of_term(model, peer->page.term), "term %" PRIu64, peer->page.term);
     if (!peer->process.alive) return;
     if (peer->page.role != FOLLOWER && !peer->process.paused) {
-        x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
-        x = put_voters(area, x, INK_BAD, "no:", state_rejections(peer));
+        if (card_shows_votes(&model->cluster, id)) {
+            x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
+            x = put_voters(area, x, INK_BAD, "no:", state_rejections(peer));
+        }
     } else if (peer->page.voted_for != 0)
         put_text(area, 1, 0, INK_QUIET, "voted for %" PRIu64, peer->page.voted_for);
     else if (rejected != 0) put_text(area, 1, 0, INK_BAD, "rejected %u", rejected);
