@@ -68,18 +68,23 @@ static void explanation_draws_the_message_of_its_step(void **state)
                     "2,1,yes yes");
 }
 
-static void peers_fill_a_slide_without_logs(void **state)
+/* Lesson 4 has pages with empty logs, about the logs, with a partition and with an exercise. */
+static void slides_keep_their_layout(void **state)
 {
     UNUSED(state);
+    static const char count_layouts[] =
+        "showView('picture') ?? new Set(marks('p').map(page => show(page) ?? "
+        "['#stage', '.ring', '.logs', '#words', '[data-do=page]', '[data-do=page-back]']"
+        ".map(part => document.querySelector(part).getBoundingClientRect())"
+        ".map(box => [box.x, box.y, box.width].map(Math.round)).join())).size";
     if (browser == NULL) skip();
-    assert_int_equal(RUN("learn", "1", "--headless", "--html", sandbox_path("1.html")).code, 0);
-    assert_page_has("1.html", "byId('number').textContent", "page 1 of 7");
+    assert_int_equal(RUN("learn", "4", "--headless", "--html", sandbox_path("4.html")).code, 0);
+    assert_page_has("4.html", "byId('number').textContent", "page 1 of 7");
+    assert_page_has("4.html", count_layouts, "1");
     browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
-    char *fills = browser_evaluate(
-        browser, "showView('picture') ?? document.querySelector('.ring > g')"
-                 ".getBoundingClientRect().width > 0.8 * byId('stage').clientWidth");
-    assert_string_equal(fills, "true");
-    free(fills);
+    char *count = browser_evaluate(browser, count_layouts);
+    assert_string_equal(count, "1");
+    free(count);
 }
 
 /* Page 4 of lesson 6 answers what happens to the two entries of the old leader. */
@@ -272,7 +277,7 @@ int main(void)
         cmocka_unit_test(terminal_ends_with_its_borders_and_fills_its_blocks),
         cmocka_unit_test(quiet_run_keeps_its_heartbeats_within_a_megabyte),
         cmocka_unit_test(prediction_fits_a_phone),
-        cmocka_unit_test(peers_fill_a_slide_without_logs),
+        cmocka_unit_test(slides_keep_their_layout),
         cmocka_unit_test(answer_has_its_context_and_the_deleted_entries),
         cmocka_unit_test(explanation_draws_the_message_of_its_step),
     };

@@ -6,7 +6,7 @@ const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
 let chosenView = "picture"; /* or "clients", "terminal" or "messages" */
-const logColumns = new Map(); /* by lesson title */
+const layouts = new Map(); /* by lesson title */
 let ownLink; /* the newest address that go() has set */
 let chapters = []; /* the frames in the table of contents */
 let chosenStep; /* of the explanation */
@@ -76,15 +76,22 @@ function drawRow(row) {
   });
 }
 
-/* Return the number of log columns that a lesson uses. */
-function columnsOf(title) {
-  if (!logColumns.has(title)) logColumns.set(title,
-    Math.max(...frames.filter(frame => frame.lesson?.title === title).map(frame => JSON.parse(frame.state).peers[0].log.length)));
-  return logColumns.get(title);
+/* All pages of a lesson share one layout, so that the peers and the cells stay in place. The ring is left out if most
+ * pages are about the logs. */
+function layoutOf(title) {
+  if (!layouts.has(title)) {
+    const states = frames.filter(frame => frame.lesson?.title === title).map(({ state, mark }) => ({ ...JSON.parse(state), mark }));
+    const pages = states.filter(state => state.mark === "p");
+    layouts.set(title, { columns: Math.max(...states.map(state => state.peers[0].log.length)),
+      onlyLogs: 2 * pages.filter(state => state.onlyLogs).length > pages.length });
+  }
+  return layouts.get(title);
 }
 
-const pictureOf = ({ state, lesson, mark, named }, isNarrow, isTall) =>
-  drawPicture({ ...JSON.parse(state), isFailure: mark === "x", named, isTall, isLesson: !!lesson }, lesson ? columnsOf(lesson.title) : undefined, isNarrow);
+function pictureOf({ state, lesson, mark, named }, isNarrow, isTall) {
+  const { columns, ...layout } = lesson ? layoutOf(lesson.title) : {};
+  return drawPicture({ ...JSON.parse(state), ...layout, isFailure: mark === "x", named, isTall, isLesson: !!lesson }, columns, isNarrow);
+}
 
 /* In a low window, the steps of a failure leave room only for a flat ring. */
 const hasTallStage = () => innerWidth >= 900 && (frames[current].lesson || innerHeight >= 860 || !document.body.matches(".explained"));
@@ -471,7 +478,7 @@ const keys = {
   PageDown: "page", PageUp: "page-back", "+": "faster", "-": "slower", f: "full-screen", a: "choose",
   v: "explain", ArrowDown: "explain-next", ArrowUp: "explain-back",
 };
-const slideKeys = { ArrowLeft: "page-back", ArrowRight: "page" };
+const lessonKeys = { ArrowLeft: "page-back", ArrowRight: "page" };
 
 function listen() {
   slider.addEventListener("input", () => go(frameAt(+slider.value)));
@@ -483,8 +490,8 @@ function listen() {
     if (event.detail > 0) target.blur(); /* after a click, space and Enter must not press this button again */
   });
   document.addEventListener("keydown", event => {
-    const onSlide = document.body.classList.contains("slide") ? slideKeys[event.key] : undefined;
-    const action = actions[onSlide ?? keys[event.key]], on = event.target;
+    const inLesson = marks("p").length > 0 ? lessonKeys[event.key] : undefined;
+    const action = actions[inLesson ?? keys[event.key]], on = event.target;
     if (!action || event.ctrlKey || event.altKey || event.metaKey || on.tagName === "SELECT") return;
     if (event.key.startsWith("Page") && marks("p").length === 0) return;
     if (keys[event.key].startsWith("explain") && !document.body.matches(".loss, .explained")) return;

@@ -4,7 +4,6 @@
 const RING = { width: 480, height: 380, x: 180, y: 156, power: 1, peers: 9 }, CARD = { width: 124, height: 62 }, PADDING = 9, TIMER_STEPS = 20;
 /* Next to the logs on a slide, the ring is taller and has wider corners, so that both drawings can grow. */
 const TALL_RING = { width: 430, height: 480, x: 143, y: 200, power: 0.5, card: 1.18 };
-const WIDE_RING = { width: 700, height: 380, x: 268, y: 150, power: 0.8, card: 1.3 }; /* fills a slide without logs */
 const RUN_RING = { width: 570, height: 430, x: 204, y: 175, power: 0.75, card: 1.28 }; /* next to the logs of a run, on a desktop */
 const FLAT_RING = { width: 480, height: 286, x: 180, y: 111, power: 0.7 }; /* leaves room for the text below it */
 const COLUMNS_MAX = 12, SIDE_NAME = 26; /* the room above and below the ring for the names of a partition's sides */
@@ -93,9 +92,9 @@ function linkOf(from, to, count, ring, shift) {
 
 /* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its newest message.
  * If a step of an explanation is about a message, only that message is shown. A partition has regions instead of cut links. */
-function drawRing({ peers, messages, named, groups }, shape, isNarrow) {
+function drawRing({ peers, messages, named, groups, isLesson }, shape, isNarrow) {
   const count = peers.length, lines = [], marks = [], labels = [], ring = { card: count > 6 ? 0.75 : 1, ...shape, seats: seatsOf(groups, count) };
-  const margin = shape === FLAT_RING && groups.length === 0 && isNarrow ? 0 : SIDE_NAME;
+  const margin = shape === FLAT_RING && groups.length === 0 && isNarrow && !isLesson ? 0 : SIDE_NAME;
   const newest = new Map((named?.message ? [named.message] : messages).map(([from, to, text]) => [`${from} ${to}`, text]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
   const isFaulty = (from, to) => peers[from - 1].faulty?.includes(to);
@@ -175,11 +174,11 @@ const wallsOf = peers => [...peers.keys()].filter(id => id > 0 &&
   peers.every(({ cut }, from) => peers.every((_, to) => from < id === to < id || cut.includes(to + 1))));
 
 /* Describe the replies that a candidate or leader has received, or a follower's own vote. */
-function voteText({ role, term, votes, votedFor, cutOff }, id, peers) {
+function voteText({ role, term, votes, votedFor, cutOff, hasClientEntry }, id, peers) {
   if (role === "dead") return "";
   const list = (word, mark) => votes.includes(mark) ? [word, ...[...votes].flatMap((vote, i) => vote === mark ? [i + 1] : [])].join(" ") : "";
   const rejected = 1 + peers.findIndex(other => other.term === term && other.votes?.[id - 1] === "n");
-  const parts = role === "paused" ? [] : votes ? [list("votes:", "y"), list("no:", "n")] :
+  const parts = role === "paused" || hasClientEntry ? [] : votes ? [list("votes:", "y"), list("no:", "n")] :
     [votedFor ? `voted for ${votedFor}` : rejected ? `rejected ${rejected}` : ""];
   return [...parts, wallsOf(peers).length > 0 ? "" : cutOff].filter(Boolean).join(" · ");
 }
@@ -250,18 +249,18 @@ const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p
   ...hasFaultyLink ? [" ", make("span", {}, make("b", { class: "dashes" }, "– – –"), " link with faults")] : []);
 
 /* `state.named` has the peers, the index and the message that a step of an explanation names.
- * In a lesson, `columns` is the same on all pages, so that the cells stay in place, and empty logs are left out. */
+ * In a lesson, `columns` is the same on all pages, so that the cells stay in place. */
 function drawPicture(state, columns, isNarrow) {
-  const hasRing = !state.onlyLogs && state.peers.length <= RING.peers, hasLogs = !hasRing || columns === undefined || state.peers[0].log.length > 0;
+  const hasRing = !state.onlyLogs && state.peers.length <= RING.peers;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
-  const ring = state.peers.length > 5 ? RING : !hasLogs ? (state.isTall ? WIDE_RING : RING) :
-    isNarrow ? FLAT_RING : columns === undefined ? (state.isTall ? RUN_RING : FLAT_RING) : state.isTall ? TALL_RING : RING;
+  const ring = state.peers.length > 5 ? RING : isNarrow ? FLAT_RING :
+    columns === undefined ? (state.isTall ? RUN_RING : FLAT_RING) : state.isTall ? TALL_RING : RING;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     state.label ? make("b", { class: "safe" }, state.label) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),
     state.isFailure && !state.violation ? make("b", { class: "failed" }, "PLAN FAILED") : "");
   const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
   return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
-    make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, ring, isNarrow) : "", hasLogs ? drawLogs(state, minimum, isNarrow) : ""),
-    state.repair ? drawDialog(state.repair.lines) : "", hasLogs ? drawLegend(state.peers[0], state.repair, hasRing && state.peers.some(peer => peer.faulty)) : make("p", { class: "legend" }, "All logs are empty.")];
+    make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, ring, isNarrow) : "", drawLogs(state, minimum, isNarrow)),
+    state.repair ? drawDialog(state.repair.lines) : "", drawLegend(state.peers[0], state.repair, hasRing && state.peers.some(peer => peer.faulty))];
 }
