@@ -165,12 +165,11 @@ void dashboard_print_recording(const char *path)
 }
 
 /* Tell the user how to open the saved recording, or how to return to the last event shown. */
-static void print_end(const struct dashboard_options *options, const struct viz_end *end)
+static void print_end(const struct viz_end *end)
 {
     if (end->saved[0] != '\0') dashboard_print_recording(end->saved);
-    else if (options->replay != NULL && end->at != options->start_position)
-        printf("to return to this event: ringside play %s --at %llu\n", options->replay_path,
-               U(end->at));
+    else if (end->replay[0] != '\0')
+        printf("to return to this event: ringside play %s --at %llu\n", end->replay, U(end->at));
 }
 
 static err_t draw(const struct dashboard_options *options, struct viz_options *viz)
@@ -179,7 +178,7 @@ static err_t draw(const struct dashboard_options *options, struct viz_options *v
     if (options->dump) return viz_dump(viz, &options->frame, stdout);
     viz->end = &end;
     err_t err = viz_run(viz);
-    if (err == ERR_OK) print_end(options, &end);
+    if (err == ERR_OK) print_end(&end);
     return err;
 }
 
@@ -214,6 +213,7 @@ static err_t show_cluster(const struct dashboard_options *options, struct viz_op
 static err_t show_recording(const struct dashboard_options *options, struct viz_options *viz)
 {
     viz->replay = options->replay;
+    viz->replay_path = options->replay_path;
     viz->at = options->start_position;
     viz->at_ns = options->start_ns;
     viz->reply_fd = -1;

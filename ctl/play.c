@@ -17,10 +17,8 @@ static err_t load_recording(struct play *play)
     bool is_truncated;
     if (play->path == NULL) return err_set(ERR_INPUT, "usage: ringside play FILE");
     struct recording **recording = &play->dashboard.replay;
-    err_t err = recording_load(play->path, recording, &is_truncated);
+    err_t err = past_load(play->path, recording, &is_truncated);
     if (err != ERR_OK) return err;
-    if (recording_end(*recording) == recording_first(*recording))
-        return err_set(ERR_INPUT, "%s: the recording is empty", play->path);
     play->dashboard.replay_path = play->path;
     play->dashboard.start_position = past_initial_position(*recording);
     if (play->at != NULL)

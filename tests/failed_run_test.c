@@ -1,5 +1,6 @@
 /* tests/failed_run_test.c - what a person sees first after a simulated plan has failed. */
 #include <string.h>
+#include <unistd.h>
 
 #include "tests/harness/cmocka.h"
 #include "tests/harness/sandbox.h"
@@ -61,12 +62,48 @@ static void terminal_gets_the_steps_only_if_the_plan_passes(void **state)
     }
 }
 
+/* Press `keys`, and wait until a complete frame contains `text`. */
+static void press_until(struct terminal *terminal, const char *keys, const char *text)
+{
+    terminal->length = 0;
+    terminal->output[0] = '\0';
+    assert_int_equal(write(terminal->master, keys, strlen(keys)), strlen(keys));
+    WAIT_UNTIL((terminal_read(terminal), strstr(terminal->output, text) != NULL));
+}
+
+static void n_opens_the_harm_and_goes_back(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal;
+    const char *path = sandbox_path("a.rec");
+    const char *const play[] = { "play", path, NULL };
+    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+        "plans/bugs/commit-by-counting.plan");
+    terminal_open(&terminal, 80, 24, play);
+    press_until(&terminal, "", "Summary");
+    press_until(&terminal, "y\f", "Step 7 of 9");
+    press_until(&terminal, "\033[C\f", "press n.");
+    press_until(&terminal, "n\f", "Second recording: the harm");
+    press_until(&terminal, "n\f", "Step 8 of 9");
+    press_until(&terminal, "n\033[Hq", "a-harm.rec --at 0");
+    assert_int_equal(terminal_close(&terminal), 0);
+
+    assert_int_equal(unlink(sandbox_path("a-harm.rec")), 0);
+    terminal_open(&terminal, 80, 24, play);
+    press_until(&terminal, "", "Summary");
+    press_until(&terminal, "n\f", "cannot open a-harm.rec: No such file or directory");
+    press_until(&terminal, "q", "");
+    assert_int_equal(terminal_close(&terminal), 0);
+    assert_contains(RUN("play", path, "--html", "-").out, "ringside play a-harm.rec");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(summary_is_not_counted_as_a_step),
         IN_SANDBOX_FAILED(steps_have_a_title_and_plain_words),
         IN_SANDBOX_FAILED(terminal_gets_the_steps_only_if_the_plan_passes),
+        IN_SANDBOX_FAILED(n_opens_the_harm_and_goes_back),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

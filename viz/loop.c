@@ -215,7 +215,10 @@ static void open_replay(struct view *view, const struct scene *scene,
                         const struct viz_options *options)
 {
     struct trace_event event = { 0 };
+    char harm[NAME_MAX + 1];
     view->replay = true;
+    if (options->replay_path != NULL && recording_harm_file(scene->recording, harm))
+        view->harm = HARM_OFFERED;
     past_show(view, scene->recording, options->at);
     view->playback.time_ns = options->at_ns;
     recording_event(scene->recording, view->at, &event);
@@ -384,31 +387,82 @@ static struct theme open_theme(const struct viz_options *options)
     return theme;
 }
 
-/* Run the dashboard after curses has opened the screen. */
-static void run_scene(const struct viz_options *options)
+/* Open the scene, and create the view that the user sees first. */
+static struct view *open_view(struct scene *scene, const struct viz_options *options,
+                              struct theme theme, bool is_harm)
 {
-    struct scene scene = { 0 };
     struct view *view = calloc(1, sizeof(*view));
     CHECK(view != NULL);
-    open_scene(&scene, options);
-    view_init(view, scene.live != NULL ? scene.live : scene.past, open_theme(options));
-    if (scene.live == NULL) open_replay(view, &scene, options);
-    if (scene.live == NULL && is_at_failure(scene.recording, options))
-        open_explanation(view, scene.recording);
-    uint64_t opened_at = view->at;
+    open_scene(scene, options);
+    view_init(view, scene->live != NULL ? scene->live : scene->past, theme);
+    if (scene->live == NULL) open_replay(view, scene, options);
+    if (is_harm) view->harm = HARM_SHOWN;
+    if (scene->live == NULL && is_at_failure(scene->recording, options))
+        open_explanation(view, scene->recording);
+    view->opened_at = view->at;
     view->ends_cluster = options->ends_cluster;
     view->strip.previous_part = options->previous_part;
     view->strip.what_if = options->what_if;
     if (options->big_type != NULL) view->big_type = *options->big_type;
-    run_loop(options, &scene, view);
-    page_saver_finish(view, past_model(&scene, view)->recording, stderr);
+    return view;
+}
+
+/* Report where the user has left the dashboard, and free the view and the scene. */
+static void close_view(struct view *view, struct scene *scene, const struct viz_options *options)
+{
+    struct viz_end *end = options->end;
+    page_saver_finish(view, past_model(scene, view)->recording, stderr);
     if (options->big_type != NULL) *options->big_type = view->big_type;
-    if (options->end != NULL) {
-        options->end->at = view->at == opened_at ? options->at : view->at;
-        memcpy(options->end->saved, view->saved, sizeof(view->saved));
+    bool has_moved = view->at != view->opened_at && view->at != options->at;
+    if (end != NULL && options->replay_path != NULL && has_moved && !view->switches) {
+        snprintf(end->replay, sizeof(end->replay), "%s", options->replay_path);
+        end->at = view->at;
     }
-    close_scene(&scene);
+    if (end != NULL && view->saved[0] != '\0') memcpy(end->saved, view->saved, sizeof(view->saved));
+    close_scene(scene);
     free(view);
+}
+
+/* Show the recording that continues to the harm. Return true if the user goes back to the `first`
+ * view, or if the file cannot be loaded, and false if the user quits. */
+static bool visit_harm(const struct viz_options *options, struct view *first)
+{
+    char name[NAME_MAX + 1], path[PATH_MAX], text[PATH_MAX];
+    struct viz_options harm = *options;
+    struct scene scene = { 0 };
+    int directory = (int)(basename(options->replay_path) - options->replay_path);
+    CHECK(recording_harm_file(options->replay, name));
+    snprintf(path, sizeof(path), "%.*s%s", directory, options->replay_path, name);
+    bool is_truncated;
+    if (past_load(path, &harm.replay, &is_truncated) != ERR_OK) {
+        const char *reason = strrchr(err_context(), ':'); /* the path may be too long for a line */
+        snprintf(text, sizeof(text), "cannot open %s%s", name, reason != NULL ? reason : "");
+        view_show_message(first, false, text);
+        return true;
+    }
+    harm.replay_path = path;
+    harm.at = past_initial_position(harm.replay);
+    harm.at_ns = 0;
+    struct view *view = open_view(&scene, &harm, first->theme, true);
+    run_loop(&harm, &scene, view);
+    bool goes_back = view->switches;
+    first->theme = view->theme;
+    close_view(view, &scene, &harm);
+    recording_free(harm.replay);
+    return goes_back;
+}
+
+/* Run the dashboard after curses has opened the screen. */
+static void run_scene(const struct viz_options *options)
+{
+    struct scene scene = { 0 };
+    struct view *view = open_view(&scene, options, open_theme(options), false);
+    run_loop(options, &scene, view);
+    while (view->switches && visit_harm(options, view)) {
+        view->quit = view->switches = view->playback.on = false;
+        run_loop(options, &scene, view);
+    }
+    close_view(view, &scene, options);
 }
 
 /* Accept the escape sequences of all common terminals. TERM is often inaccurate: tmux

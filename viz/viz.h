@@ -24,6 +24,7 @@ struct what_if {
 struct viz_options {
     struct region *region;    /* shared memory of the live cluster; NULL if `replay` is set */
     struct recording *replay; /* the recording to show instead of a live cluster, or NULL */
+    const char *replay_path;  /* the file from which `replay` was loaded, or NULL */
     uint64_t at;              /* number of the event at which `replay` opens */
     uint64_t at_ns;           /* cluster time at which `replay` opens; 0: just after event `at` */
     /* limits for the recording of a live cluster; 0: unlimited */
@@ -51,8 +52,9 @@ struct viz_options {
 };
 /* What to tell the user after the dashboard has closed. */
 struct viz_end {
-    uint64_t at;      /* the last event shown from `replay` */
-    char saved[4096]; /* the file that the user saved last, or "" */
+    char replay[4096]; /* the recording shown last, or "" if the user has not moved in it */
+    uint64_t at;       /* the last event shown from that recording */
+    char saved[4096];  /* the file that the user saved last, or "" */
 };
 /* Run until the user quits, a signal arrives, or the cluster ends. Blocks. Return ERR_INPUT if
  * there is no terminal or if it is smaller than 80x24; err_context() is the message for the

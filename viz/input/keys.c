@@ -274,7 +274,8 @@ static void handle_key(struct view *view, const struct model *model, bool is_fun
     if (handle_lesson_key(view, model, is_function_key, key)) return;
     /* verb keys are looked up first (KA1) */
     if (!is_function_key && verb_keys_handle(view, model, key)) return;
-    if (key_find(is_function_key, key, &found)) view_key(view, model, found);
+    if (key_find(is_function_key, key, &found) && (found != VIEW_HARM || view->harm != HARM_NONE))
+        view_key(view, model, found);
     else if (is_function_key && key > KEY_F(1) && key <= KEY_F(12)) {
         enum pane shown = pane_of_key(key - KEY_F(0));
         if (shown != PANE_COUNT) view_show_pane(view, shown);

@@ -121,6 +121,7 @@ bool time_keys_handle(struct view *view, const struct model *model, enum view_ke
     case VIEW_ELECTION: go_to_event(view, model, key == VIEW_ELECTION_BACK, STOP_ELECTION); break;
     case VIEW_EXPLAIN: explain(view, model->recording); break;
     case VIEW_CAUSE: show_cause(view, model); break;
+    case VIEW_HARM: view->quit = view->switches = true; break;
     case VIEW_FAULT_BACK:
     case VIEW_FAULT: go_to_event(view, model, key == VIEW_FAULT_BACK, STOP_FAULT); break;
     case VIEW_FAILURE:

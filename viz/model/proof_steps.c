@@ -516,7 +516,7 @@ static void add_fault(struct story *story)
 }
 
 /* Add the `risk`, which may be "", and point to the recording that continues to the harm. Its
- * `name` ends at a newline, and is NULL if there is no such recording. */
+ * `name` is NULL if there is no such recording. */
 static void add_outlook(struct story *story, const char *risk, const char *name)
 {
     struct explanation_step step = { .position = story->walk.proof->end,
@@ -524,7 +524,7 @@ static void add_outlook(struct story *story, const char *risk, const char *name)
     struct out out = explanation_add_step(story->steps, story->walk.recording, step);
     out_add(&out, "%s", risk[0] != '\0' ? risk : "This recording ends at the first broken rule.");
     if (name == NULL) return;
-    out_add(&out, " To see the harm, run \"ringside play %.*s\".", (int)strcspn(name, "\n"), name);
+    out_add(&out, TO_SEE_HARM "run \"ringside play %s\".", name);
     text_make_printable(out.text);
 }
 
@@ -555,9 +555,8 @@ static bool describe_proof(const struct recording *recording, const struct proof
     struct story story = { .walk = { recording, proof, recording_model(recording), 0, NULL },
                            .violation = recording_get_header(recording)->violation,
                            .steps = steps };
-    const char *harm = strstr(recording_reproducer(recording), "\n# " HARM_RECORDED_IN);
-    if (harm != NULL) harm += strlen("\n# " HARM_RECORDED_IN);
-    char risk[EXPLANATION_TEXT] = "";
+    char risk[EXPLANATION_TEXT] = "", name[NAME_MAX + 1];
+    const char *harm = recording_harm_file(recording, name) ? name : NULL;
     uint32_t rival = proof_explain_rival(&(struct out){ risk, sizeof(risk), 0 }, recording, proof);
     bool has_outlook = harm != NULL || rival != 0;
     story.count_max = count_max - has_outlook;

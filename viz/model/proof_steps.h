@@ -12,5 +12,7 @@
  * rule or the unmet expectation, and what correct Raft does instead. Return false if the recording
  * contains no failure. */
 bool proof_explain(const struct recording *recording, struct explanation *steps);
+/* If another recording continues to the harm, one step ends with this text and a shell command. */
+#define TO_SEE_HARM " To see the harm, "
 
 #endif

@@ -11,6 +11,7 @@
 
 #include "base/err.h"
 #include "viz/model/model.h"
+#include <limits.h>
 #include <stdio.h>
 
 #define RECORDING_MINUTES 10u
@@ -59,6 +60,9 @@ void recording_add_reproducer(struct recording *recording, const char *text, siz
 #define HARM_RECORDED_IN "the harm is recorded in "
 /* Return the reproducer, or "" if the recording has none. */
 const char *recording_reproducer(const struct recording *recording);
+/* Copy the name of the file that continues to the harm. That file is in the same directory as this
+ * recording. Return false if the recording names no such file. */
+bool recording_harm_file(const struct recording *recording, char name[NAME_MAX + 1]);
 /* Append an event. `real_ns` must not decrease. */
 void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns);
 /* Insert events, which must be sorted by time, into a finished recording. They replace all client

@@ -391,3 +391,12 @@ err_t recording_load(const char *path, struct recording **recording, bool *is_tr
     free(bytes);
     return err == ERR_OK ? ERR_OK : err_prefix(err, "%s", path);
 }
+
+bool recording_harm_file(const struct recording *recording, char name[NAME_MAX + 1])
+{
+    const char *line = strstr(recording_reproducer(recording), "\n# " HARM_RECORDED_IN);
+    if (line == NULL) return false;
+    line += strlen("\n# " HARM_RECORDED_IN);
+    snprintf(name, NAME_MAX + 1, "%.*s", (int)strcspn(line, "\n"), line);
+    return strchr(name, '/') == NULL; /* an untrusted recording must not name other directories */
+}

@@ -282,6 +282,8 @@ static void add_playback_keys(struct key_bar *bar)
     int x = bar->x;
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : play);
     end_slot(bar, x, explains && !has_cause ? "space play all" : "space play");
+    if (bar->view->harm != HARM_NONE)
+        add_view_key(bar, VIEW_HARM, bar->view->harm == HARM_SHOWN ? "back" : "harm");
     if (explains) {
         add_view_key(bar, VIEW_CLEAR, "close");
         return;

@@ -29,6 +29,7 @@ const char *key_help(enum view_key key, bool replay)
         { VIEW_SLOWER, "slow down the playback" },
         { VIEW_EVENT_BACK, "show the previous event" },
         { VIEW_EVENT, "show the next event" },
+        { VIEW_HARM, "open the recording that continues to the harm of a bug, or go back" },
         { VIEW_LIVE, "show the last recorded event" },
         { VIEW_LESS, NULL },
         { VIEW_MORE, NULL },

@@ -52,6 +52,7 @@ enum { SPLIT_VOTE_PEERS = 4 };
     X(EXPLAIN, "v", "v", "explain", NULL, "explain a failure, the last election or a lost write")  \
     X(CAUSE, "y", "y", NULL, NULL,                                                                 \
       "show the cause of a failure in the lanes, or return to the diagram")                        \
+    X(HARM, "n", "n", NULL, NULL, NULL) /* only in a recording, see key_help */                    \
     X(FAULT_BACK, "{", "{", NULL, NULL,                                                            \
       "go back to the previous fault, such as a kill or a cut link")                               \
     X(FAULT, "}", "}", NULL, NULL, "go to the next fault")                                         \

@@ -207,3 +207,12 @@ bool past_show_time(struct view *view, const struct recording *recording, const 
     view->playback.time_ns = time_ns;
     return true;
 }
+
+err_t past_load(const char *path, struct recording **recording, bool *is_truncated)
+{
+    err_t err = recording_load(path, recording, is_truncated);
+    if (err != ERR_OK || recording_end(*recording) > recording_first(*recording)) return err;
+    recording_free(*recording);
+    *recording = NULL;
+    return err_set(ERR_INPUT, "%s: the recording is empty", path);
+}

@@ -35,5 +35,7 @@ bool past_show_time(struct view *view, const struct recording *recording, const 
  * time; otherwise *time_ns is 0. */
 err_t past_parse(const struct recording *recording, const char *text, uint64_t *position,
                  uint64_t *time_ns);
+/* Load a recording as recording_load does, but return ERR_INPUT if it has no event to show. */
+err_t past_load(const char *path, struct recording **recording, bool *is_truncated);
 
 #endif

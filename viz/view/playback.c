@@ -75,6 +75,16 @@ void playback_show_step(struct view *view, uint32_t number)
     if (number + 1 == playback->explanation.count) playback->on = false;
 }
 
+/* In the dashboard, a key replaces the shell command that opens the recording of the harm. */
+static void offer_harm_key(struct explanation *explanation)
+{
+    for (uint32_t i = 0; i < explanation->count; i++) {
+        char *text = explanation->step[i].text, *offer = strstr(text, TO_SEE_HARM "run ");
+        if (offer == NULL) continue;
+        snprintf(offer, EXPLANATION_TEXT - (size_t)(offer - text), TO_SEE_HARM "press n.");
+    }
+}
+
 bool playback_explain(struct view *view, const struct recording *recording)
 {
     struct explanation explanation = { 0 };
@@ -82,6 +92,9 @@ bool playback_explain(struct view *view, const struct recording *recording)
         bool has_election = election_explain(recording, &explanation);
         if (!lost_entry_explain(recording, &explanation) && !has_election) return false;
     }
+    if (view->harm == HARM_OFFERED) offer_harm_key(&explanation);
+    if (view->harm == HARM_SHOWN)
+        snprintf(explanation.title, sizeof(explanation.title), "Second recording: the harm");
     past_show(view, recording, explanation.step[0].position);
     view->playback.explanation = explanation;
     playback_show_step(view, 0);

@@ -64,6 +64,9 @@ struct auto_stop {
     const char *reason;          /* the message to show when the clock has stopped, or NULL */
 };
 
+/* Whether a second recording continues to the harm, and whether the view shows it. */
+enum harm_state { HARM_NONE, HARM_OFFERED, HARM_SHOWN };
+
 struct view {
     struct theme theme;
     uint32_t selected; /* the selected peer */
@@ -87,6 +90,7 @@ struct view {
     bool shows_all_lanes;   /* routine rows may fill the lanes of a live cluster */
     bool past;              /* show the recording instead of the live cluster */
     uint64_t at;            /* number of the current event in the recording; see also `playback` */
+    uint64_t opened_at;     /* the value of `at` when the dashboard opened */
     bool replay;            /* there is no live cluster, only a recording */
     bool is_film;           /* the frames are exported, so the panes offer no keys */
     bool help;
@@ -114,6 +118,8 @@ struct view {
     uint64_t typed_ns;          /* when the last digit of `typed` was entered */
     bool ends_cluster;          /* see viz/viz.h */
     bool asks_to_quit;          /* the last key was q, and a second q confirms it */
+    enum harm_state harm;
+    bool switches; /* `quit` only leaves this recording, for the other one */
     bool quit;
 };
 
