@@ -339,7 +339,7 @@ static void numbers_add_up_the_counters_of_links_and_clients(void **state)
     char *text = frame_text(model, view, 120, 40);
     assert_non_null(strstr(text, "messages lost           89"));
     assert_non_null(strstr(text, "calls that failed        7"));
-    assert_non_null(strstr(text, "calls not answered       1"));
+    assert_non_null(strstr(text, "calls with no answer     1"));
     free(text);
     free(view);
     free(model);

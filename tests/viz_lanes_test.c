@@ -349,6 +349,41 @@ static void call_is_marked_until_its_answer_arrives(void **state)
     free(model);
 }
 
+static void lost_write_has_the_same_name_in_every_pane(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    struct view *view = new_view(model, true);
+    struct trace_event call = { .time_ns = model->cluster.time_ns, .kind = TRACE_CALLED };
+    model->commits_per_s = 0;
+    for (call.extra = 1; call.extra <= 2; call.extra++) {
+        trace_event_set_command(&call, call.extra == 1 ? "put x 1" : "put x 2");
+        model_event(model, &call, &model->cluster, 0);
+        numbers_event(&model->numbers, &call, &model->cluster);
+    }
+    writes_add(&view->writes, model, "put x 2 on 1", 1);
+    struct write *write = &view->writes.write[0]; /* a committed entry has replaced its entry */
+    write->peer = write->term = 1;
+    write->index = model->cluster.peer[1].page.last_index;
+    model->cluster.time_ns += NS_PER_S;
+    writes_update(&view->writes, model);
+    assert_memory_equal(write->status, "lost: ", strlen("lost: "));
+    writes_dismiss(&view->writes);
+    static const char *const rows[][2] = {
+        { "\xf7", "put x 1 (operation 1): no answer" },
+        { "\xf7", "put x 2 (operation 2): lost (the client got no answer)" },
+        { "\xf8", "calls with no answer     2  lost 1" },
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        type_keys(view, model, rows[i][0]);
+        char *frame = frame_text(model, view, 160, 50);
+        if (strstr(frame, rows[i][1]) == NULL) fail_msg("no '%s' in\n%s", rows[i][1], frame);
+        free(frame);
+    }
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     GROUP_ROWS(message_rows, name, messages_have_their_rows);
@@ -362,6 +397,7 @@ int main(void)
     GROUP_TEST(request_names_the_terms_of_older_entries);
     GROUP_TEST(zoom_keeps_the_format_of_flight_times);
     GROUP_TEST(call_is_marked_until_its_answer_arrives);
+    GROUP_TEST(lost_write_has_the_same_name_in_every_pane);
     frames_open();
     int failed = group_run("lanes");
     frames_close();

@@ -2,7 +2,9 @@
 #include "viz/model/writes.h"
 
 #include "base/text.h"
+#include "base/trace_text.h"
 #include "viz/model/entries.h"
+#include "viz/model/recording.h"
 #include "viz/model/summary.h"
 
 #include <stdio.h>
@@ -42,6 +44,7 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
     *write = (struct write){ .peers = peer != 0 ? peer_bit(peer) : peers_up_to(PEER_MAX),
                              .visible = is_to_side || has_open_write(writes),
                              .changed_ns = model->now_ns };
+    if (model->recording != NULL) write->position = recording_end(model->recording);
     snprintf(write->line, sizeof(write->line), "%s", line);
     for (uint32_t id = 1; id <= model->cluster.peers; id++)
         write->after[id] = model->cluster.peer[id].page.last_index;
@@ -61,17 +64,22 @@ void writes_dismiss(struct writes *writes)
         if (writes->write[i].state >= WRITE_DONE) writes->write[i] = (struct write){ 0 };
 }
 
+/* Return true if `command` is the write's line without its "on N". */
+static bool has_command(const struct write *write, const char *command)
+{
+    const char *target = strstr(write->line, " on ");
+    size_t length = target != NULL ? (size_t)(target - write->line) : strlen(write->line);
+    return strlen(command) == length && strncmp(command, write->line, length) == 0;
+}
+
 /* Search one peer's log for the operation, skipping entries that predate it. */
 static bool find_in_log(struct write *write, const struct model *model, uint32_t peer)
 {
     uint64_t term, last = model->cluster.peer[peer].page.last_index;
-    const char *target = strstr(write->line, " on ");
-    size_t length = target != NULL ? (size_t)(target - write->line) : strlen(write->line);
     for (uint64_t i = last; i > write->after[peer] && i + PREVIEW_ENTRIES > last && i > 0; i--) {
         if (state_entry(&model->cluster, peer, i, &term) != ENTRY_PRESENT) return false;
         const char *text = entries_text(model->texts, peer, i, term);
-        if (text == NULL || strlen(text) != length || strncmp(text, write->line, length) != 0)
-            continue;
+        if (text == NULL || !has_command(write, text)) continue;
         write->peer = peer;
         write->index = i;
         write->term = term;
@@ -211,6 +219,29 @@ static void update(struct write *write, const struct model *model)
     }
 }
 
+/* Remember the call of a lost write: the first call with its command after it was sent. */
+static void add_loss(struct writes *writes, const struct write *write, const struct model *model)
+{
+    char command[TRACE_COMMAND_MAX + 1];
+    for (uint64_t age = SPACE_TIME_ROWS + SPACE_TIME_KEPT; age-- > 0;) {
+        const struct space_time_row *row = space_time_row_at(&model->space_time, age);
+        if (row == NULL || row->event.kind != TRACE_CALLED || row->position < write->position ||
+            !has_command(write, trace_event_command(&row->event, command)))
+            continue;
+        writes->lost[writes->losses++ % WRITES] =
+            (struct lost_call){ row->event.extra, model->cluster.time_ns };
+        return;
+    }
+}
+
+bool writes_is_lost(const struct writes *writes, uint64_t operation, uint64_t time_ns)
+{
+    for (uint32_t i = 0; i < MIN_OF(writes->losses, (uint32_t)WRITES); i++)
+        if (writes->lost[i].operation == operation && writes->lost[i].lost_ns <= time_ns)
+            return true;
+    return false;
+}
+
 bool writes_update(struct writes *writes, const struct model *model)
 {
     bool has_news = false;
@@ -222,6 +253,7 @@ bool writes_update(struct writes *writes, const struct model *model)
         if (write->state == WRITE_WAITING) {
             write->visible = write->visible || age_ns >= SHOW_AFTER_NS;
             update(write, model);
+            if (write->state == WRITE_FAILED) add_loss(writes, write, model);
             has_news |= write->visible && write->state >= WRITE_DONE;
         } else if (!write->visible || age_ns >= KEEP_NS) *write = (struct write){ 0 };
         else if (write->state == WRITE_UNANSWERED) {

@@ -28,6 +28,7 @@ struct write {
     bool answered;                /* the client has received a reply, or has given up */
     peer_set peers;               /* peers to which the client may send the write */
     uint64_t after[PEER_MAX + 1]; /* the last index of each log when the write was sent */
+    uint64_t position;            /* the end of the recording when the write was sent */
     uint32_t peer;                /* a peer that has stored the write in its log */
     /* index and term of the write's entry in that log; `index` is 0 until the entry is found */
     uint64_t index, term;
@@ -36,6 +37,11 @@ struct writes {
     uint32_t next; /* index of the oldest write, which is overwritten next */
     struct write write[WRITES];
     peer_set written; /* the peers that operations were sent to during the current partition */
+    /* the calls of the newest lost writes, which outlast their rows in `write` */
+    uint32_t losses;
+    struct lost_call {
+        uint64_t operation, lost_ns; /* the operation's number, and the cluster time of the loss */
+    } lost[WRITES];
 };
 
 /* Remember an operation that was sent to `peer`, or to the leader if `peer` is 0. */
@@ -47,6 +53,8 @@ void writes_dismiss(struct writes *writes);
 /* Update all writes. Call it once per frame. Return true if a visible write has just been
  * committed or lost. */
 bool writes_update(struct writes *writes, const struct model *model);
+/* Return true if the write with this operation number was lost by cluster time `time_ns`. */
+bool writes_is_lost(const struct writes *writes, uint64_t operation, uint64_t time_ns);
 /* If `reply` is about one of the writes, return the offset of its status. Otherwise, return 0. */
 size_t writes_find_status(const struct writes *writes, const char *reply);
 /* Handle a reply in the form "put color red on 1: ok". Return true if the write is visible, so the

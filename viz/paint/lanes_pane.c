@@ -12,6 +12,8 @@ enum { FULL_SENTENCE = 66, LANE_WIDEST = 24 }; /* only a full sentence lets lane
 enum { GLOSSARY_ROWS = 18 /* a lower pane has no glossary */ };
 enum { LOAD_PER_S = 10, WRAP_INDENT = 2, OLD_STORY_S = 10 };
 
+#define NO_ANSWER " (the client got no answer)"
+
 /* A row of the diagram as the pane shows it. */
 struct shown_row {
     struct space_time_row row;      /* `peers` are the receivers that this row stands for */
@@ -116,9 +118,13 @@ static bool is_hidden(const struct space_time_row *row, const struct model *mode
 static void abbreviate(char *text, size_t width)
 {
     static const char *const phrases[][2] = {
-        { " vote request from ", " peer " },         { " append request from ", " peer " },
-        { " with entries up to ", ", last entry " }, { ", with no vote", ", no vote" },
-        { ", with a vote for ", ", voted " },        { " after winning the election", " too late" },
+        { " vote request from ", " peer " },
+        { " append request from ", " peer " },
+        { " with entries up to ", ", last entry " },
+        { ", with no vote", ", no vote" },
+        { ", with a vote for ", ", voted " },
+        { " after winning the election", " too late" },
+        { NO_ANSWER, " (no answer)" },
     };
     for (size_t i = 0; i < COUNT(phrases) && strlen(text) > width; i++) {
         char *found = strstr(text, phrases[i][0]);
@@ -180,8 +186,8 @@ static bool is_violation(const struct space_time_row *row, const struct model *m
 
 /* Describe a row, in `width` columns if possible. If a leader appends several entries, and a
  * violation names one of them, show only that entry's command. */
-static void describe_row(const struct shown_row *shown, const struct model *model, char *text,
-                         size_t size, size_t width)
+static void describe_row(const struct shown_row *shown, const struct model *model,
+                         const struct view *view, char *text, size_t size, size_t width)
 {
     const struct trace_event *event = &shown->row.event;
     uint64_t index = model->proof.index;
@@ -190,7 +196,10 @@ static void describe_row(const struct shown_row *shown, const struct model *mode
     space_time_screen_text(&shown->row, text, size);
     struct out out = { text, size, strlen(text) };
     if (is_full && flight_time(event, time)) out_add(&out, ", %s", time);
-    if (is_unanswered(event, model)) out_add(&out, ": no answer");
+    if (is_unanswered(event, model)) {
+        bool is_lost = writes_is_lost(&view->writes, event->extra, model->cluster.time_ns);
+        out_add(&out, is_lost ? ": lost" NO_ANSWER : ": no answer");
+    }
     /* the previous entry matters only during a repair, or in the proof of a failure */
     if (is_full || shown->row.is_probe || shown->row.is_cause || model->proof.count > 0)
         space_time_add_fields(&out, is_prompt && is_full ? shown->sent : event,
@@ -232,7 +241,7 @@ static int row_text(const struct shown_row *shown, const struct model *model,
     int rows = 0, times = shown->times, length;
     char count[16] = "";
     int width = room - (times > 1 ? snprintf(count, sizeof(count), " x%d", times) : 0);
-    describe_row(shown, model, text, SENTENCE_MAX,
+    describe_row(shown, model, view, text, SENTENCE_MAX,
                  is_full ? SENTENCE_MAX : (size_t)MAX_OF(width, 0));
     name_fields(text, (size_t)MAX_OF(width, 0));
     size_t end = times > 1 && !is_full ? strnlen(text, (size_t)MAX_OF(width, 0)) : strlen(text);

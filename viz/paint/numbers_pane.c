@@ -52,7 +52,8 @@ static void paint_times(struct rows *rows, const struct model *model)
 static void paint_total(struct rows *rows, const char *name, const char *value)
 {
     row_begin(rows, name);
-    row_add(rows, INK_PLAIN, "%*s", VALUE - 1, value);
+    rows->x += VALUE - 1 - (int)strlen(value); /* padding would erase the end of a long name */
+    row_add(rows, INK_PLAIN, "%s", value);
     rows->x += 2;
 }
 
@@ -80,7 +81,7 @@ static struct model_link sum_of_links(const struct cluster_state *cluster)
     return sum;
 }
 
-static void paint_totals(struct rows *rows, const struct model *model)
+static void paint_totals(struct rows *rows, const struct model *model, const struct writes *writes)
 {
     const struct numbers *numbers = &model->numbers;
     const struct leader_gaps *gaps = &numbers->leader_gaps;
@@ -93,8 +94,12 @@ static void paint_totals(struct rows *rows, const struct model *model)
         paint_total(rows, "calls that failed",
                     text_short(numbers->errors + model->cluster.page.load.failures, text));
     if (numbers->calls > 0)
-        paint_total(rows, "calls not answered",
+        paint_total(rows, "calls with no answer",
                     text_short(numbers->calls - MIN_OF(numbers->answers, numbers->calls), text));
+    uint64_t lost = 0;
+    for (uint32_t i = 0; i < numbers->open_calls; i++)
+        lost += writes_is_lost(writes, numbers->open_call[i].operation, model->cluster.time_ns);
+    paint_part(rows, "lost", lost);
     paint_total(rows, "elections won", text_short(numbers->elections, text));
     if (numbers->max_rounds > 1)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "one needed %" PRIu64 " rounds",
@@ -141,7 +146,8 @@ static void paint_followers(const struct area *area, const struct cluster_state 
 
 /* Draw the tables next to each other. If the area is too narrow, omit the followers, and then draw
  * one table below the other. */
-static void paint_tables(const struct area *area, uint32_t scroll_offset, const struct model *model)
+static void paint_tables(const struct area *area, const struct model *model,
+                         const struct view *view)
 {
     int room = area->columns - TIMES_COLUMNS, peers = (int)model->cluster.peers;
     bool is_split = room >= TOTALS_COLUMNS;
@@ -151,12 +157,12 @@ static void paint_tables(const struct area *area, uint32_t scroll_offset, const 
         paint_followers(&last, &model->cluster);
     }
     uint32_t hidden = (uint32_t)MAX_OF(TABLE_ROWS * (is_split ? 1 : 2) - area->rows, 0);
-    int top = -1 - (int)MIN_OF(scroll_offset, hidden);
+    int top = -1 - (int)MIN_OF(view->scroll_offset, hidden);
     struct area right = area_part(area, 0, TIMES_COLUMNS, area->rows, room);
     struct rows rows = { area, TIME_LABEL, top, 0 };
     paint_times(&rows, model);
     if (is_split) rows = (struct rows){ &right, TOTAL_LABEL, top, 0 };
-    paint_totals(&rows, model);
+    paint_totals(&rows, model, &view->writes);
 }
 
 /* Draw the most important latency in one row, instead of the tables. */
@@ -213,5 +219,5 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     y = paint_effect(area, y, &effect);
     y = put_wrapped(area, y, is_warning ? INK_WARN : INK_QUIET, advice) + (spare > 0);
     struct area tables = area_part(area, y, 0, area->rows - y, area->columns);
-    if (!is_small) paint_tables(&tables, view->scroll_offset, model);
+    if (!is_small) paint_tables(&tables, model, view);
 }
