@@ -384,6 +384,39 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
     free(model);
 }
 
+/* Each effect follows the first of three messages. A load then fills the lanes. */
+static void message_that_changes_a_role_or_term_is_always_shown(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        uint16_t effect;
+        uint8_t kind;
+        const char *shown; /* the start of the effect's row */
+    } rows[] = { { TRACE_TERM_SEEN, MESSAGE_APPEND_REQUEST, "1 updates term" },
+                 { TRACE_BECAME_FOLLOWER, MESSAGE_APPEND_REQUEST, "1 becomes follower" },
+                 { TRACE_STEPPED_DOWN, MESSAGE_APPEND_REPLY, "1 steps down" } };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct model *model = empty_lanes();
+        struct view *view = new_view(model, true);
+        struct trace_event effect = { NS_PER_MS, rows[i].effect, 1, 2, .term = 4 };
+        for (uint32_t ms = 1; ms <= 3; ms++) {
+            add_message(model, (struct message_event){ ms * NS_PER_MS, TRACE_RECEIVED, 2, 1,
+                                                       rows[i].kind, .sequence = ms });
+            if (ms == 1) model_event(model, &effect, &model->cluster, 0);
+        }
+        for (uint32_t ms = 10; ms < 10 + SPACE_TIME_ROWS; ms++)
+            add_step(model, (struct step)ARRIVED(3, ms, ms));
+        model->commits_per_s = 200;
+        type_keys(view, model, "\xf7");
+        char *frame = frame_text(model, view, 120, 40), *cause = strstr(frame, " 2 > 1 ");
+        if (cause == NULL || strstr(cause, rows[i].shown) == NULL)
+            fail_msg("no message before '%s' in\n%s", rows[i].shown, frame);
+        free(frame);
+        free(view);
+        free(model);
+    }
+}
+
 int main(void)
 {
     GROUP_ROWS(message_rows, name, messages_have_their_rows);
@@ -398,6 +431,7 @@ int main(void)
     GROUP_TEST(zoom_keeps_the_format_of_flight_times);
     GROUP_TEST(call_is_marked_until_its_answer_arrives);
     GROUP_TEST(lost_write_has_the_same_name_in_every_pane);
+    GROUP_TEST(message_that_changes_a_role_or_term_is_always_shown);
     frames_open();
     int failed = group_run("lanes");
     frames_close();

@@ -89,8 +89,9 @@ static void mark_gap(struct space_time *diagram, const struct trace_event *rejec
     }
 }
 
-/* Mark the message that has made a peer step down or delete entries. A peer handles several
- * messages at once, so the cause is the first one of the new term, or the one with the entry. */
+/* Mark the message that has made a peer change its term or role, or delete entries. A peer handles
+ * several messages at once, so the cause is the first one of the new term, the first one from its
+ * leader, or the one with the entry. */
 static void mark_cause(struct space_time *diagram, const struct trace_event *effect)
 {
     struct message_event message;
@@ -99,6 +100,8 @@ static void mark_cause(struct space_time *diagram, const struct trace_event *eff
         if (row->event.kind != TRACE_RECEIVED || !message_event_decode(&row->event, &message) ||
             message.to != effect->self || message.from != effect->other ||
             message.term != effect->term)
+            continue;
+        if (effect->kind == TRACE_BECAME_FOLLOWER && message.kind != MESSAGE_APPEND_REQUEST)
             continue;
         if (effect->kind == TRACE_TRUNCATED &&
             (message.kind != MESSAGE_APPEND_REQUEST || message.prev_index >= effect->first_index ||
@@ -140,7 +143,8 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     if (!space_time_has_row(event->kind)) return false;
     if (trace_is_message(event->kind) && !message_event_decode(event, &message)) return false;
     if (event->kind == TRACE_APPEND_REJECTED_SHORT) mark_gap(diagram, event);
-    if (event->kind == TRACE_TRUNCATED || event->kind == TRACE_STEPPED_DOWN)
+    if (event->kind == TRACE_TRUNCATED || event->kind == TRACE_STEPPED_DOWN ||
+        event->kind == TRACE_TERM_SEEN || event->kind == TRACE_BECAME_FOLLOWER)
         mark_cause(diagram, event);
     uint32_t self = event->kind == TRACE_SENT ? event->other : event->self;
     struct space_time_row *row =

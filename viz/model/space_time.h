@@ -20,7 +20,7 @@ struct space_time_row {
     peer_set peers; /* the peers that report the event, or the receivers of a sent message */
     peer_set stale; /* the stale leaders after the event */
     bool is_copy;   /* the second copy of a duplicated message has arrived */
-    /* the message has caused a deletion or a step-down, or its loss has caused a rejection */
+    /* the message has changed a role or term or deleted entries, or its loss caused a rejection */
     bool is_cause;
     bool is_probe; /* see space_time_is_probe */
     /* the terms of the first and the last entry of an append request, or 0 if they are unknown */

@@ -383,6 +383,7 @@ static bool is_similar_rejection(const struct trace_event *older, const struct t
  * is like a newer rejection with no such loss between them, add it to that row and return true. */
 static bool fold_rejection(struct shown_rows *shown, const struct space_time_row *row)
 {
+    if (row->is_cause) return false;
     for (int i = shown->count - 1; i >= 0 && !shown->at[i].row.is_cause; i--) {
         if (!is_similar_rejection(&row->event, &shown->at[i].row.event)) continue;
         shown->at[i].times++;
