@@ -1,9 +1,22 @@
 /* ctl/sim_print.c - prints the outcome of one simulated run. */
 #include "ctl/sim_print.h"
 
+#include "base/text.h"
+
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+void sim_print_rule(const char *invariant, struct tap *tap)
+{
+    const struct failure_kind *kind = failure_find(invariant);
+    const char *name = failure_rule_name(kind);
+    if (tap_is_terminal(tap) || !kind->is_rule) return;
+    bool has_article = text_begins_with_word(name, "The") || text_begins_with_word(name, "A");
+    tap_comment(tap, "%s (%c%s) requires that %s", kind->name,
+                has_article ? tolower(name[0]) : name[0], name + 1, kind->text);
+}
 
 /* Describe a failure. A terminal gets no abbreviation of the rule. */
 static void print_reason(const char *label, const char *invariant, const char *failure,
@@ -11,6 +24,7 @@ static void print_reason(const char *label, const char *invariant, const char *f
 {
     char text[1100];
     size_t length = strlen(invariant);
+    sim_print_rule(invariant, tap);
     failure_print(invariant, failure, text, sizeof(text));
     bool omits_name = tap_is_terminal(tap) && strncmp(text, invariant, length) == 0 &&
                       strncmp(text + length, ": ", 2) == 0;

@@ -26,5 +26,7 @@ void sim_print_files(const struct shared_options *files, const struct artifacts 
                      struct tap *tap);
 /* Print the command that opens the recording, if there is one. */
 void sim_print_recording(const struct artifacts *artifacts, struct tap *tap);
+/* In a pipe, explain the code of a safety rule, such as CQ. A terminal gets no codes. */
+void sim_print_rule(const char *invariant, struct tap *tap);
 
 #endif

@@ -256,6 +256,7 @@ static void print_harm(const struct bug *bug, const struct harm *harm, struct ta
         if (harm->outcome.end == PLAN_DONE) print_no_harm(bug, tap);
         return;
     }
+    sim_print_rule(harm->outcome.invariant, tap);
     failure_print(harm->outcome.invariant, harm->outcome.failure, text, sizeof(text));
     tap_comment(tap, "harm, %s: %s",
                 harm->plan[0] != '\0' ? "with another plan" : "if the run continues", text);
