@@ -2,6 +2,7 @@
  * cluster/peer_processes.c to kill, pause, resume or restart a peer. */
 #include "cluster/live_execute.h"
 
+#include "base/trace_text.h"
 #include "check/operation_event.h"
 #include "cluster/load_generator.h"
 #include "fault/execute.h"
@@ -139,9 +140,13 @@ static err_t load(void *state, const struct command *command, bool *changed)
     *changed = command->load.ops != 0 || supervisor->cluster->page.load_on != 0;
     if (*changed) supervisor->cluster->page.load_changed_ns = cluster_now_ns(supervisor->cluster);
     cluster_publish_page(supervisor->cluster);
-    if (command->load.ops != 0) return load_start(supervisor->cluster, command, &supervisor->load);
-    if (supervisor->load != NULL) load_finish(supervisor->load);
-    return ERR_OK;
+    struct trace_event event = { .kind = TRACE_INJECTED };
+    err_t err = ERR_OK;
+    if (command->load.ops != 0) err = load_start(supervisor->cluster, command, &supervisor->load);
+    else if (supervisor->load != NULL) load_finish(supervisor->load);
+    trace_event_set_command(&event, command->load.ops != 0 ? "load on" : "load off");
+    if (err == ERR_OK && *changed) trace(supervisor, &event);
+    return err;
 }
 
 /* ---- held messages ---- */

@@ -97,6 +97,18 @@ static void n_opens_the_harm_and_goes_back(void **state)
     assert_contains(RUN("play", path, "--html", "-").out, "ringside play a-harm.rec");
 }
 
+static void recording_marks_the_start_and_end_of_the_load(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("run", "--record", path,
+        sandbox_file("a.plan", "cluster 1 preset fast\nwait leader\nload 50/s\nwait 1s\nload off\n"
+                               "wait 1s\n"));
+    const char *frame = RUN("play", path, "--dump", "cluster", "--size", "120x40").out;
+    assert_contains(frame, "╰ load on");
+    assert_contains(frame, "╰ load off");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -104,6 +116,7 @@ int main(void)
         IN_SANDBOX_FAILED(steps_have_a_title_and_plain_words),
         IN_SANDBOX_FAILED(terminal_gets_the_steps_only_if_the_plan_passes),
         IN_SANDBOX_FAILED(n_opens_the_harm_and_goes_back),
+        IN_SANDBOX_FAILED(recording_marks_the_start_and_end_of_the_load),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

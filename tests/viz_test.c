@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/trace_text.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
@@ -391,6 +392,9 @@ static void frame_shows_the_content_of_a_region(void **state)
     struct process_page shown_process = { .pid = 1234, .alive = 1, .paused = 0, .starts = 1 };
     struct link_rule rule = { .cut = 1 };
     struct cluster_page shown_cluster = { .violations = 2, .load_on = 1 };
+    struct trace_event load = { .kind = TRACE_INJECTED };
+    trace_event_set_command(&load, "load on");
+    trace_write(region_trace(region, SUPERVISOR), &load);
     page.published_ns = real_now_ns();
     latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);
     latch_write(region_process_page(region, 1), &shown_process, PROCESS_PAGE_WORDS);

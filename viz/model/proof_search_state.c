@@ -92,6 +92,10 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
         return false;
     if (trace_ignored_rule(event) != NULL) return true;
     peer_set peer = peer_bit(event->self != 0 ? event->self : event->other);
+    char command[TRACE_COMMAND_MAX + 1];
+    if (event->kind == TRACE_INJECTED &&
+        text_begins_with_word(trace_event_command(event, command), "load"))
+        return false; /* a load is not a fault */
     bool is_first = later->kind[event->kind] == 0;
     bool is_first_of_peer = (later->kind[event->kind] & peer) == 0;
     later->kind[event->kind] |= peer;

@@ -1,7 +1,6 @@
 /* viz/model/reader.c - reads all pages first, and then the trace events that led to them. */
 #include "viz/model/reader.h"
 
-#include "base/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/model/recording.h"
 
@@ -209,32 +208,6 @@ static void read_events(struct reader *reader)
         recording_resume(model->recording, &model->cluster, model->now_ns);
 }
 
-/* Return true if a step of a plan has just started or stopped the load. */
-static bool is_load_planned(const struct feed *feed, uint64_t time_ns)
-{
-    for (uint32_t i = feed->count; i > 0; i--) {
-        const struct trace_event *event = &feed->lines[i - 1].event;
-        char text[128];
-        if (event->time_ns + NS_PER_S < time_ns) break;
-        trace_event_text(event, text, sizeof(text));
-        if (event->kind == TRACE_PLAN_STEP && strstr(text, ": load") != NULL) return true;
-    }
-    return false;
-}
-
-/* Show when a command starts or stops the load. The trace has no event for that. */
-static void show_load(struct reader *reader)
-{
-    struct model *model = reader->model;
-    const struct cluster_page *page = &model->cluster.page;
-    struct trace_event event = { .time_ns = page->load_changed_ns, .kind = TRACE_INJECTED };
-    if (reader->has_load == (page->load_on != 0)) return;
-    reader->has_load = page->load_on != 0;
-    trace_event_set_command(&event, reader->has_load ? "load on" : "load off");
-    if (!is_load_planned(&model->feed, event.time_ns)) feed_add(&model->feed, &event);
-    timeline_event(&model->timeline, &event);
-}
-
 /* ---- reading everything ---- */
 
 static double rate_of(struct rate *rate, uint64_t now_ns, uint64_t value)
@@ -298,7 +271,6 @@ void reader_read(struct reader *reader, uint64_t now_ns)
     /* Messages that were lost before the first read are too old to be animated. */
     model->view_ns = reader->read_ns == 0 ? 0 : now_ns;
     read_events(reader);
-    show_load(reader);
     led_terms_freeze(&cluster->led_terms); /* the next frame shows their colors */
     if (model->recording != NULL) recording_add_page(model->recording, &model->lesson);
     model->view_ns = now_ns;

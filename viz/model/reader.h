@@ -18,7 +18,6 @@ struct reader {
     struct model *model; /* the model that the reader fills and owns */
     bool record_only;    /* record every message regardless of load, and show no events */
     bool is_busy;        /* the last read found too many events, and skipped messages */
-    bool has_load;       /* the load was on at the last read */
     uint64_t read_ns;    /* real time of the last read; 0: never */
     struct trace_merge trace_merge;
     uint64_t page_version[PEER_MAX + 1];
