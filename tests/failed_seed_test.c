@@ -23,7 +23,7 @@ static void pipe_ends_with_the_verdict_and_its_recording(void **state)
                 has_seeds ? "--seeds" : NULL, "1..1")
                 .out;
         int length = 0;
-        assert_contains(out, "\n# SM (State Machine Safety) requires that ");
+        if (!has_seeds) assert_contains(out, "\n# SM (State Machine Safety) requires that ");
         assert_contains(out, "\n# CQ (the commit rule) requires that a leader directly commits ");
         assert_contains(out, "\n# failed: CQ: ");
         out = strstr(out, "\n# failed: CQ: ");

@@ -363,7 +363,8 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
     }
     writes_add(&view->writes, model, "put x 2 on 1", 1);
     struct write *write = &view->writes.write[0]; /* a committed entry has replaced its entry */
-    write->peer = write->term = 1;
+    write->peer = 1;
+    write->term = 1;
     write->index = model->cluster.peer[1].page.last_index;
     model->cluster.time_ns += NS_PER_S;
     writes_update(&view->writes, model);
@@ -371,7 +372,8 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
     writes_dismiss(&view->writes);
     static const char *const rows[][2] = {
         { "\xf7", "put x 1 (operation 1): no answer" },
-        { "\xf7", "put x 2 (operation 2): lost (the client got no answer)" },
+        { "\xf7", "put x 2 (operation 2): lost" },
+        { "z", "put x 2 (operation 2): lost (the client got no answer)" },
         { "\xf8", "calls with no answer     2  lost 1" },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {

@@ -218,6 +218,8 @@ static struct feed_line *find_step(struct feed *feed, const struct trace_event *
     char text[128];
     if (verb == NULL && event->kind != TRACE_LINKS_CHANGED && event->kind != TRACE_INJECTED)
         return NULL;
+    if (event->kind == TRACE_INJECTED && strcmp(trace_event_command(event, text), "load on") == 0)
+        verb = "load"; /* the step also has the load's options */
     for (uint32_t i = feed->count; i > 0; i--) {
         struct feed_line *line = &feed->lines[i - 1];
         if (line->event.time_ns + MERGE_WINDOW_NS < event->time_ns) return NULL;
