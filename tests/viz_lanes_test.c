@@ -349,6 +349,76 @@ static void call_is_marked_until_its_answer_arrives(void **state)
     free(model);
 }
 
+static void lost_write_has_the_same_name_in_every_pane(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    struct view *view = new_view(model, true);
+    struct trace_event call = { .time_ns = model->cluster.time_ns, .kind = TRACE_CALLED };
+    model->commits_per_s = 0;
+    for (call.extra = 1; call.extra <= 2; call.extra++) {
+        trace_event_set_command(&call, call.extra == 1 ? "put x 1" : "put x 2");
+        model_event(model, &call, &model->cluster, 0);
+        numbers_event(&model->numbers, &call, &model->cluster);
+    }
+    writes_add(&view->writes, model, "put x 2 on 1", 1);
+    struct write *write = &view->writes.write[0]; /* a committed entry has replaced its entry */
+    write->peer = 1;
+    write->term = 1;
+    write->index = model->cluster.peer[1].page.last_index;
+    model->cluster.time_ns += NS_PER_S;
+    writes_update(&view->writes, model);
+    assert_memory_equal(write->status, "lost: ", strlen("lost: "));
+    writes_dismiss(&view->writes);
+    static const char *const rows[][2] = {
+        { "\xf7", "put x 1 (operation 1): no answer" },
+        { "\xf7", "put x 2 (operation 2): lost" },
+        { "z", "put x 2 (operation 2): lost (the client got no answer)" },
+        { "\xf8", "calls with no answer     2  lost 1" },
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        type_keys(view, model, rows[i][0]);
+        char *frame = frame_text(model, view, 160, 50);
+        if (strstr(frame, rows[i][1]) == NULL) fail_msg("no '%s' in\n%s", rows[i][1], frame);
+        free(frame);
+    }
+    free(view);
+    free(model);
+}
+
+/* Each effect follows the first of three messages. A load then fills the lanes. */
+static void message_that_changes_a_role_or_term_is_always_shown(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        uint16_t effect;
+        uint8_t kind;
+        const char *shown; /* the start of the effect's row */
+    } rows[] = { { TRACE_TERM_SEEN, MESSAGE_APPEND_REQUEST, "1 updates term" },
+                 { TRACE_BECAME_FOLLOWER, MESSAGE_APPEND_REQUEST, "1 becomes follower" },
+                 { TRACE_STEPPED_DOWN, MESSAGE_APPEND_REPLY, "1 steps down" } };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct model *model = empty_lanes();
+        struct view *view = new_view(model, true);
+        struct trace_event effect = { NS_PER_MS, rows[i].effect, 1, 2, .term = 4 };
+        for (uint32_t ms = 1; ms <= 3; ms++) {
+            add_message(model, (struct message_event){ ms * NS_PER_MS, TRACE_RECEIVED, 2, 1,
+                                                       rows[i].kind, .sequence = ms });
+            if (ms == 1) model_event(model, &effect, &model->cluster, 0);
+        }
+        for (uint32_t ms = 10; ms < 10 + SPACE_TIME_ROWS; ms++)
+            add_step(model, (struct step)ARRIVED(3, ms, ms));
+        model->commits_per_s = 200;
+        type_keys(view, model, "\xf7");
+        char *frame = frame_text(model, view, 120, 40), *cause = strstr(frame, " 2 > 1 ");
+        if (cause == NULL || strstr(cause, rows[i].shown) == NULL)
+            fail_msg("no message before '%s' in\n%s", rows[i].shown, frame);
+        free(frame);
+        free(view);
+        free(model);
+    }
+}
+
 int main(void)
 {
     GROUP_ROWS(message_rows, name, messages_have_their_rows);
@@ -362,6 +432,8 @@ int main(void)
     GROUP_TEST(request_names_the_terms_of_older_entries);
     GROUP_TEST(zoom_keeps_the_format_of_flight_times);
     GROUP_TEST(call_is_marked_until_its_answer_arrives);
+    GROUP_TEST(lost_write_has_the_same_name_in_every_pane);
+    GROUP_TEST(message_that_changes_a_role_or_term_is_always_shown);
     frames_open();
     int failed = group_run("lanes");
     frames_close();

@@ -19,7 +19,6 @@ struct reader {
     bool record_only;    /* record every message regardless of load, and show no events */
     bool is_busy;        /* the last read found thousands of events per second */
     bool is_overloaded;  /* it found so many that it skipped the messages */
-    bool has_load;       /* the load was on at the last read */
     uint64_t read_ns;    /* real time of the last read; 0: never */
     struct trace_merge trace_merge;
     uint64_t page_version[PEER_MAX + 1];
