@@ -1,12 +1,10 @@
 /* tests/viz_auto_stop_test.c - the clock stops by itself at the moments of an election. */
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
-#include "tests/harness/terminal.h"
 #include "viz/view/auto_stop.h"
 
 static const struct stop_row {
@@ -21,8 +19,6 @@ static const struct stop_row {
     { "e does not stop at the old leader", "e", FOLLOWER, LESSON_NONE, NULL },
     { "a second e ends the stops", "ee", CANDIDATE, LESSON_NONE, NULL },
     { "a running lesson keeps its clock", "e", CANDIDATE, LESSON_RUNS, NULL },
-    { "V does not stop at a candidate", "V", CANDIDATE, LESSON_NONE, NULL },
-    { "V does not stop if a peer wins", "V", LEADER, LESSON_NONE, NULL },
 };
 
 static void clock_stops_once(void **state)
@@ -44,7 +40,6 @@ static void clock_stops_once(void **state)
     assert_false(auto_stop_check(view, model));
     if (row->reason != NULL) assert_non_null(wcsstr(view->message, row->reason));
     if (row->reason != NULL) assert_int_equal(view->previous_rate_ppm, PPM / 2);
-    if (row->role == LEADER) assert_false(view->auto_stop.at_split_vote);
     free(view);
     free(model);
 }
@@ -56,11 +51,12 @@ static void split_vote_waits_for_its_last_reply(void **state)
     struct in_flight *in_flight = &model->cluster.in_flight;
     state_derive(&model->cluster);
     struct view *view = new_view(model, true);
-    view->auto_stop.at_split_vote = true;
     model->cluster.clock.rate_ppm = PPM;
     in_flight->transit[0].sent =
         (struct message_event){ .from = 3, .to = 1, .kind = MESSAGE_VOTE_REPLY };
     in_flight->count = 1;
+    auto_stop_check(view, model); /* it sees the candidates */
+    view->auto_stop.at_elections = true;
     assert_false(auto_stop_check(view, model));
     in_flight->count = 0;
     assert_true(auto_stop_check(view, model));
@@ -68,31 +64,9 @@ static void split_vote_waits_for_its_last_reply(void **state)
     free(model);
 }
 
-/* Press `keys`, and wait until the dashboard shows `text`. Ctrl-L would clear the message. */
-static void type_and_await(struct terminal *terminal, const char *keys, const char *text)
-{
-    assert_int_equal(write(terminal->master, keys, strlen(keys)), (ssize_t)strlen(keys));
-    WAIT_UNTIL((terminal_read(terminal), strstr(terminal->output, text) != NULL));
-}
-
-/* The clock is stopped at first, so that all timers expire together even on a busy machine. */
-static void dashboard_freezes_at_the_split_vote(void **state)
-{
-    UNUSED(state);
-    static struct terminal terminal = { .name = "split" };
-    static const char *const words[] = { "up", "-N", "split", NULL };
-    terminal_open(&terminal, 80, 24, words);
-    type_and_await(&terminal, "", "noop");
-    type_and_await(&terminal, ":rate 0\rV", "candidate");
-    type_and_await(&terminal, ":rate 0.2\r", "Frozen");
-    json_decref(terminal_ask(&terminal, "down\n"));
-    assert_int_equal(terminal_close(&terminal), 0);
-}
-
 int main(void)
 {
     GROUP_ROWS(stop_rows, name, clock_stops_once);
-    const struct CMUnitTest live[] = { cmocka_unit_test(split_vote_waits_for_its_last_reply),
-                                       IN_SANDBOX(dashboard_freezes_at_the_split_vote) };
-    return cmocka_run_group_tests(live, NULL, NULL) + group_run("auto stop");
+    GROUP_TEST(split_vote_waits_for_its_last_reply);
+    return group_run("auto stop");
 }

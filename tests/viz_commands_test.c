@@ -78,14 +78,20 @@ static void values_are_sorted_and_omit_those_of_the_load(void **state)
 static void split_vote_is_offered_only_if_it_works(void **state)
 {
     UNUSED(state);
-    for (uint32_t peers = 3; peers <= 5; peers++) {
-        struct model *model = scene_led_by(2, peers);
+    for (uint32_t peers = 1; peers <= 5; peers++) {
+        struct model *model = scene_led_by(1, peers);
         state_derive(&model->cluster);
         struct view *view = new_view(model, false);
-        assert_int_equal(shows(model, "V split vote", 80, 24), peers > 3);
-        assert_int_equal(shows(model, "V split vote", 120, 40), peers > 3);
+        assert_int_equal(shows(model, "V split vote", 80, 24), peers > 1);
+        assert_int_equal(shows(model, "V split vote", 120, 40), peers > 1);
         type_keys(view, model, "V");
-        assert_string_equal(view->outgoing, peers > 3 ? "timeout all" : "");
+        assert_int_equal(view->splits_vote, peers > 1);
+        view->splits_vote = false;
+        type_keys(view, model, ":split vote\n");
+        assert_int_equal(view->splits_vote, peers > 1);
+        model->lesson.state = LESSON_RUNS;
+        type_keys(view, model, "V");
+        assert_string_equal(view->outgoing, "timeout all");
         free(view);
         free(model);
     }

@@ -4,6 +4,7 @@
 #include "viz/input/keys.h"
 #include "viz/input/mouse.h"
 #include "viz/input/prompt_keys.h"
+#include "viz/input/split_vote.h"
 #include "viz/model/entries.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/reader.h"
@@ -304,6 +305,28 @@ static void send_commands(struct view *view, struct scene *scene, const struct m
     }
 }
 
+struct exchange {
+    struct view *view;
+    struct scene *scene;
+    const struct viz_options *options;
+};
+
+static void exchange(void *context)
+{
+    const struct exchange *with = context;
+    if (with->view->outgoing[0] != '\0')
+        commands_send(with->view, with->scene->live, with->options);
+    wait_for_reply(with->view, with->scene->live, with->options);
+    read_cluster(with->scene, with->view);
+}
+
+static void split_vote(struct view *view, struct scene *scene, const struct viz_options *options)
+{
+    struct exchange with = { view, scene, options };
+    model_set_baseline(scene->live);
+    split_vote_force(&(struct split_vote){ view, scene->live, exchange, &with });
+}
+
 /* Handle all keys that were pressed, and send their commands. */
 static void handle_keys(struct view *view, struct scene *scene, const struct viz_options *options)
 {
@@ -320,6 +343,7 @@ static void handle_keys(struct view *view, struct scene *scene, const struct viz
         else keys_handle(view, model, kind == KEY_CODE_YES, key);
         if (kind != KEY_CODE_YES && key == '\f') clearok(curscr, TRUE);
         send_commands(view, scene, model, options);
+        if (view->splits_vote) split_vote(view, scene, options);
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include "viz/input/commands.h"
 #include "viz/input/prompt_keys.h"
+#include "viz/input/split_vote.h"
 #include "viz/input/time_keys.h"
 #include "viz/input/verb_keys.h"
 #include "viz/paint/panes.h"
@@ -27,20 +28,6 @@ static void move_by(struct view *view, const struct model *model, int rows)
     else {
         int back = (int)view->scroll_offset + (view_scrolls_from_top(view) ? rows : -rows);
         view->scroll_offset = (uint32_t)MIN_OF(MAX_OF(back, 0), FEED_LINES);
-    }
-}
-
-/* Make all election timers expire. A leader has no such timer, and its vote goes to a candidate. */
-static void split_vote(struct view *view, const struct model *model)
-{
-    if (view_refuse_command(view)) return;
-    if (model->cluster.peers == 1) view_show_message(view, false, "a single peer always wins");
-    else if (model->cluster.peers < SPLIT_VOTE_PEERS && model->cluster.leader != 0)
-        view_show_message(view, false,
-                          "the leader's vote would break the tie: press space, g, K, V and space");
-    else {
-        snprintf(view->outgoing, sizeof(view->outgoing), "timeout all");
-        view->auto_stop.at_split_vote = true;
     }
 }
 
@@ -145,7 +132,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
         view->marked ^= peer_bit(view->selected);
         view->marks_used = false;
         break;
-    case VIEW_SPLIT_VOTE: split_vote(view, model); break;
+    case VIEW_SPLIT_VOTE: split_vote_request(view, model); break;
     case VIEW_LOAD: toggle_load(view, model); break;
     case VIEW_SAVE: snprintf(view->outgoing, sizeof(view->outgoing), "save"); break;
     case VIEW_CLEAR: clear_view(view, model); break;

@@ -2,6 +2,7 @@
 #include "viz/input/prompt_keys.h"
 
 #include "base/text.h"
+#include "viz/input/split_vote.h"
 #include "viz/model/summary.h"
 #include "viz/view/log_selection.h"
 #include "viz/view/past.h"
@@ -116,14 +117,8 @@ static void expand_alias(char *line, size_t size)
 {
     static const struct {
         const char *typed, *verb;
-    } rows[] = { { "write", "put" },
-                 { "set", "put" },
-                 { "q", "quit" },
-                 { "exit", "quit" },
-                 { "read", "get" },
-                 { "export", "save" },
-                 { "split vote", "timeout all" },
-                 { "split the vote", "timeout all" } };
+    } rows[] = { { "write", "put" }, { "set", "put" },  { "q", "quit" },
+                 { "exit", "quit" }, { "read", "get" }, { "export", "save" } };
     for (size_t i = 0; i < COUNT(rows); i++) {
         char rest[LINE_MAX_BYTES];
         if (!text_begins_with_word(line, rows[i].typed)) continue;
@@ -257,9 +252,13 @@ void prompt_keys_handle(struct view *view, const struct model *model, bool is_fu
     } else if (result == PROMPT_ENTERED) {
         prompt_line(prompt, view->outgoing, sizeof(view->outgoing));
         expand_alias(view->outgoing, sizeof(view->outgoing));
-        if (log_selection_parse(view, model, view->outgoing) ||
-            past_show_time(view, model->recording, view->outgoing) ||
-            explain_shell_command(view, view->outgoing))
+        if (strcmp(view->outgoing, "split vote") == 0 ||
+            strcmp(view->outgoing, "split the vote") == 0) {
+            view->outgoing[0] = '\0';
+            split_vote_request(view, model);
+        } else if (log_selection_parse(view, model, view->outgoing) ||
+                   past_show_time(view, model->recording, view->outgoing) ||
+                   explain_shell_command(view, view->outgoing))
             view->outgoing[0] = '\0';
     } else if (result == PROMPT_EDITING && accepts && key != '\t') ask_for_arguments(view);
     else if (result == PROMPT_EDITING) remove_suggested_peer(prompt, model);

@@ -362,17 +362,46 @@ peer_set summary_split_vote(const struct cluster_state *state, uint64_t *term)
     return peer_count(candidates) > 1 ? candidates : 0;
 }
 
-/* If no leader is working, write which peers ask for votes, or that the vote is split. */
-static void describe_candidates(struct summary *summary, const struct cluster_state *state)
+/* Write the votes of up to five candidates in descending order, such as " 2-2-1". Include the
+ * votes that are still on their way, so that the numbers don't change as they arrive. */
+static void put_votes(struct out *out, const struct cluster_state *state, peer_set candidates,
+                      uint64_t term)
+{
+    enum { CANDIDATES_MAX = 5 };
+    peer_set votes[PEER_MAX + 1] = { 0 };
+    char separator = ' ';
+    if (peer_count(candidates) > CANDIDATES_MAX) return;
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        const struct status_page *page = &state->peer[id].page;
+        votes[id] |= page->votes | peer_bit(id);
+        if (page->term == term && page->voted_for <= state->peers)
+            votes[page->voted_for] |= peer_bit(id);
+    }
+    for (uint32_t count = state->peers; count > 0; count--)
+        for (uint32_t id = 1; id <= state->peers; id++) {
+            if (!peer_in(candidates, id) || peer_count(votes[id]) != count) continue;
+            out_add(out, "%c%u", separator, count);
+            separator = '-';
+        }
+}
+
+/* Describe the leader and the candidates. A split vote comes first, so that it always fits. */
+static void describe_election(struct summary *summary, const struct cluster_state *state,
+                              peer_set working, uint32_t waiting)
 {
     uint64_t term;
     peer_set candidates = find_candidates(state, &term);
     char one[48], several[48];
     if (summary_split_vote(state, &term) != 0) {
         struct out out = begin_sentence(summary);
-        out_add(&out, "The vote in term %llu is split.", U(term));
+        out_add(&out, "The vote in term %llu is split", U(term));
+        put_votes(&out, state, candidates, term);
+        out_add(&out, ".");
+        if (state->leader != 0 || 2 * peer_count(working) <= state->peers)
+            describe_leader(summary, state, working, waiting);
         return;
     }
+    describe_leader(summary, state, working, waiting);
     snprintf(one, sizeof(one), "asks for votes in term %llu", U(term));
     snprintf(several, sizeof(several), "ask for votes in term %llu", U(term));
     describe(summary, candidates, one, several);
@@ -399,8 +428,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
         else if (alive && !can_reach_majority(state, id)) cut |= peer_bit(id);
     }
     summary->count = 0;
-    describe_leader(summary, state, working, waiting);
-    describe_candidates(summary, state);
+    describe_election(summary, state, working, waiting);
     describe(summary, dead, "is dead", "are dead");
     if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
     stale &= ~summary_rival_leaders(state);

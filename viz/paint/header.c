@@ -39,7 +39,9 @@ add(struct header *header, int rank, enum ink ink, const char *format, ...)
 static void add_summary(struct header *header, const struct cluster_state *cluster)
 {
     struct summary summary;
-    bool is_led = cluster->leader != 0 && summary_rival_leaders(cluster) == 0;
+    uint64_t term;
+    bool is_led = cluster->leader != 0 && summary_rival_leaders(cluster) == 0 &&
+                  summary_split_vote(cluster, &term) == 0;
     summary_write(cluster, &summary);
     for (uint32_t i = 0; i < summary.count; i++)
         add(header, i == 0 ? 1 : 3 + (int)i,

@@ -215,8 +215,7 @@ static void paint_selection_keys(struct area edge, int x, const struct model *mo
     add_hint(&bar, digits, "select", key_hit(VIEW_DIGITS));
     add_view_key(&bar, VIEW_LEADER, "leader");
     /* Ringside cannot force a timeout on a user's node */
-    if (view->pane == PANE_CLUSTER && !strip_is_active(view) &&
-        model->cluster.peers >= SPLIT_VOTE_PEERS && model->output[1].path[0] == '\0')
+    if (view->pane == PANE_CLUSTER && !strip_is_active(view) && model->output[1].path[0] == '\0')
         add_keys(&bar, "V");
 }
 

@@ -8,6 +8,17 @@
 /* The moments of an election, in the order in which they happen. */
 enum moment { NO_MOMENT, NEW_CANDIDATE, SPLIT_VOTE, NEW_LEADER, MOMENTS };
 
+static const char *const reasons[MOMENTS] = {
+    [NEW_CANDIDATE] = "Frozen as the election begins. Space continues; s delivers one message.",
+    [SPLIT_VOTE] = "Frozen at the split vote: no candidate can win. Space continues.",
+    [NEW_LEADER] = "Frozen as the new leader takes over. Space continues.",
+};
+
+void auto_stop_report_split_vote(struct view *view)
+{
+    view->auto_stop.reason = reasons[SPLIT_VOTE];
+}
+
 void auto_stop_toggle(struct view *view)
 {
     view->auto_stop.at_elections = !view->auto_stop.at_elections;
@@ -21,8 +32,7 @@ bool auto_stop_is_armed(const struct view *view, const struct model *live)
 {
     /* a running lesson controls the clock itself */
     bool is_free = live->lesson.state == LESSON_NONE || live->lesson.state == LESSON_OVER;
-    return (view->auto_stop.at_elections || view->auto_stop.at_split_vote) && is_free &&
-           !view->past && !model_is_stopped(live);
+    return view->auto_stop.at_elections && is_free && !view->past && !model_is_stopped(live);
 }
 
 /* Return true if a vote request or its reply is on its way to a running peer. */
@@ -72,19 +82,11 @@ static void show_reason(struct view *view, const struct model *live)
 
 bool auto_stop_check(struct view *view, const struct model *live)
 {
-    static const char *const reasons[MOMENTS] = {
-        [NEW_CANDIDATE] = "Frozen as the election begins. Space continues; s delivers one message.",
-        [SPLIT_VOTE] = "Frozen at the split vote: no candidate can win. Space continues.",
-        [NEW_LEADER] = "Frozen as the new leader takes over. Space continues.",
-    };
     struct auto_stop *stop = &view->auto_stop;
     if (view->outgoing[0] != '\0') return false;
     show_reason(view, live);
     enum moment news = find_news(stop, &live->cluster);
-    bool stops = auto_stop_is_armed(view, live) &&
-                 (stop->at_elections ? news != NO_MOMENT : news == SPLIT_VOTE);
-    if (news >= SPLIT_VOTE) stop->at_split_vote = false; /* the vote has an outcome */
-    if (!stops) return false;
+    if (news == NO_MOMENT || !auto_stop_is_armed(view, live)) return false;
     stop->reason = reasons[news];
     view->previous_rate_ppm = live->cluster.clock.rate_ppm;
     snprintf(view->outgoing, sizeof(view->outgoing), "rate 0");

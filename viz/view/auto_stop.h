@@ -9,6 +9,8 @@
 
 /* Switch the stops at every new candidate, split vote and new leader on or off. */
 void auto_stop_toggle(struct view *view);
+/* Say that the clock is frozen at a split vote, until it runs again. */
+void auto_stop_report_split_vote(struct view *view);
 /* Return true if the clock may have to stop at any moment. Check it more often than once per frame
  * then, because an election can take less time than a frame. */
 bool auto_stop_is_armed(const struct view *view, const struct model *live);

@@ -8,9 +8,6 @@
 #include "viz/view/view.h"
 #include <wchar.h>
 
-/* With fewer peers, a candidate's own vote and the old leader's vote are a majority. */
-enum { SPLIT_VOTE_PEERS = 4 };
-
 /* The dashboard's own keys. Each row has a name, the characters, the keys as shown in the help, the
  * label on the bottom line or NULL, the heading of the help section that starts at this key or
  * NULL, and the help text. */
@@ -81,7 +78,7 @@ enum { SPLIT_VOTE_PEERS = 4 };
       "faults: increase the selected fault; you can also click on its scale")                      \
     X(HELP, "?", "?", "help", "Other", "show or close this help")                                  \
     X(SPLIT_VOTE, "V", "V", "split vote", NULL,                                                    \
-      "split the vote: all followers time out at once, and the clock freezes at the tie")          \
+      "split the vote between two or three candidates, and freeze the clock at the tie")           \
     X(LOAD, "W", "W", "load", NULL, "start a client load (:load 50/s), or stop it (:load off)")    \
     X(PROMPT, ":", ":", "command", NULL,                                                           \
       "type a command; Tab completes it, Up shows earlier commands, Esc cancels")                  \

@@ -59,7 +59,6 @@ struct lesson_strip {
 /* When the clock stops by itself (viz/view/auto_stop.h). */
 struct auto_stop {
     bool at_elections;           /* at every new candidate, split vote and new leader */
-    bool at_split_vote;          /* once, if the next election is a split vote */
     uint64_t seen[PEER_MAX + 1]; /* for each peer, the last term and moment that it has reached */
     const char *reason;          /* the message to show when the clock has stopped, or NULL */
 };
@@ -101,6 +100,7 @@ struct view {
     char held_write[PROMPT_MAX];       /* a write without its "on N" that waits for a leader */
     uint32_t held_side;                /* a peer on the side that it goes to; 0: no write waits */
     uint64_t forced_term;     /* the term of the election that the user has started, or 0 */
+    bool splits_vote;         /* the user has asked for a split vote (viz/input/split_vote.h) */
     uint32_t replies_pending; /* number of commands that have not been answered yet */
     struct writes writes;     /* writes waiting to be committed */
     char page_to_save[LINE_MAX_BYTES]; /* a web page for viz/page_saver.h to write, or "" */
