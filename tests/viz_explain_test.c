@@ -80,7 +80,7 @@ static void election_steps_give_reasons(void **state)
         "at 1s kill 1\nwait 1s\n",
         (const char *[]){
             "How peer ", " won term 2\nLeader 1 is dead", "times out",
-            "not voted for another peer in term 2",
+            "not voted for another peer in term 2", "The votes are on their way.",
             "wins term 2 with 3 of 5 votes, a majority. It won because it timed out first. ",
             NULL });
     assert_explanation(
@@ -92,6 +92,9 @@ static void election_steps_give_reasons(void **state)
             "The vote is split: a peer has one vote per term",
             "Peers 1 and 3 voted for 3; peers 2, 4 and 5 for themselves. The new timers",
             "wins term 3", "timed out first this time", NULL });
+    assert_explanation(
+        "at 1s kill 1\ntimeout all\nwait 50ms\ntimeout all\nwait 50ms\n",
+        (const char *[]){ "Why the vote in term 3 split\n", "The vote is split", NULL });
     assert_explanation(
         "at 1s cut 2 > 3 4 5\ntimeout 2\nwait 15ms\ntimeout 3\nwait 1s\n",
         (const char *[]){
@@ -159,7 +162,7 @@ static void all_lost_writes_are_named(void **state)
         "wait 1s\nheal\nwait 1s\n",
         (const char *[]){
             "Why entries 2..3 were lost", "appends entries 2..3 (\"a\", \"b\") in",
-            "peer 1 deletes entries 2..3 (\"a\", \"b\") and takes the current leader's. ",
+            "peer 1 deletes entries 2..3 (\"a\", \"b\") and takes the current leader's entries. ",
             "Peer 2 also deletes entry 2.", "no client got \"ok\" for them", NULL });
     assert_explanation("at 1s load put 50/s\npartition 1 2 | rest\nwait 1s\nheal\nwait 1s\n",
                        (const char *[]){ "Leader 1 appends entries 2..", " (k", "=c",
@@ -169,7 +172,7 @@ static void all_lost_writes_are_named(void **state)
     assert_explanation(
         "at 1s isolate 1\npropose a on 1\ntimeout 2\nwait 100ms\npartition 1 | 2 | rest\n"
         "propose b on 2\npropose c on 2\nwait 1300ms\nheal\nwait 1s\n",
-        (const char *[]){ "peer 1 deletes entry 2 (\"a\") and takes the current leader's. ",
+        (const char *[]){ "peer 1 deletes entry 2 (\"a\") and takes the current leader's entries. ",
                           "Peer 2 also deletes entries 3..4 (\"b\", \"c\").", NULL });
 }
 

@@ -41,13 +41,21 @@ static void add_event(struct model *model, uint16_t kind, uint64_t term)
                  .time_ns = model->cluster.time_ns, .kind = kind, .self = 1, .term = term });
 }
 
+static bool receive_timeout(void *context, bool *done, char *reply, size_t size)
+{
+    UNUSED(context);
+    snprintf(reply, size, "timeout 1 3");
+    return *done = true;
+}
+
 static void message_follows_a_split_vote(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
     view->forced_term = 5;
-    view_show_message(view, true, "Peers 1 and 3 started an election. Press v to see each step.");
+    view->replies_pending = 1;
+    commands_show_replies(view, model, &(struct viz_options){ .receive = receive_timeout });
     commands_track_election(view, model);
     assert_null(wcsstr(view->message, L"split"));
     feed_add_split_vote(&model->feed, &(struct trace_event){ .term = 5 },
@@ -96,12 +104,35 @@ static void listed_kill_keeps_its_wording(void **state)
     free(model);
 }
 
+static void peer_pane_shows_the_peers_own_time(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct trace_event vote = { .kind = TRACE_VOTE_GRANTED, .other = 5, .term = 9 };
+    model->feed.count = 0;
+    for (vote.self = 1; vote.self <= 2; vote.self++) {
+        vote.time_ns = (12000 + 70ULL * vote.self) * NS_PER_MS;
+        feed_add(&model->feed, &vote);
+    }
+    assert_int_equal(model->feed.count, 1);
+    view->pane = PANE_PEER;
+    for (view->selected = 1; view->selected <= 2; view->selected++) {
+        char *frame = frame_text(model, view, 120, 40);
+        assert_non_null(strstr(frame, view->selected == 1 ? "12.070  " : "12.140  "));
+        free(frame);
+    }
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     GROUP_TEST(action_keys_close_an_explanation);
     GROUP_TEST(message_follows_a_split_vote);
     GROUP_TEST(retry_does_not_count_from_a_heartbeat);
     GROUP_TEST(listed_kill_keeps_its_wording);
+    GROUP_TEST(peer_pane_shows_the_peers_own_time);
     frames_open();
     int failed = group_run("message");
     frames_close();

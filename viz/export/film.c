@@ -136,6 +136,7 @@ static void paint_row(struct film *film, uint64_t back)
     static const uint64_t hold_ms[] = { 600, 150, 80, 60 };
     const struct space_time_row *row = newest_row(film, back);
     past_show(film->view, film->recording, row->position);
+    film->frame.event = row->event;
     film->frame.mark = mark_of(&row->event);
     film->frame.row = film->rows.rows - back;
     write_caption(row, film->frame.caption, sizeof(film->frame.caption));
@@ -160,6 +161,7 @@ static void paint_moment(struct film *film, uint64_t position, uint64_t time_ns,
     past_show(film->view, film->recording, position);
     film->view->playback.time_ns = time_ns;
     if (mark == FILM_PAGE) playback_freeze(film->view, time_ns);
+    film->frame.event = (struct trace_event){ 0 };
     film->frame.mark = mark;
     film->frame.caption[0] = '\0';
     paint(film, time_ns);

@@ -36,6 +36,7 @@ struct film_frame {
     uint64_t row; /* number of the row in the space-time diagram, from 1; 0: before the first row */
     uint32_t plan_line; /* line of the newest step of the plan; 0 if there is none */
     enum film_mark mark;
+    struct trace_event event; /* the event that the caption describes; zero if there is none */
     /* describes the event, such as "peer 3 becomes candidate in term 2"; "" if the frame shows only
      * that time has passed */
     char caption[256];

@@ -134,7 +134,7 @@ static void add_frame(void *context, const struct film_frame *frame)
     add_topics(page, frame);
     if (frame->mark == FILM_PAGE) put_lesson(page->text, frame->page);
     fputc('\n', page->text);
-    web_state_write(page->text, frame->model, frame->view);
+    web_state_write(page->text, frame->model, frame->view, &frame->event);
     for (int y = 0; y < FILM_ROWS; y++) {
         char *row = row_text(page, frame->window, y);
         bool same = page->row[y] != NULL && strcmp(page->row[y], row) == 0;

@@ -563,15 +563,15 @@ function listEvents() {
     if (term && !splits.has(term)) splits.set(term, i);
   });
   for (const frame of marks()) {
-    const { mark: kind, caption, state, time } = frames[frame], term = +caption.match(/becomes? candidates? in term (\d+)/)?.[1];
+    const { mark: kind, caption, state, time } = frames[frame], { candidateTerm: term, isForced: isTimeout, peers } = JSON.parse(state);
     const text = kind === "l" ? caption.replace(/^.*? a lost/, "lost") : brief(caption);
     if (kind === "l" && rows.findLast(row => row.kind === "w" || row.text === text)?.kind === "l") continue;
-    if (kind !== "e" || !term) { rows.push({ frame, kind, text, time }); continue; }
+    if (kind !== "e" || !term) { rows.push({ frame, kind, text, time, isTimeout }); continue; }
     let isForced = false;
-    while (/forced to time out/.test(rows.at(-1)?.text) && time - rows.at(-1).time < 0.1) isForced = !!rows.pop();
+    while (rows.at(-1)?.isTimeout && time - rows.at(-1).time < 0.1) isForced = !!rows.pop();
     const row = rows.findLast(row => row.term === term) ?? rows[rows.push({ frame, term, peers: new Set() }) - 1];
     row.isForced ||= isForced;
-    JSON.parse(state).peers.forEach((peer, i) => peer.term === term && /candidate|leader/.test(peer.role) && row.peers.add(i + 1));
+    peers.forEach((peer, i) => peer.term === term && /candidate|leader/.test(peer.role) && row.peers.add(i + 1));
   }
   return rows.map(row => row.peers?.size ? describeElection(row, splits) : { kind: "e", text: brief(frames[row.frame].caption), ...row })
     .sort((a, b) => a.frame - b.frame);

@@ -225,7 +225,8 @@ static json_t *colors_json(const struct cluster_state *cluster)
     return json_stringn(digits, last + 1);
 }
 
-void web_state_write(FILE *file, const struct model *model, const struct view *view)
+void web_state_write(FILE *file, const struct model *model, const struct view *view,
+                     const struct trace_event *event)
 {
     const struct cluster_state *cluster = &model->cluster;
     uint64_t first = cluster->log_end > ENTRIES_MAX ? cluster->log_end - ENTRIES_MAX + 1 : 1;
@@ -253,6 +254,9 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     uint64_t term;
     if (summary_split_vote(cluster, &term) != 0)
         json_object_set_new(state, "splitTerm", json_integer((json_int_t)term));
+    if (event->kind == TRACE_BECAME_CANDIDATE)
+        json_object_set_new(state, "candidateTerm", json_integer((json_int_t)event->term));
+    if (event->kind == TRACE_TIMEOUT_FORCED) json_object_set_new(state, "isForced", json_true());
     if (broken != NULL) json_object_set_new(state, "violation", json_string(broken->title));
     json_dumpf(state, file, JSON_COMPACT | JSON_ENSURE_ASCII);
     json_decref(state);

@@ -7,8 +7,9 @@
 #include "viz/view/view.h"
 #include <stdio.h>
 
-/* Write the state in one line, without tabs or other control characters. */
-void web_state_write(FILE *file, const struct model *model, const struct view *view);
+/* Write the state after `event` in one line, without tabs or other control characters. */
+void web_state_write(FILE *file, const struct model *model, const struct view *view,
+                     const struct trace_event *event);
 /* If a step of an explanation is about a message, write the HTML attribute data-message: the
  * sender, the receiver and a label, separated by commas. */
 void web_state_write_message(FILE *file, const struct recording *recording,

@@ -133,11 +133,15 @@ void commands_track_election(struct view *view, const struct model *model)
                        line->event.term > view->forced_term;
         is_won |= line->event.kind == TRACE_BECAME_LEADER;
     }
-    if (is_split && wcsstr(view->message, L"started an election") != NULL)
+    enum message_topic topic = view->message[0] != L'\0' ? view->message_topic : ABOUT_OTHER;
+    if (is_split && topic == ABOUT_TIMEOUT) {
         view_show_message(view, true, split);
+        view->message_topic = ABOUT_SPLIT_VOTE;
+    }
     /* v always explains the newest election */
-    if (is_replaced && wcsstr(view->message, L"Press v to") != NULL) view->message[0] = L'\0';
-    if (wcsstr(view->message, L"Press v again") != NULL && model->recording != NULL &&
+    if (is_replaced && (topic == ABOUT_TIMEOUT || topic == ABOUT_SPLIT_VOTE))
+        view->message[0] = L'\0';
+    if (topic == ABOUT_DUE_ELECTION && model->recording != NULL &&
         !election_is_due(model->recording))
         view->message[0] = L'\0';
 }
@@ -163,8 +167,9 @@ static bool shorten_reply(const char *line, uint32_t peers, char *reply, size_t 
     return true;
 }
 
-/* If the reply only echoes a command, such as "kill 5", replace it with the command's effect. */
-static void explain_echo(uint32_t peers, char *reply, size_t size)
+/* If the reply only echoes a command, such as "kill 5", replace it with the command's effect.
+ * Return the topic of the message. */
+static enum message_topic explain_echo(uint32_t peers, char *reply, size_t size)
 {
     static const struct {
         const char *one, *several, *detail;
@@ -187,12 +192,13 @@ static void explain_echo(uint32_t peers, char *reply, size_t size)
     if (numbers[strspn(numbers, " 0123456789")] != '\0' ||
         command_parse_line(copy, peers, &command, &error) != ERR_OK ||
         effects[command.verb].one == NULL || command.group[0].peers == 0)
-        return;
+        return ABOUT_OTHER;
     struct out out = { reply, size, 0 };
     bool is_single = peer_count(command.group[0].peers) == 1;
     summary_name_peers(&out, command.group[0].peers);
     out_add(&out, " %s. %s", is_single ? effects[command.verb].one : effects[command.verb].several,
             effects[command.verb].detail);
+    return command.verb == VERB_TIMEOUT_NOW ? ABOUT_TIMEOUT : ABOUT_OTHER;
 }
 
 /* If the reply counts one-way links, replace it with the command's effect. */
@@ -226,12 +232,14 @@ void commands_show_replies(struct view *view, const struct model *model,
         }
         if (done && text_begins_with_word(reply, "clock") && shows_write(view)) continue;
         if (done) explain_links(view->last_command, reply, sizeof(reply));
-        if (done) explain_echo(model->cluster.peers, reply, sizeof(reply));
+        enum message_topic topic = ABOUT_OTHER;
+        if (done) topic = explain_echo(model->cluster.peers, reply, sizeof(reply));
         /* any key clears the message, so an empty one means that the user has moved on */
         else if (shorten_reply(view->last_command, model->cluster.peers, reply, sizeof(reply)) &&
                  view->message[0] != L'\0' && !view->prompt.open)
             prompt_keys_reopen(view, view->last_command, 1, reply);
         if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, reply);
+        if (done) view->message_topic = topic;
         view->message_status = writes_find_status(&view->writes, reply);
     }
 }

@@ -76,10 +76,11 @@ static bool handle_playback_key(struct view *view, const struct model *model, en
 
 static void explain(struct view *view, const struct recording *recording)
 {
-    if (recording != NULL && !view->replay && election_is_due(recording))
+    if (recording != NULL && !view->replay && election_is_due(recording)) {
         view_show_message(view, true,
                           "The next election has not begun yet. Press v again when it is over.");
-    else if (recording == NULL || !playback_explain(view, recording))
+        view->message_topic = ABOUT_DUE_ELECTION;
+    } else if (recording == NULL || !playback_explain(view, recording))
         view_show_message(view, false, "there is no election in the recording");
     else if (view->pane != PANE_LANES && view->pane != PANE_LOG) view_show_pane(view, PANE_CLUSTER);
 }

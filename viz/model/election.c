@@ -56,6 +56,7 @@ static bool find_extent(const struct recording *recording, struct model *model,
     struct trace_event last = { 0 }, event;
     uint64_t end = recording_end(recording), at = end;
     uint64_t longest_ns = 2 * recording_get_header(recording)->election_max_ns;
+    uint64_t forced_term = 0, forced = 0; /* the term at extent->first, and its forced timeouts */
     *extent = (struct extent){ .first = end, .last = end - 1 };
     if (recording_find(recording, end, true, STOP_ELECTION) == end) return false;
     recording_show(recording, end - 1, model);
@@ -76,7 +77,13 @@ static bool find_extent(const struct recording *recording, struct model *model,
             if (is_win) extent->old_term = event.term;
             if (is_win) extent->old_win = at;
             break;
+        } else if (forced > 1 && event.term < forced_term) {
+            extent->old_term = event.term; /* a forced split vote needs no earlier terms */
+            break;
         }
+        if (event.term != forced_term) forced = 0;
+        forced_term = event.term;
+        forced += !is_win && event.waited_ns == 0;
         extent->first = at;
     }
     /* a restarted peer may ask for votes in the old leader's term, which starts no election */

@@ -224,6 +224,21 @@ static void explain_win(struct out *out, const struct groups *groups, const stru
             win->extra == 1 ? "appends a noop (an empty entry) and " : "");
 }
 
+/* Explain why the candidate's card does not show the group's votes yet. */
+static void put_open_votes(struct out *out, const struct group *group,
+                           const struct cluster_state *state)
+{
+    uint32_t id = group->event.other;
+    if (id > state->peers || !state->peer[id].process.alive) return;
+    const struct model_peer *candidate = &state->peer[id];
+    peer_set open = group->peers & ~state_votes(candidate);
+    if (open == 0 || candidate->page.term != group->event.term) return;
+    out_add(out, peer_count(open) == 1 ? " %s vote is on its way." : " %s votes are on their way.",
+            open == group->peers    ? "The"
+            : peer_count(open) == 1 ? "One"
+                                    : "Some");
+}
+
 void election_explain_group(struct out *out, const struct groups *groups, const struct group *group,
                             const struct cluster_state *state)
 {
@@ -247,6 +262,7 @@ void election_explain_group(struct out *out, const struct groups *groups, const 
                     "up to date as %s.",
                     is_single ? "it has" : "they have", U(event->term), event->other,
                     is_single ? "its own" : "theirs");
+        put_open_votes(out, group, state);
         break;
     case TRACE_STEPPED_DOWN: explain_step_down(out, group, state); break;
     case TRACE_BECAME_LEADER: explain_win(out, groups, event, state); break;

@@ -125,7 +125,8 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
                    /* an APPLIED line always moves down, because it must follow the commits */
                    event->kind != TRACE_APPLIED;
     uint64_t time_ns = repeats ? line->event.time_ns : event->time_ns;
-    line->count++;
+    if (line->count++ == 1)
+        line->own_ms[line->event.self] = (uint32_t)(line->event.time_ns / NS_PER_MS);
     line->first_ns = MIN_OF(line->first_ns, event->time_ns);
     line->first_index = MIN_OF(line->first_index, event->a);
     line->has_variations |= !has_equal_values(&line->event, event);
@@ -143,7 +144,13 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
     }
     line->peers |= peer_bit(event->self);
     line->others |= peer_bit(event->other);
+    line->own_ms[event->self] = (uint32_t)(event->time_ns / NS_PER_MS);
     return !repeats;
+}
+
+uint64_t feed_own_time(const struct feed_line *line, uint32_t peer)
+{
+    return line->own_ms[peer] != 0 ? line->own_ms[peer] * NS_PER_MS : line->event.time_ns;
 }
 
 /* Move a line whose time has changed, so that the feed stays sorted (FD1). */

@@ -32,6 +32,7 @@ struct feed_line {
     bool is_fault_step;
     bool is_split_vote; /* no candidate can win; `peers` are the candidates */
     uint32_t repairs;   /* if not 0, the line stands for this many repairs of a follower's log */
+    uint32_t own_ms[PEER_MAX + 1]; /* for each of `peers`, the time of its newest event, or 0 */
 };
 struct feed {
     uint32_t count;
@@ -46,6 +47,8 @@ void feed_add_split_vote(struct feed *feed, const struct trace_event *rejection,
 /* Delete the line for a split vote in a term that has a leader after all. The events of different
  * peers can arrive in any order, so a vote can look split before the winner's events arrive. */
 void feed_remove_split_vote(struct feed *feed, uint64_t term);
+/* Return the time of a peer's own event in a line that several peers may share. */
+uint64_t feed_own_time(const struct feed_line *line, uint32_t peer);
 /* Return true if this kind of event is normal replication, which may occur thousands of times per
  * second. */
 bool feed_is_routine(uint32_t kind);

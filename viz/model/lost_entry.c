@@ -236,7 +236,7 @@ static void explain_deletion(struct loss *loss)
     }
     out_add(&out, "%s %u deletes ", out.length > 0 ? "peer" : "Peer", loss->deletion.self);
     put_lost(&out, loss, loss->deletion.self, loss->index, loss->deletion.last_index);
-    out_add(&out, " and takes the current leader's.");
+    out_add(&out, " and takes the current leader's entries.");
     put_other_deleters(&out, loss);
 }
 

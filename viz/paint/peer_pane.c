@@ -187,7 +187,7 @@ static void paint_problems(struct rows *rows, const struct model *model, uint32_
         if (!peer_in(line->peers, id) || !feed_is_problem(line->event.kind)) continue;
         trace_event_text(&line->event, text, sizeof(text));
         row_begin(rows, shown++ == 0 ? "problems" : "");
-        row_add(rows, INK_QUIET, "%s ", text_time(line->event.time_ns, time));
+        row_add(rows, INK_QUIET, "%s ", text_time(feed_own_time(line, id), time));
         row_add(rows, INK_WARN, "%s", text);
     }
 }
@@ -215,7 +215,7 @@ static void paint_own_events(struct rows *rows, const struct model *model, uint3
         sentence_make(&sentence, &own, model);
         row_begin(rows, label);
         label = "";
-        row_add(rows, INK_QUIET, "%s  ", text_brief_time(sentence.time_ns, time));
+        row_add(rows, INK_QUIET, "%s  ", text_brief_time(feed_own_time(&own, id), time));
         size_t width = (size_t)MAX_OF(rows->area->columns - rows->x - 1, 1);
         sentence_abbreviate(&sentence, width);
         sentence_shorten_text(sentence.text, sentence.kind, width);

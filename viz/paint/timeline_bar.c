@@ -204,8 +204,9 @@ static void name_fault(struct out *out, const struct timeline_fault *fault, bool
     else if (peers > 0) out_peers(out, fault->peers);
 }
 
-/* Write a label with up to `verbs` different verbs, such as "kill, restart" or "kill, ...".
- * IN_FULL gives "kill 1, restart 1". Return the columns that the label needs with its tick. */
+/* Write a label with up to `verbs` different verbs, such as "kill, restart" or "kill, ...". The
+ * dots stand for the faults that are not listed. IN_FULL gives "kill 1, restart 1". Return the
+ * columns that the label needs with its tick. */
 static int describe(const struct timeline_faults *faults, uint32_t verbs, char label[LABEL_SIZE])
 {
     struct out out = { label, LABEL_SIZE, 0 };
@@ -213,8 +214,8 @@ static int describe(const struct timeline_faults *faults, uint32_t verbs, char l
     for (uint32_t i = 0, listed = 0; i < MIN_OF(faults->count, (uint32_t)NAMED); i++) {
         char name[32];
         name_fault(&(struct out){ name, sizeof(name), 0 }, &faults->named[i], verbs < IN_FULL);
-        if (i > 0 && verbs < IN_FULL && strstr(label, name) != NULL) continue;
-        if (listed++ < verbs) out_add(&out, "%s%s", i > 0 ? ", " : "", name);
+        bool is_repeated = i > 0 && verbs < IN_FULL && strstr(label, name) != NULL;
+        if (!is_repeated && listed++ < verbs) out_add(&out, "%s%s", i > 0 ? ", " : "", name);
         else has_more = true;
     }
     if (has_more) out_add(&out, ", ...");
@@ -256,7 +257,9 @@ static void label_faults(const struct columns *columns, int begin, int end, int 
         int x = group->x, room = (group == last ? right : group[1].x - GAP) - x;
         uint32_t verbs = IN_FULL;
         while (describe(&group->faults, verbs, label) > room && verbs > 1) verbs--;
-        if (TICK + (int)strlen(label) > room) continue; /* a failure has taken the room */
+        /* a failure may have taken the room */
+        if (TICK + (int)strlen(label) > room) strcpy(label, room >= TICK + 3 ? "..." : "");
+        if (room < 1) continue;
         put_glyph(&columns->area, 1, x, INK_QUIET, GLYPH_TIMELINE_TICK);
         put_text(&columns->area, 1, x + TICK, INK_FAULT, "%s", label);
     }

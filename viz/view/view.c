@@ -72,6 +72,7 @@ uint32_t view_type_digit(struct view *view, const struct model *model, uint32_t 
 void view_show_message(struct view *view, bool ok, const char *message)
 {
     view->message_status = 0;
+    view->message_topic = ABOUT_OTHER;
     wchar_t *to = view->message;
     mbstate_t state = { 0 };
     for (const char *from = message; *from != '\0' && to < view->message + MESSAGE_MAX - 1;) {

@@ -63,6 +63,9 @@ struct auto_stop {
     const char *reason;          /* the message to show when the clock has stopped, or NULL */
 };
 
+/* The messages that go out of date as an election proceeds (viz/input/commands.h). */
+enum message_topic { ABOUT_OTHER, ABOUT_TIMEOUT, ABOUT_SPLIT_VOTE, ABOUT_DUE_ELECTION };
+
 struct view {
     struct theme theme;
     uint32_t selected; /* the selected peer */
@@ -107,6 +110,7 @@ struct view {
     char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
     wchar_t message[MESSAGE_MAX];      /* a message that is shown above the keys */
     bool message_is_error;
+    enum message_topic message_topic;
     size_t message_status;      /* in the reply to a write, the offset of its status; otherwise 0 */
     uint64_t message_until_ns;  /* real time at which the message disappears */
     uint64_t previous_rate_ppm; /* clock rate before the user stopped the clock */
