@@ -5,6 +5,7 @@
 #include "base/trace_text.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 enum { TIME = 5 /* "00:02" */, LABEL_SIZE = 192, TICK = 2 /* the tick and a space */ };
@@ -258,7 +259,8 @@ static void label_faults(const struct columns *columns, int begin, int end, int 
         uint32_t verbs = IN_FULL;
         while (describe(&group->faults, verbs, label) > room && verbs > 1) verbs--;
         /* a failure may have taken the room */
-        if (TICK + (int)strlen(label) > room) strcpy(label, room >= TICK + 3 ? "..." : "");
+        if (TICK + (int)strlen(label) > room)
+            snprintf(label, sizeof(label), "%s", room >= TICK + 3 ? "..." : "");
         if (room < 1) continue;
         put_glyph(&columns->area, 1, x, INK_QUIET, GLYPH_TIMELINE_TICK);
         put_text(&columns->area, 1, x + TICK, INK_FAULT, "%s", label);
