@@ -59,13 +59,14 @@ struct lesson_strip {
 /* When the clock stops by itself (viz/view/auto_stop.h). */
 struct auto_stop {
     bool at_elections;           /* at every new candidate, split vote and new leader */
-    bool at_split_vote;          /* once, if the next election is a split vote */
     uint64_t seen[PEER_MAX + 1]; /* for each peer, the last term and moment that it has reached */
     const char *reason;          /* the message to show when the clock has stopped, or NULL */
 };
 
 /* Whether a second recording continues to the harm, and whether the view shows it. */
 enum harm_state { HARM_NONE, HARM_OFFERED, HARM_SHOWN };
+/* The messages that go out of date as an election proceeds (viz/input/commands.h). */
+enum message_topic { ABOUT_OTHER, ABOUT_TIMEOUT, ABOUT_SPLIT_VOTE, ABOUT_DUE_ELECTION };
 
 struct view {
     struct theme theme;
@@ -105,12 +106,14 @@ struct view {
     char held_write[PROMPT_MAX];       /* a write without its "on N" that waits for a leader */
     uint32_t held_side;                /* a peer on the side that it goes to; 0: no write waits */
     uint64_t forced_term;     /* the term of the election that the user has started, or 0 */
+    bool splits_vote;         /* the user has asked for a split vote (viz/input/split_vote.h) */
     uint32_t replies_pending; /* number of commands that have not been answered yet */
     struct writes writes;     /* writes waiting to be committed */
     char page_to_save[LINE_MAX_BYTES]; /* a web page for viz/page_saver.h to write, or "" */
     char saved[LINE_MAX_BYTES];        /* name of the recording that the user saved last, or "" */
     wchar_t message[MESSAGE_MAX];      /* a message that is shown above the keys */
     bool message_is_error;
+    enum message_topic message_topic;
     size_t message_status;      /* in the reply to a write, the offset of its status; otherwise 0 */
     uint64_t message_until_ns;  /* real time at which the message disappears */
     uint64_t previous_rate_ppm; /* clock rate before the user stopped the clock */
