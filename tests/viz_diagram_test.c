@@ -1,4 +1,4 @@
-/* tests/viz_diagram_test.c - the geometry of the cluster diagram at every size: badges don't touch,
+/* tests/viz_diagram_test.c - the geometry of the cluster diagram at every size: cards don't touch,
  * walls pass between them, and faults are drawn where they are. */
 #include <stdlib.h>
 #include <string.h>
@@ -30,12 +30,12 @@ static bool place(const struct model *model, int rows, int columns, bool is_big,
     return placement_choose(&model->cluster, &area, placement);
 }
 
-/* Return the peer whose badge covers a cell, or 0. Fail if there are several. */
+/* Return the peer whose card covers a cell, or 0. Fail if there are several. */
 static uint32_t peer_at(const struct placement *placement, uint32_t peers, struct point cell)
 {
     uint32_t found = 0;
     for (uint32_t id = 1; id <= peers; id++) {
-        struct rectangle box = placement->badge[id];
+        struct rectangle box = placement->card[id];
         if (cell.y < box.y || cell.y >= box.y + box.rows || cell.x < box.x ||
             cell.x >= box.x + box.columns)
             continue;
@@ -49,7 +49,7 @@ static void assert_separate(const struct placement *placement, uint32_t peers, i
                             int columns)
 {
     for (uint32_t id = 1; id <= peers; id++) {
-        struct rectangle a = placement->badge[id];
+        struct rectangle a = placement->card[id];
         assert_true(a.y >= 0 && a.y + a.rows <= rows);
         assert_true(a.x >= 0 && a.x + a.columns <= columns);
         for (int cell = 0; cell < a.rows * a.columns; cell++)
@@ -59,7 +59,7 @@ static void assert_separate(const struct placement *placement, uint32_t peers, i
 }
 
 /* PM1 */
-static void badges_are_separate_and_inside_the_area(void **state)
+static void cards_are_separate_and_inside_the_area(void **state)
 {
     UNUSED(state);
     int placed = 0;
@@ -170,7 +170,7 @@ static void long_faults_of_a_peer_are_named_once(void **state)
 
 /* The sizes of the diagram on screens of 80x24 (also in a lesson), 120x40, 160x50 and 200x60. */
 static const struct {
-    int rows, columns, badge_rows;
+    int rows, columns, card_rows;
 } usual_areas[] = {
     { 15, 54, 3 }, { 14, 58, 3 }, { 30, 58, 6 }, { 40, 90, 7 }, { 50, 110, 7 },
 };
@@ -181,14 +181,14 @@ static void five_peers_form_a_symmetric_circle(void **state)
     struct model *model = scene_led_by(1, 5);
     for (size_t i = 0; i < COUNT(usual_areas); i++) {
         struct placement placement;
-        const struct rectangle *badge = placement.badge;
+        const struct rectangle *card = placement.card;
         assert_true(place(model, usual_areas[i].rows, usual_areas[i].columns, false, &placement));
-        assert_int_equal(badge[1].rows, usual_areas[i].badge_rows);
-        assert_true(badge[1].y < badge[2].y && badge[2].y < badge[3].y);
+        assert_int_equal(card[1].rows, usual_areas[i].card_rows);
+        assert_true(card[1].y < card[2].y && card[2].y < card[3].y);
         for (uint32_t id = 2; id <= 3; id++) {
-            assert_true(badge[id].x > badge[1].x);
-            assert_int_equal(badge[id].y, badge[7 - id].y);
-            assert_int_equal(badge[id].x - badge[1].x, badge[1].x - badge[7 - id].x);
+            assert_true(card[id].x > card[1].x);
+            assert_int_equal(card[id].y, card[7 - id].y);
+            assert_int_equal(card[id].x - card[1].x, card[1].x - card[7 - id].x);
         }
     }
     free(model);
@@ -214,7 +214,7 @@ static void flood(uint8_t cells[ROWS_MAX][COLUMNS_MAX], int rows, int columns, s
     }
 }
 
-/* Assert that the walls cross no badge, and enclose exactly the peers of each side. */
+/* Assert that the walls cross no card, and enclose exactly the peers of each side. */
 static void assert_walls(const struct placement *placement, uint32_t peers, int rows, int columns)
 {
     uint8_t cells[ROWS_MAX][COLUMNS_MAX] = { 0 };
@@ -223,11 +223,11 @@ static void assert_walls(const struct placement *placement, uint32_t peers, int 
         for (int step = 0; step <= route_length(wall) + 1; step++) {
             struct point p = route_cell(wall, step);
             if (peer_at(placement, peers, p) != 0)
-                fail_msg("%dx%d, %u peers: a wall crosses a badge", columns, rows, peers);
+                fail_msg("%dx%d, %u peers: a wall crosses a card", columns, rows, peers);
             cells[p.y][p.x] = WALL;
         }
     for (uint32_t id = 1; id <= peers; id++) {
-        struct point p = { placement->badge[id].y, placement->badge[id].x + 1 };
+        struct point p = { placement->card[id].y, placement->card[id].x + 1 };
         int first = __builtin_ctzll(placement_side_of(placement, id));
         if (first == (int)id) flood(cells, rows, columns, p, (uint8_t)id);
         if (cells[p.y][p.x] != first)
@@ -250,7 +250,7 @@ static void wall_separates_the_sides_and_moves_no_neighbors(void **state)
         assert_true(place(model, rows, columns, false, &after));
         assert_int_equal(after.sides, 2);
         assert_separate(&after, 5, rows, columns);
-        if (distance == 1) assert_memory_equal(before.badge, after.badge, sizeof(before.badge));
+        if (distance == 1) assert_memory_equal(before.card, after.card, sizeof(before.card));
         assert_walls(&after, 5, rows, columns);
         free(model);
     }
@@ -509,7 +509,7 @@ static void svg_draws_blocks_as_shapes(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(badges_are_separate_and_inside_the_area),
+        cmocka_unit_test(cards_are_separate_and_inside_the_area),
         cmocka_unit_test(faulty_link_shows_its_direction_and_rate),
         cmocka_unit_test(faults_on_all_links_of_a_peer_become_one_label),
         cmocka_unit_test(long_faults_of_a_peer_are_named_once),

@@ -17,11 +17,11 @@ static bool contains(struct rectangle box, struct point p)
 
 static struct fan fan_of(const struct placement *placement, uint32_t leader, uint32_t peers)
 {
-    struct fan fan = { .from = placement->badge[leader] };
+    struct fan fan = { .from = placement->card[leader] };
     for (uint32_t to = 1; to <= peers; to++)
         if (to != leader)
             fan.target[fan.count++] =
-                (struct route_target){ .box = placement->badge[to],
+                (struct route_target){ .box = placement->card[to],
                                        .ends = peer_bit(leader) | peer_bit(to) };
     return fan;
 }
@@ -30,20 +30,20 @@ static void assert_wires_of(const struct placement *placement, uint32_t leader, 
                             const struct area *area)
 {
     struct router *router = router_new(area);
-    for (uint32_t id = 1; id <= peers; id++) router_avoid(router, placement->badge[id]);
+    for (uint32_t id = 1; id <= peers; id++) router_avoid(router, placement->card[id]);
     struct fan fan = fan_of(placement, leader, peers);
     router_add(router, &fan);
     for (uint32_t to = 1; to <= peers; to++) {
         if (to == leader) continue;
         struct route route = fan.target[to - 1 - (to > leader)].route;
         int length = route_length(&route);
-        assert_true(contains(placement->badge[leader], route_cell(&route, 0)));
-        assert_true(contains(placement->badge[to], route_cell(&route, length + 1)));
+        assert_true(contains(placement->card[leader], route_cell(&route, 0)));
+        assert_true(contains(placement->card[to], route_cell(&route, length + 1)));
         for (int step = 1; step <= length; step++) {
             struct point p = route_cell(&route, step), before = route_cell(&route, step - 1);
             assert_int_equal(abs(p.y - before.y) + abs(p.x - before.x), 1);
             for (uint32_t id = 1; id <= peers; id++)
-                if (contains(placement->badge[id], p))
+                if (contains(placement->card[id], p))
                     fail_msg("%dx%d, %u peers: wire %u > %u passes under %u", area->columns,
                              area->rows, peers, leader, to, id);
         }
@@ -51,7 +51,7 @@ static void assert_wires_of(const struct placement *placement, uint32_t leader, 
     router_free(router);
 }
 
-static void wires_connect_their_badges_and_avoid_all_others(void **state)
+static void wires_connect_their_cards_and_avoid_all_others(void **state)
 {
     UNUSED(state);
     for (uint32_t peers = 2; peers <= 7; peers++) {
@@ -79,7 +79,7 @@ static struct fan separate_fan(const struct placement *placement, uint32_t leade
 {
     struct router *router = router_new(area);
     struct fan fan = fan_of(placement, leader, peers);
-    for (uint32_t id = 1; id <= peers; id++) router_avoid(router, placement->badge[id]);
+    for (uint32_t id = 1; id <= peers; id++) router_avoid(router, placement->card[id]);
     router_add(router, &fan);
     bool *is_used = calloc((size_t)area->rows, (size_t)area->columns);
     for (const struct route_target *to = fan.target; to < fan.target + fan.count; to++)
@@ -101,7 +101,7 @@ static void assert_mirrored(const struct placement *placement, uint32_t leader, 
 {
     struct fan right = separate_fan(placement, leader, peers, area);
     struct fan left = separate_fan(placement, peers + 2 - leader, peers, area);
-    int axis = 2 * placement->badge[1].x + placement->badge[1].columns - 1;
+    int axis = 2 * placement->card[1].x + placement->card[1].columns - 1;
     for (uint32_t i = 0; i < right.count; i++) {
         const struct route *route = &right.target[i].route;
         const struct route *image = &left.target[i == 0 ? 0 : right.count - i].route;
@@ -163,7 +163,7 @@ static void marks_avoid_the_bends_of_a_wire(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(wires_connect_their_badges_and_avoid_all_others),
+        cmocka_unit_test(wires_connect_their_cards_and_avoid_all_others),
         cmocka_unit_test(wires_of_a_leader_are_separate_and_mirrored),
         cmocka_unit_test(leader_in_a_corner_needs_three_bends),
         cmocka_unit_test(marks_avoid_the_bends_of_a_wire),

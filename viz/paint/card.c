@@ -345,7 +345,7 @@ static void paint_big_body(const struct card *card, const struct area *body)
 void card_paint(const struct card *card, const struct area *place)
 {
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
-    bool is_small = place->rows <= BADGE_BOX_ROWS, is_big = place->is_big && !is_small;
+    bool is_small = place->rows <= SMALL_CARD_ROWS, is_big = place->is_big && !is_small;
     struct area area = *place;
     area.is_card = area.theme->scheme == VIZ_256 && area.rows > 1 && peer->process.alive;
     struct area number = area_part(&area, 0, 0, area.rows, is_big ? (3 * area.rows - 1) / 2 : 0);

@@ -1,4 +1,4 @@
-/* viz/paint/cluster_pane.c - the cluster pane: peers as badges, active or faulty links as wires,
+/* viz/paint/cluster_pane.c - the cluster pane: peers as cards, active or faulty links as wires,
  * and messages as arrows that move along them. Important messages have a label. */
 #include "viz/paint/diagram.h"
 #include "viz/view/sides.h"
@@ -12,32 +12,32 @@ enum { SLOW_CLOCK = 10 };
 
 int cluster_columns(uint32_t peers)
 {
-    /* extra width for larger clusters, whose badges would otherwise be crowded */
+    /* extra width for larger clusters, whose cards would otherwise be crowded */
     int spare = peers > 7 ? 20 : peers > 5 ? 6 : 2;
-    return 3 * BADGE_COLUMNS + spare;
+    return 3 * CARD_COLUMNS + spare;
 }
 
-/* Return the place of a peer's label next to a badge of one row. */
+/* Return the place of a peer's label next to a card of one row. */
 static struct point place_label(const struct diagram *diagram, uint32_t id)
 {
-    struct rectangle badge = diagram->placement.badge[id];
+    struct rectangle card = diagram->placement.card[id];
     int width = (int)strlen(diagram->label[id].text);
-    int x = MIN_OF(badge.x + (badge.columns - width + 1) / 2, diagram->area->columns - width);
-    int y = badge.y > 0 ? badge.y - 1 : 1;
+    int x = MIN_OF(card.x + (card.columns - width + 1) / 2, diagram->area->columns - width);
+    int y = card.y > 0 ? card.y - 1 : 1;
     return (struct point){ MIN_OF(y, diagram->area->rows - 1), MAX_OF(x, 0) };
 }
 
-/* Keep marks and labels away from the badges. */
-static void reserve_badges(const struct diagram *diagram)
+/* Keep marks and labels away from the cards. */
+static void reserve_cards(const struct diagram *diagram)
 {
     for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
-        struct rectangle badge = diagram->placement.badge[id];
+        struct rectangle card = diagram->placement.card[id];
         struct point p;
-        router_avoid(diagram->router, badge);
-        for (p.y = badge.y; p.y < badge.y + badge.rows; p.y++)
-            diagram_reserve(diagram, (struct point){ p.y, badge.x }, badge.columns);
+        router_avoid(diagram->router, card);
+        for (p.y = card.y; p.y < card.y + card.rows; p.y++)
+            diagram_reserve(diagram, (struct point){ p.y, card.x }, card.columns);
         p = place_label(diagram, id);
-        for (size_t i = 0; i < strlen(diagram->label[id].text) && badge.rows == 1; i++, p.x++)
+        for (size_t i = 0; i < strlen(diagram->label[id].text) && card.rows == 1; i++, p.x++)
             diagram_reserve(diagram, p, 1);
     }
 }
@@ -53,7 +53,7 @@ static int find_break(const char *text)
     return best;
 }
 
-/* Draw each long label next to its badge. If there is no room, the short label stays on the badge,
+/* Draw each long label next to its card. If there is no room, the short label stays on the card,
  * and the legend names the faults. */
 static void paint_long_labels(struct diagram *diagram)
 {
@@ -62,11 +62,11 @@ static void paint_long_labels(struct diagram *diagram)
         int first = find_break(label->long_text);
         const char *second = label->long_text + first + (label->long_text[first] == ' ');
         int width = MAX_OF(first, (int)strlen(second));
-        struct rectangle badge = diagram->placement.badge[id];
+        struct rectangle card = diagram->placement.card[id];
         struct point p;
-        if (width == 0 || !diagram_reserve_at_box(diagram, badge, width + 2, &p)) continue;
+        if (width == 0 || !diagram_reserve_at_box(diagram, card, width + 2, &p)) continue;
         enum ink ink = diagram_label_ink(diagram, label->ink);
-        int aligned = p.x + width < badge.x ? width : -width; /* toward the badge */
+        int aligned = p.x + width < card.x ? width : -width; /* toward the card */
         put_text(diagram->area, p.y, p.x, ink, " %*.*s ", aligned, first, label->long_text);
         put_text(diagram->area, p.y + 1, p.x, ink, " %*s ", aligned, second);
         label->text[0] = label->long_text[0] = '\0';
@@ -84,11 +84,11 @@ static bool is_bystander(const struct diagram *diagram, uint32_t id)
     return highlight_has_peers(diagram->view) && !highlight_has_peer(diagram->view, id);
 }
 
-static void paint_badges(const struct diagram *diagram)
+static void paint_cards(const struct diagram *diagram)
 {
     for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
-        struct rectangle at = diagram->placement.badge[id];
-        struct area badge = area_part(diagram->area, at.y, at.x, at.rows, at.columns);
+        struct rectangle at = diagram->placement.card[id];
+        struct area place = area_part(diagram->area, at.y, at.x, at.rows, at.columns);
         const struct peer_label *label = &diagram->label[id];
         struct card card = { .model = diagram->model,
                              .view = diagram->view,
@@ -99,7 +99,7 @@ static void paint_badges(const struct diagram *diagram)
                              .label = label->text,
                              .label_ink = label->ink };
         struct point p = place_label(diagram, id);
-        card_paint(&card, &badge);
+        card_paint(&card, &place);
         if (at.rows == 1) put_text(diagram->area, p.y, p.x, label->ink, "%s", label->text);
     }
 }
@@ -140,7 +140,7 @@ static bool marks_changes(const struct diagram *diagram)
     unsigned rows = 0;
     for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++)
         rows |= card_changed_rows(diagram->model, id);
-    return rows != 0 && diagram->placement.badge[1].rows > BADGE_BOX_ROWS && !diagram->area->is_big;
+    return rows != 0 && diagram->placement.card[1].rows > SMALL_CARD_ROWS && !diagram->area->is_big;
 }
 
 /* Explain the visible marks in the last row of `area`, and name the faults that most links have. */
@@ -205,7 +205,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
     x = paint_vote_legend(area, x, &diagram->model->cluster);
     if (marks_changes(diagram)) x = put_symbol(area, y, x, INK_WARN, GLYPH_CHANGED, "changed");
-    if (diagram->placement.badge[1].rows > 1)
+    if (diagram->placement.card[1].rows > 1)
         put_symbol(area, y, x, INK_TIMER, GLYPH_TIMER, "election timer");
 }
 
@@ -221,7 +221,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     struct area inside = inside_of(area);
     struct diagram diagram = { .area = &inside, .model = model, .view = view };
     if (!placement_choose(&model->cluster, &inside, &diagram.placement)) {
-        paint_badge_rows(area, model, view);
+        paint_card_rows(area, model, view);
         return;
     }
     diagram.occupied = calloc((size_t)inside.rows, (size_t)inside.columns);
@@ -232,7 +232,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
         model->past ? !view->playback.on : model->cluster.clock.rate_ppm <= PPM / SLOW_CLOCK;
     diagram.is_busy = !diagram.is_still && model->commits_per_s >= 2;
     diagram_summarize(&diagram);
-    reserve_badges(&diagram);
+    reserve_cards(&diagram);
     diagram_paint_walls(&diagram);
     diagram_add_links(&diagram);
     paint_long_labels(&diagram);
@@ -246,7 +246,7 @@ void paint_cluster(const struct area *area, const struct model *model, const str
     diagram_paint_message_labels(&diagram);
     if (diagram.is_still) diagram_paint_link_faults(&diagram, true);
     diagram_paint_arrowheads(&diagram, false);
-    paint_badges(&diagram);
+    paint_cards(&diagram);
     join_wires_to_boxes(&diagram);
     paint_legend(&diagram, area);
     router_free(diagram.router);

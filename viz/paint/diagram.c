@@ -24,7 +24,7 @@ bool diagram_reserve(const struct diagram *diagram, struct point p, int width)
     return true;
 }
 
-/* Wires run between badges, so their cells are inside the area (PM1). */
+/* Wires run between cards, so their cells are inside the area (PM1). */
 static uint8_t *wires_at(const struct diagram *diagram, struct point p)
 {
     return diagram->wire_count + p.y * diagram->area->columns + p.x;

@@ -18,7 +18,7 @@ struct drawn_message {
 /* A label in the last row of a card, such as " isolated " or " out: drop 30% ". */
 struct peer_label {
     char text[LABEL_MAX]; /* "" if the peer has no label */
-    /* Faults that are too long for `text`, or "". They stand next to the badge, in two rows. */
+    /* Faults that are too long for `text`, or "". They stand next to the card, in two rows. */
     char long_text[160];
     enum ink ink;
     /* links in these directions need no label of their own if they have this rule */
@@ -33,7 +33,7 @@ struct diagram {
     peer_set wired[PLACED_MAX + 1];                    /* the peers to which each peer has a wire */
     struct route wire[PLACED_MAX + 1][PLACED_MAX + 1]; /* indexed by sender and receiver */
     uint8_t *wire_count; /* for each cell, the number of wires that pass through it */
-    bool *occupied;      /* for each cell, whether a badge or a label is already drawn there */
+    bool *occupied;      /* for each cell, whether a card or a label is already drawn there */
     bool is_still;       /* messages are stationary or slow enough for their labels to be read */
     bool is_busy;        /* clients are writing continuously, so entries are not labeled */
     /* the faults that most links have, as after "drop 10%"; NULL if there are none */

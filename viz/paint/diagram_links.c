@@ -196,12 +196,12 @@ void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
 {
     others &= ~(peer_bit(a) | diagram->wired[a]);
     if (others == 0) return;
-    struct fan fan = { .from = diagram->placement.badge[a] };
+    struct fan fan = { .from = diagram->placement.card[a] };
     for (uint32_t b = 1; b <= PLACED_MAX; b++) {
         if (!peer_in(others, b)) continue;
         /* on a shared trunk, a cut or a dead peer would seem to affect the other wires */
         bool is_cut = diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut;
-        fan.target[fan.count].box = diagram->placement.badge[b];
+        fan.target[fan.count].box = diagram->placement.card[b];
         fan.target[fan.count++].ends =
             is_cut || !is_usable(diagram, a, b) ? 0 : peer_bit(a) | peer_bit(b);
     }

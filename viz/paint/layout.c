@@ -371,7 +371,7 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     int y = 1 + layout.tabs.rows;
     if (has_peers) y = place_peers(&layout, &above, y, model, view);
     if (!has_sidebar) layout.pane = area_part(all, y, 0, end - y, all->columns);
-    /* also make room for logs that are still empty, so that no badge moves when an entry appears */
+    /* also make room for logs that are still empty, so that no card moves when an entry appears */
     if (has_side_logs) {
         layout.pane.columns -= MAX_OF(GRID_MIN - 2, all->columns / 4);
         layout.side_logs =

@@ -252,12 +252,12 @@ void paint_step_down_offer(const struct area *area, const struct model *model,
 /* Return true if entries are committed so quickly that single cells would flicker. */
 bool log_is_under_load(const struct model *model, const struct view *view);
 
-enum { BADGE_COLUMNS = 18, BADGE_BOX_ROWS = 3 };
+enum { CARD_COLUMNS = 18, SMALL_CARD_ROWS = 3 };
 /* Draw a peer's number, role and term in front of its log. `cut_off` is a label or NULL. */
 void paint_log_card(const struct area *card, const struct model *model, uint32_t id,
                     const char *cut_off);
-/* Draw badges in rows, for clusters that are too large for a circle. */
-void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view);
+/* Draw cards in rows, for clusters that are too large for a circle. */
+void paint_card_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return the width that the cluster pane needs to show messages. */
 int cluster_columns(uint32_t peers);
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);

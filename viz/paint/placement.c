@@ -1,4 +1,4 @@
-/* viz/paint/placement.c - tries each size of badge, from the largest to the smallest. */
+/* viz/paint/placement.c - tries each size of card, from the largest to the smallest. */
 #include "viz/paint/placement.h"
 
 #include "viz/model/summary.h"
@@ -6,9 +6,9 @@
 #include <math.h>
 #include <stdlib.h>
 
-/* The sizes of a badge, largest first, and the least gap between two badges, in columns, in normal
+/* The sizes of a card, largest first, and the least gap between two cards, in columns, in normal
  * and in big type. A size is not used if its gap is 0. */
-static const struct badge_size {
+static const struct card_size {
     int rows, columns, gap, big_gap;
 } sizes[] = {
     { 11, 36, 0, 10 },
@@ -17,13 +17,13 @@ static const struct badge_size {
     { 6, 21, 6, 0 },
     { 6, 18, 6, 0 },
     { 5, 25, 0, 2 },
-    { BADGE_BOX_ROWS, BADGE_COLUMNS, 2, 2 },
-    { 1, BADGE_COLUMNS, 1, 1 },
+    { SMALL_CARD_ROWS, CARD_COLUMNS, 2, 2 },
+    { 1, CARD_COLUMNS, 1, 1 },
 };
 
 /* ---- the circle ---- */
 
-/* Return the length of the free line between two badges of the same size, in columns. */
+/* Return the length of the free line between two cards of the same size, in columns. */
 static double gap_between(struct rectangle a, struct rectangle b)
 {
     double down = abs(b.y - a.y), across = abs(b.x - a.x);
@@ -36,19 +36,19 @@ static double smallest_gap(const struct placement *placement, uint32_t peers)
     double gap = INFINITY;
     for (uint32_t a = 1; a <= peers; a++)
         for (uint32_t b = a + 1; b <= peers; b++)
-            gap = fmin(gap, gap_between(placement->badge[a], placement->badge[b]));
+            gap = fmin(gap, gap_between(placement->card[a], placement->card[b]));
     return gap;
 }
 
 /* Place the peers clockwise from the top, so that they use the whole height or width of `room`. A
  * positive `skew` moves them away from the left and right ends of the circle. */
 static void place_circle(struct placement *placement, const uint32_t *order, uint32_t peers,
-                         struct rectangle room, const struct badge_size *size, double skew)
+                         struct rectangle room, const struct card_size *size, double skew)
 {
     int rows = room.rows - size->rows, columns = room.columns - size->columns;
     /* keep the circle roughly round */
     double height = fmin(rows, columns * 0.55);
-    double width = fmin(columns, size->rows > BADGE_BOX_ROWS ? 1.2 * rows + 44 : 5 * rows + 30);
+    double width = fmin(columns, size->rows > SMALL_CARD_ROWS ? 1.2 * rows + 44 : 5 * rows + 30);
     double top = 0, bottom = 1e-3, widest = 1e-3;
     struct seat {
         double y, x;
@@ -69,15 +69,15 @@ static void place_circle(struct placement *placement, const uint32_t *order, uin
         /* add an epsilon, so that mirrored peers are rounded the same way */
         int y = (int)floor(rows / 2.0 + height * down + 0.501);
         int x = columns / 2 + (int)(width / 2 * seats[i].x / widest * 1.0001);
-        placement->badge[order[i]] =
+        placement->card[order[i]] =
             (struct rectangle){ room.y + y, room.x + x, size->rows, size->columns };
     }
 }
 
-/* Find the skew that leaves the most room between the badges. Return the smallest gap, or 0 if the
- * badges don't fit. */
+/* Find the skew that leaves the most room between the cards. Return the smallest gap, or 0 if the
+ * cards don't fit. */
 static double place_evenly(struct placement *placement, const uint32_t *order, uint32_t peers,
-                           struct rectangle room, const struct badge_size *size)
+                           struct rectangle room, const struct card_size *size)
 {
     static const double skews[] = { 0, 0.04, 0.08, 0.12, 0.16, 0.2, 0.25, 0.3, -0.05, -0.1 };
     struct placement trial = *placement;
@@ -96,12 +96,12 @@ static double place_evenly(struct placement *placement, const uint32_t *order, u
 /* Place five boxes on a grid: the first at the top, and the others in two columns. The wires are
  * straighter than in a circle, and they share the free middle. */
 static bool place_grid(struct placement *placement, const uint32_t *order, uint32_t peers,
-                       struct rectangle room, const struct badge_size *size)
+                       struct rectangle room, const struct card_size *size)
 {
     enum { MIDDLE_MIN = 12, GAPS_MIN = 3 };
     int spare = room.rows - 3 * size->rows, gaps = MIN_OF(spare, 2 * (size->rows + 1));
     /* two more columns leave room for the word "peer" before most roles */
-    int columns = size->columns + 2 * (size->rows == BADGE_BOX_ROWS);
+    int columns = size->columns + 2 * (size->rows == SMALL_CARD_ROWS);
     int x = (room.columns - columns) / 2, margin = MAX_OF(x - columns - 2, 4) / 4;
     int reach = MIN_OF(x - margin, columns + MIN_OF(2 * gaps, 16));
     if (peers != 5 || size->rows == 1 || gaps < MAX_OF(GAPS_MIN, size->rows - 2) ||
@@ -114,8 +114,7 @@ static bool place_grid(struct placement *placement, const uint32_t *order, uint3
         { top, 0 }, middle, lower, { lower.y, -reach }, { middle.y, -reach }
     };
     for (uint32_t i = 0; i < peers; i++)
-        placement->badge[order[i]] =
-            (struct rectangle){ at[i].y, x + at[i].x, size->rows, columns };
+        placement->card[order[i]] = (struct rectangle){ at[i].y, x + at[i].x, size->rows, columns };
     return true;
 }
 
@@ -183,7 +182,7 @@ static void place_walls(struct placement *placement, const uint32_t *order, uint
         uint32_t from = order[seat], to = order[(seat + 1) % peers];
         if (peer_in(placement_side_of(placement, from), to)) continue;
         /* seats run clockwise, so the direction from a to b tells where the outside is */
-        struct rectangle a = placement->badge[from], b = placement->badge[to];
+        struct rectangle a = placement->card[from], b = placement->card[to];
         size_t i = row_count + column_count;
         end[i] = (struct point){ (a.y + b.y + a.rows - 1) / 2, (a.x + b.x + a.columns - 1) / 2 };
         is_level[i] = abs(a.y - b.y) > a.rows;
@@ -205,7 +204,7 @@ static void place_walls(struct placement *placement, const uint32_t *order, uint
 }
 
 static bool try_size(struct placement *placement, const uint32_t *order, uint32_t peers,
-                     const struct area *area, const struct badge_size *size)
+                     const struct area *area, const struct card_size *size)
 {
     struct rectangle all = { 0, 1, area->rows, area->columns - 2 };
     int gap = area->is_big ? size->big_gap : size->gap;
@@ -215,7 +214,7 @@ static bool try_size(struct placement *placement, const uint32_t *order, uint32_
     if (place_grid(placement, order, peers, grid, size)) return true;
     /* cards need a free row between all levels, for the wires and walls */
     int levels = peers == 4 ? 2 : (int)peers / 2 + 1;
-    if (size->rows > BADGE_BOX_ROWS && (peers == 5 || levels * (size->rows + 1) > area->rows))
+    if (size->rows > SMALL_CARD_ROWS && (peers == 5 || levels * (size->rows + 1) > area->rows))
         return false;
     return place_evenly(placement, order, peers, all, size) >= gap;
 }

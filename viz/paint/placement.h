@@ -1,8 +1,8 @@
-/* viz/paint/placement.h - arranges the peers' badges in a circle, for the cluster diagram.
- * Owns   the size and order of the badges, and the walls of a partition.
+/* viz/paint/placement.h - arranges the peers' cards in a circle, for the cluster diagram.
+ * Owns   the size and order of the cards, and the walls of a partition.
  * Leaves drawing to viz/paint/diagram.h.
- * Always (PM1) badges are inside the area and don't touch each other
- *        (PM2) the peers on each side of a partition are neighbors. If they already are, no badge
+ * Always (PM1) cards are inside the area and don't touch each other
+ *        (PM2) the peers on each side of a partition are neighbors. If they already are, no card
  *              moves. */
 #ifndef VIZ_PAINT_PLACEMENT_H
 #define VIZ_PAINT_PLACEMENT_H
@@ -11,7 +11,7 @@
 
 enum { PLACED_MAX = FAN_MAX + 1 }; /* maximum number of peers in a diagram */
 struct placement {
-    struct rectangle badge[PLACED_MAX + 1]; /* indexed by peer */
+    struct rectangle card[PLACED_MAX + 1]; /* indexed by peer */
     /* The sides of a partition, largest first. Without walls, there is one side that contains all
      * peers. */
     uint32_t sides;
@@ -22,7 +22,7 @@ struct placement {
     struct route wall[PLACED_MAX];
 };
 
-/* Place the largest badges that fit in an area. Return false if none fit. */
+/* Place the largest cards that fit in an area. Return false if none fit. */
 bool placement_choose(const struct cluster_state *cluster, const struct area *area,
                       struct placement *placement);
 /* Return the side of the partition that contains peer `id`. */

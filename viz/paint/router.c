@@ -277,7 +277,7 @@ static struct port port_at(const struct search *search, struct rectangle box, st
 {
     struct point off = off_center(box, at);
     bool is_own = box.y == search->fan->from.y && box.x == search->fan->from.x;
-    int weight = is_own ? (box.rows > BADGE_BOX_ROWS ? 5 : 1) : 6;
+    int weight = is_own ? (box.rows > SMALL_CARD_ROWS ? 5 : 1) : 6;
     int cost = abs(off.x) / 2 * COST_OFF_CENTER * weight;
     if ((arm & HORIZONTAL) != 0) cost = abs(off.y) > 1 ? COST_ODD_PORT : 0;
     return (struct port){ at, arm, cost };
@@ -292,7 +292,7 @@ static int list_ports(const struct search *search, struct rectangle box,
     const int rows[] = { box.rows / 2, box.rows - 2, 1 }; /* never a corner of the outline */
     for (int side = 0; side < 2; side++) {
         bool is_right = (side == 0) == (search->outward > 0);
-        for (int i = 0; i < (box.rows > BADGE_BOX_ROWS + 1 ? 3 : 1); i++) {
+        for (int i = 0; i < (box.rows > SMALL_CARD_ROWS + 1 ? 3 : 1); i++) {
             struct point at = { box.y + rows[i], box.x + is_right * (box.columns - 1) };
             ports[count++] = port_at(search, box, at, is_right ? ARM_RIGHT : ARM_LEFT);
         }
@@ -392,7 +392,7 @@ static bool add_conflicts(const struct search *search, uint32_t depth, struct co
                           int slack)
 {
     /* small boxes leave too few rows to keep the wires apart */
-    int stacked_cost = search->fan->from.rows > BADGE_BOX_ROWS ? COST_ABOVE : 1;
+    int stacked_cost = search->fan->from.rows > SMALL_CARD_ROWS ? COST_ABOVE : 1;
     for (uint32_t i = depth + 1; i < search->count && slack > 0; i++) {
         const struct options *options = &search->options[i];
         bool may_share = (options->target->ends & search->options[depth].target->ends) != 0;

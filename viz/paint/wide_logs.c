@@ -15,7 +15,7 @@
 enum { LEFT = 8 /* width of a peer's name */, CELLS_MIN = 12, WIDTH_MIN = 6 };
 enum { CELLS_SHORT = 5, STATE_COLUMNS = 27 /* width of a peer's role, term and vote */ };
 enum { CELLS_SHORT_MIN = 3, TALL_ROWS = 3, TALLEST_ROWS = 5 };
-enum { CARD_COLUMNS = 25, PITCH_MAX = 9, LABELED_WIDTH = 13 };
+enum { LOG_CARD_COLUMNS = 25, PITCH_MAX = 9, LABELED_WIDTH = 13 };
 enum { BALLOT_LEFT = LEFT + 12 /* width of a name and "votes for 1" */ };
 
 /* Draw a peer's number in block digits. Return false if the cell is too small. */
@@ -368,7 +368,7 @@ static void paint_older(const struct area *row, const struct cells *cells, uint6
 void paint_big_logs(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
-    int left = CARD_COLUMNS + 3;
+    int left = LOG_CARD_COLUMNS + 3;
     int count = (int)MAX_OF(MIN_OF(cluster->log_end, (uint64_t)area->columns), 2);
     struct cells cells = { .left = left,
                            .width = MAX_OF((area->columns - left) / count, LABELED_WIDTH),
@@ -384,7 +384,7 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
     paint_indexes(area, y++, &cells, cluster->log_end);
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct area row = area_part(area, y + (pitch - rows) / 2, 0, rows, area->columns);
-        struct area card = area_part(&row, 0, 1, rows, CARD_COLUMNS);
+        struct area card = area_part(&row, 0, 1, rows, LOG_CARD_COLUMNS);
         struct area below = area_part(area, y + 1, 0, 1, area->columns);
         if (view->playback.explanation.count > 0 ? highlight_has_peer(view, id)
                                                  : id == view->selected)

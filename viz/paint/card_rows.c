@@ -1,4 +1,4 @@
-/* viz/paint/badge_rows.c - draws the peers in rows if the pane is too small for a circle. */
+/* viz/paint/card_rows.c - draws the peers in rows if the pane is too small for a circle. */
 #include "viz/model/summary.h"
 #include "viz/paint/diagram.h"
 
@@ -20,24 +20,24 @@ static int place_in_rows(const struct cluster_state *cluster, int per_row, int p
     return next / per_row;
 }
 
-void paint_badge_rows(const struct area *area, const struct model *model, const struct view *view)
+void paint_card_rows(const struct area *area, const struct model *model, const struct view *view)
 {
-    int per_row = MAX_OF(area->columns / (BADGE_COLUMNS + 1), 1), place[PEER_MAX + 1] = { 0 };
+    int per_row = MAX_OF(area->columns / (CARD_COLUMNS + 1), 1), place[PEER_MAX + 1] = { 0 };
     peer_set after_wall = 0;
     int total_rows = MAX_OF(place_in_rows(&model->cluster, per_row, place, &after_wall), 1);
-    /* leave an empty row between the badges, if there is room or a wall needs it */
+    /* leave an empty row between the cards, if there is room or a wall needs it */
     int height = MAX_OF(MIN_OF(area->rows / total_rows, 4), after_wall != 0 ? 2 : 1);
-    int badge_rows = height >= BADGE_BOX_ROWS + (after_wall != 0) ? BADGE_BOX_ROWS : 1;
-    int visible = MAX_OF((area->rows + height - badge_rows) / height, 1),
+    int card_rows = height >= SMALL_CARD_ROWS + (after_wall != 0) ? SMALL_CARD_ROWS : 1;
+    int visible = MAX_OF((area->rows + height - card_rows) / height, 1),
         chosen = place[view->selected] / per_row;
     int first =
         (int)first_visible((uint32_t)chosen + 1, (uint32_t)visible, (uint32_t)total_rows) - 1;
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {
         int row = place[id] / per_row - first;
         if (row < 0 || row >= visible) continue;
-        struct area badge = area_part(area, row * height, place[id] % per_row * (BADGE_COLUMNS + 1),
-                                      badge_rows, BADGE_COLUMNS);
-        card_paint(&(struct card){ .model = model, .view = view, .id = id, .label = "" }, &badge);
+        struct area card = area_part(area, row * height, place[id] % per_row * (CARD_COLUMNS + 1),
+                                     card_rows, CARD_COLUMNS);
+        card_paint(&(struct card){ .model = model, .view = view, .id = id, .label = "" }, &card);
         if (!peer_in(after_wall, id)) continue;
         put_fill(area, row * height - 1, 0, area->columns, INK_DEAD,
                  glyph_char(area->theme, GLYPH_WALL));
