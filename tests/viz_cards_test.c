@@ -100,7 +100,7 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     struct view *view = new_view(model, false);
     find_in_frame(model, view, " 1 2 3 4 5   has 1 ");
     assert_int_equal(find_in_frame(model, view, "│ ━").y,
-                     find_in_frame(model, view, "● ○ ○ ○ ○ needs 3").y + 1);
+                     find_in_frame(model, view, "● ○ ○ ○ ○ 2 short").y + 1);
     free(view);
     free(model);
 }
@@ -182,6 +182,23 @@ static void leader_counts_the_copies_of_its_last_entry(void **state)
     free(model);
 }
 
+static void isolated_leader_counts_only_the_copies_of_a_new_entry(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(2, 5);
+    for (uint32_t id = 1; id <= 5; id++)
+        model->cluster.link[2][id].rule.cut = model->cluster.link[id][2].rule.cut = id != 2;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    int label = find_in_frame(model, view, "│ isolated ").y;
+    assert_int_equal(find_in_frame(model, view, " 2 entries ").y, label + 1);
+    model->cluster.peer[2].page.last_index = 3;
+    state_derive(&model->cluster);
+    assert_int_equal(find_in_frame(model, view, " entry 3 on 1 of 5 ").y, label + 1);
+    free(view);
+    free(model);
+}
+
 static void single_peer_needs_no_keys_to_select_it(void **state)
 {
     UNUSED(state);
@@ -200,6 +217,7 @@ int main(void)
         cmocka_unit_test(stopped_timer_shows_its_milliseconds),
         cmocka_unit_test(big_type_suggests_a_larger_font_on_wide_screens),
         cmocka_unit_test(leader_counts_the_copies_of_its_last_entry),
+        cmocka_unit_test(isolated_leader_counts_only_the_copies_of_a_new_entry),
         cmocka_unit_test(single_peer_needs_no_keys_to_select_it),
         cmocka_unit_test(leader_shows_its_exact_commit_index),
         cmocka_unit_test(cards_mark_what_a_step_changed),

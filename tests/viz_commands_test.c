@@ -61,6 +61,19 @@ static void logs_show_commands_and_conflicts(void **state)
     free(model);
 }
 
+static void cells_keep_keys_and_the_word_term_if_they_fit(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_conflict();
+    model->cluster.peer[2].page.term = model->cluster.peer[1].page.term_runs[0].term = 10;
+    add_command(model, 4, 10, "put x right");
+    state_derive(&model->cluster);
+    assert_true(shows(model, " x=right ", 120, 40));
+    assert_true(shows(model, "[term 10]", 120, 40));
+    free(model->texts);
+    free(model);
+}
+
 static void values_are_sorted_and_omit_those_of_the_load(void **state)
 {
     UNUSED(state);
@@ -101,6 +114,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(logs_show_commands_and_conflicts),
+        cmocka_unit_test(cells_keep_keys_and_the_word_term_if_they_fit),
         cmocka_unit_test(values_are_sorted_and_omit_those_of_the_load),
         cmocka_unit_test(split_vote_is_offered_only_if_it_works),
     };

@@ -14,7 +14,7 @@ static const struct prompt_case {
     const char *name, *keys, *hint, *prompt;
     enum { CONNECTED, ONE_LEADER, TWO_LEADERS } cluster;
 } prompt_cases[] = {
-    { "w shows what to type", "w", "such as: put color red\n", ":put KEY VALUE\n", CONNECTED },
+    { "w shows what to type", "w", "such as: put x 1\n", ":put KEY VALUE\n", CONNECTED },
     { "the prompt shows the next argument", "wcolor", "", ":put color VALUE\n", CONNECTED },
     { "the prompt suggests nothing after a complete command", "wcolor red", "", ":put color red\n",
       CONNECTED },

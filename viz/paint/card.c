@@ -184,7 +184,10 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     for (uint32_t id = 1; id <= cluster->peers; id++)
         count += state_term_at(cluster, id, last) == peer->page.last_term;
     if (count == 0) return false; /* the entry is in a snapshot */
-    enum ink ink = last > peer->page.commit_index ? INK_WARN : INK_QUIET;
+    bool is_pending = last > peer->page.commit_index;
+    /* an old entry on all peers would seem to contradict a label such as "minority" */
+    if (!is_pending && card->label[0] != '\0') return false;
+    enum ink ink = is_pending ? INK_WARN : INK_QUIET;
     int width =
         snprintf(text, sizeof(text), "entry %" PRIu64 " on %u of %u", last, count, cluster->peers);
     if (has_two_rows) {
@@ -200,7 +203,7 @@ static int vote_pitch(const struct card *card, int width)
     return 2 * (int)card->model->cluster.peers - 1 <= width ? 2 : 1;
 }
 
-/* Draw the votes from column x. If there is room, say how many are needed, or that they sufficed.
+/* Draw the votes from column x. If there is room, say how many are missing, or that they sufficed.
  * Return false if there are no votes to show. */
 static bool paint_votes(const struct card *card, const struct area *body, int y, int x)
 {
@@ -213,7 +216,7 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
         return false;
     put_votes(body, y, x, width, card->model, card->id, pitch);
     uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
-    int length = votes < needed ? snprintf(count, sizeof(count), "needs %u", needed)
+    int length = votes < needed ? snprintf(count, sizeof(count), "%u short", needed - votes)
                                 : snprintf(count, sizeof(count), "elected");
     if (pitch * (peers - 1) + 1 + length < width)
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);

@@ -146,7 +146,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     } tips[2][TIPS] = {
         {
             { "g K", "Kill the leader. The others elect a new one. r restarts the dead peer." },
-            { "w", "Write: type \"color red\". In a partition, the next w switches sides." },
+            { "w", "Write: type \"x 1\". In a partition, the next w switches sides." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { "V", split },
             { "v", "Explain the last election, lost write or failure. Esc returns." },
@@ -213,7 +213,7 @@ static const char *const verb_key_help[VERB_COUNT] = {
     [VERB_ISOLATE] = "cut all links of the peer; it keeps running on its own",
     [VERB_PARTITION] = "split the cluster; only a side with a majority can commit",
     [VERB_HEAL] = "restore all links, and remove their faults",
-    [VERB_PUT] = "write a key and a value, such as \"color red\"",
+    [VERB_PUT] = "write a key and a value, such as \"x 1\"",
 };
 
 static void paint_verb_keys(struct page *page)

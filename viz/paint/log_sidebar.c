@@ -87,7 +87,9 @@ static int choose_command_grid(struct grid *grid, const struct area *area, bool 
     uint64_t end = model->cluster.log_end, conflict = state_conflict(&model->cluster);
     grid->gap = 1;
     /* a narrow box has room for only three cells, and none for their margins */
-    int width = area->columns >= WORDY_COLUMNS ? (int)strlen("[term 1]") : COMMAND_LENGTH + is_wide;
+    int width = area->columns >= WORDY_COLUMNS
+                    ? (int)strlen("[term ]") + grid_digits(model->cluster.term)
+                    : COMMAND_LENGTH + is_wide;
     grid->entry_width = MAX_OF(width, grid_cell_width(model, 1, 1) + 1) + grid->gap;
     int x = is_wide ? NAME : SHORT_NAME;
     /* the mark for older entries takes the columns that are too few for a cell */

@@ -20,7 +20,7 @@ static void describe_target(struct out *out, const struct cluster_state *cluster
                 target, __builtin_ctzll(others), __builtin_ctzll(others));
     else if (target != 0 && cluster->link[selected][target].rule.cut)
         out_add(out, "goes to leader %u, which peer %u cannot reach", target, selected);
-    else out_add(out, "such as: put color red");
+    else out_add(out, "such as: put x 1");
 }
 
 /* Write an example that works in this cluster. */

@@ -223,47 +223,41 @@ static int describe(const struct timeline_faults *faults, uint32_t verbs, char l
     return TICK + (int)strlen(label);
 }
 
-/* Return the columns that a label should get: enough for two verbs. A fault gives up its peers
- * before it gives up its own tick. */
-static int least_width(const struct timeline_faults *faults)
+/* Draw a tick at column x, and the longest label that fits between `left` and `right`: after the
+ * tick if possible, or else before it. Return the column after both. */
+static int put_faults(const struct area *area, const struct timeline_faults *faults, int x,
+                      int left, int right)
 {
     char label[LABEL_SIZE];
-    return describe(faults, 2, label);
-}
-
-/* Draw the faults of the columns from `begin` up to `end`. The labels stay between `left` and
- * `right`, so a tick near them may have to move. Faults that a label would cover join it. */
-static void label_faults(const struct columns *columns, int begin, int end, int left, int right)
-{
-    enum { GAP = 1 };
-    struct group {
-        int x;
-        struct timeline_faults faults;
-    } groups[TIMELINE_CELLS], *last = NULL;
-    char label[LABEL_SIZE];
-    for (int x = begin; x < end; x++) {
-        if (columns->cell[x].faults.count == 0) continue;
-        last = last == NULL ? groups : last + 1;
-        *last = (struct group){ x, columns->cell[x].faults };
-        for (;; last--) {
-            int rightmost =
-                right - describe(&last->faults, last->faults.count == 1 ? IN_FULL : 2, label);
-            last->x = MAX_OF(MIN_OF(last->x, rightmost), left);
-            if (last == groups) break;
-            if (last[-1].x + least_width(&last[-1].faults) + GAP <= last->x) break;
-            timeline_add_faults(&last[-1].faults, &last->faults);
+    for (uint32_t verbs = IN_FULL; verbs > 0; verbs--) {
+        int width = describe(faults, verbs, label);
+        if (x + width <= right) {
+            put_glyph(area, 1, x, INK_QUIET, GLYPH_TIMELINE_TICK);
+            return put_text(area, 1, x + TICK, INK_FAULT, "%s", label);
+        }
+        if (x + 1 - width >= left) {
+            put_text(area, 1, x + 1 - width, INK_FAULT, "%s", label);
+            return put_glyph(area, 1, x, INK_QUIET, GLYPH_TIMELINE_TICK_LEFT);
         }
     }
-    for (const struct group *group = groups; last != NULL && group <= last; group++) {
-        int x = group->x, room = (group == last ? right : group[1].x - GAP) - x;
-        uint32_t verbs = IN_FULL;
-        while (describe(&group->faults, verbs, label) > room && verbs > 1) verbs--;
-        /* a failure may have taken the room */
-        if (TICK + (int)strlen(label) > room)
-            snprintf(label, sizeof(label), "%s", room >= TICK + 3 ? "..." : "");
-        if (room < 1) continue;
-        put_glyph(&columns->area, 1, x, INK_QUIET, GLYPH_TIMELINE_TICK);
-        put_text(&columns->area, 1, x + TICK, INK_FAULT, "%s", label);
+    return put_glyph(area, 1, x, INK_FAULT, GLYPH_TIMELINE_BARE_TICK);
+}
+
+/* Draw the faults of the columns from `begin` up to `end`, between the columns `left` and `right`.
+ * Only faults in adjacent columns share a tick, so a label never gives a wrong time. */
+static void label_faults(const struct columns *columns, int begin, int end, int left, int right)
+{
+    enum { GAP = 1, SHARED_COLUMNS = 3 };
+    const struct timeline_cell *cell = columns->cell;
+    for (int x = begin, next; x < end; x = next) {
+        struct timeline_faults faults = cell[x].faults;
+        next = x + 1;
+        if (faults.count == 0) continue;
+        int tick = MIN_OF(MAX_OF(x, left), right - 1); /* a failure pushes ticks aside */
+        for (; next < end && (next < tick + SHARED_COLUMNS || cell[next].faults.count == 0); next++)
+            timeline_add_faults(&faults, &cell[next].faults);
+        int limit = next < end ? MIN_OF(next, right - 1) - GAP : right;
+        left = put_faults(&columns->area, &faults, MAX_OF(tick, 0), left, limit) + GAP;
     }
 }
 

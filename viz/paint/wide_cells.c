@@ -100,7 +100,7 @@ void wide_cell_put_command(const struct area *row, enum ink ink, const char *com
 {
     char text[COMMAND_SIZE];
     if (command == NULL) return;
-    shorten_command(command, row->columns - 2, text);
+    shorten_command(command, row->columns - (row->is_big ? 2 : 0), text);
     if (row->is_big && (int)strlen(text) > row->columns) return; /* big type never cuts a word */
     put_text(row, 0, (int)strlen(text) < row->columns, ink, "%s", text);
     if ((int)strlen(text) > row->columns && !row->theme->ascii)
