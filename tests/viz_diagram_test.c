@@ -415,6 +415,21 @@ static void drop_on_all_links(struct model *model)
         for (uint32_t b = 1; b <= 5; b++) model->cluster.link[a][b].rule.loss_ppm = PPM / 5;
 }
 
+static void idle_link_shows_one_heartbeat_at_a_time(void **state)
+{
+    UNUSED(state);
+    for (uint64_t age_ms = 0; age_ms < 300; age_ms += 50) { /* the default heartbeat interval */
+        struct model *model = scene_led_by(2, 5);
+        model->view_ns = 8200 * NS_PER_MS;
+        for (uint64_t i = 0; i < 2; i++) {
+            end_message(model, TRACE_RECEIVED, false, age_ms + 300 * i);
+            model->cluster.in_flight.ended[i].sent.count = 0;
+        }
+        assert_int_equal(count_shown(model, "◀"), 1);
+        free(model);
+    }
+}
+
 static void busy_link_has_one_arrowhead_and_one_loss_mark(void **state)
 {
     UNUSED(state);
@@ -518,6 +533,7 @@ int main(void)
         cmocka_unit_test(legend_says_when_peers_have_moved),
         cmocka_unit_test(stale_leader_is_not_taken_for_a_candidate),
         cmocka_unit_test(five_peers_form_a_symmetric_circle),
+        cmocka_unit_test(idle_link_shows_one_heartbeat_at_a_time),
         cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),
         cmocka_unit_test(legend_names_lost_messages_and_cut_links),
         cmocka_unit_test(leader_shows_its_votes_for_a_while),

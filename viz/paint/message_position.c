@@ -4,6 +4,9 @@
 
 /* Messages awaiting manual delivery are shown near their receiver. */
 static const double HELD_PROGRESS = 0.8;
+/* With the default timing, a heartbeat arrives just as the next one leaves. A wire of an idle
+ * cluster then shows one arrowhead at a time. */
+#define HEARTBEAT_FLIGHT_NS (300 * NS_PER_MS)
 
 /* Return the fraction (0 to 1) of a trip that is complete after `passed_ns`. */
 static double progress_of(uint64_t passed_ns, uint64_t duration_ns)
@@ -83,9 +86,11 @@ bool message_position(const struct model *model, const struct transit *transit, 
         !lost && !slow && transit->deliver_at_ns != TIME_NEVER && transit_is_reply(transit);
     /* delay the reply until the request has visibly arrived */
     uint64_t begin_ns = transit->begun_ns + (waits ? FLIGHT_NS : 0);
-    double seen = (double)(now_ns - MIN_OF(begin_ns, now_ns)) / (double)FLIGHT_NS;
+    bool is_heartbeat = transit->sent.kind == MESSAGE_APPEND_REQUEST && transit->sent.count == 0;
+    double seen = progress_of(now_ns - MIN_OF(begin_ns, now_ns),
+                              is_heartbeat ? HEARTBEAT_FLIGHT_NS : FLIGHT_NS);
     if (waits && now_ns < begin_ns) return false;
-    *progress = MIN_OF(seen, 1.0);
+    *progress = seen;
     if (transit->deliver_at_ns == TIME_NEVER) *progress = HELD_PROGRESS;
     else if (slow) {
         uint64_t at_ns = MIN_OF(model->cluster.time_ns, transit->deliver_at_ns);

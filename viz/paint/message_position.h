@@ -10,7 +10,7 @@
 
 bool transit_is_reply(const struct transit *transit);
 /* Get the position of a message: 0 at its sender, 1 at its receiver. Fast messages are slowed down,
- * so that they take FLIGHT_NS. Return false if the message is not visible. */
+ * so that they take about FLIGHT_NS. Return false if the message is not visible. */
 bool message_position(const struct model *model, const struct transit *transit, double *progress);
 
 #endif
