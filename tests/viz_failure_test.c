@@ -86,12 +86,25 @@ static void lanes_highlight_the_violation_with_its_terms(void **state)
     replay_close(&replay);
 }
 
+static void only_a_recording_of_the_same_run_continues_the_steps(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    struct replay other = replay_open(record_bug("vote-not-stored"));
+    assert_int_equal(past_shared_end(replay.recording, replay.recording),
+                     past_initial_position(replay.recording));
+    assert_int_equal(past_shared_end(other.recording, replay.recording), 0);
+    replay_close(&other);
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_TEST(steps_keep_their_own_times_after_a_summary);
     GROUP_TEST(header_and_timeline_count_events);
     GROUP_TEST(summary_states_the_rule_and_how_to_continue);
     GROUP_TEST(lanes_highlight_the_violation_with_its_terms);
+    GROUP_TEST(only_a_recording_of_the_same_run_continues_the_steps);
     frames_open();
     int failed = group_run("failed recordings");
     frames_close();

@@ -202,13 +202,13 @@ static bool is_at_failure(const struct recording *recording, const struct viz_op
 }
 
 /* Show the summary of the failure next to the diagram. Without a summary, show the last step, which
- * is the failure itself. */
+ * is the failure itself, unless the steps continue another recording. */
 static void open_explanation(struct view *view, const struct recording *recording)
 {
     const struct explanation *steps = &view->playback.explanation;
     if (recording_get_header(recording)->violation[0] == '\0' || !playback_explain(view, recording))
         return;
-    if (!steps->has_summary) playback_show_step(view, steps->count - 1);
+    if (!steps->has_summary && view->continues_at == 0) playback_show_step(view, steps->count - 1);
     view_show_pane(view, PANE_CLUSTER);
     view->message[0] = L'\0';
 }
@@ -412,16 +412,18 @@ static struct theme open_theme(const struct viz_options *options)
     return theme;
 }
 
-/* Open the scene, and create the view that the user sees first. */
+/* Open the scene, and create the view that the user sees first. For the recording of a harm,
+ * `first` is the recording that ends at the broken rule. Otherwise, it is NULL. */
 static struct view *open_view(struct scene *scene, const struct viz_options *options,
-                              struct theme theme, bool is_harm)
+                              struct theme theme, const struct recording *first)
 {
     struct view *view = calloc(1, sizeof(*view));
     CHECK(view != NULL);
     open_scene(scene, options);
     view_init(view, scene->live != NULL ? scene->live : scene->past, theme);
     if (scene->live == NULL) open_replay(view, scene, options);
-    if (is_harm) view->harm = HARM_SHOWN;
+    if (first != NULL) view->harm = HARM_SHOWN;
+    if (first != NULL) view->continues_at = past_shared_end(first, scene->recording);
     if (scene->live == NULL && is_at_failure(scene->recording, options))
         open_explanation(view, scene->recording);
     view->opened_at = view->at;
@@ -468,7 +470,7 @@ static bool visit_harm(const struct viz_options *options, struct view *first)
     harm.replay_path = path;
     harm.at = past_initial_position(harm.replay);
     harm.at_ns = 0;
-    struct view *view = open_view(&scene, &harm, first->theme, true);
+    struct view *view = open_view(&scene, &harm, first->theme, options->replay);
     run_loop(&harm, &scene, view);
     bool goes_back = view->switches;
     first->theme = view->theme;
@@ -481,7 +483,7 @@ static bool visit_harm(const struct viz_options *options, struct view *first)
 static void run_scene(const struct viz_options *options)
 {
     struct scene scene = { 0 };
-    struct view *view = open_view(&scene, options, open_theme(options), false);
+    struct view *view = open_view(&scene, options, open_theme(options), NULL);
     run_loop(options, &scene, view);
     while (view->switches && visit_harm(options, view)) {
         view->quit = view->switches = view->playback.on = false;

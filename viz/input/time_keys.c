@@ -90,6 +90,12 @@ static void show_cause(struct view *view, const struct model *model)
 {
     struct playback *playback = &view->playback;
     if (playback->explanation.count == 0 && model->proof.end != 0) explain(view, model->recording);
+    if (!playback->explanation.has_summary &&
+        view->continues_at != 0) { /* the cause came earlier */
+        view->big_type = false;
+        view_show_pane(view, view->pane == PANE_LANES ? PANE_CLUSTER : PANE_LANES);
+        return;
+    }
     if (!playback->explanation.has_summary) {
         view_show_message(view, true, "the recording does not show the cause of a failure");
         return;

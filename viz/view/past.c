@@ -216,3 +216,13 @@ err_t past_load(const char *path, struct recording **recording, bool *is_truncat
     *recording = NULL;
     return err_set(ERR_INPUT, "%s: the recording is empty", path);
 }
+
+uint64_t past_shared_end(const struct recording *first, const struct recording *second)
+{
+    struct trace_event a, b;
+    uint64_t end = past_initial_position(first);
+    bool is_same_run = end > 0 && recording_event(first, end - 1, &a) &&
+                       recording_event(second, end - 1, &b) && a.time_ns == b.time_ns &&
+                       a.kind == b.kind && a.self == b.self;
+    return is_same_run ? end : 0;
+}

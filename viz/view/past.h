@@ -37,5 +37,8 @@ err_t past_parse(const struct recording *recording, const char *text, uint64_t *
                  uint64_t *time_ns);
 /* Load a recording as recording_load does, but return ERR_INPUT if it has no event to show. */
 err_t past_load(const char *path, struct recording **recording, bool *is_truncated);
+/* If `second` continues the run of `first` past its failure, return the position of that failure.
+ * Return 0 if they record different runs. */
+uint64_t past_shared_end(const struct recording *first, const struct recording *second);
 
 #endif

@@ -85,6 +85,19 @@ static void offer_harm_key(struct explanation *explanation)
     }
 }
 
+/* Remove the summary and the steps up to `position`, which the first recording has explained. */
+static void remove_known_steps(struct explanation *explanation, uint64_t position)
+{
+    uint32_t known = 0;
+    while (known + 1 < explanation->count && explanation->step[known].position <= position) known++;
+    if (known == 0) return;
+    explanation->count -= known;
+    explanation->has_summary = false;
+    memmove(explanation->step, explanation->step + known,
+            explanation->count * sizeof(explanation->step[0]));
+    snprintf(explanation->title, sizeof(explanation->title), "What happens next: the harm");
+}
+
 bool playback_explain(struct view *view, const struct recording *recording)
 {
     struct explanation explanation = { 0 };
@@ -95,6 +108,7 @@ bool playback_explain(struct view *view, const struct recording *recording)
     if (view->harm == HARM_OFFERED) offer_harm_key(&explanation);
     if (view->harm == HARM_SHOWN)
         snprintf(explanation.title, sizeof(explanation.title), "Second recording: the harm");
+    if (view->continues_at != 0) remove_known_steps(&explanation, view->continues_at);
     past_show(view, recording, explanation.step[0].position);
     view->playback.explanation = explanation;
     playback_show_step(view, 0);

@@ -122,7 +122,8 @@ struct view {
     bool ends_cluster;          /* see viz/viz.h */
     bool asks_to_quit;          /* the last key was q, and a second q confirms it */
     enum harm_state harm;
-    bool switches; /* `quit` only leaves this recording, for the other one */
+    uint64_t continues_at; /* HARM_SHOWN: where the first recording of the same run ends, or 0 */
+    bool switches;         /* `quit` only leaves this recording, for the other one */
     bool quit;
 };
 
