@@ -301,12 +301,14 @@ static void steps_explain_a_violation_and_its_harm(void **state)
             "Peers 1 and 3 would vote for it",
             "term (3, not 2). To see the harm, run \"ringside play a-harm.rec\".", NULL });
     assert_steps(
-        harm, (const char *[]){ "This is Figure 8 of the Raft paper.", "must not count this copy",
-                                "(section 5.4.2, Figure 8). The commit rule is broken.",
-                                "lacks the committed entry 1 (\"apple\") of term 2. ",
-                                "Peer 3 voted for it", "\nPeer 3 deletes entry 1",
-                                "Entry 1 (\"apple\") was committed, and this copy is now lost.",
-                                "\nHarm: ", "State Machine Safety is broken", NULL });
+        harm,
+        (const char *[]){
+            "Harm: the committed write \"apple\" is lost. This is Figure 8 of the Raft paper.",
+            "must not count this copy", "(section 5.4.2, Figure 8). The commit rule is broken.",
+            "lacks the committed entry 1 (\"apple\") of term 2. ", "Peer 3 voted for it",
+            "\nPeer 3 deletes entry 1",
+            "Entry 1 (\"apple\") was committed, and this copy is now lost.",
+            "\nHarm: ", "\"apple\" is lost. State Machine Safety is broken", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, "v explain");
     assert_contains(frame, "majority has stored");

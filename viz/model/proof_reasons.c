@@ -3,6 +3,7 @@
 #include "viz/model/proof_reasons.h"
 
 #include "base/trace_text.h"
+#include "viz/model/entries.h"
 #include "viz/model/explanation.h"
 #include "viz/model/summary.h"
 
@@ -338,6 +339,21 @@ static void explain_deletion(const struct moment *now)
     explanation_value(now->out, now->walk->recording, now->event->self, now->index, now->old_term);
     out_add(now->out, " was committed, and this copy is now lost.");
     if (now->walk->loss == NULL) now->walk->loss = now->event;
+}
+
+bool proof_add_lost_write(struct out *out, const struct proof_walk *walk, const char *subject)
+{
+    const char *violation = recording_get_header(walk->recording)->violation;
+    if (walk->loss == NULL || strstr(violation, " is already committed there") == NULL)
+        return false;
+    const char *command = entries_text(recording_texts(walk->recording), walk->loss->self,
+                                       walk->proof->index, walk->committed_term);
+    if (command == NULL || strcmp(command, "noop") == 0 || text_begins_with_word(command, "get"))
+        return false;
+    out_add(out, " %s ", subject);
+    explanation_command(out, command);
+    out_add(out, " is lost.");
+    return true;
 }
 
 /* ---- clients and faults ---- */

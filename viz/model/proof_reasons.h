@@ -19,6 +19,9 @@ struct proof_walk {
 /* Append a space and the reason for a row of the proof, or nothing if there is no reason. Call it
  * for each row in order. Return true if the event is a reply that must not be counted. */
 bool proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row);
+/* If a committed write was deleted and another entry is committed in its place, append a sentence
+ * such as ` The write x=1 is lost.` and return true. Call it after the last row. */
+bool proof_add_lost_write(struct out *out, const struct proof_walk *walk, const char *subject);
 /* Return the paper's name for a message, such as "a reply to RequestVote". */
 const char *proof_message_name(const struct message_event *message);
 /* Write the sentence about a message that arrives at the moment of the walk's model. */

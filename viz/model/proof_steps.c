@@ -203,18 +203,19 @@ static const char *add_failed_command(struct out *out, const char *violation)
     return end;
 }
 
-static void explain_failure(struct out *out, const struct proof *proof, const char *violation,
+static void explain_failure(struct out *out, const struct proof_walk *walk, const char *violation,
                             bool defines_noop)
 {
     const struct failure_kind *kind = failure_find(violation);
-    if (kind->is_rule && is_harm(proof, violation)) out_add(out, "Harm: ");
+    if (kind->is_rule && is_harm(walk->proof, violation)) out_add(out, "Harm: ");
     if (strcmp(kind->name, FAILURE_LV) == 0) {
         const char *reason = add_failed_command(out, violation);
         out_add(out, "%s", reason);
-    } else if (!add_stale_answer(out, proof, violation))
+    } else if (!add_stale_answer(out, walk->proof, violation))
         add_violation(out, violation, defines_noop);
     out_add(out, ".");
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
+    proof_add_lost_write(out, walk, "The write");
     if (kind->is_rule) out_add(out, " %s is broken.", failure_rule_name(kind));
 }
 
@@ -455,7 +456,7 @@ static void add_failure(struct story *story)
     if (own.rule != NULL) add_violation(&action, story->violation, defines_noop);
     else own.rule = proof_check_stop(recording, proof, &action);
     if (story->cause.rule == NULL && own.rule != NULL) explain_mistake(story, &out, &own);
-    else explain_failure(&out, proof, story->violation, defines_noop);
+    else explain_failure(&out, &story->walk, story->violation, defines_noop);
     if (story->cause.rule == NULL)
         add_risk(&out, proof, story->violation); /* else the summary has it */
     if (story->cause.rule == NULL && kind != failure_find(FAILURE_LV))
@@ -537,7 +538,8 @@ static void add_summary(struct story *story, uint32_t rival)
     summary.is_cause = false;
     out_add(&out, "In short: %s.", story->cause.action);
     if (rival != 0) out_add(&out, " Peer %u could still win and overwrite the entry.", rival);
-    else if (!add_risk(&out, story->walk.proof, story->violation))
+    else if (!add_risk(&out, story->walk.proof, story->violation) &&
+             !proof_add_lost_write(&out, &story->walk, "Harm: the committed write"))
         add_harm(&out, story->walk.proof, story->violation);
     if (story->cause.rule == &raft_rules[MUST_COMMIT_OWN_TERM] &&
         failure_find(story->violation) == failure_find("SM"))
