@@ -297,9 +297,9 @@ static void steps_explain_a_violation_and_its_harm(void **state)
             "followers that lack it.", "\nPeer 3 tells peer 1 that their logs match",
             "must not count this copy",
             "Cause: leader 1 of term 4 commits entry 1 (\"apple\") of term 2",
-            "Figure 8). The commit rule is broken.\nRisk: peer 2 could still win and overwrite",
-            "Peers 1 and 3 would vote for it",
-            "term (3, not 2). To see the harm, run \"ringside play a-harm.rec\".", NULL });
+            "Figure 8). The commit rule is broken.\nRisk: entry 1 is on 2 of 3 peers, but peer 2 ",
+            "could still win and overwrite it. Peers 1 and 3 would vote for peer 2: its last term",
+            ", 3, beats 2. To see the harm, run \"ringside play a-harm.rec\".", NULL });
     assert_steps(
         harm,
         (const char *[]){

@@ -5,6 +5,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
+#include "viz/model/explanation.h"
 #include "viz/model/proof_search.h"
 #include "viz/paint/paint.h"
 #include "viz/view/past.h"
@@ -27,6 +28,14 @@ static void assert_frame(const struct replay *replay, const char *const *phrases
     char *frame = frame_text(replay->model, replay->view, 160, 50);
     assert_phrases(frame, phrases);
     free(frame);
+}
+
+/* Show the step of the mistake, or one of the steps before it. */
+static void show_before_cause(const struct replay *replay, uint32_t steps)
+{
+    uint32_t cause = explanation_find_cause(&replay->view->playback.explanation);
+    playback_show_step(replay->view, cause - steps);
+    playback_show(replay->view, replay->model);
 }
 
 static void steps_keep_their_own_times_after_a_summary(void **state)
@@ -98,6 +107,17 @@ static void only_a_recording_of_the_same_run_continues_the_steps(void **state)
     replay_close(&replay);
 }
 
+static void leader_shows_votes_at_its_win_and_copies_at_the_mistake(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    show_before_cause(&replay, 2);
+    assert_frame(&replay, (const char *[]){ " elected", NULL });
+    show_before_cause(&replay, 0);
+    assert_frame(&replay, (const char *[]){ "2 of 3 peers", NULL });
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_TEST(steps_keep_their_own_times_after_a_summary);
@@ -105,6 +125,7 @@ int main(void)
     GROUP_TEST(summary_states_the_rule_and_how_to_continue);
     GROUP_TEST(lanes_highlight_the_violation_with_its_terms);
     GROUP_TEST(only_a_recording_of_the_same_run_continues_the_steps);
+    GROUP_TEST(leader_shows_votes_at_its_win_and_copies_at_the_mistake);
     frames_open();
     int failed = group_run("failed recordings");
     frames_close();

@@ -108,21 +108,24 @@ static uint32_t find_rival(const struct cluster_state *state, uint32_t leader, u
     return 0;
 }
 
-static void describe_rival(struct out *out, const struct cluster_state *state, uint32_t rival,
-                           uint64_t index)
+static void describe_rival(struct out *out, const struct cluster_state *state, uint32_t leader,
+                           uint32_t rival, uint64_t index)
 {
     char names[EXPLANATION_TEXT] = "";
     peer_set voters = find_voters(state, rival);
     uint64_t term = state->peer[rival].page.last_term, newest = 0;
-    for (uint32_t id = 1; id <= state->peers; id++)
+    uint32_t copies = 0;
+    for (uint32_t id = 1; id <= state->peers; id++) {
         if (peer_in(voters, id)) newest = MAX_OF(newest, state->peer[id].page.last_term);
+        copies += state_term_at(state, id, index) == state_term_at(state, leader, index);
+    }
     summary_name_peers(&(struct out){ names, sizeof(names), 0 }, voters);
-    out_add(out, "Risk: peer %u could still win and overwrite entry %llu. %s would vote for it, ",
-            rival, U(index), names);
-    if (term > newest)
-        out_add(out, "because peer %u's log ends in a later term (%llu, not %llu).", rival, U(term),
-                U(newest));
-    else out_add(out, "because peer %u's log is at least as up to date.", rival);
+    out_add(out,
+            "Risk: entry %llu is on %u of %u peers, but peer %u could still win and overwrite it. ",
+            U(index), copies, state->peers, rival);
+    out_add(out, "%s would vote for peer %u: ", names, rival);
+    if (term > newest) out_add(out, "its last term, %llu, beats %llu.", U(term), U(newest));
+    else out_add(out, "its log is at least as up to date.");
 }
 
 uint32_t proof_explain_rival(struct out *out, const struct recording *recording,
@@ -135,7 +138,7 @@ uint32_t proof_explain_rival(struct out *out, const struct recording *recording,
     recording_show(recording, proof->end, model);
     uint32_t leader = proof->row[proof->count - 1].event.self;
     uint32_t rival = find_rival(&model->cluster, leader, proof->index);
-    if (rival != 0) describe_rival(out, &model->cluster, rival, proof->index);
+    if (rival != 0) describe_rival(out, &model->cluster, leader, rival, proof->index);
     model_free(model);
     return rival;
 }

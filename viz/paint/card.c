@@ -10,12 +10,13 @@
 enum { PADDING = 2 };                   /* columns between the text and each edge */
 enum { TALL_ROWS = 7 };                 /* such a card has room for more details */
 
-bool card_shows_votes(const struct cluster_state *cluster, uint32_t id)
+bool card_shows_votes(const struct cluster_state *cluster, const struct view *view, uint32_t id)
 {
     const struct model_peer *peer = &cluster->peer[id];
     /* users' nodes do not report their votes */
     if (!peer->process.alive || peer->process.paused || peer->page.votes == 0) return false;
     if (peer->page.role != LEADER) return peer->page.role == CANDIDATE;
+    if (highlight_is_about_copies(view, peer->page.last_index)) return false;
     /* a leader last started its timer when it became a candidate */
     uint64_t age_ns = cluster->time_ns - MIN_OF(peer->page.timer_started_ns, cluster->time_ns);
     /* after the noop, the votes would be mistaken for acknowledgments of a command */
@@ -209,7 +210,8 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     const struct model_peer *peer = &cluster->peer[card->id];
     int peers = (int)cluster->peers, width = body->columns - x, pitch = vote_pitch(card, width);
     /* if the symbols don't fit, only a candidate gets a count instead */
-    if (!card_shows_votes(cluster, card->id) || (peers > width && peer->page.role == LEADER))
+    if (!card_shows_votes(cluster, card->view, card->id) ||
+        (peers > width && peer->page.role == LEADER))
         return false;
     put_votes(body, y, x, width, card->model, card->id, pitch);
     uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;

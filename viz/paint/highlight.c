@@ -26,6 +26,11 @@ uint64_t highlight_index(const struct view *view)
     return current_step(view)->index;
 }
 
+bool highlight_is_about_copies(const struct view *view, uint64_t index)
+{
+    return index != 0 && index == highlight_index(view) && current_step(view)->win_at == 0;
+}
+
 void highlight_box(const struct area *box, enum ink ink)
 {
     const wchar_t *line = box->theme->ascii ? L"=#####" : L"━┃┏┓┗┛";

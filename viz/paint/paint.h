@@ -123,6 +123,8 @@ bool highlight_has_peers(const struct view *view);
 bool highlight_has_peer(const struct view *view, uint32_t id);
 /* Return the log index that the current step of an explanation names, or 0. */
 uint64_t highlight_index(const struct view *view);
+/* Return true if the current step is about the entry at `index`, and not about an election win. */
+bool highlight_is_about_copies(const struct view *view, uint64_t index);
 /* Return true if the step names a peer's entry. After a violation, that includes all entries that
  * are committed at the step's index. */
 bool highlight_has_entry(const struct view *view, const struct model *model, uint32_t id,

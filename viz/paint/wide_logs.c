@@ -218,8 +218,8 @@ static void paint_wall(const struct area *area, int y)
 
 /* Draw a peer's role and term. Below them, draw its vote or the replies to its vote requests. If it
  * is cut off and no wall shows this, add a label. */
-static void paint_state(const struct area *area, const struct model *model, uint32_t id,
-                        bool has_walls)
+static void paint_state(const struct area *area, const struct model *model, const struct view *view,
+                        uint32_t id, bool has_walls)
 {
     const struct model_peer *peer = &model->cluster.peer[id];
     const char *cut_off = has_walls ? NULL : summary_cut_off(&model->cluster, id);
@@ -230,7 +230,7 @@ static void paint_state(const struct area *area, const struct model *model, uint
     put_text(area, 0, 15, ink_of_term(model, peer->page.term), "term %" PRIu64, peer->page.term);
     if (!peer->process.alive) return;
     if (peer->page.role != FOLLOWER && !peer->process.paused) {
-        if (card_shows_votes(&model->cluster, id)) {
+        if (card_shows_votes(&model->cluster, view, id)) {
             x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
             x = put_voters(area, x, INK_BAD, "no:", state_rejections(peer));
         }
@@ -336,7 +336,7 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
                                             : MIN_OF(pitch - 1, rows);
         marks[id] = area_part(area, y + below, 0, 1, area->columns);
         paint_log(&row, &cells, model, view, id);
-        if (is_short) paint_state(&state, model, id, walls != 0);
+        if (is_short) paint_state(&state, model, view, id, walls != 0);
         if (peer_in(walls, id)) paint_wall(area, y + pitch - 1);
         struct area ballot = area_part(&row, rows / 2, LEFT - 1, 1, BALLOT_LEFT - LEFT + 1);
         if (has_ballots) paint_role(&ballot, model, id);
