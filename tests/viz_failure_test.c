@@ -118,6 +118,41 @@ static void leader_shows_votes_at_its_win_and_copies_at_the_mistake(void **state
     replay_close(&replay);
 }
 
+static void log_legend_explains_the_bars_only_while_they_are_shown(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    assert_frame(&replay, (const char *[]){ "| this step's entry", NULL });
+    past_show(replay.view, replay.recording, replay.view->at);
+    char *frame = frame_text(replay.model, replay.view, 160, 50);
+    assert_null(strstr(frame, "this step's entry"));
+    free(frame);
+    replay_close(&replay);
+}
+
+static void term_has_one_color_on_all_cards(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    WINDOW *window = newpad(50, 160);
+    int found = 0;
+    replay.view->theme.scheme = VIZ_256;
+    show_before_cause(&replay, 0); /* the step names leader 1, but not follower 3 */
+    paint_frame(window, replay.model, replay.view, NULL);
+    int pairs[2] = { 0 };
+    for (int y = 0; y < 50; y++) {
+        char row[161] = "";
+        for (int x = 0; x < 160; x++) row[x] = (char)MAX_OF(mvwinch(window, y, x) & 0x7f, ' ');
+        const char *term = strstr(row, "term 4   ");
+        if (term == NULL || strstr(term, " commit ") == NULL || found == 2) continue;
+        pairs[found++] = PAIR_NUMBER(mvwinch(window, y, (int)(term - row)));
+    }
+    assert_int_equal(found, 2);
+    assert_int_equal(pairs[0], pairs[1]);
+    delwin(window);
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_TEST(steps_keep_their_own_times_after_a_summary);
@@ -126,6 +161,8 @@ int main(void)
     GROUP_TEST(lanes_highlight_the_violation_with_its_terms);
     GROUP_TEST(only_a_recording_of_the_same_run_continues_the_steps);
     GROUP_TEST(leader_shows_votes_at_its_win_and_copies_at_the_mistake);
+    GROUP_TEST(log_legend_explains_the_bars_only_while_they_are_shown);
+    GROUP_TEST(term_has_one_color_on_all_cards);
     frames_open();
     int failed = group_run("failed recordings");
     frames_close();

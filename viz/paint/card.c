@@ -115,7 +115,7 @@ static void paint_large_number(const struct card *card, const struct area *block
 static enum ink term_ink(const struct card *card)
 {
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
-    if (card->is_bystander || !peer->process.alive) return INK_QUIET;
+    if (!peer->process.alive) return INK_QUIET;
     return ink_of_term(card->model, peer->page.term);
 }
 

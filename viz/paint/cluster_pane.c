@@ -73,17 +73,6 @@ static void paint_long_labels(struct diagram *diagram)
     }
 }
 
-/* Return true if the current step of an explanation does not name a peer, and no message to or
- * from that peer is visible. */
-static bool is_bystander(const struct diagram *diagram, uint32_t id)
-{
-    for (uint32_t i = 0; i < diagram->messages; i++) {
-        const struct message_event *sent = &diagram->message[i].transit->sent;
-        if (sent->from == id || sent->to == id) return false;
-    }
-    return highlight_has_peers(diagram->view) && !highlight_has_peer(diagram->view, id);
-}
-
 static void paint_cards(const struct diagram *diagram)
 {
     for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
@@ -93,7 +82,6 @@ static void paint_cards(const struct diagram *diagram)
         struct card card = { .model = diagram->model,
                              .view = diagram->view,
                              .id = id,
-                             .is_bystander = is_bystander(diagram, id),
                              .is_still = diagram->is_still,
                              .is_busy = diagram->is_busy,
                              .label = label->text,

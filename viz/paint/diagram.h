@@ -80,7 +80,6 @@ struct card {
     const struct model *model;
     const struct view *view;
     uint32_t id;
-    bool is_bystander; /* the current step of an explanation is about other peers */
     bool is_still;     /* the clock is slow enough for the time on a timer to be read */
     bool is_busy;      /* clients are writing continuously */
     const char *label; /* for the last row, between two spaces; "" if there is none */

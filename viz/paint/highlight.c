@@ -11,11 +11,6 @@ static const struct explanation_step *current_step(const struct view *view)
     return playback->explanation.count > 0 ? &playback->explanation.step[playback->step] : &none;
 }
 
-bool highlight_has_peers(const struct view *view)
-{
-    return current_step(view)->peers != 0;
-}
-
 bool highlight_has_peer(const struct view *view, uint32_t id)
 {
     return peer_in(current_step(view)->peers, id);
@@ -43,10 +38,15 @@ void highlight_box(const struct area *box, enum ink ink)
     }
 }
 
+enum glyph highlight_bar(const struct theme *theme)
+{
+    return theme->ascii ? GLYPH_DIVIDER : GLYPH_HEAVY_DIVIDER;
+}
+
 void highlight_entry(const struct area *cell)
 {
     struct area around = area_part(cell, 0, -1, cell->rows, cell->columns + 2);
-    enum glyph bar = cell->theme->ascii ? GLYPH_DIVIDER : GLYPH_HEAVY_DIVIDER;
+    enum glyph bar = highlight_bar(cell->theme);
     for (int y = 0; y < cell->rows; y++) {
         put_glyph(&around, y, 0, INK_STRONG, bar);
         put_glyph(&around, y, around.columns - 1, INK_STRONG, bar);

@@ -28,7 +28,8 @@ enum content {
     UNKNOWN,
     MATCH,
     NEXT,
-    TAIL, /* under load, the number of uncommitted entries */
+    TAIL,  /* under load, the number of uncommitted entries */
+    NAMED, /* bars around the entry that the current step of an explanation names */
     CONTENT_COUNT
 };
 struct grid {

@@ -41,6 +41,7 @@ static const struct {
     [NEXT] = { GLYPH_NEXT, "nextIndex: next entry to send" },
     [TAIL] = { GLYPH_COUNT, "awaiting commit" },
     [DOOMED] = { GLYPH_DELETED, "deleted" },
+    [NAMED] = { GLYPH_HEAVY_DIVIDER, "this step's entry" },
 };
 
 static enum content content_of_entry(const struct status_page *page, uint64_t index)
@@ -117,6 +118,7 @@ static int put_legend_item(const struct area *area, int y, int x, enum content c
 {
     if (legend_cells[content] != NULL)
         x = put_text(area, y, x, INK_QUIET, "%s", legend_cells[content]);
+    else if (content == NAMED) x = put_glyph(area, y, x, INK_STRONG, highlight_bar(area->theme));
     else
         x = put_glyph(area, y, x, content == COMMITTED || content >= MATCH ? sample : INK_QUIET,
                       content == COMMITTED ? GLYPH_COMMITTED : contents[content].glyph);
@@ -146,7 +148,7 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum 
 {
     const struct area *area = &layout->legend;
     const char *title = layout->peers_box.rows > 0 ? "" : "log terms:  ";
-    static const enum content optional[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE };
+    static const enum content optional[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE, NAMED };
     /* below a table without a box, the legend is part of a line that also has keys */
     bool is_rule = layout->peers.columns > 0 && layout->peers_box.rows == 0;
     int left = is_rule, room = area->columns - left - is_rule;
@@ -275,6 +277,7 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         put_glyph(area, y, MIN_OF(newest->x + newest->width - grid->gap, area->columns - 1),
                   INK_STRONG, GLYPH_MORE_RIGHT);
     highlight_entry(&named);
+    if (named.rows > 0) grid->seen |= 1u << NAMED;
 }
 
 /* Return the width of a lagging peer's newest band. Leave room for the note, and shorten the rest

@@ -118,8 +118,7 @@ void put_fill(const struct area *area, int y, int x, int columns, enum ink ink, 
 /* Change the colors of text that is already drawn. */
 void put_colors(const struct area *area, int y, int x, int columns, enum ink ink);
 
-/* Return true if the current step of an explanation names any peer, or a certain one. */
-bool highlight_has_peers(const struct view *view);
+/* Return true if the current step of an explanation names a peer. */
 bool highlight_has_peer(const struct view *view, uint32_t id);
 /* Return the log index that the current step of an explanation names, or 0. */
 uint64_t highlight_index(const struct view *view);
@@ -139,6 +138,8 @@ uint64_t highlight_doomed_term(const struct view *view, const struct model *mode
                                uint64_t index);
 /* Point at a cell of a log with a bar on each side. */
 void highlight_entry(const struct area *cell);
+/* Return the symbol that highlight_entry draws on each side of a cell. */
+enum glyph highlight_bar(const struct theme *theme);
 
 /* Scroll a list with rows 1 .. all so that `chosen` is centered among the `visible` rows, if
  * possible. Return the first visible row. */
