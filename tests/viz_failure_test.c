@@ -153,6 +153,16 @@ static void term_has_one_color_on_all_cards(void **state)
     replay_close(&replay);
 }
 
+static void lanes_show_microseconds_and_explain_the_roles(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    view_show_pane(replay.view, PANE_LANES);
+    assert_frame(&replay, (const char *[]){ "00:00.890 ", " +72 us ", " +142 us ",
+                                            "| follower  : candidate  H leader  H stale", NULL });
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_TEST(steps_keep_their_own_times_after_a_summary);
@@ -163,6 +173,7 @@ int main(void)
     GROUP_TEST(leader_shows_votes_at_its_win_and_copies_at_the_mistake);
     GROUP_TEST(log_legend_explains_the_bars_only_while_they_are_shown);
     GROUP_TEST(term_has_one_color_on_all_cards);
+    GROUP_TEST(lanes_show_microseconds_and_explain_the_roles);
     frames_open();
     int failed = group_run("failed recordings");
     frames_close();

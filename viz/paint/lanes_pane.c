@@ -519,7 +519,18 @@ static void fit_rows(struct shown_rows *shown, const struct area *area, const st
     }
 }
 
-/* If there is room, explain the names of messages in the last row. Return the other rows. */
+/* Explain the lanes at the right end of row y, so that the samples don't seem to extend them. */
+static void paint_role_legend(const struct area *area, int y)
+{
+    int x = area->columns - (int)strlen("| follower  | candidate  | leader  | stale leader ");
+    x = put_symbol(area, y, MAX_OF(x, 1), INK_QUIET, GLYPH_LANE, "follower");
+    x = put_symbol(area, y, x, INK_CANDIDATE, GLYPH_LANE_CANDIDATE, "candidate");
+    x = put_symbol(area, y, x, INK_LEADER, GLYPH_LANE_LEADER, "leader");
+    put_symbol(area, y, x, INK_STALE_LEADER, GLYPH_LANE_LEADER, "stale leader");
+}
+
+/* If there is room, explain the names of messages in the last row, or in a failed run the lanes.
+ * Return the other rows. */
 static struct area paint_glossary(const struct area *area, const struct model *model,
                                   const struct view *view)
 {
@@ -528,10 +539,10 @@ static struct area paint_glossary(const struct area *area, const struct model *m
                                             { "ack", "confirms them" },
                                             { "probe", "looks for the last matching entry" } };
     bool has_user_nodes = model_has_user_nodes(model); /* they name their own messages */
-    if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || model->proof.count > 0 ||
-        has_user_nodes)
-        return *area;
-    for (int i = 0, x = 1, y = area->rows - 1; i < (int)COUNT(words); i++) {
+    bool has_proof = model->proof.count > 0;
+    if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || has_user_nodes) return *area;
+    if (has_proof) paint_role_legend(area, area->rows - 1);
+    for (int i = 0, x = 1, y = area->rows - 1; i < (int)COUNT(words) && !has_proof; i++) {
         if (x + (int)(strlen(words[i][0]) + strlen(words[i][1])) >= area->columns) break;
         x = put_text(area, y, x, INK_PLAIN, "%s ", words[i][0]);
         x = put_text(area, y, x, INK_QUIET, "%s", words[i][1]) + 3;
@@ -554,8 +565,12 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
         if (trace_is_operation(row->event.kind) && lanes.count == model->cluster.peers)
             put_text(area, 0, TIME_WIDTH + (lanes.width >= 4) - (int)strlen("clients"), INK_QUIET,
                      "clients");
-        if (is_first || row->first_ns / NS_PER_MS != shown.at[i + 1].row.first_ns / NS_PER_MS)
+        uint64_t us = row->first_ns / NS_PER_US;
+        uint64_t above_us = is_first ? 0 : shown.at[i + 1].row.first_ns / NS_PER_US;
+        if (is_first || us / 1000 != above_us / 1000)
             put_text(area, y, 1, INK_QUIET, "%s", text_time(row->first_ns, time));
+        else if (us != above_us && view->past && !view->playback.on) /* else it would flicker */
+            put_text(area, y, 1, INK_QUIET, "%+6d us", (int)(us % 1000));
         y += paint_row(area, y, model, view, &shown.at[i], &lanes);
         if (i != shown.recent && (i != shown.fresh || i == 0)) continue;
         put_fill(area, y, 1, area->columns - 2, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
