@@ -5,6 +5,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
+#include "viz/model/explanation.h"
 #include "viz/model/proof_search.h"
 #include "viz/paint/paint.h"
 #include "viz/view/past.h"
@@ -27,6 +28,14 @@ static void assert_frame(const struct replay *replay, const char *const *phrases
     char *frame = frame_text(replay->model, replay->view, 160, 50);
     assert_phrases(frame, phrases);
     free(frame);
+}
+
+/* Show the step of the mistake, or one of the steps before it. */
+static void show_before_cause(const struct replay *replay, uint32_t steps)
+{
+    uint32_t cause = explanation_find_cause(&replay->view->playback.explanation);
+    playback_show_step(replay->view, cause - steps);
+    playback_show(replay->view, replay->model);
 }
 
 static void steps_keep_their_own_times_after_a_summary(void **state)
@@ -86,12 +95,85 @@ static void lanes_highlight_the_violation_with_its_terms(void **state)
     replay_close(&replay);
 }
 
+static void only_a_recording_of_the_same_run_continues_the_steps(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    struct replay other = replay_open(record_bug("vote-not-stored"));
+    assert_int_equal(past_shared_end(replay.recording, replay.recording),
+                     past_initial_position(replay.recording));
+    assert_int_equal(past_shared_end(other.recording, replay.recording), 0);
+    replay_close(&other);
+    replay_close(&replay);
+}
+
+static void leader_shows_votes_at_its_win_and_copies_at_the_mistake(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    show_before_cause(&replay, 2);
+    assert_frame(&replay, (const char *[]){ " elected", NULL });
+    show_before_cause(&replay, 0);
+    assert_frame(&replay, (const char *[]){ "2 of 3 peers", NULL });
+    replay_close(&replay);
+}
+
+static void log_legend_explains_the_bars_only_while_they_are_shown(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    assert_frame(&replay, (const char *[]){ "| this step's entry", NULL });
+    past_show(replay.view, replay.recording, replay.view->at);
+    char *frame = frame_text(replay.model, replay.view, 160, 50);
+    assert_null(strstr(frame, "this step's entry"));
+    free(frame);
+    replay_close(&replay);
+}
+
+static void term_has_one_color_on_all_cards(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    WINDOW *window = newpad(50, 160);
+    int found = 0;
+    replay.view->theme.scheme = VIZ_256;
+    show_before_cause(&replay, 0); /* the step names leader 1, but not follower 3 */
+    paint_frame(window, replay.model, replay.view, NULL);
+    int pairs[2] = { 0 };
+    for (int y = 0; y < 50; y++) {
+        char row[161] = "";
+        for (int x = 0; x < 160; x++) row[x] = (char)MAX_OF(mvwinch(window, y, x) & 0x7f, ' ');
+        const char *term = strstr(row, "term 4   ");
+        if (term == NULL || strstr(term, " commit ") == NULL || found == 2) continue;
+        pairs[found++] = PAIR_NUMBER(mvwinch(window, y, (int)(term - row)));
+    }
+    assert_int_equal(found, 2);
+    assert_int_equal(pairs[0], pairs[1]);
+    delwin(window);
+    replay_close(&replay);
+}
+
+static void lanes_show_microseconds_and_explain_the_roles(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_figure_8();
+    view_show_pane(replay.view, PANE_LANES);
+    assert_frame(&replay, (const char *[]){ "00:00.890 ", " +72 us ", " +142 us ",
+                                            "| follower  : candidate  H leader  H stale", NULL });
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_TEST(steps_keep_their_own_times_after_a_summary);
     GROUP_TEST(header_and_timeline_count_events);
     GROUP_TEST(summary_states_the_rule_and_how_to_continue);
     GROUP_TEST(lanes_highlight_the_violation_with_its_terms);
+    GROUP_TEST(only_a_recording_of_the_same_run_continues_the_steps);
+    GROUP_TEST(leader_shows_votes_at_its_win_and_copies_at_the_mistake);
+    GROUP_TEST(log_legend_explains_the_bars_only_while_they_are_shown);
+    GROUP_TEST(term_has_one_color_on_all_cards);
+    GROUP_TEST(lanes_show_microseconds_and_explain_the_roles);
     frames_open();
     int failed = group_run("failed recordings");
     frames_close();
