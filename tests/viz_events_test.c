@@ -270,7 +270,7 @@ static void short_isolation_also_deposes_the_leader(void **state)
         { 2 * NS_PER_S, TRACE_BECAME_CANDIDATE, .self = 2, .term = 2 },
         { 3 * NS_PER_S, TRACE_LINKS_CHANGED, .self = 0 },
         { 4 * NS_PER_S, TRACE_STEPPED_DOWN, .self = 1, .other = 2, .term = 2, .a = 1 },
-        { 5 * NS_PER_S, TRACE_BECAME_LEADER, .self = 2, .term = 3 },
+        { 5 * NS_PER_S, TRACE_BECAME_LEADER, .self = 2, .term = 3, .a = 3, .b = 5 },
     };
     for (int is_healed = 0; is_healed <= 1; is_healed++) {
         struct model *model = scene_steady();
@@ -279,6 +279,11 @@ static void short_isolation_also_deposes_the_leader(void **state)
             if (is_healed || events[i].kind != TRACE_LINKS_CHANGED)
                 feed_add(&model->feed, &events[i]);
         assert_int_equal(sentence_latest_deposition(&model->feed) != NULL, is_healed);
+        struct sentence sentence;
+        sentence_make(&sentence, sentence_latest_line(&model->feed), model);
+        assert_string_equal(strchr(sentence.text, ':'), is_healed
+                                                            ? ": its inflated term deposed leader 1"
+                                                            : ": first to get the 3 votes needed");
         free(model);
     }
 }

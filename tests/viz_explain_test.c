@@ -81,7 +81,7 @@ static void election_steps_give_reasons(void **state)
         (const char *[]){
             "How peer ", " won term 2\nLeader 1 is dead", "times out",
             "not voted for another peer in term 2", "The votes are on their way.",
-            "wins term 2 with 3 of 5 votes, a majority. It won because it timed out first. ",
+            "wins term 2 once it has 3 of 5 votes, a majority. It won because it timed out first. ",
             NULL });
     assert_explanation(
         "at 1s timeout all\nwait 1s\n",
@@ -114,7 +114,8 @@ static void election_steps_give_reasons(void **state)
         "at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
         (const char *[]){ "Peer 5 was cut off when it asked",
                           "All links work now. Peer 5's failed elections have raised its term",
-                          "reaches leader 1. Peer 1 steps down", NULL });
+                          "reaches leader 1. Peer 1 steps down",
+                          "without pre-vote, peer 5's inflated term deposed leader 1.", NULL });
     assert_explanation(
         "at 1s isolate 5\nkill 1\nwait 2s\n",
         (const char *[]){ "Leader 1 is dead", "wins term 2", "first on its side", NULL });

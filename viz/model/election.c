@@ -338,7 +338,13 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     struct trace_event event = { 0 };
     peer_set stale = 0;
     recording_event(recording, extent->last, &event);
-    if (event.kind == TRACE_BECAME_LEADER) groups.won_term = event.term;
+    if (event.kind == TRACE_BECAME_LEADER) {
+        groups.won_term = event.term;
+        recording_show(recording, extent->last, model);
+        const struct trace_event *step_down = feed_find_deposition(&model->feed, &event);
+        if (step_down != NULL) groups.deposer = feed_deposer(&model->feed, step_down);
+        if (step_down != NULL) groups.deposed = step_down->self;
+    }
     for (uint64_t at = extent->first; at <= extent->last; at++)
         if (recording_event(recording, at, &event) && !peer_in(extent->bystanders, event.self) &&
             (event.kind != TRACE_VOTE_REJECTED_TERM || event.stale_term > extent->old_term))

@@ -142,17 +142,19 @@ static void explain_refusal(struct out *out, const struct group *group)
                 event->other, U(event->candidate_last_index), U(event->candidate_last_term));
 }
 
-static void explain_step_down(struct out *out, const struct group *group,
-                              const struct cluster_state *state)
+static void explain_step_down(struct out *out, const struct groups *groups,
+                              const struct group *group, const struct cluster_state *state)
 {
     const struct trace_event *event = &group->event;
-    if (event->term > event->old_term + 1 && event->other <= state->peers &&
-        state->peer[event->other].page.role == CANDIDATE) {
+    uint32_t deposer = event->self == groups->deposed ? groups->deposer : 0;
+    if (deposer == 0 && event->term > event->old_term + 1 && event->other <= state->peers &&
+        state->peer[event->other].page.role == CANDIDATE)
+        deposer = event->other;
+    if (deposer != 0) {
         if (state_is_faultless(state)) out_add(out, "All links work now. ");
-        out_add(
-            out,
-            "Peer %u's failed elections have raised its term, and its message reaches leader %u. ",
-            event->other, event->self);
+        out_add(out,
+                "Peer %u's failed elections have raised its term, which now reaches leader %u. ",
+                deposer, event->self);
     }
     put_subject(out, group->peers, "steps down", "step down");
     out_add(out, ": a leader that sees a higher term (%llu) becomes a follower.", U(event->term));
@@ -199,7 +201,10 @@ static void put_advantage(struct out *out, const struct groups *groups,
         if (event->kind == TRACE_VOTE_REJECTED_LOG && !election_is_wrong_refusal(event))
             behind |= explanation_peer(event->other) & ~winner;
     }
-    if (behind != 0) {
+    if (groups->deposer != 0)
+        out_add(out, " The cause: without pre-vote, peer %u's inflated term deposed leader %u.",
+                groups->deposer, groups->deposed);
+    else if (behind != 0) {
         out_add(out, " ");
         put_subject(out, behind, "also tried, but its log was", "also tried, but their logs were");
         out_add(out, " behind.");
@@ -217,7 +222,7 @@ static void explain_win(struct out *out, const struct groups *groups, const stru
 {
     out_add(out, "Peer %u wins term %llu", win->self, U(win->term));
     if (2 * win->votes > state->peers)
-        out_add(out, " with %llu of %u votes, a majority", U(win->votes), state->peers);
+        out_add(out, " once it has %llu of %u votes, a majority", U(win->votes), state->peers);
     out_add(out, ".");
     put_advantage(out, groups, win, state);
     out_add(out, " The new leader %ssends heartbeats, which reset the timers.",
@@ -264,7 +269,7 @@ void election_explain_group(struct out *out, const struct groups *groups, const 
                     is_single ? "its own" : "theirs");
         put_open_votes(out, group, state);
         break;
-    case TRACE_STEPPED_DOWN: explain_step_down(out, group, state); break;
+    case TRACE_STEPPED_DOWN: explain_step_down(out, groups, group, state); break;
     case TRACE_BECAME_LEADER: explain_win(out, groups, event, state); break;
     case OUTCOME: explain_outcome(out, group, state); break;
     default: explain_refusal(out, group); break;

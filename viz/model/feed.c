@@ -363,6 +363,32 @@ void feed_add(struct feed *feed, const struct trace_event *event)
                                            .first_index = event->a });
 }
 
+const struct trace_event *feed_find_deposition(const struct feed *feed,
+                                               const struct trace_event *won)
+{
+    const struct trace_event *found = NULL;
+    uint64_t led_term = 0, candidate_term = 0, returning_term = 0;
+    for (uint32_t i = 0; i < feed->count && feed->lines[i].event.time_ns < won->time_ns; i++) {
+        const struct trace_event *event = &feed->lines[i].event;
+        if (event->kind == TRACE_BECAME_LEADER) led_term = event->term;
+        if (event->kind == TRACE_BECAME_CANDIDATE) candidate_term = event->term;
+        if (event->kind == TRACE_LINKS_CHANGED || feed->lines[i].is_fault_step)
+            returning_term = candidate_term;
+        if (event->kind == TRACE_STEPPED_DOWN &&
+            (event->term > event->old_term + 1 || event->term == returning_term))
+            found = event;
+    }
+    return found != NULL && found->old_term == led_term ? found : NULL;
+}
+
+uint32_t feed_deposer(const struct feed *feed, const struct trace_event *step_down)
+{
+    for (const struct feed_line *line = feed->lines; line < feed->lines + feed->count; line++)
+        if (line->event.kind == TRACE_BECAME_CANDIDATE && line->event.term == step_down->term)
+            return peer_in(line->peers, step_down->other) ? step_down->other : line->event.self;
+    return step_down->other;
+}
+
 /* ---- descriptions ---- */
 
 static void describe(struct out *out, const struct trace_event *event)

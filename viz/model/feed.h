@@ -47,6 +47,13 @@ void feed_add_split_vote(struct feed *feed, const struct trace_event *rejection,
 /* Delete the line for a split vote in a term that has a leader after all. The events of different
  * peers can arrive in any order, so a vote can look split before the winner's events arrive. */
 void feed_remove_split_vote(struct feed *feed, uint64_t term);
+/* If the previous leader stepped down because of a term that a peer reached while it was cut off,
+ * return that event. Otherwise, return NULL. Such a peer has skipped several terms, or became a
+ * candidate before the last fault or repair. */
+const struct trace_event *feed_find_deposition(const struct feed *feed,
+                                               const struct trace_event *won);
+/* Return the peer that began the term of a step-down. Another peer may have passed the term on. */
+uint32_t feed_deposer(const struct feed *feed, const struct trace_event *step_down);
 /* Return the time of a peer's own event in a line that several peers may share. */
 uint64_t feed_own_time(const struct feed_line *line, uint32_t peer);
 /* Return true if this kind of event is normal replication, which may occur thousands of times per

@@ -124,37 +124,24 @@ static bool timed_out_first(const struct feed *feed, const struct trace_event *w
     return timed_out && !had_rivals;
 }
 
-/* If the previous leader stepped down because of a term that a peer reached while it was cut off,
- * return that event. Otherwise, return NULL. Such a peer has skipped several terms, or became a
- * candidate before the last fault or repair. */
-static const struct trace_event *find_deposition(const struct feed *feed,
-                                                 const struct trace_event *won)
-{
-    const struct trace_event *found = NULL;
-    uint64_t led_term = 0, candidate_term = 0, returning_term = 0;
-    for (uint32_t i = 0; i < feed->count && feed->lines[i].event.time_ns < won->time_ns; i++) {
-        const struct trace_event *event = &feed->lines[i].event;
-        if (event->kind == TRACE_BECAME_LEADER) led_term = event->term;
-        if (event->kind == TRACE_BECAME_CANDIDATE) candidate_term = event->term;
-        if (event->kind == TRACE_LINKS_CHANGED || feed->lines[i].is_fault_step)
-            returning_term = candidate_term;
-        if (event->kind == TRACE_STEPPED_DOWN &&
-            (event->term > event->old_term + 1 || event->term == returning_term))
-            found = event;
-    }
-    return found != NULL && found->old_term == led_term ? found : NULL;
-}
-
-/* Explain why this peer won: change ": 3 of 5 votes" to ": first to time out; 3 of 5 votes". */
+/* Replace the votes of a new leader with the cause of its win. Name only the votes that it needed,
+ * because more arrive later. */
 static void explain_election(struct out *out, const struct feed *feed,
                              const struct trace_event *event)
 {
-    char votes[64];
     char *end = strstr(out->text, ": ");
     if (event->kind != TRACE_BECAME_LEADER || end == NULL) return;
-    snprintf(votes, sizeof(votes), "%llu of %llu votes", U(event->votes), U(event->b));
+    const struct trace_event *step_down = feed_find_deposition(feed, event);
     out->length = (size_t)(end + 2 - out->text);
-    out_add(out, timed_out_first(feed, event) ? "first to time out; %s" : "first to get %s", votes);
+    if (step_down != NULL) {
+        uint32_t deposer = feed_deposer(feed, step_down);
+        if (deposer == event->self) out_add(out, "its");
+        else out_add(out, "%u's", deposer);
+        out_add(out, " inflated term deposed leader %u", step_down->self);
+    } else if (event->votes == 1) out_add(out, "its own vote suffices");
+    else if (timed_out_first(feed, event))
+        out_add(out, "first to time out; %llu votes suffice", U(event->votes));
+    else out_add(out, "first to get the %llu votes needed", U(event->votes));
 }
 
 /* Name the peers that a command affected, unless the command already ends with their numbers:
@@ -397,7 +384,7 @@ const struct trace_event *sentence_latest_deposition(const struct feed *feed)
 {
     const struct feed_line *line = sentence_latest_line(feed);
     if (line == NULL || line->event.kind != TRACE_BECAME_LEADER) return NULL;
-    return find_deposition(feed, &line->event);
+    return feed_find_deposition(feed, &line->event);
 }
 
 /* Return the peers that were alive right after the event of a line. */
