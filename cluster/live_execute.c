@@ -140,12 +140,17 @@ static err_t load(void *state, const struct command *command, bool *changed)
     *changed = command->load.ops != 0 || supervisor->cluster->page.load_on != 0;
     if (*changed) supervisor->cluster->page.load_changed_ns = cluster_now_ns(supervisor->cluster);
     cluster_publish_page(supervisor->cluster);
+    /* trace first, because the clients start to call before load_start returns */
     struct trace_event event = { .kind = TRACE_INJECTED };
-    err_t err = ERR_OK;
-    if (command->load.ops != 0) err = load_start(supervisor->cluster, command, &supervisor->load);
-    else if (supervisor->load != NULL) load_finish(supervisor->load);
     trace_event_set_command(&event, command->load.ops != 0 ? "load on" : "load off");
-    if (err == ERR_OK && *changed) trace(supervisor, &event);
+    if (*changed) trace(supervisor, &event);
+    if (command->load.ops == 0) {
+        if (supervisor->load != NULL) load_finish(supervisor->load);
+        return ERR_OK;
+    }
+    err_t err = load_start(supervisor->cluster, command, &supervisor->load);
+    trace_event_set_command(&event, "load off");
+    if (err != ERR_OK) trace(supervisor, &event);
     return err;
 }
 
@@ -279,8 +284,9 @@ err_t live_submit_operation(struct supervisor *supervisor, const struct command 
     if (!live_client_submit(supervisor->client, &kv, peer, peer_request))
         return err_set(ERR_FULL, "too many operations are outstanding; wait for some replies");
     peer_request->operation_number = ++supervisor->operation_count;
-    trace_operation(supervisor, &operation, TRACE_CALLED, peer_request);
     *number = history_file_add_call(&supervisor->history, &operation);
+    operation.peer = (uint8_t)(peer != 0 ? peer : view.leader); /* the client tries it first */
+    trace_operation(supervisor, &operation, TRACE_CALLED, peer_request);
     return ERR_OK;
 }
 

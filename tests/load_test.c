@@ -1,7 +1,9 @@
 /* tests/load_test.c - load on a live cluster: the recorded history is correct, even if clients
  * are killed at any time. */
+#include "base/trace_text.h"
 #include "check/linearizable.h"
 #include "cluster/live_client.h"
+#include "cluster/live_execute.h"
 #include "cluster/load_generator.h"
 #include "cluster/load_process.h"
 #include "tests/harness/cmocka.h"
@@ -97,6 +99,25 @@ static void history_contains_every_operation(void **state)
     for (size_t op = 0; op < COUNT(ops); op++) assert_true(ops[op] > 0);
     assert_true(replaced > 0);
     assert_int_equal(verdict(), LINEARIZABLE_YES);
+}
+
+/* A start that fails shows the order without a race: "load on" has already been traced. */
+static void load_is_traced_before_its_clients_start(void **state)
+{
+    UNUSED(state);
+    struct trace_reader reader;
+    struct trace_event event;
+    struct command command = { .verb = VERB_LOAD, .load = { LOAD_GET, 0, 16, 16, 16 } };
+    char text[128];
+    trace_reader_open(&reader, region_trace(supervisor.cluster->region, SUPERVISOR), false);
+    supervisor.cluster->config.clients = 0;
+    err_t err = live_execute_and_describe(&supervisor, &command, text, sizeof(text));
+    supervisor.cluster->config.clients = CLIENTS;
+    assert_int_equal(err, ERR_INPUT);
+    for (int i = 0; i < 2; i++) {
+        assert_true(trace_read(&reader, &event));
+        assert_string_equal(trace_event_command(&event, text), i == 0 ? "load on" : "load off");
+    }
 }
 
 /* If the result of one get in the history is changed, the checker must detect the error. */
@@ -360,6 +381,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(new_sessions_have_higher_numbers),
         IN_CLUSTER(history_contains_every_operation),
+        IN_CLUSTER(load_is_traced_before_its_clients_start),
         IN_CLUSTER(wrong_answer_is_detected),
         IN_CLUSTER(values_and_clients_are_unique),
         IN_CLUSTER(operations_of_a_client_do_not_overlap),

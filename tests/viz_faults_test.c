@@ -302,7 +302,7 @@ static void numbers_name_the_longest_election(void **state)
     model->numbers.max_rounds = 3;
     type_keys(view, model, "\xf8");
     char *text = frame_text(model, view, 160, 50);
-    assert_non_null(strstr(text, "one needed 3 rounds"));
+    assert_non_null(strstr(text, "the longest took 3 terms"));
     free(text);
     free(view);
     free(model);
@@ -339,7 +339,7 @@ static void numbers_add_up_the_counters_of_links_and_clients(void **state)
     char *text = frame_text(model, view, 120, 40);
     assert_non_null(strstr(text, "messages lost           89"));
     assert_non_null(strstr(text, "calls that failed        7"));
-    assert_non_null(strstr(text, "calls with no answer     1"));
+    assert_non_null(strstr(text, "unanswered calls         1"));
     free(text);
     free(view);
     free(model);

@@ -277,8 +277,8 @@ static void probe_is_not_called_a_heartbeat(void **state)
     add_message(model, empty);
     assert_rows(model,
                 (const char *[]){ "|   *", "<---o   |   |   |  2 > 1 heartbeat",
-                                  "<---o   |   |   |  2 > 1 probe, term 4 (has entry 3 of term 0?)",
-                                  "<---o   |   |   |  2 > 1 heartbeat", NULL });
+                                  "<---o   |   |   |  2 > 1 probe, term 4 (prevLogIndex 3,",
+                                  "prevLogTerm 0)", "<---o   |   |   |  2 > 1 heartbeat", NULL });
     free(model);
 }
 
@@ -333,14 +333,15 @@ static void call_is_marked_until_its_answer_arrives(void **state)
 {
     UNUSED(state);
     struct model *model = empty_lanes();
-    struct trace_event event = { .time_ns = model->cluster.time_ns,
-                                 .kind = TRACE_CALLED,
-                                 .extra = 1 };
+    struct trace_event event = {
+        .time_ns = model->cluster.time_ns, .kind = TRACE_CALLED, .other = 1, .extra = 1
+    };
     model->commits_per_s = 0;
     trace_event_set_command(&event, "put x old");
     model_event(model, &event, &model->cluster, 0);
     numbers_event(&model->numbers, &event, &model->cluster);
     assert_lanes_contain(model, "\xf7", "calls put x old (operation 1)  ");
+    assert_lanes_contain(model, "\xf7", "o---->  ");
     model->cluster.time_ns += NS_PER_S;
     assert_lanes_contain(model, "\xf7", "calls put x old (operation 1): no answer");
     event.kind = TRACE_ANSWERED;
@@ -374,7 +375,7 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
         { "\xf7", "put x 1 (operation 1): no answer" },
         { "\xf7", "put x 2 (operation 2): lost" },
         { "z", "put x 2 (operation 2): lost (the client got no answer)" },
-        { "\xf8", "calls with no answer     2  lost 1" },
+        { "\xf8", "unanswered calls         2  1 of them will never commit" },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         type_keys(view, model, rows[i][0]);

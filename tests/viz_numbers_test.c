@@ -486,7 +486,7 @@ static void pane_shows_clients_and_followers_if_it_has_room(void **state)
         sandbox_file("a.plan", "cluster 5 seed 1\nat 0s kill 5\ntimeout 1\nwait leader\n"
                                "delay 10ms on all\nput a 1\npause 4\nput a 2\nwait 50ms\n"));
     const char *frame = RUN("play", path, "--dump", "numbers", "--size", "120x40").out;
-    assert_contains(frame, "calls with no answer     0");
+    assert_contains(frame, "unanswered calls         0");
     assert_contains(frame, "peer  matchIndex  in flight  unacked");
     assert_contains(frame, "   3           3          0        0");
     assert_contains(frame, "   4           2          1        1");

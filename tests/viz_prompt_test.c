@@ -53,7 +53,7 @@ static const struct prompt_case {
       ":drop PERCENT on 1 > 2\n", CONNECTED },
     { "Esc dismisses an error before it clears the selection", "1o~\033D", "",
       ":drop PERCENT on 1 > 2\n", CONNECTED },
-    { "w writes to the leader that the selected peer can reach", "1w",
+    { "w writes to the minority first", "1w",
       "goes to stale leader 2 in the minority (1 2)  next w: other side", ":put KEY VALUE on 2\n",
       TWO_LEADERS },
     { "Enter does not use the suggested peer as a value", "1w\n", "", ":put KEY VALUE on 2\n",
@@ -63,8 +63,8 @@ static const struct prompt_case {
     { "the suggested peer disappears when the user keeps typing", "1wcolor blue on ", "",
       ":put color blue on\n", TWO_LEADERS },
     { "the word 'on' is a valid value", "1wlight on", "", ":put light on on 2\n", TWO_LEADERS },
-    { "w writes to the other leader if the selected peer is on its side", "3w", "",
-      ":put KEY VALUE on 4\n", TWO_LEADERS },
+    { "the selected peer does not change the side of the first write", "3w", "",
+      ":put KEY VALUE on 2\n", TWO_LEADERS },
     { "a hint says that the selected peer cannot reach the leader", "1:put ",
       "goes to leader 4, which peer 1 cannot reach", ":put KEY VALUE\n", ONE_LEADER },
     { "w avoids a side that cannot have a leader", "1w", "goes to leader 4 in the majority",
@@ -125,9 +125,13 @@ static void second_write_goes_to_the_other_side(void **state)
     state_derive(cluster);
     prompt_keys_release_write(view, model);
     assert_string_equal(view->outgoing, "put a 2 on 5");
+    cluster->link[1][2].rule.cut = cluster->link[2][1].rule.cut = 1;
+    writes_update(&view->writes, model);
+    assert_int_equal(view->writes.written, 0); /* another partition starts afresh */
+    writes_add(&view->writes, model, view->outgoing, 5);
     memset(cluster->link, 0, sizeof(cluster->link));
     writes_update(&view->writes, model);
-    assert_int_equal(view->writes.written, 0); /* the next partition starts afresh */
+    assert_int_equal(view->writes.written, 0); /* so does the one after a heal */
     free(view);
     free(model);
 }

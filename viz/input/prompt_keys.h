@@ -8,7 +8,7 @@
 #include "viz/view/view.h"
 
 /* Open the prompt with a verb. For a client operation in a partitioned cluster, also suggest the
- * leader on the selected peer's side. */
+ * leader of the side that side_suggest chooses. */
 void prompt_keys_open(struct view *view, const struct model *model, enum verb verb);
 /* Handle a key while the prompt is open. */
 void prompt_keys_handle(struct view *view, const struct model *model, bool is_function_key,

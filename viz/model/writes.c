@@ -23,10 +23,14 @@ static bool has_open_write(const struct writes *writes)
     return false;
 }
 
-static bool is_partitioned(const struct cluster_state *cluster)
+/* If the partition has changed, forget its writes. Return true if there is a partition now. */
+static bool follow_partition(struct writes *writes, const struct cluster_state *cluster)
 {
-    peer_set groups[PEER_MAX];
-    return summary_partition(cluster, groups) > 1;
+    peer_set sides[PEER_MAX] = { 0 };
+    uint32_t count = summary_partition(cluster, sides);
+    if (memcmp(sides, writes->sides, sizeof(sides)) != 0) writes->written = 0;
+    memcpy(writes->sides, sides, sizeof(sides));
+    return count > 1;
 }
 
 void writes_add(struct writes *writes, const struct model *model, const char *line, uint32_t peer)
@@ -39,7 +43,7 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
     for (uint32_t i = 0; i < WRITES; i++)
         if (writes->write[i].state == WRITE_UNANSWERED && strcmp(writes->write[i].line, line) == 0)
             writes->write[i] = (struct write){ 0 };
-    bool is_to_side = peer != 0 && is_partitioned(&model->cluster);
+    bool is_to_side = peer != 0 && follow_partition(writes, &model->cluster);
     if (is_to_side) writes->written |= peer_bit(peer);
     *write = (struct write){ .peers = peer != 0 ? peer_bit(peer) : peers_up_to(PEER_MAX),
                              .visible = is_to_side || has_open_write(writes),
@@ -245,7 +249,7 @@ bool writes_is_lost(const struct writes *writes, uint64_t operation, uint64_t ti
 bool writes_update(struct writes *writes, const struct model *model)
 {
     bool has_news = false;
-    if (writes->written != 0 && !is_partitioned(&model->cluster)) writes->written = 0;
+    follow_partition(writes, &model->cluster);
     for (uint32_t i = 0; i < WRITES; i++) {
         struct write *write = &writes->write[i];
         if (write->line[0] == '\0') continue;

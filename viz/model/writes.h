@@ -37,6 +37,7 @@ struct writes {
     uint32_t next; /* index of the oldest write, which is overwritten next */
     struct write write[WRITES];
     peer_set written; /* the peers that operations were sent to during the current partition */
+    peer_set sides[PEER_MAX]; /* the sides of that partition */
     /* the calls of the newest lost writes, which outlast their rows in `write` */
     uint32_t losses;
     struct lost_call {

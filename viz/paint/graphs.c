@@ -8,8 +8,9 @@
 #include <math.h>
 #include <string.h>
 
-/* The name and the current value of a graph end at column LABELS. Its y-axis follows. */
-enum { LABELS = 23, LEFT = 34, RIGHT = 1, MIN_PLOT = 10, TICK_COLUMNS = 12 };
+/* The name and the current value of a graph end at column LABELS. Its y-axis is on the other
+ * side of the plot, so that its top label does not look like a second value. */
+enum { LABELS = 23, LEFT = 27, RIGHT = 10, MIN_PLOT = 10, TICK_COLUMNS = 12 };
 enum { EIGHTHS = 8, ROOMY_ROWS = 4, MAX_ROWS = 10 };
 enum { LOG_BOTTOM_US = 1000 }; /* the lower end of the logarithmic axis */
 enum { MIN_SPAN = 10 * NUMBER_CELLS_PER_S, MAX_SPAN = 60 * NUMBER_CELLS_PER_S };
@@ -111,7 +112,8 @@ static double position_of(enum series series, uint64_t value, uint64_t top)
     return log(fmax((double)value / LOG_BOTTOM_US, 1)) / log((double)top / LOG_BOTTOM_US);
 }
 
-/* Fill the area below the values, on a faint baseline. A value above 0 is always visible. */
+/* Draw the values as a solid edge above a shaded area, on a faint baseline. A value above 0 is
+ * always visible. */
 static void paint_values(const struct area *plot, const struct graph *graph, uint64_t top)
 {
     const wchar_t *blocks = plot->theme->ascii ? L"_..::###" : L"▁▂▃▄▅▆▇█";
@@ -123,18 +125,19 @@ static void paint_values(const struct area *plot, const struct graph *graph, uin
         int height = MAX_OF((int)lround(position_of(graph->series, value, top) * full), value > 0);
         for (int y = plot->rows - 1; height > 0; y--, height -= EIGHTHS)
             put_char(plot, y, x, series_rows[graph->series].ink,
-                     blocks[MIN_OF(height, EIGHTHS) - 1]);
+                     height > EIGHTHS && !plot->theme->ascii ? L'░'
+                                                             : blocks[MIN_OF(height, EIGHTHS) - 1]);
     }
 }
 
-/* Draw the y-axis to the left of the plot, with its top and bottom values. */
+/* Draw the y-axis to the right of the plot, with its top and bottom values. */
 static void paint_y_axis(const struct area *area, const char *top, const char *bottom)
 {
     for (int y = 0; y < area->rows; y++) {
         const char *label = y == 0 ? top : y == area->rows - 1 ? bottom : "";
-        put_text(area, y, LEFT - 2 - (int)strlen(label), INK_QUIET, "%s", label);
-        put_glyph(area, y, LEFT - 1, INK_FAINT,
-                  label[0] != '\0' ? GLYPH_BRANCH_LEFT : GLYPH_DIVIDER);
+        int x = put_glyph(area, y, area->columns - RIGHT, INK_FAINT,
+                          label[0] != '\0' ? GLYPH_BRANCH_RIGHT : GLYPH_DIVIDER);
+        put_text(area, y, x + 1, INK_QUIET, "%s", label);
     }
 }
 

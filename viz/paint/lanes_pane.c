@@ -134,17 +134,24 @@ static void abbreviate(char *text, size_t width)
     }
 }
 
-/* Change "(after 5 of term 8" to the paper's names, if the text then fits in `width` columns. */
+/* Change "(after 5 of term 8" or "(has entry 5 of term 8?" to the names of Figure 2, if the text
+ * then fits in `width` columns. */
 static void name_fields(char text[SENTENCE_MAX], size_t width)
 {
-    char named[SENTENCE_MAX];
-    const char *after = strstr(text, "(after "), *term = after ? strstr(after, " of term ") : NULL;
-    if (term == NULL) return;
-    const char *index = after + strlen("(after ");
-    int length =
-        snprintf(named, sizeof(named), "%.*s(prevLogIndex %.*s, prevLogTerm %s",
-                 (int)(after - text), text, (int)(term - index), index, term + strlen(" of term "));
-    if ((size_t)length <= MIN_OF(width, sizeof(named) - 1)) memcpy(text, named, (size_t)length + 1);
+    char named[SENTENCE_MAX], index[24], term[24];
+    struct out out = { named, sizeof(named), 0 };
+    const char *open = strstr(text, "(after ");
+    int length = 0;
+    if (open == NULL) open = strstr(text, "(has entry ");
+    if (open == NULL ||
+        sscanf(open, "(%*[a-z ]%23[0-9] of term %23[0-9]%n", index, term, &length) != 2)
+        return;
+    const char *rest = open + length + (open[length] == '?');
+    out_add(&out, "%.*s(prevLogIndex %s, prevLogTerm %s", (int)(open - text), text, index, term);
+    if (*rest == ',' && out.length + strlen(rest) + strlen("leader") <= width)
+        out_add(&out, ", leaderC%s", rest + strlen(", c"));
+    else out_add(&out, "%s", rest);
+    if (out.length <= width) memcpy(text, named, out.length + 1);
 }
 
 /* Write the flight time of a message that has arrived. Return false for other events. */
@@ -232,6 +239,17 @@ static bool is_shown_in_full(const struct space_time_row *row, const struct view
                           ink_of_event(row->event.kind) != INK_BAD);
 }
 
+/* Return true if a row is an append request that repairs a log. Its fields are worth a second row,
+ * unless a proof or a lesson needs the room. */
+static bool is_repair(const struct space_time_row *row, const struct model *model,
+                      const struct view *view)
+{
+    struct message_event message;
+    return (row->is_probe || row->is_cause) && model->proof.count == 0 && !strip_is_active(view) &&
+           message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST &&
+           message.event == TRACE_RECEIVED;
+}
+
 /* Write the text of a row. Return the number of screen rows that it needs. */
 static int row_text(const struct shown_row *shown, const struct model *model,
                     const struct view *view, int room, char text[SENTENCE_MAX])
@@ -241,17 +259,19 @@ static int row_text(const struct shown_row *shown, const struct model *model,
     int rows = 0, times = shown->times, length;
     char count[16] = "";
     int width = room - (times > 1 ? snprintf(count, sizeof(count), " x%d", times) : 0);
+    bool is_wrapped = is_full || (room >= SENTENCE && is_repair(row, model, view));
+    size_t columns = (size_t)MAX_OF(width, 0), limit = is_wrapped ? 2 * columns : columns;
     describe_row(shown, model, view, text, SENTENCE_MAX,
-                 is_full ? SENTENCE_MAX : (size_t)MAX_OF(width, 0));
-    name_fields(text, (size_t)MAX_OF(width, 0));
-    size_t end = times > 1 && !is_full ? strnlen(text, (size_t)MAX_OF(width, 0)) : strlen(text);
+                 is_full ? SENTENCE_MAX : MIN_OF(limit, SENTENCE_MAX - 1u));
+    name_fields(text, view->zoom && !is_repair(row, model, view) ? columns : limit);
+    size_t end = times > 1 && !is_wrapped ? strnlen(text, columns) : strlen(text);
     snprintf(text + end, SENTENCE_MAX - end, "%s", count);
     if (is_full && ink_of_event(row->event.kind) == INK_BAD) {
         struct sentence sentence;
         sentence_make(&sentence, &(struct feed_line){ .event = row->event }, model);
         snprintf(text, SENTENCE_MAX, "%s", sentence.text);
     }
-    for (const char *rest = text; is_full && *rest != '\0'; rows++)
+    for (const char *rest = text; is_wrapped && *rest != '\0'; rows++)
         text_wrap_next(&rest, (size_t)(room - (rows > 0) * WRAP_INDENT), &length);
     return MAX_OF(rows, 1);
 }
@@ -512,9 +532,7 @@ static void fit_rows(struct shown_rows *shown, const struct area *area, const st
         choose_rows(shown, model, view, rows);
         excess = (shown->count > shown->recent || shown->fresh > 0) - (area->rows - 1);
         for (int i = 0; i < shown->count; i++)
-            excess += is_shown_in_full(&shown->at[i].row, view)
-                          ? row_text(&shown->at[i], model, view, text_room, text)
-                          : 1;
+            excess += row_text(&shown->at[i], model, view, text_room, text);
         if (excess <= 0 || shown->count <= 1) return;
     }
 }

@@ -4,7 +4,6 @@
 
 #include "viz/model/numbers.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 enum { TABLE_ROWS = 7 };
@@ -94,16 +93,18 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
         paint_total(rows, "calls that failed",
                     text_short(numbers->errors + model->cluster.page.load.failures, text));
     if (numbers->calls > 0)
-        paint_total(rows, "calls with no answer",
+        paint_total(rows, "unanswered calls",
                     text_short(numbers->calls - MIN_OF(numbers->answers, numbers->calls), text));
     uint64_t lost = 0;
     for (uint32_t i = 0; i < numbers->open_calls; i++)
         lost += writes_is_lost(writes, numbers->open_call[i].operation, model->cluster.time_ns);
-    paint_part(rows, "lost", lost);
+    if (lost > 0)
+        put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%llu of them will never commit",
+                    U(lost));
     paint_total(rows, "elections won", text_short(numbers->elections, text));
     if (numbers->max_rounds > 1)
-        put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "one needed %" PRIu64 " rounds",
-                    numbers->max_rounds);
+        put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "the longest took %llu terms",
+                    U(numbers->max_rounds));
     paint_total(rows, "longest leaderless", gap_us > 0 ? text_us(gap_us, text) : "-");
     if (gap_us > 0)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%.1f%% of the run had no leader",

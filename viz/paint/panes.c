@@ -11,7 +11,7 @@
 const struct pane_row pane_rows[PANE_COUNT] = {
     [PANE_EVENTS] = { .function_key = 2,
                       .columns = 59,
-                      .list_rows = 22,
+                      .page_columns = 48,
                       .paint = paint_events,
                       .hints = "f/" },
     [PANE_CLUSTER] = { .function_key = 3,
@@ -23,6 +23,7 @@ const struct pane_row pane_rows[PANE_COUNT] = {
     [PANE_LINKS] = { .function_key = 4,
                      .subtitle = "faults and traffic in each direction",
                      .columns = 59,
+                     .page_columns = 48,
                      .paint = paint_links,
                      .move_selection = view_move_peer,
                      .hints = "oXDL" },

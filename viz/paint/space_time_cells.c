@@ -88,13 +88,12 @@ void space_time_cells(const struct space_time_row *row, uint32_t peers, int widt
         return;
     }
     if (trace_is_operation(row->event.kind) && width >= 2) { /* the clients are in column 0 */
-        uint32_t peer = row->event.self;
-        if (peer >= 1 && peer <= peers)
-            draw_arrow(lane_column(peer, width), 0, true, width, ink, cells);
-        else
-            cells[0] = (struct lane_cell){ row->event.kind == TRACE_CALLED ? GLYPH_LANE_FROM
-                                                                           : GLYPH_LANE_LEFT,
-                                           ink };
+        uint32_t peer = row->event.self != 0 ? row->event.self : row->event.other;
+        bool is_call = row->event.kind == TRACE_CALLED;
+        if (peer < 1 || peer > peers)
+            cells[0] = (struct lane_cell){ is_call ? GLYPH_LANE_FROM : GLYPH_LANE_LEFT, ink };
+        else if (is_call) draw_arrow(0, lane_column(peer, width), true, width, ink, cells);
+        else draw_arrow(lane_column(peer, width), 0, true, width, ink, cells);
         return;
     }
     peer_set marked = row->peers & ~peer_bit(0);
