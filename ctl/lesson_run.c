@@ -365,6 +365,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     if (label != NULL) sscanf(label, "\n# label: %23[^\n]", lesson->page.label);
     const char *watch = strstr(config->part->plan, "\n# watch: ");
     if (watch != NULL) lesson->page.watched_peer = strtoul(strchr(watch, ':') + 1, NULL, 10);
+    lesson->page.hides_logs = strstr(config->part->plan, "\n# logs: hidden\n") != NULL;
     if (config->first_page > lesson->page.page + 1) lesson->page.wanted_page = config->first_page;
     lesson->supervisor.lesson_reader = &lesson->reader;
     mark_running(lesson);

@@ -256,8 +256,11 @@ static void term_has_block_digits_if_they_fit(void **state)
     for (size_t i = 0; i < COUNT(terms); i++) {
         struct model *model = scene_steady();
         for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.term = terms[i];
-        char *frame = cluster_page(model, "b", 120, 44);
+        char *frame = cluster_page(model, "b", 180, 56);
         row_of(frame, i == 0 ? "term █▄█ " : i == 1 ? "term █▄█ █▄█" : "term 444");
+        free(frame);
+        frame = cluster_page(model, "b", 120, 44); /* they would compete with the peer's number */
+        row_of(frame, "term 4");
         free(frame);
         free(model);
     }
@@ -408,6 +411,26 @@ static void lesson_shows_the_logs_even_if_they_are_empty(void **state)
     free(fresh);
 }
 
+static void lesson_can_give_the_room_of_the_logs_to_the_diagram(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_three();
+    struct view *view = new_view(model, false);
+    model->lesson = (struct lesson_page){
+        .state = LESSON_WAITS, .say_count = 1, .pane = PANE_CLUSTER, .hides_logs = 1
+    };
+    strip_update(view, model);
+    for (int is_big = 0; is_big < 2; is_big++) {
+        view->big_type = is_big;
+        char *frame = frame_text(model, view, 80, 24);
+        assert_null(strstr(frame, " index "));
+        row_of(frame, is_big ? "b small type  ←→ page" : "? help  ←→ page");
+        free(frame);
+    }
+    free(view);
+    free(model);
+}
+
 static void big_type_shows_two_writes(void **state)
 {
     UNUSED(state);
@@ -549,6 +572,7 @@ int main(void)
         cmocka_unit_test(timer_has_the_same_row_for_followers_and_candidates),
         cmocka_unit_test(logs_show_the_votes_of_a_leader_only_after_its_election),
         cmocka_unit_test(explanation_marks_its_peers_in_big_type),
+        cmocka_unit_test(lesson_can_give_the_room_of_the_logs_to_the_diagram),
         cmocka_unit_test(big_type_shows_two_writes),
         cmocka_unit_test(step_about_an_index_shows_that_index_of_all_logs),
         cmocka_unit_test(lesson_hides_its_setup_and_shows_its_label),

@@ -165,6 +165,11 @@ static void big_type_suggests_a_larger_font_on_wide_screens(void **state)
     view->columns = 120;
     type_keys(view, model, "bb");
     find_in_frame(model, view, "enlarge the font");
+    keys_handle(view, model, true, KEY_RESIZE);
+    assert_int_equal(view->message[0], 0);
+    view->playback.explanation.count = 1; /* the hint would cover its text */
+    type_keys(view, model, "bb");
+    assert_true(view->big_type && view->message[0] == 0);
     free(view);
     free(model);
 }

@@ -57,10 +57,52 @@ static void refused_arrows_are_explained(void **state)
     assert_true(shown > 0);
 }
 
+/* Return how often `text` appears above the last four rows, which may hold the explanation. */
+static int count_in_picture(const struct replay *replay, int columns, int rows, const char *text)
+{
+    int count = 0;
+    playback_show(replay->view, replay->model);
+    char *frame = frame_text(replay->model, replay->view, columns, rows), *end = frame;
+    for (int y = 0; y < rows - 4; y++) end = strchr(end, '\n') + 1;
+    *end = '\0';
+    for (const char *at = frame; (at = strstr(at, text)) != NULL; at++) count++;
+    free(frame);
+    return count;
+}
+
+static void logs_name_the_lost_entry_in_the_last_step(void **state)
+{
+    UNUSED(state);
+    struct replay replay =
+        replay_open(record_seed(1, "timeout 1\nwait 1s\npartition 1 2 | rest\npropose left on 1\n"
+                                   "wait 1s\nput x right\nheal\nwait 1s\n"));
+    assert_true(playback_explain(replay.view, replay.recording));
+    assert_int_equal(count_in_picture(&replay, 120, 40, " was left "), 0);
+    while (replay.view->playback.step + 1 < replay.view->playback.explanation.count)
+        playback_turn_step(replay.view, false);
+    assert_int_equal(count_in_picture(&replay, 80, 24, " was left "), 2);
+    assert_int_equal(count_in_picture(&replay, 120, 40, " was left "), 2);
+    replay.view->big_type = true;
+    assert_int_equal(count_in_picture(&replay, 120, 40, " was left "), 2);
+    replay_close(&replay);
+}
+
+static void each_vote_request_has_a_label(void **state)
+{
+    UNUSED(state);
+    struct replay replay = replay_open(record_seed(1, "wait 1s\n"));
+    assert_true(playback_explain(replay.view, replay.recording));
+    playback_turn_step(replay.view, false);
+    assert_int_equal(count_in_picture(&replay, 120, 40, "vote?"), 4);
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_TEST(first_step_names_the_peer_with_the_least_time_left);
     GROUP_TEST(refused_arrows_are_explained);
+    GROUP_TEST(logs_name_the_lost_entry_in_the_last_step);
+    GROUP_TEST(each_vote_request_has_a_label);
     frames_open();
     int failed = group_run("explanation pictures");
     frames_close();

@@ -87,6 +87,33 @@ static void slides_keep_their_layout(void **state)
     free(count);
 }
 
+static void slides_have_large_terms_and_commands(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "6", "--headless", "--html", sandbox_path("6.html")).code, 0);
+    assert_page_has("6.html#page=3", "document.querySelector('.log').textContent",
+                    "1t1noopt1x=1[t1]x=2[t1]x=3");
+    browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
+    char *small = browser_evaluate(
+        browser, "drawScreen() ?? [...document.querySelectorAll('#stage :is(.term, .command)')]"
+                 ".map(text => parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a)"
+                 ".filter(size => size < 18).join()");
+    assert_string_equal(small, "");
+    free(small);
+}
+
+static void lesson_without_commands_has_no_logs(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "1", "--headless", "--html", sandbox_path("1.html")).code, 0);
+    assert_page_has("1.html",
+                    "marks('p').some(page => show(page) ?? (/noop/.test(byId('words').innerText) ||"
+                    "document.querySelector('#stage :is(.logs, .legend)') !== null))",
+                    "false");
+}
+
 /* Page 4 of lesson 6 answers what happens to the two entries of the old leader. */
 static void answer_has_its_context_and_the_deleted_entries(void **state)
 {
@@ -278,6 +305,8 @@ int main(void)
         cmocka_unit_test(quiet_run_keeps_its_heartbeats_within_a_megabyte),
         cmocka_unit_test(prediction_fits_a_phone),
         cmocka_unit_test(slides_keep_their_layout),
+        cmocka_unit_test(slides_have_large_terms_and_commands),
+        cmocka_unit_test(lesson_without_commands_has_no_logs),
         cmocka_unit_test(answer_has_its_context_and_the_deleted_entries),
         cmocka_unit_test(explanation_draws_the_message_of_its_step),
     };

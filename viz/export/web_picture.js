@@ -43,11 +43,14 @@ function drawTimer(steps) {
 }
 
 /* A leader shows its votes only until its first client entry. After that, they would look like acknowledgments. */
-function drawPeer(peer, id, [x, y], scale) {
+function drawPeer(peer, id, [x, y], scale, isLesson) {
   const hasVotes = peer.votes && !peer.hasClientEntry && /^(leader|candidate)/.test(peer.role), left = PADDING - CARD.width / 2;
-  return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${scale})` },
-    box(CARD.width, CARD.height, 10), label(left, -17, "name start", `peer ${id}`),
-    label(-left, -16, "term end", `${peer.term > 99 ? "t" : "term "}${peer.term}`), label(left, 2, peer.role.length > 13 ? "start long" : "start", peer.role),
+  /* on a slide, the term has its own row, so that the back row can read it */
+  const words = isLesson ? [at(left + 7, -18, "number", make("circle", { r: 9 }), label(0, 0, "name", id)),
+    label(left + 21, -18, peer.role.length > 10 ? "start long" : "start", peer.role), label(left, 2, "term large start", `term ${peer.term}`)] :
+    [label(left, -17, "name start", `peer ${id}`), label(-left, -16, "term end", `${peer.term > 99 ? "t" : "term "}${peer.term}`),
+      label(left, 2, peer.role.length > 13 ? "start long" : "start", peer.role)];
+  return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${scale})` }, box(CARD.width, CARD.height, 10), ...words,
     hasVotes ? label(left, 19, "start long", "votes") : "", hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer));
 }
 
@@ -120,7 +123,7 @@ function drawRing({ peers, messages, named, groups, isLesson }, shape, isNarrow)
   const outlines = peers.flatMap((_, i) => named?.peers.includes(i + 1) ?
     at(...placeOf(i + 1, count, ring), "named", box(ring.card * CARD.width + 9, ring.card * CARD.height + 9, 16)) : []);
   return drawing("ring", "Peers and messages", ring.width, ring.height + 2 * margin, at(0, margin, "", ...sides,
-    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), ring.card)), ...outlines, ...marks));
+    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), ring.card, isLesson)), ...outlines, ...marks));
 }
 
 /* ---- logs ---- */
@@ -130,22 +133,24 @@ function logSizes({ peers, repair, onlyLogs, isTall, isLesson }, count, isNarrow
   if (peers.length > RING.peers && !isNarrow) return { name: 250, column: 660 / count, row: 31 };
   if (repair) return isNarrow ? { name: 46, column: 30, row: 38 } : { name: 78, column: 52, row: 42 };
   if (onlyLogs) return isNarrow ? { name: 236, column: 62, row: 62 } : { name: 250, column: 104, row: 62 };
-  if (isTall && count <= 6) return { name: 46, column: Math.min(64, (peers[0].commands ? 318 : 270) / count), row: 60 };
+  if (isTall && count <= 6) return { name: 46, column: Math.min(64, (peers[0].commands ? 318 : 270) / count), row: 60, isLarge: isLesson };
   if (peers[0].commands && !isNarrow) return { name: 46, column: count > 6 ? 44 : 56, row: 54 };
   return isNarrow ? { name: 46, column: 380 / count, row: !peers[0].commands ? 31 : isLesson ? 34 : 42 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
 
+/* Return a command without its quotes, and "put color red" as "color=red". */
+const spellCommand = command => command.replaceAll('"', "").replace(/^put (\S+) /, "$1=");
+
 /* Name the command that an entry has overwritten, in a label that fits into the cell. */
 function drawOverwritten(y, size, was) {
-  const text = `was ${was.replaceAll('"', "")}`, scale = Math.min(0.8, (size.column - 10) / (14 + 8 * text.length));
+  const text = `was ${spellCommand(was)}`, scale = Math.min(0.8, (size.column - 10) / (14 + 8 * text.length));
   return make("g", { transform: `translate(0 ${y}) scale(${scale})` }, pill(0, 0, "was", text));
 }
 
-/* Shorten "put color red" to "color red" or "red", as the dashboard does. */
+/* Shorten "color=red" to "red" if necessary, as the dashboard does. */
 function fitCommand(command, room) {
-  const words = command.replaceAll('"', "").split(" ");
-  while (words.length > 1 && words.join(" ").length > room) words.shift();
-  const text = words.join(" ");
+  let text = spellCommand(command);
+  while (text.length > room && /[ =]./.test(text)) text = text.replace(/^.*?[ =]/, "");
   return text.length > room ? `…${text.slice(1 - room)}` : text;
 }
 
@@ -160,8 +165,8 @@ function drawEntry(x, size, term, isCommitted, was, command) {
   const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.45 * size.column / (name.length + 2));
   const isSmall = size.column < 60 || size.row < 50, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? (command ? 7 : 8) : 0);
   return at(x, 0, `entry t${colorOf(size.colors, term)} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
-    command ? label(0, was ? -1 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : "command",
-      fitCommand(command, Math.floor(size.column / (isSmall ? 8 : 9)))) : "",
+    command ? label(0, was ? -1 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : size.isLarge ? "command large" : "command",
+      fitCommand(command, Math.floor(size.column / (isSmall ? 8 : size.isLarge ? 12 : 9)))) : "",
     was ? drawOverwritten(17, size, was) : "");
 }
 
@@ -254,13 +259,14 @@ function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers;
   const minimum = hasRing ? Math.min(isNarrow ? 6 : columns ?? 6, 6) : columns ?? 6;
   const ring = state.peers.length > 5 ? RING : isNarrow ? FLAT_RING :
-    columns === undefined ? (state.isTall ? RUN_RING : FLAT_RING) : state.isTall ? TALL_RING : RING;
+    columns === undefined ? (state.isTall ? RUN_RING : FLAT_RING) : !state.isTall ? RING : state.hidesLogs ? RUN_RING : TALL_RING;
   const badges = make("span", { class: "badges" }, state.bug ? make("b", { class: "bug" }, `bug ${state.bug}`) : "",
     state.label ? make("b", { class: "safe" }, state.label) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),
     state.isFailure && !state.violation ? make("b", { class: "failed" }, "PLAN FAILED") : "");
   const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
   return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
-    make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, ring, isNarrow) : "", drawLogs(state, minimum, isNarrow)),
-    state.repair ? drawDialog(state.repair.lines) : "", drawLegend(state.peers[0], state.repair, hasRing && state.peers.some(peer => peer.faulty))];
+    make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, ring, isNarrow) : "",
+      state.hidesLogs ? "" : drawLogs(state, minimum, isNarrow)),
+    state.repair ? drawDialog(state.repair.lines) : "", state.hidesLogs ? "" : drawLegend(state.peers[0], state.repair, hasRing && state.peers.some(peer => peer.faulty))];
 }

@@ -31,12 +31,20 @@ static void move_by(struct view *view, const struct model *model, int rows)
     }
 }
 
+static void drop_font_hint(struct view *view)
+{
+    if (view->message_topic == ABOUT_FONT) view->message[0] = L'\0';
+}
+
 static void toggle_big_type(struct view *view)
 {
     enum { SMALL_FONT_COLUMNS = 100 };
     view->big_type = !view->big_type;
-    if (view->big_type && view->columns >= SMALL_FONT_COLUMNS && !view->replay)
-        view_show_message(view, true, "For larger text, enlarge the font until 80 columns fit.");
+    drop_font_hint(view);
+    if (!view->big_type || view->columns < SMALL_FONT_COLUMNS || view->replay) return;
+    if (view->playback.explanation.count > 0) return; /* the hint would cover its last row */
+    view_show_message(view, true, "For larger text, enlarge the font until 80 columns fit.");
+    view->message_topic = ABOUT_FONT;
 }
 
 static void toggle_load(struct view *view, const struct model *model)
@@ -236,8 +244,10 @@ static void handle_key(struct view *view, const struct model *model, bool is_fun
                        wint_t key)
 {
     enum view_key found;
-    /* resizing needs no action, because each frame uses the current size */
-    if (is_function_key && key == KEY_RESIZE) return;
+    if (is_function_key && key == KEY_RESIZE) { /* each frame uses the current size */
+        drop_font_hint(view);
+        return;
+    }
     if (view->prompt.open && is_function_key && key >= KEY_F(1) && key <= KEY_F(12)) {
         enum pane shown = pane_of_key(key - KEY_F(0));
         if (shown != PANE_COUNT) view_show_pane(view, shown);

@@ -297,46 +297,43 @@ static void paint_body(const struct card *card, const struct area *body)
                       GLYPH_CHANGED);
 }
 
-/* Return the largest font for the term that fits in the card. */
-static enum font term_font(const struct area *body, const char *digits)
-{
-    struct area nowhere = area_part(body, 0, 0, 0, 0);
-    int room = body->columns + 1 - (int)strlen("term "); /* a gap follows the last digit */
-    if (body->rows < TALL_ROWS || body->theme->ascii) return FONT_TEXT;
-    if (body->rows > 10 && put_blocks(&nowhere, 0, 0, INK_PLAIN, FONT_LARGE, digits) <= room)
-        return FONT_LARGE;
-    return put_blocks(&nowhere, 0, 0, INK_PLAIN, FONT_SMALL, digits) <= room ? FONT_SMALL
-                                                                             : FONT_TEXT;
-}
-
-/* Draw the term from row y, in block digits if they fit. */
+/* Draw the term in the middle of `rows` rows from row y. Block digits need a very tall card. They
+ * are at its right end, or they would form one number with the peer's. */
 static void paint_big_term(const struct card *card, const struct area *body, int y, int rows)
 {
     char digits[24];
+    struct area nowhere = area_part(body, 0, 0, 0, 0);
     snprintf(digits, sizeof(digits), "%" PRIu64, card->model->cluster.peer[card->id].page.term);
-    enum font font = term_font(body, digits);
-    int x = put_text(body, y + rows / 2, 0, term_ink(card), "term ");
-    put_blocks(body, 2 * y + (2 * rows - font_half_rows(font) + 1) / 2, x, term_ink(card), font,
-               digits);
+    int x = body->columns + 1 - put_blocks(&nowhere, 0, 0, INK_PLAIN, FONT_SMALL, digits);
+    if (rows <= 3 || body->theme->ascii || x < (int)strlen("term ")) {
+        paint_term(card, body, y + rows / 2);
+        return;
+    }
+    put_text(body, y + rows / 2, x - (int)strlen("term "), term_ink(card), "term");
+    put_blocks(body, 2 * (y + rows / 2 - 1), x, term_ink(card), FONT_SMALL, digits);
+}
+
+/* Draw the role in the first row, in the color of the peer's number. */
+static void paint_big_role(const struct card *card, const struct area *body)
+{
+    const char *role = summary_peer(&card->model->cluster, card->id);
+    enum ink ink = (body->is_card ? badge_ink : peer_ink)(card->model, card->id);
+    struct area row = area_part(body, 0, -PADDING, 1, body->columns + 2 * PADDING);
+    if (body->is_card) put_fill(&row, 0, 0, row.columns, ink, L' ');
+    put_text(&row, 0, PADDING - 1, ink, " %s ", role);
 }
 
 /* Draw the role, the term, the votes or the label, and the timer. Each has the same row on all
- * cards. If a card has both votes and a label, the label takes the free row. */
+ * cards. If a card has both votes and a label, the label takes a free row. */
 static void paint_big_body(const struct card *card, const struct area *body)
 {
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
-    int term_rows = body->rows > 10 ? 5 : body->rows >= TALL_ROWS && !body->theme->ascii ? 3 : 1;
-    /* if all cards have outlines, the timer stays inside, and the role interrupts the top edge */
-    int y = (body->rows - term_rows - 2 - (body->theme->scheme != VIZ_256)) / 2;
-    int details = y + 1 + term_rows;
-    const char *role = summary_peer(&card->model->cluster, card->id);
-    struct area role_row = area_part(body, y, -1, 1, body->columns + 2);
-    put_fill(&role_row, 0, 0, (int)strlen(role) + 2, INK_PLAIN, L' ');
-    put_text(body, y, 0, peer_ink(card->model, card->id), "%s", role);
+    int details = body->rows - 3 - (body->rows > 10);
+    paint_big_role(card, body);
     if (!peer->published) return;
-    paint_big_term(card, body, y + 1, term_rows);
+    paint_big_term(card, body, 1, details - 1);
     bool has_votes = paint_votes(card, body, details, 0);
-    bool has_label = paint_label(card, body, !has_votes ? details : y > 0 ? y - 1 : details + 2);
+    bool has_label = paint_label(card, body, details + 2 * has_votes);
     if (paint_timer(card, body, details + 1, 0) || has_votes) return;
     if (peer->process.alive) paint_commit_index(card, body, details + has_label, 0);
     else paint_log_length(card, body, details + has_label);

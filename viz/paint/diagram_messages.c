@@ -12,6 +12,9 @@ enum { TAIL_COLUMNS = 5 };
 enum { QUEUE_MAX = 3 }; /* how many cells a message may move back if its cell is taken */
 /* On a cut link, messages stop short of the mark in the middle, so that it does not hide them. */
 static const double CUT_PROGRESS = 0.4;
+/* In a paused recording, vote requests are at least this far from the candidate, so that each one
+ * has room for a label. */
+static const double VOTE_PROGRESS = 0.4;
 enum { FEW_MESSAGES = 4 };        /* a link that shows more messages than this is busy */
 #define STREAM_NS (4 * FLIGHT_NS) /* the arrowhead of a busy link crosses it in this time */
 
@@ -99,6 +102,8 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     if (!is_event && transit->end != 0 && !model->cluster.peer[from].process.alive) return;
     bool is_stopped = transit->end == TRACE_LOST_CUT && !is_event;
     if (is_stopped && progress >= 0.5) return;
+    if (model->past && diagram->is_still && sent->kind == MESSAGE_VOTE_REQUEST)
+        progress = MAX_OF(progress, VOTE_PROGRESS);
     if (is_cut && progress < 0.5) progress = MIN_OF(progress, CUT_PROGRESS);
     diagram_add_wires(diagram, from, peer_bit(to));
     diagram->message[diagram->messages++] = (struct drawn_message){

@@ -143,7 +143,8 @@ static void paint_big_cluster(const struct area *slide, const struct model *mode
     uint32_t peers = model->cluster.peers;
     int columns = slide->columns * 9 / 25;
     int rows = MIN_OF(slide->rows, sidebar_big_rows(peers, columns));
-    bool is_unused = strip_is_active(view) && model->cluster.log_end == 0;
+    bool is_unused =
+        strip_is_active(view) && (model->cluster.log_end == 0 || view->strip.lesson.hides_logs);
     bool fits = columns >= LOGS_MIN && rows >= sidebar_rows(peers, 2);
     if (!fits) { /* the text of a lesson refers to the logs, so they get narrow cells */
         columns = strip_is_active(view) ? slide->columns / 4 : 0;

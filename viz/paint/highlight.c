@@ -88,6 +88,14 @@ uint64_t highlight_doomed_term(const struct view *view, const struct model *mode
     return state_term_at(&model->cluster, id, index);
 }
 
+uint64_t highlight_lost_index(const struct view *view, uint32_t id)
+{
+    const struct explanation *explanation = &view->playback.explanation;
+    for (uint32_t i = 0; i < MIN_OF(view->playback.step, explanation->count); i++)
+        if (peer_in(explanation->step[i].deleters, id)) return explanation->step[i].index;
+    return 0;
+}
+
 bool highlight_has_entry(const struct view *view, const struct model *model, uint32_t id,
                          uint64_t index)
 {

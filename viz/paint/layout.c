@@ -155,7 +155,7 @@ static int place_bottom(struct layout *layout, const struct area *all, uint32_t 
 {
     int strip = strip_rows(view, all->columns), columns = all->columns, y = all->rows - 1;
     bool is_busy = view->message[0] != L'\0' || (has_writes(view) && !view->help);
-    bool is_tall = all->rows >= (strip > 0 || view->big_type ? ROOMY_ROWS : STATUS_ROWS);
+    bool is_tall = !view->big_type && all->rows >= (strip > 0 ? ROOMY_ROWS : STATUS_ROWS);
     /* lessons and the help need the room, so their timeline also uses the idle status row */
     bool is_shared = strip > 0 || view->help;
     int rows = 1 + is_tall + !is_shared;
@@ -372,7 +372,7 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     if (has_peers) y = place_peers(&layout, &above, y, model, view);
     if (!has_sidebar) layout.pane = area_part(all, y, 0, end - y, all->columns);
     /* also make room for logs that are still empty, so that no card moves when an entry appears */
-    if (has_side_logs) {
+    if (has_side_logs && !view->strip.lesson.hides_logs) {
         layout.pane.columns -= MAX_OF(GRID_MIN - 2, all->columns / 4);
         layout.side_logs =
             area_part(all, y, layout.pane.columns, end - y, all->columns - layout.pane.columns);

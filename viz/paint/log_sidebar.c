@@ -134,6 +134,23 @@ static void paint_commands(const struct area *area, int y, bool is_close, const 
     }
 }
 
+/* After an explanation has shown a deletion, name the lost entry in row y, below its place. Return
+ * false if the peer has no such entry. */
+static bool paint_lost_entry(const struct area *area, int y, const struct grid *grid,
+                             const struct model *model, const struct view *view, uint32_t id)
+{
+    uint64_t index = highlight_lost_index(view, id);
+    if (index == 0 || entries_deleted_term(model, id, index) == 0) return false;
+    for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++) {
+        if (slot->first != index || slot->last != index) continue;
+        int width = (int)strlen(" was x=right "), x = MIN_OF(slot->x, area->columns - width);
+        struct area label = area_part(area, y, x, 1, width);
+        wide_cell_put_overwritten(&label, model, id, index, "");
+        return true;
+    }
+    return false;
+}
+
 /* Return the term of the entries in a column if a peer has committed them, and no explanation
  * points at them. Otherwise, return 0. */
 static uint64_t settled_term(const struct grid *grid, const struct slot *slot,
@@ -295,7 +312,7 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
                          .has_two_rows = has_commands && pitch > 1 };
     int x = grid.has_two_rows ? choose_command_grid(&grid, &logs, is_wide, model, view)
                               : choose_grid(&grid, &logs, is_wide, model, view);
-    bool is_short = x < NAME;
+    bool is_short = x < NAME, has_lost = false;
     int y = pitch >= TALL_PITCH || (pitch > 1 && !grid.has_two_rows) ? 2 : 1;
     paint_title(box, is_wide, &grid, model, view);
     put_text(&logs, 0, 1, INK_TITLE, is_short ? "#" : "index");
@@ -309,9 +326,11 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
         if (grid.has_two_rows)
             paint_commands(&logs, y, pitch < ROOMY_PITCH, &grid, model, view, id);
         if (grid.has_two_rows && pitch >= ROOMY_PITCH) join_terms(&logs, y, &grid, model, view, id);
+        if (grid.has_two_rows && pitch >= ROOMY_PITCH)
+            has_lost = paint_lost_entry(&logs, y + 2, &grid, model, view, id);
         if (has_commit) paint_commit_index(&inside, y, model, id);
     }
-    if (cluster->log_end == 0) return;
+    if (cluster->log_end == 0 || (has_lost && !is_wide)) return; /* the label has the last row */
     y = MIN_OF(sidebar_rows(cluster->peers, pitch) - 3, inside.rows - 1);
     struct area legend = area_part(&inside, y, 1, inside.rows - y, inside.columns - 1);
     if (is_wide) {

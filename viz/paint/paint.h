@@ -135,6 +135,8 @@ struct model *highlight_undo_deletions(const struct view *view, const struct mod
 /* Return the term of a peer's entry if the step says that the peer deletes it, otherwise 0. */
 uint64_t highlight_doomed_term(const struct view *view, const struct model *model, uint32_t id,
                                uint64_t index);
+/* Return the index from which an earlier step has made a peer delete its entries, or 0. */
+uint64_t highlight_lost_index(const struct view *view, uint32_t id);
 /* Point at a cell of a log with a bar on each side. */
 void highlight_entry(const struct area *cell);
 

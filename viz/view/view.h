@@ -66,7 +66,13 @@ struct auto_stop {
 /* Whether a second recording continues to the harm, and whether the view shows it. */
 enum harm_state { HARM_NONE, HARM_OFFERED, HARM_SHOWN };
 /* The messages that go out of date as an election proceeds (viz/input/commands.h). */
-enum message_topic { ABOUT_OTHER, ABOUT_TIMEOUT, ABOUT_SPLIT_VOTE, ABOUT_DUE_ELECTION };
+enum message_topic {
+    ABOUT_OTHER,
+    ABOUT_TIMEOUT,
+    ABOUT_SPLIT_VOTE,
+    ABOUT_DUE_ELECTION,
+    ABOUT_FONT,
+};
 
 struct view {
     struct theme theme;
