@@ -109,7 +109,7 @@ static void recording_marks_the_start_and_end_of_the_load(void **state)
                                "wait 1s\n"));
     const char *frame = RUN("play", path, "--dump", "cluster", "--size", "120x40").out;
     assert_contains(frame, "╰ load on");
-    assert_contains(frame, "╰ load off");
+    assert_contains(frame, "load off ╯");
 }
 
 int main(void)

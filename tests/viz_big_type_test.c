@@ -257,7 +257,7 @@ static void term_has_block_digits_if_they_fit(void **state)
         struct model *model = scene_steady();
         for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.term = terms[i];
         char *frame = cluster_page(model, "b", 180, 56);
-        row_of(frame, i == 0 ? "term █▄█ " : i == 1 ? "term █▄█ █▄█" : "term 444");
+        row_of(frame, i == 0 ? "term ▀▀█ " : i == 1 ? "term ▀▀█ ▀▀█" : "term 444");
         free(frame);
         frame = cluster_page(model, "b", 120, 44); /* they would compete with the peer's number */
         row_of(frame, "term 4");

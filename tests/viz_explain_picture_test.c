@@ -76,6 +76,7 @@ static void logs_name_the_lost_entry_in_the_last_step(void **state)
     struct replay replay =
         replay_open(record_seed(1, "timeout 1\nwait 1s\npartition 1 2 | rest\npropose left on 1\n"
                                    "wait 1s\nput x right\nheal\nwait 1s\n"));
+    replay.model->texts = recording_texts(replay.recording);
     assert_true(playback_explain(replay.view, replay.recording));
     assert_int_equal(count_in_picture(&replay, 120, 40, " was left "), 0);
     while (replay.view->playback.step + 1 < replay.view->playback.explanation.count)

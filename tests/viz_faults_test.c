@@ -145,7 +145,7 @@ static void send_to_dead_peer(struct model *model)
 static const struct fault_row {
     const char *name;
     void (*change)(struct model *model);
-    const char *keys, *shown[2];
+    const char *keys, *shown[3];
 } fault_rows[] = {
     { "a follower that lags under load says how far", lag_behind, "", { " behind: 56", "1000" } },
     { "a conflict has its range of indexes", diverge, "", { " 901..944 conflict", "" } },
@@ -156,7 +156,7 @@ static const struct fault_row {
     { "the graphs have labeled y-axes",
       commit_steadily,
       "\xf8",
-      { "        0 +", "slowest commit: log scale" } },
+      { "__+ 0  ", "slowest commit: log scale" } },
     { "the graphs name the key for a load",
       stop_commits,
       "\xf8",
@@ -193,11 +193,11 @@ static const struct fault_row {
     { "graphs show the current value and a scale",
       commit_steadily,
       "\xf8",
-      { "slowest commit  21.0 ms  25.0 ms +", "peak            21.0 ms" } },
+      { "slowest commit  21.0 ms  ", "..+ 25.0 ms", "peak            21.0 ms" } },
     { "a graph shows how long clients wait",
       wait_for_a_leader,
       "\xf8",
-      { "slowest answer    2.3 s    2.5 s +", "call to answer" } },
+      { "slowest answer    2.3 s  ", " + 2.5 s", "call to answer" } },
     { "follower lag has a graph",
       commit_steadily,
       "\xf8",
@@ -231,7 +231,7 @@ static void fault_is_shown_at_every_size(void **state)
     type_keys(view, model, row->keys);
     for (size_t i = 0; i < COUNT(sizes); i++) {
         char *text = frame_text(model, view, sizes[i][0], sizes[i][1]);
-        for (size_t j = 0; j < COUNT(row->shown); j++)
+        for (size_t j = 0; j < COUNT(row->shown) && row->shown[j] != NULL; j++)
             if (strstr(text, row->shown[j]) == NULL)
                 fail_msg("no '%s' in\n%s", row->shown[j], text);
         free(text);
@@ -250,10 +250,10 @@ static void active_links_come_first_and_the_rest_are_counted(void **state)
             model->cluster.link[from][to] = (struct model_link){ .sent = 9, .dropped = 1 };
     model->cluster.link[5][4].held = 1;
     type_keys(view, model, "\xf4");
-    char *text = frame_text(model, view, 160, 50);
+    char *text = frame_text(model, view, 80, 24);
     const char *active = strstr(text, " 5 > 4 "), *idle = strstr(text, " 1 > 2 ");
     assert_true(active != NULL && idle != NULL && active < idle);
-    assert_non_null(strstr(idle, " 12 more links (z zoom)"));
+    assert_non_null(strstr(idle, " 18 more links (z zoom)"));
     free(text);
     free(view);
     free(model);

@@ -275,10 +275,10 @@ static void probe_is_not_called_a_heartbeat(void **state)
     for (empty.detail = 4; empty.detail <= 5; empty.detail++) add_message(model, empty);
     empty.prev_index = 8;
     add_message(model, empty);
-    assert_rows(model,
-                (const char *[]){ "|   *", "<---o   |   |   |  2 > 1 heartbeat",
-                                  "<---o   |   |   |  2 > 1 probe, term 4 (prevLogIndex 3,",
-                                  "prevLogTerm 0)", "<---o   |   |   |  2 > 1 heartbeat", NULL });
+    assert_rows(model, (const char *[]){ "|   *", "<---o   |   |   |  2 > 1 heartbeat",
+                                         "<---o   |   |   |  2 > 1 probe, term 4\n",
+                                         "|   H   |   |   |    (prevLogIndex 3, prevLogTerm 0)",
+                                         "<---o   |   |   |  2 > 1 heartbeat", NULL });
     free(model);
 }
 

@@ -103,12 +103,12 @@ static void slides_have_large_terms_and_commands(void **state)
     free(small);
 }
 
-static void lesson_without_commands_has_no_logs(void **state)
+static void lesson_about_elections_hides_the_logs(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip();
-    assert_int_equal(RUN("learn", "1", "--headless", "--html", sandbox_path("1.html")).code, 0);
-    assert_page_has("1.html",
+    assert_int_equal(RUN("learn", "2", "--headless", "--html", sandbox_path("2.html")).code, 0);
+    assert_page_has("2.html",
                     "marks('p').some(page => show(page) ?? (/noop/.test(byId('words').innerText) ||"
                     "document.querySelector('#stage :is(.logs, .legend)') !== null))",
                     "false");
@@ -306,7 +306,7 @@ int main(void)
         cmocka_unit_test(prediction_fits_a_phone),
         cmocka_unit_test(slides_keep_their_layout),
         cmocka_unit_test(slides_have_large_terms_and_commands),
-        cmocka_unit_test(lesson_without_commands_has_no_logs),
+        cmocka_unit_test(lesson_about_elections_hides_the_logs),
         cmocka_unit_test(answer_has_its_context_and_the_deleted_entries),
         cmocka_unit_test(explanation_draws_the_message_of_its_step),
     };

@@ -77,13 +77,12 @@ function drawRow(row) {
 }
 
 /* All pages of a lesson share one layout, so that the peers and the cells stay in place. The ring is left out if most
- * pages are about the logs. The logs are left out if they never hold a command. */
+ * pages are about the logs. */
 function layoutOf(title) {
   if (!layouts.has(title)) {
     const states = frames.filter(frame => frame.lesson?.title === title).map(({ state, mark }) => ({ ...JSON.parse(state), mark }));
     const pages = states.filter(state => state.mark === "p");
     layouts.set(title, { columns: Math.max(...states.map(state => state.peers[0].log.length)),
-      hidesLogs: states.every(({ peers }) => peers.every(peer => peer.commands?.every(command => !command || command === "noop"))),
       onlyLogs: 2 * pages.filter(state => state.onlyLogs).length > pages.length });
   }
   return layouts.get(title);

@@ -248,6 +248,8 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     json_object_set_new(state, "groups", groups_json(cluster));
     if (strip_is_active(view) && strip_shown(&view->strip)->page.label[0] != '\0')
         json_object_set_new(state, "label", json_string(strip_shown(&view->strip)->page.label));
+    if (strip_is_active(view) && view->strip.lesson.hides_logs)
+        json_object_set_new(state, "hidesLogs", json_true());
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
     if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));

@@ -166,6 +166,15 @@ uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all)
     return MIN_OF(first, all - MIN_OF(visible, all) + 1);
 }
 
+/* If a row that ends at `end` would split a phrase from `opening` to `closing`, return the position
+ * of that phrase. Otherwise, return `end`. */
+static size_t keep_together(const char *row, size_t end, const char *opening, char closing)
+{
+    for (size_t start = end; start > 0 && row[start] != closing; start--)
+        if (strncmp(row + start, opening, strlen(opening)) == 0) return start;
+    return end;
+}
+
 const char *text_wrap_next(const char **text, size_t width, int *length)
 {
     const char *row = *text;
@@ -174,12 +183,9 @@ const char *text_wrap_next(const char **text, size_t width, int *length)
         for (end = width; end > width / 2 && row[end] != ' ';) end--;
         if (row[end] != ' ') end = width; /* split a word that is longer than a row */
         end = explanation_keep_name(row, end);
-        /* keep a citation such as [Raft 5.3] in one row */
-        const char *open = memrchr(row, '[', end);
-        if (open != NULL && open > row + 1 && open[-1] == ' ' &&
-            memchr(open, ']', (size_t)(row + end - open)) == NULL &&
-            (strncmp(open, "[Raft ", 6) == 0 || strncmp(open, "[Thesis ", 8) == 0))
-            end = (size_t)(open - row) - 1;
+        end = keep_together(row, end, " [Raft ", ']');
+        end = keep_together(row, end, " [Thesis ", ']');
+        end = keep_together(row, end, " (prevLogIndex ", ')');
     }
     *length = (int)end;
     for (*text = row + end; **text == ' ';) ++*text;

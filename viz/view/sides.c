@@ -58,7 +58,8 @@ uint32_t side_suggest(const struct view *view, const struct cluster_state *clust
     peer_set smallest = groups[0];
     for (uint32_t i = 1; i < count; i++)
         if (peer_count(groups[i]) < peer_count(smallest)) smallest = groups[i];
-    uint32_t peer = side_receiver(cluster, (uint32_t)__builtin_ctzll(smallest));
+    uint32_t first = view->has_selected ? view->selected : (uint32_t)__builtin_ctzll(smallest);
+    uint32_t peer = side_receiver(cluster, first);
     for (uint32_t i = 0; i < count; i++, peer = side_next(cluster, peer)) {
         if (!has_leader(cluster, peer) && !side_is_electing(cluster, peer)) continue;
         if ((side_of(cluster, peer) & view->writes.written) == 0) return peer;

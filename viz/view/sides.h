@@ -17,7 +17,8 @@ uint32_t side_next(const struct cluster_state *cluster, uint32_t peer);
 /* Return true if the side of `peer` has no leader, but has enough running peers to elect one. */
 bool side_is_electing(const struct cluster_state *cluster, uint32_t peer);
 /* Return the receiver of the user's next operation, or 0 if there is no partition. Prefer a side
- * that has not been written to, and then the smallest side. */
+ * that has not been written to, then the side of a peer that the user has selected, and then the
+ * smallest side. */
 uint32_t side_suggest(const struct view *view, const struct cluster_state *cluster);
 /* Return true if the write after the one in the prompt will go to another side by default. */
 bool side_switches_next(const struct view *view, const struct cluster_state *cluster);
