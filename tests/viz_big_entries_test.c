@@ -315,6 +315,7 @@ static void big_type_omits_a_command_instead_of_cutting_it(void **state)
     assert_null(strstr(frame, "fir"));
     free(frame);
     free(view);
+    free(model->texts);
     free(model);
 }
 
