@@ -91,7 +91,7 @@ const struct bug bugs[] = {
       "entries from earlier terms are treated as conflicts", "CM CQ",
       "conflict-by-leader-term.plan", WITH_RULE(first_conflict, truncate_other_terms) },
     { BUG_REPLICATION, 38, 'b', "rollback-on-step-down",
-      "a deposed leader deletes its uncommitted entries", "CQ LC", "rollback-on-step-down.plan",
+      "a deposed leader deletes its uncommitted entries", "CM CQ LC", "rollback-on-step-down.plan",
       WITH_RULE(last_kept_index, keep_only_committed) },
     { BUG_REPLICATION, 40, 0, "skip-large-entry", "a message skips an entry that does not fit",
       "LM SM", "skip-large-entry.plan", WITH_TURN_RULE(pack, skip_large_entry) },

@@ -177,7 +177,7 @@ static void truncate_log(struct oracle *oracle, uint32_t id, const struct disk_s
         bool may_be_overwritten = replaced && oracle->commits[i].term > term;
         if (stored_term(committed, i) == stored_term(disk, i) && !is_rewritten &&
             !may_be_overwritten)
-            oracle_report(oracle, "CQ",
+            oracle_report(oracle, "CM",
                           "peer %u deletes %s in term %llu, but it was committed in term %llu", id,
                           describe_index(disk, i).text, U(disk->term), U(oracle->commits[i].term));
     }

@@ -5,7 +5,8 @@
  *        LM entries with the same index and term are identical on all disks, and so are all
  *           entries before them
  *        CQ when an entry is committed, it is synced on a majority of disks, and it belongs to
- *           the leader's term; from that term on, no peer deletes it
+ *           the leader's term
+ *        CM from the term in which an entry is committed, no peer deletes it
  *        LC a new leader has all committed entries
  *        SM all peers commit and apply the same entries, and reach the same state as a model
  *        PR when a message is sent, everything that it promises is synced on the sender's disk

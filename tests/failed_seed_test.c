@@ -32,6 +32,17 @@ static void pipe_ends_with_the_verdict_and_its_recording(void **state)
     }
 }
 
+/* The leader's commit is correct here, so the verdict must not blame the commit rule. */
+static void deletion_after_a_commit_is_not_an_early_commit(void **state)
+{
+    UNUSED(state);
+    const char *plan =
+        sandbox_file("a.plan", "cluster 2 seed 9 preset lab\nload put 10/s keys 1 clients 4\n"
+                               "at 0s reorder 47% on all\nat 228ms\n");
+    assert_contains(RUN("sim", "--bug", "truncate-on-overlap", plan).out,
+                    "\n# failed: CM: commit undone: peer 2 deletes index 3 ");
+}
+
 static void early_stop_is_reported(void **state)
 {
     UNUSED(state);
@@ -117,6 +128,7 @@ int main(void)
         IN_SANDBOX_FAILED(pipe_ends_with_the_verdict_and_its_recording),
         IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
         IN_SANDBOX_FAILED(commit_that_breaks_a_rule_is_counted),
+        IN_SANDBOX_FAILED(deletion_after_a_commit_is_not_an_early_commit),
         IN_SANDBOX_FAILED(early_stop_is_reported),
         IN_SANDBOX_FAILED(harm_gets_a_small_plan_of_its_own),
         IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),
