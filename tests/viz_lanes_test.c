@@ -420,6 +420,24 @@ static void message_that_changes_a_role_or_term_is_always_shown(void **state)
     }
 }
 
+static void filter_finds_an_election_after_many_repairs(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    struct trace_event rejection = { 0, TRACE_APPEND_REJECTED_SHORT, 1, 2, .term = 4 };
+    add_message(model, (struct message_event){ NS_PER_MS, TRACE_RECEIVED, 2, 1,
+                                               .kind = MESSAGE_VOTE_REQUEST });
+    for (uint64_t ms = 1; ms <= 5000; ms++) {
+        rejection.time_ns = ms * NS_PER_MS;
+        model_event(model, &rejection, &model->cluster, 0);
+    }
+    assert_lanes_contain(model, "\xf7/vote\n", "2 > 1 vote? term 4");
+    assert_lanes_contain(model, "\xf7/kill\n", "no event since 00:04.745 matches the filter");
+    assert_lanes_contain(model, "\xf7/kill\n", "no election or fault since 00:00.001");
+    assert_lanes_contain(model, "\xf7/kill\n", "go back with < (election) or { (fault)");
+    free(model);
+}
+
 int main(void)
 {
     GROUP_ROWS(message_rows, name, messages_have_their_rows);
@@ -435,6 +453,7 @@ int main(void)
     GROUP_TEST(call_is_marked_until_its_answer_arrives);
     GROUP_TEST(lost_write_has_the_same_name_in_every_pane);
     GROUP_TEST(message_that_changes_a_role_or_term_is_always_shown);
+    GROUP_TEST(filter_finds_an_election_after_many_repairs);
     frames_open();
     int failed = group_run("lanes");
     frames_close();

@@ -475,12 +475,13 @@ static void add_earlier_events(const struct recording *recording, uint32_t befor
     while (count > 0) feed_add(feed, found[--count]);
 }
 
-/* Recompute the statistics from the blocks that precede block `before`, so that they don't depend
- * on what the user has viewed so far (RC2). This overwrites model->cluster. */
-static void add_earlier_numbers(const struct recording *recording, uint32_t before,
-                                struct model *model)
+/* Recompute the statistics and the rare rows of the lanes from the blocks before block `before`, so
+ * that they don't depend on what the user has viewed (RC2). This overwrites model->cluster. */
+static void replay_earlier_blocks(const struct recording *recording, uint32_t before,
+                                  struct model *model)
 {
     numbers_clear(&model->numbers);
+    space_time_clear(&model->space_time);
     for (uint32_t at = 0; at < before; at++) {
         const struct block *block = recording->blocks[at];
         if (at == 0 || block->keyframe->gap) keyframe_restore(block->keyframe, &model->cluster);
@@ -489,6 +490,8 @@ static void add_earlier_numbers(const struct recording *recording, uint32_t befo
             if (!trace_is_message(event->kind)) apply_event(&model->cluster, event, 0);
             model_detect_split_vote(model, event, &model->cluster);
             numbers_event(&model->numbers, event, &model->cluster);
+            if (space_time_is_rare(event))
+                space_time_event(&model->space_time, &model->cluster, event, block->first + i);
         }
     }
 }
@@ -502,9 +505,7 @@ static void rewind_model(const struct recording *recording, uint64_t position, s
     const struct block *block = recording->blocks[at];
     memset(&model->feed, 0, sizeof(model->feed));
     add_earlier_events(recording, at, &model->feed);
-    add_earlier_numbers(recording, at, model);
-    model->space_time.rows = model->space_time.kept_rows = 0;
-    memset(model->space_time.received, 0, sizeof(model->space_time.received));
+    replay_earlier_blocks(recording, at, model);
     keyframe_restore(block->keyframe, &model->cluster);
     state_derive(&model->cluster);
     model->view_ns = model->cluster.time_ns;

@@ -27,6 +27,22 @@ bool space_time_has_row(uint32_t kind)
            kind != TRACE_DROPPED_CORRUPT && kind != TRACE_DUPLICATED;
 }
 
+bool space_time_is_rare(const struct trace_event *event)
+{
+    struct message_event message;
+    if (message_event_decode(event, &message))
+        return message.kind == MESSAGE_VOTE_REQUEST || message.kind == MESSAGE_VOTE_REPLY;
+    enum topic topic = trace_topic(event->kind);
+    return feed_is_milestone(event->kind) || topic == TOPIC_VOTE || topic == TOPIC_TERM ||
+           event->kind == TRACE_TRUNCATED || event->kind == TRACE_UNSAFE;
+}
+
+void space_time_clear(struct space_time *diagram)
+{
+    diagram->rows = diagram->kept_rows = diagram->kept_recurring = 0;
+    memset(diagram->received, 0, sizeof(diagram->received));
+}
+
 /* Return true if the event belongs to the row: the same broadcast, or the same event on another
  * peer. */
 static bool same_row(const struct space_time_row *row, const struct trace_event *event)
@@ -56,6 +72,26 @@ static bool received_before(struct space_time *diagram, const struct message_eve
     return before;
 }
 
+/* Return true if a load can cause many such rows, for example by repairing logs on lossy links. */
+static bool is_recurring(const struct space_time_row *row)
+{
+    return !space_time_is_rare(&row->event) && !space_time_is_user_write(row) &&
+           !(row->is_cause && row->event.kind == TRACE_RECEIVED);
+}
+
+/* Make room in `kept` for a row. A recurring row replaces the oldest recurring one. */
+static void make_room(struct space_time *diagram, const struct space_time_row *row)
+{
+    enum { RECURRING_MAX = SPACE_TIME_KEPT / 4 };
+    struct space_time_row *old = diagram->kept;
+    if (diagram->kept_recurring == RECURRING_MAX && is_recurring(row))
+        while (!is_recurring(old)) old++;
+    else if (diagram->kept_rows < SPACE_TIME_KEPT) return;
+    diagram->kept_recurring -= is_recurring(old);
+    diagram->kept_rows--;
+    memmove(old, old + 1, (size_t)(diagram->kept + diagram->kept_rows - old) * sizeof(*old));
+}
+
 /* Keep a row that is about to be overwritten. Of a steady load, keep only the first rows, because
  * the others would soon replace all rare events. */
 static void keep_row(struct space_time *diagram, const struct space_time_row *row)
@@ -68,7 +104,9 @@ static void keep_row(struct space_time *diagram, const struct space_time_row *ro
         diagram->client_ns = row->first_ns;
         if (diagram->burst >= BURST_MAX) return;
     }
-    diagram->kept[diagram->kept_rows++ % SPACE_TIME_KEPT] = *row;
+    make_room(diagram, row);
+    diagram->kept_recurring += is_recurring(row);
+    diagram->kept[diagram->kept_rows++] = *row;
 }
 
 /* A follower rejects a request because its log is too short. Mark the lost request that carried
@@ -174,8 +212,7 @@ const struct space_time_row *space_time_row_at(const struct space_time *diagram,
     if (age >= diagram->rows) return NULL;
     if (age < SPACE_TIME_ROWS) return &diagram->row[(diagram->rows - 1 - age) % SPACE_TIME_ROWS];
     age -= SPACE_TIME_ROWS;
-    if (age >= MIN_OF(diagram->kept_rows, (uint64_t)SPACE_TIME_KEPT)) return NULL;
-    return &diagram->kept[(diagram->kept_rows - 1 - age) % SPACE_TIME_KEPT];
+    return age < diagram->kept_rows ? &diagram->kept[diagram->kept_rows - 1 - age] : NULL;
 }
 
 uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age)

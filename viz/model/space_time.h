@@ -10,7 +10,7 @@
 #include "base/text.h"
 #include "viz/model/state.h"
 
-enum { SPACE_TIME_ROWS = 256, SPACE_TIME_KEPT = 128 };
+enum { SPACE_TIME_ROWS = 256, SPACE_TIME_KEPT = 512 };
 
 enum lane { LANE_DEAD, LANE_FOLLOWER, LANE_CANDIDATE, LANE_LEADER, LANE_PAUSED };
 struct space_time_row {
@@ -30,8 +30,9 @@ struct space_time_row {
 struct space_time {
     uint64_t rows; /* number of rows so far; the newest one is row[(rows - 1) % SPACE_TIME_ROWS] */
     struct space_time_row row[SPACE_TIME_ROWS];
-    /* Rows that are too old for `row` move here, unless they only show replication or a load. */
-    uint64_t kept_rows;
+    /* Rows that are too old for `row` move here, unless they only show replication or a load.
+     * They are sorted from old to new. Rows that can recur under load get only a part of the room. */
+    uint64_t kept_rows, kept_recurring;
     /* the time of the last client row that left `row`, and how many came in quick succession */
     uint64_t client_ns, burst;
     struct space_time_row kept[SPACE_TIME_KEPT];
@@ -46,6 +47,10 @@ struct space_time {
 /* Return true if this kind of event gets a row. Events that only checkers need, or that duplicate
  * another row, do not. */
 bool space_time_has_row(uint32_t kind);
+/* Return true if the event is a fault, a deletion of entries or a part of an election. */
+bool space_time_is_rare(const struct trace_event *event);
+/* Remove all rows. */
+void space_time_clear(struct space_time *diagram);
 /* Add an event. `state` is the state of the cluster after it. Return true if the event started a
  * new row. */
 bool space_time_event(struct space_time *diagram, const struct cluster_state *state,

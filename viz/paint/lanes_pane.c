@@ -395,6 +395,21 @@ static struct area paint_glossary(const struct area *area, const struct model *m
     return area_part(area, 0, 0, area->rows - 1, area->columns);
 }
 
+/* Say how far back the filter has searched, and which keys go further. */
+static void paint_no_match(const struct area *area, const struct space_time *diagram)
+{
+    char time[32];
+    uint64_t recent = MIN_OF(diagram->rows, (uint64_t)SPACE_TIME_ROWS);
+    put_text(area, 1, 1, INK_QUIET, "no event since %s matches the filter; Esc clears it",
+             text_time(space_time_row_at(diagram, recent - 1)->first_ns, time));
+    if (diagram->rows == recent) return;
+    const struct space_time_row *oldest =
+        space_time_row_at(diagram, recent + diagram->kept_rows - 1);
+    put_text(area, 2, 1, INK_QUIET, "no election or fault since %s matches it either",
+             text_time(oldest->first_ns, time));
+    put_text(area, 3, 1, INK_QUIET, "to search earlier, go back with < (election) or { (fault)");
+}
+
 void paint_space_time(const struct area *pane, const struct model *model, const struct view *view)
 {
     const struct area rest = paint_glossary(pane, model, view), *area = &rest;
@@ -424,10 +439,11 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
                  : shown.is_sample ? " the latest entries and acks; f shows all events "
                                    : " routine events are hidden above this line; f shows all ");
     }
-    if (shown.count == 0)
+    if (shown.count == 0 && model->space_time.rows > 0 && view->filter[0] != L'\0')
+        paint_no_match(area, &model->space_time);
+    else if (shown.count == 0)
         put_text(area, 1, 1, INK_QUIET, "%s",
                  model->space_time.rows == 0 ? "nothing has happened yet"
-                 : view->filter[0] != L'\0'  ? "no recent event matches the filter; Esc clears it"
                  : view->hide_routine        ? "only routine events; press f to show them"
                                              : "only routine events; F7 shows them");
     else if (view->hide_routine && view->filter[0] == L'\0' &&
