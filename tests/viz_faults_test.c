@@ -345,6 +345,31 @@ static void numbers_add_up_the_counters_of_links_and_clients(void **state)
     free(model);
 }
 
+static void shared_faults_are_stated_once(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    for (uint32_t from = 1; from <= 5; from++)
+        for (uint32_t to = 1; to <= 5; to++)
+            model->cluster.link[from][to].rule =
+                (struct link_rule){ 10 * NS_PER_MS, 80 * NS_PER_MS, .loss_ppm = PPM / 4 };
+    model->cluster.link[1][2].rule.dup_ppm = PPM / 10;
+    state_derive(&model->cluster);
+    for (int i = 0; i < 2; i++) {
+        type_keys(view, model, i == 0 ? "1\xf4z" : "\xf6");
+        char *text = frame_text(model, view, 160, 50);
+        const char *shared = strstr(text, ": drop 25% delay 10ms..80ms");
+        assert_non_null(shared);
+        assert_ptr_equal(strstr(text, "drop 25%"), shared + 2);
+        assert_null(strstr(shared + 3, "drop 25%"));
+        assert_non_null(strstr(text, "  dup 10%"));
+        free(text);
+    }
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     GROUP_ROWS(fault_rows, name, fault_is_shown_at_every_size);
@@ -354,6 +379,7 @@ int main(void)
     GROUP_TEST(numbers_name_the_longest_election);
     GROUP_TEST(header_shows_no_rate_while_the_clock_is_stopped);
     GROUP_TEST(numbers_add_up_the_counters_of_links_and_clients);
+    GROUP_TEST(shared_faults_are_stated_once);
     frames_open();
     int failed = group_run("faults");
     frames_close();

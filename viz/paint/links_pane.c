@@ -1,9 +1,11 @@
 /* viz/paint/links_pane.c - the matrix of directed links with their faults, and a table of their
- * traffic. A link without faults shows only a dim message rate, so that faults stand out. */
+ * traffic. Faults that all links share are stated once. A link without faults of its own shows only
+ * a dim message rate, so that the others stand out. */
 #include "viz/paint/paint.h"
 
 #include "base/text.h"
 #include "fault/command.h"
+#include "viz/model/shared_faults.h"
 
 #include <string.h>
 
@@ -27,6 +29,12 @@ static void out_delay(struct out *out, const struct link_rule *rule, int width)
     else out_add(out, "slow");
 }
 
+/* Return true if `text` fits in `width` columns. Several words need a wider gap to the next cell. */
+static bool fits_cell(const char *text, int width)
+{
+    return (int)strlen(text) + (strchr(text, ' ') != NULL) <= width;
+}
+
 /* Format a link's faults compactly: "cut", "drop 5% slow", "-5%", "10-20ms" or a fault's name. */
 static void rule_summary(struct out *out, const struct link_rule *rule, int width)
 {
@@ -37,12 +45,12 @@ static void rule_summary(struct out *out, const struct link_rule *rule, int widt
     if (rule->loss_ppm > 0) {
         const char *slow = rule->delay_max_ns > 0 ? " slow" : "";
         out_add(out, "drop %g%%%s", (double)rule->loss_ppm * 100 / PPM, slow);
-        if ((int)out->length <= width) return;
+        if (fits_cell(out->text, width)) return;
         out->length = 0;
         if (slow[0] == '\0') out_add(out, "-%g%%", (double)rule->loss_ppm * 100 / PPM);
         if (slow[0] == '\0' && (int)out->length <= width) return;
         out->length = 0;
-        out_add(out, "drop%s", (int)strlen("drop slow") <= width ? slow : "");
+        out_add(out, slow[0] != '\0' && fits_cell("drop+slow", width) ? "drop+slow" : "drop");
     } else if (rule->delay_max_ns > 0) out_delay(out, rule, width);
     if (out->length > 0) return;
     out_add(out, rule->dup_ppm > 0       ? "dup"
@@ -60,40 +68,35 @@ static uint64_t recent_rate(const struct model *model, uint32_t from, uint32_t t
     return (sent * NS_PER_S + span_ns / 2) / span_ns;
 }
 
-/* Describe a link's faults in words, or compactly if the words don't fit. Return true if the text
- * fits in `width` columns. */
-static bool fit_rule(const struct link_rule *rule, int width, char text[128])
-{
-    if ((int)strlen(text_rule(rule, text, 128)) > width)
-        rule_summary(&(struct out){ .text = text, .size = 128 }, rule, width);
-    return (int)strlen(text) <= width;
-}
-
-/* Draw a link's faults and its message rate, aligned right. If both don't fit, omit the rate.
- * Return the first column of the text. */
+/* Draw a link's faults or else its message rate, aligned right. Together, they would read as a rate
+ * of drops. Return the first column of the text. */
 static int paint_cell(const struct area *area, int y, int x, int width,
                       const struct link_rule *rule, uint64_t rate)
 {
     char text[128], count[32];
-    int end = x + width - 1, length = (int)(strlen(text_short(rate, count)) + strlen("/s"));
-    if (rate > 0 && !rule->cut && fit_rule(rule, MAX_OF(width - 3 - length, 0), text)) {
-        put_text(area, y, end - length, INK_QUIET, "%s/s", count);
-        end -= length + (text[0] != '\0');
-    } else if (fit_rule(rule, width - 1, text) && text[0] == '\0')
-        put_glyph(area, y, --end, INK_QUIET, GLYPH_LINK_FINE);
+    int end = x + width - 1;
+    enum ink ink = rule->cut ? INK_DEAD : INK_FAULT;
+    if (!fits_cell(text_rule(rule, text, sizeof(text)), width - 1))
+        rule_summary(&(struct out){ .text = text, .size = sizeof(text) }, rule, width - 1);
+    if (text[0] == '\0' && rate > 0) {
+        snprintf(text, sizeof(text), "%s/s", text_short(rate, count));
+        ink = INK_QUIET;
+    } else if (text[0] == '\0') put_glyph(area, y, --end, INK_QUIET, GLYPH_LINK_FINE);
     x = MAX_OF(x, end - (int)strlen(text));
-    put_text(area, y, x, rule->cut ? INK_DEAD : INK_FAULT, "%.*s", end - x, text);
+    put_text(area, y, x, ink, "%.*s", end - x, text);
     return x;
 }
 
 /* Return the position of a link in the table: 0 is first, and RANKS means that it is not listed. */
-static int link_rank(const struct model *model, uint32_t from, uint32_t to)
+static int link_rank(const struct model *model, const struct link_rule *shared, uint32_t from,
+                     uint32_t to)
 {
     const struct model_link *link = &model->cluster.link[from][to];
     const struct process_page *receiver = &model->cluster.peer[to].process;
     if (from == to) return RANKS;
     bool is_idle = recent_rate(model, from, to) == 0 && link->held == 0;
-    if (!link_rule_is_faultless(&link->rule)) return link->dropped == 0 ? 2 : is_idle;
+    struct link_rule own = shared_faults_remove(link->rule, shared);
+    if (!link_rule_is_faultless(&own)) return link->dropped == 0 ? 2 : is_idle;
     if (link->sent == 0) return RANKS;
     if ((receiver->paused || !receiver->alive) && (!is_idle || link->queued_bytes > 0)) return 3;
     if (!is_idle) return 4;
@@ -113,7 +116,7 @@ static enum ink recent_loss(const struct model *model, uint32_t from, uint32_t t
 }
 
 static void paint_table_row(const struct area *area, int y, const struct model *model,
-                            uint32_t from, uint32_t to)
+                            const struct link_rule *own, uint32_t from, uint32_t to)
 {
     const struct model_link *link = &model->cluster.link[from][to];
     const struct process_page *receiver = &model->cluster.peer[to].process;
@@ -124,7 +127,7 @@ static void paint_table_row(const struct area *area, int y, const struct model *
     x = put_text(area, y, x, ink, "%10s", text);
     x = put_text(area, y, x, INK_PLAIN, " %10s  ", text_short(link->held, held));
     struct rows row = { area, 0, y, x };
-    if (text_rule(&link->rule, text, sizeof(text))[0] != '\0')
+    if (text_rule(own, text, sizeof(text))[0] != '\0')
         row_add(&row, link->rule.cut ? INK_DEAD : INK_FAULT, "%s  ", text);
     if (!receiver->alive) row_add(&row, INK_DEAD, "%u is dead", to);
     else if (receiver->paused) row_add(&row, INK_PAUSED, "%u is paused", to);
@@ -135,23 +138,27 @@ static void paint_table_row(const struct area *area, int y, const struct model *
 
 /* List the links from row `y` on: faulty ones, active ones, and idle ones that have lost messages.
  * If they don't fit, the last row counts the rest. Return the first free row. */
-static int paint_table(const struct area *area, int y, const struct model *model, bool can_zoom)
+static int paint_table(const struct area *area, int y, const struct model *model,
+                       const struct link_rule *shared, bool can_zoom)
 {
     uint32_t peers = model->cluster.peers;
     int count = 0, omitted = 0, faulty = 0;
     put_text(area, y++, 1, INK_TITLE, " link    sent  lost   last %d s  in flight  faults",
              RECENT_S);
     for (uint32_t from = 1; from <= peers; from++)
-        for (uint32_t to = 1; to <= peers; to++) count += link_rank(model, from, to) < RANKS;
+        for (uint32_t to = 1; to <= peers; to++)
+            count += link_rank(model, shared, from, to) < RANKS;
     int end = area->rows - (y + count > area->rows);
     for (int rank = 0; rank < RANKS; rank++)
         for (uint32_t from = 1; from <= peers; from++)
             for (uint32_t to = 1; to <= peers; to++) {
-                if (link_rank(model, from, to) != rank) continue;
-                if (y < end) paint_table_row(area, y++, model, from, to);
+                if (link_rank(model, shared, from, to) != rank) continue;
+                struct link_rule own =
+                    shared_faults_remove(model->cluster.link[from][to].rule, shared);
+                if (y < end) paint_table_row(area, y++, model, &own, from, to);
                 else {
                     omitted++;
-                    faulty += !link_rule_is_faultless(&model->cluster.link[from][to].rule);
+                    faulty += !link_rule_is_faultless(&own);
                 }
             }
     if (omitted == 0) return y;
@@ -297,6 +304,15 @@ static void paint_link_details(const struct area *area, int y, const struct mode
     paint_latencies(area, y + 2, model->numbers.delivery_buckets[from][to]);
 }
 
+/* State the faults that all links share, if there are any. Return the next free row. */
+static int paint_shared_faults(const struct area *area, int y, const struct link_rule *shared)
+{
+    char text[128];
+    if (text_rule(shared, text, sizeof(text))[0] == '\0') return y;
+    put_text(area, y, put_text(area, y, 1, INK_TITLE, "all links: "), INK_FAULT, "%s", text);
+    return y + 1;
+}
+
 void paint_links(const struct area *area, const struct model *model, const struct view *view)
 {
     int peers = (int)model->cluster.peers;
@@ -309,6 +325,9 @@ void paint_links(const struct area *area, const struct model *model, const struc
         paint_link_details(area, 0, model, view->selected, view->link_to);
         return;
     }
+    /* without a row for the shared faults, each cell shows them */
+    struct link_rule shared =
+        room > peers ? shared_faults_find(&model->cluster, 0) : (struct link_rule){ 0 };
     width = MAX_OF(width, 1);
     if (width < CELL_DETAILED) width = MIN_OF(width, 3);
     paint_titles(area, model, width);
@@ -319,15 +338,16 @@ void paint_links(const struct area *area, const struct model *model, const struc
             int x = LABEL + (int)(to - 1) * width;
             if (to == from) continue;
             put_hit(area, row + 1, x - 1, 1, width, (struct hit){ HIT_LINK, from, to });
+            struct link_rule own =
+                shared_faults_remove(model->cluster.link[from][to].rule, &shared);
             if (width < CELL_DETAILED)
                 paint_link_glyph(area, row + 1, x, &model->cluster.link[from][to]);
-            else
-                x = paint_cell(area, row + 1, x, width, &model->cluster.link[from][to].rule,
-                               recent_rate(model, from, to));
+            else x = paint_cell(area, row + 1, x, width, &own, recent_rate(model, from, to));
             if (from == view->selected && to == view->link_to)
                 put_glyph(area, row + 1, x - 1, INK_SELECTED, GLYPH_SELECTED);
         }
     }
+    int y = paint_shared_faults(area, peers + 1, &shared);
     if (chosen) {
         paint_link_details(area, peers + 2, model, view->selected, view->link_to);
         return;
@@ -335,10 +355,10 @@ void paint_links(const struct area *area, const struct model *model, const struc
     bool can_zoom = view->pane == PANE_LINKS && !view->zoom;
     if (room < peers)
         put_text(area, room + 1, 1, INK_QUIET, "%d more peers (j and k scroll)", peers - room);
-    if (room <= peers + 1) return;
-    int y = paint_warning(area, peers + 1, model);
+    if (room <= y) return;
+    y = paint_warning(area, y, model);
     const char *legend = width < CELL_DETAILED ? "no faults" : "idle  /s messages sent";
     int legend_x = MIN_OF(area->columns, TABLE_COLUMNS) - 3 - (int)strlen(legend);
-    if (paint_table(area, y + (area->rows - y > 4), model, can_zoom) < area->rows)
+    if (paint_table(area, y + (area->rows - y > 4), model, &shared, can_zoom) < area->rows)
         put_symbol(area, area->rows - 1, legend_x, INK_QUIET, GLYPH_LINK_FINE, legend);
 }

@@ -2,6 +2,7 @@
  * peer. */
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
+#include "viz/model/shared_faults.h"
 #include "viz/paint/sentence.h"
 
 #include "base/text.h"
@@ -251,7 +252,8 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
     }
 }
 
-static void paint_link(struct rows *rows, const struct model *model, uint32_t from, uint32_t to)
+static void paint_link(struct rows *rows, const struct model *model, const struct link_rule *shared,
+                       uint32_t from, uint32_t to)
 {
     const struct model_link *link = &model->cluster.link[from][to];
     char sent[32], lost[32], queued[32], rule[128];
@@ -261,20 +263,31 @@ static void paint_link(struct rows *rows, const struct model *model, uint32_t fr
             text_short(link->dropped, lost), U(link->held));
     if (!model->past) /* recordings do not contain the rings */
         row_add(rows, INK_QUIET, " %13s", text_short(link->queued_bytes, queued));
-    row_add(rows, link->rule.cut ? INK_DEAD : INK_FAULT, "  %s",
-            text_rule(&link->rule, rule, sizeof(rule)));
+    struct link_rule own = shared_faults_remove(link->rule, shared);
+    int length = (int)strlen(text_rule(&own, rule, sizeof(rule)));
+    if (length > 0 && rows->x + 2 + length > rows->area->columns) {
+        row_begin(rows, "");
+        rows->x += (int)strlen("from > to");
+    }
+    row_add(rows, own.cut ? INK_DEAD : INK_FAULT, "  %s", rule);
 }
 
 static void paint_peer_links(struct rows *rows, const struct model *model, uint32_t id)
 {
     if (model->cluster.peers == 1) return;
+    char text[128];
+    struct link_rule shared = shared_faults_find(&model->cluster, id);
     row_begin(rows, "links");
+    if (text_rule(&shared, text, sizeof(text))[0] != '\0') {
+        row_add(rows, INK_FAULT, "all of them: %s", text);
+        row_begin(rows, "");
+    }
     row_add(rows, INK_TITLE, "from > to   sent   lost  in flight%s",
             model->past ? "" : "  unread bytes");
     for (uint32_t i = 1; i <= model->cluster.peers; i++) {
         if (i == id) continue;
-        paint_link(rows, model, id, i);
-        paint_link(rows, model, i, id);
+        paint_link(rows, model, &shared, id, i);
+        paint_link(rows, model, &shared, i, id);
     }
 }
 
