@@ -438,6 +438,22 @@ static void filter_finds_an_election_after_many_repairs(void **state)
     free(model);
 }
 
+static void vote_requests_leave_in_one_row(void **state)
+{
+    UNUSED(state);
+    struct model *model = empty_lanes();
+    struct message_event request = { .from = 2, .kind = MESSAGE_VOTE_REQUEST };
+    for (int i = 0; i < 4; i++) {
+        request.event = i < 2 ? TRACE_SENT : TRACE_RECEIVED;
+        request.to = i % 2 == 0 ? 1 : 3;
+        add_message(model, request);
+    }
+    assert_rows(model, (const char *[]){ "|   o   |   |   |  2 > 1,3 at once: vote? term 4",
+                                         "<---H   |   |   |  2 > 1 vote? term 4",
+                                         "|   H--->   |   |  2 > 3 vote? term 4", NULL });
+    free(model);
+}
+
 int main(void)
 {
     GROUP_ROWS(message_rows, name, messages_have_their_rows);
@@ -454,6 +470,7 @@ int main(void)
     GROUP_TEST(lost_write_has_the_same_name_in_every_pane);
     GROUP_TEST(message_that_changes_a_role_or_term_is_always_shown);
     GROUP_TEST(filter_finds_an_election_after_many_repairs);
+    GROUP_TEST(vote_requests_leave_in_one_row);
     frames_open();
     int failed = group_run("lanes");
     frames_close();

@@ -221,6 +221,7 @@ uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age)
     const struct space_time_row *end = space_time_row_at(diagram, age), *row;
     struct message_event message, other;
     if (!message_event_decode(&end->event, &message) || message.event == TRACE_SENT) return 0;
+    if (message.kind == MESSAGE_VOTE_REQUEST) return 0;
     if (message.time_ns > message.detail + PROMPT_MS * NS_PER_MS) return 0;
     while ((row = space_time_row_at(diagram, ++age)) != NULL) {
         if (!message_event_decode(&row->event, &other) || other.from != message.from ||
@@ -347,6 +348,9 @@ static void describe(const struct space_time_row *row, bool is_for_screen, char 
     if (message.event == TRACE_SENT || peer_count(row->peers) > 1)
         feed_list_peers(&out, row->peers);
     else out_add(&out, "%u", message.to);
+    if (is_for_screen && message.event == TRACE_SENT && message.kind == MESSAGE_VOTE_REQUEST &&
+        peer_count(row->peers) > 1)
+        out_add(&out, " at once:");
     out_add(&out, " %s", description);
     if (message.event == TRACE_SENT) return;
     if (row->is_copy) out_add(&out, ", again");

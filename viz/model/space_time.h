@@ -59,8 +59,9 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
  * age SPACE_TIME_ROWS on, rows that only show replication are missing. */
 const struct space_time_row *space_time_row_at(const struct space_time *diagram, uint64_t age);
 /* If the row at `age` shows a message that arrived or was lost promptly, return the age of the row
- * that sent it. Return 0 if the moment of sending matters: the message was delayed or overtaken, or
- * one of its peers changed its role in the meantime. */
+ * that sent it. Return 0 if the moment of sending matters: the message was delayed or overtaken, one
+ * of its peers changed its role in the meantime, or it is a vote request. A candidate asks all peers
+ * in parallel [R §5.2], which the arrivals alone would hide. */
 uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age);
 /* Find up to `count` of the newest round trips: the arrival of entries, and of their
  * acknowledgment. Mark their rows in `is_chosen`, which is indexed by age. Return the age after the

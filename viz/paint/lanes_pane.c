@@ -109,6 +109,12 @@ static void paint_lanes(const struct area *area, int y, const struct model *mode
 {
     struct lane_cell cells[LANE_CELLS_MAX];
     space_time_cells(row, model->cluster.peers, lanes->width, ink, cells);
+    struct message_event message;
+    if (row->event.kind == TRACE_RECEIVED && message_event_decode(&row->event, &message) &&
+        message.kind == MESSAGE_VOTE_REQUEST && message.from <= model->cluster.peers)
+        /* an earlier row has the mark for "sent" */
+        cells[lane_column(message.from, lanes->width)] =
+            lane_cell((enum lane)row->lanes[message.from]);
     int columns = (int)lanes->count * lanes->width, skip = (int)(lanes->first - 1) * lanes->width;
     for (int x = 0; x < columns; x++)
         if (cells[skip + x].glyph != GLYPH_COUNT)

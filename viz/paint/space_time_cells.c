@@ -15,7 +15,7 @@ enum ink space_time_ink(const struct space_time_row *row)
     return ink_of_event(kind);
 }
 
-static struct lane_cell lane_cell(enum lane lane)
+struct lane_cell lane_cell(enum lane lane)
 {
     static const struct lane_cell cells[] = {
         [LANE_DEAD] = { GLYPH_COUNT, INK_PLAIN },

@@ -21,6 +21,8 @@ void space_time_cells(const struct space_time_row *row, uint32_t peers, int widt
                       struct lane_cell *cells);
 /* Return the column of a peer's lane. */
 int lane_column(uint32_t peer, int width);
+/* Return the cell of a lane in which nothing happens. */
+struct lane_cell lane_cell(enum lane lane);
 /* Return the color of a row's event. */
 enum ink space_time_ink(const struct space_time_row *row);
 
