@@ -199,6 +199,16 @@ static const char *check_steps(const char *path)
     return all;
 }
 
+static void probe_has_the_same_name_as_in_the_lanes(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "truncate-on-overlap", "--record", path,
+        sandbox_file("a.plan", "cluster 2 seed 9 preset lab\nload put 10/s keys 1 clients 4\n"
+                               "at 0s reorder 47% on all\nat 228ms\n"));
+    assert_contains(check_steps(path), "receives AppendEntries from peer 1: probe, term 1.");
+}
+
 static void lost_elections_are_one_step_and_no_leader_is_skipped(void **state)
 {
     UNUSED(state);
@@ -358,6 +368,7 @@ int main(void)
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(steps_of_every_bug_plan_are_true),
         IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds),
+        IN_SANDBOX_FAILED(probe_has_the_same_name_as_in_the_lanes),
         IN_SANDBOX_FAILED(lost_elections_are_one_step_and_no_leader_is_skipped),
         IN_SANDBOX_FAILED(steps_of_failing_seeds_are_true),
         IN_SANDBOX_FAILED(commit_of_a_stale_leader_names_the_conflict),

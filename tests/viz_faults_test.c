@@ -164,7 +164,7 @@ static const struct fault_row {
     { "the lanes explain their words",
       lose_replies,
       "\xf7z",
-      { "vote? asks for a vote", "ack confirms them" } },
+      { "vote? = RequestVote", "append, heartbeat, probe = AppendEntries", "ack = success" } },
     { "the peer pane sorts its keys", add_keys, "1\xf6jjj", { "3  k1=c  k2=a  k10=b", "" } },
     { "a dead leader has lost its volatile state",
       kill_leader,

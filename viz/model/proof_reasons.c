@@ -487,7 +487,8 @@ void proof_explain_message(struct out *out, const struct proof_walk *walk,
 {
     if (message->kind != MESSAGE_APPEND_REPLY || message->prev_term == PREV_TERM_UNCHECKED) {
         char text[128];
-        message_event_text(message, text, sizeof(text));
+        space_time_message_text(message, space_time_is_probe(&walk->model->space_time, message),
+                                text, sizeof(text));
         out_add(out, "Peer %u receives %s from peer %u: %s.", message->to,
                 proof_message_name(message), message->from, text);
         return;

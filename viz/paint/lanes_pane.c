@@ -385,9 +385,9 @@ static void paint_role_legend(const struct area *area, int y)
 static struct area paint_glossary(const struct area *area, const struct model *model,
                                   const struct view *view)
 {
-    static const char *const words[][2] = { { "vote?", "asks for a vote" },
-                                            { "append", "carries log entries" },
-                                            { "ack", "confirms them" },
+    static const char *const words[][2] = { { "vote?", "= RequestVote" },
+                                            { "append, heartbeat, probe", "= AppendEntries" },
+                                            { "ack", "= success" },
                                             { "probe", "looks for the last matching entry" } };
     bool has_user_nodes = model_has_user_nodes(model); /* they name their own messages */
     bool has_proof = model->proof.count > 0;
