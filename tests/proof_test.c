@@ -298,7 +298,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
             "must not count this copy",
             "Cause: leader 1 of term 4 commits entry 1 (\"apple\") of term 2",
             "Figure 8). The commit rule is broken.\nRisk: entry 1 is on 2 of 3 peers, but peer 2 ",
-            "could still win and overwrite it. Peers 1 and 3 would vote for peer 2: its last term",
+            "could still win and overwrite it. Peers 1 and 3 would vote for peer 2: 2's last term",
             ", 3, beats 2. To see the harm, run \"ringside play a-harm.rec\".", NULL });
     assert_steps(
         harm,
@@ -335,7 +335,8 @@ static void steps_say_why_each_event_matters(void **state)
             "only in a tie (section 5.4.1)", "Leader Completeness is broken" } },
         { "truncate-on-overlap",
           { "only up to index 1", "Cause: peer 2 deletes entry 2", "only 1 of 3 peers have it" } },
-        { "prev-by-index", { "(prevLogTerm), but its own is of term 2", "Cause: peer 1 accepts" } },
+        { "prev-by-index",
+          { "(prevLogTerm), but the follower's is of term 2", "Cause: peer 1 accepts" } },
         { "commit-own-tail",
           { "a noop, an entry without a command", "Cause: peer 3 commits",
             "Request: prevLogIndex 153, 0 entries, leaderCommit " } },

@@ -97,7 +97,7 @@ static void check_logs(const struct claims *claims)
         EXPECT(claims, state_term_at(now, n[0], n[1]) == n[2]);
     if (says(claims, "But leader # already has a different entry #, of term #", n))
         EXPECT(claims, leads(now, n[0]) && state_term_at(now, n[0], n[1]) == n[2]);
-    if (says(claims, "peer # has its entry #, but that peer's log now ends at entry #", n))
+    if (says(claims, "peer # also has entry #, but that peer's log now ends at entry #", n))
         EXPECT(claims, now->peer[n[0]].page.last_index == n[2] && n[2] < n[1]);
     if (says(claims, "eer # tells peer # that", n) &&
         says(claims, "because entry # is from an earlier term (#)", n + 1))

@@ -109,7 +109,8 @@ static void election_steps_give_reasons(void **state)
                        (const char *[]){ "peer 2, appends entry 3 (\"new\") in term 2. <", NULL });
     assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
                        (const char *[]){ "Why no candidate has won yet\n", " elections in terms ",
-                                         "cut links block the votes", NULL });
+                                         "cut links block the votes", " vote messages are lost",
+                                         NULL });
     assert_explanation(
         "at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
         (const char *[]){ "Peer 5 was cut off when it asked",
@@ -124,7 +125,7 @@ static void election_steps_give_reasons(void **state)
         "timeout 3\ndelay 30ms on 3 > 4\ndelay 30ms on 3 > 5\nwait 200ms\n",
         (const char *[]){ "Peers 2 and 3 each have fewer than", "wins term 3", NULL });
     assert_explanation("at 1s isolate 5\nput a b\nkill 1\nheal\ntimeout 5\nwait 1s\n",
-                       (const char *[]){ "to vote for 5: its log is behind",
+                       (const char *[]){ "to vote for 5: 5's log is behind",
                                          "Peer 5 has fewer than the 3 votes needed", "wins term",
                                          "Peer 5 also tried, but its log was behind.", NULL });
 }
@@ -384,7 +385,7 @@ static void refusal_of_a_newer_log_is_a_mistake(void **state)
     for (size_t i = 0; i < COUNT(events); i++)
         recording_add(recording, &events[i], events[i].time_ns);
     assert_true(election_explain(recording, &steps));
-    assert_non_null(strstr(steps.step[1].text, "although its log is up to date"));
+    assert_non_null(strstr(steps.step[1].text, "'s log is up to date"));
     assert_non_null(strstr(steps.step[2].text, "it asks in term 5, but term 6"));
     recording_free(recording);
 }

@@ -214,6 +214,32 @@ static void merge_failed_terms(struct groups *groups)
     groups->count = count;
 }
 
+/* Count why the candidates of several terms have not received enough votes. */
+static void count_missing_votes(struct group *outcome, const struct recording *recording,
+                                const struct extent *extent)
+{
+    struct trace_event event;
+    struct message_event message;
+    for (uint64_t at = extent->first; at <= extent->last && recording_event(recording, at, &event);
+         at++) {
+        bool is_message = message_event_decode(&event, &message);
+        uint64_t term = is_message                               ? message.term
+                        : event.kind == TRACE_VOTE_REJECTED_TERM ? event.stale_term
+                                                                 : event.term;
+        if (term < outcome->first_term || term > outcome->event.term) continue;
+        if (!is_message)
+            outcome->refusals += election_is_answer(event.kind) &&
+                                 event.kind != TRACE_VOTE_GRANTED &&
+                                 peer_in(outcome->peers, event.other);
+        else if (event.kind != TRACE_SENT && event.kind != TRACE_HELD &&
+                 event.kind != TRACE_RECEIVED)
+            outcome->lost +=
+                (message.kind == MESSAGE_VOTE_REQUEST && peer_in(outcome->peers, message.from)) ||
+                (message.kind == MESSAGE_VOTE_REPLY && message.granted &&
+                 peer_in(outcome->peers, message.to));
+    }
+}
+
 /* ---- steps ---- */
 
 /* Return the last event before `limit` that is an immediate effect of the one at `position`, so
@@ -354,7 +380,8 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     merge_failed_terms(&groups);
     add_race(steps, recording, extent, model);
     for (uint32_t i = 0; i < groups.count; i++) {
-        const struct group *group = &groups.group[i];
+        struct group *group = &groups.group[i];
+        if (group->terms > 1) count_missing_votes(group, recording, extent);
         uint64_t limit = i + 1 < groups.count ? group[1].position : group->position;
         uint64_t at = skip_effects(recording, group->position, limit);
         struct explanation_step step = { .position = at, .peers = group->peers };

@@ -14,6 +14,7 @@ struct group {
     /* an OUTCOME can stand for several terms, from this one to event.term */
     uint64_t first_term;
     uint32_t terms;
+    uint32_t lost, refusals; /* the lost vote messages and the refused votes in those terms */
 };
 struct groups {
     uint32_t count;

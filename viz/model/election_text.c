@@ -74,6 +74,18 @@ static void put_votes(struct out *out, const struct cluster_state *state, uint64
     if (!is_first) out_add(out, ".");
 }
 
+/* Write " 7 vote messages are lost, and 2 votes are refused." */
+static void put_missing_votes(struct out *out, const struct group *group)
+{
+    if (group->lost > 0)
+        out_add(out, " %u vote %s lost%s", group->lost,
+                group->lost == 1 ? "message is" : "messages are",
+                group->refusals > 0 ? ", and" : ".");
+    if (group->refusals > 0)
+        out_add(out, " %u %s refused.", group->refusals,
+                group->refusals == 1 ? "vote is" : "votes are");
+}
+
 static void explain_outcome(struct out *out, const struct group *group,
                             const struct cluster_state *state)
 {
@@ -99,7 +111,9 @@ static void explain_outcome(struct out *out, const struct group *group,
                 U(group->event.term));
     }
     if (are_cut_off) out_add(out, ", because cut links block the votes");
-    out_add(out, ". A candidate that does not win tries again at its next timeout.");
+    out_add(out, ".");
+    put_missing_votes(out, group);
+    out_add(out, " A candidate that does not win tries again at its next timeout.");
 }
 
 /* Name the candidates that the first peer refuses. The others may refuse different ones. */
@@ -128,18 +142,20 @@ static void explain_refusal(struct out *out, const struct group *group)
     }
     put_subject(out, group->peers, "refuses", "refuse");
     if (event->kind == TRACE_VOTE_REJECTED_TERM)
-        out_add(out, " to vote for %u: it asks in term %llu, but term %llu has already begun.",
-                event->other, U(event->stale_term), U(event->term));
+        out_add(out, " to vote for %u: %u asks in term %llu, but term %llu has already begun.",
+                event->other, event->other, U(event->stale_term), U(event->term));
     else if (election_is_wrong_refusal(event))
         out_add(out,
-                " to vote for %u, although its log is up to date (it ends at index %llu, term "
+                " to vote for %u, although %u's log is up to date (it ends at index %llu, term "
                 "%llu). That is a mistake: the last terms must be compared first (section 5.4.1).",
-                event->other, U(event->candidate_last_index), U(event->candidate_last_term));
+                event->other, event->other, U(event->candidate_last_index),
+                U(event->candidate_last_term));
     else
         out_add(out,
-                " to vote for %u: its log is behind (it ends at index %llu, term %llu), and a "
+                " to vote for %u: %u's log is behind (it ends at index %llu, term %llu), and a "
                 "leader must have every committed entry.",
-                event->other, U(event->candidate_last_index), U(event->candidate_last_term));
+                event->other, event->other, U(event->candidate_last_index),
+                U(event->candidate_last_term));
 }
 
 static void explain_step_down(struct out *out, const struct groups *groups,

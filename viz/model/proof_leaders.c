@@ -124,8 +124,8 @@ static void describe_rival(struct out *out, const struct cluster_state *state, u
             "Risk: entry %llu is on %u of %u peers, but peer %u could still win and overwrite it. ",
             U(index), copies, state->peers, rival);
     out_add(out, "%s would vote for peer %u: ", names, rival);
-    if (term > newest) out_add(out, "its last term, %llu, beats %llu.", U(term), U(newest));
-    else out_add(out, "its log is at least as up to date.");
+    if (term > newest) out_add(out, "%u's last term, %llu, beats %llu.", rival, U(term), U(newest));
+    else out_add(out, "%u's log is at least as up to date.", rival);
 }
 
 uint32_t proof_explain_rival(struct out *out, const struct recording *recording,

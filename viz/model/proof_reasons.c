@@ -247,7 +247,8 @@ static bool explain_ack(const struct moment *now, const struct message_event *ac
                 U(index), U(own));
         return true;
     }
-    out_add(now->out, " The leader concludes that peer %u has its entry %llu", ack->from, U(index));
+    out_add(now->out, " The leader concludes that peer %u also has entry %llu", ack->from,
+            U(index));
     if (ends_before(now->state, ack->from, index))
         out_add(now->out, ", but that peer's log now ends at entry %llu.",
                 U(now->state->peer[ack->from].page.last_index));
@@ -279,19 +280,20 @@ static void explain_request(const struct moment *now, const struct message_event
         out_add(now->out, " It is already in term %llu, so it must reject this.", U(page->term));
     else if (breaks(now, "ST")) out_add(now->out, " This is the last request before its timeout.");
     else if (own != 0 && own != request->prev_term)
-        out_add(now->out,
-                " The leader's entry %llu is of term %llu (prevLogTerm), but its own is of term "
-                "%llu, so it must reject this.",
-                U(request->prev_index), U(request->prev_term), U(own));
+        out_add(
+            now->out,
+            " The leader's entry %llu is of term %llu (prevLogTerm), but the follower's is of term "
+            "%llu, so it must reject this.",
+            U(request->prev_index), U(request->prev_term), U(own));
     else if (now->index != 0 && now->index <= page->commit_index)
         out_add(now->out, " It knows that entry %llu is committed, and no message may undo that.",
                 U(now->index));
     else if (now->index > message_event_last_index(request))
-        out_add(
-            now->out,
-            " This verifies its log only up to index %llu, so it is no reason to %s entry %llu.",
-            U(message_event_last_index(request)),
-            breaks(now, "MI") ? "acknowledge" : "commit or delete", U(now->index));
+        out_add(now->out,
+                " This verifies the follower's log only up to index %llu, so it is no reason to %s "
+                "entry %llu.",
+                U(message_event_last_index(request)),
+                breaks(now, "MI") ? "acknowledge" : "commit or delete", U(now->index));
     else if (now->index > request->prev_index)
         out_add(now->out, " The message carries the leader's entry %llu.", U(now->index));
 }
