@@ -147,7 +147,7 @@ static const struct fault_row {
     void (*change)(struct model *model);
     const char *keys, *shown[3];
 } fault_rows[] = {
-    { "a follower that lags under load says how far", lag_behind, "", { " behind: 56", "1000" } },
+    { "a follower that lags under load says how far", lag_behind, "", { " 56 behind", "1000" } },
     { "a conflict has its range of indexes", diverge, "", { " 901..944 conflict", "" } },
     { "the graphs name the dead peers that they omit",
       kill_leader,
@@ -184,7 +184,7 @@ static const struct fault_row {
     { "under load, the log is one band per term",
       lag_at_full_speed,
       "",
-      { " behind: 56", " term 4  " } },
+      { " 56 behind", " term 4  " } },
     { "the sliders say which links the keys change",
       delay_one_link,
       "\xfa",

@@ -267,7 +267,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { " 26       27       28       29       30 ", "peer 1 ends at 2, 28 behind " } },
+      { " 26       27       28       29       30 ", "peer 1 ends at 2, 28 behind commit " } },
     { "earlier terms leave most room to the newest",
       load_after_many_terms,
       120,

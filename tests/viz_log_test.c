@@ -314,7 +314,7 @@ static void bar_gets_shorter_with_the_lag(void **state)
     state_derive(&model->cluster);
     char *frame = frame_text(model, view, 160, 40);
     /* 32 columns are left of the note; the bands lack 23/900 and 287/900 of them */
-    assert_int_equal(bar_end(frame, "behind: 23") - bar_end(frame, "behind: 287"), 10);
+    assert_int_equal(bar_end(frame, "23 behind") - bar_end(frame, "287 behind"), 10);
     assert_non_null(strstr(frame, "[+n] awaiting commit"));
     free(frame);
     free(view);

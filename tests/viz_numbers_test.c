@@ -263,8 +263,8 @@ static void advice_is_stable_while_a_link_is_faulty(void **state)
                                                   .delay_min_ns = 100 * NS_PER_MS,
                                                   .delay_max_ns = 200 * NS_PER_MS };
     assert_false(numbers_advice(&numbers, &cluster, first, sizeof(first)));
-    assert_string_equal(
-        first, "200 ms delay on link 1 > 2; timeouts should be 10 round trips: 2000 ms, not 1500");
+    assert_string_equal(first, "200 ms delay on link 1 > 2; the election timeout (--preset) should "
+                               "be 10 round trips: 2000 ms, not 1500");
     for (uint64_t i = 0; i < 100; i++) {
         send(1000 + i, TRACE_RECEIVED, 900);
         assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
@@ -329,7 +329,8 @@ static void effect_of_a_link_fault_is_measured(void **state)
     run_load(0, 4000, 20, 10);
     change_links(4000, "drop 40% on all");
     run_load(4000, 8001, 250, 200);
-    assert_effect("since drop 40% on all:", "commits 50/s -> 4/s, p99 10 ms -> 200 ms", true);
+    assert_effect(
+        "since drop 40% on all:", "commits 50/s -> 4/s, p99 commit latency 10 ms -> 200 ms", true);
     assert_int_equal(latencies_percentile(&numbers.commit, 50), 200000);
 }
 
@@ -389,7 +390,7 @@ static void faults_in_quick_succession_share_one_comparison(void **state)
     change_links(7000, "delay 200ms on leader");
     run_load(7000, 12000, 500, 400);
     assert_effect("since drop 30% and delay 200ms on leader:",
-                  "commits 100/s -> 2/s, p99 5.0 ms -> 400 ms", true);
+                  "commits 100/s -> 2/s, p99 commit latency 5.0 ms -> 400 ms", true);
     change_links(12000, "dup 5% on 2");
     change_links(12000, "dup 9% on 3");
     run_load(12000, 16000, 500, 400);
@@ -397,7 +398,8 @@ static void faults_in_quick_succession_share_one_comparison(void **state)
                         "since drop 30%, delay 200ms on leader, 1 more and dup 9% on 3:");
     change_links(16000, "heal");
     run_load(16000, 20000, 10, 5);
-    assert_effect("since heal:", "commits 2/s -> 100/s, p99 400 ms -> 5.0 ms", false);
+    assert_effect("since heal:", "commits 2/s -> 100/s, p99 commit latency 400 ms -> 5.0 ms",
+                  false);
     change_links(20000, "dup 5% on 2");
     run_load(20000, 32000, 10, 5);
     assert_string_equal(numbers_effect(&numbers, 0).cause, "since dup 5% on 2:");

@@ -481,7 +481,7 @@ static bool out_comparison(struct out *out, const struct numbers *numbers, uint6
         out_add(out, "commits %llu/s -> %llu/s", U(before->commits_per_s), U(rate));
     if (is_rarer && rate == 0 && numbers->proposals > 0) out_add(out, ", clients wait for answers");
     if (is_slower || (p99_us > 0 && far_exceeds(before->p99_us, p99_us, NOISE_US))) {
-        out_add(next_item(out), "p99 ");
+        out_add(next_item(out), "p99 commit latency ");
         out_us(out, before->p99_us);
         out_add(out, " -> ");
         out_us(out, p99_us);
@@ -571,8 +571,8 @@ static bool describe_timing(struct out *out, const struct numbers *numbers,
     } else out_add(out, "messages take %.1f ms (p99)", one_way_ms);
     if (is_safe) out_add(out, ", timeouts start at %.0f ms", timeout_ms);
     else
-        out_add(out, "; timeouts should be %d %s: %.0f ms, not %.0f", SAFE_FACTOR,
-                is_disk ? "writes" : "round trips", needed_ms, timeout_ms);
+        out_add(out, "; the election timeout (--preset) should be %d %s: %.0f ms, not %.0f",
+                SAFE_FACTOR, is_disk ? "writes" : "round trips", needed_ms, timeout_ms);
     return is_safe;
 }
 

@@ -323,15 +323,24 @@ static void paint_bands(const struct area *area, int y, const struct grid *grid,
              text_short(tail, count));
 }
 
+/* Write " 19 behind commit". Omit the baseline if the text needs more than `room` columns. */
+static int describe_missing(uint64_t missing, int room, char text[48])
+{
+    char count[32];
+    int length = snprintf(text, 48, " %s behind commit", text_short(missing, count));
+    return length <= room ? length : snprintf(text, 48, " %s behind", count);
+}
+
 /* Draw a note from column x to the end of the row. If there is room, add how many committed entries
  * the peer lacks. */
 static void put_note(const struct area *area, int y, int x, const char *note, uint64_t missing)
 {
-    char text[48], count[32];
-    int length = snprintf(text, sizeof(text), ", %s behind", text_short(missing, count));
+    char text[48];
     put_fill(area, y, x, area->columns - x, INK_PLAIN, L' ');
     x = put_text(area, y, x, missing > 0 ? INK_WARN : INK_PLAIN, "%s", note);
-    if (missing > 0 && x + length < area->columns) put_text(area, y, x, INK_WARN, "%s", text);
+    int room = area->columns - x - 2;
+    if (missing > 0 && describe_missing(missing, room, text) <= room)
+        put_text(area, y, x, INK_WARN, ",%s", text);
 }
 
 /* Say how far a peer is behind, at the end of its row. Under load, the text may cover cells. */
@@ -342,12 +351,15 @@ static void paint_lag(const struct area *area, int y, const struct grid *grid,
     uint64_t lag = lag_of(model, id), last_index = model->cluster.peer[id].page.last_index;
     if (lag == 0 || grid->count == 0 || strip_is_active(view)) return;
     uint64_t behind = state_behind(&model->cluster, id);
-    int width = snprintf(text, sizeof(text), " %s: %s", behind > 0 ? "behind" : "disk lag",
-                         text_short(behind > 0 ? behind : lag, count));
-    int x = MAX_OF(grid->slot[0].x + grid->slot[0].width - grid->gap - width, 0), free_x = 0;
+    int free_x = 0;
     for (uint32_t i = grid->count; i > 0; i--)
         if (grid->slot[i - 1].first <= last_index)
             free_x = grid->slot[i - 1].x + grid->slot[i - 1].width - grid->gap;
+    int room =
+        area->columns - (grid->has_bands ? grid->slot[0].x + (int)strlen(" term 10 ") : free_x);
+    int width = behind > 0 ? describe_missing(behind, room, text)
+                           : snprintf(text, sizeof(text), " disk lag: %s", text_short(lag, count));
+    int x = MAX_OF(grid->slot[0].x + grid->slot[0].width - grid->gap - width, 0);
     if (grid->has_bands) { /* the note follows the newest band, or covers it if the row is short */
         x = grid->slot[0].x - 1;
         if (last_index >= grid->slot[0].first)

@@ -214,7 +214,8 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     struct area graphs = area_part(area, 0, 1, MAX_OF(rows, GRAPH_MIN_ROWS), area->columns - 1);
     struct area hidden = area_part(area, 0, 0, 0, area->columns);
     int y = paint_graphs(&graphs, model, view);
-    int spare = area->rows - paint_effect(&hidden, y, &effect) - 1 - (is_small ? 0 : TABLE_ROWS);
+    int end = put_wrapped(&hidden, paint_effect(&hidden, y, &effect), INK_QUIET, advice);
+    int spare = area->rows - end - (is_small ? 0 : TABLE_ROWS);
     y += spare > 1;
     if (is_small && spare > 0) paint_latency(area, y++, model);
     y = paint_effect(area, y, &effect);
