@@ -88,9 +88,16 @@ static void lose_replies(struct model *model)
 static void repair_often(struct model *model)
 {
     for (uint64_t i = 0; i < 12; i++) {
-        struct trace_event event = {
-            3 * NS_PER_S + i, TRACE_APPEND_REJECTED_SHORT, 5, 2, 0, 4, i + 1, i, 0, 0
-        };
+        struct trace_event event = { 3 * NS_PER_S + i * 100 * NS_PER_MS,
+                                     TRACE_APPEND_REJECTED_SHORT,
+                                     5,
+                                     2,
+                                     0,
+                                     4,
+                                     i + 1,
+                                     i,
+                                     0,
+                                     0 };
         model_event(model, &event, &model->cluster, i);
     }
 }
@@ -211,7 +218,7 @@ static const struct fault_row {
     { "the events count recurring repairs",
       repair_often,
       "\xf2",
-      { " 5 needs 12 log repairs", "" } },
+      { " 5 needs 12 log repairs in 1.1 s", "" } },
     { "the first line names a slow disk", slow_down_disk, "", { "Peer 4 has a slow disk.", "" } },
     { "link details keep all counters and the slowest messages",
       spread_latencies,

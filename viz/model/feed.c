@@ -306,6 +306,7 @@ static bool fold_repair(struct feed *feed, const struct trace_event *event)
                                            .peers = peer_bit(follower),
                                            .others = peer_bit(event->other),
                                            .count = 1,
+                                           .first_ns = MIN_OF(last.first_ns, event->time_ns),
                                            .repairs = MAX_OF(last.repairs, 1) + 1 });
     return true;
 }

@@ -26,7 +26,7 @@ struct feed_line {
     /* the other peers that these events mention, such as the senders of vote requests */
     peer_set others;
     uint64_t count;                 /* number of events in this line */
-    uint64_t first_ns, first_index; /* for routine events: the oldest time and the lowest index */
+    uint64_t first_ns, first_index; /* the oldest time, and the lowest index of routine events */
     bool has_variations; /* the events differ in their numbers, which only `event` has kept */
     /* a plan step that injected or cleared a fault; `others` are the affected peers */
     bool is_fault_step;
