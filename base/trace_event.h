@@ -82,7 +82,7 @@ enum topic topic_find(const char *name);
     X(APPEND_REJECTED_TERM, APPEND,                                                                \
       "rejects append request from {other}: stale term {a}, current term is {term}")               \
     X(APPEND_REJECTED_SHORT, APPEND,                                                               \
-      "rejects append request from {other}: lacks entry {a}, because its log ends at {b}")         \
+      "rejects append request from {other}: lacks entry {a}, because its own log ends at {b}")     \
     X(APPEND_REJECTED_PREV, APPEND,                                                                \
       "rejects append request from {other}: entry {a} has term {c}, not {b}")                      \
     X(BACKED_OFF, APPEND, "moves next index for {other} back from {a} to {b}")                     \

@@ -490,8 +490,9 @@ static void replay_earlier_blocks(const struct recording *recording, uint32_t be
             if (!trace_is_message(event->kind)) apply_event(&model->cluster, event, 0);
             model_detect_split_vote(model, event, &model->cluster);
             numbers_event(&model->numbers, event, &model->cluster);
-            if (space_time_is_rare(event))
-                space_time_event(&model->space_time, &model->cluster, event, block->first + i);
+            if (!space_time_is_rare(event)) continue;
+            state_derive(&model->cluster); /* a row marks the stale leaders */
+            space_time_event(&model->space_time, &model->cluster, event, block->first + i);
         }
     }
 }

@@ -31,7 +31,7 @@ struct space_time {
     uint64_t rows; /* number of rows so far; the newest one is row[(rows - 1) % SPACE_TIME_ROWS] */
     struct space_time_row row[SPACE_TIME_ROWS];
     /* Rows that are too old for `row` move here, unless they only show replication or a load.
-     * They are sorted from old to new. Rows that can recur under load get only a part of the room. */
+     * The oldest comes first. Rows that can recur under load get only a part of the room. */
     uint64_t kept_rows, kept_recurring;
     /* the time of the last client row that left `row`, and how many came in quick succession */
     uint64_t client_ns, burst;
@@ -59,9 +59,9 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
  * age SPACE_TIME_ROWS on, rows that only show replication are missing. */
 const struct space_time_row *space_time_row_at(const struct space_time *diagram, uint64_t age);
 /* If the row at `age` shows a message that arrived or was lost promptly, return the age of the row
- * that sent it. Return 0 if the moment of sending matters: the message was delayed or overtaken, one
- * of its peers changed its role in the meantime, or it is a vote request. A candidate asks all peers
- * in parallel [R §5.2], which the arrivals alone would hide. */
+ * that sent it. Return 0 if the moment of sending matters: the message was delayed or overtaken, or
+ * one of its peers changed its role in the meantime. It always matters for vote requests, because
+ * their arrivals alone would hide that a candidate sends them in parallel [R §5.2]. */
 uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age);
 /* Find up to `count` of the newest round trips: the arrival of entries, and of their
  * acknowledgment. Mark their rows in `is_chosen`, which is indexed by age. Return the age after the

@@ -29,7 +29,7 @@ static void out_delay(struct out *out, const struct link_rule *rule, int width)
     else out_add(out, "slow");
 }
 
-/* Return true if `text` fits in `width` columns. Several words need a wider gap to the next cell. */
+/* Return true if `text` fits in `width` columns. Several words need a wider gap after them. */
 static bool fits_cell(const char *text, int width)
 {
     return (int)strlen(text) + (strchr(text, ' ') != NULL) <= width;

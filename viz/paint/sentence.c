@@ -168,9 +168,8 @@ static void put_split_vote(struct out *out, uint64_t term, uint32_t peers)
 static void put_repairs(struct out *out, const struct feed_line *line)
 {
     out->length = 0;
-    out_add(out, "needs %u log repairs in %.1f s: leader %u resends the missing entries",
-            line->repairs, (double)(line->event.time_ns - line->first_ns) / NS_PER_S,
-            line->event.other);
+    out_add(out, "needs %u log repairs in %.1f s: leader %u resends entries", line->repairs,
+            (double)(line->event.time_ns - line->first_ns) / NS_PER_S, line->event.other);
 }
 
 bool sentence_is_proof(const struct feed_line *line, const struct model *model)
