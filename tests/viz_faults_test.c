@@ -88,9 +88,16 @@ static void lose_replies(struct model *model)
 static void repair_often(struct model *model)
 {
     for (uint64_t i = 0; i < 12; i++) {
-        struct trace_event event = {
-            3 * NS_PER_S + i, TRACE_APPEND_REJECTED_SHORT, 5, 2, 0, 4, i + 1, i, 0, 0
-        };
+        struct trace_event event = { 3 * NS_PER_S + i * 100 * NS_PER_MS,
+                                     TRACE_APPEND_REJECTED_SHORT,
+                                     5,
+                                     2,
+                                     0,
+                                     4,
+                                     i + 1,
+                                     i,
+                                     0,
+                                     0 };
         model_event(model, &event, &model->cluster, i);
     }
 }
@@ -147,7 +154,7 @@ static const struct fault_row {
     void (*change)(struct model *model);
     const char *keys, *shown[3];
 } fault_rows[] = {
-    { "a follower that lags under load says how far", lag_behind, "", { " behind: 56", "1000" } },
+    { "a follower that lags under load says how far", lag_behind, "", { " 56 behind", "1000" } },
     { "a conflict has its range of indexes", diverge, "", { " 901..944 conflict", "" } },
     { "the graphs name the dead peers that they omit",
       kill_leader,
@@ -164,7 +171,7 @@ static const struct fault_row {
     { "the lanes explain their words",
       lose_replies,
       "\xf7z",
-      { "vote? asks for a vote", "ack confirms them" } },
+      { "vote? = RequestVote", "append, heartbeat, probe = AppendEntries", "ack = success" } },
     { "the peer pane sorts its keys", add_keys, "1\xf6jjj", { "3  k1=c  k2=a  k10=b", "" } },
     { "a dead leader has lost its volatile state",
       kill_leader,
@@ -184,7 +191,7 @@ static const struct fault_row {
     { "under load, the log is one band per term",
       lag_at_full_speed,
       "",
-      { " behind: 56", " term 4  " } },
+      { " 56 behind", " term 4  " } },
     { "the sliders say which links the keys change",
       delay_one_link,
       "\xfa",
@@ -211,7 +218,7 @@ static const struct fault_row {
     { "the events count recurring repairs",
       repair_often,
       "\xf2",
-      { " 5 needs 12 log repairs", "" } },
+      { " 5 needs 12 log repairs in 1.1 s", "" } },
     { "the first line names a slow disk", slow_down_disk, "", { "Peer 4 has a slow disk.", "" } },
     { "link details keep all counters and the slowest messages",
       spread_latencies,
@@ -345,6 +352,31 @@ static void numbers_add_up_the_counters_of_links_and_clients(void **state)
     free(model);
 }
 
+static void shared_faults_are_stated_once(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    for (uint32_t from = 1; from <= 5; from++)
+        for (uint32_t to = 1; to <= 5; to++)
+            model->cluster.link[from][to].rule =
+                (struct link_rule){ 10 * NS_PER_MS, 80 * NS_PER_MS, .loss_ppm = PPM / 4 };
+    model->cluster.link[1][2].rule.dup_ppm = PPM / 10;
+    state_derive(&model->cluster);
+    for (int i = 0; i < 2; i++) {
+        type_keys(view, model, i == 0 ? "1\xf4z" : "\xf6");
+        char *text = frame_text(model, view, 160, 50);
+        const char *shared = strstr(text, ": drop 25% delay 10ms..80ms");
+        assert_non_null(shared);
+        assert_ptr_equal(strstr(text, "drop 25%"), shared + 2);
+        assert_null(strstr(shared + 3, "drop 25%"));
+        assert_non_null(strstr(text, "  dup 10%"));
+        free(text);
+    }
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     GROUP_ROWS(fault_rows, name, fault_is_shown_at_every_size);
@@ -354,6 +386,7 @@ int main(void)
     GROUP_TEST(numbers_name_the_longest_election);
     GROUP_TEST(header_shows_no_rate_while_the_clock_is_stopped);
     GROUP_TEST(numbers_add_up_the_counters_of_links_and_clients);
+    GROUP_TEST(shared_faults_are_stated_once);
     frames_open();
     int failed = group_run("faults");
     frames_close();

@@ -109,6 +109,12 @@ static void paint_lanes(const struct area *area, int y, const struct model *mode
 {
     struct lane_cell cells[LANE_CELLS_MAX];
     space_time_cells(row, model->cluster.peers, lanes->width, ink, cells);
+    struct message_event message;
+    if (row->event.kind == TRACE_RECEIVED && message_event_decode(&row->event, &message) &&
+        message.kind == MESSAGE_VOTE_REQUEST && message.from <= model->cluster.peers)
+        /* an earlier row has the mark for "sent" */
+        cells[lane_column(message.from, lanes->width)] =
+            lane_cell((enum lane)row->lanes[message.from]);
     int columns = (int)lanes->count * lanes->width, skip = (int)(lanes->first - 1) * lanes->width;
     for (int x = 0; x < columns; x++)
         if (cells[skip + x].glyph != GLYPH_COUNT)
@@ -379,9 +385,9 @@ static void paint_role_legend(const struct area *area, int y)
 static struct area paint_glossary(const struct area *area, const struct model *model,
                                   const struct view *view)
 {
-    static const char *const words[][2] = { { "vote?", "asks for a vote" },
-                                            { "append", "carries log entries" },
-                                            { "ack", "confirms them" },
+    static const char *const words[][2] = { { "vote?", "= RequestVote" },
+                                            { "append, heartbeat, probe", "= AppendEntries" },
+                                            { "ack", "= success" },
                                             { "probe", "looks for the last matching entry" } };
     bool has_user_nodes = model_has_user_nodes(model); /* they name their own messages */
     bool has_proof = model->proof.count > 0;
@@ -393,6 +399,21 @@ static struct area paint_glossary(const struct area *area, const struct model *m
         x = put_text(area, y, x, INK_QUIET, "%s", words[i][1]) + 3;
     }
     return area_part(area, 0, 0, area->rows - 1, area->columns);
+}
+
+/* Say how far back the filter has searched, and which keys go further. */
+static void paint_no_match(const struct area *area, const struct space_time *diagram)
+{
+    char time[32];
+    uint64_t recent = MIN_OF(diagram->rows, (uint64_t)SPACE_TIME_ROWS);
+    put_text(area, 1, 1, INK_QUIET, "no event since %s matches the filter; Esc clears it",
+             text_time(space_time_row_at(diagram, recent - 1)->first_ns, time));
+    if (diagram->rows == recent) return;
+    const struct space_time_row *oldest =
+        space_time_row_at(diagram, recent + diagram->kept_rows - 1);
+    put_text(area, 2, 1, INK_QUIET, "no election or fault since %s matches it either",
+             text_time(oldest->first_ns, time));
+    put_text(area, 3, 1, INK_QUIET, "to search earlier, go back with < (election) or { (fault)");
 }
 
 void paint_space_time(const struct area *pane, const struct model *model, const struct view *view)
@@ -424,10 +445,11 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
                  : shown.is_sample ? " the latest entries and acks; f shows all events "
                                    : " routine events are hidden above this line; f shows all ");
     }
-    if (shown.count == 0)
+    if (shown.count == 0 && model->space_time.rows > 0 && view->filter[0] != L'\0')
+        paint_no_match(area, &model->space_time);
+    else if (shown.count == 0)
         put_text(area, 1, 1, INK_QUIET, "%s",
                  model->space_time.rows == 0 ? "nothing has happened yet"
-                 : view->filter[0] != L'\0'  ? "no recent event matches the filter; Esc clears it"
                  : view->hide_routine        ? "only routine events; press f to show them"
                                              : "only routine events; F7 shows them");
     else if (view->hide_routine && view->filter[0] == L'\0' &&
