@@ -204,6 +204,10 @@ static uint64_t prepare_next_poll(struct running_lesson *lesson, uint64_t plan_n
 static err_t execute(void *state, const struct command *command, struct command_effect *effect)
 {
     struct running_lesson *lesson = state;
+    if (command->verb == VERB_STEP) { /* or else it could step to the previous event again */
+        let_peers_catch_up(lesson);
+        clock_stop_at(lesson_clock(lesson), real_now_ns(), 0);
+    }
     if (command->verb != VERB_RATE) return live_execute(&lesson->supervisor, command, effect);
     *effect = (struct command_effect){ 0 };
     lesson->plan_rate_ppm = command->rate_ppm;

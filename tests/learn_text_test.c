@@ -9,6 +9,7 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/scenes.h"
 #include "viz/input/keys.h"
+#include "viz/model/entries.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
 
@@ -65,6 +66,8 @@ static uint32_t check_part(const struct lesson_part *part)
     for (size_t i = 0; i < plan.count; i++) {
         if (plan.steps[i].kind != STEP_SAY) continue;
         add_page(view, model, plan.steps[i].value);
+        if (strip_answered(view) != NULL && !shows(model, view, "? Answer: "))
+            fail_msg("the question is too long to repeat: %s", strip_answered(view)->page.text);
         predictions += check_page(model, view);
     }
     assert_true(model->lesson.page >= 3);
@@ -93,14 +96,14 @@ static void next_page_reveals_the_answer(void **state)
     UNUSED(state);
     static const struct {
         const char *keys, *choices, *answer;
-    } rows[] = { { "", "○ one   ○ two", "\n Answer: two." },
+    } rows[] = { { "", "○ one   ○ two", "\n How many? Answer: two." },
                  { "a", "● one   ○ two", "Not quite.  Answer: two. You chose: one." },
                  { "aa", "○ one   ● two", "Right!  Answer: two." },
                  { "baaa", "● one   ○ two", "Not quite.  Answer: two." } };
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
-        add_page(view, model, "How many? | one | *two");
+        add_page(view, model, "Look. How `many`? | one | *two");
         type_keys(view, model, rows[i].keys);
         assert_true(shows(model, view, rows[i].choices));
         strip_forward(view, model);
@@ -251,6 +254,62 @@ static void name_stays_in_one_row(void **state)
     }
 }
 
+/* The leader has no noop, as in lesson 4. All peers have its entry, and two have replied. */
+static void leader_counts_replies_instead_of_votes_after_a_command(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    for (uint32_t id = 1; id <= 5; id++) {
+        struct status_page *page = &model->cluster.peer[id].page;
+        *page =
+            (struct status_page){ .term = 1, .first_index = 1, .last_index = 1, .last_term = 1 };
+        page->term_runs[page->term_run_count++] = (struct term_run){ 1, 1 };
+    }
+    struct status_page *leader = &model->cluster.peer[1].page;
+    leader->role = LEADER;
+    leader->votes = peers_up_to(5);
+    leader->timer_started_ns = model->cluster.time_ns;
+    leader->followers[2].match_index = leader->followers[5].match_index = 1;
+    model->cluster.clock.rate_ppm = 0;
+    model->lesson.pane = PANE_CLUSTER;
+    model->texts = calloc(1, sizeof(*model->texts));
+    entries_add(model->texts, 1, &(struct preview_entry){ .index = 1, .term = 1, .text = "pear" });
+    struct view *view = new_view(model, false);
+    add_page(view, model, "Look.");
+    state_derive(&model->cluster);
+    for (int i = 0; i < 3; i++) {
+        view->big_type = i == 2;
+        char *frame = frame_text(model, view, i > 0 ? 120 : COLUMNS, i > 0 ? 40 : ROWS);
+        assert_non_null(strstr(frame, " 3 of 5 ok"));
+        assert_null(strstr(frame, "●"));
+        free(frame);
+    }
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
+static void lesson_offers_to_heal_only_faults_that_the_reader_controls(void **state)
+{
+    UNUSED(state);
+    for (int i = 0; i < 4; i++) {
+        bool is_cut = i % 2 == 1, is_over = i >= 2;
+        struct model *model = scene_steady();
+        struct view *view = new_view(model, false);
+        model->lesson.pane = PANE_CLUSTER;
+        model->cluster.link[1][3].rule.cut = is_cut;
+        state_derive(&model->cluster);
+        add_page(view, model, "Look.");
+        if (is_over) view->strip.lesson.state = LESSON_OVER;
+        char *wide = frame_text(model, view, 120, 40);
+        assert_int_equal(strstr(wide, "H heal") != NULL, is_cut && is_over);
+        assert_int_equal(shows(model, view, "H heal"), is_cut && is_over);
+        free(wide);
+        free(view);
+        free(model);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -264,6 +323,8 @@ int main(void)
         cmocka_unit_test(only_the_opening_page_offers_the_other_lessons),
         cmocka_unit_test(citation_stays_in_one_row),
         cmocka_unit_test(name_stays_in_one_row),
+        cmocka_unit_test(leader_counts_replies_instead_of_votes_after_a_command),
+        cmocka_unit_test(lesson_offers_to_heal_only_faults_that_the_reader_controls),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

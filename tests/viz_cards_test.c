@@ -101,6 +101,8 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     find_in_frame(model, view, " 1 2 3 4 5   has 1 ");
     assert_int_equal(find_in_frame(model, view, "│ ━").y,
                      find_in_frame(model, view, "● ○ ○ ○ ○ 2 short").y + 1);
+    view->big_type = true;
+    find_in_frame(model, view, " has 1, 2 short");
     free(view);
     free(model);
 }
@@ -165,6 +167,8 @@ static void big_type_suggests_a_larger_font_on_wide_screens(void **state)
     view->columns = 120;
     type_keys(view, model, "bb");
     find_in_frame(model, view, "enlarge the font");
+    view->writes.write[0] = (struct write){ .line = "put a 1", .visible = true };
+    find_in_frame(model, view, " put a 1:"); /* the hint does not hide a write */
     keys_handle(view, model, true, KEY_RESIZE);
     assert_int_equal(view->message[0], 0);
     view->playback.explanation.count = 1; /* the hint would cover its text */

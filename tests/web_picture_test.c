@@ -68,7 +68,7 @@ static void explanation_draws_the_message_of_its_step(void **state)
                     "2,1,yes yes");
 }
 
-/* Lesson 4 has pages with empty logs, about the logs, with a partition and with an exercise. */
+/* Lesson 4 has pages with empty logs, with a count of replies, with a partition and with an exercise. */
 static void slides_keep_their_layout(void **state)
 {
     UNUSED(state);
@@ -80,6 +80,8 @@ static void slides_keep_their_layout(void **state)
     if (browser == NULL) skip();
     assert_int_equal(RUN("learn", "4", "--headless", "--html", sandbox_path("4.html")).code, 0);
     assert_page_has("4.html", "byId('number').textContent", "page 1 of 7");
+    assert_page_has("4.html#page=4", "document.querySelector('.ring .leader').textContent",
+                    "1leaderterm 13 of 5 ok");
     assert_page_has("4.html", count_layouts, "1");
     browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
     char *count = browser_evaluate(browser, count_layouts);
@@ -120,11 +122,10 @@ static void answer_has_its_context_and_the_deleted_entries(void **state)
     UNUSED(state);
     if (browser == NULL) skip();
     assert_int_equal(RUN("learn", "6", "--headless", "--html", sandbox_path("6.html")).code, 0);
-    assert_page_has(
-        "6.html#page=4",
-        "byId('question').innerText + ' ' + "
-        "document.querySelector('.deleted').textContent",
-        "When the links heal, what happens to peer 1's two entries? deleted[t1]x=2[t1]x=3");
+    assert_page_has("6.html#page=4",
+                    "byId('question').innerText + ' ' + "
+                    "document.querySelector('.deleted').textContent",
+                    "What happens to peer 1's two entries? deleted[t1]x=2[t1]x=3");
     assert_page_has("6.html#4", "byId('number').textContent", "page 4 of 5");
     assert_page_has("6.html#4",
                     "['#0', '#99', '#top', '#frame=99999', '#lesson=3'].every("
@@ -292,6 +293,17 @@ static void quiet_run_keeps_its_heartbeats_within_a_megabyte(void **state)
     assert_true(file.st_size < 1000 * 1000);
 }
 
+static void figure_7_has_a_color_for_each_term(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "7", "--headless", "--html", sandbox_path("7.html")).code, 0);
+    assert_page_has("7.html#page=2",
+                    "new Set([...document.querySelectorAll('#stage .entry > rect')]"
+                    ".map(cell => getComputedStyle(cell).fill)).size",
+                    "7");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -309,6 +321,7 @@ int main(void)
         cmocka_unit_test(lesson_about_elections_hides_the_logs),
         cmocka_unit_test(answer_has_its_context_and_the_deleted_entries),
         cmocka_unit_test(explanation_draws_the_message_of_its_step),
+        cmocka_unit_test(figure_7_has_a_color_for_each_term),
     };
     return cmocka_run_group_tests(tests, open_browser, close_browser);
 }

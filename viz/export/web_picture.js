@@ -51,7 +51,8 @@ function drawPeer(peer, id, [x, y], scale, isLesson) {
     [label(left, -17, "name start", `peer ${id}`), label(-left, -16, "term end", `${peer.term > 99 ? "t" : "term "}${peer.term}`),
       label(left, 2, peer.role.length > 13 ? "start long" : "start", peer.role)];
   return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${scale})` }, box(CARD.width, CARD.height, 10), ...words,
-    hasVotes ? label(left, 19, "start long", "votes") : "", hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer));
+    hasVotes ? label(left, 19, "start long", "votes") : peer.ok ? label(left, 20, "start", peer.ok) : "",
+    hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer));
 }
 
 const sideName = (group, count) => 2 * group.length > count ? "majority" : "minority";
@@ -164,7 +165,8 @@ function drawEntry(x, size, term, isCommitted, was, command) {
   const name = (size.isBare ? "" : size.column < 100 ? "t" : "term ") + term, text = isCommitted ? name : `[${name}]`;
   const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.45 * size.column / (name.length + 2));
   const isSmall = size.column < 60 || size.row < 50, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? (command ? 7 : 8) : 0);
-  return at(x, 0, `entry t${colorOf(size.colors, term)} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
+  const color = size.isBare && term === 7 ? 6 : colorOf(size.colors, term); /* Figure 7 needs a seventh color */
+  return at(x, 0, `entry t${color} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
     command ? label(0, was ? -1 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : size.isLarge ? "command large" : "command",
       fitCommand(command, Math.floor(size.column / (isSmall ? 8 : size.isLarge ? 12 : 9)))) : "",
     was ? drawOverwritten(17, size, was) : "");

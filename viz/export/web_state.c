@@ -113,18 +113,6 @@ static bool has_commands(const struct model *model, const struct view *view)
     return strip_watched_peer(view) == 0 && model->cluster.log_end <= COMMANDS_MAX;
 }
 
-/* Return true if a peer's log has a client's entry of its current term. Only the first entry of a
- * term can be a noop. */
-static bool has_client_entry(const struct model *model, uint32_t id)
-{
-    const struct status_page *page = &model->cluster.peer[id].page;
-    uint64_t term = 0;
-    if (page->last_term != page->term) return false;
-    if (page->last_index > 1) state_entry(&model->cluster, id, page->last_index - 1, &term);
-    const char *text = entries_text(model->texts, id, page->last_index, page->term);
-    return term == page->term || (text != NULL && strcmp(text, entry_kind_name(ENTRY_NOOP)) != 0);
-}
-
 static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
                          uint64_t first)
 {
@@ -149,8 +137,11 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
     if (peer->page.role != FOLLOWER && peer->page.votes != 0)
         json_object_set_new(json, "votes", votes_json(peer, cluster->peers));
-    if (peer->page.role == LEADER && has_client_entry(model, id))
+    if (peer->page.role == LEADER && entries_has_client_entry(model, id))
         json_object_set_new(json, "hasClientEntry", json_true());
+    uint32_t known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
+    if (known > 0)
+        json_object_set_new(json, "ok", json_sprintf("%u of %u ok", known, cluster->peers));
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (shows_only_logs(model, view)) add_details(json, model, id, first);

@@ -246,6 +246,33 @@ bool entries_has_noop(const struct model *model, uint64_t index)
     return false;
 }
 
+bool entries_has_client_entry(const struct model *model, uint32_t peer)
+{
+    const struct status_page *page = &model->cluster.peer[peer].page;
+    if (page->last_index == 0 || page->last_term != page->term) return false;
+    /* only the first entry of a term can be a noop */
+    if (page->last_index > 1 &&
+        state_term_at(&model->cluster, peer, page->last_index - 1) == page->term)
+        return true;
+    const char *text = entries_text(model->texts, peer, page->last_index, page->term);
+    return text != NULL && strcmp(text, entry_kind_name(ENTRY_NOOP)) != 0;
+}
+
+uint32_t entries_known_copies(const struct model *model, uint32_t leader)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    const struct status_page *page = &cluster->peer[leader].page;
+    uint32_t known = 0, copies = 0;
+    if (!cluster->peer[leader].process.alive || page->role != LEADER ||
+        !entries_has_client_entry(model, leader))
+        return 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        known += id == leader || page->followers[id].match_index >= page->last_index;
+        copies += state_term_at(cluster, id, page->last_index) == page->last_term;
+    }
+    return known < copies ? known : 0;
+}
+
 /* Compare two items by their keys, so that k2 comes before k10. */
 static int compare_items(const void *a, const void *b)
 {

@@ -43,6 +43,11 @@ const char *entries_text(const struct entry_texts *texts, uint32_t peer, uint64_
                          uint64_t term);
 /* Return true if a peer has a noop at an index. */
 bool entries_has_noop(const struct model *model, uint64_t index);
+/* Return true if a peer's log has a client's entry of its current term. */
+bool entries_has_client_entry(const struct model *model, uint32_t peer);
+/* Return how many peers a leader knows to have its newest client entry, including itself. Return 0
+ * if there is no such entry, or if the leader already knows about every copy. */
+uint32_t entries_known_copies(const struct model *model, uint32_t leader);
 
 /* Write the commands of the entries in a PROPOSED event: the writes, and then the reads as one
  * command, as in "put x 1, put y 2, get x x20". If there are too many writes or some commands are

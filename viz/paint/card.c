@@ -1,7 +1,9 @@
 /* viz/paint/card.c - draws a peer as a card: a header with its number and role, and below that its
  * term, its votes and its timer. With 256 colors, a card is filled. Otherwise it has an outline. */
+#include "viz/model/entries.h"
 #include "viz/model/summary.h"
 #include "viz/paint/diagram.h"
+#include "viz/view/lesson_strip.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -10,8 +12,9 @@
 enum { PADDING = 2 };                   /* columns between the text and each edge */
 enum { TALL_ROWS = 7 };                 /* such a card has room for more details */
 
-bool card_shows_votes(const struct cluster_state *cluster, const struct view *view, uint32_t id)
+bool card_shows_votes(const struct model *model, const struct view *view, uint32_t id)
 {
+    const struct cluster_state *cluster = &model->cluster;
     const struct model_peer *peer = &cluster->peer[id];
     /* users' nodes do not report their votes */
     if (!peer->process.alive || peer->process.paused || peer->page.votes == 0) return false;
@@ -20,8 +23,7 @@ bool card_shows_votes(const struct cluster_state *cluster, const struct view *vi
     /* a leader last started its timer when it became a candidate */
     uint64_t age_ns = cluster->time_ns - MIN_OF(peer->page.timer_started_ns, cluster->time_ns);
     /* after the noop, the votes would be mistaken for acknowledgments of a command */
-    bool has_command = peer->page.last_index > 1 &&
-                       state_term_at(cluster, id, peer->page.last_index - 1) == peer->page.term;
+    bool has_command = entries_has_client_entry(model, id);
     return age_ns < VOTES_VISIBLE_NS && !has_command && !summary_is_stale_leader(cluster, id);
 }
 
@@ -198,10 +200,26 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     return has_two_rows || width <= body->columns;
 }
 
+/* In a lesson, count the replies that a leader has received for its last entry, while others are
+ * still missing. Return false if there is no such count. */
+static bool paint_replies(const struct card *card, const struct area *body, int y, int x)
+{
+    uint32_t known = entries_known_copies(card->model, card->id);
+    if (known == 0 || !card->is_still || !strip_is_active(card->view)) return false;
+    put_if_fits(body, y, x, INK_STRONG, "%u of %u ok", known, card->model->cluster.peers);
+    return true;
+}
+
 /* Return the distance between the vote symbols in `width` columns. */
 static int vote_pitch(const struct card *card, int width)
 {
     return 2 * (int)card->model->cluster.peers - 1 <= width ? 2 : 1;
+}
+
+/* Return true if a text of `length` fits after the vote symbols in `width` columns. */
+static bool has_room_after_votes(const struct card *card, int width, int length)
+{
+    return vote_pitch(card, width) * ((int)card->model->cluster.peers - 1) + 1 + length < width;
 }
 
 /* Draw the votes from column x. If there is room, say how many are missing, or that they sufficed.
@@ -213,14 +231,14 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     const struct model_peer *peer = &cluster->peer[card->id];
     int peers = (int)cluster->peers, width = body->columns - x, pitch = vote_pitch(card, width);
     /* if the symbols don't fit, only a candidate gets a count instead */
-    if (!card_shows_votes(cluster, card->view, card->id) ||
+    if (!card_shows_votes(card->model, card->view, card->id) ||
         (peers > width && peer->page.role == LEADER))
         return false;
     put_votes(body, y, x, width, card->model, card->id, pitch);
     uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
     int length = votes < needed ? snprintf(count, sizeof(count), "%u short", needed - votes)
                                 : snprintf(count, sizeof(count), "elected");
-    if (pitch * (peers - 1) + 1 + length < width)
+    if (has_room_after_votes(card, width, length))
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
     return true;
 }
@@ -269,7 +287,7 @@ static void paint_small_body(const struct card *card, const struct area *body)
         return;
     }
     bool has_votes = x < body->columns && paint_votes(card, body, 1, x);
-    if (!has_votes) paint_timer(card, body, 1, x);
+    if (!has_votes && !paint_replies(card, body, 1, x)) paint_timer(card, body, 1, x);
     if (paint_label(card, body, 2) || (has_votes && paint_last_timer(card, body))) return;
     paint_commit_index(card, body, 2, 0);
 }
@@ -285,7 +303,7 @@ static void paint_body(const struct card *card, const struct area *body)
     bool has_commit = paint_commit_index(card, body, term_row, x);
     bool has_votes = paint_votes(card, body, votes_row, 0);
     bool has_timer = paint_timer(card, body, main_row, 0);
-    bool is_full = has_timer || has_votes ||
+    bool is_full = has_timer || has_votes || paint_replies(card, body, main_row, 0) ||
                    paint_replicas(card, body, main_row, has_commit && card->label[0] == '\0');
     if (body->rows >= TALL_ROWS && role != CANDIDATE) paint_log_length(card, body, term_row + 1);
     else if (!is_full) paint_log_length(card, body, main_row);
@@ -328,6 +346,16 @@ static void paint_big_role(const struct card *card, const struct area *body)
     put_text(&row, 0, PADDING - 1, ink, " %s ", role);
 }
 
+/* Count a candidate's votes in row y, unless paint_votes has room to say how many are missing. */
+static void paint_vote_count(const struct card *card, const struct area *body, int y)
+{
+    const struct model_peer *peer = &card->model->cluster.peer[card->id];
+    uint32_t votes = peer_count(state_votes(peer)), needed = card->model->cluster.peers / 2 + 1;
+    struct area row = area_part(body, y, -1, 1, body->columns + 1 + PADDING);
+    if (votes < needed && !has_room_after_votes(card, body->columns, (int)strlen("1 short")))
+        put_if_fits(&row, 0, 0, INK_PLAIN, " has %u, %u short", votes, needed - votes);
+}
+
 /* Draw the role, the term, the votes or the label, and the timer. Each has the same row on all
  * cards. If a card has both votes and a label, the label takes a free row. */
 static void paint_big_body(const struct card *card, const struct area *body)
@@ -339,7 +367,9 @@ static void paint_big_body(const struct card *card, const struct area *body)
     paint_big_term(card, body, 1, details - 1);
     bool has_votes = paint_votes(card, body, details, 0);
     bool has_label = paint_label(card, body, details + 2 * has_votes);
+    if (has_votes && !has_label) paint_vote_count(card, body, details + 2);
     if (paint_timer(card, body, details + 1, 0) || has_votes) return;
+    paint_replies(card, body, details + 1 + has_label, 0);
     if (peer->process.alive) paint_commit_index(card, body, details + has_label, 0);
     else paint_log_length(card, body, details + has_label);
 }

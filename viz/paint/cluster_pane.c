@@ -102,14 +102,15 @@ static void join_wires_to_boxes(const struct diagram *diagram)
 
 /* Explain the votes that candidates and leaders show, from column `x` of the last row. Return the
  * next column. */
-static int paint_vote_legend(const struct area *area, int x, const struct cluster_state *cluster,
+static int paint_vote_legend(const struct area *area, int x, const struct model *model,
                              const struct view *view)
 {
+    const struct cluster_state *cluster = &model->cluster;
     bool yes = false, no = false, open = false, is_running = false;
     int y = area->rows - 1;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct model_peer *peer = &cluster->peer[id];
-        if (!card_shows_votes(cluster, view, id)) continue;
+        if (!card_shows_votes(model, view, id)) continue;
         bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->peers;
         yes = true;
         is_running = is_running || peer->page.role == CANDIDATE;
@@ -192,7 +193,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     if (diagram_shows_focus(diagram) && !held)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
-    x = paint_vote_legend(area, x, &diagram->model->cluster, diagram->view);
+    x = paint_vote_legend(area, x, diagram->model, diagram->view);
     if (marks_changes(diagram)) x = put_symbol(area, y, x, INK_WARN, GLYPH_CHANGED, "changed");
     if (diagram->placement.card[1].rows > 1)
         put_symbol(area, y, x, INK_TIMER, GLYPH_TIMER, "election timer");

@@ -88,7 +88,7 @@ struct card {
 /* Draw a peer. A card of one row shows only the number and the role, and higher ones show more. */
 void card_paint(const struct card *card, const struct area *place);
 /* Return true if a peer is a candidate, or a leader that was elected a few seconds ago. */
-bool card_shows_votes(const struct cluster_state *cluster, const struct view *view, uint32_t id);
+bool card_shows_votes(const struct model *model, const struct view *view, uint32_t id);
 /* Return the rows of a card that the last step changed: bit 0 for the role, 1 for the term, and 2
  * for the timer, the votes or the commit index. */
 unsigned card_changed_rows(const struct model *model, uint32_t id);

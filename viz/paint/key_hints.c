@@ -91,6 +91,12 @@ static bool is_useful(enum verb verb, const struct cluster_state *cluster, peer_
     }
 }
 
+/* Return true if the faults belong to a lesson that is not over. Healing would interrupt it. */
+static bool lesson_owns_faults(const struct view *view)
+{
+    return strip_is_active(view) && view->strip.lesson.state != LESSON_OVER;
+}
+
 /* Add the key of a verb. The label says what the key acts on, unless that is the selected peer. */
 static void add_verb(struct key_bar *bar, enum verb verb)
 {
@@ -98,6 +104,7 @@ static void add_verb(struct key_bar *bar, enum verb verb)
     char shown[2] = { row->key, '\0' }, command[64];
     struct hit hit = { HIT_KEY, (unsigned char)row->key, 0 };
     if (!is_useful(verb, &bar->model->cluster, view_targets(bar->view))) return;
+    if (verb == VERB_HEAL && lesson_owns_faults(bar->view)) return;
     bool has_user_nodes = model_has_user_nodes(bar->model);
     /* Ringside cannot force a timeout on a user's node */
     if (verb == VERB_TIMEOUT_NOW && has_user_nodes) return;
@@ -177,10 +184,13 @@ static void add_common_keys(struct key_bar *bar, bool has_room)
     const struct cluster_state *cluster = &bar->model->cluster;
     add_keys(bar, "w");
     int x = bar->x;
-    bool needs_heal = !state_is_faultless(cluster) && bar->view->marked == 0;
+    bool needs_heal =
+        !state_is_faultless(cluster) && bar->view->marked == 0 && !lesson_owns_faults(bar->view);
     add_keys(bar, needs_heal && !has_room && !bar->is_listed['H'] ? "H" : "P");
     end_slot(bar, x, "P partition");
-    if (has_room) add_hint(bar, "H", verb_rows[VERB_HEAL].word, (struct hit){ HIT_KEY, 'H', 0 });
+    if (has_room && strip_is_active(bar->view)) add_keys(bar, "H");
+    else if (has_room)
+        add_hint(bar, "H", verb_rows[VERB_HEAL].word, (struct hit){ HIT_KEY, 'H', 0 });
     add_keys(bar, "v:");
     x = bar->x;
     add_view_key(bar, VIEW_CLOCK, cluster->clock.rate_ppm == 0 ? "run" : "freeze");

@@ -181,7 +181,8 @@ void paint_prompt(const struct layout *layout, const struct model *model, const 
     struct area hint = layout->bottom;
     hint.y--;
     if (view->prompt.open) paint_input(layout, model, view);
-    if (view->message[0] != L'\0' && (!view->prompt.open || view->message_is_error))
+    bool is_hidden = view->message_topic == ABOUT_FONT && has_writes(view); /* they matter more */
+    if (view->message[0] != L'\0' && !is_hidden && (!view->prompt.open || view->message_is_error))
         paint_message(&hint, view);
     else if (!view->prompt.open && layout->status.rows > 0) paint_writes(&layout->status, view);
     if (!view->prompt.open) paint_step_down_offer(&hint, model, view);

@@ -230,7 +230,7 @@ static void paint_state(const struct area *area, const struct model *model, cons
     put_text(area, 0, 15, ink_of_term(model, peer->page.term), "term %" PRIu64, peer->page.term);
     if (!peer->process.alive) return;
     if (peer->page.role != FOLLOWER && !peer->process.paused) {
-        if (card_shows_votes(&model->cluster, view, id)) {
+        if (card_shows_votes(model, view, id)) {
             x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
             x = put_voters(area, x, INK_BAD, "no:", state_rejections(peer));
         }
