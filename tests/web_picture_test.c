@@ -68,7 +68,7 @@ static void explanation_draws_the_message_of_its_step(void **state)
                     "2,1,yes yes");
 }
 
-/* Lesson 4 has pages with empty logs, with a count of replies, with a partition and with an exercise. */
+/* Lesson 4 has pages with empty logs, a count of replies, a partition and an exercise. */
 static void slides_keep_their_layout(void **state)
 {
     UNUSED(state);

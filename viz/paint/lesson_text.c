@@ -103,25 +103,25 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 }
 
 /* Copy the last sentence of a page, without its backquotes. */
-static void copy_question(char *question, const char *text)
+static void copy_last_sentence(char *sentence, const char *text)
 {
     for (const char *end; (end = strstr(text, ". ")) != NULL;) text = end + 2;
     for (; *text != '\0'; text++)
-        if (*text != '`') *question++ = *text;
-    *question = '\0';
+        if (*text != '`') *sentence++ = *text;
+    *sentence = '\0';
 }
 
-/* Reveal the answer to the previous page's question in the first row. Repeat the question if it fits. */
+/* Repeat the previous page's question in the first row if it fits, and reveal the answer. */
 static void paint_answer(const struct area *area, const struct view *view)
 {
     const struct strip_page *previous = strip_answered(view);
     const char *answer = previous->page.choices[previous->page.right_choice - 1];
-    char question[sizeof(previous->page.text)];
+    char sentence[sizeof(previous->page.text)];
     int x = margin_of(view, area->columns);
-    copy_question(question, previous->page.text);
-    if (x + (int)(strlen(question) + strlen(" Not quite.  Answer: .") + strlen(answer)) <
+    copy_last_sentence(sentence, previous->page.text);
+    if (x + (int)(strlen(sentence) + strlen(" Not quite.  Answer: .") + strlen(answer)) <
         area->columns)
-        x = put_text(area, 1, x, INK_QUIET, "%s ", question);
+        x = put_text(area, 1, x, INK_QUIET, "%s ", sentence);
     if (previous->choice == previous->page.right_choice)
         x = put_text(area, 1, x, INK_GOOD, "Right!") + 2;
     else if (previous->choice != 0) x = put_text(area, 1, x, INK_WARN, "Not quite.") + 2;

@@ -127,7 +127,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(TIMELINE_HERE, L'◆', L'^', "timeline: the current position")                                 \
     X(TIMELINE_TICK, L'╰', L'|', "timeline: a fault; { and } go to it")                            \
     X(TIMELINE_TICK_LEFT, L'╯', L'/', NULL)                                                        \
-    X(TIMELINE_BARE_TICK, L'╵', L'\'', NULL)                                                       \
+    X(TIMELINE_BARE_TICK, L'╵', L'\'', "timeline: a fault whose label does not fit")               \
     X(TIMELINE_ELECTION, L'◇', L'e', "graphs: an election started")                                \
     X(TIMELINE_KILL, L'†', L'x', "graphs: a peer was killed or died")                              \
     X(TIMELINE_PAUSE, L'‖', L'p', "graphs: a peer was paused")                                     \

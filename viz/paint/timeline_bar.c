@@ -235,7 +235,7 @@ static int put_faults(const struct area *area, const struct timeline_faults *fau
             put_glyph(area, 1, x, INK_QUIET, GLYPH_TIMELINE_TICK);
             return put_text(area, 1, x + TICK, INK_FAULT, "%s", label);
         }
-        if (x + 1 - width >= left) {
+        if (x - width >= left) { /* with no tick in between, two labels need a wider gap */
             put_text(area, 1, x + 1 - width, INK_FAULT, "%s", label);
             return put_glyph(area, 1, x, INK_QUIET, GLYPH_TIMELINE_TICK_LEFT);
         }
