@@ -386,7 +386,7 @@ static void refusal_of_a_newer_log_is_a_mistake(void **state)
         recording_add(recording, &events[i], events[i].time_ns);
     assert_true(election_explain(recording, &steps));
     assert_non_null(strstr(steps.step[1].text, "'s log is up to date"));
-    assert_non_null(strstr(steps.step[2].text, "it asks in term 5, but term 6"));
+    assert_non_null(strstr(steps.step[2].text, "3 asks in term 5, but term 6"));
     recording_free(recording);
 }
 

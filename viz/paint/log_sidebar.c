@@ -278,15 +278,28 @@ static int choose_pitch(const struct area *box, bool is_wide, bool has_commands,
     return pitch;
 }
 
+static bool shows_noop(const struct grid *grid, const struct model *model)
+{
+    for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++)
+        if (slot->first == slot->last && entries_has_noop(model, slot->last))
+            return grid->has_two_rows;
+    return false;
+}
+
+/* Explain the most important symbol in a narrow box, whose legend has only one row. */
+static void paint_short_legend(const struct area *row, const struct grid *grid,
+                               const struct model *model)
+{
+    if ((grid->seen & 1u << UNCOMMITTED) != 0)
+        put_text(row, 0, 0, INK_TITLE, "[ ] awaiting commit");
+    else if (shows_noop(grid, model)) put_if_fits(row, 0, 0, INK_TITLE, "noop: empty entry");
+}
+
 /* Draw the title. If there is room, say what a noop is at the right end of the upper edge. */
 static void paint_title(const struct area *box, bool is_wide, const struct grid *grid,
                         const struct model *model, const struct view *view)
 {
-    bool shows_noop = false;
-    for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++)
-        shows_noop =
-            shows_noop || (slot->first == slot->last && entries_has_noop(model, slot->last));
-    const char *note = wide_cell_noop_note(model, view, shows_noop && grid->has_two_rows);
+    const char *note = wide_cell_noop_note(model, view, shows_noop(grid, model));
     int x = box->columns - (int)strlen(note) - 4;
     bool has_note = note[0] != '\0' && x > (int)strlen("- log  term, command");
     bool is_long = is_wide && !has_note;
@@ -339,6 +352,6 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
         paint_values(&inside, y, model);
         paint_edge_legend(box, &grid);
     } else if (legend.rows > 1 || !grid.has_two_rows) grid_paint_legend(&legend, &grid);
-    else if ((grid.seen & 1u << UNCOMMITTED) != 0 && y > pitch * (int)cluster->peers - (pitch > 2))
-        put_text(&legend, 0, 0, INK_TITLE, "[ ] awaiting commit");
+    else if (y > pitch * (int)cluster->peers - (pitch > 2))
+        paint_short_legend(&legend, &grid, model);
 }
