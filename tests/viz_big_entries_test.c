@@ -261,20 +261,23 @@ static void isolated_peer_has_the_same_card_and_offers_heal(void **state)
     free(model);
 }
 
-static void narrow_log_defines_a_noop_once_all_entries_are_committed(void **state)
+static void narrow_log_explains_its_newest_entry(void **state)
 {
     UNUSED(state);
     struct model *model = scene_five_entries();
     struct view *view = new_view(model, false);
     entries_add(model->texts, 1, &(struct preview_entry){ .index = 6, .term = 5, .text = "noop" });
-    for (uint64_t commit = 5; commit <= 6; commit++) {
+    static const char *const legends[] = { "( ) not on disk", "[ ] awaiting commit",
+                                           "noop: empty entry" };
+    for (size_t i = 0; i < COUNT(legends); i++) {
         for (uint32_t id = 1; id <= 5; id++) {
             model->cluster.peer[id].page.last_index = 6;
-            model->cluster.peer[id].page.commit_index = commit;
+            model->cluster.peer[id].page.durable_index = 5 + (i >= 1);
+            model->cluster.peer[id].page.commit_index = 5 + (i >= 2);
         }
         state_derive(&model->cluster);
         char *frame = frame_text(model, view, 80, 24);
-        assert_non_null(strstr(frame, commit == 6 ? "noop: empty entry" : "[ ] awaiting commit"));
+        assert_non_null(strstr(frame, legends[i]));
         free(frame);
     }
     free(view);
@@ -365,7 +368,7 @@ int main(void)
         cmocka_unit_test(deleting_peer_has_its_old_log_without_newer_entries),
         cmocka_unit_test(isolated_peer_has_the_same_card_and_offers_heal),
         cmocka_unit_test(visible_noop_is_defined),
-        cmocka_unit_test(narrow_log_defines_a_noop_once_all_entries_are_committed),
+        cmocka_unit_test(narrow_log_explains_its_newest_entry),
         cmocka_unit_test(recording_says_if_leaders_append_no_noops),
         cmocka_unit_test(big_lesson_hides_empty_logs),
         cmocka_unit_test(big_type_omits_a_command_instead_of_cutting_it),

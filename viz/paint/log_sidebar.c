@@ -292,6 +292,7 @@ static void paint_short_legend(const struct area *row, const struct grid *grid,
 {
     if ((grid->seen & 1u << UNCOMMITTED) != 0)
         put_text(row, 0, 0, INK_TITLE, "[ ] awaiting commit");
+    else if ((grid->seen & 1u << VOLATILE) != 0) put_text(row, 0, 0, INK_TITLE, "( ) not on disk");
     else if (shows_noop(grid, model)) put_if_fits(row, 0, 0, INK_TITLE, "noop: empty entry");
 }
 
