@@ -1,4 +1,4 @@
-/* tests/scripts_test.c - the test scripts fail if no tests were run. */
+/* tests/scripts_test.c - the test scripts run their tests, and fail if there were none. */
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 
@@ -26,8 +26,17 @@ static void script_fails_if_nothing_was_tested(void **state)
     assert_int_not_equal(system(line), 0);
 }
 
+static void museum_explores_a_bug_in_the_core(void **state)
+{
+    UNUSED(state);
+    setenv("R", program_path(), 1);
+    assert_int_equal(
+        system("tests/museum.sh $R apply-all | grep -q '^apply-all  *CHECK, 4 events'"), 0);
+}
+
 int main(void)
 {
+    group_add_test(&(struct CMUnitTest)cmocka_unit_test(museum_explores_a_bug_in_the_core));
     for (size_t i = 0; i < COUNT(commands); i++)
         group_add_test(&(struct CMUnitTest){ commands[i], script_fails_if_nothing_was_tested,
                                              sandbox_setup, sandbox_teardown,
