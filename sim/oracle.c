@@ -253,10 +253,13 @@ static void check_vote(struct oracle *oracle, const struct frame *frame, uint32_
     if (votes->candidate[frame->term] != candidate)
         oracle_report(oracle, "V1", "peer %u votes for %u and for %u in term %llu", frame->from,
                       votes->candidate[frame->term], candidate, U(frame->term));
-    if (disk->term == frame->term && (disk->voted_for != candidate || disk->unsynced_vote))
-        oracle_report(oracle, "PR", "peer %u votes for %u in term %llu, but its disk has %s%s",
-                      frame->from, candidate, U(frame->term), describe_vote(disk->voted_for).text,
-                      disk->unsynced_vote ? ", not synced" : "");
+    if (disk->term != frame->term) return;
+    if (disk->voted_for != candidate)
+        oracle_report(oracle, "PR", "peer %u votes for %u in term %llu, but its disk has %s",
+                      frame->from, candidate, U(frame->term), describe_vote(disk->voted_for).text);
+    else if (disk->unsynced_vote)
+        oracle_report(oracle, "PR", "peer %u votes for %u in term %llu before the vote is synced",
+                      frame->from, candidate, U(frame->term));
 }
 
 static void check_acknowledgment(struct oracle *oracle, const struct frame *frame)
