@@ -194,6 +194,17 @@ static void peer_starting(struct cluster_state *state)
     state->peer[3].page.start_bytes = 1;
 }
 
+static void replies_cut(struct cluster_state *state)
+{
+    state->link[3][2].rule.cut = true;
+}
+
+static void replies_cut_and_behind(struct cluster_state *state)
+{
+    replies_cut(state);
+    state->peer[2].page.commit_index = state->peer[2].page.last_index = 500;
+}
+
 /* Each row changes a cluster in which peer 2 is the leader of term 4. Afterwards, `peer` must have
  * the state `expected`. */
 static const struct summary_row {
@@ -206,6 +217,12 @@ static const struct summary_row {
     { "a leader and its term", nothing, "Peer 2 leads term 4.", 2, "leader" },
     { "a dead peer", one_dead, "Peer 2 leads term 4. Peer 5 is dead.", 5, "dead" },
     { "a lossy link", one_lossy_link, "Peer 2 leads term 4. 50% loss on link 2 > 3.", 2, "leader" },
+    { "a follower that cannot reply", replies_cut, "Peer 2 leads term 4. Link 3 > 2 is cut.", 3,
+      "follower" },
+    { "a follower that cannot reply and is behind", replies_cut_and_behind,
+      "Peer 2 leads term 4. Link 3 > 2 is cut. Peer 3 is behind, and its replies cannot reach the "
+      "leader.",
+      3, "follower" },
     { "a lossy peer", lossy_peer, "Peer 2 leads term 4. 30% loss on peer 3.", 2, "leader" },
     { "different faults on one peer", faulty_peer,
       "Peer 2 leads term 4. Peer 3's links are faulty.", 2, "leader" },

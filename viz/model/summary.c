@@ -407,6 +407,23 @@ static void describe_election(struct summary *summary, const struct cluster_stat
     describe(summary, candidates, one, several);
 }
 
+/* Return the followers that are far behind and cannot reply. They keep receiving the leader's
+ * messages, so they look healthy, but the leader never learns what they lack. */
+static peer_set find_stuck(const struct cluster_state *state)
+{
+    enum { STUCK_ENTRIES = 20 }; /* a few entries may still be on their way */
+    const struct status_page *leader = &state->peer[state->leader].page;
+    peer_set stuck = 0;
+    for (uint32_t id = 1; id <= state->peers && state->leader != 0; id++) {
+        const struct model_peer *peer = &state->peer[id];
+        if (has_role(state, id, FOLLOWER) && !peer->process.paused &&
+            state->link[id][state->leader].rule.cut && !state->link[state->leader][id].rule.cut &&
+            peer->page.last_index + STUCK_ENTRIES < leader->commit_index)
+            stuck |= peer_bit(id);
+    }
+    return stuck;
+}
+
 void summary_write(const struct cluster_state *state, struct summary *summary)
 {
     peer_set dead = 0, paused = 0, failing = 0, cut = 0, stale = 0;
@@ -431,6 +448,8 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     describe_election(summary, state, working, waiting);
     describe(summary, dead, "is dead", "are dead");
     if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
+    describe(summary, find_stuck(state), "is behind, and its replies cannot reach the leader",
+             "are behind, and their replies cannot reach the leader");
     stale &= ~summary_rival_leaders(state);
     uint32_t first = stale != 0 ? (uint32_t)__builtin_ctzll(stale) : 0;
     uint64_t term = state->peer[first].page.term;
