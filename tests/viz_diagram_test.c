@@ -102,7 +102,10 @@ static void faulty_link_shows_its_direction_and_rate(void **state)
         for (uint32_t b = 1; b <= 5; b++) model->cluster.link[a][b].rule.loss_ppm = PPM / 4;
     assert_shows(model, "2>5", false);
     assert_shows(model, "all links: drop 25%", true);
-    model->cluster.link[2][5].rule.loss_ppm = PPM / 2;
+    model->cluster.link[2][5].rule.dup_ppm = PPM / 10;
+    assert_shows(model, " 2>5 dup 10% ", true);
+    assert_shows(model, "all links: drop 25%", true);
+    model->cluster.link[2][5].rule = (struct link_rule){ .loss_ppm = PPM / 2 };
     assert_shows(model, " 2>5 drop 50% ", true);
     assert_shows(model, "other links: drop 25%", true);
     assert_shows(model, "5>2", false);

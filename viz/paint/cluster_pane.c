@@ -175,7 +175,8 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     };
     /* the common faults appear nowhere else, so the symbols leave room for them */
     if (diagram->common_rule != NULL)
-        snprintf(text, sizeof(text), "%s links: %s", faulty ? "other" : "all",
+        snprintf(text, sizeof(text), "%s links: %s",
+                 faulty && !diagram->all_share_rule ? "other" : "all",
                  text_rule(diagram->common_rule, faults, sizeof(faults)));
     if (diagram->placement.sides > 1 &&
         !side_has_majority(&diagram->model->cluster, diagram->placement.side[0]))

@@ -38,6 +38,7 @@ struct diagram {
     bool is_busy;        /* clients are writing continuously, so entries are not labeled */
     /* the faults that most links have, as after "drop 10%"; NULL if there are none */
     const struct link_rule *common_rule;
+    bool all_share_rule; /* every link has the faults of common_rule, and some may have more */
     struct peer_label label[PLACED_MAX + 1];
     /* if there are too many candidates, the only one whose requests are shown; otherwise 0 */
     uint32_t focus;

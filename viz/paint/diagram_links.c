@@ -1,4 +1,5 @@
 /* viz/paint/diagram_links.c - the links of the cluster diagram: wires and their faults. */
+#include "viz/model/shared_faults.h"
 #include "viz/paint/diagram.h"
 #include "viz/paint/message_position.h"
 #include "viz/view/sides.h"
@@ -338,7 +339,9 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
         if (diagram_reserve(diagram, p, 1))
             put_glyph(diagram->area, p.y, p.x, ink, rule->cut ? GLYPH_LINK_CUT : GLYPH_LINK_FAULTY);
     } else if (!is_labeled(diagram, from, to) && !(is_both && rule->cut)) {
-        text_rule(rule, faults, sizeof(faults));
+        struct link_rule own =
+            diagram->all_share_rule ? shared_faults_remove(*rule, diagram->common_rule) : *rule;
+        text_rule(&own, faults, sizeof(faults));
         if (faults[0] == '\0') snprintf(faults, sizeof(faults), "faultless");
         if (is_both) snprintf(text, sizeof(text), "%s", faults);
         else snprintf(text, sizeof(text), "%u>%u %s", from, to, faults);
@@ -372,6 +375,9 @@ static void label_state(struct diagram *diagram, uint32_t id)
 void diagram_summarize(struct diagram *diagram)
 {
     diagram->common_rule = find_common_rule(diagram);
+    struct link_rule shared = shared_faults_find(&diagram->model->cluster, 0);
+    diagram->all_share_rule =
+        diagram->common_rule != NULL && have_same_faults(diagram->common_rule, &shared);
     diagram->focus = find_focus(diagram);
     for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
         label_faults(diagram, id);
