@@ -81,7 +81,7 @@ static void slides_keep_their_layout(void **state)
     assert_int_equal(RUN("learn", "4", "--headless", "--html", sandbox_path("4.html")).code, 0);
     assert_page_has("4.html", "byId('number').textContent", "page 1 of 7");
     assert_page_has("4.html#page=4", "document.querySelector('.ring .leader').textContent",
-                    "1leaderterm 13 of 5 ok");
+                    "1leaderterm 1commit 13 of 5 ok");
     assert_page_has("4.html", count_layouts, "1");
     browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
     char *count = browser_evaluate(browser, count_layouts);

@@ -617,7 +617,7 @@ function drawHandout() {
   byId("handout").replaceChildren(...shown.flatMap(frame => {
     const { lesson } = frame, pages = shown.filter(other => other.lesson?.title === lesson?.title), n = pages.indexOf(frame);
     return [n === 0 ? make("h1", {}, ...lesson ? titleOf(lesson) : [runTitle()]) : "",
-      n === 0 && !lesson ? make("p", {}, [...byId("failure").children].map(part => part.textContent).join(": ")) : "", make("section", {},
+      n === 0 && !lesson ? make("p", {}, [...byId("failure").children].map(part => part.textContent).join(": ")) : "", make("section", { class: lesson?.choices.length ? "prediction" : "" },
       make("div", { class: "picture" }, ...pictureOf(frame, false)),
       make("div", {}, make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
         make("p", {}, ...markUp(lesson?.text ?? frame.chapter?.text ?? frame.caption)),

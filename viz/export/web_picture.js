@@ -45,9 +45,12 @@ function drawTimer(steps) {
 /* A leader shows its votes only until its first client entry. After that, they would look like acknowledgments. */
 function drawPeer(peer, id, [x, y], scale, isLesson) {
   const hasVotes = peer.votes && !peer.hasClientEntry && /^(leader|candidate)/.test(peer.role), left = PADDING - CARD.width / 2;
+  const hasCommit = peer.commitIndex !== undefined;
   /* on a slide, the term has its own row, so that the back row can read it */
   const words = isLesson ? [at(left + 7, -18, "number", make("circle", { r: 9 }), label(0, 0, "name", id)),
-    label(left + 21, -18, peer.role.length > 10 ? "start long" : "start", peer.role), label(left, 2, "term large start", `term ${peer.term}`)] :
+    label(left + 21, -18, peer.role.length > 10 ? "start long" : "start", peer.role),
+    label(left, 2, hasCommit ? "term start" : "term large start", `term ${peer.term}`),
+    hasCommit ? label(-left, 2, "commit end", `commit ${peer.commitIndex}`) : ""] :
     [label(left, -17, "name start", `peer ${id}`), label(-left, -16, "term end", `${peer.term > 99 ? "t" : "term "}${peer.term}`),
       label(left, 2, peer.role.length > 13 ? "start long" : "start", peer.role)];
   return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${scale})` }, box(CARD.width, CARD.height, 10), ...words,
