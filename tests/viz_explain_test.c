@@ -116,7 +116,7 @@ static void election_steps_give_reasons(void **state)
         (const char *[]){ "Peer 5 was cut off when it asked",
                           "All links work now. Peer 5's failed elections have raised its term",
                           "reaches leader 1. Peer 1 steps down",
-                          "without pre-vote, peer 5's inflated term deposed leader 1.", NULL });
+                          "peer 5's higher term made leader 1 step down (no pre-vote).", NULL });
     assert_explanation(
         "at 1s isolate 5\nkill 1\nwait 2s\n",
         (const char *[]){ "Leader 1 is dead", "wins term 2", "first on its side", NULL });
@@ -465,7 +465,7 @@ static void latest_event_offers_the_explanation(void **state)
     model->cluster.time_ns = 4 * NS_PER_S;
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "leader of term 14: 5's inflated term"));
+    assert_non_null(strstr(text, "leader of term 14: 5's higher term"));
     assert_non_null(strstr(text, " v explain why leader 1 stepped down"));
     free(text);
     model->cluster.time_ns = 20 * NS_PER_S;
@@ -504,7 +504,7 @@ static void replies_describe_the_effect(void **state)
     } rows[] = {
         { ":heal\n", "12 one-way links healed", L"All links work again." },
         { ":heal 1 > 2\n", "1 link healed, 3 cut now", L"1 link healed, 3 cut now" },
-        { ":partition 1 2 | rest\n", "12 one-way links cut", L"their messages are lost" },
+        { ":partition 1 2 | rest\n", "12 one-way links cut", L"no messages get through" },
         { ":timeout 1\n", "timeout 1", L"Peer 1 started an election." },
     };
     struct model *model = scene_steady();

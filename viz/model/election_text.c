@@ -218,7 +218,7 @@ static void put_advantage(struct out *out, const struct groups *groups,
             behind |= explanation_peer(event->other) & ~winner;
     }
     if (groups->deposer != 0)
-        out_add(out, " The cause: without pre-vote, peer %u's inflated term deposed leader %u.",
+        out_add(out, " The cause: peer %u's higher term made leader %u step down (no pre-vote).",
                 groups->deposer, groups->deposed);
     else if (behind != 0) {
         out_add(out, " ");

@@ -145,9 +145,13 @@ static bool paint_lost_entry(const struct area *area, int y, const struct grid *
     if (index == 0 || entries_deleted_term(model, id, index) == 0) return false;
     for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++) {
         if (slot->first != index || slot->last != index) continue;
-        int width = (int)strlen(" was x=right "), x = MIN_OF(slot->x, area->columns - width);
-        struct area label = area_part(area, y, x, 1, width);
-        wide_cell_put_overwritten(&label, model, id, index, "");
+        char text[32];
+        struct out out = { .text = text, .size = sizeof(text) };
+        wide_cell_name_overwritten(&out, model, id, index, (int)strlen(" was x=right "));
+        /* a wider label would seem to include the next entry */
+        int width = MAX_OF((int)out.length, slot->width - grid->gap);
+        struct area label = area_part(area, y, MIN_OF(slot->x, area->columns - width), 1, width);
+        wide_cell_fill(&label, INK_BADGE_DEAD, text);
         return true;
     }
     return false;
@@ -308,7 +312,8 @@ static void paint_title(const struct area *box, bool is_wide, const struct grid 
               !grid->has_two_rows ? (is_long ? "the term of each entry" : "entry terms")
               : is_long           ? "each entry's term and command"
                                   : "term, command");
-    if (has_note) put_text(box, 0, x, INK_TITLE, " %s ", note);
+    /* the help puts a number in this corner */
+    if (has_note && !view->help) put_text(box, 0, x, INK_TITLE, " %s ", note);
 }
 
 void paint_log_sidebar(const struct area *box, const struct model *model, const struct view *view)

@@ -151,16 +151,25 @@ static bool paint_block_entry(const struct area *cell, uint64_t term, const char
     return true;
 }
 
+void wide_cell_name_overwritten(struct out *out, const struct model *model, uint32_t id,
+                                uint64_t index, int columns)
+{
+    char spelled[COMMAND_SIZE];
+    uint64_t term = entries_deleted_term(model, id, index);
+    const char *command = spell_command(entries_text(model->texts, id, index, term), spelled);
+    command = fit_command(command, columns - (int)strlen("was "));
+    if (command == NULL) out_add(out, "was term %" PRIu64, term);
+    else out_add(out, "was %s", command);
+}
+
 void wide_cell_put_overwritten(const struct area *row, const struct model *model, uint32_t id,
                                uint64_t index, const char *prefix)
 {
-    char text[128], spelled[COMMAND_SIZE];
-    uint64_t term = entries_deleted_term(model, id, index);
-    if (term == 0) return;
-    const char *command = spell_command(entries_text(model->texts, id, index, term), spelled);
-    command = fit_command(command, row->columns - (int)(strlen(prefix) + strlen("was ")));
-    if (command == NULL) snprintf(text, sizeof(text), "%swas term %" PRIu64, prefix, term);
-    else snprintf(text, sizeof(text), "%swas %s", prefix, command);
+    char text[128];
+    struct out out = { .text = text, .size = sizeof(text) };
+    if (entries_deleted_term(model, id, index) == 0) return;
+    out_add(&out, "%s", prefix);
+    wide_cell_name_overwritten(&out, model, id, index, row->columns - (int)out.length);
     wide_cell_fill(row, INK_BADGE_DEAD, text);
 }
 

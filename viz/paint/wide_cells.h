@@ -33,6 +33,10 @@ void wide_cell_put_command(const struct area *row, enum ink ink, const char *com
  * "was color=red". The label starts with `prefix`. */
 void wide_cell_put_overwritten(const struct area *row, const struct model *model, uint32_t id,
                                uint64_t index, const char *prefix);
+/* Write "was x=1" for an entry that a peer has deleted. Name its term instead if the command does
+ * not fit in `columns`. */
+void wide_cell_name_overwritten(struct out *out, const struct model *model, uint32_t id,
+                                uint64_t index, int columns);
 /* Return true if a cell is tall enough for block digits, and big type is on. */
 bool wide_cell_has_block_digits(const struct area *cell);
 /* Return a note that defines a visible noop, or says that a recording has none. Otherwise, "". */
