@@ -8,7 +8,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 /* The lanes mark the rows that explain a violation, and keep them on a small screen. */
 static const struct proof_row {
@@ -335,7 +334,8 @@ static void steps_say_why_each_event_matters(void **state)
             "only in a tie (section 5.4.1)", "Leader Completeness is broken" } },
         { "truncate-on-overlap",
           { "only up to index 1", "Cause: peer 2 deletes entry 2", "only 1 of 3 peers have it" } },
-        { "prev-by-index", { "Term), but the follower's is of term 2", "Cause: peer 1 accepts" } },
+        { "prev-by-index",
+          { "(prevLogTerm), but the follower's is of term 2", "Cause: peer 1 accepts" } },
         { "commit-own-tail",
           { "a noop, an entry without a command", "Cause: peer 3 commits",
             "Request: prevLogIndex 153, 0 entries, leaderCommit " } },
