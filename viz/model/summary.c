@@ -448,8 +448,6 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     describe_election(summary, state, working, waiting);
     describe(summary, dead, "is dead", "are dead");
     if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
-    describe(summary, find_stuck(state), "is behind, and its replies cannot reach the leader",
-             "are behind, and their replies cannot reach the leader");
     stale &= ~summary_rival_leaders(state);
     uint32_t first = stale != 0 ? (uint32_t)__builtin_ctzll(stale) : 0;
     uint64_t term = state->peer[first].page.term;
@@ -460,5 +458,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     describe(summary, failing, "cannot write to its disk", "cannot write to their disks");
     describe(summary, paused, "is paused", "are paused");
     describe(summary, slow, "has a slow disk", "have slow disks");
+    describe(summary, find_stuck(state), "is behind, and its replies cannot reach the leader",
+             "are behind, and their replies cannot reach the leader");
     describe_faulty_links(summary, state);
 }
