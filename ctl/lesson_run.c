@@ -204,7 +204,7 @@ static uint64_t prepare_next_poll(struct running_lesson *lesson, uint64_t plan_n
 static err_t execute(void *state, const struct command *command, struct command_effect *effect)
 {
     struct running_lesson *lesson = state;
-    if (command->verb == VERB_STEP) { /* or else it could step to the previous event again */
+    if (command->verb == VERB_STEP) { /* let the previous step finish first */
         let_peers_catch_up(lesson);
         clock_stop_at(lesson_clock(lesson), real_now_ns(), 0);
     }

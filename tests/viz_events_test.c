@@ -282,7 +282,7 @@ static void short_isolation_also_deposes_the_leader(void **state)
         struct sentence sentence;
         sentence_make(&sentence, sentence_latest_line(&model->feed), model);
         assert_string_equal(strchr(sentence.text, ':'), is_healed
-                                                            ? ": its higher term displaced leader 1"
+                                                            ? ": its higher term deposed leader 1"
                                                             : ": first to get the 3 votes needed");
         free(model);
     }

@@ -139,10 +139,10 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "votes", votes_json(peer, cluster->peers));
     if (peer->page.role == LEADER && entries_has_client_entry(model, id))
         json_object_set_new(json, "hasClientEntry", json_true());
-    uint32_t known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
-    /* the commit index takes room from the term, so it appears only if the text refers to it */
+    /* a card has little room, so it shows the commit index only if the text mentions it */
     if (strip_is_active(view) && strstr(model->lesson.text, "`commit`") != NULL)
         json_object_set_new(json, "commitIndex", json_integer((json_int_t)peer->page.commit_index));
+    uint32_t known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
     if (known > 0)
         json_object_set_new(json, "ok", json_sprintf("%u of %u ok", known, cluster->peers));
     if (peer->page.last_index < first && first > 1)

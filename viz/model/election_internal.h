@@ -20,7 +20,7 @@ struct groups {
     uint32_t count;
     uint64_t term;     /* the term of the newest candidacy so far */
     uint64_t won_term; /* the term in which the election is won, or 0 */
-    uint32_t deposer;  /* the peer whose inflated term has deposed a leader, or 0 */
+    uint32_t deposer;  /* the peer whose higher term has deposed a leader, or 0 */
     uint32_t deposed;  /* that leader */
     struct group group[EXPLANATION_STEPS - 1]; /* the race of the timers has no group */
 };

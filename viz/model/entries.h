@@ -43,7 +43,7 @@ const char *entries_text(const struct entry_texts *texts, uint32_t peer, uint64_
                          uint64_t term);
 /* Return true if a peer has a noop at an index. */
 bool entries_has_noop(const struct model *model, uint64_t index);
-/* Return true if a peer's log has a client's entry of its current term. */
+/* Return true if a peer's log has a client entry from the peer's current term. */
 bool entries_has_client_entry(const struct model *model, uint32_t peer);
 /* Return how many peers a leader knows to have its newest client entry, including itself. Return 0
  * if there is no such entry, or if the leader already knows about every copy. */

@@ -29,7 +29,7 @@ static void out_delay(struct out *out, const struct link_rule *rule, int width)
     else out_add(out, "slow");
 }
 
-/* Return true if `text` fits in `width` columns. Several words need a wider gap after them. */
+/* Return true if `text` fits in `width` columns. Text with spaces needs one more column. */
 static bool fits_cell(const char *text, int width)
 {
     return (int)strlen(text) + (strchr(text, ' ') != NULL) <= width;

@@ -181,7 +181,8 @@ void paint_prompt(const struct layout *layout, const struct model *model, const 
     struct area hint = layout->bottom;
     hint.y--;
     if (view->prompt.open) paint_input(layout, model, view);
-    bool is_hidden = view->message_topic == ABOUT_FONT && has_writes(view); /* they matter more */
+    /* the results of writes matter more than the hint about the font */
+    bool is_hidden = view->message_topic == ABOUT_FONT && has_writes(view);
     if (view->message[0] != L'\0' && !is_hidden && (!view->prompt.open || view->message_is_error))
         paint_message(&hint, view);
     else if (!view->prompt.open && layout->status.rows > 0) paint_writes(&layout->status, view);

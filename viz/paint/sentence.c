@@ -137,7 +137,7 @@ static void explain_election(struct out *out, const struct feed *feed,
         uint32_t deposer = feed_deposer(feed, step_down);
         if (deposer == event->self) out_add(out, "its");
         else out_add(out, "%u's", deposer);
-        out_add(out, " higher term displaced leader %u", step_down->self);
+        out_add(out, " higher term deposed leader %u", step_down->self);
     } else if (event->votes == 1) out_add(out, "its own vote suffices");
     else if (timed_out_first(feed, event))
         out_add(out, "first to time out; %llu votes suffice", U(event->votes));
