@@ -4,6 +4,7 @@
 #include "viz/model/entries.h"
 #include "viz/paint/panes.h"
 #include "viz/paint/sentence.h"
+#include "viz/view/filter.h"
 
 #include "base/text.h"
 
@@ -94,14 +95,16 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     return combined;
 }
 
-/* Return true if the sentence contains the filter, ignoring case. */
-static bool matches_filter(const struct sentence *sentence, const struct model *model,
-                           const wchar_t *filter)
+static bool matches_filter(const struct sentence *sentence, const struct feed_line *line,
+                           const struct model *model, const wchar_t *filter)
 {
     char all[SENTENCE_MAX + 64], subject[SUBJECT_MAX];
     snprintf(all, sizeof(all), "%s%s %s", sentence_subject(sentence, model, subject),
              sentence->text, topic_name(trace_topic(sentence->kind)));
-    return text_matches(all, filter);
+    /* a fault in a plan that names no peer changes links */
+    bool changes_links = line->is_fault_step && line->others == peer_bit(0);
+    uint32_t kind = changes_links ? TRACE_LINKS_CHANGED : line->event.kind;
+    return filter_matches(filter, &(struct filtered_row){ all, kind, line->peers, line->others });
 }
 
 /* Return true if this kind of event may be hidden to make room for others. Client writes and the
@@ -318,7 +321,7 @@ static void collect_events(struct event_list *list, const struct area *area,
                                          : is_quiet && !is_current;
         if (is_minor_step && is_summary(view)) continue;
         if (routine == 0) sentence_make(sentence, line, model);
-        if (filtered && !matches_filter(sentence, model, view->filter)) continue;
+        if (filtered && !matches_filter(sentence, line, model, view->filter)) continue;
         if (skip > 0 && skip-- > 0) continue;
         if (sentence->ink == INK_PLAIN && minor &&
             (is_quiet || sentence->kind == TRACE_VOTE_GRANTED))

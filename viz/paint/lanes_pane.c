@@ -2,6 +2,7 @@
  * has only one row. A click on a row shows that moment of the recording. */
 #include "viz/paint/lane_text.h"
 #include "viz/paint/space_time_cells.h"
+#include "viz/view/filter.h"
 #include "viz/view/lesson_strip.h"
 
 #include <string.h>
@@ -86,16 +87,25 @@ static bool is_under_load(const struct model *model)
            (!model->past && model->cluster.page.load_on && model->cluster.clock.rate_ppm == 0);
 }
 
+static bool matches_filter(const struct space_time_row *row, const wchar_t *filter)
+{
+    char text[256];
+    struct filtered_row filtered = { text, row->event.kind, row->peers,
+                                     peer_bit(row->event.other) };
+    space_time_screen_text(row, text, sizeof(text));
+    if (row->event.kind == TRACE_SENT) {
+        filtered.reporters = peer_bit(row->event.self);
+        filtered.others = space_time_receivers(row);
+    }
+    return filter_matches(filter, &filtered);
+}
+
 /* Return true if the filter or the f key hides a row. The f key never hides the proof of a
  * violation. It hides client operations only if they belong to a load, or if there is a proof. */
 static bool is_hidden(const struct space_time_row *row, const struct model *model,
                       const struct view *view, bool is_old)
 {
-    char text[256];
-    if (view->filter[0] != L'\0') {
-        space_time_screen_text(row, text, sizeof(text));
-        return !text_matches(text, view->filter);
-    }
+    if (view->filter[0] != L'\0') return !matches_filter(row, view->filter);
     if (proof_contains(&model->proof, &row->event, row->peers)) return false;
     bool hides_clients =
         model->proof.count > 0 || (is_under_load(model) && !space_time_is_user_write(row));

@@ -233,12 +233,6 @@ const struct hit *hits_find(const struct hits *hits, int y, int x)
     return NULL;
 }
 
-bool text_matches(const char *text, const wchar_t *filter)
-{
-    char wanted[256];
-    return snprintf(wanted, sizeof(wanted), "%ls", filter) >= 0 && strcasestr(text, wanted) != NULL;
-}
-
 const char *text_count(uint64_t number, char text[32])
 {
     char digits[24];

@@ -170,8 +170,6 @@ struct hit key_hit(enum view_key key);
 /* Return the mouse target at a position, or NULL. */
 const struct hit *hits_find(const struct hits *hits, int y, int x);
 
-/* Return true if `text` contains `filter`, ignoring case. */
-bool text_matches(const char *text, const wchar_t *filter);
 /* Format a number as 1,234. */
 const char *text_count(uint64_t number, char text[32]);
 /* Format a number in at most 5 columns: 999, 12k, 3.4M. */

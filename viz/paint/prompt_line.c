@@ -74,7 +74,7 @@ static void paint_prompt_hint(const struct layout *layout, const struct model *m
     if (paint_side_hint(&row, model, view)) return;
     if (prompt->sign != L':') {
         put_text(&row, 0, 1, INK_BAR_QUIET,
-                 "show events that contain this text; Enter keeps the filter, Esc clears it");
+                 "type a text, peer 3 or a link such as 2 > 3; Enter keeps it, Esc clears it");
     } else if (verb_line_suggest(view, model, words, sizeof(words))) {
         put_text(&row, 0, 1, INK_BAR,
                  verb != &verb_rows[VERB_LOAD]

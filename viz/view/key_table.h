@@ -70,7 +70,7 @@
       "show or hide routine events, such as replication; left and right skip hidden "              \
       "ones")                                                                                      \
     X(FILTER, "/", "/", "filter", NULL,                                                            \
-      "events, lanes: show only rows that match a filter; Esc clears it")                          \
+      "events, lanes: filter by a text, a peer (peer 3) or a link (2 > 3); Esc clears it")         \
     X(DIVERGENCE, "d", "d", "difference", NULL,                                                    \
       "log: go to the next index at which logs differ; :500 goes to entry 500")                    \
     X(LESS, "(", "(", "less", NULL,                                                                \

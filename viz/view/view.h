@@ -92,7 +92,7 @@ struct view {
     uint32_t scroll_offset; /* number of lines by which the selected pane is scrolled */
     uint32_t slider;        /* the selected slider in the faults pane (enum slider) */
     uint32_t pending_row;   /* number of the selected row in the pending pane */
-    wchar_t filter[64];     /* show only events that contain this text; "": show all events */
+    wchar_t filter[64];     /* see viz/view/filter.h; "": show all events */
     bool hide_routine;      /* hide the events of normal replication, and lost messages */
     bool shows_all_lanes;   /* routine rows may fill the lanes of a live cluster */
     bool past;              /* show the recording instead of the live cluster */
