@@ -2,6 +2,7 @@
 #include "viz/view/playback.h"
 
 #include "viz/model/election.h"
+#include "viz/model/lag.h"
 #include "viz/model/lost_entry.h"
 #include "viz/model/proof_steps.h"
 #include "viz/view/past.h"
@@ -103,7 +104,10 @@ bool playback_explain(struct view *view, const struct recording *recording)
     struct explanation explanation = { 0 };
     if (!proof_explain(recording, &explanation)) {
         bool has_election = election_explain(recording, &explanation);
-        if (!lost_entry_explain(recording, &explanation) && !has_election) return false;
+        bool has_loss = lost_entry_explain(recording, &explanation);
+        bool has_lag =
+            lag_explain(recording, view->has_selected ? view->selected : 0, &explanation);
+        if (!has_election && !has_loss && !has_lag) return false;
     }
     if (view->harm == HARM_OFFERED) offer_harm_key(&explanation);
     if (view->harm == HARM_SHOWN)

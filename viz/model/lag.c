@@ -1,0 +1,160 @@
+/* viz/model/lag.c - finds the first commit that a follower has missed, and the fault that keeps the
+ * follower from catching up. */
+#include "viz/model/lag.h"
+
+#include <stdio.h>
+
+struct lag {
+    const struct cluster_state *now; /* the cluster at the end of the recording */
+    uint32_t leader, peer;
+    uint64_t index;            /* the first committed entry that the peer lacks */
+    struct trace_event commit; /* the oldest recorded commit of that entry */
+    uint64_t commit_at;        /* the position of `commit` */
+    bool is_old;               /* a peer has won an election or deleted entries since then */
+};
+
+/* Return true if peer `id` is stuck, and fill `lag`. A peer that has never heard from the leader
+ * does not count, because the explanation of the election covers it. */
+static bool find_lag(const struct recording *recording, const struct cluster_state *now,
+                     uint32_t id, struct lag *lag)
+{
+    const struct status_page *page = &now->peer[id].page;
+    uint64_t term = now->peer[now->leader].page.term, behind = state_behind(now, id);
+    bool has_followed =
+        page->last_term == term || (page->term == term && page->leader == now->leader);
+    if (id == now->leader || behind == 0 || !has_followed) return false;
+    *lag = (struct lag){ now, now->leader, id, .index = now->commit_index - behind + 1 };
+    struct trace_event event;
+    bool has_news = false;
+    for (uint64_t at = recording_end(recording);
+         at > 0 && recording_event(recording, --at, &event);) {
+        has_news |= event.kind == TRACE_BECAME_LEADER || event.kind == TRACE_TRUNCATED;
+        if (event.kind != TRACE_COMMITTED) continue;
+        if (event.index < lag->index) break;
+        lag->commit = event;
+        lag->commit_at = at;
+        lag->is_old = has_news;
+    }
+    return lag->commit_at != 0 && lag->commit.time_ns + now->election_min_ns / 2 <= now->time_ns;
+}
+
+/* ---- causes ---- */
+
+static bool loses_messages(const struct link_rule *rule)
+{
+    return rule->loss_ppm > 0 || rule->corrupt_ppm > 0 || rule->unreliable != UNRELIABLE_OFF;
+}
+
+/* Describe a fault that stops replication completely. Return false if there is none. */
+static bool describe_blockage(struct out *out, const struct lag *lag)
+{
+    const struct model_peer *peer = &lag->now->peer[lag->peer];
+    if (!peer->process.alive)
+        out_add(out, "Peer %u is dead, so it receives no entries.", lag->peer);
+    else if (peer->process.paused)
+        out_add(out, "Peer %u is paused, so it does not read its messages.", lag->peer);
+    else if (peer->page.disk_errno != 0)
+        out_add(out, "Peer %u cannot write to its disk, so it accepts no entries.", lag->peer);
+    else if (lag->now->link[lag->leader][lag->peer].rule.cut)
+        out_add(out, "Link %u > %u is cut, so the leader's entries do not arrive.", lag->leader,
+                lag->peer);
+    else if (lag->now->link[lag->peer][lag->leader].rule.cut)
+        out_add(out,
+                "Link %u > %u is cut. Heartbeats still arrive, but the replies are lost, so the "
+                "leader cannot learn which entries to send.",
+                lag->peer, lag->leader);
+    else return false;
+    return true;
+}
+
+static void describe_link(struct out *out, const struct lag *lag, uint32_t from, uint32_t to)
+{
+    const struct link_rule *rule = &lag->now->link[from][to].rule;
+    const char *what = from == lag->leader ? "entries" : "replies";
+    if (loses_messages(rule)) out_add(out, "Link %u > %u loses %s. ", from, to, what);
+    else if (rule->delay_max_ns > 0)
+        out_add(out, "Link %u > %u delays %s by up to %g ms. ", from, to, what,
+                (double)rule->delay_max_ns / NS_PER_MS);
+    else if (rule->reorder_ppm > 0) out_add(out, "Link %u > %u reorders %s. ", from, to, what);
+}
+
+/* List the faults that slow replication down. The recording does not show which matters most. */
+static void describe_slowdown(struct out *out, const struct lag *lag)
+{
+    describe_link(out, lag, lag->leader, lag->peer);
+    describe_link(out, lag, lag->peer, lag->leader);
+    if (lag->now->peer[lag->peer].control_page.slow_disk_ns > 0)
+        out_add(out, "Peer %u has a slow disk. ", lag->peer);
+    if (out->length == 0) out_add(out, "No fault holds peer %u back now. ", lag->peer);
+    out_add(out, "A log cannot have gaps, so all later entries wait for entry %llu.",
+            U(lag->index));
+}
+
+/* ---- steps ---- */
+
+static void describe_commit(struct out *out, const struct recording *recording,
+                            const struct lag *lag)
+{
+    out_add(out, "Leader %u has committed entry %llu", lag->commit.self, U(lag->index));
+    explanation_value(out, recording, lag->leader, lag->index,
+                      state_term_at(lag->now, lag->leader, lag->index));
+    out_add(out, " without peer %u. A majority is enough, so clients do not wait for this peer.",
+            lag->peer);
+}
+
+static void describe_outlook(struct out *out, const struct lag *lag)
+{
+    const struct status_page *leader = &lag->now->peer[lag->leader].page;
+    uint64_t behind = state_behind(lag->now, lag->peer), term = lag->now->peer[lag->peer].page.term;
+    out_add(out, "Peer %u lacks %llu committed %s, so it cannot win an election (section 5.4.1). ",
+            lag->peer, U(behind), behind == 1 ? "entry" : "entries");
+    if (term > leader->term)
+        out_add(out,
+                "Leader %u will step down when it sees this peer's term (%llu). The next "
+                "leader will repair the log.",
+                lag->leader, U(term));
+    else if (lag->index < leader->first_index)
+        out_add(out, "Leader %u has compacted its log, so it must send a snapshot (section 7).",
+                lag->leader);
+    else out_add(out, "Leader %u keeps trying until the logs match (section 5.3).", lag->leader);
+}
+
+static void add_steps(struct explanation *steps, const struct recording *recording,
+                      const struct lag *lag)
+{
+    struct explanation_step step = { .position = lag->commit_at,
+                                     .index = lag->index,
+                                     .peers =
+                                         explanation_peer(lag->commit.self) | peer_bit(lag->peer) };
+    *steps = (struct explanation){ 0 };
+    snprintf(steps->title, sizeof(steps->title), "Why peer %u is behind", lag->peer);
+    struct out out = explanation_add_step(steps, recording, step);
+    describe_commit(&out, recording, lag);
+    step = (struct explanation_step){ .position = recording_end(recording) - 1,
+                                      .peers = peer_bit(lag->leader) | peer_bit(lag->peer) };
+    out = explanation_add_step(steps, recording, step);
+    if (!describe_blockage(&out, lag)) describe_slowdown(&out, lag);
+    out = explanation_add_step(steps, recording, step);
+    describe_outlook(&out, lag);
+    explanation_shorten(steps);
+}
+
+bool lag_explain(const struct recording *recording, uint32_t preferred, struct explanation *steps)
+{
+    if (recording_end(recording) == recording_first(recording)) return false;
+    struct model *model = recording_model(recording);
+    const struct cluster_state *now = &model->cluster;
+    struct lag chosen = { 0 }, lag;
+    recording_show(recording, recording_end(recording) - 1, model);
+    for (uint32_t id = 1; id <= now->peers && now->leader != 0; id++) {
+        if (!find_lag(recording, now, id, &lag)) continue;
+        if (id == preferred) {
+            chosen = lag;
+            break;
+        }
+        if (!lag.is_old && (chosen.peer == 0 || lag.index < chosen.index)) chosen = lag;
+    }
+    if (chosen.peer != 0) add_steps(steps, recording, &chosen);
+    model_free(model);
+    return chosen.peer != 0;
+}

@@ -1,0 +1,16 @@
+/* viz/model/lag.h - why a follower lacks committed entries, as a few steps with explanations.
+ * Owns   the choice of the follower, and the text of each step.
+ * Leaves deleted entries to viz/model/lost_entry.h, and playing the steps to
+ *        viz/view/playback.h. */
+#ifndef VIZ_MODEL_LAG_H
+#define VIZ_MODEL_LAG_H
+
+#include "viz/model/explanation.h"
+
+/* If a peer has followed the current leader, but has lacked a committed entry for half an election
+ * timeout, replace `steps` with the reason. Of several such peers, choose `preferred`, or else the
+ * one that is furthest behind. Only `preferred` counts if an election or a deletion of entries came
+ * later. `preferred` may be 0. Return false if there is no such peer. */
+bool lag_explain(const struct recording *recording, uint32_t preferred, struct explanation *steps);
+
+#endif
