@@ -143,6 +143,11 @@ void grid_choose_columns(struct grid *grid, const struct area *area, const struc
     place_columns(grid, x);
 }
 
+bool grid_is_collapsed(const struct grid *grid, uint64_t index)
+{
+    return grid->is_mixed && index != 0 && index <= grid->slot[grid->count - 1].last;
+}
+
 /* The widths depend only on the terms, so that no column moves while the log grows. The bars are
  * not to scale, so each one is wide enough for its range of indexes. */
 void grid_choose_bands(struct grid *grid, const struct area *area,

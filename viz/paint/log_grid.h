@@ -41,6 +41,7 @@ struct grid {
     bool has_edges;              /* half blocks separate cells that have no gap */
     bool is_tall;                /* half blocks extend cells into the rows above and below */
     bool has_two_rows;           /* a cell has a second row, for its command */
+    bool names_terms;            /* a cell says "term 4" or "t4" instead of "4" */
     bool has_bands;              /* each column shows a whole term */
     bool is_mixed;               /* the column for the oldest entries spans several terms */
     uint32_t seen;               /* one bit for each value of enum content that has been drawn */
@@ -63,6 +64,8 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
  * column. The caller sets the widths in `grid`. */
 void grid_choose_columns(struct grid *grid, const struct area *area, const struct model *model,
                          const struct view *view, int x, uint64_t end, uint64_t newest);
+/* Return true if an index is in the column for the oldest entries. */
+bool grid_is_collapsed(const struct grid *grid, uint64_t index);
 /* Return the number of columns from the left edge of a cell to the end of the index above it. */
 int grid_index_end(const struct grid *grid, uint64_t index);
 /* Draw the index of each column in the first row. */
@@ -75,6 +78,9 @@ void grid_put_term(const struct area *row, enum content content, const struct mo
 /* Draw a peer's log in row y. */
 void grid_paint_row(const struct area *area, int y, struct grid *grid, const struct model *model,
                     const struct view *view, uint32_t id);
+/* Join the terms of neighboring committed entries in row y, so that each term appears once. */
+void grid_join_terms(const struct area *area, int y, const struct grid *grid,
+                     const struct model *model, const struct view *view, uint32_t id);
 /* Explain the cells that have been drawn, in as many rows of `area` as are needed. Return the
  * column at which the first row ends. */
 int grid_paint_legend(const struct area *area, const struct grid *grid);

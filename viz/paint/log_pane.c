@@ -174,7 +174,7 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum 
 int grid_index_end(const struct grid *grid, uint64_t index)
 {
     int width = grid->entry_width - grid->gap, digits = grid_digits(index);
-    if (grid->has_two_rows) return MIN_OF(1 + digits, width);
+    if (grid->names_terms) return MIN_OF(1 + digits, width);
     return MAX_OF(width / 2 + 1, MIN_OF(digits, width - 1));
 }
 
@@ -262,7 +262,7 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         int width = slot->width - grid->gap;
         bool is_bare = content == OLDER && (grid->has_two_rows || slot->width < grid->entry_width);
         if (is_bare) put_glyph(area, y, slot->x + MAX_OF(width, 0) / 2, INK_QUIET, GLYPH_OLDER);
-        else if (grid->has_two_rows && content <= DOOMED) {
+        else if (grid->names_terms && content <= DOOMED) {
             struct area row = area_part(area, y, slot->x, 1, width);
             grid_put_term(&row, content, model, term);
         } else put_cell(area, y, slot->x, width, content, model, term);
@@ -422,6 +422,38 @@ void grid_paint_row(const struct area *area, int y, struct grid *grid, const str
     else paint_lag(area, y, grid, model, view, id);
 }
 
+/* Return the term of the entries in a column if a peer has committed them, and no explanation
+ * points at them. Otherwise, return 0. */
+static uint64_t settled_term(const struct grid *grid, const struct slot *slot,
+                             const struct model *model, const struct view *view, uint32_t id)
+{
+    uint64_t index = slot->last, term;
+    if (grid_is_collapsed(grid, index) || index > model->cluster.peer[id].page.commit_index ||
+        highlight_has_entry(view, model, id, index) ||
+        highlight_doomed_term(view, model, id, index) != 0)
+        return 0;
+    return state_entry(&model->cluster, id, index, &term) == ENTRY_PRESENT ? term : 0;
+}
+
+void grid_join_terms(const struct area *area, int y, const struct grid *grid,
+                     const struct model *model, const struct view *view, uint32_t id)
+{
+    const struct slot *end = grid->slot + grid->count;
+    for (const struct slot *newest = grid->slot, *oldest; newest < end; newest = oldest + 1) {
+        uint64_t term = settled_term(grid, newest, model, view, id);
+        for (oldest = newest; term != 0 && oldest + 1 < end &&
+                              settled_term(grid, oldest + 1, model, view, id) == term;)
+            oldest++;
+        int width = newest->x + newest->width - grid->gap - oldest->x;
+        struct area band = area_part(area, y, oldest->x, 1, width);
+        if (term == 0) continue;
+        grid_put_term(&band, COMMITTED, model, term);
+        if (grid->is_tall && area->theme->scheme == VIZ_256 && !area->theme->ascii)
+            put_fill(area, y - 1, oldest->x, width, ink_of_edge(ink_of_committed(model, term)),
+                     glyph_char(area->theme, GLYPH_LOWER_HALF));
+    }
+}
+
 static void choose_columns(struct grid *grid, const struct layout *layout,
                            const struct model *model, const struct view *view, int x)
 {
@@ -429,7 +461,11 @@ static void choose_columns(struct grid *grid, const struct layout *layout,
     uint64_t end = model->cluster.log_end + layout->shows_progress;
     bool is_brief = layout->peers.columns > 0 && end > 2 * NEWEST_WITH_TABLE;
     grid->gap = layout->log.columns >= ROOMY_COLUMNS;
-    grid->entry_width = grid_cell_width(model, end, DIGITS_MAX) + grid->gap;
+    int wide = (int)strlen("[term ]") + grid_digits(model->cluster.term) + grid->gap;
+    grid->names_terms =
+        layout->peers.columns == 0 && end <= (uint64_t)((layout->log.columns - x) / wide);
+    grid->entry_width =
+        grid->names_terms ? wide : grid_cell_width(model, end, DIGITS_MAX) + grid->gap;
     grid_choose_columns(grid, &layout->log, model, view, x, end,
                         is_brief ? NEWEST_WITH_TABLE : NEWEST_WITH_LIST);
 }
@@ -466,7 +502,9 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
         if (!has_table) put_peer(area, y, model, view, id);
         if (x > LABEL + 2)
             put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
-        grid_paint_row(area, y++, &grid, model, view, id);
+        grid_paint_row(area, y, &grid, model, view, id);
+        if (!has_bands) grid_join_terms(area, y, &grid, model, view, id);
+        y++;
         /* the row below the leader is empty, so omit it to make room for the last follower */
         if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
         if (layout->shows_progress) paint_progress_marks(area, y++, &grid, model, id);

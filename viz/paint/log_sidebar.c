@@ -73,12 +73,6 @@ static int choose_grid(struct grid *grid, const struct area *area, bool is_wide,
     return x;
 }
 
-/* Return true if an index is in the column for the oldest entries. */
-static bool is_collapsed(const struct grid *grid, uint64_t index)
-{
-    return grid->is_mixed && index != 0 && index <= grid->slot[grid->count - 1].last;
-}
-
 /* Choose cells with the term above the command. Return the column of the first cell. */
 static int choose_command_grid(struct grid *grid, const struct area *area, bool is_wide,
                                const struct model *model, const struct view *view)
@@ -86,6 +80,7 @@ static int choose_command_grid(struct grid *grid, const struct area *area, bool 
     enum { AFTER_CONFLICT = 5 };
     uint64_t end = model->cluster.log_end, conflict = state_conflict(&model->cluster);
     grid->gap = 1;
+    grid->names_terms = true;
     /* a narrow box has room for only three cells, and none for their margins */
     int width = area->columns >= WORDY_COLUMNS
                     ? (int)strlen("[term ]") + grid_digits(model->cluster.term)
@@ -98,7 +93,7 @@ static int choose_command_grid(struct grid *grid, const struct area *area, bool 
     if (fits_all(area, x + grid->older_width, grid->entry_width, end)) x += grid->older_width;
     grid_choose_columns(grid, area, model, view, x, end, NEWEST_MAX);
     /* the first conflict matters more than the newest entries */
-    while (is_collapsed(grid, conflict) && end > conflict && grid_focus(model, view) == 0) {
+    while (grid_is_collapsed(grid, conflict) && end > conflict && grid_focus(model, view) == 0) {
         end = MIN_OF(end - 1, conflict + AFTER_CONFLICT);
         grid_choose_columns(grid, area, model, view, x, end, NEWEST_MAX);
     }
@@ -113,7 +108,7 @@ static void paint_commands(const struct area *area, int y, bool is_close, const 
     for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++) {
         uint64_t index = slot->last, doomed = highlight_doomed_term(view, model, id, index);
         uint64_t term = doomed;
-        if (is_collapsed(grid, index) ||
+        if (grid_is_collapsed(grid, index) ||
             (doomed == 0 && state_entry(&model->cluster, id, index, &term) != ENTRY_PRESENT))
             continue;
         enum ink ink = doomed != 0 ? INK_BADGE_DEAD
@@ -155,39 +150,6 @@ static bool paint_lost_entry(const struct area *area, int y, const struct grid *
         return true;
     }
     return false;
-}
-
-/* Return the term of the entries in a column if a peer has committed them, and no explanation
- * points at them. Otherwise, return 0. */
-static uint64_t settled_term(const struct grid *grid, const struct slot *slot,
-                             const struct model *model, const struct view *view, uint32_t id)
-{
-    uint64_t index = slot->last, term;
-    if (is_collapsed(grid, index) || index > model->cluster.peer[id].page.commit_index ||
-        highlight_has_entry(view, model, id, index) ||
-        highlight_doomed_term(view, model, id, index) != 0)
-        return 0;
-    return state_entry(&model->cluster, id, index, &term) == ENTRY_PRESENT ? term : 0;
-}
-
-/* Join the terms of neighboring committed entries in row y, so that each term appears once. */
-static void join_terms(const struct area *area, int y, const struct grid *grid,
-                       const struct model *model, const struct view *view, uint32_t id)
-{
-    const struct slot *end = grid->slot + grid->count;
-    for (const struct slot *newest = grid->slot, *oldest; newest < end; newest = oldest + 1) {
-        uint64_t term = settled_term(grid, newest, model, view, id);
-        for (oldest = newest; term != 0 && oldest + 1 < end &&
-                              settled_term(grid, oldest + 1, model, view, id) == term;)
-            oldest++;
-        int width = newest->x + newest->width - grid->gap - oldest->x;
-        struct area band = area_part(area, y, oldest->x, 1, width);
-        if (term == 0) continue;
-        grid_put_term(&band, COMMITTED, model, term);
-        if (grid->is_tall && area->theme->scheme == VIZ_256 && !area->theme->ascii)
-            put_fill(area, y - 1, oldest->x, width, ink_of_edge(ink_of_committed(model, term)),
-                     glyph_char(area->theme, GLYPH_LOWER_HALF));
-    }
 }
 
 /* Compare two "key=value" texts by their keys. */
@@ -346,7 +308,8 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
         grid_paint_row(&logs, y, &grid, model, view, id);
         if (grid.has_two_rows)
             paint_commands(&logs, y, pitch < ROOMY_PITCH, &grid, model, view, id);
-        if (grid.has_two_rows && pitch >= ROOMY_PITCH) join_terms(&logs, y, &grid, model, view, id);
+        if (grid.has_two_rows && pitch >= ROOMY_PITCH)
+            grid_join_terms(&logs, y, &grid, model, view, id);
         if (grid.has_two_rows && pitch >= ROOMY_PITCH)
             has_lost = paint_lost_entry(&logs, y + 2, &grid, model, view, id);
         if (has_commit) paint_commit_index(&inside, y, model, id);
