@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "tests/harness/group.h"
+#include "tests/harness/stories.h"
 #include "viz/model/model.h"
 #include "viz/model/recording.h"
 
@@ -232,11 +233,32 @@ static void vote_with_a_winner_is_not_split(void **state)
     }
 }
 
+/* A commit event has only the last index of a batch of entries. */
+static void commit_ranges_have_no_gaps(void **state)
+{
+    UNUSED(state);
+    struct replay replay = replay_open(record_faults(
+        "load put 500/s\nat 1s pause 3\nat 1.5s resume 3\nat 2s kill leader\nwait 2s\n"));
+    struct feed *feed = &replay.model->feed;
+    struct trace_event event;
+    uint64_t last = 0, ranges = 0;
+    for (uint64_t at = 0; recording_event(replay.recording, at, &event); at++)
+        if (!trace_is_message(event.kind)) feed_add(feed, &event);
+    for (const struct feed_line *line = feed->lines; line < feed->lines + feed->count; line++) {
+        if (line->event.kind != TRACE_COMMITTED) continue;
+        if (ranges++ > 0) assert_int_equal(line->first_index, last + 1);
+        last = line->event.index;
+    }
+    assert_true(ranges > 2);
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_ROWS(line_rows, name, events_are_combined);
     GROUP_TEST(feed_drops_the_oldest_events);
     GROUP_TEST(repeated_events_do_not_push_out_a_fault);
     GROUP_TEST(vote_with_a_winner_is_not_split);
+    GROUP_TEST(commit_ranges_have_no_gaps);
     return group_run("feed");
 }

@@ -336,6 +336,17 @@ void feed_remove_split_vote(struct feed *feed, uint64_t term)
     feed->count = kept;
 }
 
+/* Return the first index of a new line. A commit names only its last entry, so its range begins
+ * after the previous commit, if the feed still has that. */
+static uint64_t first_index_of(const struct feed *feed, const struct trace_event *event)
+{
+    for (uint32_t i = feed->count; i > 0 && event->kind == TRACE_COMMITTED; i--) {
+        const struct trace_event *earlier = &feed->lines[i - 1].event;
+        if (earlier->kind == TRACE_COMMITTED) return MIN_OF(earlier->index + 1, event->index);
+    }
+    return event->a;
+}
+
 void feed_add(struct feed *feed, const struct trace_event *event)
 {
     /* ignore invalid events, because shared memory is untrusted */
@@ -361,7 +372,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
                                            .others = peer_bit(event->other),
                                            .count = 1,
                                            .first_ns = event->time_ns,
-                                           .first_index = event->a });
+                                           .first_index = first_index_of(feed, event) });
 }
 
 const struct trace_event *feed_find_deposition(const struct feed *feed,
