@@ -363,6 +363,17 @@ static void events_with_different_numbers_are_no_repetitions(void **state)
     model_free(model);
 }
 
+static void step_shows_where_a_vote_must_be_kept(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record_bug("vote-forgotten");
+    struct explanation steps = { 0 };
+    assert_true(proof_explain(recording, &steps));
+    assert_contains(steps.step[explanation_find_cause(&steps) - 1].text,
+                    "Peer 3 follows 1 in term 2. It must keep its vote");
+    recording_free(recording);
+}
+
 int main(void)
 {
     const struct CMUnitTest fixed[] = {
@@ -377,6 +388,7 @@ int main(void)
         IN_SANDBOX_FAILED(fault_of_every_gets_no_other_plan_line),
         IN_SANDBOX_FAILED(merged_commits_keep_their_range),
         cmocka_unit_test(events_with_different_numbers_are_no_repetitions),
+        IN_SANDBOX_FAILED(step_shows_where_a_vote_must_be_kept),
     };
     GROUP_TESTS(fixed);
     return group_run("proof_truth");

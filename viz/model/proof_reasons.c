@@ -83,6 +83,18 @@ static void explain_vote(const struct moment *now)
     else out_add(now->out, " It must not vote for another peer in term %llu.", U(now->event->term));
 }
 
+static void explain_following(const struct moment *now)
+{
+    uint64_t vote = now->state->peer[now->event->self].page.voted_for;
+    bool voted_twice =
+        now->walk->proof->ignored == failure_find("V1") ||
+        failure_find(recording_get_header(now->walk->recording)->violation) == failure_find("V1");
+    if (vote != 0 && voted_twice)
+        out_add(now->out,
+                " It must keep its vote for peer %llu, because only a higher term clears a vote.",
+                U(vote));
+}
+
 static void explain_count(const struct moment *now)
 {
     const struct trace_event *count = now->event,
@@ -430,6 +442,7 @@ static bool explain(const struct moment *now)
     switch (kind) {
     case TRACE_BECAME_CANDIDATE: explain_candidacy(now); break;
     case TRACE_VOTE_GRANTED: explain_vote(now); break;
+    case TRACE_LEADER_KNOWN: explain_following(now); break;
     case TRACE_VOTE_COUNTED: explain_count(now); break;
     case TRACE_BECAME_LEADER: explain_win(now); break;
     case TRACE_PROPOSED:

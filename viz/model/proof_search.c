@@ -85,12 +85,13 @@ static bool is_about_election(const struct search *search, const struct trace_ev
            is_named(search->peer, event->self);
 }
 
-/* Return true if the event changes the term or the vote of the peer that the violation names. */
+/* Return true if the event can change the term or vote of the peer that the violation names. */
 static bool is_about_vote(const struct search *search, const struct trace_event *event)
 {
     return event->self == search->peer[0] && is_named(search->term, event->term) &&
            (event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_BECAME_CANDIDATE ||
-            event->kind == TRACE_TERM_SEEN);
+            event->kind == TRACE_TERM_SEEN ||
+            (event->kind == TRACE_LEADER_KNOWN && is_rule(search, "V1")));
 }
 
 /* Return true if the event appends, commits or deletes the entry that the violation names, or
@@ -143,7 +144,8 @@ static void add_restart(struct search *search, uint64_t from, uint64_t to, uint6
 }
 
 /* Add the vote that `count` counts at position `at`. It may be from another term. If the proof has
- * an earlier vote of that voter, also add a restart between the two. */
+ * an earlier vote of that voter, also add the events between the two at which the voter may have
+ * forgotten it: a restart, or the first message from the leader. */
 static void add_vote(struct search *search, uint64_t at, const struct trace_event *count)
 {
     struct trace_event event;
@@ -160,7 +162,10 @@ static void add_vote(struct search *search, uint64_t at, const struct trace_even
         if (!recording_event(search->recording, search->found[i], &event) ||
             event.kind != TRACE_VOTE_GRANTED || event.self != count->other)
             continue;
-        add_restart(search, search->found[i], at, count->other);
+        uint64_t first = search->found[i];
+        add_restart(search, first, at, count->other);
+        if (event.other != count->self && event.term == count->term)
+            search_add_last(search, first, sent, TRACE_LEADER_KNOWN, count->other, event.other);
         return;
     }
 }
