@@ -400,6 +400,24 @@ static void short_help_keeps_the_tabs_and_the_hidden_keys(void **state)
     free(model);
 }
 
+static void untouched_cluster_offers_help_and_lessons(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, true);
+    view->shows_welcome = true;
+    char *first = frame_text(model, view, 80, 24);
+    assert_contains(first, "\"ringside learn\" for lessons.\n");
+    type_keys(view, model, "g");
+    char *second = frame_text(model, view, 80, 24);
+    assert_null(strstr(second, "ringside learn"));
+    free(first);
+    free(second);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest others[] = {
@@ -409,6 +427,7 @@ int main(void)
     GROUP_ROWS(home_rows, name, frame_has_its_parts);
     GROUP_TEST(uncommitted_cells_without_gaps_are_separated);
     GROUP_TEST(step_crosses_out_the_entry_on_each_peer_that_deletes_it);
+    GROUP_TEST(untouched_cluster_offers_help_and_lessons);
     frames_open();
     GROUP_TESTS(others);
     int failed = group_run("home");

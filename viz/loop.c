@@ -427,7 +427,7 @@ static struct view *open_view(struct scene *scene, const struct viz_options *opt
     if (scene->live == NULL && is_at_failure(scene->recording, options))
         open_explanation(view, scene->recording);
     view->opened_at = view->at;
-    view->ends_cluster = options->ends_cluster;
+    view->shows_welcome = view->ends_cluster = options->ends_cluster;
     view->strip.previous_part = options->previous_part;
     view->strip.what_if = options->what_if;
     if (options->big_type != NULL) view->big_type = *options->big_type;

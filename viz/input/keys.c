@@ -293,6 +293,7 @@ static void handle_key(struct view *view, const struct model *model, bool is_fun
 void keys_handle(struct view *view, const struct model *model, bool is_function_key, wint_t key)
 {
     wchar_t first = view->message[0];
+    view->shows_welcome = false;
     handle_key(view, model, is_function_key, key);
     /* a key clears the message, but a clock key keeps the result of a write */
     if (view->message[0] == L'\0' && view->message_status > 0 &&

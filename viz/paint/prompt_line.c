@@ -1,6 +1,7 @@
 /* viz/paint/prompt_line.c - the command that the user types, a hint above it, and the reply. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
+#include "viz/view/lesson_strip.h"
 #include "viz/view/sides.h"
 #include "viz/view/verb_line.h"
 
@@ -176,6 +177,13 @@ static void paint_message(const struct area *area, const struct view *view)
     }
 }
 
+static void paint_welcome(const struct area *row)
+{
+    int x = put_text(row, 0, 1, INK_QUIET, "New here? Press ");
+    x = put_text(row, 0, x, INK_KEY, "?");
+    put_text(row, 0, x, INK_QUIET, " for things to try, or run \"ringside learn\" for lessons.");
+}
+
 void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view)
 {
     struct area hint = layout->bottom;
@@ -186,5 +194,6 @@ void paint_prompt(const struct layout *layout, const struct model *model, const 
     if (view->message[0] != L'\0' && !is_hidden && (!view->prompt.open || view->message_is_error))
         paint_message(&hint, view);
     else if (!view->prompt.open && layout->status.rows > 0) paint_writes(&layout->status, view);
-    if (!view->prompt.open) paint_step_down_offer(&hint, model, view);
+    else if (view->shows_welcome && !strip_is_active(view)) paint_welcome(&hint);
+    if (!view->prompt.open && !view->shows_welcome) paint_step_down_offer(&hint, model, view);
 }
