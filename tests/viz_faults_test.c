@@ -37,6 +37,12 @@ static void delay_one_link(struct model *model)
     model->cluster.link[4][1].rule.delay_max_ns = 600 * NS_PER_MS;
 }
 
+static void cut_three_links(struct model *model)
+{
+    model->cluster.link[4][1].rule.cut = model->cluster.link[4][2].rule.cut = 1;
+    model->cluster.link[5][3].rule.cut = 1;
+}
+
 static void delay_by_a_range(struct model *model)
 {
     model->cluster.link[1][2].rule.delay_min_ns = 100 * NS_PER_MS;
@@ -219,6 +225,7 @@ static const struct fault_row {
       repair_often,
       "\xf2",
       { " 5 needs 12 log repairs in 1.1 s", "" } },
+    { "the faults pane lists cut links", cut_three_links, "\xfa", { "cut links  4 > 1,2  5 > 3" } },
     { "the first line names a slow disk", slow_down_disk, "", { "Peer 4 has a slow disk.", "" } },
     { "link details keep all counters and the slowest messages",
       spread_latencies,

@@ -489,9 +489,9 @@ static void pane_shows_clients_and_followers_if_it_has_room(void **state)
                                "delay 10ms on all\nput a 1\npause 4\nput a 2\nwait 50ms\n"));
     const char *frame = RUN("play", path, "--dump", "numbers", "--size", "120x40").out;
     assert_contains(frame, "unanswered calls         0");
-    assert_contains(frame, "peer  matchIndex  in flight  unacked");
-    assert_contains(frame, "   3           3          0        0");
-    assert_contains(frame, "   4           2          1        1");
+    assert_contains(frame, "peer  matchIndex  nextIndex  unacked");
+    assert_contains(frame, "   3           3          4        0");
+    assert_contains(frame, "   4           2          4        1");
     assert_contains(frame, "   5        dead");
     frame = RUN("play", path, "--dump", "numbers", "--size", "80x24").out;
     assert_contains(frame, " call to answer: median 20.");

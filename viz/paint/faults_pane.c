@@ -1,4 +1,4 @@
-/* viz/paint/faults_pane.c - the faults pane: a slider for each adjustable fault. */
+/* viz/paint/faults_pane.c - the faults pane: a slider for each adjustable fault, and the cuts. */
 #include "viz/view/sliders.h"
 
 #include "viz/paint/paint.h"
@@ -45,13 +45,36 @@ static void paint_slider(const struct area *area, int y, enum slider slider,
     else put_text(area, y, TARGET, INK_QUIET, "%s", target);
 }
 
+/* List the cut links by sender, such as "4 > 1,2". Count them instead if the list is too long. */
+static void paint_cuts(const struct area *area, int y, const struct cluster_state *cluster)
+{
+    char text[256];
+    struct out out = { text, sizeof(text), 0 };
+    uint32_t count = 0;
+    for (uint32_t from = 1; from <= cluster->peers; from++) {
+        peer_set receivers = 0;
+        for (uint32_t to = 1; to <= cluster->peers; to++)
+            if (cluster->link[from][to].rule.cut) receivers |= peer_bit(to);
+        if (receivers == 0) continue;
+        out_add(&out, "%s%u > ", count > 0 ? "  " : "", from);
+        feed_list_peers(&out, receivers);
+        count += peer_count(receivers);
+    }
+    put_text(area, y, TITLE, INK_PLAIN, "cut links");
+    if (count == 0) put_text(area, y, VALUE, INK_QUIET, "none");
+    else if (out.length + 1 >= sizeof(text) ||
+             put_if_fits(area, y, VALUE, INK_DEAD, "%s", text) == VALUE)
+        put_text(area, y, VALUE, INK_DEAD, "%u one-way links; F4 shows them", count);
+}
+
 void paint_faults(const struct area *area, const struct model *model, const struct view *view)
 {
     char target[128];
     slider_target((enum slider)view->slider, view, target, sizeof(target));
-    int x = put_text(area, SLIDER_COUNT, TITLE, INK_QUIET, "keys ( and ) change %s on ",
+    int x = put_text(area, SLIDER_COUNT + 1, TITLE, INK_QUIET, "keys ( and ) change %s on ",
                      slider_title((enum slider)view->slider));
-    put_text(area, SLIDER_COUNT, x, INK_STRONG, "%s", target);
+    put_text(area, SLIDER_COUNT + 1, x, INK_STRONG, "%s", target);
     for (unsigned i = 0; i < SLIDER_COUNT; i++)
         paint_slider(area, (int)i, (enum slider)i, model, view);
+    paint_cuts(area, SLIDER_COUNT, &model->cluster);
 }

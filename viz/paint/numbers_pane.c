@@ -133,14 +133,13 @@ static void paint_followers(const struct area *area, const struct cluster_state 
         uint64_t match = page->followers[id].match_index, next = page->followers[id].next_index;
         /* users' nodes do not report next_index */
         if (id == cluster->leader || next == 0) continue;
-        if (y == 0) put_text(area, y++, 3, INK_STRONG, "peer  matchIndex  in flight  unacked");
+        if (y == 0) put_text(area, y++, 3, INK_STRONG, "peer  matchIndex  nextIndex  unacked");
         put_text(area, y, 3, INK_TITLE, "%4u", id);
         if (!cluster->peer[id].process.alive) put_text(area, y++, 11, INK_DEAD, "%8s", "dead");
         else if (match == 0 && page->last_index > 0) /* next_index is still only a guess */
             put_text(area, y++, 11, INK_QUIET, "%8s", "unknown");
         else
-            put_text(area, y++, 11, INK_PLAIN, "%8llu %10llu %8llu", U(match),
-                     U(next - 1 - MIN_OF(match, next - 1)),
+            put_text(area, y++, 11, INK_PLAIN, "%8llu %10llu %8llu", U(match), U(next),
                      U(page->last_index - MIN_OF(match, page->last_index)));
     }
 }

@@ -229,7 +229,6 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
 {
     const struct status_page *page = &model->cluster.peer[id].page;
     uint32_t shown = 0;
-    bool is_wide = rows->area->columns >= WIDE_COLUMNS;
     if (page->role != LEADER || !model->cluster.peer[id].process.alive) return;
     for (uint32_t i = 1; i <= model->cluster.peers; i++) {
         const struct follower_progress *follower = &page->followers[i];
@@ -238,17 +237,13 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
         if (shown++ == 0) {
             rows->y += gap;
             row_begin(rows, "followers");
-            row_add(rows, INK_TITLE, "peer  nextIndex  matchIndex  in flight%s",
-                    is_wide ? "    unacked" : "");
+            row_add(rows, INK_TITLE, "peer  nextIndex  matchIndex    unacked");
         }
-        uint64_t sent = follower->next_index - 1, match = follower->match_index;
+        uint64_t match = follower->match_index;
         row_begin(rows, "");
         row_add(rows, INK_PLAIN, "%4u", i);
         row_add(rows, INK_STRONG, " %10llu %11llu", U(follower->next_index), U(match));
-        row_add(rows, INK_QUIET, " %10llu", U(sent - MIN_OF(match, sent)));
-        if (is_wide)
-            row_add(rows, INK_QUIET, " %10llu",
-                    U(page->last_index - MIN_OF(match, page->last_index)));
+        row_add(rows, INK_QUIET, " %10llu", U(page->last_index - MIN_OF(match, page->last_index)));
     }
 }
 
