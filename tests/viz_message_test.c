@@ -112,14 +112,14 @@ static void peer_pane_shows_the_peers_own_time(void **state)
     struct trace_event vote = { .kind = TRACE_VOTE_GRANTED, .other = 5, .term = 9 };
     model->feed.count = 0;
     for (vote.self = 1; vote.self <= 2; vote.self++) {
-        vote.time_ns = (12000 + 70ULL * vote.self) * NS_PER_MS;
+        vote.time_ns = (12000 + 20ULL * vote.self) * NS_PER_MS;
         feed_add(&model->feed, &vote);
     }
     assert_int_equal(model->feed.count, 1);
     view->pane = PANE_PEER;
     for (view->selected = 1; view->selected <= 2; view->selected++) {
         char *frame = frame_text(model, view, 120, 40);
-        assert_non_null(strstr(frame, view->selected == 1 ? "12.070  " : "12.140  "));
+        assert_non_null(strstr(frame, view->selected == 1 ? "12.020  " : "12.040  "));
         free(frame);
     }
     free(view);

@@ -7,6 +7,8 @@
 #include <string.h>
 
 static const uint64_t MERGE_WINDOW_NS = 200 * NS_PER_MS;
+/* A line that several peers share shows only the first peer's time, so they must be this close. */
+static const uint64_t SHARED_WINDOW_NS = 25 * NS_PER_MS;
 /* Search only this many of the newest lines for one to merge with. That is enough for an election
  * with 63 peers. */
 enum { MERGE_SEARCH_LINES = 96 };
@@ -61,7 +63,9 @@ static bool is_repetition(const struct feed_line *line, const struct trace_event
     if (!has_equal_values(&line->event, event) || event->kind == TRACE_CONFLICTING) return false;
     if (peer_count(line->others) > 1 || line->repairs > 0) return false;
     /* a report that comes much later gets a new line (FD1) */
-    if (MAX_OF(line->event.time_ns, event->time_ns) - low > MERGE_WINDOW_NS) return false;
+    bool joins = !peer_in(line->peers, event->self) && event->kind != TRACE_STARTED;
+    uint64_t window_ns = joins ? SHARED_WINDOW_NS : MERGE_WINDOW_NS;
+    if (MAX_OF(line->event.time_ns, event->time_ns) - low > window_ns) return false;
     return !feed_is_milestone(event->kind) || !peer_in(line->peers, event->self);
 }
 
