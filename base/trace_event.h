@@ -214,6 +214,7 @@ struct trace_event {
         uint64_t error;         /* the errno value in DISK_FAILED and SNAPSHOT_FAILED events */
         uint64_t percent;       /* for SNAPSHOT_RECEIVED events */
         uint64_t signal_number; /* for DIED events */
+        uint64_t is_power_cut;  /* for KILLED events */
         uint64_t to;            /* for RULE events */
     };
     union {

@@ -84,8 +84,9 @@ void cluster_stop(struct cluster *cluster);
 
 /* Send a signal to a peer, or restart it. Return ERR_DOWN if the peer is in the wrong state, with
  * the reason in err_context(). These functions wait up to two seconds for the signal to take
- * effect. A process that is blocked on disk I/O can take longer. */
-err_t cluster_kill_peer(struct cluster *cluster, uint32_t peer);
+ * effect. A process that is blocked on disk I/O can take longer. `is_power_cut` changes only the
+ * trace event. */
+err_t cluster_kill_peer(struct cluster *cluster, uint32_t peer, bool is_power_cut);
 err_t cluster_pause_peer(struct cluster *cluster, uint32_t peer);
 err_t cluster_resume_peer(struct cluster *cluster, uint32_t peer);
 err_t cluster_restart_peer(struct cluster *cluster, uint32_t peer);

@@ -37,7 +37,7 @@ static err_t change_process(void *state, enum process_change change, uint32_t pe
     /* on real processes, a power cut is just a kill: the kernel keeps all their writes */
     case PROCESS_POWER_CUT: break;
     }
-    return cluster_kill_peer(cluster, peer);
+    return cluster_kill_peer(cluster, peer, change == PROCESS_POWER_CUT);
 }
 
 static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_t value)

@@ -229,7 +229,7 @@ static err_t still_exiting_error(uint32_t peer)
     return err_set(ERR_DOWN, "peer %u was killed, but is still waiting for its disk", peer);
 }
 
-err_t cluster_kill_peer(struct cluster *cluster, uint32_t peer)
+err_t cluster_kill_peer(struct cluster *cluster, uint32_t peer, bool is_power_cut)
 {
     struct child *child = &cluster->children[peer];
     siginfo_t info;
@@ -237,7 +237,7 @@ err_t cluster_kill_peer(struct cluster *cluster, uint32_t peer)
         return err_set(ERR_DOWN, "peer %u is already dead", peer);
     if (child->killed) return still_exiting_error(peer);
     signal_peer(child, SIGKILL);
-    cluster_add_event(cluster, TRACE_KILLED, peer, 0, 0);
+    cluster_add_event(cluster, TRACE_KILLED, peer, is_power_cut, 0);
     child->killed = true;
     if (!wait_for_child(cluster, child->pid, 0, real_now_ns() + SIGNAL_TIMEOUT_NS, &info))
         return still_exiting_error(peer);

@@ -112,7 +112,7 @@ static err_t change_process(void *state, enum process_change change, uint32_t id
         world_kill(world, id);
         break;
     case PROCESS_POWER_CUT:
-        trace_kind(backend, TRACE_KILLED, id, 0);
+        trace_kind(backend, TRACE_KILLED, id, true);
         world_power_cut(world, id);
         break;
     }

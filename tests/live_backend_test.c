@@ -37,7 +37,7 @@ static void plant_second_leader(uint32_t leader)
     struct status_page page;
     uint32_t dead = leader % 3 + 1;
     assert_true(cluster_read_status(supervisor.cluster, leader, &page));
-    assert_int_equal(cluster_kill_peer(supervisor.cluster, dead), ERR_OK);
+    assert_int_equal(cluster_kill_peer(supervisor.cluster, dead, false), ERR_OK);
     struct trace_event event = { .time_ns = cluster_now_ns(supervisor.cluster),
                                  .kind = TRACE_BECAME_LEADER,
                                  .self = (uint8_t)dead,

@@ -257,6 +257,25 @@ static void commit_ranges_have_no_gaps(void **state)
     replay_close(&replay);
 }
 
+static void faults_are_described_as_typed(void **state)
+{
+    static const char faults[] = "power-cut 4\nkill 3\nslow-disk 1s on 5\nskew +20% on 2\n";
+    UNUSED(state);
+    char plan[128];
+    snprintf(plan, sizeof(plan), "at 1s %swait 1s\n", faults);
+    struct recording *recording = record_faults(plan);
+    struct trace_event event;
+    char text[512];
+    struct out out = { text, sizeof(text), 0 };
+    for (uint64_t at = 0; recording_event(recording, at, &event); at++) {
+        if (!recording_stop_matches(STOP_FAULT, &event)) continue;
+        feed_describe(&out, &event, peer_bit(0));
+        out_add(&out, "\n");
+    }
+    assert_phrases(text, (const char *[]){ faults, NULL });
+    recording_free(recording);
+}
+
 int main(void)
 {
     GROUP_ROWS(line_rows, name, events_are_combined);
@@ -264,5 +283,6 @@ int main(void)
     GROUP_TEST(repeated_events_do_not_push_out_a_fault);
     GROUP_TEST(vote_with_a_winner_is_not_split);
     GROUP_TEST(commit_ranges_have_no_gaps);
+    GROUP_TEST(faults_are_described_as_typed);
     return group_run("feed");
 }

@@ -88,7 +88,7 @@ static err_t measure_failover(struct supervisor *supervisor, struct samples *sam
     uint64_t until = real_now_ns() + rng_range(&supervisor->cluster->rng, 100, 300) * NS_PER_MS;
     while (real_now_ns() < until) supervisor_poll(supervisor, until);
     uint64_t killed_ns = real_now_ns();
-    if ((err = cluster_kill_peer(supervisor->cluster, old_leader)) != ERR_OK) return err;
+    if ((err = cluster_kill_peer(supervisor->cluster, old_leader, false)) != ERR_OK) return err;
     for (leader = old_leader; leader == 0 || leader == old_leader;) {
         struct cluster_view view;
         if (real_now_ns() - killed_ns > 30 * NS_PER_S)

@@ -200,8 +200,9 @@ void cluster_get_view(const struct cluster *c, struct cluster_view *view)
     if (peer_in(view->alive, 1)) view->leader = 1;
 }
 
-err_t cluster_kill_peer(struct cluster *c, uint32_t peer)
+err_t cluster_kill_peer(struct cluster *c, uint32_t peer, bool is_power_cut)
 {
+    UNUSED(is_power_cut);
     if (!cluster_peer_is_alive(c, peer)) return err_set(ERR_DOWN, "peer %u is already dead", peer);
     c->children[peer].pid = 0;
     c->children[peer].paused = false;

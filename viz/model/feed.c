@@ -208,6 +208,12 @@ static const char *verb_of(uint32_t kind)
     }
 }
 
+/* Return the verb that has caused an event, or NULL. */
+static const char *typed_verb(const struct trace_event *event)
+{
+    return event->kind == TRACE_KILLED && event->is_power_cut ? "power-cut " : verb_of(event->kind);
+}
+
 /* Return true if `event` repeats the command of a plan step, apart from the peers that it adds in
  * parentheses. */
 static bool is_same_command(const struct trace_event *step, const struct trace_event *event)
@@ -225,7 +231,7 @@ static bool is_same_command(const struct trace_event *step, const struct trace_e
 /* Return the line for the plan step that just executed this command, or NULL. */
 static struct feed_line *find_step(struct feed *feed, const struct trace_event *event)
 {
-    const char *verb = verb_of(event->kind);
+    const char *verb = typed_verb(event);
     char text[128];
     if (verb == NULL && event->kind != TRACE_LINKS_CHANGED && event->kind != TRACE_INJECTED)
         return NULL;
@@ -419,7 +425,12 @@ static void describe(struct out *out, const struct trace_event *event)
     case TRACE_KILLED:
     case TRACE_PAUSED:
     case TRACE_RESUMED:
-    case TRACE_RESTARTED: out_add(out, "%s%u", verb_of(event->kind), event->other); break;
+    case TRACE_RESTARTED: out_add(out, "%s%u", typed_verb(event), event->other); break;
+    case TRACE_SLOW_DISK:
+        out_add(out, "%s", typed_verb(event));
+        out_time(out, event->a);
+        out_add(out, " on %u", event->other);
+        break;
     case TRACE_CLOCK_RATE:
         if (event->a == 0) out_add(out, "stop the clock");
         else out_add(out, "run the clock at %gx", (double)event->a / PPM);

@@ -76,7 +76,9 @@ static struct timeline_fault fault_of(const struct trace_event *event)
         bool is_whole = strlen(text) < sizeof(fault.verb) && fault.peers == 0;
         if (!is_whole) text[strcspn(text, " ")] = '\0';
         snprintf(fault.verb, sizeof(fault.verb), "%.*s", (int)sizeof(fault.verb) - 1, text);
-    } else if (event->kind < TRACE_KIND_COUNT && verbs[event->kind] != NULL)
+    } else if (event->kind == TRACE_KILLED && event->is_power_cut)
+        snprintf(fault.verb, sizeof(fault.verb), "power-cut");
+    else if (event->kind < TRACE_KIND_COUNT && verbs[event->kind] != NULL)
         snprintf(fault.verb, sizeof(fault.verb), "%s", verbs[event->kind]);
     return fault;
 }
