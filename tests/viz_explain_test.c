@@ -504,7 +504,7 @@ static void replies_describe_the_effect(void **state)
     } rows[] = {
         { ":heal\n", "12 one-way links healed", L"All links work again." },
         { ":heal 1 > 2\n", "1 link healed, 3 cut now", L"1 link healed, 3 cut now" },
-        { ":partition 1 2 | rest\n", "12 one-way links cut", L"no messages get through" },
+        { ":partition 1 2 | rest\n", "12 one-way links cut", L"cut links lose every message" },
         { ":timeout 1\n", "timeout 1", L"Peer 1 started an election." },
     };
     struct model *model = scene_steady();

@@ -5,6 +5,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
+#include "tests/harness/stories.h"
 #include "viz/model/entries.h"
 
 static void lag_behind(struct model *model)
@@ -384,6 +385,20 @@ static void shared_faults_are_stated_once(void **state)
     free(model);
 }
 
+static void one_way_cut_does_not_block_the_other_direction(void **state)
+{
+    UNUSED(state);
+    struct replay replay =
+        replay_open(record_faults("at 1s cut rest > 5\ntimeout 5\nwait 500us\n"));
+    recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
+    char *text = frame_text(replay.model, replay.view, 120, 40);
+    assert_non_null(strstr(text, "vote?"));
+    assert_non_null(strstr(text, " cannot receive "));
+    assert_null(strchr(text, 'X'));
+    free(text);
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_ROWS(fault_rows, name, fault_is_shown_at_every_size);
@@ -394,6 +409,7 @@ int main(void)
     GROUP_TEST(header_shows_no_rate_while_the_clock_is_stopped);
     GROUP_TEST(numbers_add_up_the_counters_of_links_and_clients);
     GROUP_TEST(shared_faults_are_stated_once);
+    GROUP_TEST(one_way_cut_does_not_block_the_other_direction);
     frames_open();
     int failed = group_run("faults");
     frames_close();

@@ -212,7 +212,7 @@ static void explain_links(const char *line, char *reply, size_t size)
     else if (strstr(reply, " one-way links changed") != NULL)
         effect = "The links have the new setting.";
     else if (strstr(reply, " one-way links cut") != NULL)
-        effect = "The links are cut, so no messages get through. H heals them.";
+        effect = "The cut links lose every message. H heals them.";
     if (effect != NULL) snprintf(reply, size, "%s", effect);
 }
 

@@ -137,7 +137,7 @@ static bool marks_changes(const struct diagram *diagram)
 static void paint_legend(const struct diagram *diagram, const struct area *area)
 {
     bool cut = false, lost = false, faulty = false, marked = false, held = false, copy = false;
-    bool has_leader = diagram->model->cluster.leader != 0;
+    bool has_heartbeats = diagram->model->cluster.leader != 0 && diagram->model->cluster.peers > 1;
     char faults[128] = "", text[sizeof(diagram->label[0].long_text)] = "";
     int x = 1, y = area->rows - 1;
     for (uint32_t i = 0; i < diagram->messages; i++) {
@@ -150,10 +150,11 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         for (uint32_t to = 1; to <= PLACED_MAX; to++) {
             if (!peer_in(diagram->wired[from], to) || !diagram_is_faulty(diagram, from, to))
                 continue;
-            cut = cut || diagram_rule(diagram, from, to)->cut;
-            if (diagram_rule(diagram, from, to)->cut) continue;
-            faulty = true;
-            marked = marked || diagram_is_marked(diagram, from, to);
+            bool is_cut = diagram_rule(diagram, from, to)->cut;
+            bool is_marked = diagram_is_marked(diagram, from, to);
+            cut = cut || (is_cut && is_marked);
+            faulty = faulty || !is_cut;
+            marked = marked || (!is_cut && is_marked);
         }
     /* keep the legend steady between random losses */
     lost = lost || (diagram->common_rule != NULL && diagram->common_rule->loss_ppm > 0);
@@ -163,7 +164,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         enum glyph glyph;
         const char *meaning;
     } marks[] = {
-        { !diagram->is_still && has_leader, INK_LEADER, GLYPH_MESSAGE,
+        { !diagram->is_still && has_heartbeats, INK_LEADER, GLYPH_MESSAGE,
           diagram->is_busy ? "entries" : "heartbeat" },
         { cut || lost, INK_BAD, GLYPH_LINK_CUT,
           !lost ? "cut link"
@@ -205,6 +206,13 @@ static struct area inside_of(const struct area *area)
 {
     int margin = area->rows > 24;
     return area_part(area, margin, 0, area->rows - 1 - margin, area->columns);
+}
+
+bool cluster_has_wires(const struct area *area, const struct model *model)
+{
+    struct area inside = inside_of(area);
+    struct placement placement;
+    return placement_choose(&model->cluster, &inside, &placement);
 }
 
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view)

@@ -101,7 +101,7 @@ const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t fro
 bool diagram_is_isolated(const struct diagram *diagram, uint32_t id);
 /* Return true if a link is cut, or its faults differ from those of most links. */
 bool diagram_is_faulty(const struct diagram *diagram, uint32_t from, uint32_t to);
-/* Return true if a link is cut, or has faults that no peer's label names. */
+/* Return true if a link has faults that no peer's label names, or a cut that needs a mark. */
 bool diagram_is_marked(const struct diagram *diagram, uint32_t from, uint32_t to);
 /* Find the faults that most links have, the focus and the labels of the peers. Call this first. */
 void diagram_summarize(struct diagram *diagram);

@@ -131,6 +131,7 @@ static void paint_page_parts(const struct layout *layout, const struct model *mo
                              const struct view *view)
 {
     if (layout->peer_strip.rows > 0) paint_peer_strip(&layout->peer_strip, model, view);
+    if (layout->latest.rows > 0) paint_latest(&layout->latest, model, view);
     if (layout->details.rows > 0) paint_peer_details(&layout->details, model, view);
     if (layout->events.rows > 0) paint_current_event(&layout->events, model, view);
 }

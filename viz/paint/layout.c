@@ -193,6 +193,17 @@ static bool is_slide(const struct area *above, const struct model *model, const 
            above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
 }
 
+/* Return true if the table of peers would leave no room for the wires of the cluster tab. */
+static bool is_table_too_tall(const struct area *above, const struct model *model,
+                              const struct view *view)
+{
+    struct layout trial = { 0 };
+    if (view->pane != PANE_CLUSTER || view->help || model->cluster.peers > PLACED_MAX) return false;
+    int y = place_peers(&trial, above, 2, model, view);
+    struct area rest = area_part(above, y, 0, above->rows - y, above->columns);
+    return !cluster_has_wires(&rest, model);
+}
+
 /* Put the events below the logs. Return false if the room is too small. */
 static bool place_wide_sidebar(struct layout *layout, int screen_rows, uint32_t peers)
 {
@@ -366,6 +377,10 @@ struct layout layout_compute(const struct area *all, const struct model *model,
     bool has_sidebar = has_peers && place_sidebar(&layout, all, model, view);
     bool has_side_logs = has_peers && !has_sidebar && is_slide(&above, model, view);
     has_peers = has_peers && !has_side_logs && !has_sidebar && !has_only_graphs;
+    if (has_peers && is_table_too_tall(&above, model, view)) {
+        has_peers = false;
+        if (layout.explanation.rows == 0) layout.latest = area_part(all, --end, 0, 1, all->columns);
+    }
     layout.tabs =
         area_part(all, 1, 0, has_sidebar || (!view->big_type && !view->help), all->columns);
     int y = 1 + layout.tabs.rows;

@@ -263,6 +263,8 @@ void paint_log_card(const struct area *card, const struct model *model, uint32_t
 void paint_card_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return the width that the cluster pane needs to show messages. */
 int cluster_columns(uint32_t peers);
+/* Return true if a cluster pane in this area has room for wires between the peers. */
+bool cluster_has_wires(const struct area *area, const struct model *model);
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);
 void paint_links(const struct area *area, const struct model *model, const struct view *view);
 void paint_space_time(const struct area *pane, const struct model *model, const struct view *view);
