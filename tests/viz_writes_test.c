@@ -1,4 +1,5 @@
 /* tests/viz_writes_test.c - the dashboard shows the outcome of the user's writes. */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -420,6 +421,25 @@ static void settled_writes_are_dismissed_unless_one_waits(void **state)
     assert_false(writes.write[0].visible || writes.write[1].visible);
 }
 
+static void write_waits_for_a_failed_disk(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    state_derive(&model->cluster);
+    writes_add(&writes, model, "put a b on 2", 2);
+    for (uint32_t id = 1; id <= 3; id++) append(model, id, 4, "put a b");
+    model->cluster.peer[2].page.disk_errno = EIO;
+    model->now_ns += NS_PER_S;
+    writes_update(&writes, model);
+    assert_string_equal(writes.write[0].status, "waiting for a disk: entry 16 is on 3 of 5 peers");
+    model->cluster.peer[2].process.alive = false;
+    writes_update(&writes, model);
+    assert_string_equal(writes.write[0].status,
+                        "waiting: entry 16 is on 2 of 5 peers, but needs 3");
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest others[] = {
@@ -437,6 +457,7 @@ int main(void)
         cmocka_unit_test(settled_writes_are_dismissed_unless_one_waits),
         cmocka_unit_test(writes_that_changed_last_are_shown),
         cmocka_unit_test(reply_is_shown_in_the_row_of_its_write),
+        cmocka_unit_test(write_waits_for_a_failed_disk),
     };
     GROUP_ROWS(outcome_rows, name, outcome_of_write_is_shown);
     GROUP_TESTS(others);

@@ -203,7 +203,7 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
                 leader->process.paused                      ? ", but is paused"
                 : split                                     ? ", but no majority can communicate"
                 : !can_reach_majority(state, state->leader) ? cut
-                : !has_majority                             ? ", but has no majority"
+                : !has_majority && state->peers > 1         ? ", but has no majority"
                                                             : "");
     else if (waiting > 0) out_add(&out, "The peers are starting.");
     else if (working == 0) out_add(&out, "No peer is working.");

@@ -101,7 +101,12 @@ static bool has_entry(const struct cluster_state *cluster, uint32_t peer, const 
 static uint32_t count_copies(const struct cluster_state *cluster, const struct write *write)
 {
     uint32_t copies = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++) copies += has_entry(cluster, id, write);
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        const struct model_peer *peer = &cluster->peer[id];
+        /* a dead peer has lost the entries that were only in its memory */
+        if (peer->process.alive || peer->page.durable_index >= write->index)
+            copies += has_entry(cluster, id, write);
+    }
     return copies;
 }
 
@@ -156,8 +161,13 @@ static void describe_waiting(struct write *write, const struct model *model)
     const struct cluster_state *cluster = &model->cluster;
     struct out out = { write->status, sizeof(write->status), 0 };
     uint32_t copies = count_copies(cluster, write), needed = cluster->peers / 2 + 1;
+    bool is_disk_needed =
+        cluster->peers == 1 || cluster->peer[cluster->leader].page.disk_errno != 0;
     const char *reason = "";
-    if (copies >= needed) reason = cluster->leader == 0 ? " for a leader" : " for replies";
+    if (copies >= needed)
+        reason = cluster->leader == 0 ? " for a leader"
+                 : is_disk_needed     ? " for a disk"
+                                      : " for replies";
     if (write->index == 0) describe_unstored(&out, write, cluster);
     else {
         out_add(&out, "waiting%s: entry %llu is on %u of %u peers", reason, U(write->index), copies,
