@@ -71,7 +71,9 @@ static void keys_move_sliders(void **state)
     struct model *model = scene_steady();
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
-    type_keys(view, model, "2oo\xfa)");
+    type_keys(view, model, "2oo)"); /* this only opens the pane */
+    assert_string_equal(view->outgoing, "");
+    type_keys(view, model, ")");
     assert_string_equal(view->outgoing, "drop 1% on 2 > 3");
     type_keys(view, model, "(");
     assert_string_equal(view->outgoing, "drop 0% on 2 > 3");

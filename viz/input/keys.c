@@ -130,8 +130,9 @@ static void view_key(struct view *view, const struct model *model, enum view_key
     case VIEW_DELIVER: pending_deliver(view, model, view->outgoing, sizeof(view->outgoing)); break;
     case VIEW_LESS:
     case VIEW_MORE:
-        view_show_pane(view, PANE_FAULTS);
-        sliders_change(view, model, key == VIEW_MORE);
+        /* the user must see a fault before changing it */
+        if (view->pane == PANE_FAULTS) sliders_change(view, model, key == VIEW_MORE);
+        else view_show_pane(view, PANE_FAULTS);
         break;
     case VIEW_LEADER: view_select_peer(view, model, model->cluster.leader); break;
     case VIEW_LINK: select_link(view, model, false); break;

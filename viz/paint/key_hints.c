@@ -136,7 +136,9 @@ static void add_keys(struct key_bar *bar, const char *keys)
         bar->is_listed[key] = true;
         for (unsigned v = 0; v < VERB_COUNT; v++)
             if (verb_rows[v].key == key) add_verb(bar, (enum verb)v);
-        if (key_find(false, (wint_t)key, &found)) add_view_key(bar, found, key_rows[found].word);
+        if (!key_find(false, (wint_t)key, &found)) continue;
+        bool ends_step_mode = found == VIEW_MANUAL && bar->model->cluster.page.holding;
+        add_view_key(bar, found, ends_step_mode ? "resume" : key_rows[found].word);
     }
 }
 
@@ -174,6 +176,7 @@ static void add_pane_keys(struct key_bar *bar)
     const struct view *view = bar->view;
     /* at this speed, the user cannot select a message, so suggest step mode */
     bool too_fast = bar->model->cluster.clock.rate_ppm > PPM / 10;
+    if (bar->model->cluster.page.holding) add_keys(bar, "S");
     add_keys(bar, view->pane == PANE_PENDING && too_fast ? "S" : pane_rows[view->pane].hints);
     if (view->link_to != 0) add_keys(bar, "X");
 }

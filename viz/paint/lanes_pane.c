@@ -10,6 +10,7 @@
 enum { TIME_WIDTH = 11, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_ROOMY = 10 };
 enum { FULL_SENTENCE = 66, LANE_WIDEST = 24 }; /* only a full sentence lets lanes exceed roomy */
 enum { GLOSSARY_ROWS = 18 /* a lower pane has no glossary */ };
+enum { BOTH_LEGENDS_ROWS = 28 };
 enum { LOAD_PER_S = 10, OLD_STORY_S = 10 };
 
 /* The range of visible lanes, and their width. If not all lanes fit, the lanes around the selected
@@ -391,7 +392,7 @@ static void paint_role_legend(const struct area *area, int y)
 }
 
 /* If there is room, explain the names of messages in the last row, or in a failed run the lanes.
- * Return the other rows. */
+ * A tall pane explains both. Return the other rows. */
 static struct area paint_glossary(const struct area *area, const struct model *model,
                                   const struct view *view)
 {
@@ -402,13 +403,14 @@ static struct area paint_glossary(const struct area *area, const struct model *m
     bool has_user_nodes = model_has_user_nodes(model); /* they name their own messages */
     bool has_proof = model->proof.count > 0;
     if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || has_user_nodes) return *area;
-    if (has_proof) paint_role_legend(area, area->rows - 1);
+    int rows = !has_proof && area->rows >= BOTH_LEGENDS_ROWS ? 2 : 1;
+    if (has_proof || rows == 2) paint_role_legend(area, area->rows - rows);
     for (int i = 0, x = 1, y = area->rows - 1; i < (int)COUNT(words) && !has_proof; i++) {
         if (x + (int)(strlen(words[i][0]) + strlen(words[i][1])) >= area->columns) break;
         x = put_text(area, y, x, INK_PLAIN, "%s ", words[i][0]);
         x = put_text(area, y, x, INK_QUIET, "%s", words[i][1]) + 3;
     }
-    return area_part(area, 0, 0, area->rows - 1, area->columns);
+    return area_part(area, 0, 0, area->rows - rows, area->columns);
 }
 
 /* Say how far back the filter has searched, and which keys go further. */

@@ -256,7 +256,9 @@ static bool shows_noop(const struct grid *grid, const struct model *model)
 static void paint_short_legend(const struct area *row, const struct grid *grid,
                                const struct model *model)
 {
-    if ((grid->seen & 1u << UNCOMMITTED) != 0)
+    const uint32_t both = 1u << UNCOMMITTED | 1u << VOLATILE;
+    if ((grid->seen & both) == both) put_text(row, 0, 0, INK_TITLE, "[on disk] (in memory)");
+    else if ((grid->seen & 1u << UNCOMMITTED) != 0)
         put_text(row, 0, 0, INK_TITLE, "[ ] awaiting commit");
     else if ((grid->seen & 1u << VOLATILE) != 0) put_text(row, 0, 0, INK_TITLE, "( ) not on disk");
     else if (shows_noop(grid, model)) put_if_fits(row, 0, 0, INK_TITLE, "noop: empty entry");

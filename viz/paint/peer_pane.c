@@ -109,7 +109,7 @@ static void paint_figure_2(struct rows *rows, const struct model_peer *peer)
                 page->commit_index, page->last_applied);
         if (rows->area->columns < WIDE_COLUMNS) return;
     }
-    row_add(rows, INK_QUIET, "  (state %08" PRIx64 ")", page->state_hash & 0xffffffff);
+    row_add(rows, INK_QUIET, "  (state hash %08" PRIx64 ")", page->state_hash & 0xffffffff);
 }
 
 /* Draw the newest terms in the log with their indexes, as many as fit in a row. */
