@@ -314,7 +314,10 @@ static void drawing_of_a_long_run_is_short(void **state)
 {
     UNUSED(state);
     assert_in_range(drawing_height(0), 1000, 10000);
-    assert_true(drawing_height(TIME_NEVER) > 100000);
+    assert_in_range(drawing_height(TIME_NEVER), drawing_height(0), 32767);
+    char *drawing = file_read_text(sandbox_path("part.svg"));
+    assert_contains(drawing, ">not shown: ");
+    free(drawing);
 }
 
 /* ---- asciicast ---- */

@@ -234,6 +234,9 @@ static void end(struct chart *chart)
         fprintf(chart->file,
                 "<text class=\"h\" x=\"%d\" y=\"24\" style=\"text-anchor:end\">clients</text>\n",
                 LEFT + 8);
+    if (chart->selection.detail != DETAIL_ALL)
+        fprintf(chart->file, "<text class=\"quiet\" x=\"%d\" y=\"%d\">not shown: %s</text>\n",
+                width - TEXT_WIDTH, TOP + 4, selection_omitted(&chart->selection));
     bool ok = append_file(chart->lines, chart->file);
     ok = append_file(chart->body, chart->file) && ok;
     fputs(top > 0 ? "</g></svg>\n" : "</svg>\n", chart->file);

@@ -8,6 +8,8 @@
 
 /* Maximum number of rows in an SVG diagram. At 18 pixels per row, a longer one is hard to read. */
 enum { DRAWING_ROWS = 500 };
+/* The limit if the user has chosen a range. Many viewers cannot draw more than 32,767 pixels. */
+enum { RANGE_ROWS = 1750 };
 
 const char *export_option_name(const struct export_options *options)
 {
@@ -26,9 +28,6 @@ static struct selection selection_from(const struct export_options *options)
 static void report_omissions(const char *path, const struct export_options *options,
                              const struct selection *selection)
 {
-    static const char *const missing[] = { [DETAIL_MARKS] = "everything but elections and faults",
-                                           [DETAIL_CHANGES] = "heartbeats and replication messages",
-                                           [DETAIL_ENTRIES] = "heartbeats" };
     if (selection->to_ns != selection_from(options).to_ns)
         fprintf(stderr, "ringside: %s ends at %.3fs; to see the rest, add --from %.3fs\n", path,
                 (double)selection->to_ns / 1e9, (double)selection->to_ns / 1e9);
@@ -37,7 +36,7 @@ static void report_omissions(const char *path, const struct export_options *opti
             stderr,
             "ringside: %s leaves out %s, because there are too many events; to see all of them, "
             "choose a shorter time range with --from and --to\n",
-            path, missing[selection->detail]);
+            path, selection_omitted(selection));
 }
 
 err_t export_open_chart(const struct export_options *options, const struct recording_header *header,
@@ -54,7 +53,7 @@ static err_t write_drawing(const struct export_options *options, const struct re
     struct selection selection = selection_from(options);
     struct chart *chart;
     bool has_range = options->from_ns != 0 || options->to_ns != 0;
-    if (!has_range) selection_fit(&selection, recording, DRAWING_ROWS, 1);
+    selection_fit(&selection, recording, has_range ? RANGE_ROWS : DRAWING_ROWS, 1);
     err_t err = chart_open(options->lanes, options->format, recording_get_header(recording),
                            &selection, &chart);
     if (err != ERR_OK) return err;

@@ -8,14 +8,26 @@ enum detail selection_detail_of(const struct trace_event *event)
     struct message_event message;
     if (recording_stop_matches(STOP_ELECTION, event) || recording_stop_matches(STOP_FAULT, event) ||
         event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED ||
-        event->kind == TRACE_CONFLICTING)
+        event->kind == TRACE_CONFLICTING || event->kind == TRACE_STEPPED_DOWN)
         return DETAIL_MARKS;
-    if (trace_is_operation(event->kind)) return DETAIL_ENTRIES;
+    /* on lossy links, these repairs are frequent enough to push out the votes */
+    bool is_repair = event->kind == TRACE_APPEND_REJECTED_SHORT || event->kind == TRACE_BACKED_OFF;
+    if (trace_is_operation(event->kind) || is_repair) return DETAIL_ENTRIES;
     if (!message_event_decode(event, &message))
         return feed_is_routine(event->kind) ? DETAIL_ENTRIES : DETAIL_CHANGES;
     bool is_append = message.kind == MESSAGE_APPEND_REQUEST || message.kind == MESSAGE_APPEND_REPLY;
     if (is_append && message.count == 0) return DETAIL_ALL;
     return is_append ? DETAIL_ENTRIES : DETAIL_CHANGES;
+}
+
+const char *selection_omitted(const struct selection *selection)
+{
+    static const char *const omitted[DETAIL_ALL + 1] = { [DETAIL_MARKS] =
+                                                             "everything but elections and faults",
+                                                         [DETAIL_CHANGES] =
+                                                             "heartbeats and replication messages",
+                                                         [DETAIL_ENTRIES] = "heartbeats" };
+    return omitted[selection->detail];
 }
 
 bool selection_contains(const struct selection *selection, const struct trace_event *event)

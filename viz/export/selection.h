@@ -16,6 +16,8 @@ struct selection {
 
 /* Return the lowest level of detail that includes an event. */
 enum detail selection_detail_of(const struct trace_event *event);
+/* Name the events that the level of detail leaves out, or return NULL if there are none. */
+const char *selection_omitted(const struct selection *selection);
 bool selection_contains(const struct selection *selection, const struct trace_event *event);
 /* Like selection_contains, but include the proof of a failure at every level of detail. */
 bool selection_shows(const struct selection *selection, const struct proof *proof,
