@@ -259,6 +259,16 @@ static void figure_7_has_seven_different_fills(void **state)
     }
 }
 
+static void warnings_do_not_look_like_candidates(void **state)
+{
+    UNUSED(state);
+    for (int is_light = 0; is_light < 2; is_light++) {
+        int candidate = text_color(INK_CANDIDATE, is_light);
+        assert_true(hue_distance(text_color(INK_WARN, is_light), candidate) > 8);
+        assert_true(hue_distance(text_color(INK_ELECTION, is_light), candidate) < 8);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -272,6 +282,7 @@ int main(void)
         cmocka_unit_test(edges_match_their_fills),
         cmocka_unit_test(stale_leader_has_its_own_color),
         cmocka_unit_test(figure_7_has_seven_different_fills),
+        cmocka_unit_test(warnings_do_not_look_like_candidates),
     };
     for (uint64_t term = 1; term <= 7; term++) led_terms_add(&model.cluster.led_terms, term);
     GROUP_ROWS(terminal_rows, name, contrast_suits_the_terminal);

@@ -58,7 +58,8 @@ static void paint_outline(const struct card *card, const struct area *area)
     for (int y = 0; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
     if (area->is_card || area->rows == 1) return;
     /* these inks are underlined if there are few colors, which would garble the lines */
-    if (ink == INK_STALE_LEADER || ink == INK_CANDIDATE) ink = INK_WARN;
+    if (ink == INK_STALE_LEADER) ink = INK_WARN;
+    if (ink == INK_CANDIDATE) ink = INK_ELECTION;
     if (highlight_has_peer(card->view, card->id)) highlight_box(area, ink);
     else put_box(area, ink == INK_DEAD ? INK_FAINT : ink == INK_PLAIN ? INK_QUIET : ink);
 }
@@ -316,7 +317,7 @@ static void paint_body(const struct card *card, const struct area *body)
     const int rows[] = { 0, term_row, role == LEADER ? term_row : votes_row };
     for (size_t i = 0; i < COUNT(rows); i++)
         if ((card_changed_rows(card->model, card->id) >> i & 1) != 0)
-            put_glyph(&padding, rows[i], 0, i == 0 ? header_ink(card, body) : INK_WARN,
+            put_glyph(&padding, rows[i], 0, i == 0 ? header_ink(card, body) : INK_STRONG,
                       GLYPH_CHANGED);
 }
 

@@ -196,7 +196,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
     x = paint_vote_legend(area, x, diagram->model, diagram->view);
-    if (marks_changes(diagram)) x = put_symbol(area, y, x, INK_WARN, GLYPH_CHANGED, "changed");
+    if (marks_changes(diagram)) x = put_symbol(area, y, x, INK_STRONG, GLYPH_CHANGED, "changed");
     if (diagram->placement.card[1].rows > 1)
         put_symbol(area, y, x, INK_TIMER, GLYPH_TIMER, "election timer");
 }

@@ -27,7 +27,7 @@ static const struct {
     [LAG] = { "entries behind", "", INK_WARN, 10 },
     [LOST] = { "lost messages", "/s", INK_DEAD, 4 },
     [SENT] = { "messages", "/s", INK_QUIET, 4 },
-    [LEADERLESS] = { "no leader", "%", INK_WARN, 100 },
+    [LEADERLESS] = { "no leader", "%", INK_ELECTION, 100 },
 };
 
 struct graph {

@@ -45,9 +45,10 @@ static void add_summary(struct header *header, const struct cluster_state *clust
     summary_write(cluster, &summary);
     for (uint32_t i = 0; i < summary.count; i++)
         add(header, i == 0 ? 1 : 3 + (int)i,
-            i > 0    ? INK_BAR
-            : is_led ? INK_BAR_STRONG
-                     : INK_BAR_WARN,
+            i > 0                                 ? INK_BAR
+            : is_led                              ? INK_BAR_STRONG
+            : summary_rival_leaders(cluster) != 0 ? INK_BAR_WARN
+                                                  : INK_BAR_ELECTION,
             "%s", summary.sentence[i]);
     header->sentences = summary.count;
 }

@@ -89,7 +89,7 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 {
     const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
-    int x = put_text(area, y, left - 1, INK_WARN, " %s to choose:", choice_keys(view));
+    int x = put_text(area, y, left - 1, INK_KEY, " %s to choose:", choice_keys(view));
     put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
     for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {
         bool is_chosen = choice == shown->choice;

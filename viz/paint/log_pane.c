@@ -160,7 +160,7 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum 
     if (layout->marks_changes && begin >= left + changed_width) {
         begin -= changed_width;
         put_char(area, 0, begin, INK_PLAIN, L' ');
-        put_symbol(area, 0, begin + 1, INK_WARN, GLYPH_CHANGED, "changed");
+        put_symbol(area, 0, begin + 1, INK_STRONG, GLYPH_CHANGED, "changed");
         put_char(area, 0, x - 2, INK_PLAIN, L' ');
     }
     x = put_text(area, 0, x, INK_TITLE, "%s", title);

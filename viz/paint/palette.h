@@ -16,7 +16,9 @@
 /* The colors of each role. Each row has a name; with 256 colors, the foreground and background on a
  * dark terminal, the same on a light terminal, and the attributes; with 8 colors, the foreground,
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
- * States are green, yellow, orange, red and violet. Terms cycle through muted shades of blue, rose,
+ * Green means success, yellow an election, peach or maroon a warning, red a failure and violet a
+ * fault. Orange is only for stale leaders.
+ * Terms cycle through muted shades of blue, rose,
  * teal, indigo, sand and plum. The hues of neighbors are far apart, and any two fills differ in
  * hue or in lightness. */
 #define INK_LIST(X)                                                                                \
@@ -28,7 +30,8 @@
     X(BAR_STRONG, 231, 236, 16, 254, A_BOLD, COLOR_WHITE, COLOR_BLUE, A_BOLD, A_REVERSE | A_BOLD)  \
     X(BAR_QUIET, 248, 236, 240, 254, 0, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                     \
     X(BAR_GOOD, 114, 236, 22, 254, A_BOLD, COLOR_BLACK, COLOR_GREEN, 0, A_REVERSE)                 \
-    X(BAR_WARN, 221, 236, 94, 254, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0, A_REVERSE | A_BOLD)       \
+    X(BAR_ELECTION, 221, 236, 94, 254, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0, A_REVERSE | A_BOLD)   \
+    X(BAR_WARN, 216, 236, 88, 254, A_BOLD, COLOR_BLACK, COLOR_YELLOW, 0, A_REVERSE | A_BOLD)       \
     X(BAR_BAD, 231, 160, 231, 160, A_BOLD, COLOR_WHITE, COLOR_RED, A_BOLD,                         \
       A_REVERSE | A_BOLD | A_BLINK)                                                                \
     X(TAB, 16, 252, 16, 250, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_BOLD | A_UNDERLINE)            \
@@ -51,7 +54,8 @@
     X(TIMER, 250, -1, 241, -1, 0, -1, -1, 0, 0)                                                    \
     X(TIMER_LOW, 220, -1, 94, -1, A_BOLD, COLOR_YELLOW, -1, A_BOLD, A_BOLD)                        \
     X(GOOD, 114, -1, 28, -1, 0, COLOR_GREEN, -1, 0, 0)                                             \
-    X(WARN, 221, -1, 94, -1, 0, COLOR_YELLOW, -1, 0, 0)                                            \
+    X(ELECTION, 221, -1, 94, -1, 0, COLOR_YELLOW, -1, 0, 0)                                        \
+    X(WARN, 216, -1, 88, -1, 0, COLOR_YELLOW, -1, 0, 0)                                            \
     X(BAD, 203, -1, 160, -1, A_BOLD, COLOR_RED, -1, A_BOLD, A_BOLD)                                \
     X(FAULT, 141, -1, 91, -1, 0, COLOR_MAGENTA, -1, 0, 0)                                          \
     X(CURSOR, -1, -1, -1, -1, A_REVERSE, -1, -1, A_REVERSE, A_REVERSE)                             \

@@ -341,7 +341,7 @@ static bool paint_row(const struct area *area, const struct model *model, const 
             model->highlights_changes && cell.field != NO_FIELD &&
             value_at(&model->before[id], cell.field) != value_at(&peer->page, cell.field);
         columns[i].paint(&cell);
-        if (changed) put_glyph(cell.area, y, cell.x + cell.width, INK_WARN, GLYPH_CHANGED);
+        if (changed) put_glyph(cell.area, y, cell.x + cell.width, INK_STRONG, GLYPH_CHANGED);
         marks_changes = marks_changes || changed;
         cell.x += cell.width + GAP;
     }

@@ -447,7 +447,7 @@ int put_sentence(const struct area *area, int y, int x, const struct sentence *s
     if (ink == INK_BAD || ink == INK_QUIET)
         return put_text(area, y, x, ink == INK_BAD ? INK_DEAD : ink, "%.*s", length, part);
     if (ink == INK_LEADER) ink = INK_GOOD; /* the same colors, but not bold */
-    if (ink == INK_CANDIDATE) ink = INK_WARN;
+    if (ink == INK_CANDIDATE) ink = INK_ELECTION;
     if (sentence->kind == TRACE_KILLED || sentence->kind == TRACE_DIED) ink = INK_DEAD;
     int offset = (int)(find_key_word(sentence, &word_length) - part);
     int begin = MAX_OF(offset, 0), end = MIN_OF(offset + word_length, length);
