@@ -32,8 +32,7 @@ struct bug {
     const char *title; /* a one-line description */
     /* the invariants that the bug violates, most likely first, such as "ES V1" */
     const char *breaks;
-    /* the file in plans/bugs that reproduces the bug, or NULL if there is no short plan */
-    const char *plan;
+    const char *plan; /* the file in plans/bugs that reproduces the bug */
     /* locations of the correct and the buggy code: a file name, a space, then one or two
      * comma-separated function names */
     const char *right, *wrong;

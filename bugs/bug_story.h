@@ -15,7 +15,7 @@ struct span { /* a part of an embedded file, not null-terminated */
 /* Get the story and its last paragraph, which names the sources. Return false if there is no
  * story. */
 bool bug_story(const struct bug *bug, struct span *story, struct span *source);
-/* Return the text of the plan that reproduces the bug. bug->plan must not be NULL. */
+/* Return the text of the plan that reproduces the bug. */
 struct span bug_plan(const struct bug *bug);
 /* Get the function `name` from `file`, including its leading comment. Return false if there is
  * none. */

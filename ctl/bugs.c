@@ -12,8 +12,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#define SEARCH_COMMAND "ringside sim --bug %s --seeds 1..10000"
-
 /* ---- the table ---- */
 
 static void print_table(void)
@@ -93,13 +91,12 @@ static void print_bug(const struct bug *bug)
     CHECK(is_found);
     printf("%s: %s\n\nWhat breaks:\n", bug->name, bug->title);
     print_broken_rules(bug->breaks);
-    if (bug->plan != NULL) printf("\nSee it fail:    ringside bugs %s --play\n", bug->name);
-    else printf("\nSee it fail:    " SEARCH_COMMAND "\n", bug->name);
+    printf("\nSee it fail:    ringside bugs %s --play\n", bug->name);
     printf("Run it live:    ringside up --bug %s\n"
            "Read the code:  ringside bugs %s --code\n",
            bug->name, bug->name);
     printf("\n%.*s\n", (int)story.bytes, story.text);
-    if (bug->plan != NULL) describe_plan(bug);
+    describe_plan(bug);
     printf("\n%.*s\n", (int)source.bytes, source.text);
 }
 
@@ -115,8 +112,6 @@ static err_t check_option(const struct bug *bug, const char *option, bool is_jso
 {
     if (bug == NULL || is_json)
         return err_set(ERR_INPUT, "%s requires a bug name and cannot be used with --json", option);
-    if (bug->plan == NULL && strcmp(option, "--code") != 0)
-        return err_set(ERR_INPUT, "this bug has no plan; try: " SEARCH_COMMAND, bug->name);
     return ERR_OK;
 }
 
@@ -167,7 +162,7 @@ static void print_json(const struct bug *bug)
     json_object_set_new(json, "breaks", json_string(bug->breaks));
     json_object_set_new(json, "story", span_json(story));
     json_object_set_new(json, "source", span_json(source));
-    json_object_set_new(json, "plan", bug->plan != NULL ? json_string(bug->plan) : json_null());
+    json_object_set_new(json, "plan", json_string(bug->plan));
     json_object_set_new(json, "right", code_json(bug->right));
     json_object_set_new(json, "wrong", code_json(bug->wrong));
     json_dumpf(json, stdout, JSON_COMPACT);

@@ -35,7 +35,7 @@ void plan_files_explain_pass(const char *path, const struct shared_options *opti
                     options->bug->name, path);
     if (options->bug != NULL || options->node != NULL) return;
     for (size_t i = 0; i < bug_count; i++)
-        if (bugs[i].plan != NULL && strcmp(bugs[i].plan, basename(path)) == 0)
+        if (strcmp(bugs[i].plan, basename(path)) == 0)
             tap_comment(tap, "no bug is turned on; to see this plan fail, add --bug %s",
                         bugs[i].name);
 }

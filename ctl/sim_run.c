@@ -204,7 +204,7 @@ static bool find_harm(const struct bug *bug, const struct plan *plan,
            strcmp(harm->invariant, FAILURE_CHECK) != 0;
 }
 
-/* Parse and run the plan of a bug that has one. Return true if it causes harm. */
+/* Parse and run a bug's plan. Return true if it causes harm. */
 static bool run_bug_plan(const struct bug *bug, struct plan *plan, struct sim_outcome *failed,
                          struct sim_outcome *harm)
 {
@@ -220,7 +220,6 @@ static void print_no_harm(const struct bug *bug, struct tap *tap)
     struct sim_outcome failed, harm;
     struct plan plan;
     tap_comment(tap, "harm, if the run continues: none before this plan ends");
-    if (bug->plan == NULL) return;
     if (run_bug_plan(bug, &plan, &failed, &harm))
         tap_comment(tap, "a run in which this bug causes harm: ringside bugs %s --play", bug->name);
     plan_free(&plan);

@@ -45,7 +45,7 @@ static void each_bug_is_described(void **state)
             assert_contains(output.out, name);
         }
         assert_contains(output.out, "Source: ");
-        assert_contains(output.out, bugs[i].plan != NULL ? " --play\n" : " --seeds ");
+        assert_contains(output.out, " --play\n");
         assert_null(strstr(output.out, "right ("));
         output = RUN("bugs", bugs[i].name, "--code");
         assert_contains(output.out, "right (");
@@ -71,8 +71,7 @@ static void printed_plans_reproduce_their_bugs(void **state)
     UNUSED(state);
     for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++) {
         struct output plan = RUN("bugs", bug->name, "--plan");
-        assert_int_equal(plan.code, bug->plan == NULL);
-        if (bug->plan == NULL) continue;
+        assert_int_equal(plan.code, 0);
         if (RUN("sim", "--bug", bug->name, sandbox_file("a.plan", plan.out)).code < 2)
             fail_msg("the plan does not reproduce %s", bug->name);
     }
@@ -171,7 +170,7 @@ static void json_contains_every_bug(void **state)
                                              "source", "right", "wrong" };
         for (size_t t = 0; t < COUNT(texts); t++)
             assert_true(json_string_length(json_object_get(json, texts[t])) > 1);
-        assert_int_equal(json_is_null(json_object_get(json, "plan")), bugs[i].plan == NULL);
+        assert_string_equal(json_string_value(json_object_get(json, "plan")), bugs[i].plan);
         json_decref(json);
     }
     assert_string_equal(rest, "");
@@ -300,8 +299,7 @@ int main(void)
     GROUP_TEST(bad_input_causes_a_one_line_error);
     GROUP_TEST(status_names_the_bug);
     for (size_t i = 0; i < bug_count; i++)
-        if (bugs[i].plan != NULL)
-            runs[run_count++] = (struct run){ .name = bugs[i].name, .says = "  safe: \"yes\"" };
+        runs[run_count++] = (struct run){ .name = bugs[i].name, .says = "  safe: \"yes\"" };
     for (struct run *run = runs; run < runs + run_count; run++) {
         snprintf(run->title, sizeof(run->title), "%s %s", run->name,
                  run->with ? "with bug" : "without bug");

@@ -113,20 +113,18 @@ static void code_of_every_bug_is_found(void **state)
     assert_false(source_function("nowhere.c", "any_vote_counts", &code));
 }
 
-static void every_named_plan_exists(void **state)
+static void every_bug_has_a_plan(void **state)
 {
     glob_t found;
     UNUSED(state);
-    size_t named = 0;
     for (size_t i = 0; i < bug_count; i++) {
         char path[128];
-        if (bugs[i].plan == NULL) continue;
-        named++;
+        if (bugs[i].plan == NULL) fail_msg("the bug %s has no plan", bugs[i].name);
         snprintf(path, sizeof(path), "plans/bugs/%s", bugs[i].plan);
         if (access(path, R_OK) != 0) fail_msg("%s is missing", path);
     }
     assert_int_equal(glob("plans/bugs/*", 0, NULL, &found), 0);
-    assert_int_equal(found.gl_pathc, named); /* the directory contains no other plans */
+    assert_int_equal(found.gl_pathc, bug_count); /* the directory contains no other plans */
     globfree(&found);
 }
 
@@ -547,7 +545,7 @@ int main(void)
         cmocka_unit_test(bugs_name_known_invariants),
         cmocka_unit_test(every_bug_has_a_story),
         cmocka_unit_test(code_of_every_bug_is_found),
-        cmocka_unit_test(every_named_plan_exists),
+        cmocka_unit_test(every_bug_has_a_plan),
         cmocka_unit_test(each_bug_replaces_one_function),
         cmocka_unit_test(every_wrong_rule_has_a_row),
         cmocka_unit_test(deposed_leader_rolls_back_commits),

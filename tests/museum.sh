@@ -64,16 +64,13 @@ for name in $names; do
     plan=$(plan_of "$name")
     in_core=$(explore "$name")
     random=$(seeds "$name")
-    simulated=none real=none without=-
-    if [ -n "$plan" ]; then
-        simulated=$(plan sim "$plan" "$name")
-        real=$(plan run "$plan" "$name")
-        without=passes
-        "$ringside" sim --seeds 1..20 "plans/bugs/$plan" >/dev/null 2>&1 || without="FAILS simulated"
-        "$ringside" run "plans/bugs/$plan" >/dev/null 2>&1 || without="FAILS"
-        [ "$simulated" != - ] || [ "$real" != - ] || verdict=1
-        [ "$without" = passes ] || verdict=1
-    fi
+    simulated=$(plan sim "$plan" "$name")
+    real=$(plan run "$plan" "$name")
+    without=passes
+    "$ringside" sim --seeds 1..20 "plans/bugs/$plan" >/dev/null 2>&1 || without="FAILS simulated"
+    "$ringside" run "plans/bugs/$plan" >/dev/null 2>&1 || without="FAILS"
+    [ "$simulated" != - ] || [ "$real" != - ] || verdict=1
+    [ "$without" = passes ] || verdict=1
     [ "$random" != - ] || verdict=1
     printf '%-26s %-24s %-26s %-18s %-14s %s\n' "$name" "$in_core" "$random" "$simulated" "$real" "$without"
 done

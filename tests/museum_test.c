@@ -40,7 +40,6 @@ static void plan_reproduces_bug(const struct bug *bug)
     struct parse_error error;
     struct plan plan;
     struct sim_outcome wrong = { .end = PLAN_DONE }, right;
-    if (bug->plan == NULL) return;
     snprintf(path, sizeof(path), "plans/bugs/%s", bug->plan);
     if (plan_load(path, &plan, &error) != ERR_OK) fail_msg("%s", err_context());
     uint64_t first = plan.seed, last = first + PLAN_SEEDS_MAX;

@@ -105,7 +105,7 @@ static void assert_steps(const char *path, const char *const *phrases)
     assert_phrases(text, phrases);
 }
 
-/* These bugs have no plan of their own. The plans are the smallest ones of failing seeds. */
+/* These plans are the smallest ones of failing seeds. */
 static const struct seed_row {
     const char *name, *bug, *plan, *rows[3], *cause;
 } seed_rows[] = {
@@ -144,7 +144,7 @@ static void proof_of_a_seed_is_marked(void **state)
     assert_steps(sandbox_path("a.rec"), (const char *[]){ row->cause, NULL });
 }
 
-/* These bugs have no short plan, so each row names a seed whose random plan fails. */
+/* Each row names a seed whose random plan fails. */
 static const struct mistake_row {
     const char *name, *bug, *seeds, *phrases[3];
 } mistake_rows[] = {

@@ -432,7 +432,6 @@ static void plan_of_a_bug_names_the_option(void **state)
     UNUSED(state);
     for (size_t i = 0; i < bug_count; i++) {
         char command[256];
-        if (bugs[i].plan == NULL) continue;
         snprintf(command, sizeof(command), "ringside sim --bug %s plans/bugs/%s\n", bugs[i].name,
                  bugs[i].plan);
         assert_contains(RUN("bugs", bugs[i].name, "--plan").out, command);
