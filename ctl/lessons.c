@@ -100,6 +100,9 @@ void lesson_set_text(struct lesson_page *page, const char *text)
 {
     memset(page->choices, 0, sizeof(page->choices));
     page->right_choice = 0;
+    const char *body = copy_field(page->headline, sizeof(page->headline), text, " :: ");
+    if (body != NULL) text = body;
+    else page->headline[0] = '\0';
     const char *web_text = copy_field(page->text, sizeof(page->text), text, " || ");
     snprintf(page->web_text, sizeof(page->web_text), "%s", web_text != NULL ? web_text : "");
     if (web_text != NULL) return;

@@ -46,8 +46,12 @@ static bool check_page(const struct model *model, struct view *view)
         page->text[strlen(page->text) - 1] != '?')
         fail_msg("an exercise must ask for its result, not tell it: %s", page->text);
     assert_true(strlen(page->web_text) + 1 < sizeof(page->web_text));
+    if (page->headline[0] == '\0' || strlen(page->headline) + 1 == sizeof(page->headline))
+        fail_msg("the headline is missing or too long: %s", page->text);
     if (choices == 0) return false;
     assert_true(choices >= 2 && page->right_choice != 0);
+    if (strcasestr(page->headline, page->choices[page->right_choice - 1]) != NULL)
+        fail_msg("the headline gives away the answer: %s", page->headline);
     if (!shows(model, view, page->choices[choices - 1])) fail_msg("choices: %s", page->text);
     return true;
 }
@@ -310,6 +314,17 @@ static void lesson_offers_to_heal_only_faults_that_the_reader_controls(void **st
     }
 }
 
+static void headline_belongs_to_one_page(void **state)
+{
+    UNUSED(state);
+    struct lesson_page page;
+    lesson_set_text(&page, "Peers vote :: How many? | one | *two");
+    assert_string_equal(page.headline, "Peers vote");
+    assert_string_equal(page.text, "How many?");
+    lesson_set_text(&page, "The lesson is on hold.");
+    assert_string_equal(page.headline, "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -325,6 +340,7 @@ int main(void)
         cmocka_unit_test(name_stays_in_one_row),
         cmocka_unit_test(leader_counts_replies_instead_of_votes_after_a_command),
         cmocka_unit_test(lesson_offers_to_heal_only_faults_that_the_reader_controls),
+        cmocka_unit_test(headline_belongs_to_one_page),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

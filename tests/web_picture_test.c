@@ -304,6 +304,19 @@ static void figure_7_has_a_color_for_each_term(void **state)
                     "7");
 }
 
+static void headline_states_the_point_of_a_slide(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "4", "--headless", "--html", sandbox_path("4.html")).code, 0);
+    assert_page_has("4.html#page=3", "document.querySelector('.headline p').textContent",
+                    "A follower stores an entry before it replies");
+    assert_page_has("4.html#page=3",
+                    "actions.step() ?? document.querySelector('.headline span').textContent === "
+                    "JSON.parse(frames[current].state).summary[0]",
+                    "true");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -322,6 +335,7 @@ int main(void)
         cmocka_unit_test(answer_has_its_context_and_the_deleted_entries),
         cmocka_unit_test(explanation_draws_the_message_of_its_step),
         cmocka_unit_test(figure_7_has_a_color_for_each_term),
+        cmocka_unit_test(headline_states_the_point_of_a_slide),
     };
     return cmocka_run_group_tests(tests, open_browser, close_browser);
 }

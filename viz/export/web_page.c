@@ -93,12 +93,13 @@ static void put_field(FILE *file, const char *text, size_t size)
     fputc('\t', file);
 }
 
-/* Add a lesson's title, the text of a page, its text for the web, the right choice and the
- * choices. */
+/* Add a lesson's title, a page's headline, its text, its text for the web, the right choice and
+ * the choices. */
 static void put_lesson(FILE *file, const struct lesson_page *page)
 {
     fprintf(file, "\tRaft lesson %llu: ", U(page->number));
     put_field(file, page->title, sizeof(page->title));
+    put_field(file, page->headline, sizeof(page->headline));
     put_field(file, page->text, sizeof(page->text));
     put_field(file, page->web_text, sizeof(page->web_text));
     fprintf(file, "%llu\t", U(page->right_choice));

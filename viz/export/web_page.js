@@ -37,7 +37,7 @@ function readRecordings(text) {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, state, ...lines] = frame.split("\n");
-      const [time, at, mark, row, event, line, caption, title, text, webText, right, ...choices] = head.split("\t");
+      const [time, at, mark, row, event, line, caption, title, headline, text, webText, right, ...choices] = head.split("\t");
       rows = lines.map((line, y) => line || rows[y]);
       /* outside of lessons, the reason for a failure has its own place on the page */
       lastCaption = text ? "" : mark === "x" && !lesson ? byId("verdict").textContent : caption || lastCaption;
@@ -45,7 +45,7 @@ function readRecordings(text) {
       if (text) lesson = { ...readPage(title, text, webText), choices: choices.filter(Boolean), right: right - 1,
         asked: lesson?.right >= 0 && lesson.title === title ? lesson : null };
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption,
-        line: +line, lesson, rows, state, part: diagrams.length });
+        line: +line, lesson, headline, rows, state, part: diagrams.length });
     }
     begin = frames.at(-1).at + 1000;
   });
@@ -88,9 +88,9 @@ function layoutOf(title) {
   return layouts.get(title);
 }
 
-function pictureOf({ state, lesson, mark, named }, isNarrow, isTall) {
+function pictureOf({ state, lesson, headline, mark, named }, isNarrow, isTall) {
   const { columns, ...layout } = lesson ? layoutOf(lesson.title) : {};
-  return drawPicture({ ...JSON.parse(state), ...layout, isFailure: mark === "x", named, isTall, isLesson: !!lesson }, columns, isNarrow);
+  return drawPicture({ ...JSON.parse(state), ...layout, headline, isFailure: mark === "x", named, isTall, isLesson: !!lesson }, columns, isNarrow);
 }
 
 /* In a low window, the steps of a failure leave room only for a flat ring. */

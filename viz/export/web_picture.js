@@ -259,6 +259,7 @@ const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p
   ...hasFaultyLink ? [" ", make("span", {}, make("b", { class: "dashes" }, "– – –"), " link with faults")] : []);
 
 /* `state.named` has the peers, the index and the message that a step of an explanation names.
+ * A lesson page has its own `state.headline`. All other frames have a summary of the cluster instead.
  * In a lesson, `columns` is the same on all pages, so that the cells stay in place. */
 function drawPicture(state, columns, isNarrow) {
   const hasRing = !state.onlyLogs && state.peers.length <= RING.peers;
@@ -269,7 +270,8 @@ function drawPicture(state, columns, isNarrow) {
     state.label ? make("b", { class: "safe" }, state.label) : "",
     make("b", { class: state.verdict }, state.verdict + (state.violation ? `: ${state.violation}` : "")),
     state.isFailure && !state.violation ? make("b", { class: "failed" }, "PLAN FAILED") : "");
-  const sentences = state.summary.slice(0, 2).flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
+  const sentences = (state.headline ? [state.headline] : state.summary.slice(0, 2))
+    .flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
   return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
     make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, ring, isNarrow) : "",
       state.hidesLogs ? "" : drawLogs(state, minimum, isNarrow)),
