@@ -6,6 +6,7 @@
 
 #include "tests/harness/browser.h"
 #include "tests/harness/cmocka.h"
+#include "tests/harness/files.h"
 #include "tests/harness/sandbox.h"
 
 static struct browser *browser;
@@ -317,6 +318,44 @@ static void headline_states_the_point_of_a_slide(void **state)
                     "true");
 }
 
+/* Return the number of the first sheet that contains `text`, starting at 1. */
+static size_t sheet_of(const char *printed, const char *text)
+{
+    assert_contains(printed, text);
+    return 1 + count_matches(printed, "\f") - count_matches(strstr(printed, text), "\f");
+}
+
+/* Lesson 8 has two predictions and an exercise. The next page reveals each answer. */
+static void handout_prints_answers_on_later_sheets_and_in_a_key(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        int page;
+        const char *prompt, *answer;
+    } rows[] = {
+        { 5, "Can peer 5 be elected without this entry?", "yes, it can." },
+        { 7, "Which step was the mistake?", "Peer 1 committed an entry of an earlier term" },
+        { 11, "Can peer 1 win with its old log?", "no, it cannot." },
+    };
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "8", "--headless", "--html", sandbox_path("8.html")).code, 0);
+    assert_page_has("8.html", "marks('p').length", "15");
+    if (!browser_save_printed_text(browser, sandbox_path("8.txt"))) skip();
+    char *printed = file_read_text(sandbox_path("8.txt")), text[256];
+    size_t key = sheet_of(printed, "Answer key");
+    assert_int_equal(key, sheet_of(printed, "Page 15 of") + 1);
+    assert_int_equal(count_matches(printed, "Answer: "), COUNT(rows));
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        snprintf(text, sizeof(text), "Page %d of", rows[i].page + 1);
+        assert_int_equal(sheet_of(printed, text), sheet_of(printed, rows[i].prompt) + 1);
+        assert_int_equal(sheet_of(printed, rows[i].answer), key);
+        snprintf(text, sizeof(text), "Lesson 8, page %d %s Answer: %s", rows[i].page,
+                 rows[i].prompt, rows[i].answer);
+        assert_int_equal(sheet_of(printed, text), key);
+    }
+    free(printed);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -336,6 +375,7 @@ int main(void)
         cmocka_unit_test(explanation_draws_the_message_of_its_step),
         cmocka_unit_test(figure_7_has_a_color_for_each_term),
         cmocka_unit_test(headline_states_the_point_of_a_slide),
+        cmocka_unit_test(handout_prints_answers_on_later_sheets_and_in_a_key),
     };
     return cmocka_run_group_tests(tests, open_browser, close_browser);
 }

@@ -245,15 +245,29 @@ void browser_click(struct browser *browser, const char *selector)
                           1, "x", x, "y", y));
 }
 
-void browser_save_screenshot(struct browser *browser, const char *path)
+/* Call a method that returns a file, and save the output of the shell command `filter` for it. */
+static void save_data(struct browser *browser, const char *method, const char *filter,
+                      const char *path)
 {
-    json_t *result = call(browser, "Page.captureScreenshot", json_object());
+    json_t *result = call(browser, method, json_object());
     const char *data = json_string_value(json_object_get(result, "data"));
     char line[1024];
-    snprintf(line, sizeof(line), "base64 -d >'%s'", path);
+    snprintf(line, sizeof(line), "base64 -d | %s >'%s'", filter, path);
     FILE *pipe = popen(line, "we");
     assert_non_null(pipe);
     fputs(data, pipe);
     assert_int_equal(pclose(pipe), 0);
     json_decref(result);
+}
+
+void browser_save_screenshot(struct browser *browser, const char *path)
+{
+    save_data(browser, "Page.captureScreenshot", "cat", path);
+}
+
+bool browser_save_printed_text(struct browser *browser, const char *path)
+{
+    if (system("command -v pdftotext >/dev/null") != 0) return false;
+    save_data(browser, "Page.printToPDF", "pdftotext -raw - - | tr '\\n' ' '", path);
+    return true;
 }

@@ -29,6 +29,9 @@ void browser_press(struct browser *browser, const char *key);
 void browser_click(struct browser *browser, const char *selector);
 /* Save the visible part of the page as a PNG file. */
 void browser_save_screenshot(struct browser *browser, const char *path);
+/* Print the page, and save its text as one line with a form feed after each sheet. Return false if
+ * pdftotext is not installed. */
+bool browser_save_printed_text(struct browser *browser, const char *path);
 /* Return all errors and warnings that the page has produced so far, or "". */
 const char *browser_errors(const struct browser *browser);
 

@@ -152,6 +152,11 @@ function titleOf({ title }) {
   return [make("small", {}, number), " ", first.toUpperCase() + rest];
 }
 
+/* The question of a prediction is the last sentence of its page. */
+const questionOf = ({ exercise, text }) => exercise ?? text.split(/(?<=[.!]) (?=[A-Z])/).at(-1);
+/* Return the answer to a page's exercise or prediction, or undefined if the page has neither. */
+const answerOf = ({ solution, choices, right }) => solution ?? choices[right];
+
 /* Show the choices of a prediction, or the answer to the previous page's question. */
 function showPrediction({ choices, choice, asked }) {
   byId("choices").hidden = choices.length === 0;
@@ -159,10 +164,10 @@ function showPrediction({ choices, choice, asked }) {
     make("button", { "data-do": "choose", value: i, "aria-pressed": i === choice }, text)));
   byId("answer").hidden = byId("question").hidden = !asked;
   if (!asked) return;
-  byId("question").replaceChildren(...markUp(asked.text.split(/(?<=[.!]) (?=[A-Z])/).at(-1)));
+  byId("question").replaceChildren(...markUp(questionOf(asked)));
   const [style, verdict] = asked.choice === undefined ? ["", ""] : asked.choice === asked.right ? ["right", "Right! "] : ["wrong", "Not quite. "];
   byId("answer").className = style;
-  byId("answer").replaceChildren(make("b", {}, verdict), `Answer: ${asked.choices[asked.right]}.`,
+  byId("answer").replaceChildren(make("b", {}, verdict), `Answer: ${answerOf(asked)}.`,
     style === "wrong" ? ` You chose: ${asked.choices[asked.choice]}.` : "");
 }
 
@@ -611,19 +616,28 @@ function addChapters() {
 
 const runTitle = () => [...document.querySelectorAll("header h1, #verdict, #about")].map(part => part.textContent).join(" · ");
 
+function drawAnswerKey() {
+  const rows = marks("p").filter(i => answerOf(frames[i].lesson)).map(i => {
+    const { lesson } = frames[i], number = lessonNumber(i);
+    return make("div", { class: "answer" }, make("h2", {}, `Lesson ${number}, page ${pagesOf(number).indexOf(i) + 1}`),
+      make("b", {}, ...markUp(questionOf(lesson))), make("p", {}, "Answer: ", ...markUp(answerOf(lesson).replace(/\.?$/, "."))));
+  });
+  return rows.length > 0 ? [make("h1", {}, "Answer key"), ...rows] : [];
+}
+
 /* A printout has the picture and the text of each lesson page, or else of each row of the table of contents. */
 function drawHandout() {
   const shown = chapters.length > 0 ? chapters.map(i => frames[i]) : [frames[current]];
   byId("handout").replaceChildren(...shown.flatMap(frame => {
     const { lesson } = frame, pages = shown.filter(other => other.lesson?.title === lesson?.title), n = pages.indexOf(frame);
     return [n === 0 ? make("h1", {}, ...lesson ? titleOf(lesson) : [runTitle()]) : "",
-      n === 0 && !lesson ? make("p", {}, [...byId("failure").children].map(part => part.textContent).join(": ")) : "", make("section", { class: lesson?.choices.length ? "prediction" : "" },
+      n === 0 && !lesson ? make("p", {}, [...byId("failure").children].map(part => part.textContent).join(": ")) : "", make("section", { class: lesson && answerOf(lesson) ? "question" : "" },
       make("div", { class: "picture" }, ...pictureOf(frame, false)),
       make("div", {}, make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
         make("p", {}, ...markUp(lesson?.text ?? frame.chapter?.text ?? frame.caption)),
         lesson?.choices.length ? make("ul", {}, ...lesson.choices.map(text => make("li", {}, text))) : "",
         lesson?.exercise ? make("p", { class: "exercise" }, make("b", {}, "Exercise"), ...markUp(lesson.exercise)) : ""))];
-  }));
+  }), ...drawAnswerKey());
 }
 
 /* Return the frame that a link from linkTo() names. In a lesson, "#4" means page 4. If the link names nothing, start at
