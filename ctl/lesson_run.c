@@ -370,6 +370,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     const char *watch = strstr(config->part->plan, "\n# watch: ");
     if (watch != NULL) lesson->page.watched_peer = strtoul(strchr(watch, ':') + 1, NULL, 10);
     lesson->page.hides_logs = strstr(config->part->plan, "\n# logs: hidden\n") != NULL;
+    lesson->page.shows_commit = strstr(config->part->plan, "\n# commit index: shown\n") != NULL;
     if (config->first_page > lesson->page.page + 1) lesson->page.wanted_page = config->first_page;
     lesson->supervisor.lesson_reader = &lesson->reader;
     mark_running(lesson);

@@ -5,6 +5,7 @@
  *        it has failed. A comment such as "# letters: -ab" labels peers 2 and 3 as (a) and (b).
  *        "# watch: 3" highlights only peer 3's next_index. "# label: TEXT" appears in the header.
  *        "# logs: hidden" gives the room of the logs to the diagram, on slides and small screens.
+ *        "# commit index: shown" adds each peer's commit index to its card on all slides.
  * Leaves running a lesson to ctl/lesson_run.h. */
 #ifndef CTL_LESSONS_H
 #define CTL_LESSONS_H

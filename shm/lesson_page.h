@@ -24,6 +24,7 @@ struct lesson_page {
     uint64_t wanted_page;  /* the lesson turns all pages before this one by itself; 0: none */
     uint64_t watched_peer; /* the follower that the text is about, or 0 */
     uint64_t hides_logs;   /* 1 if no page is about the logs, so the diagram may take their room */
+    uint64_t shows_commit; /* 1 if the lesson is about the commit index, so its slides show it */
     /* for each peer from 1, its letter in a figure of the paper, or "-"; see strip_peer_label */
     char peer_letters[8];
     /* If the text ends with a question, the reader can predict the answer. The next page reveals

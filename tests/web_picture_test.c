@@ -356,6 +356,19 @@ static void handout_prints_answers_on_later_sheets_and_in_a_key(void **state)
     free(printed);
 }
 
+static void plan_decides_whether_slides_show_the_commit_index(void **state)
+{
+    UNUSED(state);
+    static const char indexes[] =
+        "marks('p').map(page => show(page) ?? [...document.querySelectorAll('.ring .commit')]"
+        ".map(label => label.textContent.at(-1)).join(''))";
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "4", "--headless", "--html", sandbox_path("4.html")).code, 0);
+    assert_page_has("4.html", indexes, "00000,00000,00000,10000,11111,22211,22211");
+    assert_int_equal(RUN("learn", "6", "--headless", "--html", sandbox_path("6.html")).code, 0);
+    assert_page_has("6.html", indexes, ",,,,");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -376,6 +389,7 @@ int main(void)
         cmocka_unit_test(figure_7_has_a_color_for_each_term),
         cmocka_unit_test(headline_states_the_point_of_a_slide),
         cmocka_unit_test(handout_prints_answers_on_later_sheets_and_in_a_key),
+        cmocka_unit_test(plan_decides_whether_slides_show_the_commit_index),
     };
     return cmocka_run_group_tests(tests, open_browser, close_browser);
 }

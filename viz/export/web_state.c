@@ -11,7 +11,6 @@
 #include "viz/view/lesson_strip.h"
 
 #include <jansson.h>
-#include <string.h>
 
 enum { ENTRIES_MAX = 12, COMMANDS_MAX = 5, MESSAGES_MAX = 24 };
 enum { TIMER_STEPS = 20 }; /* coarse timers compress well */
@@ -139,8 +138,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "votes", votes_json(peer, cluster->peers));
     if (peer->page.role == LEADER && entries_has_client_entry(model, id))
         json_object_set_new(json, "hasClientEntry", json_true());
-    /* a card has little room, so it shows the commit index only if the text mentions it */
-    if (strip_is_active(view) && strstr(model->lesson.text, "`commit`") != NULL)
+    /* a card has little room, so it shows the commit index only if the plan asks for it */
+    if (strip_is_active(view) && view->strip.lesson.shows_commit)
         json_object_set_new(json, "commitIndex", json_integer((json_int_t)peer->page.commit_index));
     uint32_t known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
     if (known > 0)
