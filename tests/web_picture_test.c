@@ -303,6 +303,11 @@ static void figure_7_has_a_color_for_each_term(void **state)
                     "new Set([...document.querySelectorAll('#stage .entry > rect')]"
                     ".map(cell => getComputedStyle(cell).fill)).size",
                     "7");
+    assert_page_has("7.html",
+                    "new Set(marks('p').flatMap(page => show(page) ?? "
+                    "[...document.querySelectorAll('#stage .entry > rect')]"
+                    ".map(cell => getComputedStyle(cell).fill))).size",
+                    "8");
 }
 
 static void headline_states_the_point_of_a_slide(void **state)

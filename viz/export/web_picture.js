@@ -168,7 +168,7 @@ function drawEntry(x, size, term, isCommitted, was, command) {
   const name = (size.isBare ? "" : size.column < 100 ? "t" : "term ") + term, text = isCommitted ? name : `[${name}]`;
   const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.45 * size.column / (name.length + 2));
   const isSmall = size.column < 60 || size.row < 50, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? (command ? 7 : 8) : 0);
-  const color = size.isBare && term === 7 ? 6 : colorOf(size.colors, term); /* Figure 7 needs a seventh color */
+  const color = colorOf(size.colors, term);
   return at(x, 0, `entry t${color} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
     command ? label(0, was ? -1 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : size.isLarge ? "command large" : "command",
       fitCommand(command, Math.floor(size.column / (isSmall ? 8 : size.isLarge ? 12 : 9)))) : "",

@@ -206,15 +206,18 @@ static json_t *groups_json(const struct cluster_state *cluster)
 }
 
 /* Return a string with a digit for each term: the number of its class in web_page.css. */
-static json_t *colors_json(const struct cluster_state *cluster)
+static json_t *colors_json(const struct model *model, bool is_figure)
 {
+    const struct cluster_state *cluster = &model->cluster;
     char digits[LED_TERMS_MAX + TERM_COLORS];
     uint64_t last = 0;
     for (uint32_t id = 1; id <= cluster->peers; id++)
         last = MAX_OF(last, MAX_OF(cluster->peer[id].page.term, cluster->peer[id].page.last_term));
     last = MIN_OF(last, sizeof(digits) - 1);
-    for (uint64_t term = 0; term <= last; term++)
-        digits[term] = (char)('0' + led_terms_color(&cluster->led_terms, term));
+    for (uint64_t term = 0; term <= last; term++) {
+        enum ink ink = is_figure ? ink_of_figure_entry(term) : ink_of_committed(model, term);
+        digits[term] = (char)('0' + ink - INK_COMMITTED_0);
+    }
     return json_stringn(digits, last + 1);
 }
 
@@ -237,7 +240,7 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
                               "onlyLogs", shows_only_logs(model, view), "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));
-    json_object_set_new(state, "colors", colors_json(cluster));
+    json_object_set_new(state, "colors", colors_json(model, strip_watched_peer(view) != 0));
     json_object_set_new(state, "groups", groups_json(cluster));
     if (strip_is_active(view) && strip_shown(&view->strip)->page.label[0] != '\0')
         json_object_set_new(state, "label", json_string(strip_shown(&view->strip)->page.label));

@@ -118,9 +118,10 @@ enum ink ink_of_committed(const struct model *model, uint64_t term)
     return (enum ink)(INK_COMMITTED_0 + led_terms_color(&model->cluster.led_terms, term));
 }
 
-enum ink ink_of_figure_entry(const struct model *model, uint64_t term)
+enum ink ink_of_figure_entry(uint64_t term)
 {
-    return term == TERM_COLORS + 1 ? INK_SEVENTH_TERM : ink_of_committed(model, term);
+    enum { FILLS = INK_PENDING_0 - INK_COMMITTED_0 };
+    return (enum ink)(INK_COMMITTED_0 + (term - 1) % FILLS);
 }
 
 enum ink ink_of_pending(const struct model *model, uint64_t term)

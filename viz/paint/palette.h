@@ -74,7 +74,8 @@
     X(COMMITTED_3, 231, 61, 231, 61, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
     X(COMMITTED_4, 16, 144, 16, 187, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
     X(COMMITTED_5, 231, 96, 231, 96, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                \
-    X(SEVENTH_TERM, 16, 195, 16, 159, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)              \
+    X(COMMITTED_6, 16, 195, 16, 159, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
+    X(COMMITTED_7, 231, 23, 231, 23, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
     X(PENDING_0, 110, 236, 25, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
     X(PENDING_1, 175, 236, 125, 254, A_BOLD, -1, -1, 0, 0)                                         \
     X(PENDING_2, 73, 236, 23, 254, A_BOLD, COLOR_CYAN, -1, 0, 0)                                   \
@@ -190,9 +191,9 @@ void ink_colors(enum ink ink, bool is_light, int *foreground, int *background);
 enum ink ink_of_term(const struct model *model, uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */
 enum ink ink_of_committed(const struct model *model, uint64_t term);
-/* Return the colors of an entry in Figure 7. The figure has seven terms, so the seventh has a pale
- * fill instead of the first term's. */
-enum ink ink_of_figure_entry(const struct model *model, uint64_t term);
+/* Return the colors of an entry in Figure 7. Its lesson has eight terms, so it cycles through two
+ * more fills than other logs do. Web pages also use this function. */
+enum ink ink_of_figure_entry(uint64_t term);
 /* Return the colors of an uncommitted entry: its term's color on a neutral fill. */
 enum ink ink_of_pending(const struct model *model, uint64_t term);
 /* Return the ink whose foreground is the background of `filled`. Half blocks in this ink extend a

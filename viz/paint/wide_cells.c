@@ -185,7 +185,7 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
     command = spell_command(command, spelled);
     enum ink ink = is_filled ? ink_of_committed(model, term) : ink_of_term(model, term);
-    if (cells->hides_commits) ink = ink_of_figure_entry(model, term);
+    if (cells->hides_commits) ink = ink_of_figure_entry(term);
     const char *label = is_wordy                                        ? "term "
                         : cells->has_commands || cells->has_plain_names ? "t"
                                                                         : "";

@@ -102,7 +102,7 @@ static void paint_repair(const struct area *row, const struct area *marks,
     int length = snprintf(text, sizeof(text), "term %" PRIu64 "?", repair.probed_term);
     if (probed.columns > 0 && length > probed.columns) /* extend it, away from the next mark */
         probed = area_part(&probed, 0, probed.columns - length, 1, length);
-    wide_cell_fill(&probed, ink_of_committed(model, repair.probed_term), text);
+    wide_cell_fill(&probed, ink_of_figure_entry(repair.probed_term), text);
     for (uint32_t i = 0, x = 1; i < repair.count; i++) {
         const struct repair_line *line = &repair.line[i];
         int end = put_text(row, 0, (int)x, line->is_rejection ? INK_BADGE_DEAD : INK_CAPTION,
