@@ -374,6 +374,20 @@ static void plan_decides_whether_slides_show_the_commit_index(void **state)
     assert_page_has("6.html", indexes, ",,,,");
 }
 
+/* Figure 2 needs one rejection for each index by which next_index moves back. */
+static void log_repair_compares_its_shortcut_with_figure_2(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "7", "--headless", "--html", sandbox_path("7.html")).code, 0);
+    assert_page_has("7.html",
+                    "marks('p').slice(3, 6).map(i => JSON.parse(frames[i].state).repair.next + 1)",
+                    "11,7,4");
+    assert_page_has("7.html#page=6",
+                    "/two rejections.*Figure 2 would need seven/.test(byId('text').textContent)",
+                    "true");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -395,6 +409,7 @@ int main(void)
         cmocka_unit_test(headline_states_the_point_of_a_slide),
         cmocka_unit_test(handout_prints_answers_on_later_sheets_and_in_a_key),
         cmocka_unit_test(plan_decides_whether_slides_show_the_commit_index),
+        cmocka_unit_test(log_repair_compares_its_shortcut_with_figure_2),
     };
     return cmocka_run_group_tests(tests, open_browser, close_browser);
 }
