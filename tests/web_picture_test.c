@@ -388,6 +388,19 @@ static void log_repair_compares_its_shortcut_with_figure_2(void **state)
                     "true");
 }
 
+/* Lesson 8 has the widest badges next to its headlines. */
+static void headlines_fit_a_phone(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "8", "--headless", "--html", sandbox_path("8.html")).code, 0);
+    assert_page_has("8.html",
+                    "marks('p').flatMap(page => show(page) ?? "
+                    "[document.querySelector('.headline p')]"
+                    ".filter(p => p.scrollHeight > p.clientHeight + 2).map(p => p.textContent))",
+                    "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -410,6 +423,7 @@ int main(void)
         cmocka_unit_test(handout_prints_answers_on_later_sheets_and_in_a_key),
         cmocka_unit_test(plan_decides_whether_slides_show_the_commit_index),
         cmocka_unit_test(log_repair_compares_its_shortcut_with_figure_2),
+        cmocka_unit_test(headlines_fit_a_phone),
     };
     return cmocka_run_group_tests(tests, open_browser, close_browser);
 }
