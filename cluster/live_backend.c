@@ -10,6 +10,10 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+/* Real time after which a plan stops waiting for a peer that does not run. */
+static const uint64_t CATCH_UP_NS = 5 * NS_PER_S;
 
 /* ---- the plan's clock ---- */
 
@@ -38,9 +42,34 @@ uint64_t live_backend_real_ns(const struct live_backend *live, uint64_t plan_ns)
 
 /* ---- commands ---- */
 
+/* Peers with a slow disk do not count, because their turn may wait for the cluster clock. */
+static bool peers_have_published(const struct cluster *cluster, uint64_t since_ns)
+{
+    struct status_page page;
+    for (uint32_t id = 1; id <= cluster->config.peers; id++)
+        if (cluster_peer_has_started(cluster, id) && !cluster->children[id].paused &&
+            cluster->control_page[id].slow_disk_ns == 0 &&
+            cluster_read_status(cluster, id, &page) && page.published_ns < since_ns)
+            return false;
+    return true;
+}
+
+/* This takes two turns, because the first one may have begun earlier. */
+void live_backend_await_peers(struct live_backend *live)
+{
+    struct cluster *cluster = live->supervisor->cluster;
+    uint64_t end_ns = real_now_ns() + CATCH_UP_NS;
+    for (int turn = 0; turn < 2; turn++) {
+        uint64_t since_ns = real_now_ns();
+        cluster_wake_all(cluster);
+        while (!peers_have_published(cluster, since_ns) && real_now_ns() < end_ns) usleep(500);
+    }
+}
+
 static err_t execute(void *state, const struct command *command, struct command_effect *effect)
 {
     struct live_backend *live = state;
+    if (command->verb == VERB_STEP) live_backend_await_peers(live);
     return live_execute(live->supervisor, command, effect);
 }
 

@@ -32,6 +32,8 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
 /* Free everything. Call this after supervisor_close, because the supervisor's client stores results
  * in the operations. */
 void live_backend_close(struct live_backend *live);
+/* Block until all running peers have handled everything that is due, for at most five seconds. */
+void live_backend_await_peers(struct live_backend *live);
 /* Return the real time at which the plan's clock will reach `plan_ns` at the current rate, but at
  * most one second from now. */
 uint64_t live_backend_real_ns(const struct live_backend *live, uint64_t plan_ns);

@@ -23,8 +23,6 @@ enum { SLOW_MOTION_PPM = PPM / 10 };
 static const uint64_t SETTLE_NS = NS_PER_S / 5;
 /* Real time that a long `wait TIME` takes while a lesson returns to a page. */
 static const uint64_t REPLAYED_WAIT_NS = NS_PER_S / 4;
-/* Real time after which a lesson stops waiting for a peer that does not run. */
-static const uint64_t CATCH_UP_NS = 5 * NS_PER_S;
 /* In slow motion, the clock runs at most this far past the event that a step waits for. */
 static const uint64_t OVERSHOOT_NS = 2 * NS_PER_MS;
 
@@ -124,29 +122,12 @@ static bool try_continue(struct running_lesson *lesson)
     return true;
 }
 
-static bool peers_have_published(const struct cluster *cluster, uint64_t since_ns)
-{
-    struct status_page page;
-    for (uint32_t id = 1; id <= cluster->config.peers; id++)
-        if (cluster_peer_has_started(cluster, id) && !cluster->children[id].paused &&
-            cluster_read_status(cluster, id, &page) && page.published_ns < since_ns)
-            return false;
-    return true;
-}
-
 /* Hold the clock until all running peers have handled everything that is due, so that a busy
- * machine does not change what a page shows. This takes two turns, because the first one may have
- * begun earlier. */
+ * machine does not change what a page shows. */
 static void let_peers_catch_up(struct running_lesson *lesson)
 {
-    struct cluster *cluster = lesson->supervisor.cluster;
-    uint64_t end_ns = real_now_ns() + CATCH_UP_NS;
     clock_stop_at(lesson_clock(lesson), real_now_ns(), 1);
-    for (int turn = 0; turn < 2; turn++) {
-        uint64_t since_ns = real_now_ns();
-        cluster_wake_all(cluster);
-        while (!peers_have_published(cluster, since_ns) && real_now_ns() < end_ns) usleep(500);
-    }
+    live_backend_await_peers(&lesson->live);
 }
 
 /* Show the text of a `say` statement. The clock is stopped until the reader continues. */

@@ -36,6 +36,11 @@ static const struct plan_row {
       "cluster 3 preset hand\nrate 0\nstep 10s\nrate 1\ntimeout 1\nexpect leader within 5s\n",
       0,
       { "ok 1 - line 6: expect leader within 5s" } },
+    { "each step waits for the effects of the previous one",
+      "cluster 3 seed 1 preset hand\nrate 0\ntimeout 1\n"
+      "step\nstep\nstep\nstep\nstep\nstep\nstep\nstep\nexpect leader 1 within 10s\n",
+      0,
+      { "ok 1 - line 12: expect leader 1" } },
     { "a plan can state what must not happen",
       "cluster 3\nwait leader\nwait commit 1\nkill 1 2\nput a 1 expect no answer for 300ms\n"
       "expect commits < 1 for 200ms\nexpect elections < 9\n",
