@@ -504,8 +504,12 @@ void proof_explain_message(struct out *out, const struct proof_walk *walk,
         char text[128];
         space_time_message_text(message, space_time_is_probe(&walk->model->space_time, message),
                                 text, sizeof(text));
-        out_add(out, "Peer %u receives %s from peer %u: %s.", message->to,
-                proof_message_name(message), message->from, text);
+        if (message->event == TRACE_SENT)
+            out_add(out, "Peer %u sends %s to peer %u: %s.", message->from,
+                    proof_message_name(message), message->to, text);
+        else
+            out_add(out, "Peer %u receives %s from peer %u: %s.", message->to,
+                    proof_message_name(message), message->from, text);
         return;
     }
     bool is_current = message->term == walk->model->cluster.peer[message->to].page.term;

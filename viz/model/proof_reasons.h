@@ -24,7 +24,7 @@ bool proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row);
 bool proof_add_lost_write(struct out *out, const struct proof_walk *walk, const char *subject);
 /* Return the paper's name for a message, such as "a reply to RequestVote". */
 const char *proof_message_name(const struct message_event *message);
-/* Write the sentence about a message that arrives at the moment of the walk's model. */
+/* Write the sentence about a message that is sent or arrives at the moment of the walk's model. */
 void proof_explain_message(struct out *out, const struct proof_walk *walk,
                            const struct message_event *message);
 

@@ -1,0 +1,36 @@
+/* tests/proof_bugs_test.c - `ringside bugs NAME --play` names the real cause of a failure. */
+#include "tests/harness/group.h"
+#include "tests/harness/stories.h"
+#include "viz/model/proof_steps.h"
+
+#include <string.h>
+
+static const struct story_row {
+    const char *bug;
+    const char *phrases[6]; /* in this order */
+    const char *wrong;      /* a phrase that must not appear */
+} story_rows[] = {
+    { "apply-all",
+      { "Fault: isolate 1.", "Peer 1 sends AppendEntries to peer 3" },
+      "Peer 3 receives" },
+};
+
+static void explanation_names_the_cause(void **state)
+{
+    const struct story_row *row = *state;
+    struct recording *recording = record_bug(row->bug);
+    struct explanation steps;
+    char text[EXPLANATION_STEPS * EXPLANATION_TEXT] = "";
+    struct out out = { text, sizeof(text), 0 };
+    assert_true(proof_explain(recording, &steps));
+    recording_free(recording);
+    for (uint32_t i = 0; i < steps.count; i++) out_add(&out, "%s\n", steps.step[i].text);
+    assert_phrases(text, row->phrases);
+    if (strstr(text, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, text);
+}
+
+int main(void)
+{
+    GROUP_ROWS(story_rows, bug, explanation_names_the_cause);
+    return group_run("proof_bugs");
+}
