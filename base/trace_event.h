@@ -167,6 +167,8 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   TIMER_RESET    cluster times of the next timeout and of the reset
  *   TRUNCATED      entry_term: term of the first deleted entry, or 0 if that is unknown. other: the
  *                  leader that asked for the deletion, or the peer itself
+ *   SNAPSHOT_INSTALLED  extra: 1 if the peer has also deleted entries that follow the snapshot.
+ *                  Users' nodes report TRUNCATED instead
  *   COMMITTED      holders: peers that are known to have the entry; index_term: its term
  *   LINKS_CHANGED  other: the peer that `leader` or another word stands for, or 0
  *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a

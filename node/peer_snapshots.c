@@ -135,12 +135,13 @@ static void reply_to_client(struct peer *peer, const struct pending_reply *clien
     peer->net.send(peer->net.state, &reply);
 }
 
-static void trace_snapshot(struct peer *peer, enum trace_kind kind)
+static struct trace_event *trace_snapshot(struct peer *peer, enum trace_kind kind)
 {
     struct trace_event *event = peer_trace(peer, kind);
     event->snapshot_index = peer->snapshot.last.index;
     event->snapshot_term = peer->snapshot.last.term;
     event->snapshot_hash = peer->snapshot.hash;
+    return event;
 }
 
 static void on_snapshot_written(struct peer *peer, const struct snapshot_result *result,
@@ -295,9 +296,10 @@ static void on_snapshot_installed(struct peer *peer, const struct snapshot_resul
         kv_reload(peer->kv);
         peer->applied_sum = sum;
     }
+    uint64_t old_last_index = raft->log.last_index;
     installed.kind = INPUT_INSTALLED;
     raft_step(raft, &installed, &peer->update);
-    trace_snapshot(peer, TRACE_SNAPSHOT_INSTALLED);
+    trace_snapshot(peer, TRACE_SNAPSHOT_INSTALLED)->extra = raft->log.last_index < old_last_index;
     /* the installed snapshot replaces the whole log */
     if (peer->disk_last_index <= result->id.last.index) {
         peer->disk_last_index = result->id.last.index;

@@ -13,6 +13,10 @@ static const struct story_row {
     { "apply-all",
       { "Fault: isolate 1.", "Peer 1 sends AppendEntries to peer 3" },
       "Peer 3 receives" },
+    { "snapshot-deletes-tail",
+      { "Cause: peer 3 installs a snapshot up to entry 2", "deletes entry 3",
+        "its log lacks the committed entry 3" },
+      "It has entry 3" },
 };
 
 static void explanation_names_the_cause(void **state)

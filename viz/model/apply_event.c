@@ -212,6 +212,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         break;
     case TRACE_COMPACTED: compact_log(page, event->index); break;
     case TRACE_SNAPSHOT_INSTALLED:
+        if (event->extra != 0) truncate_log(page, event->snapshot_index);
         install_snapshot(page, event->snapshot_index, event->snapshot_term);
         break;
     case TRACE_APPENDED:

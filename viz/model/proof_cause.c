@@ -335,7 +335,8 @@ bool proof_find_mistake(const struct recording *recording, const struct proof *p
     struct out out = { mistake->action, sizeof(mistake->action), 0 };
     recording_show(recording, position - (position > 0), model);
     if (event->self == 0 || event->self > state->peers || event->other > state->peers) return false;
-    uint64_t old_term = state_term_at(state, event->self, proof->index);
+    uint64_t index = event->kind == TRACE_SNAPSHOT_INSTALLED ? event->snapshot_index : proof->index;
+    uint64_t old_term = state_term_at(state, event->self, index);
     recording_show(recording, position, model);
     struct out fields = { mistake->fields, sizeof(mistake->fields), 0 };
     struct suspect now = { recording, proof, event, state, position, old_term, &out, &fields };

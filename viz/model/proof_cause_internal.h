@@ -14,7 +14,9 @@ struct suspect {
     const struct trace_event *event;
     const struct cluster_state *state;
     uint64_t position;
-    uint64_t old_term; /* the term of the peer's entry at proof->index before the event, or 0 */
+    /* The term of the peer's entry at proof->index before the event, or 0. If the event installs a
+     * snapshot, the snapshot's last index is used instead. */
+    uint64_t old_term;
     struct out *out, *fields; /* the action and the fields of a struct mistake */
 };
 

@@ -241,6 +241,13 @@ static const struct raft_rule *check_installation(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
     struct trace_event earlier, start;
+    if (event->extra != 0 && now->old_term == event->snapshot_term) {
+        out_add(now->out,
+                "peer %u installs a snapshot up to entry %llu that matches its log, but also "
+                "deletes entry %llu",
+                event->self, U(event->snapshot_index), U(event->snapshot_index + 1));
+        return &raft_rules[MUST_KEEP_TAIL];
+    }
     uint64_t at = suspect_find_last(now, event->kind, event->self, 0, &earlier);
     if (at <= suspect_find_last(now, TRACE_STARTED, event->self, 0, &start) ||
         earlier.snapshot_index < event->snapshot_index)

@@ -102,7 +102,10 @@ static bool is_about_entry(struct search *search, const struct trace_event *even
     switch (event->kind) {
     case TRACE_PROPOSED:
     case TRACE_APPENDED:
-    case TRACE_TRUNCATED: return event->first_index <= index && index <= event->last_index;
+    case TRACE_TRUNCATED:
+        if (index < event->first_index || index > event->last_index) return false;
+        search->holders |= peer_bit(event->self);
+        return true;
     case TRACE_COMMITTED:
     case TRACE_COMMIT_LEARNED:
         if (event->index < index || peer_in(search->committed, event->self)) return false;
@@ -114,6 +117,9 @@ static bool is_about_entry(struct search *search, const struct trace_event *even
     case TRACE_VOTE_GRANTED:
         return is_rule(search, "LC") && is_named(search->peer, event->other) &&
                event->term == MAX_OF(search->term[0], search->term[1]);
+    case TRACE_SNAPSHOT_INSTALLED:
+        return event->extra != 0 && event->snapshot_index < index &&
+               peer_in(search->holders, event->self);
     case TRACE_DISK_FAILED: return event->self == search->peer[0];
     default: return false;
     }

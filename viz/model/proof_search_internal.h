@@ -12,6 +12,7 @@ struct search {
     uint64_t end; /* position of `unsafe` */
     /* the numbers in the violation's text, in order of appearance; unused elements are 0 */
     uint64_t peer[NAMED_MAX], term[NAMED_MAX], index[NAMED_MAX];
+    peer_set holders;   /* peers that have had an entry at the named index */
     peer_set committed; /* peers whose commit of the entry has been found */
     uint32_t count;
     uint64_t found[PROOF_MAX]; /* positions, oldest first */
